@@ -86,6 +86,13 @@ groups:
         annotations:
           summary: "Segments cannot be copied to remote storage. They stay on the local disk, which fills up."
           runbook: docs/operate/runbooks.md#ottlatieredcopyfails
+      - alert: OttlaClusterSnapshotFails
+        expr: "kafka_log_remote_snapshot_unsaved_parts > 0"
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The cluster snapshot cannot be saved. A restore would bring back older state."
+          runbook: docs/operate/runbooks.md#ottlaclustersnapshotfails
       - alert: OttlaTieredCopyBehind
         expr: "min_over_time(kafka_server_remote_copy_lag_segments[30m]) > 0 and deriv(kafka_server_remote_copy_lag_bytes[30m]) > 0"
         for: 30m

@@ -14,7 +14,7 @@ const all = Object.values(definitions).flatMap(({ settings }) => [...settings])
 
 describe('the settings tables', () => {
   it('contain the settings of Kafka 4.3.1, those only in 3.9.1, and those added by Ottla', () => {
-    expect(brokerDefinition.settings.size).toBe(425 + 19 + 22)
+    expect(brokerDefinition.settings.size).toBe(425 + 19 + 25)
     expect(topicDefinition.settings.size).toBe(44)
     expect(groupDefinition.settings.size).toBe(17 + 5)
   })

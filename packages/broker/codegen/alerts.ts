@@ -129,6 +129,16 @@ const alerts: Readonly<Record<string, Alert>> = {
       'Restore the credentials, the permissions or the network. Copying resumes by itself.',
     ],
   },
+  OttlaClusterSnapshotFails: {
+    query: 'kafka_log_remote_snapshot_unsaved_parts > 0',
+    during: '30m',
+    severity: 'warning',
+    summary: 'The cluster snapshot cannot be saved. A restore would bring back older state.',
+    steps: [
+      'The broker logs `cannot save a part of the cluster snapshot` with the cause.',
+      'Restore access to the store, or remove an [unsuitable topic](restore-cluster.md#settings) from `remote.log.snapshot.topics`.',
+    ],
+  },
   OttlaTieredCopyBehind: {
     query:
       'min_over_time(kafka_server_remote_copy_lag_segments[30m]) > 0 and deriv(kafka_server_remote_copy_lag_bytes[30m]) > 0',

@@ -30,7 +30,7 @@ export async function openRemoteStorage({ platform, ...options }: OpenRemoteStor
     layout.kind === 'local'
       ? new LocalLayout(objects, layout.prefix)
       : new AivenLayout(platform, objects, layout, keyRing)
-  return new RemoteStorage(platform, objects, opened, settings)
+  return new RemoteStorage(platform, objects, opened, { ...settings, keyRing })
 }
 
 async function openObjectStore(platform: RemoteStoragePlatform, store: StoreSettings): Promise<ObjectStore> {

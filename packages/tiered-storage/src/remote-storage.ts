@@ -2,6 +2,7 @@ import type { Platform } from '@ottla/platform'
 import { newUuid } from '@ottla/protocol'
 import { Throttle, type TimestampedOffset } from '@ottla/storage'
 import { RemoteStorageError } from './errors.ts'
+import type { KeyRing } from './layouts/aiven/encryption.ts'
 import type { IndexKind, Layout, SegmentData } from './layouts/layout.ts'
 import { formatPartitionInfo, type PartitionInfo, partitionInfoKey } from './layouts/partition-info.ts'
 import type { RemoteSegment, TopicIdPartition } from './metadata/remote-segment.ts'
@@ -21,6 +22,8 @@ const CHECK_TIMEOUT_MS = 15_000
 export class RemoteStorage {
   readonly objects: ObjectStore
   readonly layout: Layout
+  /** The keys, if encryption is turned on. */
+  readonly keyRing: KeyRing | undefined
   readonly #platform: RemoteStoragePlatform
   readonly #reader: SegmentReader
   readonly #uploadThrottle: Throttle | undefined
@@ -28,7 +31,13 @@ export class RemoteStorage {
   /** The content that this process last wrote to each partition's info object. */
   readonly #savedInfos = new Map<string, string>()
 
-  constructor(platform: RemoteStoragePlatform, objects: ObjectStore, layout: Layout, settings: RemoteStorageSettings) {
+  constructor(
+    platform: RemoteStoragePlatform,
+    objects: ObjectStore,
+    layout: Layout,
+    settings: RemoteStorageSettings & { readonly keyRing?: KeyRing | undefined },
+  ) {
+    this.keyRing = settings.keyRing
     this.objects = objects
     this.layout = layout
     this.#platform = platform

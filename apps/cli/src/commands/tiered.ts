@@ -4,13 +4,14 @@ import { assignments, collectValues, duration, integerAtLeast, settings } from '
 import { outputOption } from '../output/format.ts'
 import { confirmOptions } from '../prompts/confirm.ts'
 import type { RestoreOptions } from '../tiered/restore.ts'
+import type { RestoreClusterOptions } from '../tiered/restore-cluster.ts'
 import type { StatusOptions } from '../tiered/status.ts'
 import type { ListOptions } from '../tiered/stored-topics.ts'
 import type { VerifyOptions } from '../tiered/verify.ts'
 
-/** `ottla tiered status|verify|list|restore` */
+/** `ottla tiered status|verify|list|restore|restore-cluster` */
 export function tieredCommand(): Command {
-  const tiered = new Command('tiered').description('Inspect tiered storage, and restore topics from it.')
+  const tiered = new Command('tiered').description('Inspect tiered storage, and restore topics or a cluster from it.')
 
   accessOptions(tiered.command('status'))
     .description('Show the local and remote size, the copy lag and the errors of each tiered topic.')
@@ -32,7 +33,7 @@ export function tieredCommand(): Command {
     .addOption(outputOption())
     .action(async (options: ListOptions) => (await import('../tiered/stored-topics.ts')).listStoredTopics(options))
 
-  confirmOptions(storeOptions(accessOptions(tiered.command('restore'))))
+  restoreOptions(tiered.command('restore'))
     .description(
       'Bring a topic of a lost cluster back from the store, with its offsets and settings. The new cluster must use the same store. Without --take-over, the topic changes nothing there.',
     )
@@ -53,14 +54,32 @@ export function tieredCommand(): Command {
       'a topic setting that replaces the saved one; can be repeated',
       settings('--config'),
     )
-    .option('--take-over', 'let the topic copy and delete segments; the old cluster must never run again')
-    .option('--allow-gaps', 'restore even if segments are missing or corrupt; consumers skip their offsets')
-    .option('--timeout <duration>', 'how long to wait for the brokers; by default 10m', duration('--timeout'))
-    .addOption(outputOption())
     .action(async (topic: string, options: RestoreOptions) =>
       (await import('../tiered/restore.ts')).restore(topic, options),
     )
+
+  restoreOptions(tiered.command('restore-cluster'))
+    .description(
+      'Rebuild a lost cluster in an empty one that uses the same store: topics, tiered records, settings, ACLs, users, quotas, group offsets and schemas.',
+    )
+    .option('--snapshot <id>', 'the snapshot, if the store has those of several clusters')
+    .option(
+      '--replication-factor <count>',
+      'the number of replicas of every topic; by default the saved ones',
+      integerAtLeast('--replication-factor', 1),
+    )
+    .action(async (options: RestoreClusterOptions) =>
+      (await import('../tiered/restore-cluster.ts')).restoreCluster(options),
+    )
   return tiered
+}
+
+function restoreOptions(command: Command): Command {
+  return confirmOptions(storeOptions(accessOptions(command)))
+    .option('--take-over', 'let restored topics copy and delete segments; the old cluster must never run again')
+    .option('--allow-gaps', 'restore even if segments are missing or corrupt; consumers skip their offsets')
+    .option('--timeout <duration>', 'how long to wait for the brokers; by default 10m', duration('--timeout'))
+    .addOption(outputOption())
 }
 
 function storeOptions(command: Command): Command {

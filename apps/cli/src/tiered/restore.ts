@@ -22,6 +22,13 @@ export interface RestoreOptions extends ClusterAccess, StoreAccess, ConfirmOptio
   readonly output: OutputFormat
 }
 
+interface RestoredTopic {
+  readonly name: string
+  readonly topicId: string
+  readonly partitions: number
+  readonly configs: Record<string, string>
+}
+
 const TIMEOUT_MS = 600_000
 const POLL_MS = 200
 const SOURCE_SETTING = 'remote.log.restore.from'
@@ -33,22 +40,15 @@ const TAKEOVER_SETTING = 'remote.log.restore.takeover'
  */
 export async function restore(topic: string, options: RestoreOptions): Promise<void> {
   const { topicId, plans } = await withStore(options, (storage) => planTopic(storage, topic, options.topicId))
-  reportLosses(plans, options)
+  reportLosses(describeLosses(plans), options)
   const partitions = countPartitions(plans, options)
-  const leaderEpoch = plans.reduce((highest, plan) => Math.max(highest, plan.highestEpoch), -1) + 1
-  const configs = { ...restoredConfigs(plans, options), [SOURCE_SETTING]: `${topicId}:${leaderEpoch}` }
+  const configs = restoredConfigs(plans, options)
 
   const action = `restore ${topic} with ${counted(partitions, 'partition')} and the id ${topicId}`
   if (await isConfirmed(options, options.takeOver ? `${action}, and take its objects from the old cluster` : action)) {
-    const isTakenOver = await withClient(options, async (client) => {
-      const wasTakenOver = await createOnce(client, { name: topic, topicId, partitions, configs }, options)
-      await waitUntilServed(client, plans, options.timeout ?? TIMEOUT_MS)
-      if (wasTakenOver || !options.takeOver) return wasTakenOver
-      // This comes last, so that a topic from a failed restore can be deleted without deleting the objects.
-      const changes = [{ name: TAKEOVER_SETTING, operation: 'set' as const, value: 'true' }]
-      succeeded(await client.admin.configs.alter([{ resource: { type: 'topic', name: topic }, changes }]))
-      return true
-    })
+    const isTakenOver = await withClient(options, (client) =>
+      adoptTopic(client, { name: topic, topicId, partitions, configs }, plans, options),
+    )
     printNotice(
       `restored ${topic}. Records that were not yet in the store are lost, and new records reuse their offsets`,
     )
@@ -68,10 +68,28 @@ export async function restore(topic: string, options: RestoreOptions): Promise<v
   printRows(rows, ['topic', 'partition', 'startOffset', 'endOffset', 'segments'], options.output)
 }
 
+/** Creates the topic, waits until the brokers serve its remote records, and returns whether it is taken over. */
+export async function adoptTopic(
+  client: Client,
+  topic: RestoredTopic,
+  plans: readonly RestorePlan[],
+  options: RestoreOptions,
+): Promise<boolean> {
+  const leaderEpoch = plans.reduce((highest, plan) => Math.max(highest, plan.highestEpoch), -1) + 1
+  const configs = { ...topic.configs, [SOURCE_SETTING]: `${topic.topicId}:${leaderEpoch}` }
+  const wasTakenOver = await createOnce(client, { ...topic, configs }, options)
+  await waitUntilServed(client, plans, options.timeout ?? TIMEOUT_MS)
+  if (wasTakenOver || !options.takeOver) return wasTakenOver
+  // This comes last, so that a topic from a failed restore can be deleted without deleting the objects.
+  const changes = [{ name: TAKEOVER_SETTING, operation: 'set' as const, value: 'true' }]
+  succeeded(await client.admin.configs.alter([{ resource: { type: 'topic', name: topic.name }, changes }]))
+  return true
+}
+
 /** Creates the topic unless an earlier run has, and returns whether it is taken over already. */
 async function createOnce(
   client: Client,
-  { topicId, ...topic }: { name: string; topicId: string; partitions: number; configs: Record<string, string> },
+  { topicId, ...topic }: RestoredTopic,
   { replicationFactor }: RestoreOptions,
 ): Promise<boolean> {
   const { name } = topic
@@ -109,20 +127,29 @@ async function planTopic(storage: RemoteStorage, topic: string, wantedId: string
       `the store has several topics named ${topic}; choose one with --topic-id: ${found.map(describe).join(', ')}`,
     )
   }
-  const { topicId, partitions } = found[0]!
+  return { topicId: found[0]!.topicId, plans: await planPartitions(storage, found[0]!) }
+}
+
+export async function planPartitions(
+  storage: RemoteStorage,
+  { topic, topicId, partitions }: StoredTopic,
+): Promise<RestorePlan[]> {
   const plans: RestorePlan[] = []
   for (const [partition, names] of [...partitions].sort(([a], [b]) => a - b)) {
     plans.push(await planRestore(storage, { topic, topicId, partition }, names))
   }
-  return { topicId, plans }
+  return plans
 }
 
-function reportLosses(plans: readonly RestorePlan[], { allowGaps }: RestoreOptions): void {
-  const losses = plans.flatMap(({ partition: { partition }, gaps, damage }) =>
+export function describeLosses(plans: readonly RestorePlan[]): string[] {
+  return plans.flatMap(({ partition: { partition }, gaps, damage }) =>
     [...damage, ...gaps.map(({ first, last }) => `no segment has the offsets ${first} to ${last}`)].map(
       (loss) => `partition ${partition}: ${loss}`,
     ),
   )
+}
+
+export function reportLosses(losses: readonly string[], { allowGaps }: RestoreOptions): void {
   for (const loss of losses) printNotice(printable(loss))
   if (losses.length > 0 && !allowGaps)
     throw new InputError('the store lacks some offsets; add --allow-gaps to restore the others')
@@ -144,8 +171,13 @@ function countPartitions(plans: readonly RestorePlan[], { partitions }: RestoreO
   return partitions ?? known
 }
 
-function restoredConfigs(plans: readonly RestorePlan[], { config }: RestoreOptions): Record<string, string> {
-  const saved = Object.entries(plans.find(({ info }) => info !== undefined)?.info?.configs ?? {})
+/** `fallback` is used if the partitions' objects have no settings. */
+export function restoredConfigs(
+  plans: readonly RestorePlan[],
+  { config }: RestoreOptions,
+  fallback: Readonly<Record<string, string>> = {},
+): Record<string, string> {
+  const saved = Object.entries(plans.find(({ info }) => info !== undefined)?.info?.configs ?? fallback)
   const configs = {
     // The lost cluster's default retention is unknown, and a shorter default here would delete the restored records.
     'retention.ms': '-1',
@@ -157,7 +189,7 @@ function restoredConfigs(plans: readonly RestorePlan[], { config }: RestoreOptio
     'remote.storage.enable': 'true',
   }
   printNotice(
-    `the topic gets retention.ms=${configs['retention.ms']} and retention.bytes=${configs['retention.bytes']}`,
+    `${plans[0]!.partition.topic} gets retention.ms=${configs['retention.ms']} and retention.bytes=${configs['retention.bytes']}`,
   )
   return configs
 }

@@ -1,4 +1,4 @@
-import { boolean, double, int32, int64, setting, string } from '@ottla/platform/config'
+import { boolean, double, int32, int64, list, setting, string } from '@ottla/platform/config'
 import { isNamed } from '../limits.ts'
 
 /** Tiered storage settings (KIP-405). */
@@ -12,6 +12,21 @@ export const remoteStorageSettings = {
     string().refine('a non-empty string', isNamed).unset(),
     'read-only',
     'Turns tiered storage on and names its store: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX, azure://CONTAINER/PREFIX or a directory. Apache Kafka does not have this setting.',
+  ),
+  'remote.log.snapshot.interval.ms': setting(
+    int32().min(0).default('300000'),
+    'cluster-wide',
+    "How often the cluster's topic definitions, settings, ACLs, users, quotas, group offsets and schemas are saved to remote storage, or 0 for never. Apache Kafka does not have this setting.",
+  ),
+  'remote.log.snapshot.topics': setting(
+    list().default('_schemas,_dek_registry_keys'),
+    'read-only',
+    'The small compacted topics whose records are saved with the cluster snapshot. Apache Kafka does not have this setting.',
+  ),
+  'remote.log.snapshot.unencrypted.secrets.enable': setting(
+    boolean().default('false'),
+    'read-only',
+    'Whether the cluster snapshot includes SCRAM credentials and other secrets even without rsm.config.encryption.enabled. Apache Kafka does not have this setting.',
   ),
   'remote.log.storage.manager.class.name': setting(
     string().refine('a non-empty string', isNamed).unset(),

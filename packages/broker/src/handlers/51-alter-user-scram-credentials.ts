@@ -18,6 +18,7 @@ export const handler = defineNodeHandler<AlterUserScramCredentialsRequest, Alter
       ...upsertion,
       salt: salt.slice(),
       saltedPassword: saltedPassword.slice(),
+      unknownTags: (upsertion.unknownTags ?? []).map(({ tag, bytes }) => ({ tag, bytes: Uint8Array.from(bytes) })),
     }))
     return controller.alterUserScramCredentials({ ...request, upsertions }, controllerContext(context))
   },

@@ -273,6 +273,9 @@ export class BrokerRole {
       memory: this.#responses,
       codecs,
       objects,
+      clusterId: this.#logs.clusterId,
+      readGroups: (partition) =>
+        this.#coordinators.groups.runtimeAt(partition).run((shard) => ({ records: [], response: shard.progress() })),
     })
     this.#replicas.remote = this.#tiered
   }

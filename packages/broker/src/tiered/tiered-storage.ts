@@ -14,6 +14,7 @@ import type { Partition } from '../replica/partition.ts'
 import type { ReadMemory } from '../replica/partition-reads.ts'
 import type { RemoteRecords } from '../replica/remote-records.ts'
 import type { FetchFromReplicas, FetchResult, ListOffset } from '../replica/replicas.ts'
+import { ClusterSaver, type ClusterSources } from './cluster-saver.ts'
 import { ControllerChecks } from './controller-checks.ts'
 import { findFollowerBase } from './follower-base.ts'
 import { restoreLostEpochs } from './lost-epochs.ts'
@@ -30,7 +31,7 @@ import { TaskPool } from './task-pool.ts'
 import { logFailure, type TieringContext } from './tiering-context.ts'
 import { TieringMeter, tieringMetrics } from './tiering-metrics.ts'
 
-export interface TieredStorageOptions extends Pick<OtherBrokersOptions, 'protection'> {
+export interface TieredStorageOptions extends ClusterSources, Pick<OtherBrokersOptions, 'protection'> {
   readonly platform: Platform
   readonly config: () => BrokerConfig
   readonly image: () => MetadataImage
@@ -70,6 +71,7 @@ export class TieredStorage implements RemoteRecords {
   readonly #copier: SegmentCopier
   readonly #expiry: SegmentExpiry
   readonly #restorer: PartitionRestorer
+  readonly #saver: ClusterSaver
   readonly #requests: RemoteRequests
   readonly #followerPool: TaskPool
   readonly #logs = new WeakMap<Partition, RemoteLog>()
@@ -148,6 +150,7 @@ export class TieredStorage implements RemoteRecords {
     this.#copier = new SegmentCopier(this.#context, this.#deleter)
     this.#expiry = new SegmentExpiry(this.#context, this.#deleter)
     this.#restorer = new PartitionRestorer(this.#context)
+    this.#saver = new ClusterSaver(this.#context, { ...options, ...access })
     this.#requests = new RemoteRequests(this.#context, {
       codecs,
       memory,
@@ -344,6 +347,7 @@ export class TieredStorage implements RemoteRecords {
       if (state !== undefined) this.#track(this.#expiry.deleteRemovedTopics(state, leader === brokerId))
     }
     this.#track(this.#deleter.resume())
+    this.#track(this.#saver.saveIfDue(topic))
     meter.keepOnly(image().topicsByName)
     await metadata.saveSnapshots(false)
     return errors.size === 0 && !isRestoring

@@ -81,6 +81,11 @@ export const tieringMetrics = defineMetrics({
     [],
     'Partitions of __remote_log_metadata that this broker could not read to the end in its latest attempt.',
   ),
+  unsavedParts: gauge(
+    'kafka_log_remote_snapshot_unsaved_parts',
+    [],
+    'Parts of the cluster snapshot that this broker could not save in its latest attempt.',
+  ),
   copiersIdle: gauge(
     'kafka_log_remote_copiers_idle_ratio',
     [],

@@ -1,6 +1,7 @@
 import { METADATA_VERSION, MetadataVersion, metadataRecord } from '@ottla/metadata'
-import { type ErrorName, errorCodes, errorNameOf } from '@ottla/protocol'
+import { asExtension, type ErrorName, errorCodes, errorNameOf } from '@ottla/protocol'
 import { alterUserScramCredentialsRequest } from '@ottla/protocol/messages'
+import { scramKeys } from '@ottla/protocol/records'
 import { expect, it } from 'vitest'
 import { featureRecords, TestState } from '../testing/test-state.ts'
 import { alterUserScramCredentials } from './scram-credentials.ts'
@@ -41,7 +42,20 @@ it('stores the keys that verify a login, and not the password', () => {
   ])
 })
 
+const [shortKeys] = asExtension(scramKeys, { iterations: 4096, storedKey: new Uint8Array(32) })
+const cutKeys = { ...shortKeys!, bytes: Uint8Array.of(0) }
+
 it.each<[string, Request, ErrorName]>([
+  [
+    'a restored key that is too short',
+    { upsertions: [{ ...set('al'), unknownTags: [shortKeys!] }] },
+    'UNACCEPTABLE_CREDENTIAL',
+  ],
+  [
+    'restored keys that are cut off',
+    { upsertions: [{ ...set('al'), unknownTags: [cutKeys] }] },
+    'UNACCEPTABLE_CREDENTIAL',
+  ],
   ['an empty name', { upsertions: [set('')] }, 'UNACCEPTABLE_CREDENTIAL'],
   ['an unknown mechanism', { upsertions: [set('al', 3)] }, 'UNSUPPORTED_SASL_MECHANISM'],
   ['too few iterations', { upsertions: [set('al', 1, 4095)] }, 'UNACCEPTABLE_CREDENTIAL'],

@@ -8,8 +8,9 @@ import {
   scramKey,
   scramMechanisms,
 } from '@ottla/metadata'
-import { errorCodes, KafkaError } from '@ottla/protocol'
+import { DecodeError, errorCodes, extensionIn, KafkaError } from '@ottla/protocol'
 import type { AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse } from '@ottla/protocol/messages'
+import { type ScramKeys, scramKeys } from '@ottla/protocol/records'
 import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
 
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number]
@@ -66,8 +67,10 @@ function deletionRecord(state: ControllerState, { name, mechanism }: Deletion): 
 }
 
 function upsertionRecord(state: ControllerState, upsertion: Upsertion): MetadataRecord {
-  const { name, mechanism, iterations, saltedPassword } = upsertion
-  validateCredential(state, name, mechanism)
+  const { name, mechanism, salt, saltedPassword } = upsertion
+  const { hash } = validateCredential(state, name, mechanism)
+  const restored = readRestoredKeys(upsertion, hash === 'sha256' ? 32 : 64)
+  const { iterations } = restored ?? upsertion
   if (iterations < SCRAM_ITERATIONS_MIN || iterations > SCRAM_ITERATIONS_MAX) {
     const range = `from ${SCRAM_ITERATIONS_MIN} to ${SCRAM_ITERATIONS_MAX}`
     throw new KafkaError(
@@ -75,14 +78,26 @@ function upsertionRecord(state: ControllerState, upsertion: Upsertion): Metadata
       `iterations are ${iterations} for user ${name} and must be ${range}`,
     )
   }
+  if (restored !== undefined) return metadataRecord('userScramCredential', 0, { name, mechanism, salt, ...restored })
   if (saltedPassword.length === 0) {
     throw new KafkaError('UNACCEPTABLE_CREDENTIAL', `the salted password of user ${name} is empty`)
   }
   return scramCredentialRecord(upsertion)
 }
 
+/** Reads the keys that a restore of a cluster sends in place of a salted password. */
+function readRestoredKeys(upsertion: Upsertion, keyBytes: number): ScramKeys | undefined {
+  try {
+    const keys = extensionIn(scramKeys, upsertion, 0)
+    if (keys === undefined || (keys.storedKey.length === keyBytes && keys.serverKey.length === keyBytes)) return keys
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error
+  }
+  throw new KafkaError('UNACCEPTABLE_CREDENTIAL', `user ${upsertion.name} needs two keys of ${keyBytes} bytes`)
+}
+
 /** Validates a user name and a SCRAM mechanism, and returns the mechanism. */
-function validateCredential({ image }: ControllerState, name: string, mechanism: number): { readonly name: string } {
+function validateCredential({ image }: ControllerState, name: string, mechanism: number) {
   if (!hasScramCredentials(image.features)) {
     throw new KafkaError('UNSUPPORTED_VERSION', 'SCRAM credentials require metadata.version 3.5-IV2 or later')
   }

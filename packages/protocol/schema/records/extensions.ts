@@ -209,3 +209,10 @@ export const balancerReport = record({
     ]),
   ],
 })
+
+export const scramKeys = record({
+  name: 'ScramKeys',
+  about: 'Ottla only, in an upsertion of AlterUserScramCredentials: a restored credential, whose password is unknown.',
+  ...extension,
+  fields: [field('iterations', 'int32', '0+'), field('storedKey', 'bytes', '0+'), field('serverKey', 'bytes', '0+')],
+})

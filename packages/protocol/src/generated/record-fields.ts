@@ -246,6 +246,11 @@ const logEndReportReportedLogFields: StructFields = [
 const logEndReportFields: StructFields = [
   { name: 'logs', from: 0, to: 0, fields: logEndReportReportedLogFields },
 ]
+const scramKeysFields: StructFields = [
+  { name: 'iterations', from: 0, to: 0 },
+  { name: 'storedKey', from: 0, to: 0 },
+  { name: 'serverKey', from: 0, to: 0 },
+]
 const settingTimeFields: StructFields = [
   { name: 'timeMs', from: 0, to: 0 },
   { name: 'isExact', from: 0, to: 0 },
@@ -917,6 +922,7 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   LagHistoryAnswer: lagHistoryAnswerFields,
   LagHistoryQuery: lagHistoryQueryFields,
   LogEndReport: logEndReportFields,
+  ScramKeys: scramKeysFields,
   SettingTime: settingTimeFields,
   SettingTimeQuery: settingTimeQueryFields,
   TieringQuery: tieringQueryFields,

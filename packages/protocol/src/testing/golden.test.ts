@@ -53,6 +53,7 @@ it('cover every version of every message of Kafka', () => {
     'LagHistoryAnswer 0',
     'LagHistoryQuery 0',
     'LogEndReport 0',
+    'ScramKeys 0',
     'SettingTime 0',
     'SettingTimeQuery 0',
     'TieringQuery 0',

@@ -1,5 +1,6 @@
 // generated, do not edit, from schema/records/extensions.ts
 
+import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
 import { checkVersion, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
@@ -954,6 +955,51 @@ function createLogEndReportReportedLog(value: MessageInput<LogEndReportReportedL
     logEndOffset,
     highWatermark,
   }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+/** Ottla only, in an upsertion of AlterUserScramCredentials: a restored credential, whose password is unknown. */
+export interface ScramKeys {
+  iterations: number
+  storedKey: Uint8Array
+  serverKey: Uint8Array
+  unknownTags?: UnknownTag[]
+}
+
+export const scramKeys: MessageCodec<ScramKeys> = {
+  name: 'ScramKeys',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readScramKeys,
+  write: writeScramKeys,
+  create: createScramKeys,
+}
+
+function readScramKeys(reader: Reader, version: number): ScramKeys {
+  checkVersion('ScramKeys', version, 0, 0)
+  const iterations = reader.int32()
+  const storedKey = reader.compactBytes()
+  const serverKey = reader.compactBytes()
+  const unknownTags = reader.unknownTags()
+  const value: ScramKeys = { iterations, storedKey, serverKey }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeScramKeys(writer: Writer, value: MessageInput<ScramKeys>, version: number): void {
+  checkVersion('ScramKeys', version, 0, 0)
+  const { iterations = 0, storedKey = NO_BYTES, serverKey = NO_BYTES, unknownTags } = value
+  writer.int32(iterations)
+  writer.compactBytes(storedKey)
+  writer.compactBytes(serverKey)
+  writer.unknownTags(unknownTags)
+}
+
+function createScramKeys(value: MessageInput<ScramKeys> = {}): ScramKeys {
+  const { iterations = 0, storedKey = NO_BYTES, serverKey = NO_BYTES, unknownTags } = value
+  const created: ScramKeys = { iterations, storedKey: joinBytes(storedKey), serverKey: joinBytes(serverKey) }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created
 }

@@ -15,7 +15,7 @@ import {
 } from './health-check.ts'
 import { watchInSyncReplicas } from './isr-watch.ts'
 import { OutageCheck } from './outage-check.ts'
-import { TEST_OBJECT } from './store-faults.ts'
+import { BROKER_OBJECT } from './store-faults.ts'
 
 /** The numbers of plain producers and consumers. If an application also runs, there are only `FEW` of each. */
 const PRODUCERS = 3
@@ -112,7 +112,7 @@ export class ClusterStory {
     const own = topics.filter(({ name }) => !name!.startsWith('__')).map(({ name }) => ({ name }))
     await this.#inspector.onAny((connection) => connection.send(deleteTopicsApi, { topics: own, timeoutMs: 4_000 }))
     await this.#stage.until(CLEANUP_MS, async () => {
-      const left = [...bucket.objects.keys()].filter((key) => !TEST_OBJECT.test(key))
+      const left = [...bucket.objects.keys()].filter((key) => !BROKER_OBJECT.test(key))
       return left.length === 0 ? undefined : `the store still has ${left.length} objects, such as ${left[0]}`
     })
   }

@@ -6,8 +6,8 @@ type StoreState = 'healthy' | 'flaky' | 'slow' | 'down'
 
 /** The objects with which a starting broker checks the store. They get no faults, because a failed check logs an error. */
 const CHECK_OBJECT = /ottla-check-/
-/** The objects with which brokers test the store. A broker reuses their keys, so a fault leaves at most one of each. */
-export const TEST_OBJECT = /ottla-(check|probe)-/
+/** The objects that belong to no topic: tests of the store, and the cluster snapshot. Brokers reuse their keys. */
+export const BROKER_OBJECT = /ottla-(check-|probe-|clusters\/)/
 const SEGMENT_OBJECT = /\d{20}-/
 
 /** Decides what happens to each request to the object store. */

@@ -4,7 +4,7 @@ import { batches } from '@ottla/protocol/record'
 import type { TieredLedger } from '../../checkers/tiered-ledger.ts'
 import { demand } from '../../checkers/violation.ts'
 import type { ClusterStage } from '../cluster/cluster-stage.ts'
-import { TEST_OBJECT } from '../cluster/store-faults.ts'
+import { BROKER_OBJECT } from '../cluster/store-faults.ts'
 import { localStartOn, readRemoteMetadata, recordsIn } from './stored-records.ts'
 
 const CHECK_INTERVAL_MS = 100
@@ -41,7 +41,7 @@ export class StoreWatch {
   /** Describes an object or a segment in the metadata that is still there. `mayStay` matches keys that do not count. */
   findRemains(mayStay: (key: string) => boolean): string | undefined {
     if (this.#bucket.pendingCount > 0) return 'requests to the store are in flight'
-    const left = [...this.#bucket.objects.keys()].filter((key) => !TEST_OBJECT.test(key) && !mayStay(key))
+    const left = [...this.#bucket.objects.keys()].filter((key) => !BROKER_OBJECT.test(key) && !mayStay(key))
     if (left.length > 0) return `the store still has ${left.length} objects, such as ${left[0]}`
     const listed = [...this.#readHistories()].find(([, states]) => !states.includes('delete-finished'))
     return listed && `the metadata still lists the segment ${listed[0]}: ${listed[1].join(', ')}`

@@ -1,0 +1,208 @@
+import { generateKeyPairSync } from 'node:crypto'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { startDiskBroker } from '@ottla/broker/testing'
+import { type Client, connect, succeeded } from '@ottla/client'
+import { once } from '@ottla/platform'
+import { SchemaRegistryServer } from '@ottla/schema-registry'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { runOttla } from '../testing/run-ottla.ts'
+
+const SETTINGS = {
+  listeners: 'MAIN://127.0.0.1:0,USERS://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+  'listener.security.protocol.map': 'MAIN:PLAINTEXT,USERS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+  'inter.broker.listener.name': 'MAIN',
+  'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+  'offsets.topic.num.partitions': '2',
+  'transaction.state.log.num.partitions': '1',
+  'group.initial.rebalance.delay.ms': '0',
+  'rlmm.config.remote.log.metadata.topic.num.partitions': '1',
+  'remote.log.manager.task.interval.ms': '100',
+  'remote.log.snapshot.interval.ms': '200',
+}
+const ANN = { mechanism: 'SCRAM-SHA-512', password: 'correct horse' } as const
+const SCHEMAS = ['{"type":"long","logicalType":"timestamp-millis"}', '"string"']
+const eventually = <T>(check: () => Promise<T>) => vi.waitFor(check, { timeout: 120_000, interval: 200 })
+
+function makeStore(protection: 'encrypted' | 'unencrypted' | 'none') {
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-restore-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const settings: Record<string, string> = {
+    'remote.log.storage.url': join(folder, 'cold'),
+    'remote.log.snapshot.unencrypted.secrets.enable': `${protection === 'unencrypted'}`,
+  }
+  if (protection === 'encrypted') {
+    for (const key of Object.values(generateKeyPairSync('rsa', { modulusLength: 2048 }))) {
+      writeFileSync(join(folder, key.type), key.export({ type: 'pkcs1', format: 'pem' }))
+      settings[`rsm.config.encryption.key.pairs.a.${key.type}.key.file`] = join(folder, key.type)
+    }
+    settings['rsm.config.encryption.enabled'] = 'true'
+    for (const name of ['pair.id', 'pairs']) settings[`rsm.config.encryption.key.${name}`] = 'a'
+  }
+  return settings
+}
+
+/** Starts a broker with a registry. All clusters have the same id, as when a deployment is recreated. */
+async function startCluster(store: Record<string, string>) {
+  const disk = await startDiskBroker({ settings: { ...SETTINGS, ...store }, clusterId: 'dGhyZWUtbm9kZXMtb2YtMQ' })
+  const client = await connect({ bootstrapServers: disk.bootstrap })
+  const listeners = [{ host: '127.0.0.1', port: 0 }]
+  const registry = await SchemaRegistryServer.start({ ...disk.platform, client, listeners })
+  const stop = once(async () => {
+    await registry.stop()
+    await client.close()
+    await disk.stop()
+  })
+  onTestFinished(stop)
+  const { id = '' } = await eventually(() => client.topic('__remote_log_metadata', { allowAutoTopicCreation: false }))
+  const snapshot = join(store['remote.log.storage.url']!, 'ottla-clusters', id)
+  const readParts = () => readdirSync(snapshot).map((name) => readFileSync(join(snapshot, name), 'latin1'))
+  const overrides = Object.entries(store).flatMap((entry) => ['--override', entry.join('=')])
+  const ottla = (...args: string[]) => runOttla(...args, '-b', disk.bootstrap)
+  return {
+    id,
+    client,
+    admin: client.admin,
+    snapshot,
+    stop,
+    ottla,
+    readParts,
+    restore: (...args: string[]) => ottla('tiered', 'restore-cluster', ...overrides, ...args),
+    async askRegistry(path: string, body?: object) {
+      const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
+      return (await fetch(`http://127.0.0.1:${registry.listeners[0]!.port}${path}`, body && post)).json()
+    },
+    async logIn(password: string) {
+      const bootstrapServers = `127.0.0.1:${disk.broker.listeners[1]!.port}`
+      const sasl = { ...ANN, username: 'ann', password }
+      await (await connect({ bootstrapServers, securityProtocol: 'SASL_PLAINTEXT', sasl })).close()
+    },
+    /** Waits for a snapshot that began after the call. */
+    async untilSaved() {
+      for (const _ of [1, 2]) {
+        const before = await eventually(async () => readParts())
+        await eventually(async () => expect(readParts().filter((part) => before.includes(part))).toEqual([]))
+      }
+    },
+  }
+}
+
+async function describeState({ admin }: Client) {
+  const resources = [
+    { type: 'broker', name: '' },
+    { type: 'topic', name: 'accounts' },
+    { type: 'group', name: 'billing' },
+  ] as const
+  return {
+    topics: (await admin.topics.list())
+      .filter(({ name }) => !name.startsWith('__'))
+      .map(({ name, partitions }) => `${name} ${partitions.length}`)
+      .sort(),
+    settings: await Promise.all(resources.map((resource) => admin.describeConfigs(resource))),
+    acls: new Set(await admin.acls.list()),
+    quotas: await admin.quotas.list(),
+  }
+}
+
+/** Fills a cluster and destroys it. Four of the five records in `orders-0` reach the store. */
+async function loseCluster(store: Record<string, string>) {
+  const old = await startCluster(store)
+  const { admin, client } = old
+  const configs = { 'remote.storage.enable': 'true', 'internal.segment.bytes': '1000' }
+  await admin.createTopic({ name: 'orders', partitions: 2, configs })
+  await admin.createTopic({ name: 'accounts', partitions: 3, configs: { 'cleanup.policy': 'compact' } })
+  for (let id = 0; id < 5; id++) await client.produce('orders', [{ partition: 0, value: `${id}`.repeat(600) }])
+  await admin.groups.commit('behind', [{ topic: 'orders', partition: 0, offset: 2 }])
+  await admin.groups.commit(
+    'billing',
+    ['orders', 'accounts'].map((topic) => ({ topic, partition: 0, offset: 5 })),
+  )
+  const set = (name: string, value: string) => [{ name, value, operation: 'set' as const }]
+  await admin.alterConfigs({ type: 'broker', name: '' }, set('message.max.bytes', '2000000'))
+  await admin.alterConfigs({ type: 'broker', name: '1' }, set('log.cleaner.threads', '2'))
+  await admin.alterConfigs({ type: 'group', name: 'billing' }, set('consumer.session.timeout.ms', '50000'))
+  const acl = { resourceType: 'topic', resourceName: 'ord', patternType: 'prefixed', operation: 'read' } as const
+  succeeded(
+    await admin.acls.create([
+      { ...acl, principal: 'User:*', permission: 'allow' },
+      { ...acl, principal: 'User:bo', permission: 'deny' },
+    ]),
+  )
+  succeeded(
+    await admin.quotas.alter([{ entity: { user: 'ann', 'client-id': null }, values: { request_percentage: 12.5 } }]),
+  )
+  succeeded(await admin.scramUsers.set([{ user: 'ann', ...ANN }]))
+  for (const [index, schema] of SCHEMAS.entries()) await old.askRegistry(`/subjects/s${index}/versions`, { schema })
+  await eventually(async () => {
+    expect(JSON.parse((await old.ottla('tiered', 'status', '-o', 'json')).out)).toMatchObject([{ remoteSegments: 4 }])
+  })
+  await old.untilSaved()
+  expect((await old.restore()).err).toContain('has no snapshot of another cluster')
+  const state = await describeState(client)
+  await old.stop()
+  return { ...old, state }
+}
+
+it.each(['encrypted', 'unencrypted', 'none'] as const)(
+  'restores a lost cluster; saved secrets: %s',
+  async (secrets) => {
+    const store = makeStore(secrets)
+    const old = await loseCluster(store)
+    expect(old.readParts().join().includes('storedKey')).toBe(secrets === 'unencrypted')
+    expect(old.readParts().join().includes('billing')).toBe(secrets !== 'encrypted')
+    const next = await startCluster(store)
+    await next.untilSaved()
+    expect((await next.restore('--dry-run')).out).toMatch(/orders +2 +segments +4/)
+    expect(await next.admin.acls.list()).toEqual([])
+
+    const { code, err } = await next.restore()
+    expect(code, err).toBe(0)
+    expect(err).toContain('not in the snapshot: the setting log.cleaner.threads of broker 1')
+    expect(await describeState(next.client)).toEqual(old.state)
+    expect(await next.admin.offsets('orders', 0)).toEqual({ earliest: 0, latest: 4 })
+    const offsetsOf = async (groupId: string) =>
+      Object.fromEntries((await next.admin.groups.committed(groupId)).map(({ topic, offset }) => [topic, offset]))
+    expect(await offsetsOf('behind')).toEqual({ orders: 2 })
+    expect(await offsetsOf('billing')).toEqual({ orders: 4, accounts: 0 })
+    await eventually(async () => expect(await next.askRegistry('/schemas/ids/2')).toMatchObject({ schema: SCHEMAS[1] }))
+    expect(await next.askRegistry('/subjects/new/versions', { schema: '"int"' })).toMatchObject({ id: 3 })
+    if (secrets === 'none') expect(err).toContain('not in the snapshot: the password of the user ann')
+    else await next.logIn(ANN.password)
+    await expect(next.logIn('new')).rejects.toThrow(/authentication/i)
+
+    await next.admin.groups.commit('behind', [{ topic: 'orders', partition: 0, offset: 3 }])
+    succeeded(await next.admin.scramUsers.set([{ user: 'ann', ...ANN, password: 'new' }]))
+    expect(await next.restore('--take-over')).toMatchObject({ code: 0 })
+    expect(await offsetsOf('behind')).toEqual({ orders: 3 })
+    await next.logIn('new')
+  },
+)
+
+it('reports an ambiguous, damaged or incomplete snapshot, and a cluster that is not empty', async () => {
+  const store = makeStore('none')
+  const old = await loseCluster(store)
+  await (await startCluster(store)).untilSaved()
+  const next = await startCluster(store)
+  expect((await next.restore()).err).toContain('choose a snapshot with --snapshot')
+  const expectFailure = async (message: string, ...args: string[]) =>
+    expect(await next.restore('--snapshot', old.id, ...args)).toMatchObject({
+      code: 1,
+      err: expect.stringContaining(message),
+    })
+  await expectFailure('needs 3 brokers', '--replication-factor', '3')
+  await next.admin.createTopic({ name: 'live', partitions: 1 })
+  await expectFailure('it has the topic live')
+  await next.admin.deleteTopics(['live'])
+  writeFileSync(join(old.snapshot, 'offsets-1'), ' ', { flag: 'a' })
+  await expectFailure('its checksum does not match')
+  rmSync(join(old.snapshot, 'offsets-1'))
+  await expectFailure('lacks the groups of __consumer_offsets-1')
+  expect(await next.admin.acls.list()).toEqual([])
+
+  await next.askRegistry('/subjects/early/versions', { schema: '"int"' })
+  await expectFailure('cannot restore the topic _schemas: it has other records', '--allow-gaps')
+  expect(await describeState(next.client)).toEqual(old.state)
+})

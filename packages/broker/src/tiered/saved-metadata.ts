@@ -1,0 +1,91 @@
+import { type BrokerConfig, describeBrokerDefaults } from '@ottla/broker-config'
+import { serviceTopicNamed } from '@ottla/client/service-topics'
+import {
+  BALANCER_STATE,
+  CONSUMER_OFFSETS,
+  ConfigResourceType,
+  configKey,
+  isReservedTopic,
+  type MetadataImage,
+  parseConfigKey,
+} from '@ottla/metadata'
+import { REMOTE_METADATA_TOPIC } from '@ottla/tiered-storage'
+import type { SavedMetadata, SavedTopic } from '@ottla/tiered-storage/recovery'
+
+export interface SavedScope {
+  readonly clusterId: string
+  readonly config: BrokerConfig
+  readonly includesSecrets: boolean
+}
+
+const { BROKER, GROUP, CLIENT_METRICS, TOPIC } = ConfigResourceType
+/** Throttles and drains describe the machines of this cluster, and not those of its successor. */
+const OF_THESE_BROKERS = /\.replication\.throttled\.|^balancer\.drain\.brokers$/
+
+/** The topics whose records belong in the snapshot. */
+export function findCopiedTopics({ config, includesSecrets }: SavedScope): string[] {
+  return config.remoteLogSnapshotTopics.filter((name) => includesSecrets || !serviceTopicNamed(name)?.hasSecrets)
+}
+
+/** Selects the metadata that a new cluster can take over, and names the rest. */
+export function describeCluster(image: MetadataImage, scope: SavedScope): SavedMetadata {
+  const { clusterId, config, includesSecrets } = scope
+  const omitted = new Set<string>()
+  const copied = findCopiedTopics(scope)
+  const configsAt = (key: string) =>
+    [...(image.configs.get(key) ?? [])].filter(([name]) => !OF_THESE_BROKERS.test(name))
+  const topics: SavedTopic[] = []
+  for (const { name, id, partitions } of image.topicsByName.values()) {
+    if (isReservedTopic(name, config) || name === REMOTE_METADATA_TOPIC) continue
+    const { replicas, removingReplicas } = partitions[0]!
+    topics.push({
+      name,
+      id,
+      partitions: partitions.length,
+      replicationFactor: replicas.length - removingReplicas.length,
+      configs: Object.fromEntries(configsAt(configKey(TOPIC, name))),
+      hasRecords: copied.includes(name),
+    })
+    if (config.remoteLogSnapshotTopics.includes(name) && !copied.includes(name)) omitted.add(`the secrets in ${name}`)
+  }
+  const settings: SavedMetadata['settings'][number][] = []
+  for (const key of image.configs.keys()) {
+    const { resourceType, resourceName: name } = parseConfigKey(key)
+    if (resourceType === TOPIC || key === BALANCER_STATE.key) continue
+    const configs = new Map(configsAt(key))
+    if (resourceType === BROKER) {
+      // A setting is saved only if DescribeConfigs would show its whole value.
+      const shown = new Map(describeBrokerDefaults(configs).map((setting) => [setting.name, setting.value]))
+      for (const [setting, value] of configs) {
+        if (name === '' && (includesSecrets || shown.get(setting) === value)) continue
+        configs.delete(setting)
+        omitted.add(`the setting ${setting} of ${name === '' ? 'all brokers' : `broker ${name}`}`)
+      }
+    }
+    const type = resourceType === GROUP ? 'group' : resourceType === CLIENT_METRICS ? 'client-metrics' : 'broker'
+    if (configs.size > 0) settings.push({ resource: { type, name }, configs: Object.fromEntries(configs) })
+  }
+  const users: SavedMetadata['users'][number][] = []
+  for (const { salt, storedKey, serverKey, ...user } of image.scramCredentials.values()) {
+    if (!includesSecrets) omitted.add(`the password of the user ${user.name}`)
+    else users.push({ ...user, salt: toBase64(salt), storedKey: toBase64(storedKey), serverKey: toBase64(serverKey) })
+  }
+  if (image.delegationTokens.size > 0) omitted.add('the delegation tokens')
+  return {
+    clusterId,
+    offsetsPartitions: image.topicsByName.get(CONSUMER_OFFSETS)?.partitions.length ?? 0,
+    topics,
+    settings,
+    acls: [...image.acls.values()],
+    quotas: Array.from(image.clientQuotas.values(), ({ entity, quotas }) => ({
+      entity: Object.fromEntries(entity.map(({ type, name }) => [type, name])),
+      values: Object.fromEntries(quotas),
+    })),
+    users,
+    omitted: [...omitted],
+  }
+}
+
+export function toBase64(bytes: Uint8Array): string {
+  return Buffer.from(bytes).toString('base64')
+}
