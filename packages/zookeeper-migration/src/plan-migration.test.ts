@@ -279,3 +279,9 @@ describe('the ZooKeeper client', () => {
     await expect(login.authenticate({ host: 'zk', port: 2181, send })).rejects.toThrow('did not prove')
   })
 })
+
+it('accepts the empty znode /migration that zookeeper-security-migration leaves', async () => {
+  const cluster = new RecordedCluster('3.6.0')
+  cluster.set('/migration', '')
+  expect(blockersOf(await cluster.run(() => planMigration(cluster.request())))).toEqual([])
+})

@@ -74,7 +74,8 @@ export async function readStoredCluster(source: Source): Promise<StoredCluster> 
 /** Reports the znodes that have no equivalent in KRaft. */
 async function reportLeftovers(source: Source): Promise<void> {
   const { znodes, findings } = source
-  if ((await znodes.read('/migration')) !== undefined) {
+  // zookeeper-security-migration creates this znode without content.
+  if ((await znodes.read('/migration'))?.text) {
     findings.obstacle(
       'znode /migration',
       "Kafka's own migration to KRaft has begun; finish it, or revert it and delete this znode",
