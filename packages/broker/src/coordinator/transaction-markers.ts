@@ -78,6 +78,7 @@ export class TransactionMarkers {
     const topic = image().topicsByName.get(name)
     if (topic === undefined) return partitions.map(() => 'UNKNOWN_TOPIC_OR_PARTITION')
     const { raisesEpoch, ...end } = marker
+    const exists = (partition: number) => topic.partitions[partition] !== undefined
     const results = await replicas.produce({
       acks: -1,
       timeoutMs: timeoutMs(),
@@ -85,13 +86,16 @@ export class TransactionMarkers {
       raisesEpoch,
       // Each partition needs its own marker batch, because appending a batch overwrites its base offset and leader
       // epoch.
-      partitions: partitions.map((partition) => ({
+      partitions: partitions.filter(exists).map((partition) => ({
         topicId: topic.id,
         partition,
         records: endTransactionBatch({ ...end, baseOffset: 0, partitionLeaderEpoch: 0, timestampMs: clock.now() }),
       })),
     })
-    return results.map(({ errorName }) => errorName)
+    let next = 0
+    return partitions.map((partition) =>
+      exists(partition) ? results[next++]!.errorName : 'UNKNOWN_TOPIC_OR_PARTITION',
+    )
   }
 }
 

@@ -9,6 +9,7 @@ import {
 } from '@ottla/broker-config'
 import { topicNameProblem } from '@ottla/controller'
 import { ConfigResourceType } from '@ottla/metadata'
+import { inTurns } from '@ottla/platform'
 import { asExtension, errorCodes, extensionIn, KafkaError } from '@ottla/protocol'
 import { type DescribeConfigsRequest, type DescribeConfigsResponse, describeConfigsApi } from '@ottla/protocol/messages'
 import { settingTime, settingTimeQuery } from '@ottla/protocol/records'
@@ -17,6 +18,7 @@ import { defineNodeHandler } from '../server/handler.ts'
 import { ResponseBudget } from '../server/message-limits.ts'
 import type { SettingTimes } from '../setting-times.ts'
 import { describeLoggers, isBrokerId } from './admin/broker-logger.ts'
+import { CHUNK_LENGTH } from './admin/map-in-chunks.ts'
 
 type Resource = DescribeConfigsRequest['resources'][number]
 type Result = DescribeConfigsResponse['results'][number]
@@ -35,11 +37,16 @@ export const handler = defineNodeHandler<DescribeConfigsRequest, DescribeConfigs
     const describe = (times?: SettingTimes) => {
       const budget = new ResponseBudget('settings')
       const entries = new Entries(request, context.apiVersion)
-      const results = request.resources.map((resource) => {
-        const described = result(resource, entries, context, times)
+      const results: Result[] = []
+      const add = (resource: Resource) => {
+        const described = KafkaError.withoutStacks(() => result(resource, entries, context, times))
         budget.spend(described.configs.length)
-        return described
-      })
+        results.push(described)
+      }
+      const { resources } = request
+      if (resources.length > CHUNK_LENGTH)
+        return inTurns(context.broker.clock, resources, add).then(() => ({ results }))
+      for (const resource of resources) add(resource)
       return { results }
     }
     const isTimed = extensionIn(settingTimeQuery, request, TAGS_MAX) !== undefined

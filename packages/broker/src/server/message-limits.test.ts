@@ -9,7 +9,7 @@ import {
 } from '@ottla/protocol'
 import * as messages from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
-import { beforeAll, describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it, vi } from 'vitest'
 import { RECORD_MS, ServedBroker } from '../testing/served-broker.ts'
 import { decodeBody, requestReader } from './message-limits.ts'
 
@@ -77,6 +77,22 @@ describe('responses', () => {
     const { results } = await served.send(messages.describeConfigsApi, { resources })
     expect(errorNameOf(results[0]!.errorCode)).toBe('POLICY_VIOLATION')
     expect(results[0]!.errorMessage).toContain('1000000 settings')
+  })
+
+  it('to a long DescribeConfigs are built in turns, so that other clients are served meanwhile', async () => {
+    const { clock } = served.simulated.node.platform
+    let nowMs = clock.monotonicMs()
+    // Simulated work takes no time, so each look at the clock stands for some.
+    const spies = [
+      vi.spyOn(clock, 'afterTurn'),
+      vi.spyOn(clock, 'monotonicMs').mockImplementation(() => (nowMs += 0.1)),
+    ]
+    const resources = times(2_000, (index) => ({ resourceType: 2, resourceName: `unknown-${index}` }))
+    const { results } = await served.send(messages.describeConfigsApi, { resources })
+    const turnCount = spies[0]!.mock.calls.length
+    for (const spy of spies) spy.mockRestore()
+    expect(results).toMatchObject(resources.map((resource) => ({ ...resource, errorCode: 3 })))
+    expect(turnCount).toBeGreaterThan(50)
   })
 
   it("do not mix up one topic's own settings with those that others inherit", async () => {
