@@ -1,5 +1,5 @@
 import { type Clock, endsWithin, type Logger, type Random, type Timer } from '@ottla/platform'
-import type { StreamFactory } from '@ottla/platform/node'
+import type { StreamFactory, TextServer } from '@ottla/platform/node'
 import { type ApiSpec, KafkaError, type MessageInput, type Uuid } from '@ottla/protocol'
 import type { SaslOptions } from '@ottla/security'
 import { Admin } from './admin/admin.ts'
@@ -22,9 +22,10 @@ import { Consumer } from './consumer/consumer.ts'
 import type { ConsumerOptions } from './consumer/consumer-parts.ts'
 import { PartitionReader, type ReadOptions, readOptionNames } from './consumer/partition-reader.ts'
 import type { RecordOf, TopicSelection } from './consumer/topics.ts'
-import { ClientError } from './errors.ts'
+import { ClientError, describeError } from './errors.ts'
 import type { ClusterMetadata, TopicMetadata } from './metadata.ts'
 import type { ClientMetric } from './metrics/client-metrics.ts'
+import type { PrometheusOptions } from './metrics/metrics-server.ts'
 import { formatPrometheus } from './metrics/prometheus.ts'
 import type { OwnCodecs } from './own-codecs.ts'
 import type { ProduceOptions, RecordToProduce } from './producer/produce.ts'
@@ -118,6 +119,7 @@ export class Client implements Router {
   readonly #consumers = new Set<{ close(options: ConsumerCloseOptions): Promise<void> }>()
   readonly #simpleProducers: SimpleProducers
   readonly #telemetry: Telemetry | undefined
+  #metricsServer: TextServer | undefined
   #isClosing = false
   #areProducersClosed = false
 
@@ -191,6 +193,17 @@ export class Client implements Router {
     return formatPrometheus('kafka', this.metrics())
   }
 
+  /** The port of the server that the `prometheus` option of `connect` has started. */
+  get prometheusPort(): number | undefined {
+    return this.#metricsServer?.port
+  }
+
+  /** @internal Starts measuring, and serves the metrics until the client closes. */
+  async serveMetrics(options: PrometheusOptions): Promise<void> {
+    this.cluster.measure()
+    this.#metricsServer = await (await import('./metrics/metrics-server.ts')).startMetricsServer(this, options)
+  }
+
   /**
    * A readiness check: whether the client is open and a broker responds within `timeoutMs`. It does not retry, and logs
    * the reason for a failure instead of rejecting.
@@ -258,7 +271,7 @@ export class Client implements Router {
     const known = options.fresh ? undefined : this.metadata.topic(name)
     if (known !== undefined) return known
     const [topic] = await this.metadata.refresh(await this.anyConnection(), [name], options)
-    if (topic === undefined) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', name)
+    if (topic === undefined) throw describeError('UNKNOWN_TOPIC_OR_PARTITION', name)
     return topic
   }
 
@@ -267,8 +280,8 @@ export class Client implements Router {
     const find = (metadata: TopicMetadata) => metadata.partitions.find((one) => one.partition === partition)
     let found = find(await this.topic(topic))
     if (found === undefined || found.leader < 0) found = find(await this.topic(topic, { fresh: true }))
-    if (found === undefined) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `${topic}-${partition}`)
-    if (found.leader < 0) throw new KafkaError('LEADER_NOT_AVAILABLE', `${topic}-${partition}`)
+    if (found === undefined) throw describeError('UNKNOWN_TOPIC_OR_PARTITION', `${topic}-${partition}`)
+    if (found.leader < 0) throw describeError('LEADER_NOT_AVAILABLE', `${topic}-${partition}`)
     return this.cluster.connection(found.leader, purpose ?? 'control')
   }
 
@@ -377,6 +390,7 @@ export class Client implements Router {
     )
     void this.#closeProducers()
     for (const producer of [this.#simpleProducers, ...this.#producers]) producer.giveUp(error)
+    this.#metricsServer?.close()
     await this.cluster.close()
   }
 
@@ -384,6 +398,7 @@ export class Client implements Router {
     this.#isClosing = true
     await Promise.all([...this.#consumers].map((consumer) => consumer.close(options)))
     await this.#closeProducers()
+    this.#metricsServer?.close()
     await this.#telemetry?.close()
     await this.cluster.close()
   }
@@ -415,7 +430,12 @@ export class Client implements Router {
  * await client.close()
  * ```
  */
-export async function connect(options: ClientOptions): Promise<Client> {
+export async function connect(
+  options: ClientOptions & {
+    /** Serves `/metrics` for Prometheus and `/ready` for a readiness probe. */
+    readonly prometheus?: PrometheusOptions | undefined
+  },
+): Promise<Client> {
   if (typeof options !== 'object' || options === null || Array.isArray(options)) {
     throw new ClientError('invalid-config', "connect takes an object: connect({ bootstrapServers: 'host:port' })")
   }
@@ -424,13 +444,15 @@ export async function connect(options: ClientOptions): Promise<Client> {
     throw new ClientError('invalid-config', `waitForBrokerMs=${waitForBrokerMs}: expected a number of at least 0`)
   }
   const platform = options.platform ?? (await realPlatform(options))
+  const { prometheus, ...others } = options
   const client = new Client({
-    ...options,
+    ...others,
     platform,
     logger: options.logger ?? (options.platform === undefined ? await defaultLogger(platform.clock) : undefined),
     openTelemetry: options.openTelemetry ?? loadOpenTelemetry(),
   })
   try {
+    if (prometheus !== undefined) await client.serveMetrics(prometheus)
     if (waitForBrokerMs > 0) await waitForBroker(client, waitForBrokerMs)
     else await client.metadata.refresh(await client.anyConnection(), [])
     return client

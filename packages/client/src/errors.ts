@@ -100,8 +100,17 @@ export function abortReason(signal: AbortSignal): unknown {
   return signal.reason ?? new DOMException('This operation was aborted', 'AbortError')
 }
 
-/** Returns the error for a response's code, with a message that names the subject and the problem. */
-export function describeCode(errorCode: number, subject: string): KafkaError | undefined {
+/** Returns the error for a response's code, with the broker's message, or else one that names the subject and the problem. */
+export function describeCode(
+  errorCode: number,
+  subject: string,
+  brokerMessage?: string | null,
+): KafkaError | undefined {
   const error = KafkaError.fromCode(errorCode)
-  return error && new KafkaError(error.errorName, `${subject}: ${error.message}`)
+  return error && new KafkaError(error.errorName, brokerMessage || `${subject}: ${error.message}`)
+}
+
+/** Returns an error whose message names the subject and the problem. */
+export function describeError(errorName: ErrorName, subject: string): KafkaError {
+  return new KafkaError(errorName, `${subject}: ${new KafkaError(errorName).message}`)
 }

@@ -2,6 +2,7 @@ import type { Clock } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { type MetadataResponse, metadataApi } from '@ottla/protocol/messages'
 import type { Connection } from './connection/connection.ts'
+import { describeCode } from './errors.ts'
 import { type Broker, MetadataSnapshot, type TopicMetadata } from './metadata-snapshot.ts'
 
 export type { Broker, PartitionMetadata, TopicMetadata } from './metadata-snapshot.ts'
@@ -102,7 +103,7 @@ export class ClusterMetadata {
     const found: TopicMetadata[] = []
     for (const { name, errorCode } of response.topics) {
       if (name === null) continue
-      const error = KafkaError.fromCode(errorCode, name)
+      const error = describeCode(errorCode, name)
       const topic = this.#snapshot.topic(name)
       if (error !== undefined && topics !== null) throw error
       if (error === undefined && topic !== undefined) found.push(topic)

@@ -84,7 +84,7 @@ export class ClusterAdmin {
   unregisterBroker(brokerId: number): Promise<void> {
     return this.#router.retrying(async () => {
       const response = await this.#router.send(unregisterBrokerApi, { brokerId })
-      throwIfFailed(response.errorCode, response.errorMessage ?? `broker ${brokerId}`)
+      throwIfFailed(response.errorCode, response.errorMessage, `broker ${brokerId}`)
     })
   }
 }

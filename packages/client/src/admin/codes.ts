@@ -15,6 +15,8 @@ export class Codes<Word extends string> {
   /** Returns the code of a name. Throws a `RangeError` for an invalid name and for `unknown`, which cannot be sent. */
   codeOf(word: Word | 'unknown'): number {
     const code = this.#codes[word as Word]
+    if (word === undefined)
+      throw new RangeError(`a required field is missing: expected one of ${this.words.join(', ')}`)
     if (code === undefined) throw new RangeError(`${word} is not one of ${Object.keys(this.#codes).join(', ')}`)
     return code
   }

@@ -1,4 +1,4 @@
-import { asExtension, extensionIn, KafkaError } from '@ottla/protocol'
+import { asExtension, extensionIn } from '@ottla/protocol'
 import {
   createTopicsApi,
   type DescribeConfigsResponse,
@@ -8,6 +8,7 @@ import {
 } from '@ottla/protocol/messages'
 import { settingTime, settingTimeQuery } from '@ottla/protocol/records'
 import { ConnectionError } from '../connection/connection-error.ts'
+import { describeCode } from '../errors.ts'
 import type { Router } from '../routing.ts'
 import { askEach, type Place } from './ask-each.ts'
 import { Codes, type WordOf } from './codes.ts'
@@ -167,7 +168,7 @@ export class ConfigAdmin {
         timeoutMs: CHECK_TIMEOUT_MS,
       })
       const { errorCode, errorMessage, topicConfigErrorCode, configs } = response.topics[0]!
-      throwIfFailed(errorCode || topicConfigErrorCode, errorMessage ?? `topic ${name}`)
+      throwIfFailed(errorCode || topicConfigErrorCode, errorMessage, `topic ${name}`)
       return (configs ?? []).map(({ name, value, readOnly: isReadOnly, isSensitive, configSource }) => {
         return { name, value, isReadOnly, isSensitive, source: sources.wordOf(configSource), synonyms: [] }
       })
@@ -253,7 +254,7 @@ function errorOf(
   resource: ConfigResource,
 ) {
   // Brokers send an empty message for an unknown topic.
-  return KafkaError.fromCode(result.errorCode, result.errorMessage || `${resource.type} ${resource.name}`)
+  return describeCode(result.errorCode, `${resource.type} ${resource.name}`, result.errorMessage)
 }
 
 function settingOf(entry: DescribeConfigsResponse['results'][number]['configs'][number]): ConfigSetting {

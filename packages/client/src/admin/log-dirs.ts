@@ -1,7 +1,8 @@
-import { asExtension, extensionIn, KafkaError } from '@ottla/protocol'
+import { asExtension, extensionIn, type KafkaError } from '@ottla/protocol'
 import { alterReplicaLogDirsApi, type DescribeLogDirsResponse, describeLogDirsApi } from '@ottla/protocol/messages'
 import { tieringQuery, tieringReport, writeFailureReport } from '@ottla/protocol/records'
 import { byTopic, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
+import { describeCode } from '../errors.ts'
 import type { Router } from '../routing.ts'
 import { askEach } from './ask-each.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
@@ -144,7 +145,7 @@ function directoryOf(result: DescribeLogDirsResponse['results'][number]): LogDir
     ...(failure && { writeFailure: failure.message }),
     path: logDir,
     isCordoned,
-    error: KafkaError.fromCode(result.errorCode, logDir),
+    error: describeCode(result.errorCode, logDir),
     totalBytes: totalBytes < 0 ? undefined : totalBytes,
     usableBytes: usableBytes < 0 ? undefined : usableBytes,
     replicas: result.topics.flatMap(({ name: topic, partitions }) =>

@@ -1,5 +1,6 @@
-import { KafkaError } from '@ottla/protocol'
+import type { KafkaError } from '@ottla/protocol'
 import { placeOf, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
+import { describeCode } from '../errors.ts'
 
 interface PartitionResult {
   readonly errorCode: number
@@ -17,7 +18,7 @@ export function byPartition<Topic, Result>(
 
 /** Returns the error in a partition's result, if any. */
 export function errorAt({ topic, partition }: TopicPartition, result: PartitionResult): KafkaError | undefined {
-  return KafkaError.fromCode(result.errorCode, result.errorMessage ?? `${topic}-${partition}`)
+  return describeCode(result.errorCode, `${topic}-${partition}`, result.errorMessage)
 }
 
 /** Copies only the `topic` and `partition` fields of an object. */

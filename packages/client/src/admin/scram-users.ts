@@ -1,6 +1,6 @@
-import { KafkaError } from '@ottla/protocol'
 import { alterUserScramCredentialsApi, describeUserScramCredentialsApi } from '@ottla/protocol/messages'
 import { type ScramName, saltPassword } from '@ottla/security'
+import { describeCode } from '../errors.ts'
 import type { Router } from '../routing.ts'
 import { askEach, atAny, atController } from './ask-each.ts'
 import { Codes } from './codes.ts'
@@ -54,7 +54,7 @@ export class ScramUserAdmin {
         })
         throwIfFailed(response.errorCode, response.errorMessage)
         const described = response.results.map(({ user, errorCode, errorMessage, credentialInfos }): Described => {
-          const error = KafkaError.fromCode(errorCode, errorMessage ?? user)
+          const error = describeCode(errorCode, user, errorMessage)
           const credentials = credentialInfos.map(({ mechanism, iterations }) => ({
             mechanism: mechanisms.wordOf(mechanism),
             iterations,
@@ -107,7 +107,7 @@ export class ScramUserAdmin {
             const byUser = indexBy(response.results, ({ user }) => user)
             return chosen.map(({ name }) => {
               const result = byUser.get(name)
-              return result && (KafkaError.fromCode(result.errorCode, result.errorMessage ?? name) ?? {})
+              return result && (describeCode(result.errorCode, name, result.errorMessage) ?? {})
             })
           },
         ),

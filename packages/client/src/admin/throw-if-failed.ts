@@ -1,9 +1,11 @@
 import { KafkaError } from '@ottla/protocol'
+import { describeCode } from '../errors.ts'
 
-/**
- * Throws the `KafkaError` for a non-zero error code. `detail` is the affected resource or the broker's error message.
- */
-export function throwIfFailed(errorCode: number, detail?: string | null): void {
-  const error = KafkaError.fromCode(errorCode, detail ?? undefined)
+/** Throws the `KafkaError` for a non-zero error code. Without a message from the broker, it names the subject and the problem. */
+export function throwIfFailed(errorCode: number, brokerMessage?: string | null, subject?: string): void {
+  const error =
+    subject === undefined
+      ? KafkaError.fromCode(errorCode, brokerMessage || undefined)
+      : describeCode(errorCode, subject, brokerMessage)
   if (error !== undefined) throw error
 }

@@ -1,6 +1,7 @@
-import { KafkaError, type Uuid, ZERO_UUID } from '@ottla/protocol'
+import { type KafkaError, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import { type DescribeTopicPartitionsResponse, describeTopicPartitionsApi, metadataApi } from '@ottla/protocol/messages'
 import type { Connection } from '../connection/connection.ts'
+import { describeCode, describeError } from '../errors.ts'
 import type { Router } from '../routing.ts'
 import { askEach, atAny } from './ask-each.ts'
 import { type Operation, operationsIn } from './authorized-operations.ts'
@@ -86,7 +87,7 @@ async function byPages(connection: Connection, names: readonly string[]): Promis
       const name = topic.name ?? ''
       const before = found.get(name)
       const partitions = before === undefined || before instanceof Error ? [] : before.partitions
-      found.set(name, KafkaError.fromCode(topic.errorCode, name) ?? pagedTopic(topic, partitions))
+      found.set(name, describeCode(topic.errorCode, name) ?? pagedTopic(topic, partitions))
     }
     cursor = page.nextCursor
   } while (cursor !== null)
@@ -142,11 +143,11 @@ async function atOnce(
         authorizedOperations: operationsIn(topic.topicAuthorizedOperations),
         partitions: partitions.sort((left, right) => left.partition - right.partition),
       }
-      return [name, KafkaError.fromCode(topic.errorCode, name) ?? description]
+      return [name, describeCode(topic.errorCode, name) ?? description]
     }),
   )
 }
 
 function unknownTopic(name: string): KafkaError {
-  return new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', name)
+  return describeError('UNKNOWN_TOPIC_OR_PARTITION', name)
 }

@@ -1,4 +1,4 @@
-import { KafkaError, type Uuid, ZERO_UUID } from '@ottla/protocol'
+import { type Uuid, ZERO_UUID } from '@ottla/protocol'
 import {
   type CreateTopicsResponse,
   createPartitionsApi,
@@ -8,7 +8,7 @@ import {
 } from '@ottla/protocol/messages'
 import { describeMisspeltOptions, warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { byTopic, placeOf, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
-import { ClientError } from '../errors.ts'
+import { ClientError, describeCode } from '../errors.ts'
 import type { TopicMetadata } from '../metadata.ts'
 import type { Router } from '../routing.ts'
 import { askEach, atController, atLeaders } from './ask-each.ts'
@@ -134,7 +134,7 @@ export class TopicAdmin {
         const results = new Map(response.topics.map((result) => [result.name, result]))
         return asked.map(({ name }) => {
           const result = results.get(name)
-          return result && (KafkaError.fromCode(result.errorCode, result.errorMessage ?? name) ?? createdOf(result))
+          return result && (describeCode(result.errorCode, name, result.errorMessage) ?? createdOf(result))
         })
       },
     })
@@ -161,8 +161,8 @@ export class TopicAdmin {
         return asked.map((topic) => {
           const [name, id] = typeof topic === 'string' ? [topic] : [undefined, topic.id]
           const result = id === undefined ? byName.get(name ?? null) : byId.get(id)
-          const detail = result?.errorMessage ?? name ?? `topic id ${id}`
-          return result && (KafkaError.fromCode(result.errorCode, detail) ?? {})
+          const subject = name ?? `topic id ${id}`
+          return result && (describeCode(result.errorCode, subject, result.errorMessage) ?? {})
         })
       },
     })
@@ -194,7 +194,7 @@ export class TopicAdmin {
         const results = new Map(response.results.map((result) => [result.name, result]))
         return asked.map(({ topic }) => {
           const result = results.get(topic)
-          return result && (KafkaError.fromCode(result.errorCode, result.errorMessage ?? topic) ?? {})
+          return result && (describeCode(result.errorCode, topic, result.errorMessage) ?? {})
         })
       },
     })
@@ -223,7 +223,7 @@ export class TopicAdmin {
         )
         return asked.map((one) => {
           const result = results.get(placeOf(one))
-          const error = KafkaError.fromCode(result?.errorCode ?? 0, `${one.topic}-${one.partition}`)
+          const error = describeCode(result?.errorCode ?? 0, `${one.topic}-${one.partition}`)
           return result && (error ?? { earliest: result.lowWatermark })
         })
       },

@@ -7,6 +7,7 @@ import {
   writeTxnMarkersApi,
 } from '@ottla/protocol/messages'
 import { coordinatorOf } from '../coordinator.ts'
+import { describeCode } from '../errors.ts'
 import { retryingAtLeader } from '../retry.ts'
 import type { Router } from '../routing.ts'
 import { askEach, atCoordinators } from './ask-each.ts'
@@ -88,7 +89,7 @@ export class TransactionAdmin {
           ...(durationMs !== undefined && { durationFilter: durationMs }),
           ...(pattern !== undefined && { transactionalIdPattern: pattern }),
         })
-        throwIfFailed(response.errorCode, `transactions of broker ${brokerId}`)
+        throwIfFailed(response.errorCode, null, `transactions of broker ${brokerId}`)
         return response.transactionStates.map(({ transactionalId, producerId, transactionState: state }) => ({
           transactionalId,
           coordinatorId: brokerId,
@@ -106,7 +107,7 @@ export class TransactionAdmin {
       const { brokerId, connection } = await coordinatorOf(this.#router, 'transaction', transactionalId)
       const response = await connection.send(describeTransactionsApi, { transactionalIds: [transactionalId] })
       const [found] = response.transactionStates
-      throwIfFailed(found?.errorCode ?? -1, `transactional id ${transactionalId}`)
+      throwIfFailed(found?.errorCode ?? -1, null, `transactional id ${transactionalId}`)
       const { producerId, producerEpoch, transactionState: state, transactionTimeoutMs, topics } = found!
       const startMs = found!.transactionStartTimeMs
       return {
@@ -132,7 +133,7 @@ export class TransactionAdmin {
         topics: [{ name: topic, partitionIndexes: [partition] }],
       })
       const found = response.topics[0]?.partitions[0]
-      throwIfFailed(found?.errorCode ?? -1, found?.errorMessage ?? `${topic}-${partition}`)
+      throwIfFailed(found?.errorCode ?? -1, found?.errorMessage, `${topic}-${partition}`)
       return found!.activeProducers.map((one) => ({
         producerId: one.producerId,
         producerEpoch: one.producerEpoch,
@@ -170,7 +171,7 @@ export class TransactionAdmin {
       }
       const response = await connection.send(writeTxnMarkersApi, { markers: [marker] })
       const found = response.markers[0]?.topics[0]?.partitions[0]
-      throwIfFailed(found?.errorCode ?? -1, `marker for producer ${producerId} in ${topic}-${partition}`)
+      throwIfFailed(found?.errorCode ?? -1, null, `marker for producer ${producerId} in ${topic}-${partition}`)
     })
   }
 
@@ -192,7 +193,7 @@ export class TransactionAdmin {
               // No transaction is started, so the timeout does not matter.
               const request = { transactionalId, transactionTimeoutMs: 1 }
               const { errorCode, producerId, producerEpoch } = await connection.send(initProducerIdApi, request)
-              const error = KafkaError.fromCode(errorCode, `transactional id ${transactionalId}`)
+              const error = describeCode(errorCode, `transactional id ${transactionalId}`)
               return error ?? { producerId, producerEpoch }
             }),
           ),

@@ -158,7 +158,7 @@ export class Assignment implements AssignmentOwner {
   /** Marks a delivered record or batch as processed. */
   finish({ progress, offset, partition }: Taken<unknown>): void {
     progress.finish(offset)
-    if (this.#waiting.size > 0 && partition.progress.activeCount === 0) this.#wake()
+    if (this.#waiting.size > 0 && !partition.isProcessing) this.#wake()
   }
 
   /**
@@ -167,6 +167,7 @@ export class Assignment implements AssignmentOwner {
    */
   giveBack({ progress, partition }: Taken<unknown>): void {
     partition.isBusy = false
+    partition.superseded = []
     if (partition.progress === progress) partition.moveTo(partition.handledOffset)
     this.#options.fetcher.pump()
     this.#wake()
@@ -175,7 +176,7 @@ export class Assignment implements AssignmentOwner {
   /** Records that the application stopped working on a record or batch without finishing it. */
   abandon({ progress, partition }: Taken<unknown>): void {
     progress.abandon()
-    if (this.#waiting.size > 0 && partition.progress.activeCount === 0) this.#wake()
+    if (this.#waiting.size > 0 && !partition.isProcessing) this.#wake()
   }
 
   /** Waits until no record is being processed. */
@@ -185,7 +186,7 @@ export class Assignment implements AssignmentOwner {
 
   /** Waits until no record of these partitions is being processed, or until they are lost. */
   async #finished(partitions: readonly AssignedPartition[]): Promise<void> {
-    while (partitions.some(({ progress }) => progress.activeCount > 0)) {
+    while (partitions.some(({ isProcessing }) => isProcessing)) {
       await new Promise<void>((resolve) => {
         this.#waiting.add(resolve)
       })

@@ -221,7 +221,10 @@ export function consumerParts<K, V>(
       throw new ClientError('invalid-argument', 'there are no topics to subscribe to')
     }
     if (membership === undefined && assignment.partitions.length > 0) {
-      throw new ClientError('invalid-state', 'partitions are assigned by hand: assign none before subscribing')
+      throw new ClientError(
+        'invalid-state',
+        'cannot subscribe while partitions are assigned manually: call assign([]) first',
+      )
     }
     deserializers = new Map([...deserializers, ...selection.deserializers])
     decoders.clear()

@@ -11,11 +11,12 @@ import type { ConsumedBatch } from './consumed-batch.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
 import { type ConsumerOptions, type ConsumerParts, consumerParts } from './consumer-parts.ts'
 import type { RetryTopic, SendRecord } from './failed-records.ts'
+import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import type { MaybeTaken, Taken } from './fetch/record-source.ts'
 import { measuredConsumer } from './measured-consumer.ts'
 import { type Committer, fetchGroupOffsets } from './offsets/group-offsets.ts'
 import { EARLIEST, LATEST, listOffsets } from './offsets/list-offsets.ts'
-import { findNextOffset } from './offsets/next-offset.ts'
+import { findNextOffset, findOffsetByKey } from './offsets/next-offset.ts'
 import { placeOf, type TopicPartition } from './offsets/topic-partition.ts'
 import type { StartPosition } from './partition-reader.ts'
 import type { PauseOptions } from './pauses.ts'
@@ -85,6 +86,8 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   #handlersSince: (() => number | undefined) | undefined
   /** The records or batches that the handlers of `run` are processing, with their start times. */
   #active: ReadonlyMap<Taken<unknown>, number> | undefined
+  /** During a concurrent `run` by key, the records that their handlers have passed to `commit`. */
+  #committedByKey: WeakSet<Taken<unknown>> | undefined
   #reader: object | undefined
   #isStarted = false
   #hasFailed = false
@@ -152,8 +155,14 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       } catch {
         // Deliver the records before the undecodable one. The position stays at that record, so a later poll throws.
       }
-      this.#deliver(taken)
-      const records = taken.map(({ item }) => item)
+      // A seek, a pause or a rebalance may have happened while an asynchronous deserializer ran.
+      const current = taken.filter((one) => {
+        const isCurrent = one.progress === one.partition.progress && !one.partition.isPaused
+        if (!isCurrent) this.#parts.assignment.giveBack(one)
+        return isCurrent
+      })
+      this.#deliver(current)
+      const records = current.map(({ item }) => item)
       const traced = this.#tracedReader
       traced?.tracing.polled(records.map(tracedRecords), sinceMs, traced.groupId)
       return records
@@ -195,6 +204,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     const reader = {}
     this.#beginReading(reader)
     try {
+      if (options.by === 'key' && (options.concurrency ?? 1) > 1) this.#committedByKey = new WeakSet()
       const traced = options.isTraced === false ? undefined : this.#tracedReader
       await runHandlers(traced === undefined ? options : tracedHandlers(options, traced), {
         start: () => this.#requestMore(),
@@ -221,6 +231,8 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
         deadLetterUndecodable: (topic) => this.#parts.deadLetterUndecodable(topic),
         check: (sinceMs, describe) => this.#blocks.check(sinceMs, this.#cluster.clock.monotonicMs(), describe),
         clock: this.#cluster.clock,
+        logger: this.#cluster.logger,
+        handlingMsMax: this.#parts.group && this.#parts.membership() && this.#parts.config.maxPollIntervalMs,
         turn: () => this.#waiter.turn(),
         send: this.#owner.send,
         readAlso: (topics) => this.#parts.readAlso(topics),
@@ -228,6 +240,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     } finally {
       this.#handlersSince = undefined
       this.#active = undefined
+      this.#committedByKey = undefined
       this.#parts.deadLetterUndecodable(undefined)
       if (this.#reader === reader) this.#reader = undefined
     }
@@ -282,7 +295,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       if (!Number.isSafeInteger(position) || position < 0) {
         throw new ClientError('invalid-argument', `${position} is not an offset: expected an integer of at least 0`)
       }
-      assigned.moveTo(position)
+      assigned.seek(position)
     } else {
       // Abandon this seek only if the partition's position was moved again during the offset lookup. Such a move
       // replaces the `progress` object. The `version` counter cannot be used for this check, because it also changes
@@ -290,7 +303,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       const { progress } = assigned
       const offset = await this.#withinApiTimeout('seek', this.#offsetAt(partition, position))
       if (assigned.progress !== progress) return
-      assigned.moveTo(offset)
+      assigned.seek(offset)
     }
     fetcher.pump()
     this.#waiter.wake()
@@ -393,8 +406,24 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   resolveOffsets(offsets: readonly OffsetToSend[]): OffsetToSend[] {
     return offsets.map((given) => {
       const { timestampMs, ...rest } = given
-      return { ...rest, offset: findNextOffset(given, this.#current, this.#parts.assignment.get(given).position) }
+      return { ...rest, offset: this.#resolveOffset(given, this.#parts.assignment.get(given), new WeakSet()) }
     })
+  }
+
+  /** During a `run` by key, adds the record to `finished`, and does not pass any other unfinished record. */
+  #resolveOffset(given: OffsetToSend, partition: AssignedPartition | undefined, finished?: WeakSet<object>): number {
+    const current = this.#current
+    const next = findNextOffset(given, current, partition?.position)
+    if (this.#committedByKey === undefined || given.timestampMs === undefined) return next
+    if (partition?.position === undefined) {
+      throw new ClientError('invalid-state', `cannot commit: the consumer has lost ${given.topic}-${given.partition}`)
+    }
+    const own = current.find((taken) => taken.partition === partition && taken.offset === next - 1)
+    if (own !== undefined) finished?.add(own)
+    const declared = current.filter((taken) => finished?.has(taken))
+    const offset = findOffsetByKey(partition, declared)
+    // An application that commits after its handler has returned may still be working on later records.
+    return own === undefined ? Math.min(next, offset) : offset
   }
 
   /**
@@ -414,8 +443,14 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     const committing = committer.commit(
       list.map((given) => {
         const { topic, partition, metadata = '' } = given
-        const position = assignment.has(given) ? assignment.get(given).position : undefined
-        return { topic, partition, offset: findNextOffset(given, this.#current, position), leaderEpoch: -1, metadata }
+        const assigned = assignment.has(given) ? assignment.get(given) : undefined
+        return {
+          topic,
+          partition,
+          offset: this.#resolveOffset(given, assigned, this.#committedByKey),
+          leaderEpoch: -1,
+          metadata,
+        }
       }),
     )
     await this.#withinApiTimeout('commit', committing)
@@ -547,7 +582,10 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   #beginReading(reader: object): void {
     if (this.#closing !== undefined) throw new ClientError('closed', 'the consumer was closed')
     if (this.#reader !== undefined) {
-      throw new ClientError('invalid-state', 'another loop, poll or run of this consumer is going on')
+      throw new ClientError(
+        'invalid-state',
+        'another loop, poll or run of this consumer is active: end it first, or create a second consumer',
+      )
     }
     if (!this.#parts.hasInput()) {
       throw new ClientError(

@@ -1,7 +1,8 @@
-import { backoffAfter, type Clock } from '@ottla/platform'
+import { backoffAfter, type Clock, type Logger } from '@ottla/platform'
+import { KafkaError } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { rejectUnknownOptions } from '../config/unknown-options.ts'
-import { ClientError } from '../errors.ts'
+import { ClientError, isRetriableError } from '../errors.ts'
 import type { ConsumedRecord, RecordBytes } from './consumed-record.ts'
 import { headerAsString } from './record-strings.ts'
 
@@ -57,16 +58,35 @@ const CLOCK_SKEW_MS = 60_000
 /** The maximum length of the error header. */
 const ERROR_CHARACTERS_MAX = 1_000
 const BACKOFF_MS = 100
+const RESEND_MS = 1_000
+/** The part of `max.poll.interval.ms` that a record's attempts may use. The rest is for forwarding it. */
+const ATTEMPTS_SHARE = 0.8
 const encoder = new TextEncoder()
+
+interface FailedRecordsOptions {
+  readonly clock: Clock
+  readonly send: SendRecord | undefined
+  readonly logger?: Logger | undefined
+  readonly handlingMsMax?: number | undefined
+}
+
+/** The state of the `run` that is handling a record. */
+interface RunState {
+  readonly isLost: () => boolean
+  readonly hasRunFailed: () => boolean
+  readonly isEnding: () => boolean
+}
 
 /** Retries failed handlers, and forwards records that still fail to retry or dead letter topics. */
 export class FailedRecords {
   readonly #policy: FailurePolicy
   readonly #clock: Clock
   readonly #send: SendRecord
+  readonly #logger: Logger | undefined
+  readonly #attemptsMsMax: number
 
   /** Throws a `ClientError` if the policy is invalid. */
-  constructor(policy: FailurePolicy, options: { readonly clock: Clock; readonly send: SendRecord | undefined }) {
+  constructor(policy: FailurePolicy, options: FailedRecordsOptions) {
     const { attempts = 1, retryTopics = [], deadLetterTopic } = policy
     rejectUnknownOptions('onFailure', policy, ['attempts', 'backoffMs', 'retryTopics', 'deadLetterTopic'])
     for (const retryTopic of retryTopics) {
@@ -89,6 +109,9 @@ export class FailedRecords {
     }
     this.#policy = policy
     this.#clock = options.clock
+    this.#logger = options.logger
+    const limitMs = deadLetterTopic === undefined ? undefined : options.handlingMsMax
+    this.#attemptsMsMax = (limitMs ?? Number.POSITIVE_INFINITY) * ATTEMPTS_SHARE
     this.#send =
       options.send ??
       (() => {
@@ -120,20 +143,30 @@ export class FailedRecords {
     record: ConsumedRecord<unknown, unknown>,
     bytes: RecordBytes,
     call: () => unknown,
-    state: { readonly isLost: () => boolean; readonly hasRunFailed: () => boolean },
+    state: RunState,
   ): Promise<void> {
     const { attempts = 1, backoffMs = BACKOFF_MS } = this.#policy
-    for (let failureCount = 1; ; failureCount += 1) {
+    const firstMs = this.#clock.monotonicMs()
+    for (let failureCount = 1, startMs = firstMs; ; failureCount += 1, startMs = this.#clock.monotonicMs()) {
       try {
         await call()
         return
       } catch (error) {
         if (state.isLost()) return
-        if (failureCount >= attempts) {
-          await this.#sendOn(record, bytes, error)
-          return
+        if (failureCount >= attempts) return this.#forward(record, bytes, error, state)
+        const delayMs = backoffAfter(failureCount, { backoffMs, backoffMaxMs: Math.max(60_000, backoffMs) })
+        const nowMs = this.#clock.monotonicMs()
+        // The member would lose the partition, and every next owner would start at the first attempt again.
+        if (nowMs + delayMs + (nowMs - startMs) > firstMs + this.#attemptsMsMax) {
+          const { topic, partition, offset } = record
+          const fields = { topic, partition, offset, failureCount, attempts }
+          this.#logger?.warn(
+            fields,
+            'forwarding a failed record early: more attempts would exceed max.poll.interval.ms',
+          )
+          return this.#forward(record, bytes, error, state)
         }
-        await this.#clock.sleep(backoffAfter(failureCount, { backoffMs, backoffMaxMs: Math.max(60_000, backoffMs) }))
+        await this.#clock.sleep(delayMs)
         if (state.isLost()) return
         if (state.hasRunFailed()) throw error
       }
@@ -145,6 +178,27 @@ export class FailedRecords {
     // A consumer that also reads the dead letter topic would write the record again and again.
     if (record.topic === this.#policy.deadLetterTopic) throw error
     await this.#sendOn(record, { key: record.key, value: record.value }, error)
+  }
+
+  /** Writes a failed record to the next topic, and keeps trying during an outage. */
+  async #forward(
+    record: ConsumedRecord<unknown, unknown>,
+    bytes: RecordBytes,
+    cause: unknown,
+    state: RunState,
+  ): Promise<void> {
+    if (this.#policy.deadLetterTopic === undefined) throw cause
+    while (!state.isLost()) {
+      try {
+        return await this.#sendOn(record, bytes, cause)
+      } catch (error) {
+        if (state.isLost()) return
+        const isMissing = error instanceof KafkaError && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
+        if (isMissing || !isRetriableError(error) || state.hasRunFailed() || state.isEnding()) throw error
+        this.#logger?.warn({ error }, 'could not forward a failed record; trying again')
+        await this.#clock.sleep(RESEND_MS)
+      }
+    }
   }
 
   async #sendOn(record: ConsumedRecord<unknown, unknown>, bytes: RecordBytes, error: unknown): Promise<void> {

@@ -71,7 +71,7 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
   constructor(router: Router, options: ReadOptions) {
     const { topic, partition } = options
     // JavaScript callers may omit these, and would otherwise wait forever for partition `undefined`.
-    if (typeof topic !== 'string') throw new TypeError(`read: topic is ${topic}, not the name of one`)
+    if (typeof topic !== 'string') throw new TypeError(`read: topic is ${topic}: expected a topic name`)
     if (!Number.isInteger(partition) || partition < 0) {
       throw new TypeError(
         `read: partition of ${topic} is ${partition}, not a non-negative integer; read each partition separately`,

@@ -1,4 +1,4 @@
-import type { Clock, LogFields, Timer } from '@ottla/platform'
+import type { Clock, LogFields, Logger, Timer } from '@ottla/platform'
 import { rejectUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
@@ -36,6 +36,9 @@ export interface RunOptions<R, B> {
 /** The consumer operations that `runHandlers` needs. */
 export interface RunReader<R, B> {
   readonly clock: Clock
+  readonly logger: Logger | undefined
+  /** `max.poll.interval.ms`, if the consumer is a member of a group. */
+  readonly handlingMsMax: number | undefined
   /** Joins the group if the consumer has not started yet. */
   start(): void
   /** Whether the consumer is closing or its signal has aborted. */
@@ -91,7 +94,7 @@ export async function runHandlers<R, B>(options: RunOptions<R, B>, reader: RunRe
     throw new ClientError('invalid-argument', `by=${JSON.stringify(by)}: expected 'partition' or 'key'`)
   }
   if ((eachRecord === undefined) === (eachBatch === undefined)) {
-    throw new ClientError('invalid-argument', 'run takes one of eachRecord and eachBatch')
+    throw new ClientError('invalid-argument', 'run needs exactly one of eachRecord and eachBatch')
   }
   if (typeof (eachRecord ?? eachBatch) !== 'function') {
     throw new ClientError('invalid-argument', 'the handler of run is not a function')
@@ -101,12 +104,13 @@ export async function runHandlers<R, B>(options: RunOptions<R, B>, reader: RunRe
   }
   if (eachBatch !== undefined) {
     if (by === 'key') throw new ClientError('invalid-argument', "by: 'key' is for eachRecord: a batch has many keys")
-    if (onFailure !== undefined) throw new ClientError('invalid-argument', 'onFailure is for eachRecord')
+    if (onFailure !== undefined)
+      throw new ClientError('invalid-argument', 'onFailure works only with eachRecord, not with eachBatch')
     await new Run(eachBatch, () => reader.takeBatch(), { concurrency, reader }).run()
     return
   }
   const orderingKeyOf = by === 'key' && concurrency > 1 ? orderingKeyOfRecord : undefined
-  const failed = onFailure && new FailedRecords(onFailure, { clock: reader.clock, send: reader.send })
+  const failed = onFailure && new FailedRecords(onFailure, reader)
   if (failed !== undefined) reader.readAlso(failed.retryTopics)
   if (onFailure?.deadLetterTopic !== undefined) reader.deadLetterUndecodable(onFailure.deadLetterTopic)
   await new Run(eachRecord!, () => reader.takeRecord(), { concurrency, orderingKeyOf, failed, reader }).run()
@@ -166,7 +170,7 @@ class Run<Item> {
       // Handlers of lost partitions finish first. They are older than all others. Otherwise a record could be handled
       // twice at once, and `sendOffsets` could not tell the outdated handler from the current one.
       if (this.#active.size > 0 && this.#active.keys().next().value!.partition.isLost) return undefined
-      return this.#due.shift() ?? this.#take()
+      return (this.#due.length > 0 ? this.#takeDue() : undefined) ?? this.#take()
     }
     try {
       while (this.#failure === undefined) {
@@ -185,6 +189,7 @@ class Run<Item> {
         const taken = ready === undefined || isPromise(ready) ? await this.#later(ready, take) : ready
         if (taken === undefined) break
         if (taken.progress === taken.partition.progress) this.#dispatch(taken)
+        else reader.finish(taken)
       }
     } catch (error) {
       this.#failure ??= { error }
@@ -213,15 +218,23 @@ class Run<Item> {
     progress.abandon()
     const timer = this.#reader.clock.setTimer(delayMs, () => {
       this.#postponed.delete(taken)
-      partition.isBusy = false
-      if (partition.progress === progress && !partition.isLeaving) {
-        progress.readopt()
-        this.#due.push(taken)
-      }
+      this.#due.push(taken)
       this.#wake()
       this.#reader.wake()
     })
     this.#postponed.set(taken, timer)
+  }
+
+  /** Returns a postponed record that is due. One of a paused partition keeps waiting. */
+  #takeDue(): Taken<Item> | undefined {
+    const index = this.#due.findIndex(({ partition }) => !partition.isPaused || partition.isLeaving)
+    if (index < 0 || this.#reader.isEnding()) return undefined
+    const [taken] = this.#due.splice(index, 1)
+    const { partition, progress } = taken!
+    partition.isBusy = false
+    if (partition.progress !== progress || partition.isLeaving) return this.#takeDue()
+    progress.readopt()
+    return taken
   }
 
   #begin(taken: Taken<Item>): void {
@@ -275,26 +288,34 @@ class Run<Item> {
   }
 
   #handle(taken: Taken<Item>, failed: FailedRecords): Promise<void> {
-    const state = { isLost: () => taken.partition.isLost, hasRunFailed: () => this.#failure !== undefined }
+    const state = {
+      isLost: () => taken.partition.isLost,
+      hasRunFailed: () => this.#failure !== undefined,
+      isEnding: this.#reader.isEnding,
+    }
     const record = taken.item as ConsumedRecord
     return failed.handle(record, taken.bytes!, () => this.#handler(taken.item), state)
   }
 
   #done(taken: Taken<Item>, orderingKey: string | undefined): void {
     this.#active.delete(taken)
-    taken.partition.isBusy = false
+    // With ordering keys, only a postponed record blocks its partition.
+    if (this.#orderingKeyOf === undefined) taken.partition.isBusy = false
     this.#reader.finish(taken)
     if (orderingKey !== undefined && this.#failure === undefined) this.#startNext(orderingKey)
     this.#wake()
     this.#reader.wake()
   }
 
-  /** Starts the next record that waits for this key. Records of lost partitions are left to their next owner. */
+  /** Starts the next record that waits for this key. Records of lost partitions, or from before a seek, are dropped. */
   #startNext(orderingKey: string): void {
     const queue = this.#queues.get(orderingKey)!
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
       this.#waitingCount -= 1
-      if (next.partition.isLost) continue
+      if (next.partition.isLost || next.progress !== next.partition.progress) {
+        if (!next.partition.isLost) this.#reader.finish(next)
+        continue
+      }
       this.#start(next, orderingKey)
       return
     }

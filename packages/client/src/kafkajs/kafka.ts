@@ -1,3 +1,4 @@
+import type { ClientPlatform } from '../client-platform.ts'
 import { nodeClientPlatform } from '../node-platform.ts'
 import { createAdmin } from './admin/admin.ts'
 import { type ConsumerContext, createConsumer } from './consumer/consumer.ts'
@@ -28,8 +29,8 @@ import type { Producer, ProducerConfig } from './types/producer.ts'
 export class Kafka {
   readonly #context: ProducerContext & ConsumerContext
 
-  constructor(config: KafkaConfig) {
-    const platform = nodeClientPlatform(streamFactory(config))
+  /** `platform` is not part of KafkaJS. It replaces Node's clock and network in a simulation. */
+  constructor(config: KafkaConfig, platform: ClientPlatform = nodeClientPlatform(streamFactory(config))) {
     const logger = createLogger({
       clock: platform.clock,
       level: config.logLevel ?? logLevel.INFO,

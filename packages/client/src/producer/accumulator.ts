@@ -428,7 +428,7 @@ export class Accumulator {
       const name = needed > config.maxRequestSize ? 'max.request.size' : 'buffer.memory'
       throw new ClientError(
         'record-too-large',
-        `a record of some ${needed} bytes for ${queue.name} is over ${name} (${limit})`,
+        `a record of about ${needed} bytes for ${queue.name} is over ${name} (${limit})`,
       )
     }
     const fill =
@@ -543,7 +543,7 @@ export class Accumulator {
     }
     return new ClientError(
       'timeout',
-      `no memory for records within ${maxBlockMs} ms: ${bufferMemory} bytes (buffer.memory) wait for the brokers. ` +
+      `the send buffer stayed full for ${maxBlockMs} ms: ${bufferMemory} bytes (buffer.memory) are unacknowledged. ` +
         'Await earlier sends, or raise buffer.memory or max.block.ms',
     )
   }

@@ -15,6 +15,7 @@ interface TopicData {
 
 /** The first Produce version that identifies topics by id. */
 const BY_ID_FROM = 13
+const REASONS_MAX = 3
 
 /** Builds a Produce request with one batch per partition, and matches the response to the batches. */
 export class ProduceRequestBuilder {
@@ -87,8 +88,12 @@ export function errorOfResult(
   const { name } = batch.queue
   if (result === undefined)
     return new KafkaError('UNKNOWN_SERVER_ERROR', `the broker's response has no result for ${name}`)
-  const said = [result.errorMessage, ...result.recordErrors.map(({ batchIndexErrorMessage }) => batchIndexErrorMessage)]
-  const texts = said.filter((text) => text !== null && text !== '')
+  // The summary often quotes a record's error, and a large batch can have thousands of them.
+  const summary = result.errorMessage ?? ''
+  const reasons = new Set(result.recordErrors.map(({ batchIndexErrorMessage }) => batchIndexErrorMessage ?? ''))
+  const others = [...reasons].filter((text) => !summary.includes(text))
+  const omitted = others.length > REASONS_MAX ? `and ${others.length - REASONS_MAX} more` : ''
+  const texts = [summary, ...others.slice(0, REASONS_MAX), omitted].filter((text) => text !== '')
   const plain = KafkaError.fromCode(result.errorCode)!
   return new KafkaError(plain.errorName, `${name}: ${texts.length > 0 ? texts.join('; ') : plain.message}`)
 }

@@ -81,6 +81,8 @@ export class Producer {
   readonly #sender: Sender
   readonly #transactions: TransactionManager | undefined
   readonly #stop: (() => void)[]
+  /** Whether `transaction` could not abort, for example during an outage. Its next call tries again. */
+  #isAbortOwed = false
   #closing: Promise<void> | undefined
 
   /** `onClosed` tells the client that created this producer that it has closed. */
@@ -297,6 +299,7 @@ export class Producer {
    */
   async transaction<T>(fill: (transaction: Transaction) => Promise<T>): Promise<T> {
     const transactions = this.#transactional
+    if (this.#isAbortOwed) await this.#abortOwn()
     await transactions.begin()
     try {
       const result = await this.#fill(fill)
@@ -304,7 +307,7 @@ export class Producer {
       return result
     } catch (error) {
       try {
-        if (transactions.hasTransaction) await transactions.abort()
+        await this.#abortOwn()
       } catch (cause) {
         // An epoch error on a record is the first sign of fencing, so report the abort's more specific error.
         const isEpochRefused = error instanceof KafkaError && error.errorName === 'INVALID_PRODUCER_EPOCH'
@@ -327,7 +330,17 @@ export class Producer {
 
   get #transactional(): TransactionManager {
     if (this.#transactions !== undefined) return this.#transactions
-    throw new ClientError('invalid-state', 'the producer has no transactions: give it a transactionalId')
+    throw new ClientError('invalid-state', 'the producer is not transactional: create it with a transactionalId')
+  }
+
+  async #abortOwn(): Promise<void> {
+    this.#isAbortOwed = false
+    try {
+      if (this.#transactional.hasTransaction) await this.#transactional.abort()
+    } catch (error) {
+      this.#isAbortOwed = true
+      throw error
+    }
   }
 
   /** Runs `fill`. A call that it leaves behind is rejected, because it would become part of the next transaction. */

@@ -201,7 +201,7 @@ function headersOf(headers: HeadersToSend): RecordHeader[] {
     }
     if (typeof value === 'string') return { key, value: encoder.encode(value) }
     if (value === null || value instanceof Uint8Array) return { key, value }
-    throw new ClientError('invalid-argument', `header ${key} is ${kindOf(value)}, not text, bytes or null`)
+    throw new ClientError('invalid-argument', `header ${key} is ${kindOf(value)}, not a string, bytes or null`)
   })
 }
 

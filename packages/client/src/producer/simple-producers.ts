@@ -1,7 +1,7 @@
 import { KafkaError } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
 import { ConnectionError } from '../connection/connection-error.ts'
-import { ClientError } from '../errors.ts'
+import { ClientError, describeError } from '../errors.ts'
 import { checkArguments, checkOptions, type ProduceOptions, type RecordToProduce } from './produce.ts'
 import type { ProducedRecord } from './produced-record.ts'
 import { Producer } from './producer.ts'
@@ -76,7 +76,7 @@ export class SimpleProducers {
     // The topic may have gained partitions since the metadata was cached.
     const metadata = await this.#cluster.refresh({ topics: [topic] })
     const found = metadata.topic(topic)
-    if (found === undefined) throw metadata.errors.get(topic) ?? new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', topic)
+    if (found === undefined) throw metadata.errors.get(topic) ?? describeError('UNKNOWN_TOPIC_OR_PARTITION', topic)
     return found
   }
 

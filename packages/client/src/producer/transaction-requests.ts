@@ -73,7 +73,10 @@ export async function initProducerId(
   const isOwnEpochTold = current !== undefined && connection.versionFor(initProducerIdApi) >= OWN_EPOCH_FROM
   const request = { transactionalId, transactionTimeoutMs: timeoutMs, ...(isOwnEpochTold && current) }
   const { errorCode, producerId, producerEpoch } = await connection.send(initProducerIdApi, request)
-  throwIfFailed(errorCode, transactionalId === null ? 'a producer id' : `transactional id ${transactionalId}`)
+  throwIfFailed(
+    errorCode,
+    transactionalId === null ? 'cannot get a producer id' : `transactional id ${transactionalId}`,
+  )
   return { producerId, producerEpoch }
 }
 

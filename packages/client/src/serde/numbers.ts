@@ -84,7 +84,8 @@ function fixed<T extends number | bigint>(sizeBytes: number, noun: string, form:
       return bytes
     },
     deserialize: (bytes) => {
-      if (bytes.length !== sizeBytes) throw new RangeError(`${bytes.length} bytes, where ${noun} takes ${sizeBytes}`)
+      if (bytes.length !== sizeBytes)
+        throw new RangeError(`the data has ${bytes.length} bytes, but ${noun} takes ${sizeBytes}`)
       for (let index = 0; index < sizeBytes; index++) scratch.setUint8(index, bytes[index]!)
       return form.read(scratch)
     },

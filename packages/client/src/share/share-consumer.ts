@@ -352,7 +352,10 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
   #beginReading(closeMs: number): { readonly closeMs: number } {
     if (this.#closing !== undefined) throw new ClientError('closed', 'the consumer was closed')
     if (this.#reader !== undefined) {
-      throw new ClientError('invalid-state', 'another loop, poll or run of this consumer is going on')
+      throw new ClientError(
+        'invalid-state',
+        'another loop, poll or run of this consumer is active: end it first, or create a second consumer',
+      )
     }
     if (this.#subscription.names.length === 0) {
       throw new ClientError('invalid-state', 'the share consumer has no topics: give `topics`, or call `subscribe`')

@@ -66,7 +66,7 @@ export function checkRunOptions<R, B>(options: ShareRunOptions<R, B>) {
   const { eachRecord, eachBatch, concurrency = 1, onFailure } = options
   rejectUnknownOptions('run', options, ['eachRecord', 'eachBatch', 'concurrency', 'onFailure'])
   if ((eachRecord === undefined) === (eachBatch === undefined)) {
-    throw new ClientError('invalid-argument', 'run takes one of eachRecord and eachBatch')
+    throw new ClientError('invalid-argument', 'run needs exactly one of eachRecord and eachBatch')
   }
   if (!Number.isInteger(concurrency) || concurrency < 1) {
     throw new ClientError('invalid-argument', `concurrency=${concurrency}: expected an integer of at least 1`)

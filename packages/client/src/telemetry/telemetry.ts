@@ -126,7 +126,11 @@ export class Telemetry {
     const { subscriptionId, telemetryMaxBytes } = subscription
     const { metrics, sums, atMs } = this.#measured(subscription)
     const { type, bytes } = await this.#compressed(metrics, subscription.acceptedCompressionTypes)
-    if (bytes.length > telemetryMaxBytes) throw new KafkaError('TELEMETRY_TOO_LARGE', `${bytes.length} bytes`)
+    if (bytes.length > telemetryMaxBytes)
+      throw new KafkaError(
+        'TELEMETRY_TOO_LARGE',
+        `the metrics take ${bytes.length} bytes, which exceeds the broker's telemetry.max.bytes`,
+      )
     const response = await connection.send(
       pushTelemetryApi,
       {

@@ -25,6 +25,19 @@ it('names the cause of a wrong argument', () =>
     expect(stage.warnings).toMatchObject([{ fields: { problem: expect.stringContaining('retentionMs') } }])
   }))
 
+it('says once what failed and why', () =>
+  play(async (_stage, client) => {
+    await expect(client.admin.topics.metadata(['typo'])).rejects.toThrow(/^typo: .*does not have the topic/)
+    await expect(client.admin.groups.delete('typo')).rejects.toThrow('group typo: There is no such group.')
+    await expect(client.admin.transactions.describe('typo')).rejects.toThrow('typo: There is no such transactional id')
+    const impatient = client.consumer({ ...inGroup, sessionTimeoutMs: 500, heartbeatIntervalMs: 100 })
+    await expect(impatient.poll({ timeoutMs: 10_000 })).rejects.toThrow('group.min.session.timeout.ms')
+    const ahead = orders(50).map((order, index) => ({ ...order, timestampMs: client.clock.now() + 1e8 + index }))
+    const producer = client.producer({ failsWholeBatch: true })
+    await expect(producer.send('a', ahead[0]!)).rejects.toThrow(/^a-0: 1 record was \w+: timestamp (?!.*timestamp)/)
+    await expect(producer.send('a', ahead)).rejects.toThrow(/; and 46 more$/)
+  }))
+
 it.each(['commit', 'send', 'sendOffsets'])('says that a transaction has expired when %s fails', (call) =>
   play(async (stage, client) => {
     const producer = client.producer({ transactionalId: 'billing-1', transactionTimeoutMs: 2_000 })

@@ -9,6 +9,7 @@ import {
 import { consumerProtocolAssignment } from '@ottla/protocol/records'
 import type { Connection } from '../../connection/connection.ts'
 import type { TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { describeCode, describeError } from '../../errors.ts'
 import { type Operation, operationsIn } from '../authorized-operations.ts'
 
 /** A member of a group, with its assigned partitions. */
@@ -69,7 +70,7 @@ export async function describeGroups(
   const unknown = others.filter((groupId) => isNotFound(found.get(groupId)))
   for (const [groupId, group] of await describeStreamsAsConsumers(connection, unknown, options))
     found.set(groupId, group)
-  return groupIds.map((groupId) => found.get(groupId) ?? new KafkaError('GROUP_ID_NOT_FOUND', `group ${groupId}`))
+  return groupIds.map((groupId) => found.get(groupId) ?? describeError('GROUP_ID_NOT_FOUND', `group ${groupId}`))
 }
 
 /**
@@ -86,7 +87,7 @@ async function describeConsumerGroups(
   const request = { groupIds: [...groupIds], includeAuthorizedOperations }
   for (const group of (await connection.send(consumerGroupDescribeApi, request)).groups) {
     const { groupId, groupState: state, assignorName: assignor, groupEpoch: epoch, assignmentEpoch, members } = group
-    const error = KafkaError.fromCode(group.errorCode, group.errorMessage ?? `group ${groupId}`)
+    const error = describeCode(group.errorCode, `group ${groupId}`, group.errorMessage)
     if (error?.errorName === 'GROUP_ID_NOT_FOUND' || error?.errorName === 'UNSUPPORTED_VERSION') continue
     const described: Described = {
       groupId,
@@ -130,7 +131,7 @@ async function describeStreamsAsConsumers(
   const { groups } = await connection.send(streamsGroupDescribeApi, { groupIds, includeAuthorizedOperations })
   for (const group of groups) {
     const { groupId, groupState: state, groupEpoch: epoch, assignmentEpoch } = group
-    const error = KafkaError.fromCode(group.errorCode, group.errorMessage ?? `group ${groupId}`)
+    const error = describeCode(group.errorCode, `group ${groupId}`, group.errorMessage)
     if (isNotFound(error) || error?.errorName === 'UNSUPPORTED_VERSION') continue
     const inputsOf = await taskInputs(connection, group)
     const described: Described = {
@@ -191,9 +192,9 @@ async function describeClassicGroups(
   })
   return response.groups.map((group) => {
     const { groupId, groupState: state, protocolType, protocolData: assignor, members } = group
-    const error = KafkaError.fromCode(group.errorCode, group.errorMessage ?? `group ${groupId}`)
+    const error = describeCode(group.errorCode, `group ${groupId}`, group.errorMessage)
     // Older brokers report an unknown group as `Dead`.
-    if (state === 'Dead') return [groupId, new KafkaError('GROUP_ID_NOT_FOUND', `group ${groupId}`)]
+    if (state === 'Dead') return [groupId, describeError('GROUP_ID_NOT_FOUND', `group ${groupId}`)]
     const described: Described = {
       groupId,
       type: 'Classic',

@@ -1,7 +1,8 @@
-import { KafkaError } from '@ottla/protocol'
+import type { KafkaError } from '@ottla/protocol'
 import { type OffsetFetchResponse, offsetCommitApi, offsetDeleteApi, offsetFetchApi } from '@ottla/protocol/messages'
 import type { Connection } from '../../connection/connection.ts'
 import { byTopic, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { describeCode } from '../../errors.ts'
 import { byPartition, errorAt } from '../partition-results.ts'
 import { throwIfFailed } from '../throw-if-failed.ts'
 
@@ -68,13 +69,13 @@ type FetchedGroup = Pick<OffsetFetchResponse, 'errorCode' | 'topics'>
 
 function offsetsIn(groupId: string, group: FetchedGroup | undefined): CommittedOffset[] | KafkaError | undefined {
   if (group === undefined) return undefined
-  const error = KafkaError.fromCode(group.errorCode, `offsets of group ${groupId}`)
+  const error = describeCode(group.errorCode, `offsets of group ${groupId}`)
   if (error !== undefined) return error
   const offsets: CommittedOffset[] = []
   for (const { name: topic, partitions } of group.topics) {
     for (const found of partitions) {
       const { partitionIndex: partition, committedOffset: offset, committedLeaderEpoch } = found
-      const problem = KafkaError.fromCode(found.errorCode, `offset of group ${groupId} in ${topic}-${partition}`)
+      const problem = describeCode(found.errorCode, `offset of group ${groupId} in ${topic}-${partition}`)
       if (problem !== undefined) return problem
       const leaderEpoch = committedLeaderEpoch < 0 ? undefined : committedLeaderEpoch
       offsets.push({ topic, partition, offset, leaderEpoch, metadata: found.metadata ?? '' })
@@ -103,7 +104,7 @@ export async function setOffsets(
   )
   return offsets.map((one) => {
     const errorCode = resultOf(one)?.errorCode ?? -1
-    return KafkaError.fromCode(errorCode, `offset of group ${groupId} in ${one.topic}-${one.partition}`)
+    return describeCode(errorCode, `offset of group ${groupId} in ${one.topic}-${one.partition}`)
   })
 }
 
@@ -115,7 +116,7 @@ export async function deleteOffsets(
 ): Promise<(KafkaError | undefined)[]> {
   const topics = byTopic(partitions, ({ partition }) => ({ partitionIndex: partition }))
   const response = await connection.send(offsetDeleteApi, { groupId, topics })
-  throwIfFailed(response.errorCode, `group ${groupId}`)
+  throwIfFailed(response.errorCode, null, `group ${groupId}`)
   const resultOf = byPartition(response.topics, ({ name: topic, partitions: parts }) =>
     parts.map((result) => [{ topic, partition: result.partitionIndex }, result]),
   )

@@ -1,8 +1,9 @@
-import { KafkaError } from '@ottla/protocol'
+import type { KafkaError } from '@ottla/protocol'
 import { deleteGroupsApi, leaveGroupApi, listGroupsApi } from '@ottla/protocol/messages'
 import type { Connection } from '../../connection/connection.ts'
 import type { TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import { coordinatorOf } from '../../coordinator.ts'
+import { describeCode } from '../../errors.ts'
 import type { Router } from '../../routing.ts'
 import { askEach, atCoordinators } from '../ask-each.ts'
 import { type Outcome, outcomesOf } from '../outcome.ts'
@@ -92,7 +93,7 @@ export class GroupAdmin {
           ...(states.length > 0 && { statesFilter: [...states] }),
           ...(types.length > 0 && { typesFilter: [...types] }),
         })
-        throwIfFailed(response.errorCode, `groups of broker ${brokerId}`)
+        throwIfFailed(response.errorCode, null, `groups of broker ${brokerId}`)
         return response.groups.map(({ groupId, protocolType, groupState: state, groupType }) => ({
           groupId,
           protocolType,
@@ -236,7 +237,7 @@ export class GroupAdmin {
       ask: async (connection, asked) => {
         const { results } = await connection.send(deleteGroupsApi, { groupsNames: [...asked] })
         const found = new Map(results.map(({ groupId, errorCode }) => [groupId, errorCode]))
-        return asked.map((groupId) => KafkaError.fromCode(found.get(groupId) ?? -1, `group ${groupId}`) ?? {})
+        return asked.map((groupId) => describeCode(found.get(groupId) ?? -1, `group ${groupId}`) ?? {})
       },
     })
     return outcomesOf(
@@ -264,10 +265,10 @@ export class GroupAdmin {
         reason,
       }))
       const response = await connection.send(leaveGroupApi, { groupId, members: leaving })
-      throwIfFailed(response.errorCode, `group ${groupId}`)
+      throwIfFailed(response.errorCode, null, `group ${groupId}`)
       return asked.map((member, index) => {
         const errorCode = response.members[index]?.errorCode ?? -1
-        return { member, error: KafkaError.fromCode(errorCode, `group ${groupId}`) } as Outcome<{
+        return { member, error: describeCode(errorCode, `group ${groupId}`) } as Outcome<{
           member: MemberToRemove
         }>
       })

@@ -118,7 +118,7 @@ async function askBroker(router: Router, brokerId: number, groupIds: readonly st
   const unknownTags = asExtension(lagHistoryQuery, { groupIds, ...span })
   const answer = extensionIn(lagHistoryAnswer, await connection.send(describeGroupsApi, { groups: [], unknownTags }))
   if (answer === undefined) return undefined
-  throwIfFailed(answer.errorCode, `the lag history of broker ${brokerId}`)
+  throwIfFailed(answer.errorCode, null, `the lag history of broker ${brokerId}`)
   return answer.lines.map(({ points }) => points)
 }
 

@@ -1,4 +1,4 @@
-import { KafkaError } from '@ottla/protocol'
+import type { KafkaError } from '@ottla/protocol'
 import {
   alterShareGroupOffsetsApi,
   deleteShareGroupOffsetsApi,
@@ -6,6 +6,7 @@ import {
   shareGroupDescribeApi,
 } from '@ottla/protocol/messages'
 import { byTopic, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { describeCode } from '../../errors.ts'
 import type { Router } from '../../routing.ts'
 import { askEach, atCoordinators } from '../ask-each.ts'
 import { type Operation, operationsIn } from '../authorized-operations.ts'
@@ -89,7 +90,7 @@ export class ShareGroupAdmin {
             members,
             ...(includeAuthorizedOperations && { authorizedOperations: operationsIn(group.authorizedOperations) }),
           }
-          return KafkaError.fromCode(group.errorCode, group.errorMessage ?? `group ${groupId}`) ?? description
+          return describeCode(group.errorCode, `group ${groupId}`, group.errorMessage) ?? description
         })
       },
     })
@@ -133,7 +134,7 @@ export class ShareGroupAdmin {
                 : { ...name, error }
             }),
           )
-          return KafkaError.fromCode(group.errorCode, group.errorMessage ?? `group ${groupId}`) ?? { offsets }
+          return describeCode(group.errorCode, `group ${groupId}`, group.errorMessage) ?? { offsets }
         })
       },
     })
@@ -156,7 +157,7 @@ export class ShareGroupAdmin {
           groupId,
           topics: topics.map(({ name: topicName, partitions }) => ({ topicName, partitions })),
         })
-        const whole = KafkaError.fromCode(response.errorCode, response.errorMessage ?? `group ${groupId}`)
+        const whole = describeCode(response.errorCode, `group ${groupId}`, response.errorMessage)
         const resultOf = byPartition(response.responses, ({ topicName: topic, partitions }) =>
           partitions.map((result) => [{ topic, partition: result.partitionIndex }, result]),
         )
@@ -177,11 +178,11 @@ export class ShareGroupAdmin {
       ask: async (connection) => {
         const request = { groupId, topics: topics.map((topicName) => ({ topicName })) }
         const response = await connection.send(deleteShareGroupOffsetsApi, request)
-        const whole = KafkaError.fromCode(response.errorCode, response.errorMessage ?? `group ${groupId}`)
+        const whole = describeCode(response.errorCode, `group ${groupId}`, response.errorMessage)
         const byTopic = indexBy(response.responses, ({ topicName }) => topicName)
         const errors = topics.map((topic) => {
           const result = byTopic.get(topic)
-          return KafkaError.fromCode(result?.errorCode ?? -1, result?.errorMessage ?? topic)
+          return describeCode(result?.errorCode ?? -1, topic, result?.errorMessage)
         })
         return [whole ?? { errors }]
       },

@@ -1,5 +1,5 @@
-import { KafkaError } from '@ottla/protocol'
 import { type StreamsGroupDescribeResponse, streamsGroupDescribeApi } from '@ottla/protocol/messages'
+import { describeCode } from '../../errors.ts'
 import type { Router } from '../../routing.ts'
 import { askEach, atCoordinators } from '../ask-each.ts'
 import { indexBy } from '../index-by.ts'
@@ -71,7 +71,7 @@ export async function describeStreamsGroups(
       return asked.map((groupId) => {
         const group = byId.get(groupId)
         if (group === undefined) return undefined
-        const error = KafkaError.fromCode(group.errorCode, group.errorMessage ?? `group ${groupId}`)
+        const error = describeCode(group.errorCode, `group ${groupId}`, group.errorMessage)
         return error ?? descriptionOf(group, Number(place))
       })
     },

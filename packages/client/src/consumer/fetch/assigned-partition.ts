@@ -33,6 +33,8 @@ export class AssignedPartition {
   /** The record batch that is being read. It belongs to the first entry of `chunks`. */
   reading: ReadingBatch | undefined
   progress = new Progress()
+  /** The progress from before a seek, while the application may still be processing its records. */
+  superseded: readonly Progress[] = []
   /** Incremented on every seek or rewind, which invalidates fetches and decoding in progress. */
   version = 0
   /** Whether the application has paused the partition. */
@@ -85,6 +87,18 @@ export class AssignedPartition {
     return this.position === undefined ? undefined : this.progress.handledUpTo(this.position)
   }
 
+  /** Whether the application is processing a record, including one that was delivered before a seek. */
+  get isProcessing(): boolean {
+    return this.progress.activeCount > 0 || this.superseded.some(({ activeCount }) => activeCount > 0)
+  }
+
+  /** Like `moveTo`, but a rebalance or `close` still waits for the records that are being processed. */
+  seek(offset: number): void {
+    const superseded = [...this.superseded, this.progress].filter(({ activeCount }) => activeCount > 0)
+    this.moveTo(offset)
+    this.superseded = superseded
+  }
+
   /** Moves the position and drops buffered data. `undefined` leaves the position to be looked up. */
   moveTo(offset: number | undefined, leaderEpoch = -1): void {
     this.position = offset
@@ -93,6 +107,7 @@ export class AssignedPartition {
     this.fetchedEpoch = leaderEpoch
     this.fetchedTopicId = undefined
     this.progress = new Progress()
+    this.superseded = []
     this.skippedOffsets = new Set()
     this.version += 1
     this.failureCount = 0

@@ -106,7 +106,7 @@ it('discards a response for a position that has since moved', async () => {
 
 it.each([
   ['OFFSET_OUT_OF_RANGE', 'lost undefined'],
-  ['TOPIC_AUTHORIZATION_FAILED', 't-0: TOPIC_AUTHORIZATION_FAILED'],
+  ['TOPIC_AUTHORIZATION_FAILED', 't-0: TOPIC_AUTHORIZATION_FAILED: The principal may not do this with the topic.'],
 ])('reports %s', async (errorName, told) => {
   answerOnce({ errorCode: errorCodes[errorName] })
   const { fetcher } = reading()

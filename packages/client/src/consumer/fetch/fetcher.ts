@@ -7,6 +7,7 @@ import type { ConnectionPurpose } from '../../connection/pool.ts'
 import { POOLED_RECORD_BYTES, responseMemory } from '../../connection/response-memory.ts'
 import { ClientError, isRetriableError } from '../../errors.ts'
 import type { LeaderHint } from '../../metadata-snapshot.ts'
+import { explainErrorName } from '../../partition-error.ts'
 import { AbortedTransactions } from '../aborted-transactions.ts'
 import type { consumerSettings } from '../consumer-settings.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
@@ -350,7 +351,7 @@ export class Fetcher {
     if (errorName === 'FETCH_SESSION_ID_NOT_FOUND') session.reset({ isGone: true })
     else if (errorName === 'INVALID_FETCH_SESSION_EPOCH' || errorName === 'FETCH_SESSION_TOPIC_ID_ERROR')
       session.reset()
-    else throw new KafkaError(errorName, `broker ${nodeId} rejected the fetch: ${errorName}`)
+    else throw new KafkaError(errorName, `broker ${nodeId} rejected the fetch: ${explainErrorName(errorName)}`)
   }
 
   #handleResponse(asked: ReadonlyMap<AssignedPartition, Asked>, response: FetchResponse): void {
@@ -463,7 +464,7 @@ export class Fetcher {
       return false
     }
     if (fatalErrors.has(errorName)) {
-      onFailed(new KafkaError(errorName, `${partition}: ${errorName}`))
+      onFailed(new KafkaError(errorName, `${partition}: ${explainErrorName(errorName)}`))
       return false
     }
     return true

@@ -51,6 +51,13 @@ export class Progress {
     return this.#open.length - this.#first - this.#done.size - this.#abandonedCount
   }
 
+  /** Returns the offset of the first unfinished record that is not among `excluded`. */
+  findUnfinished(excluded: readonly number[]): number | undefined {
+    return this.#open.find(
+      (offset, index) => index >= this.#first && !this.#done.has(offset) && !excluded.includes(offset),
+    )
+  }
+
   /** Returns the offset before which all records are processed, given the next offset to deliver. */
   handledUpTo(position: number): number {
     return this.#open[this.#first] ?? position

@@ -170,6 +170,8 @@ export class ClassicConsumer implements Membership, GroupProtocol {
     const kept = new Set(before.map(placeOf))
     if (given.length > 0) {
       await owner.revoke(given)
+      // A member that has left or was removed meanwhile owns nothing, and must take all partitions of its next assignment.
+      if (this.#member.generation === undefined) return
       // Rejoining starts the rebalance in which the new owner receives the revoked partitions.
       this.#member.rejoin('partitions were given up for other members')
     }

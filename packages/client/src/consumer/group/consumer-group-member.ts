@@ -7,6 +7,7 @@ import {
 } from '@ottla/protocol/messages'
 import type { Cluster } from '../../cluster.ts'
 import { ClientError, isRetriableError } from '../../errors.ts'
+import { explainErrorName } from '../../partition-error.ts'
 import type { Committer } from '../offsets/group-offsets.ts'
 import { placeOf, type TopicPartition } from '../offsets/topic-partition.ts'
 import type { Subscription } from '../subscription.ts'
@@ -184,7 +185,7 @@ export class ConsumerGroupMember implements Membership {
     }
     const { names } = this.#options.subscription()
     if (errorName === 'TOPIC_AUTHORIZATION_FAILED' && names.length > 0) throw refusedSubscription(names)
-    throw new KafkaError(errorName, `group ${this.#options.groupId}: ${message ?? errorName}`)
+    throw new KafkaError(errorName, `group ${this.#options.groupId}: ${message ?? explainErrorName(errorName)}`)
   }
 
   /** Drops all partitions, which other members may already own, and rejoins with the same member id. */

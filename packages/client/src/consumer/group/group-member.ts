@@ -9,6 +9,7 @@ import {
   syncGroupApi,
 } from '@ottla/protocol/messages'
 import { ClientError, isRetriableError } from '../../errors.ts'
+import { explainErrorName } from '../../partition-error.ts'
 import type { CoordinatorLink, Generation, GroupProtocol } from './group-protocol.ts'
 import { logFailure } from './log-failure.ts'
 
@@ -345,7 +346,8 @@ export class GroupMember {
       link.forget()
       await this.#backOff(errorName)
     } else if (errorName === 'COORDINATOR_LOAD_IN_PROGRESS') await this.#backOff(errorName)
-    else if (errorName !== 'REBALANCE_IN_PROGRESS') throw new KafkaError(errorName, `group ${groupId}: ${errorName}`)
+    else if (errorName !== 'REBALANCE_IN_PROGRESS')
+      throw new KafkaError(errorName, `group ${groupId}: ${explainErrorName(errorName)}`)
   }
 
   /** Logs a failure and backs off. `error` is the last attempt's error or its name. */
@@ -440,7 +442,7 @@ export class GroupMember {
     else if (errorName === 'UNKNOWN_MEMBER_ID' || errorName === 'ILLEGAL_GENERATION') this.#lose(errorName)
     else if (coordinatorMoved.has(errorName)) link.forget()
     else if (!retriedInPlace.has(errorName)) {
-      this.#fail(new KafkaError(errorName, `member ${memberId} of group ${groupId}: ${errorName}`))
+      this.#fail(new KafkaError(errorName, `member ${memberId} of group ${groupId}: ${explainErrorName(errorName)}`))
     }
   }
 

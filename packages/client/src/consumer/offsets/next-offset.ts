@@ -1,4 +1,5 @@
 import type { ConsumedRecord } from '../consumed-record.ts'
+import type { AssignedPartition } from '../fetch/assigned-partition.ts'
 import type { Taken } from '../fetch/record-source.ts'
 
 type Given = Pick<ConsumedRecord, 'topic' | 'partition' | 'offset'> & Partial<ConsumedRecord<unknown, unknown>>
@@ -18,4 +19,16 @@ export function findNextOffset(given: Given, current: readonly Taken<unknown>[],
   if (originals.some((original) => original.offset === offset)) return offset + 1
   const isAdvanced = offset === position || originals.some((original) => original.offset === offset - 1)
   return isAdvanced ? offset : offset + 1
+}
+
+/**
+ * Returns the offset to commit for a record of a `run` by key, in which earlier records of the partition may be
+ * unfinished. `finished` are the records whose handlers are still running but have declared them processed.
+ */
+export function findOffsetByKey(
+  { progress, position }: AssignedPartition,
+  finished: readonly Taken<unknown>[],
+): number {
+  const offsets = finished.filter((taken) => taken.progress === progress).map(({ offset }) => offset)
+  return progress.findUnfinished(offsets) ?? position!
 }

@@ -2,6 +2,7 @@ import { Lane } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import type { Cluster } from '../../cluster.ts'
 import { ClientError, isRetriableError } from '../../errors.ts'
+import { explainErrorName } from '../../partition-error.ts'
 import type { AssignedPartition } from '../fetch/assigned-partition.ts'
 import type { CoordinatorLink } from '../group/group-protocol.ts'
 import type { Membership } from '../group/membership.ts'
@@ -70,7 +71,10 @@ export class OffsetCommitter {
   }
 
   #errorOf({ topic, partition }: TopicPartition, errorName: ErrorName): KafkaError {
-    return new KafkaError(errorName, `commit of ${topic}-${partition} in group ${this.#options.groupId}: ${errorName}`)
+    return new KafkaError(
+      errorName,
+      `commit of ${topic}-${partition} in group ${this.#options.groupId}: ${explainErrorName(errorName)}`,
+    )
   }
 
   /**

@@ -126,7 +126,11 @@ export class PositionFinder {
     )
     if (deleted.length === 0) return
     await cluster.refresh({ topics: deleted.map(({ topic }) => topic) })
-    if (deleted.some(isDeleted)) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', deleted.join(', '))
+    if (deleted.some(isDeleted))
+      throw new KafkaError(
+        'UNKNOWN_TOPIC_OR_PARTITION',
+        `cannot find the start offsets of deleted topics: ${deleted.join(', ')}`,
+      )
   }
 
   async #reset(
@@ -140,7 +144,7 @@ export class PositionFinder {
       const places = lost.map(String).join(', ')
       throw new ClientError(
         'invalid-state',
-        `there is no offset to begin at in ${places}, and auto.offset.reset is none`,
+        `there is no offset to begin at in ${places}, and auto.offset.reset is none: commit an offset, call seek, or set it to earliest or latest`,
       )
     }
     const wanted = without.map(({ topic, partition }) => {

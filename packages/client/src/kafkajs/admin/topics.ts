@@ -54,9 +54,7 @@ export function topicMethods(context: AdminContext): TopicMethods {
       for (const topic of topics) checkConfigEntries(topic)
       return context.atController(async (controller, { cluster }) => {
         const request = { topics: topics.map(topicToCreate), validateOnly, timeoutMs: timeout }
-        const { topics: results } = await controller.send(createTopicsApi, request, {
-          timeoutMs: clampSetting(timeout + TIMEOUT_MS),
-        })
+        const { topics: results } = await controller.send(createTopicsApi, request)
         const errors = results.flatMap(({ name, errorCode, errorMessage }) => {
           const error = protocolErrorOf(errorCode, errorMessage ?? undefined)
           return error === undefined ? [] : [new KafkaJSCreateTopicError(error, name)]

@@ -13,7 +13,7 @@ import type { ConsumerEvents } from '../types/events.ts'
 import type { Offsets } from '../types/messages.ts'
 import { batchOf } from './batch.ts'
 import { BatchContexts } from './batch-context.ts'
-import { Handling, isRebalanceError, rebalanceError } from './handling.ts'
+import { Handling, isMembershipError, isRebalanceError, rebalanceError } from './handling.ts'
 import { type BufferRecord, messageOf } from './message.ts'
 import type { OffsetCommits } from './offset-commits.ts'
 import { type OffsetTracker, offsetsByTopic } from './offset-tracker.ts'
@@ -125,7 +125,10 @@ export class BatchRunner {
         const place = { topic, partition, offset: String(nextOffset) }
         const handler = settings.eachMessage ? 'eachMessage' : 'eachBatch'
         rootLogger.namespace('Runner').error(`Error when calling ${handler}`, { ...place, stack: error.stack, error })
-        if (!mayRetry(error)) throw new KafkaJSNonRetriableError(error, { cause: error.cause ?? error })
+        // The next owner receives the message, and a lost session often is the reason for the error.
+        if (handling.isLeaving) return
+        if (!mayRetry(error) && !isMembershipError(error))
+          throw new KafkaJSNonRetriableError(error, { cause: error.cause ?? error })
         if (nextOffset > before) backoff = new Backoff(retry, random)
         if (backoff.isOver) throw backoff.exceeded(error)
         await this.#commit(handling)

@@ -21,6 +21,8 @@ export class ConsumerLifecycle {
   #current: RunControls<ConsumerRun> | undefined
   #restart: Timer | undefined
   #stopping: Promise<void> | undefined
+  /** Whether the application has stopped the consumer, which a crash at the same time must not undo. */
+  #isStopRequested = false
   #watch: SilenceWatch | undefined
 
   constructor(options: ConsumerLifecycleOptions) {
@@ -39,6 +41,7 @@ export class ConsumerLifecycle {
   /** Resolves when the consumer has joined its group, or has failed to join and emitted CRASH. */
   async run(settings: ConsumerRunConfig): Promise<void> {
     if (this.#current === undefined) {
+      this.#isStopRequested = false
       await this.#start(settings)
       return
     }
@@ -46,16 +49,26 @@ export class ConsumerLifecycle {
     logger.warn('consumer#run was called, but the consumer is already running', { groupId: config.groupId })
   }
 
-  /** Stops the consumer. Concurrent calls share one stop. */
   stop(): Promise<void> {
+    this.#isStopRequested = true
+    return this.#stopOnce()
+  }
+
+  disconnect(): Promise<void> {
+    this.#isStopRequested = true
+    return this.#disconnect()
+  }
+
+  /** Concurrent calls share one stop. */
+  #stopOnce(): Promise<void> {
     this.#stopping ??= this.#stop().finally(() => {
       this.#stopping = undefined
     })
     return this.#stopping
   }
 
-  async disconnect(): Promise<void> {
-    await this.stop()
+  async #disconnect(): Promise<void> {
+    await this.#stopOnce()
     const { link, emitter, events } = this.#options
     await link.disconnect()
     emitter.emit(events.DISCONNECT)
@@ -116,9 +129,9 @@ export class ConsumerLifecycle {
     const { retryCount, retryTime: wantedMs } = error as Partial<KafkaJSNumberOfRetriesExceeded>
     this.#logCrash(error)
     await this.#disconnectAfterCrash()
-    const restart = mayRestart(error) && (await this.#allowsRestart(error))
+    const restart = mayRestart(error) && (await this.#allowsRestart(error)) && !this.#isStopRequested
     emitter.emit(events.CRASH, { error, groupId, restart })
-    if (!restart) return
+    if (!restart || this.#isStopRequested) return
     const retryTime = wantedMs ?? retry.initialRetryTime
     logger.error(`Restarting the consumer in ${retryTime}ms`, { retryCount, retryTime, groupId })
     this.#restart = clock.setTimer(retryTime, () => void this.#start(settings), { holdsProcess: true })
@@ -154,7 +167,7 @@ export class ConsumerLifecycle {
    */
   async #disconnectAfterCrash(): Promise<void> {
     try {
-      await this.disconnect()
+      await this.#disconnect()
     } catch (error) {
       this.#options.logger.error(`Could not disconnect after a crash: ${(error as Error).message}`)
     }

@@ -83,3 +83,8 @@ export function rebalanceError(): KafkaJSProtocolError {
 export function isRebalanceError(error: unknown): boolean {
   return (error as { readonly type?: string }).type === 'REBALANCE_IN_PROGRESS'
 }
+
+/** Whether a commit failed because the group has moved on. KafkaJS rejoins after these errors instead of crashing. */
+export function isMembershipError({ type }: Error & { readonly type?: string }): boolean {
+  return type === 'UNKNOWN_MEMBER_ID' || type === 'ILLEGAL_GENERATION' || type === 'REBALANCE_IN_PROGRESS'
+}
