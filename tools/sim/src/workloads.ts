@@ -1,3 +1,4 @@
+import { applicationsWorkload } from './workload/applications.ts'
 import { balanceModelWorkload, balanceWorkload } from './workload/balance.ts'
 import { clientWorkload } from './workload/client.ts'
 import { clusterWorkload } from './workload/cluster.ts'
@@ -26,6 +27,7 @@ export const workloads: readonly Workload[] = [
   transactionsWorkload,
   clientWorkload,
   consumersWorkload,
+  applicationsWorkload,
   clusterWorkload,
   shareWorkload,
   tieredWorkload,
