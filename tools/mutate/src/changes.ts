@@ -29,11 +29,17 @@ import {
   SyntaxKind,
 } from 'typescript/unstable/ast'
 
-/** A mutation that replaces the range from `start` to `end` with `text`. */
-export interface Change {
+/** Replaces the range from `start` to `end` with `text`. */
+export interface Edit {
   readonly start: number
   readonly end: number
   readonly text: string
+}
+
+/** A mutation. */
+export interface Change extends Edit {
+  /** The start of the enclosing statement or arrow function body. A test that never gets there cannot detect it. */
+  readonly entry: { readonly position: number; readonly isStatement: boolean }
   /** The replacement as shown in the report. */
   readonly shown: string
 }
@@ -46,6 +52,13 @@ export function changesOf(source: SourceFile, otherOf: (node: StringLiteral) => 
   const finder = new ChangeFinder(source, otherOf)
   finder.visit(source)
   return finder.changes.sort((left, right) => left.start - right.start || right.end - left.end)
+}
+
+/** Applies edits that do not overlap. */
+export function applyEdits(source: string, edits: readonly Edit[]): string {
+  return edits
+    .toSorted((left, right) => right.start - left.start)
+    .reduce((text, edit) => text.slice(0, edit.start) + edit.text + text.slice(edit.end), source)
 }
 
 class ChangeFinder {
@@ -155,7 +168,15 @@ class ChangeFinder {
   }
 
   #add(node: Node, text: string, shown = text): void {
-    this.changes.push({ start: node.getStart(this.#source), end: node.end, text, shown })
+    this.changes.push({ start: node.getStart(this.#source), end: node.end, text, shown, entry: this.#entryOf(node) })
+  }
+
+  #entryOf(node: Node): Change['entry'] {
+    const { parent } = node
+    const isStatement =
+      'statements' in parent && (parent.statements as readonly Node[] | undefined)?.includes(node) === true
+    const isBody = isArrowFunction(parent) && parent.body === node
+    return isStatement || isBody ? { position: node.getStart(this.#source), isStatement } : this.#entryOf(parent)
   }
 
   #textOf(node: Node): string {
@@ -248,7 +269,7 @@ function isIdleReturn(node: Node): boolean {
   return isNothing && node.parent.statements.at(-1) === node
 }
 
-/** Whether the statement only logs. Tests are not expected to cover logging. */
+/** Whether the statement only logs or notes a situation. Tests are not expected to cover logging. */
 function isLogging(node: Node): boolean {
-  return isExpressionStatement(node) && /\blogger(\.|\?\.)\w+\(/i.test(node.getText())
+  return isExpressionStatement(node) && /^(noteSituation|[\w.#?]*logger\??\.\w+)\(/i.test(node.getText())
 }

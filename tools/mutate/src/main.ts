@@ -1,104 +1,114 @@
+import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, statSync } from 'node:fs'
-import { join, relative, resolve } from 'node:path'
+import { dirname, join, relative, resolve } from 'node:path'
 import { SeededRandom } from '@ottla/platform/simulated'
 import { ToolError, workspaceFolder } from '@ottla/rig'
-import { Command, InvalidArgumentError } from 'commander'
-import { type Change, changesOf } from './changes.ts'
+import { Command, InvalidArgumentError, Option } from 'commander'
+import { detect } from './detection.ts'
 import { TestRun } from './test-run.ts'
-import { isTest, TypedSource } from './typed-source.ts'
+import { isTest, type Mutation, projectOf, TypedSources } from './typed-source.ts'
 
 interface MutateOptions {
   readonly sample?: number
+  readonly total?: number
   readonly seed: number
   readonly minutes: number
   readonly tests?: readonly string[]
-  readonly steps: number
+  readonly steps?: number
   readonly verbose?: boolean
 }
 
 /** Resolves to the exit code. */
 export async function main(argv: readonly string[]): Promise<number> {
   const program = new Command('mutate')
-    .description('Mutate source files one place at a time and print the mutations that no test detects')
+    .description('Mutate source files and print the mutations that no test detects')
     .argument('<path...>', 'source files or folders; the files are not modified')
-    .option('--sample <n>', 'try only this many mutations per file, chosen by --seed', parseCount)
-    .option('--seed <n>', 'seed for --sample', parseCount, 1)
-    .option('--minutes <n>', 'time limit in minutes', parseCount, 60)
-    .option('--tests <path...>', 'run these tests, instead of those that import the file')
-    .option('--steps <n>', 'maximum number of imports between a test and the file', parseCount, 0)
+    .option('--sample <n>', 'try only this many mutations per file', parseCount)
+    .addOption(
+      new Option('--total <n>', 'try only this many mutations in all').argParser(parseCount).conflicts('sample'),
+    )
+    .option('--seed <n>', 'seed for --sample and --total', parseCount, 1)
+    .option('--minutes <n>', 'start no test file after this time', parseCount, 60)
+    .option('--tests <path...>', "run these tests in this order, instead of those of the files' packages")
+    .addOption(new Option('--steps <n>').argParser(parseCount).hideHelp())
     .option('--verbose', 'also print the mutations that a test detected')
-    .action(async (paths: string[], options: MutateOptions) => {
-      const deadlineMs = performance.now() + options.minutes * 60_000
-      for (const path of paths.flatMap(sourcesAt)) await mutate(path, options, deadlineMs)
-    })
+    .action((paths: string[], options: MutateOptions) => mutate([...new Set(paths.flatMap(sourcesAt))], options))
   await program.parseAsync(argv, { from: 'user' })
   return 0
 }
 
-async function mutate(path: string, options: MutateOptions, deadlineMs: number): Promise<void> {
+async function mutate(paths: readonly string[], options: MutateOptions): Promise<void> {
+  if (options.steps !== undefined) print('--steps is not needed: tests are chosen by the code that they run')
+  const deadlineMs = performance.now() + options.minutes * 60_000
   const root = workspaceFolder()
-  const name = relative(process.cwd(), path)
-  const { text, tests, changes } = read(path, options)
-  const run = tests.length === 0 ? undefined : await TestRun.open(root, path, tests)
+  const compiled = spawnSync(join(root, 'node_modules/.bin/tsc'), ['-b'], { cwd: root, stdio: 'inherit' })
+  if (compiled.status !== 0) throw new ToolError('the workspace does not compile')
+  const mutations = draw(paths, options)
+  const alive = new Set(mutations)
+  const reached = new Set<Mutation>()
+  const run = await TestRun.open(root)
   try {
-    if (run === undefined || run.testCount === 0) {
-      print(`${name}: there is no test to run; name some with --tests`)
-      return
-    }
-    const failing = await run.rehearse()
-    if (failing !== undefined) throw new ToolError(`${relative(root, failing)} fails without any change`)
-    let [tried, noticed] = [0, 0]
-    for (const change of changes) {
-      if (performance.now() > deadlineMs) break
-      tried += 1
-      const isNoticed = await run.notices(textWith(text, change))
-      if (isNoticed) noticed += 1
-      if (options.verbose || !isNoticed) {
-        print(`${options.verbose ? (isNoticed ? 'noticed    ' : 'unnoticed  ') : ''}${name}:${placeOf(text, change)}`)
+    const files = await listTests(run, paths, options.tests)
+    for (const [index, path] of files.entries()) {
+      if (alive.size === 0) break
+      if (performance.now() > deadlineMs) {
+        print(`${files.length - index} test files were not run within the time limit`)
+        break
       }
+      const file = await run.survey(path, [...alive])
+      const here = new Set(file.tests.flatMap((test) => [...test.reached]))
+      // The first test that calls a piece of code is the most likely to detect its mutation.
+      const likely = [...here].filter((one) => !reached.has(one) && !file.shared.has(one))
+      const unlikely = [...here].filter((one) => !likely.includes(one))
+      for (const mutation of here) reached.add(mutation)
+      for (const mutation of await detect(run, file, [...likely.map((one) => [one]), unlikely])) {
+        alive.delete(mutation)
+        if (options.verbose) print(`detected    ${describe(mutation)}`)
+      }
+      process.stderr.write(`${index + 1}/${files.length} ${relative(root, path)}: ${alive.size} left\n`)
     }
-    if (await run.notices(undefined)) throw new ToolError(`${name}: now the tests fail without any change too`)
-    const left = changes.length - tried
-    const rest = left > 0 ? `; ${left} more were not tried within the time limit` : ''
-    print(`${name}: ${tried} changes tried with ${run.testCount} test files, ${noticed} noticed${rest}`)
   } finally {
-    await run?.close()
+    await run.close()
   }
+  for (const mutation of alive) print(`${reached.has(mutation) ? 'undetected' : 'never run '}  ${describe(mutation)}`)
+  print(`${mutations.length - alive.size} of ${mutations.length} mutations detected`)
 }
 
-/** Makes all compiler queries for a file up front, because they block the event loop. */
-function read(path: string, options: MutateOptions): { text: string; tests: readonly string[]; changes: Change[] } {
-  const source = new TypedSource(path)
-  try {
-    const tests = options.tests ?? source.testsWithin(options.steps)
-    return { text: source.text, tests, changes: drawn(source, options) }
-  } finally {
-    source.close()
+/** By default, the tests beside the files come first, and then the other tests of their packages. */
+async function listTests(run: TestRun, paths: readonly string[], filters?: readonly string[]): Promise<string[]> {
+  const own = paths.map((path) => path.replace(/ts$/, 'test.ts')).filter(existsSync)
+  const files = filters === undefined ? own : []
+  for (const filter of filters ?? new Set(paths.map((path) => `${dirname(projectOf(path))}/`))) {
+    const found = await run.findFiles([filter])
+    if (found.length === 0) throw new ToolError(`no test file matches ${filter}; name others with --tests`)
+    files.push(...found)
   }
+  return [...new Set(files)]
 }
 
 /** Samples mutations that type-check. */
-function drawn(source: TypedSource, { sample = Number.POSITIVE_INFINITY, seed }: MutateOptions): Change[] {
-  const changes = changesOf(source.tree, (node) => source.otherOf(node))
-  const taken: Change[] = []
-  const random = new SeededRandom(`mutate ${seed}`)
-  const order = sample < changes.length ? random.shuffled(changes) : changes
-  for (const change of order) {
-    if (taken.length >= sample) break
-    if (source.accepts(textWith(source.text, change))) taken.push(change)
+function draw(paths: readonly string[], { sample, total, seed }: MutateOptions): Mutation[] {
+  const sources = new TypedSources(paths)
+  try {
+    const all = sources.mutationsByFile.flat()
+    const taken = new Set<Mutation>()
+    for (const pool of total === undefined ? sources.mutationsByFile : [all]) {
+      const wanted = taken.size + (total ?? sample ?? pool.length)
+      for (const mutation of new SeededRandom(`mutate ${seed}`).shuffled(pool)) {
+        if (taken.size < wanted && sources.accepts(mutation)) taken.add(mutation)
+      }
+    }
+    return all.filter((mutation) => taken.has(mutation))
+  } finally {
+    sources.close()
   }
-  return taken.sort((left, right) => left.start - right.start)
 }
 
-function textWith(text: string, change: Change): string {
-  return text.slice(0, change.start) + change.text + text.slice(change.end)
-}
-
-function placeOf(text: string, { start, end, shown }: Change): string {
-  const before = text.slice(0, start).split('\n')
-  const old = text.slice(start, end).replaceAll(/\s+/g, ' ')
+function describe({ path, source, start, end, shown }: Mutation): string {
+  const before = source.slice(0, start).split('\n')
+  const old = source.slice(start, end).replaceAll(/\s+/g, ' ')
   const short = old.length > 80 ? `${old.slice(0, 77)}...` : old
-  return `${before.length}:${before.at(-1)!.length + 1}  ${short}  ->  ${shown.replaceAll(/\s+/g, ' ')}`
+  return `${relative(process.cwd(), path)}:${before.length}:${before.at(-1)!.length + 1}  ${short}  ->  ${shown.replaceAll(/\s+/g, ' ')}`
 }
 
 function sourcesAt(path: string): string[] {
@@ -108,7 +118,9 @@ function sourcesAt(path: string): string[] {
     if (!full.endsWith('.ts') || isTest(full)) throw new ToolError(`${path} is not a TypeScript source file`)
     return [full]
   }
-  const names = readdirSync(full).filter((name) => name.endsWith('.ts') && !isTest(name))
+  const names = readdirSync(full, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.ts') && !isTest(name) && !/(^|\/)(testing|dist|node_modules)\//.test(name))
+    .sort()
   if (names.length === 0) throw new ToolError(`there is no source in ${path}`)
   return names.map((name) => join(full, name))
 }

@@ -1,89 +1,80 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { ToolError } from '@ottla/rig'
-import { isImportDeclaration, type SourceFile, type StringLiteral, SyntaxKind } from 'typescript/unstable/ast'
-import { API, type Project, TypeFlags, type UnionType } from 'typescript/unstable/sync'
+import type { StringLiteral } from 'typescript/unstable/ast'
+import { API, type Project, type Snapshot, TypeFlags, type UnionType } from 'typescript/unstable/sync'
+import { applyEdits, type Change, changesOf } from './changes.ts'
 
-/** A source file loaded into the TypeScript compiler with its package. The file on disk is never modified. */
-export class TypedSource {
+export interface Mutation extends Change {
   readonly path: string
-  readonly text: string
+  /** The unchanged text of the file. */
+  readonly source: string
+}
+
+/** Source files loaded into the TypeScript compiler with their packages. The files on disk are never modified. */
+export class TypedSources {
+  readonly mutationsByFile: readonly Mutation[][]
   readonly #api: API
-  #project: Project
-  #changedText: string | undefined
+  #applied: Mutation | undefined
+  #snapshot: Snapshot
 
-  constructor(path: string) {
-    this.path = path
-    this.text = readFileSync(path, 'utf8')
-    this.#api = new API({
-      cwd: dirname(path),
-      fs: { readFile: (asked) => (asked === path ? this.#changedText : undefined) },
-    })
-    const project = this.#api.updateSnapshot({ openProjects: [projectOf(path)] }).getProjects()[0]
-    if (project?.program.getSourceFile(path) === undefined) {
+  constructor(paths: readonly string[]) {
+    const readFile = (path: string) =>
+      path === this.#applied?.path ? applyEdits(this.#applied.source, [this.#applied]) : undefined
+    this.#api = new API({ cwd: process.cwd(), fs: { readFile } })
+    try {
+      this.#snapshot = this.#api.updateSnapshot({ openProjects: [...new Set(paths.map(projectOf))] })
+      this.mutationsByFile = paths.map((path) => {
+        const project = this.#projectOf(path)
+        const tree = project.program.getSourceFile(path)
+        if (tree === undefined) throw new ToolError(`${path} does not belong to the sources of its package`)
+        const source = readFileSync(path, 'utf8')
+        return changesOf(tree, (node) => findOtherMember(project, node)).map((change) => ({ ...change, path, source }))
+      })
+    } catch (error) {
       this.close()
-      throw new ToolError(`${path} does not belong to the sources of its package`)
+      throw error
     }
-    this.#project = project
   }
 
-  get tree(): SourceFile {
-    return this.#project.program.getSourceFile(this.path)!
-  }
-
-  /** Returns another member of the string literal's union type, if there is one. */
-  otherOf(node: StringLiteral): string | undefined {
-    const type = this.#project.checker.getContextualType(node)
-    if (type === undefined || (type.flags & TypeFlags.Union) === 0) return undefined
-    const strings = (type as UnionType).getTypes().filter(({ flags }) => (flags & TypeFlags.StringLiteral) !== 0)
-    const values = strings.map((each) => (each as unknown as { value: string }).value)
-    return values.includes(node.text) ? values.find((value) => value !== node.text) : undefined
-  }
-
-  /** Whether the file type-checks with this text. */
-  accepts(text: string): boolean {
-    this.#changedText = text
-    const snapshot = this.#api.updateSnapshot({ fileChanges: { changed: [this.path] } })
-    this.#project = snapshot.getProjects()[0]!
-    const { program } = this.#project
-    const errors = [...program.getSyntacticDiagnostics(this.path), ...program.getSemanticDiagnostics(this.path)]
+  /** Whether the mutated file type-checks. */
+  accepts(mutation: Mutation): boolean {
+    const { path } = mutation
+    const changed = [...new Set([path, this.#applied?.path ?? path])]
+    const previous = this.#snapshot
+    this.#applied = mutation
+    this.#snapshot = this.#api.updateSnapshot({ fileChanges: { changed } })
+    previous.dispose()
+    const { program } = this.#projectOf(path)
+    const errors = [...program.getSyntacticDiagnostics(path), ...program.getSemanticDiagnostics(path)]
     return errors.every(({ code }) => UNUSED.has(code))
-  }
-
-  /** Lists the package's tests that import this file, directly or through up to `steps` other files, nearest first. */
-  testsWithin(steps: number): string[] {
-    const { program, rootFiles } = this.#project
-    const importers = new Map<string, string[]>()
-    for (const file of rootFiles) {
-      for (const specifier of program.getSourceFile(file)?.imports ?? []) {
-        const { parent } = specifier
-        const isOfTypes = isImportDeclaration(parent) && parent.importClause?.phaseModifier === SyntaxKind.TypeKeyword
-        const name = (specifier as StringLiteral).text
-        if (isOfTypes || !name.startsWith('.')) continue
-        const imported = join(dirname(file), name)
-        importers.set(imported, [...(importers.get(imported) ?? []), file])
-      }
-    }
-    const own = this.path.replace(/\.ts$/, '.test.ts')
-    const found = new Set(rootFiles.includes(own) ? [own] : [])
-    let reached = [this.path]
-    for (let step = 0; step <= steps; step += 1) {
-      reached = [...new Set(reached.flatMap((file) => importers.get(file) ?? []))]
-      for (const file of reached) if (isTest(file)) found.add(file)
-    }
-    return [...found]
   }
 
   close(): void {
     this.#api.close()
   }
+
+  #projectOf(path: string): Project {
+    const project = this.#snapshot.getProject(projectOf(path))
+    if (project === undefined) throw new ToolError(`${projectOf(path)} cannot be loaded`)
+    return project
+  }
+}
+
+/** Returns another member of the string literal's union type, if there is one. */
+function findOtherMember({ checker }: Project, node: StringLiteral): string | undefined {
+  const type = checker.getContextualType(node)
+  if (type === undefined || (type.flags & TypeFlags.Union) === 0) return undefined
+  const strings = (type as UnionType).getTypes().filter(({ flags }) => (flags & TypeFlags.StringLiteral) !== 0)
+  const values = strings.map((each) => (each as unknown as { value: string }).value)
+  return values.includes(node.text) ? values.find((value) => value !== node.text) : undefined
 }
 
 export function isTest(path: string): boolean {
   return /\.test(-d)?\.ts$/.test(path)
 }
 
-function projectOf(path: string): string {
+export function projectOf(path: string): string {
   for (let folder = dirname(path); folder !== dirname(folder); folder = dirname(folder)) {
     const config = join(folder, 'tsconfig.json')
     if (existsSync(config)) return config
