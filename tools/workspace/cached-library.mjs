@@ -10,8 +10,8 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
-import { dirname, join, relative, sep } from 'node:path'
-import { build } from 'esbuild'
+import { join, relative, sep } from 'node:path'
+import { build, transform } from 'esbuild'
 import { root } from './workspace.mjs'
 
 const NODE = { bundle: true, platform: 'node', target: 'node20.19', legalComments: 'none', write: false }
@@ -30,7 +30,7 @@ const members = new Map(
 export async function buildCachedLibrary(folder, names) {
   const library = memberAt(join(folder, 'src'))
   const outdir = join(folder, 'dist', 'cached')
-  const shared = findSharedFiles()
+  const shared = await findSharedFiles()
   const script = await build({
     ...NODE,
     absWorkingDir: folder,
@@ -102,15 +102,14 @@ const mainEntryOnly = {
 }
 
 /** Maps each file that is listed in a package's `error-classes` entry point to the name of that entry point. */
-function findSharedFiles() {
+async function findSharedFiles() {
   const shared = new Map()
   for (const { name, folder, exports } of members.values()) {
     const source = exports?.['./error-classes']?.source
     if (source === undefined) continue
     const entry = join(folder, source)
-    for (const [, path] of readFileSync(entry, 'utf8').matchAll(/^export \* from '(.+)'$/gm)) {
-      shared.set(join(dirname(entry), path), `${name}/error-classes`)
-    }
+    for (const { path } of (await describeModule(entry)).imports)
+      shared.set(join(entry, '..', path), `${name}/error-classes`)
   }
   return shared
 }
@@ -123,11 +122,12 @@ function bundledCopies(library, shared) {
     return `hostOfBundle.locate(${chain.map((name) => `'${name}'`).join(', ')})`
   }
   const setup = ({ onResolve, onLoad }) => {
-    onResolve({ filter: /^[^./]/ }, ({ path, importer }) => {
+    onResolve({ filter: /^[^./]/ }, ({ path, importer, kind }) => {
       if (isBuiltin(path) || shared.has(importer)) return { path, external: true }
       const [, name, entry] = /^(@ottla\/[^/]+)(.*)$/.exec(path) ?? []
       if (name === undefined)
         return { path, namespace: 'installed', pluginData: memberAt(importer), sideEffects: false }
+      if (kind === 'dynamic-import' && memberAt(importer) === library) return { path, namespace: 'imported' }
       const { folder, exports, sideEffects } = members.get(name)
       return { path: join(folder, exports[`.${entry}`].source), sideEffects }
     })
@@ -141,20 +141,30 @@ function bundledCopies(library, shared) {
         module.exports = Object.create(new Proxy({}, { get }))
       `,
     }))
+    // `import()` of a module that exports `then` resolves to the value that `then` provides.
+    onLoad({ filter: /./, namespace: 'imported' }, ({ path }) => ({
+      contents: `export const then = (resolve, reject) => hostOfBundle.import('${path}').then(resolve, reject)`,
+    }))
     onLoad({ filter: /\.ts$/ }, async ({ path }) => {
-      if (shared.has(path)) return { contents: `export { ${await listExports(path)} } from '${shared.get(path)}'` }
-      const owner = memberAt(path)
-      const text = readFileSync(path, 'utf8').replaceAll('import.meta.url', () => locate(owner))
-      const contents = owner === library ? text.replace(/(?<!typeof )\bimport\((?='@)/g, 'hostOfBundle.import(') : text
-      return { contents, loader: 'ts' }
+      if (shared.has(path))
+        return { contents: `export { ${(await describeModule(path)).exports} } from '${shared.get(path)}'` }
+      const source = readFileSync(path, 'utf8')
+      if (!source.includes('import.meta.url')) return undefined
+      // The URL differs between packages, so `define` is applied to each file.
+      const { code } = await transform(source, {
+        loader: 'ts',
+        define: { 'import.meta.url': 'installedModule.url' },
+        banner: `const installedModule = { get url() { return ${locate(memberAt(path))} } }`,
+      })
+      return { contents: code }
     })
   }
   return { name: 'bundled copies', setup }
 }
 
-async function listExports(path) {
+async function describeModule(path) {
   const { metafile } = await build({ entryPoints: [path], format: 'esm', metafile: true, write: false })
-  return Object.values(metafile.outputs)[0].exports.join(', ')
+  return Object.values(metafile.outputs)[0]
 }
 
 /** Maps each package that a library installs to the dependencies that lead to it, because pnpm does not hoist them. */
