@@ -6,6 +6,10 @@
 export class Lane {
   #last: Promise<void> | undefined
 
+  get isBusy(): boolean {
+    return this.#last !== undefined
+  }
+
   /** Runs `work` immediately if the mutex is free, or else after all earlier tasks have settled. */
   runExclusive<T>(work: () => Promise<T>): Promise<T> {
     const turn = this.#last === undefined ? work() : this.#last.then(work)

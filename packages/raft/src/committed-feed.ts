@@ -1,4 +1,4 @@
-import { assert } from '@ottla/platform'
+import { assert, noteSituation } from '@ottla/platform'
 import type { KafkaError } from '@ottla/protocol'
 import type { LogEnd, Records } from './core/records.ts'
 import type { LogStore } from './log-store.ts'
@@ -70,6 +70,7 @@ export class CommittedFeed {
         // One cache entry can hold several batches from a fetch response, so the truncation offset can fall inside an
         // entry.
         if (records.endOffset <= offset) return records
+        noteSituation('truncation-inside-cached-records')
         return { ...records, endOffset: offset, bytes: batchesBetween(records.bytes, records.baseOffset, offset) }
       })
     this.#recentBytes = this.#recent.reduce((sum, { bytes }) => sum + bytes.length, 0)

@@ -1,4 +1,4 @@
-import { AssertionError, assert, type Clock, type Logger, rateLimited } from '@ottla/platform'
+import { AssertionError, assert, type Clock, type Logger, noteSituation, rateLimited } from '@ottla/platform'
 import { KafkaError, UnsupportedFieldError, UnsupportedVersionError } from '@ottla/protocol'
 import type { CommittedFeed } from './committed-feed.ts'
 import type { Complaint, Effect, SnapshotRead } from './core/effects.ts'
@@ -265,6 +265,7 @@ export class EffectPerformer {
     this.#cutCount = cutCount
     this.#noteFailure('log', undefined)
     logger.info({ ...snapshot }, 'took over a snapshot from the quorum leader')
+    noteSituation('follower-installs-snapshot')
     take({ kind: 'snapshot-installed', snapshot, changes, keepsLog })
     feed.push({ kind: 'snapshot', snapshot })
   }

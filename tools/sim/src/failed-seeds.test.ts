@@ -2,9 +2,9 @@ import { expect, it } from 'vitest'
 import { failedSeeds, parseFailedSeeds } from './failed-seeds.ts'
 import { workloads } from './workloads.ts'
 
-it('parses a workload, a seed and a remark from each non-comment line', () => {
-  expect(parseFailedSeeds('# why\n\nproduce 12 lost a batch\n')).toEqual([
-    { workload: 'produce', seed: 12, remark: 'lost a batch' },
+it('parses a workload, a seed, a situation and a remark from each non-comment line', () => {
+  expect(parseFailedSeeds('# why\n\nproduce 12 disk-full: lost a batch\n')).toEqual([
+    { workload: 'produce', seed: 12, situation: 'disk-full', remark: 'lost a batch' },
   ])
   expect(() => parseFailedSeeds('# why\nproduce twelve')).toThrow('line 2')
 })

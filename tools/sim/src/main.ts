@@ -2,6 +2,7 @@ import { inspect } from 'node:util'
 import type { LogLevel } from '@ottla/platform'
 import type { LogLine } from '@ottla/platform/simulated'
 import { Command, InvalidArgumentError, Option } from 'commander'
+import { reseedCommand } from './reseed.ts'
 import { runSeed, runTwice, seedsBetween, swarm } from './swarm.ts'
 import { sweepCommand } from './sweep/sweep-command.ts'
 import type { RunReport, Workload } from './workload.ts'
@@ -26,6 +27,11 @@ export async function main(argv: readonly string[]): Promise<number> {
   program.addCommand(
     sweepCommand((code) => {
       exitCode = code
+    }),
+  )
+  program.addCommand(
+    reseedCommand(print, () => {
+      exitCode = 1
     }),
   )
   for (const workload of workloads) {
@@ -69,6 +75,7 @@ async function runOne(workload: Workload, seed: number, { twice, log }: SimOptio
     const startedAt = performance.now()
     const report = await run(workload, seed, options)
     print(summaryOf(report))
+    print(`situations: ${Object.keys(report.situations ?? {}).join(', ') || 'none'}`)
     print(`seed ${seed}: ok in ${Math.round(performance.now() - startedAt)} ms`)
     return 0
   } catch (error) {

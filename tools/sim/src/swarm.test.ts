@@ -32,8 +32,11 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
   })
 
   const failed = failedSeeds().filter(({ workload: name }) => name === workload.name)
-  it.for(failed)('regression seed $seed: $remark', async ({ seed }) => {
-    await runSeed(workload, seed)
+  it.for(failed)('regression seed $seed: $remark', async ({ seed, situation }) => {
+    const { situations = {} } = await runSeed(workload, seed)
+    expect(Object.keys(situations), `the seed takes another path now; run pnpm sim reseed ${workloadName}`).toContain(
+      situation,
+    )
   })
 
   it('produces the same run for the same seed', async () => {

@@ -1,3 +1,4 @@
+import { countSituations } from '@ottla/platform'
 import type { RunOptions, RunReport, Workload } from './workload.ts'
 
 export type SeedOutcome = { readonly seed: number } & (
@@ -26,14 +27,16 @@ export async function runSeed(workload: Workload, seed: number, options: RunOpti
   const onUnhandled = (error: unknown) => unhandled.push(error)
   process.on('unhandledRejection', onUnhandled)
   try {
-    const report = await workload.run(seed, options).catch((error: unknown) => {
-      // Prefer an earlier unhandled rejection, which probably caused this error.
-      if (unhandled.length === 0) throw error
-    })
+    const [report, situations] = await countSituations(() =>
+      workload.run(seed, options).catch((error: unknown) => {
+        // Prefer an earlier unhandled rejection, which probably caused this error.
+        if (unhandled.length === 0) throw error
+      }),
+    )
     if (unhandled.length > 0 || report === undefined) {
       throw new Error('a promise was rejected and no code handled it', { cause: unhandled[0] })
     }
-    return report
+    return { ...report, situations }
   } finally {
     process.off('unhandledRejection', onUnhandled)
   }

@@ -16,6 +16,8 @@ export interface RunReport {
   readonly eventCount: number
   readonly virtualMs: number
   readonly counts: Readonly<Record<string, number>>
+  /** How often the run reached each named situation. `runSeed` adds this. */
+  readonly situations?: Readonly<Record<string, number>>
 }
 
 /** A simulated load together with its invariant checks. */

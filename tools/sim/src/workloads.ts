@@ -10,7 +10,7 @@ import { quorumWorkload } from './workload/quorum.ts'
 import { shareWorkload } from './workload/share.ts'
 import { sqlWorkload } from './workload/sql.ts'
 import { sqlWindowsWorkload } from './workload/sql-windows.ts'
-import { compactionWorkload, storageWorkload } from './workload/storage.ts'
+import { compactionWorkload, storageRacesWorkload, storageWorkload } from './workload/storage.ts'
 import { streamsWorkload } from './workload/streams.ts'
 import { tieredWorkload } from './workload/tiered.ts'
 import { transactionsWorkload } from './workload/transactions.ts'
@@ -21,6 +21,7 @@ export const workloads: readonly Workload[] = [
   produceWorkload,
   storageWorkload,
   compactionWorkload,
+  storageRacesWorkload,
   metadataWorkload,
   quorumWorkload,
   groupsWorkload,

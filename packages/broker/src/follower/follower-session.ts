@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { MessageInput, Uuid } from '@ottla/protocol'
 import type { FetchRequest } from '@ottla/protocol/messages'
 import { partitionKey } from '@ottla/storage'
@@ -59,7 +60,11 @@ export class FollowerSession {
 
   /** Builds the session fields of the next request. */
   next(): SessionFields {
-    for (const key of this.#missed) if (this.#partitions.has(key)) this.restart()
+    for (const key of this.#missed) {
+      if (!this.#partitions.has(key)) continue
+      noteSituation('follower-drops-fetch-response')
+      this.restart()
+    }
     this.#missed.clear()
     const isFull = this.#sessionEpoch === 0
     if (isFull) this.#inLeaderSession.clear()

@@ -6,6 +6,7 @@ import {
   type Clock,
   type Logger,
   type MemoryPool,
+  noteSituation,
   rateLimited,
   SharedMemory,
 } from '@ottla/platform'
@@ -278,6 +279,7 @@ export class ReplicaFetcher {
     followed.startCheck = this.#options.clock.setTimer(START_CHECK_MS, () => {
       if (this.#mayHaveRemoteRecordsBelow(followed, leaderStart))
         return this.#adoptStartOnceDeleted(followed, leaderStart)
+      noteSituation('follower-adopts-ignored-log-start')
       followed.ignoredStartOffset = undefined
       const { log } = followed
       if (log.failure === undefined) log.incrementLogStartOffset(Math.min(leaderStart, log.highWatermark))

@@ -1,5 +1,5 @@
 import type { BrokerLifecycle, MetadataStorage } from '@ottla/controller'
-import type { Logger, Part } from '@ottla/platform'
+import { type Logger, noteSituation, type Part } from '@ottla/platform'
 import { type LogManager, replaceFile, StorageError, storageErrorOf } from '@ottla/storage'
 import type { SocketServer } from '../server/socket-server.ts'
 import type { Cluster } from './cluster.ts'
@@ -49,6 +49,7 @@ export function suspendWithoutStorage(options: SuspensionOptions): () => void {
   let isSuspended = false
   const suspend = (error: Error) => {
     if (isSuspended || cluster.isOnlyVoter) return
+    noteSituation('broker-cannot-store-metadata')
     isSuspended = true
     logger.error({ error }, 'the broker cannot store metadata; it serves no clients until it can')
     server.suspend('the broker cannot store metadata')

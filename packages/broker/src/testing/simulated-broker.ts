@@ -1,7 +1,7 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 import { Connection } from '@ottla/client/connection'
 import { loadBalancer } from '@ottla/controller'
-import type { Platform } from '@ottla/platform'
+import { noteSituation, type Platform } from '@ottla/platform'
 import type { SimulatedNode, World } from '@ottla/platform/simulated'
 import { SpoilingPool } from '@ottla/platform/testing'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
@@ -178,7 +178,11 @@ export class SimulatedBroker {
   }
 
   async stop(): Promise<void> {
-    await Promise.race([this.broker.stop(), this.#ended])
+    try {
+      await Promise.race([this.broker.stop(), this.#ended])
+    } finally {
+      noteSituation('broker-exits-during-shutdown', this.#lastWords !== undefined)
+    }
     this.#broker = undefined
     this.node.kill()
   }

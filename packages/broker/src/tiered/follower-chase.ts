@@ -1,4 +1,4 @@
-import type { Clock } from '@ottla/platform'
+import { type Clock, noteSituation } from '@ottla/platform'
 
 export const HEAD_START_MS = 30_000
 
@@ -25,6 +25,7 @@ export class FollowerChase {
     const previous = this.#missedOffsets.get(brokerId)
     this.#missedOffsets.set(brokerId, fetchOffset)
     if (previous === undefined || fetchOffset <= previous || this.keepsLocalSegments) return
+    noteSituation('follower-chases-local-start')
     this.#keepUntilMs = this.#clock.monotonicMs() + HEAD_START_MS
   }
 }

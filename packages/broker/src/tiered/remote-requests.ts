@@ -1,5 +1,5 @@
 import { windowsOf } from '@ottla/metadata/quota'
-import { type Counter, endsWithin, type Histogram } from '@ottla/platform'
+import { type Counter, endsWithin, type Histogram, noteSituation } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import { BatchView } from '@ottla/protocol/record'
 import { type Codecs, type ReadOptions, ReadResult, type TimestampedOffset } from '@ottla/storage'
@@ -294,6 +294,7 @@ export class RemoteRequests {
 
   /** A broker that was cut off may not know that it was replaced as leader, nor what its successor has deleted. */
   async #confirmLeadership({ partition }: RemoteLog): Promise<void> {
+    noteSituation('deposed-leader-misses-object')
     const isLeader = await this.#context.checks.isLeader(partition).catch((cause: unknown) => {
       if (!(cause instanceof KafkaError)) throw cause
       throw new KafkaError('REPLICA_NOT_AVAILABLE', 'the controller cannot confirm the leader', { cause })

@@ -1,5 +1,5 @@
 import { windowsOf } from '@ottla/metadata/quota'
-import { backoffAfter } from '@ottla/platform'
+import { backoffAfter, noteSituation } from '@ottla/platform'
 import { KafkaError, newUuid } from '@ottla/protocol'
 import type { ClosedSegment } from '@ottla/storage'
 import { changeState, type RemoteSegment, RemoteStorageError } from '@ottla/tiered-storage'
@@ -97,6 +97,7 @@ export class SegmentCopier {
     this.#quota.record(sizeBytes)
     meter.of(topic).copyRequests += 1
     const contents = await remote.log.readSegmentContents(closed)
+    noteSituation('log-start-passes-segment-during-copy', contents.epochs.length === 0)
     // The log start offset may have passed the segment meanwhile, which also removes its leader epochs.
     if (this.#nextOf(remote)?.baseOffset !== baseOffset) return
     if (contents.epochs.length === 0) {

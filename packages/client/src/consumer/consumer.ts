@@ -1,4 +1,4 @@
-import { endsWithin, type LogFields, type Timer } from '@ottla/platform'
+import { endsWithin, type LogFields, noteSituation, type Timer } from '@ottla/platform'
 import { consumerLag } from '@ottla/protocol'
 import type { CommittedOffset } from '../admin/groups/group-offsets.ts'
 import type { Cluster } from '../cluster.ts'
@@ -393,6 +393,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     // again.
     const lost = this.#current.find(({ partition }) => partition.isLost)
     if (lost !== undefined) {
+      noteSituation('partition-lost-during-transaction')
       const reason = `it has lost ${lost.partition} since it delivered the records`
       throw new ClientError('invalid-state', `the consumer cannot take part in a transaction: ${reason}`)
     }

@@ -1,3 +1,4 @@
+import { errorCodes } from '@ottla/protocol'
 import { fetchApi } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { describe, expect, it } from 'vitest'
@@ -43,6 +44,20 @@ describe('PartitionReader', () => {
     const offsets: number[] = []
     for await (const { offset } of reader) offsets.push(offset)
     expect(offsets).toEqual(expected)
+  })
+
+  it('looks the start up again if retention has passed it before the first fetch', async () => {
+    const starts = [3, 6]
+    const send = async (api: unknown, request: { topics: { partitions: { fetchOffset: number }[] }[] }) => {
+      if (api !== fetchApi) return { topics: [{ partitions: [{ errorCode: 0, offset: starts.shift() }] }] }
+      const errorCode = request.topics[0]!.partitions[0]!.fetchOffset < 6 ? errorCodes.OFFSET_OUT_OF_RANGE : 0
+      return { errorCode: 0, responses: [{ partitions: [{ errorCode, records: await batchAt(6) }] }] }
+    }
+    const router = { ...routerThrough([topicOf('one', 0, 7)]), leaderOf: async () => ({ send }) } as unknown as Router
+    const reader = new PartitionReader(router, { topic: 'orders', partition: 0, from: 'earliest', until: 7 })
+    const offsets: number[] = []
+    for await (const { offset } of reader) offsets.push(offset)
+    expect(offsets).toEqual([6])
   })
 
   it('names a missing topic or partition option', () => {

@@ -10,6 +10,7 @@ import {
   replicaDirectory,
   type TopicImage,
 } from '@ottla/metadata'
+import { noteSituation } from '@ottla/platform'
 import { errorCodes, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import type { AlterPartitionRequest, AlterPartitionResponse } from '@ottla/protocol/messages'
 import { partitionChangeRecord } from '@ottla/protocol/records'
@@ -143,13 +144,11 @@ function validateIsrChange(
  * fetched, or -1 if unknown.
  */
 export function canBeInSync(broker: BrokerImage | undefined, brokerEpoch: number, directory?: Uuid): boolean {
-  return (
-    broker !== undefined &&
-    !broker.isFenced &&
-    !broker.inControlledShutdown &&
-    (brokerEpoch === -1 || brokerEpoch === broker.epoch) &&
-    (directory === undefined || isOnline(broker.directoryIds, directory))
-  )
+  if (broker === undefined || broker.isFenced || broker.inControlledShutdown) return false
+  if (brokerEpoch !== -1 && brokerEpoch !== broker.epoch) return false
+  const isOffline = directory !== undefined && !isOnline(broker.directoryIds, directory)
+  noteSituation('replica-on-failed-disk-is-caught-up', isOffline)
+  return !isOffline
 }
 
 function errorResult(partitionIndex: number, errorCode: number): AnsweredPartition {

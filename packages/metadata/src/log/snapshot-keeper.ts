@@ -1,4 +1,4 @@
-import type { Clock, Logger, Timer } from '@ottla/platform'
+import { type Clock, type Logger, noteSituation, type Timer } from '@ottla/platform'
 import type { SnapshotId } from '@ottla/storage'
 import type { MetadataImage } from '../image/image.ts'
 import { MetadataError } from '../records/errors.ts'
@@ -179,6 +179,7 @@ export class SnapshotKeeper {
       return clock.now() - snapshotTimestampMs(start) > retentionMs
     } catch (error) {
       if (!(error instanceof MetadataError) || error.kind !== 'damaged') throw error
+      noteSituation('oldest-snapshot-has-damaged-header')
       // A corrupt snapshot is useless, and a newer one exists, so delete it.
       logger.warn({ offset: oldest.offset, epoch: oldest.epoch, error }, 'an old snapshot of the metadata is damaged')
       return true

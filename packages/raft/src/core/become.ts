@@ -1,4 +1,4 @@
-import { assert } from '@ottla/platform'
+import { assert, noteSituation } from '@ottla/platform'
 import { type Election, NO_LEADER } from './election.ts'
 import type { Move, RaftNode, Role } from './node.ts'
 import type { ControlRecord } from './records.ts'
@@ -68,6 +68,7 @@ function roleAfter(node: RaftNode, move: Move): Role {
       return new Candidate(node)
     case 'lead':
       node.elect({ ...election, leaderId: node.self.id }, node.options.endpoints)
+      noteSituation('removed-voter-wins-election', !node.isVoter)
       return new Leader(node)
     case 'resign':
       return new Resigned(node.randomElectionDeadlineMs(), move.successors)

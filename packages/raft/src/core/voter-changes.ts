@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { ErrorName } from '@ottla/protocol'
 import type {
   AddVoterRequest,
@@ -126,6 +127,7 @@ export class VoterChanges {
     // as it is appended, and if the remaining voters cannot commit it, they cannot elect a leader to undo it either.
     const silent = this.#progress.silentSince(rest, node.nowMs - node.config.fetchTimeoutMs)
     if (rest.length - silent.length < majorityOf(rest.length)) {
+      noteSituation('voter-removal-without-majority')
       const detail = `the remaining voters would have no majority, because these are not fetching: ${formatReplicaKeys(silent)}`
       this.#reply(node, id, 'remove-voter', { error: 'REQUEST_TIMED_OUT', detail })
       return

@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import { COMMAND_VERSION, type Command, type PersistentQuery } from '../catalog/command.ts'
 import { listSteps } from '../catalog/query-plan.ts'
 import { recordPartOf, type Source } from '../catalog/source.ts'
@@ -228,6 +229,10 @@ async function prepareCreateAs(
 function continueQuery({ id, isPaused, plan, settings: old }: PersistentQuery, next: PersistentQuery): PersistentQuery {
   const isReset = ([name]: readonly [string, string]) => name === 'ksql.streams.auto.offset.reset'
   const own = Object.entries(next.settings).filter((entry) => !isReset(entry))
+  noteSituation(
+    'replacement-has-other-offset-reset',
+    Object.entries(old).some((entry) => isReset(entry) && next.settings[entry[0]] !== entry[1]),
+  )
   return {
     ...next,
     id,

@@ -1,4 +1,4 @@
-import { type Disk, formatProperties, overwriteContent, parseProperties } from '@ottla/platform'
+import { type Disk, formatProperties, noteIfInterrupted, overwriteContent, parseProperties } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import { StorageError } from '../errors.ts'
 import { readTextFile, replaceFile, writeUnsynced } from './atomic-file.ts'
@@ -157,10 +157,12 @@ export async function takeCleanShutdownMark(
   const path = joinPath(directory, CLEAN_SHUTDOWN_MARK)
   const text = await readTextFile(disk, path)
   if (text !== undefined) await disk.remove(path)
+  const finish = noteIfInterrupted('removal-of-shutdown-marker-interrupted', text !== undefined)
   // Sync the directory even if there was no clean shutdown marker: the previous start may have removed the marker and
   // been killed before this sync. A power loss would then bring the marker back, and logs with torn writes would not be
   // recovered.
   await disk.syncDirectory(directory)
+  finish()
   if (text === undefined) return undefined
   // Kafka versions that predate the broker epoch in this marker leave an empty file.
   if (text.trim() === '') return { brokerEpoch: -1 }

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, rateLimited, type Timer } from '@ottla/platform'
+import { type Clock, type Logger, noteSituation, rateLimited, type Timer } from '@ottla/platform'
 import { storageErrorOf } from '../errors.ts'
 import type { LogDirectoryState } from './log-directory.ts'
 import type { NodeLogs } from './node-logs.ts'
@@ -52,6 +52,7 @@ export class BackgroundWork {
       try {
         await action()
       } catch (error) {
+        noteSituation('delayed-deletion-fails')
         const failure = storageErrorOf(error, 'remove obsolete files')
         this.#logger.warn({ kind: failure.kind, error: failure }, 'background work failed')
       }

@@ -1,4 +1,4 @@
-import { assert } from '@ottla/platform'
+import { assert, noteSituation } from '@ottla/platform'
 import { BatchCursor, BatchView } from '@ottla/protocol/record'
 import { RecentBytes } from '../batches/recent-batches.ts'
 import type { Throttle } from '../concurrency/throttle.ts'
@@ -134,6 +134,7 @@ export class LogCopy {
       }
       if (result.errorName !== 'NONE') throw new StorageError('offline', `${log.path} cannot be read`)
       if (bytes.length === 0) {
+        noteSituation('moved-log-ends-with-gap')
         // Compaction or truncation has left a gap at the end of the source log.
         await future.skipTo(logEndOffset)
         continue
@@ -183,6 +184,7 @@ export class LogCopy {
 
   async #open(found: { wasCleanShutdown: boolean; recoveryPoint: number }): Promise<void> {
     const { topic, topicId, partition, config } = this.#log
+    noteSituation('preallocated-log-moves', config.isPreallocated === true)
     const unlimited = Number.POSITIVE_INFINITY
     this.#future = await PartitionLog.open(this.#environment, {
       topic,
@@ -273,6 +275,7 @@ export class LogCopy {
     const isMissing = theirs.some(({ baseOffset, sizeBytes }) => {
       return sizeBytes > 0 && baseOffset > (ours[0]?.baseOffset ?? 0) && !bases.has(baseOffset)
     })
+    noteSituation('copy-lacks-middle-segment', isMissing)
     if (isMissing) return false
     for (const [index, { baseOffset, sizeBytes }] of ours.entries()) {
       const nextBase = ours[index + 1]?.baseOffset

@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import { Slots } from '../concurrency/slots.ts'
 import type { LogEnvironment } from '../environment.ts'
@@ -152,6 +153,7 @@ export class LogCreator {
       // but the metadata log itself cannot.
       if (topic === METADATA_TOPIC) await log.syncFolder()
     } catch (error) {
+      noteSituation('log-creation-fails')
       await log?.discard()
       await this.#rollBack({ directory, name, key: partitionKey(topicId, partition) })
       throw storageErrorOf(error, `create ${path}`)

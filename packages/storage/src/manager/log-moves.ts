@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import { Slots } from '../concurrency/slots.ts'
 import { Throttle } from '../concurrency/throttle.ts'
@@ -100,6 +101,7 @@ export class LogMoves {
         logger.warn({ path }, 'copy kept: its log is missing, and a directory is offline')
         return
       }
+      noteSituation('copy-without-its-log')
       const aside = directory.pathOf(asideFolderName(name))
       await disk.rename(path, aside)
       await directory.syncNames()

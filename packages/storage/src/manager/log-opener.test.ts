@@ -106,3 +106,24 @@ test.each(fileDamages)('recreates a future replica whose partition.metadata is %
     expect(copies()).toEqual([])
   }),
 )
+
+test('a new log that is killed while it restarts at a later offset keeps later records through a power loss', async () => {
+  for (let seed = 0; seed < 8; seed += 1) {
+    const world = new World(seed)
+    const node = world.node('n')
+    await world.run(async () => {
+      const identity = { topic: 't', topicId: testTopicId, partition: 1, config: testLogConfig }
+      const created = await (await started(node)).createLog(identity)
+      void created.truncateFullyAndStartAt(500)
+      while (created.logEndOffset === 0) await world.sleep(0.1)
+      node.kill()
+      node.restart()
+      const log = await (await started(node)).createLog(identity)
+      await log.append(testBatch(2), fromClient)
+      await log.flush()
+      node.crash()
+      node.restart()
+      expect((await started(node)).get(testTopicId, 1)?.logEndOffset, `seed ${seed}`).toBe(502)
+    })
+  }
+})

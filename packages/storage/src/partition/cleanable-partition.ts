@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { CleanableLog, CleanableSegment, CleanedSegment, CompactionConfig } from '../cleaner/cleanable-log.ts'
 import { type LastRecord, NO_DATA, UNKNOWN } from '../cleaner/last-records.ts'
 import { endSwap, promote, removeRetired, retire, SWAP_SUFFIX, settle } from '../cleaner/swap-files.ts'
@@ -60,6 +61,7 @@ export class CleanablePartition implements CleanableLog {
     // Hide from the cleaner a new segment whose file does not exist yet, because the segment before it is still being
     // written.
     const created = [...this.#state.segments].filter((segment) => segment.isCreated)
+    noteSituation('cleaner-meets-segment-without-file', created.length < this.#state.segments.count)
     return created.map((segment) => this.#cleanable(segment))
   }
 

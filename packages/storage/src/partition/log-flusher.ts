@@ -1,4 +1,4 @@
-import { DiskError, replaceContent } from '@ottla/platform'
+import { DiskError, noteSituation, replaceContent } from '@ottla/platform'
 import { StorageError, storageErrorOf } from '../errors.ts'
 import { formatEpochCheckpoint } from '../files/checkpoint.ts'
 import { joinPath, LEADER_EPOCH_CHECKPOINT } from '../files/disk-layout.ts'
@@ -101,6 +101,7 @@ export class LogFlusher {
     // Recovery may have found a truncated segment, and cannot know whether the truncation was synced.
     const isSynced = !includesActive || segments.lastCreated.isSynced
     const isDone = target <= state.recoveryPoint && isIndexed && isSynced && !state.areNamesDirty && !epochs.isDirty
+    noteSituation('flush-only-for-indexes', target <= state.recoveryPoint && !isIndexed && !state.areNamesDirty)
     const isMarkObsolete = state.unsyncedRolls.isSet && (isLast || state.config.isCompacted)
     if (((isDone && !isMarkObsolete) || state.isBlank) && !isLast) return
     const startedMs = state.environment.clock.monotonicMs()
@@ -160,9 +161,9 @@ export class LogFlusher {
    * Performs the final flush before closing, which also writes the active segment's indexes and a producer snapshot.
    */
   async finish(): Promise<void> {
-    const { isBlank, config, segments } = this.#state
+    const { isBlank, config, segments, unsyncedRolls } = this.#state
     try {
-      if (isBlank && !config.isPreallocated) return await segments.active.createEmptyIndexes()
+      if (isBlank && !config.isPreallocated && !unsyncedRolls.isSet) return await segments.active.createEmptyIndexes()
       await segments.active.trim()
     } catch (error) {
       throw this.#failureOf(error, 'close')

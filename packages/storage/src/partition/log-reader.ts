@@ -1,4 +1,4 @@
-import { DiskError, SharedMemory } from '@ottla/platform'
+import { DiskError, noteIfInterrupted, noteSituation, SharedMemory } from '@ottla/platform'
 import type { ErrorName } from '@ottla/protocol'
 import { BatchView, batchSizeAt, CorruptBatchError } from '@ottla/protocol/record'
 import { withoutLinkedBlocks } from '../batches/lz4-linked-blocks.ts'
@@ -203,7 +203,9 @@ export class LogReader {
   async #withAborted(found: RecentRead, offset: number, version: number): Promise<Found | undefined> {
     let aborted: readonly AbortedTransaction[] | undefined
     try {
+      const finish = noteIfInterrupted('lookup-of-aborted-transactions-fails', found.sizeBytes > 0)
       aborted = await this.#abortedOf(found, offset, version)
+      finish()
       return aborted && { ...found, aborted }
     } finally {
       if (aborted === undefined) releaseAll(found)
@@ -299,6 +301,7 @@ export class LogReader {
           return this.#found(buffer, bytes.subarray(0, foundBytes), foundBytes > 0 ? nextOffset : offset)
         }
       } catch (error) {
+        noteSituation('read-fails-with-buffer')
         pool.give(buffer)
         throw error
       }

@@ -1,4 +1,4 @@
-import { assert, DiskError, type SharedMemory } from '@ottla/platform'
+import { assert, DiskError, noteSituation, type SharedMemory } from '@ottla/platform'
 import { BatchView } from '@ottla/protocol/record'
 import {
   type AppendOptions,
@@ -421,6 +421,7 @@ export class LogWriter {
    * offsets.
    */
   forgetFlushes(): void {
+    noteSituation('truncation-of-flushed-records', this.#flushingTo > this.#state.recoveryPoint)
     this.#flushingTo = 0
   }
 

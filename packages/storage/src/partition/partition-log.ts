@@ -1,4 +1,4 @@
-import { Lane, type SharedMemory } from '@ottla/platform'
+import { Lane, noteSituation, type SharedMemory } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import { BatchCursor, CorruptBatchError } from '@ottla/protocol/record'
 import { type AppendOptions, type AppendResult, failedAppend, failedByDisk } from '../batches/append.ts'
@@ -271,6 +271,7 @@ export class PartitionLog {
 
   /** Starts a leader epoch after all earlier appends. The epoch may remain without records. */
   beginLeaderEpoch(leaderEpoch: number): void {
+    noteSituation('epoch-begins-while-appends-are-held', this.#appendQueue.isHeld)
     this.#appendQueue.inTurn(() => this.#writer.beginEpoch(leaderEpoch))
   }
 
@@ -509,6 +510,7 @@ export class PartitionLog {
   async deleteOldSegments(): Promise<number> {
     const state = this.#state
     if (state.failure !== undefined || this.#closing !== undefined) return 0
+    noteSituation('retention-checks-log-with-records', state.logEndOffset > 0)
     try {
       return await deleteOldSegments(state, {
         // `roll` rejects once closing has started, because the new segment would lack the indexes that a clean shutdown
@@ -595,6 +597,7 @@ export class PartitionLog {
 
   async #close(): Promise<void> {
     try {
+      noteSituation('close-during-truncation-or-move', this.#changes.isBusy)
       // Wait for a running truncation, or the shutdown would be marked clean in the middle of it.
       await this.#changes.idle()
       await this.#writer.idle()
@@ -613,6 +616,7 @@ export class PartitionLog {
     await this.#flusher.idle()
     // Wait for file operations in flight, because the partition directory may be renamed next.
     await this.#changes.idle()
+    noteSituation('log-released-during-file-work', state.fileWork.isBusy)
     await state.fileWork.idle()
     state.recent.clear()
     for (const segment of state.segments) await segment.close()
@@ -627,6 +631,7 @@ export class PartitionLog {
   #removalFailure(state: LogState, error: unknown): StorageError {
     // If the log was deleted or moved meanwhile, missing files do not indicate a disk failure.
     const failure = state.failure ?? storageErrorOf(error, `remove segments of ${state.path}`)
+    noteSituation('segment-removal-fails', failure.kind === 'io' && state.failure === undefined)
     if (failure.kind === 'io') state.fail(failure)
     return failure
   }
@@ -716,6 +721,7 @@ export class PartitionLog {
   /** An append uses the settings from when it arrived, even if it has to wait. */
   #append(records: Uint8Array, options: AppendOptions, config: LogConfig): Promise<AppendResult> {
     if (this.#appendQueue.isHeld) return this.#appendQueue.afterHold(() => this.#append(records, options, config))
+    noteSituation('settings-change-while-append-waits', config !== this.#state.config)
     const { codecs, clock, pool } = this.#environment
     return this.#appendQueue.enter(
       validateRecords(records, { options, config, nowMs: clock.now(), clock, codecs, pool }),

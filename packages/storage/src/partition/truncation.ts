@@ -1,4 +1,4 @@
-import { replaceContent } from '@ottla/platform'
+import { noteIfInterrupted, noteSituation, replaceContent } from '@ottla/platform'
 import { type EpochEntry, formatEpochCheckpoint } from '../files/checkpoint.ts'
 import { joinPath, LEADER_EPOCH_CHECKPOINT, parseSegmentFileName, segmentFileName } from '../files/disk-layout.ts'
 import { preallocatedBytes } from '../files/preallocation.ts'
@@ -31,6 +31,7 @@ export async function lowerRecoveryPoint(state: LogState, offset: number): Promi
   try {
     await state.environment.onRecoveryPointMoved(state.directory)
   } catch (error) {
+    noteSituation('lowering-recovery-point-fails', offset < recoveryPoint)
     Object.assign(state, { recoveryPoint, indexedOffset })
     throw error
   }
@@ -75,6 +76,8 @@ export async function restartAt(state: LogState, offset: number, aside?: Truncat
   const isStartLowered = offset < state.logStartOffset
   const replacement = newSegment(state, offset, 0)
   await replacement.openForAppend()
+  // Recovery takes a log with an end offset above 0 as one whose directory and topic ID are durable.
+  await state.syncFolder()
   state.indexedOffset = offset
   // Checkpoint the new log start offset first. After a crash, recovery then finds a log that ends before its start
   // offset, and finishes emptying it. A tiered log that is truncated inside its remote part keeps the earlier remote
@@ -83,6 +86,7 @@ export async function restartAt(state: LogState, offset: number, aside?: Truncat
   if (!keepsRemotePart) state.moveStart(offset)
   state.keepStart(state.logStartOffset)
   await environment.onLogStartMoved(state.directory)
+  const finish = noteIfInterrupted('log-reset-interrupted', offset > 0)
   state.highWatermark = offset
   segments.reset(replacement)
   setEnd(state, offset)
@@ -91,6 +95,7 @@ export async function restartAt(state: LogState, offset: number, aside?: Truncat
   for (const segment of old.reverse()) await removeSegment(state, segment, aside)
   await removeSnapshotsAbove(state, -1)
   await replacement.create(preallocatedBytes(state.config))
+  finish()
   producers.clear()
   producers.advanceHighWatermark(offset)
   state.areNamesDirty = true

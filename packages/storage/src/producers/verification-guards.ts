@@ -1,3 +1,5 @@
+import { noteSituation } from '@ottla/platform'
+
 /**
  * Verification guards close a race in verifying a batch with its transaction coordinator (KIP-890):
  *
@@ -120,6 +122,7 @@ export class VerificationGuards {
     const known = this.#byProducer.get(producerId)
     if (known === undefined) return
     const isOfEarlierTransaction = markerEpoch <= known.producerEpoch && markerEpoch > known.unraisedEpoch
+    noteSituation('marker-arrives-during-next-verification', isOfEarlierTransaction)
     if (!isOfEarlierTransaction) this.#byProducer.delete(producerId)
   }
 

@@ -1,4 +1,4 @@
-import { assert, type Logger } from '@ottla/platform'
+import { assert, type Logger, noteIfInterrupted } from '@ottla/platform'
 import { finishSwaps, isOfUnfinishedSwap } from '../cleaner/swap-files.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
@@ -400,12 +400,14 @@ class LogLoader {
       const wasSynced = wasCleanShutdown || cut.endOffset < recoveryPoint
       this.#logger[wasSynced ? 'error' : 'warn']({ ...fields, wholeBytes }, message)
     }
+    const finish = noteIfInterrupted('truncation-in-recovery-interrupted', later.length > 0)
     // Remove segments from the end and sync each removal. In a compacted log, a gap left by a crash would go unnoticed.
     for (const each of later.reverse()) {
       await this.#removeSegment(each)
       await this.#environment.disk.syncDirectory(path)
     }
     await segment.truncateTo(sizeBytes)
+    finish()
   }
 
   /** Finds the valid batches after the damage that truncation will discard, by segment. */

@@ -1,4 +1,4 @@
-import type { DiskFile } from '@ottla/platform'
+import { type DiskFile, noteSituation } from '@ottla/platform'
 import {
   ATTRIBUTES_AT,
   BATCH_HEADER_BYTES,
@@ -112,7 +112,10 @@ export async function hasUnwrittenSector(file: DiskFile, range: DamagedRange, wh
       // The missing batch would start with its base offset, whose leading bytes are zero anyway. Those zeros are not
       // evidence of an unwritten sector.
       const zerosMax = start + at === range.from ? leadingZeros(range.nextOffset) : OFFSET_BYTES
-      if (sectorEnd - at > zerosMax && chunk.subarray(at, sectorEnd).every((byte) => byte === 0)) return true
+      if (sectorEnd - at > zerosMax && chunk.subarray(at, sectorEnd).every((byte) => byte === 0)) {
+        noteSituation('unwritten-sector-before-valid-batch')
+        return true
+      }
       at = sectorEnd
     }
     if (read < end - start) return false

@@ -1,4 +1,4 @@
-import { assert } from '@ottla/platform'
+import { assert, noteSituation } from '@ottla/platform'
 import type { BatchView } from '@ottla/protocol/record'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
@@ -52,6 +52,7 @@ async function loadSnapshot(source: ProducerSource, producers: ProducerState, of
   for (let index = snapshots.length - 1; index >= 0; index -= 1) {
     const snapshotOffset = snapshots[index]!
     if (snapshotOffset > offset) continue
+    noteSituation('producer-snapshot-before-first-segment', snapshotOffset < first.baseOffset)
     // A snapshot before the first segment is unusable, because the markers of its open transactions may have been
     // deleted.
     if (snapshotOffset < first.baseOffset) break

@@ -1,6 +1,6 @@
 import { type TopicPartition, TransientError } from '@ottla/client'
 import { PartitionFeeds } from '@ottla/client/parts'
-import { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
+import { backoffAfter, noteSituation, OUTAGE_BACKOFF } from '@ottla/platform'
 import { StateFailure } from '../disk/state-failure.ts'
 import type { TaskState } from '../disk/task-state.ts'
 import { StreamsError } from '../errors.ts'
@@ -79,7 +79,9 @@ export class GlobalStores {
       if (this.#unsavedSinceMs !== undefined) await this.#checkpoint()
       return undefined
     } catch (error) {
-      if (error instanceof LostPosition || (error instanceof StateFailure && error.isCorruption)) return error
+      const isCorrupt = error instanceof StateFailure && error.isCorruption
+      noteSituation('global-store-is-corrupt', isCorrupt)
+      if (error instanceof LostPosition || isCorrupt) return error
       throw error
     } finally {
       this.#feeds.close()

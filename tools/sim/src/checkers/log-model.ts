@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { BatchView } from '@ottla/protocol/record'
 import type { LogConfig } from '@ottla/storage'
 import { demand, Violation } from './violation.ts'
@@ -256,6 +257,10 @@ export class LogModel {
   /** Ends recovery after the whole log has been read. */
   endRecovery(end: number, wasSettled: boolean): void {
     this.pending = []
+    noteSituation(
+      'power-loss-after-interrupted-truncation',
+      wasSettled && this.ghosts.length > 0 && this.truncatedTo === undefined,
+    )
     if (wasSettled) this.ghosts = []
     this.truncatedTo = undefined
     this.end = end

@@ -107,7 +107,7 @@ export function parseDuration(text: string): number {
   return Number(amount) * unitMs
 }
 
-function parseInteger(min: number): (text: string) => number {
+export function parseInteger(min: number): (text: string) => number {
   return (text) => {
     if (!/^\d{1,15}$/.test(text) || Number(text) < min)
       throw new InvalidArgumentError(`Expected an integer of at least ${min}.`)

@@ -1,9 +1,11 @@
+import type { SeededRandom } from '@ottla/platform/simulated'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { compactionTasks } from '@ottla/storage'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { createWorld } from './create-world.ts'
+import { focuses } from './storage/focus.ts'
 import { Operations } from './storage/operations.ts'
-import { drawStoragePlan } from './storage/plan.ts'
+import { drawFocusedPlan, drawStoragePlan, type StoragePlan } from './storage/plan.ts'
 import type { Stage } from './storage/stage.ts'
 import { StorageLives } from './storage/storage-lives.ts'
 
@@ -15,22 +17,32 @@ import { StorageLives } from './storage/storage-lives.ts'
 export const storageWorkload: Workload = {
   name: 'storage',
   description: 'random log operations without a broker, during kills, power losses and disk faults',
-  run: (seed, options) => runStorage(seed, { ...options, isCompacting: false }),
+  run: (seed, options) => runStorage('storage', seed, (random) => drawStoragePlan(random, false), options),
 }
 
 /** The storage workload on a few logs with continuous compaction and transactions. */
 export const compactionWorkload: Workload = {
   name: 'compaction',
   description: 'the storage workload with continuous compaction and transactions',
-  run: (seed, options) => runStorage(seed, { ...options, isCompacting: true }),
+  run: (seed, options) => runStorage('compaction', seed, (random) => drawStoragePlan(random, true), options),
 }
 
-async function runStorage(seed: number, options: RunOptions & { readonly isCompacting: boolean }): Promise<RunReport> {
+export const storageRacesWorkload: Workload = {
+  name: 'storage-races',
+  description: 'the storage workload with a few kinds of operations, which often overlap',
+  run: (seed, options) =>
+    runStorage('storage-races', seed, (random) => drawFocusedPlan(random, random.pick(focuses)), options),
+}
+
+async function runStorage(
+  name: string,
+  seed: number,
+  drawPlan: (random: SeededRandom) => StoragePlan,
+  options: RunOptions = {},
+): Promise<RunReport> {
   await loadSyncCodecs()
-  const { isCompacting } = options
-  const name = isCompacting ? compactionWorkload.name : storageWorkload.name
   const world = createWorld(`${name} ${seed}`, options.logLevel ?? 'warn')
-  const plan = drawStoragePlan(world.random.fork('plan'), isCompacting)
+  const plan = drawPlan(world.random.fork('plan'))
   options.onPlan?.(plan)
   let fail: (error: unknown) => void = () => undefined
   const failure = new Promise<never>((_, reject) => {

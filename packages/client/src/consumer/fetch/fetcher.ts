@@ -1,4 +1,4 @@
-import { backoffAfter, SharedMemory, type Timer } from '@ottla/platform'
+import { backoffAfter, noteSituation, SharedMemory, type Timer } from '@ottla/platform'
 import { type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
 import { type FetchResponse, fetchApi } from '@ottla/protocol/messages'
 import type { Cluster } from '../../cluster.ts'
@@ -422,6 +422,7 @@ export class Fetcher {
         untilMs: cluster.clock.monotonicMs() + followerMaxAgeMs,
       }
       if (!cluster.metadata.brokers.has(preferredReadReplica)) {
+        noteSituation('preferred-replica-is-unknown')
         // The preferred read replica was offline at the last metadata refresh, so its address is unknown. Back off, or
         // the consumer would fetch from the leader in a tight loop.
         this.#backOff(partition)
@@ -459,6 +460,7 @@ export class Fetcher {
     this.#backOff(partition)
     partition.preferredReplica = undefined
     if (errorName === 'OFFSET_OUT_OF_RANGE') {
+      noteSituation('follower-reports-offset-out-of-range', isOfFollower)
       // A follower's log may be out of date, so only the leader's response resets the position.
       if (!isOfFollower) onLostPosition(partition)
       return false

@@ -1,4 +1,4 @@
-import type { Logger, Random } from '@ottla/platform'
+import { type Logger, noteSituation, type Random } from '@ottla/platform'
 import { type ErrorName, errorCodes, KafkaError, newUuid } from '@ottla/protocol'
 import type {
   HeartbeatRequest,
@@ -110,6 +110,7 @@ export class ClassicMembers {
     // until its SyncGroup. Ottla rejects the join.
     const { ownedPartitions, generationId } = subscription
     if (!isNew && !group.members.has(memberId) && generationId >= 0 && ownedPartitions.length > 0) {
+      noteSituation('removed-classic-member-rejoins')
       return refusedJoin('UNKNOWN_MEMBER_ID')
     }
     logger.info({ groupId, memberId, instanceId, reason: reasonForLog(request.reason) }, 'classic member joins')

@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { Peer } from '../effects.ts'
 import { fetchNext } from '../fetching.ts'
 import type { Move, RaftNode, Role } from '../node.ts'
@@ -54,6 +55,7 @@ export class Follower implements Role {
     const isKnown =
       history.kraftVersion === 0 ? this.hasUpdatedLeader : voters.some((voter) => isSameVoter(voter, asVoter))
     if (isKnown || node.ask(this.leader, () => ({ kind: 'update-voter', epoch, voter: asVoter }))) {
+      noteSituation('voter-update-during-snapshot-download', !isKnown && node.snapshotFetch !== undefined)
       this.#updateDueMs = node.nowMs + node.config.fetchTimeoutMs
       node.isDue(this.#updateDueMs)
     }

@@ -1,6 +1,6 @@
 import { type Client, ClientError, type ConsumedRecord, type Producer, recoveryOf } from '@ottla/client'
 import { CompactedTopicReader } from '@ottla/client/parts'
-import { backoffAfter, Lane, type Logger } from '@ottla/platform'
+import { backoffAfter, Lane, type Logger, noteIfInterrupted } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { COMMAND_VERSION } from '../../catalog/command.ts'
 import { ensureTopic } from '../cluster/kafka-cluster.ts'
@@ -169,10 +169,12 @@ export class CommandTopic implements CommandStore {
       value: JSON.stringify(entry),
       headers: { [WRITE_ID_HEADER]: writeId },
     }
+    const finish = noteIfInterrupted('command-with-start-offsets-fails', start !== undefined)
     const { offset } = await producer.send(this.#topic, record)
     // The next command gets the same query id if this one fails, so the offsets must not outlast the transaction.
     if (start !== undefined) await producer.sendOffsets(start.offsets, start.groupId)
     await producer.commit()
+    finish()
     if (await this.waitFor(offset, WRITE_WITHIN_MS)) return
     throw new ServiceError(
       'behindOnCommands',

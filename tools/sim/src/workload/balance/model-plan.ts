@@ -21,7 +21,7 @@ export interface ModelPlan {
 
 export function drawModelPlan(random: SeededRandom, isLarge: boolean): ModelPlan {
   if (isLarge) {
-    const events = ['add', 'failover', 'operator', 'die', 'drain', 'pause'] as const
+    const events = ['add', 'failover', 'operator', 'die', 'drain', 'pause', 'outage'] as const
     return {
       brokerCount: 99,
       rackCount: 3,

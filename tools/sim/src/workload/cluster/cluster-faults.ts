@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { SeededRandom } from '@ottla/platform/simulated'
 import {
   alterPartitionReassignmentsApi,
@@ -39,6 +40,7 @@ export class ClusterFaults {
   #underWay: Promise<unknown>[] = []
   /** Brokers with a full disk, which are allowed to exit. */
   readonly #full = new Set<number>()
+  #rollCount = 0
   readonly #withDiskFault = new Set<string>()
   readonly #withRot = new Set<string>()
   /** Restarts the broker whose second log directory has failed, after repairing or replacing that disk. */
@@ -101,6 +103,7 @@ export class ClusterFaults {
     const staysDown = (id: number) => outage?.isOutOfService(id) ?? false
     this.#heal()
     this.store?.end()
+    noteSituation('faults-end-with-slow-link', this.#undoDelays.length > 0)
     for (const undo of this.#undoDelays.splice(0)) undo()
     for (const [id, { node, lastWords }] of this.#stage.cluster.nodes) {
       if (staysDown(id)) continue
@@ -109,6 +112,10 @@ export class ClusterFaults {
       demand(lastWords === undefined || this.#full.has(id), () => `node ${id} exited unexpectedly: ${lastWords}`)
       this.#full.delete(id)
     }
+    noteSituation(
+      'faults-end-during-roll-without-controller',
+      this.#rollCount > 0 && !this.#stage.plan.controllerIds.every((id) => this.#stage.machines.isUp(id)),
+    )
     // Start all nodes together: a restarting broker waits for controllers, which may also be down.
     await this.#stage.machines.startAll(staysDown)
     await Promise.all(this.#underWay)
@@ -304,7 +311,9 @@ export class ClusterFaults {
 
   async #roll(): Promise<void> {
     const { machines, servingBrokerIds } = this.#stage
+    this.#rollCount += 1
     for (const id of servingBrokerIds) if (machines.isUp(id)) await machines.restart(id)
+    this.#rollCount -= 1
   }
 
   async #reassign(): Promise<void> {

@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import { createTopicsApi } from '@ottla/protocol/messages'
 import { demand } from '../../checkers/violation.ts'
 import { ClusterClient } from './cluster-client.ts'
@@ -55,6 +56,7 @@ export class ClusterSteps {
   async makePeace(): Promise<void> {
     const { replicationFactor } = this.#stage.plan
     await this.endFaults()
+    noteSituation('broker-lags-after-faults', !this.#stage.isMetadataKnown)
     // Wait for current metadata first, because a broker that was isolated would report a stale ISR.
     await this.until('all brokers know the newest metadata', async () => this.#stage.isMetadataKnown)
     await this.until('all replicas are in sync', async () => {

@@ -1,4 +1,5 @@
 import { recoveryOf } from '@ottla/client'
+import { noteSituation } from '@ottla/platform'
 import { demand } from '../../checkers/violation.ts'
 import type { ClusterStage } from './cluster-stage.ts'
 import { type ClusterWork, clientOn } from './cluster-work.ts'
@@ -69,6 +70,7 @@ export class CompactionWork implements ClusterWork {
         const [place] = await client.produce(COMPACTED_TOPIC, [{ key, value, partition: at % plan.partitionCount }])
         this.#acknowledged.set(key, { ...place!, value })
         this.#isDoubtful.delete(key)
+        noteSituation('tombstone-written-during-outage', value === null && this.#stage.outage !== undefined)
       } catch (error) {
         // The send timed out, but the record may still have been written.
         if (recoveryOf(error) !== 'retriable') throw error

@@ -114,6 +114,8 @@ export class LogChanges {
       const isLeft = overdue !== undefined && volume.find(overdue) !== undefined
       demand(!isLeft, () => `${overdue} is still there, but should have been deleted`)
     } catch (error) {
+      // A move or a truncation may postpone retention until its next check.
+      if (error instanceof StorageError && error.kind === 'offline' && log.failure === undefined) return
       if (!(error instanceof StorageError) || !hasExcuse(run, model)) throw error
     }
   }

@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { SeededRandom } from '@ottla/platform/simulated'
 import type { AppendResult, PartitionLog } from '@ottla/storage'
 import type { KnownBatch, LogModel } from '../../checkers/log-model.ts'
@@ -138,7 +139,10 @@ export class LogWrites {
       run.troubles.size === 0 &&
       !model.forgetful.has(batch.producerId)
     if (!isSure) model.forgetful.add(batch.producerId)
-    return verdictsFor(known, batch, { isSure, surelyKnownFrom: Math.max(model.firstOfLife, model.firstAfterCut) })
+    const since = (surelyKnownFrom: number) => verdictsFor(known, batch, { isSure, surelyKnownFrom })
+    const verdicts = since(Math.max(model.firstOfLife, model.firstAfterCut))
+    noteSituation('duplicate-from-before-truncation', verdicts.size > since(model.firstOfLife).size)
+    return verdicts
   }
 
   #mayHaveExpired(model: LogModel, known: ProducerView | undefined): boolean {
@@ -161,7 +165,10 @@ export class LogWrites {
       const { producerId } = next.batch
       // A follower append skips producer validation. If the producer's state has expired, the log then knows the
       // producer only from this batch.
-      if (this.#mayHaveExpired(model, producerIn(takenBy(model), producerId))) model.forgetful.add(producerId)
+      if (this.#mayHaveExpired(model, producerIn(takenBy(model), producerId))) {
+        noteSituation('follower-appends-for-expired-producer', !model.forgetful.has(producerId))
+        model.forgetful.add(producerId)
+      }
       next.batch.isExpected = true
       made.push(next)
       model.submit(next.batch)

@@ -15,6 +15,30 @@ type Operation = (run: StorageRun, model: LogModel, log: PartitionLog) => Promis
 
 const LOGS_MAX = 6
 
+export type OperationName = keyof ReturnType<typeof defaultWeights>
+
+function defaultWeights(isCompacting: boolean) {
+  return {
+    append: 40,
+    copy: 5,
+    mark: isCompacting ? 30 : 6,
+    read: 15,
+    lookUp: 6,
+    flush: isCompacting ? 20 : 8,
+    advance: isCompacting ? 20 : 10,
+    deleteRecords: 4,
+    beginEpoch: 2,
+    configure: 3,
+    expire: 2,
+    describe: 1,
+    truncate: isCompacting ? 0.5 : 3,
+    retain: 2,
+    compare: isCompacting ? 8 : 2,
+    delete: isCompacting ? 0.3 : 2,
+    move: 4,
+  }
+}
+
 /** Picks and runs random log operations. */
 export class Operations {
   readonly #stage: Stage
@@ -30,26 +54,30 @@ export class Operations {
     const changes = new LogChanges(stage, this.#random)
     const reads = new LogReads(stage, this.#random)
     this.#moves = new LogMoves(stage)
-    const { isCompacting } = stage.plan
-    this.#weighted = [
-      { weight: 40, operation: writes.append.bind(writes) },
-      { weight: 5, operation: writes.copy.bind(writes) },
-      { weight: isCompacting ? 30 : 6, operation: writes.mark.bind(writes) },
-      { weight: 15, operation: reads.read.bind(reads) },
-      { weight: 6, operation: reads.lookUp.bind(reads) },
-      { weight: isCompacting ? 20 : 8, operation: changes.flush.bind(changes) },
-      { weight: isCompacting ? 20 : 10, operation: changes.advance.bind(changes) },
-      { weight: 4, operation: changes.deleteRecords.bind(changes) },
-      { weight: 2, operation: changes.beginEpoch.bind(changes) },
-      { weight: 3, operation: this.#configure.bind(this) },
-      { weight: 2, operation: changes.expire.bind(changes) },
-      { weight: 1, operation: reads.describe.bind(reads) },
-      { weight: isCompacting ? 0.5 : 3, operation: changes.truncate.bind(changes) },
-      { weight: 2, operation: changes.retain.bind(changes) },
-      { weight: isCompacting ? 8 : 2, operation: reads.compare.bind(reads) },
-      { weight: isCompacting ? 0.3 : 2, operation: this.#delete.bind(this) },
-      { weight: 4, operation: this.#moves.move.bind(this.#moves) },
-    ]
+    const operations: Record<OperationName, Operation> = {
+      append: writes.append.bind(writes),
+      copy: writes.copy.bind(writes),
+      mark: writes.mark.bind(writes),
+      read: reads.read.bind(reads),
+      lookUp: reads.lookUp.bind(reads),
+      flush: changes.flush.bind(changes),
+      advance: changes.advance.bind(changes),
+      deleteRecords: changes.deleteRecords.bind(changes),
+      beginEpoch: changes.beginEpoch.bind(changes),
+      configure: this.#configure.bind(this),
+      expire: changes.expire.bind(changes),
+      describe: reads.describe.bind(reads),
+      truncate: changes.truncate.bind(changes),
+      retain: changes.retain.bind(changes),
+      compare: reads.compare.bind(reads),
+      delete: this.#delete.bind(this),
+      move: this.#moves.move.bind(this.#moves),
+    }
+    const weights = { ...defaultWeights(stage.plan.isCompacting), ...stage.plan.focus?.weights }
+    this.#weighted = Object.entries(operations).map(([name, operation]) => ({
+      weight: weights[name as OperationName],
+      operation,
+    }))
     this.#weightSum = this.#weighted.reduce((sum, { weight }) => sum + weight, 0)
   }
 
@@ -154,8 +182,13 @@ export class Operations {
   }
 
   #configure(_run: StorageRun, model: LogModel, log: PartitionLog): void {
-    // Keep the settings while appends are queued, because they would be validated against the new ones.
-    if (model.pending.length > 0) return
+    // While appends are queued, change only a setting that is used up by their validation. Others apply at the write.
+    if (model.pending.length > 0) {
+      if (this.#stage.plan.focus === undefined) return
+      model.setConfig({ ...model.config, maxMessageBytes: this.#random.pick([500, 1_000_000]) })
+      log.setConfig(model.config)
+      return
+    }
     // Keep compaction enabled: the log may have offset gaps, which recovery accepts only in compacted logs.
     const config = {
       ...drawLogConfig(this.#random, this.#stage.plan),

@@ -6,6 +6,7 @@ import {
   type LogConfig,
   type StorageConfig,
 } from '@ottla/storage'
+import type { Focus } from './focus.ts'
 
 /** How an incarnation of the process ends. */
 export type StorageEnding = 'kill' | 'crash' | 'stop' | 'stop, then crash' | 'interrupted stop'
@@ -36,6 +37,25 @@ export interface StoragePlan {
   readonly hasWorkers: boolean
   /** The probability of waiting for an operation before starting the next one. */
   readonly patience: number
+  readonly focus?: Focus
+}
+
+export function drawFocusedPlan(random: SeededRandom, focus: Focus): StoragePlan {
+  const plan = drawStoragePlan(random, focus.isCompacting ?? false)
+  return {
+    ...plan,
+    focus,
+    directories: ['/a', '/b'],
+    config: { ...plan.config, ...focus.config },
+    logCount: 1,
+    lives: plan.lives.map((life) => ({
+      ...life,
+      ...(focus.stopsCleanly && { ending: 'stop' }),
+      operations: 20 + random.integer(60),
+      trouble: focus.faults !== undefined && random.chance(0.5) ? 'io' : 'none',
+    })),
+    patience: random.pick([0.2, 0.5]),
+  }
 }
 
 export function drawStoragePlan(random: SeededRandom, isCompacting: boolean): StoragePlan {
@@ -117,7 +137,7 @@ function drawCleanerConfig(random: SeededRandom, isCompacting: boolean): LogClea
   }
 }
 
-export function drawLogConfig(random: SeededRandom, { isCompacting }: StoragePlan): LogConfig {
+export function drawLogConfig(random: SeededRandom, { isCompacting, focus }: StoragePlan): LogConfig {
   return {
     ...DEFAULT_LOG_CONFIG,
     segmentSizeBytes: random.pick(isCompacting ? [600, 1_500] : [600, 1_500, 5_000, 1_000_000]),
@@ -141,5 +161,6 @@ export function drawLogConfig(random: SeededRandom, { isCompacting }: StoragePla
     flushMs: random.pick([50, Number.POSITIVE_INFINITY]),
     isPreallocated: random.fork('preallocate').chance(0.3),
     fileDeleteDelayMs: random.pick([1, 50, 60_000]),
+    ...focus?.logConfig,
   }
 }

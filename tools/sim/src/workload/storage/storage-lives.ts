@@ -177,7 +177,8 @@ export class StorageLives {
     const lostFrom = this.#rotted.get(model) ?? Number.POSITIVE_INFINITY
     // Drop lost batches from the model first, or they would conflict with the log's current contents.
     model.demandEnd(logEndOffset, { mayLose: this.#hasCrashed, lostFrom })
-    await readLog(model, log, { random: this.#random, isQuiet: true })
+    // Retention may interrupt the read, and the model must see every append that was in flight.
+    while ((await readLog(model, log, { random: this.#random, isQuiet: true })) === undefined);
     model.endRecovery(logEndOffset, this.#hasCrashed)
     model.logStart = log.logStartOffset
     if (logStartOffset === logEndOffset) model.forgetAll()
@@ -282,11 +283,8 @@ export class StorageLives {
         )
         if (!plan.losesFiles) checkLogFiles(node.disk.volume, plan.directories, model)
       }
-      demand(
-        run.isMemoryUnknown || run.pool.outstanding === 0,
-        () => `${run.pool.outstanding} buffers were not released`,
-      )
     }
+    demand(run.isMemoryUnknown || run.pool.outstanding === 0, () => `${run.pool.outstanding} buffers were not released`)
     this.#kill()
   }
 

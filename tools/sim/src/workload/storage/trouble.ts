@@ -29,6 +29,7 @@ export function makeTrouble(stage: Stage, run: StorageRun, life: StorageLife, ra
         disk.faults.add({
           operations: random.pick([['write'], ['read'], ['open'], ['rename'], ['truncate'], ['remove']] as const),
           path: random.pick([/./, /\.log$/, /checkpoint/]),
+          ...(stage.plan.focus?.faults && random.pick(stage.plan.focus.faults)),
           kind: 'io',
           times: 1 + random.integer(2),
         })

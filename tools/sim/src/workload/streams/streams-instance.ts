@@ -83,7 +83,9 @@ export class StreamsInstance {
       if (found?.kind === 'directory') return [...found.entries()].flatMap(([name]) => filesIn(`${path}/${name}`))
       return found !== undefined && volume.content(path).length > 0 ? [path] : []
     }
-    const files = filesIn(STATE_DIR)
+    // The global store has few files, which an even choice would hardly ever hit.
+    const part = this.#random.pick(['/', '/global/'])
+    const files = filesIn(STATE_DIR).filter((path) => path.includes(part))
     if (files.length > 0) this.node.disk.rot(this.#random.pick(files))
   }
 

@@ -6,7 +6,12 @@ import { type ClusterFault, type ClusterLoss, type ClusterPlan, drawClusterPlan 
  * - `delete records` and `expire` move the log start offset, with DeleteRecords and with `retention.ms`.
  * - `stall in upload` freezes a broker at the end of an upload until the next leader gives that copy up.
  */
-export type TieredFault = ClusterFault | 'delete records' | 'expire' | 'stall in upload'
+export type TieredFault =
+  | ClusterFault
+  | 'delete records'
+  | 'delete records on slow disks'
+  | 'expire'
+  | 'stall in upload'
 
 export interface TieredTurn {
   /**
@@ -150,7 +155,14 @@ function drawScript(random: SeededRandom, replicationFactor: number, hasTwoDirec
     ...(hasTwoDirectories ? (['move', 'move', 'move', 'move'] as const) : []),
   ]
   const mild: TieredFault[] = [...harmless, ...MILD_FAULTS, 'reassign', 'reassign', 'roll', 'controller']
-  const all: TieredFault[] = [...mild, ...KILLING_FAULTS, 'stall in upload', 'stall in upload', 'full disk']
+  const all: TieredFault[] = [
+    ...mild,
+    ...KILLING_FAULTS,
+    'stall in upload',
+    'stall in upload',
+    'full disk',
+    'delete records on slow disks',
+  ]
   const drawFaults = (kinds: readonly TieredFault[], count: number) =>
     Array.from({ length: count }, () => random.pick(kinds))
   // With `min.insync.replicas=1`, the loss of a disk may lose acknowledged records.

@@ -1,5 +1,5 @@
 import { assert } from '@ottla/platform'
-import type { SeededRandom } from '@ottla/platform/simulated'
+import { type SeededRandom, ssdLatency } from '@ottla/platform/simulated'
 import { checkReplicaCopies, copyOn } from '../../checkers/replica-copies.ts'
 import { TieredLedger } from '../../checkers/tiered-ledger.ts'
 import { demand } from '../../checkers/violation.ts'
@@ -103,6 +103,7 @@ export class TieredStory {
     for (const fault of faults) {
       await this.#steps.faults.wait()
       if (fault === 'delete records') await this.#operator.deleteRecords()
+      else if (fault === 'delete records on slow disks') await this.#deleteOnSlowDisks()
       else if (fault === 'expire') await this.#operator.expire()
       else if (fault === 'stall in upload') await this.#stallInUpload()
       else await this.#steps.faults.cause(fault)
@@ -137,6 +138,18 @@ export class TieredStory {
     this.#watch.diverged.clear()
     // The new leader writes and copies other records at the same offsets.
     await world.sleep(this.#random.integer(2_000))
+  }
+
+  /** Deletes all records a few times, while reading a segment for its upload takes long. */
+  async #deleteOnSlowDisks(): Promise<void> {
+    const { world, plan, cluster } = this.#stage
+    const disks = plan.brokerIds.map((id) => cluster.node(id).node.disk)
+    for (const disk of disks) disk.latency = { ...ssdLatency, read: [20, 100] }
+    for (let left = 3; left > 0; left -= 1) {
+      await world.sleep(200 + this.#random.integer(400))
+      await this.#operator.deleteRecords(0, this.#ledgers[0]!.end)
+    }
+    for (const disk of disks) disk.latency = ssdLatency
   }
 
   /** Freezes a broker at the end of an upload, and resumes it at about the time at which its copy is given up. */
