@@ -1,6 +1,6 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { damageFile, fileDamages } from '@ottla/platform/testing'
-import type { Uuid } from '@ottla/protocol'
+import { newUuid, type Uuid } from '@ottla/protocol'
 import { describe, expect, test } from 'vitest'
 import { synchronousCodecs } from '../batches/batch-validator.ts'
 import { DEFAULT_STORAGE_CONFIG } from '../config.ts'
@@ -127,3 +127,21 @@ test('a new log that is killed while it restarts at a later offset keeps later r
     })
   }
 })
+
+test.each([0, 1])(
+  'a topic that is deleted at the end of a move can be created again at once, in directory %i',
+  (index) =>
+    withLog(async (node, _, world) => {
+      const manager = await started(node)
+      const old = manager.get(testTopicId, 0)!
+      await manager.moveLog(old, '/b')
+      const isInBoth = () => (index === 0 ? old.directory === '/b' : node.disk.volume.find('/b/t-0') !== undefined)
+      while (!isInBoth()) await world.sleep(0.01)
+      const identity = { topic: 't', topicId: newUuid(world.random), partition: 0, config: testLogConfig }
+      const [, log] = await Promise.all([
+        manager.deleteLog(testTopicId, 0),
+        manager.createLog({ ...identity, directoryId: manager.directories[index]!.id }),
+      ])
+      expect((await log.append(testBatch(2), fromClient)).baseOffset).toBe(0)
+    }),
+)

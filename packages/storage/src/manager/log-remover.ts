@@ -33,10 +33,12 @@ export class LogRemover {
     return this.#deleting.values()
   }
 
-  /** Returns a promise for the deletion that is about to rename `path`, or undefined if there is none. */
+  /** Returns a promise for the deletion that may still rename `path`, or undefined if there is none. */
   whenDeleted(path: string): Promise<void> | undefined {
-    // Compare with the log's current path, which a nearly finished move can still change.
-    return this.#find((log) => log.path === path)
+    // Ignore the log directory: during a move, the deleted log can occupy its name in two of them.
+    const name = path.slice(path.lastIndexOf('/'))
+    for (const [log, deleting] of this.#deleting) if (log.path.endsWith(name)) return deleting
+    return undefined
   }
 
   /**
@@ -47,11 +49,6 @@ export class LogRemover {
     const deleting = this.#delete(log).finally(() => this.#deleting.delete(log))
     this.#deleting.set(log, deleting)
     return deleting
-  }
-
-  #find(isMeant: (log: PartitionLog) => boolean): Promise<void> | undefined {
-    for (const [log, deleting] of this.#deleting) if (isMeant(log)) return deleting
-    return undefined
   }
 
   /** Renames a log's directory to `-stray`, which startup ignores. */

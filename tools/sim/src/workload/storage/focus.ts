@@ -1,6 +1,29 @@
 import type { DiskFault } from '@ottla/platform/simulated'
 import type { LogConfig, StorageConfig } from '@ottla/storage'
-import type { OperationName } from './operations.ts'
+
+export type OperationName = keyof ReturnType<typeof defaultWeights>
+
+export function defaultWeights(isCompacting: boolean) {
+  return {
+    append: 40,
+    copy: 5,
+    mark: isCompacting ? 30 : 6,
+    read: 15,
+    lookUp: 6,
+    flush: isCompacting ? 20 : 8,
+    advance: isCompacting ? 20 : 10,
+    deleteRecords: 4,
+    beginEpoch: 2,
+    configure: 3,
+    expire: 2,
+    describe: 1,
+    truncate: isCompacting ? 0.5 : 3,
+    retain: 2,
+    compare: isCompacting ? 8 : 2,
+    delete: isCompacting ? 0.3 : 2,
+    move: 4,
+  }
+}
 
 /** Narrows a run to a few operations on one log, so that they overlap far more often than in an even mix. */
 export interface Focus {

@@ -67,7 +67,8 @@ export class LogReads {
       model.note(view)
       expected = lastOffset + 1
     }
-    if (found.length === 0) this.#demandEmpty(model, { offset, limit, maxBytes, minOneBatch })
+    if (found.length === 0 && model.truncatedTo === undefined)
+      this.#demandEmpty(model, { offset, limit, maxBytes, minOneBatch })
     if (random.chance(0.3)) {
       await this.#stage.world.sleep(random.between([0, 20]))
       if (run.isOver) return

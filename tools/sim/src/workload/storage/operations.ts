@@ -4,6 +4,7 @@ import { type PartitionLog, StorageError } from '@ottla/storage'
 import { LogModel } from '../../checkers/log-model.ts'
 import { demandRetention } from '../../checkers/retention-checker.ts'
 import { demand } from '../../checkers/violation.ts'
+import { defaultWeights, type OperationName } from './focus.ts'
 import { LogChanges } from './log-changes.ts'
 import { LogMoves } from './log-moves.ts'
 import { LogReads } from './log-reads.ts'
@@ -14,30 +15,6 @@ import { hasExcuse, logOf, type Stage, type StorageRun, tell } from './stage.ts'
 type Operation = (run: StorageRun, model: LogModel, log: PartitionLog) => Promise<void> | void
 
 const LOGS_MAX = 6
-
-export type OperationName = keyof ReturnType<typeof defaultWeights>
-
-function defaultWeights(isCompacting: boolean) {
-  return {
-    append: 40,
-    copy: 5,
-    mark: isCompacting ? 30 : 6,
-    read: 15,
-    lookUp: 6,
-    flush: isCompacting ? 20 : 8,
-    advance: isCompacting ? 20 : 10,
-    deleteRecords: 4,
-    beginEpoch: 2,
-    configure: 3,
-    expire: 2,
-    describe: 1,
-    truncate: isCompacting ? 0.5 : 3,
-    retain: 2,
-    compare: isCompacting ? 8 : 2,
-    delete: isCompacting ? 0.3 : 2,
-    move: 4,
-  }
-}
 
 /** Picks and runs random log operations. */
 export class Operations {
