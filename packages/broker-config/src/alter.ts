@@ -147,13 +147,19 @@ function resourceProblem(
   after: SettingTexts,
   touched: readonly string[],
 ): ConfigError | undefined {
+  // Another release may have stored a setting or a value that this one does not know. It must not block other changes.
+  const changed = new Map([...after].filter(([name, text]) => current.get(name) !== text))
   switch (scope) {
     case 'topic':
-      return topicConfigProblem(broker, after) ?? ruleProblem(tieringChangeProblem(broker, current, after))
+      return (
+        tableProblem(topicDefinition.settings, 'topic', changed) ??
+        ruleProblem(topicRuleProblem(broker, after)) ??
+        ruleProblem(tieringChangeProblem(broker, current, after))
+      )
     case 'group':
-      return tableProblem(groupDefinition.settings, 'group', after) ?? ruleProblem(groupRuleProblem(broker, after))
+      return tableProblem(groupDefinition.settings, 'group', changed) ?? ruleProblem(groupRuleProblem(broker, after))
     case 'client-metrics':
-      return clientMetricsProblem(after)
+      return clientMetricsProblem(changed)
     case 'broker':
     case 'all-brokers':
       return (
@@ -324,7 +330,7 @@ function valueProblem(name: string, text: string, { type }: Setting): string | u
   return `Invalid value ${value} for the setting ${name}: expected ${outcome.expected}`
 }
 
-function settingOf(scope: ConfigScope, name: string): Setting | undefined {
+export function settingOf(scope: ConfigScope, name: string): Setting | undefined {
   switch (scope) {
     case 'topic':
       return topicDefinition.settings.get(name)

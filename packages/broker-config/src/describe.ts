@@ -1,5 +1,5 @@
 import { maskUrlPasswords } from '@ottla/platform'
-import { configTypes, type Setting, type SettingTexts } from '@ottla/platform/config'
+import { configTypes, setting as defineSetting, type Setting, type SettingTexts, string } from '@ottla/platform/config'
 import type { BrokerConfig, ConfigLayers } from './broker-config.ts'
 import {
   brokerDefinition,
@@ -28,6 +28,12 @@ export const configSources = {
 } as const
 
 const UNKNOWN_TYPE = 0
+/** Stands for a setting of a topic, group or subscription that a later release has stored. */
+const UNKNOWN_SETTING = defineSetting(
+  string(),
+  'cluster-wide',
+  'This release does not know the setting, and it has no effect.',
+)
 
 export interface DescribedSynonym {
   readonly name: string
@@ -142,7 +148,10 @@ const coarserUnits: Readonly<Record<string, (broker: BrokerConfig) => string>> =
 }
 
 function selectSettings(settings: ReadonlyMap<string, Setting>, own: SettingTexts, names: Names): [string, Setting][] {
-  return [...settings]
+  const unknown = [...own.keys()].flatMap((name): [string, Setting][] =>
+    settings.has(name) ? [] : [[name, UNKNOWN_SETTING]],
+  )
+  return [...settings, ...unknown]
     .filter(([name, { isInternal, isLegacy }]) =>
       names === null ? own.has(name) || !(isInternal || isLegacy) : names.includes(name),
     )

@@ -1,3 +1,4 @@
+export { ipAddress } from '@ottla/security/acl'
 export {
   applyIncremental,
   applyReplacing,
@@ -8,6 +9,7 @@ export {
   type ConfigTarget,
   configOperations,
   newTopicConfigProblem,
+  settingOf,
 } from './alter.ts'
 export { type AuditFacts, type AuditRules, parseAuditRules } from './audit-rules.ts'
 export type { BrokerConfig, ConfigLayers, ConfigWarning } from './broker-config.ts'
@@ -33,7 +35,6 @@ export {
 } from './describe.ts'
 export { resolveConsumerGroupConfig } from './group-config.ts'
 export { groupSessionProblem, groupValuesOutOfLimits, ownValue, valueInForce } from './group-values.ts'
-export { ipAddress } from './ip-address.ts'
 export { brokerNameWarnings, supportWarnings } from './known-names.ts'
 export { resetDurationMs } from './limits.ts'
 export { advertisedOf, hasName, LISTENER_SETTINGS, wantedListeners } from './listener-changes.ts'
@@ -64,6 +65,7 @@ export { UNSECURED_VALIDATOR } from './security-classes.ts'
 export { STANDARD_AUTHORIZER } from './settings/authorization.ts'
 export { RACK_AWARE_SELECTOR } from './settings/replication.ts'
 export { singleNodeSettings } from './single-node.ts'
+export { isUnderstood } from './stored-settings.ts'
 export { type SubjectStrategy, subjectStrategies } from './subject-strategies.ts'
 export { SAME_AS_TOTAL } from './tiering-rules.ts'
 export { resolveTopicConfig } from './topic-config.ts'

@@ -37,9 +37,20 @@ export function tieredTopicProblem(broker: BrokerConfig, topic: TopicConfig): st
   const limits = [
     { name: 'retention.bytes', local: topic.localRetentionBytes, total: topic.retentionBytes },
     { name: 'retention.ms', local: topic.localRetentionMs, total: topic.retentionMs },
-  ]
+  ] as const
   for (const { name, local, total } of limits) {
     const problem = excessProblem(`local.${name}`, local, name, total)
+    if (problem !== undefined) return problem
+  }
+  const lags = { 'retention.bytes': topic.remoteCopyLagBytes, 'retention.ms': topic.remoteCopyLagMs }
+  for (const { name, local, total } of limits) {
+    const lagName = name.replace('retention', 'remote.copy.lag')
+    const problem = excessProblem(
+      lagName,
+      Math.max(lags[name], 0),
+      `local.${name}`,
+      local === SAME_AS_TOTAL ? total : local,
+    )
     if (problem !== undefined) return problem
   }
   const different = limits.find(({ local, total }) => local !== SAME_AS_TOTAL && local !== total)

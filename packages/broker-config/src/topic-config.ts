@@ -32,7 +32,9 @@ export function resolveTopicConfig(
     const type = topicDefinition.settings.get(name)?.type
     if (type === undefined) continue
     const value = type.read(text)
-    if (value === UNREADABLE) problems.push({ name, value: text, expected: type.expected })
+    // A list with an unknown element is still used: the default of `cleanup.policy` would delete records.
+    if (value === UNREADABLE || (typeof value === 'string' && !type.isAmongChoices(value)))
+      problems.push({ name, value: text, expected: type.expected })
     else fields[camelCase(name)] = value
   }
   applyFormerDifference(fields, [own], '')

@@ -6,6 +6,7 @@ import type { Health } from './monitoring/health.ts'
 import type { BrokerOptions } from './node/broker-options.ts'
 import { BrokerRole } from './node/broker-role.ts'
 import { ControllerRole } from './node/controller-role.ts'
+import { watchLaterMetadata } from './node/later-metadata.ts'
 import { abortStartWithoutStorage, probeForRoom } from './node/metadata-storage-guards.ts'
 import { NodeAuthorization } from './node/node-authorization.ts'
 import { NodeDenials } from './node/node-denials.ts'
@@ -163,6 +164,7 @@ export class Broker {
       ? new ControllerRole({ ...parts, options: this.#monitor.optionsLoggingAs('org.apache.kafka.controller') })
       : new ObserverRole({ ...parts, options: this.#monitor.optionsLoggingAs('org.apache.kafka.raft') })
     await this.#lifecycle.start([{ name: 'metadata', start: () => cluster.start(), stop: () => cluster.stop() }])
+    watchLaterMetadata(cluster.metadata, platform.logger, (error) => this.#options.onFatal?.(error))
     await security.follow(cluster.metadata)
     if (cluster instanceof ControllerRole) {
       this.#controller = cluster

@@ -1,13 +1,6 @@
-import {
-  brokerNameWarnings,
-  clientMetricsDefinition,
-  groupDefinition,
-  supportWarnings,
-  topicDefinition,
-} from '@ottla/broker-config'
+import { brokerNameWarnings, type ConfigScope, isUnderstood, settingOf, supportWarnings } from '@ottla/broker-config'
 import { BALANCER_STATE, ConfigResourceType, type MetadataImage, parseConfigKey } from '@ottla/metadata'
 import type { Logger } from '@ottla/platform'
-import type { Setting } from '@ottla/platform/config'
 import { describeResource, firstFew } from './log-metadata-changes.ts'
 
 /**
@@ -40,11 +33,18 @@ export function warnOfSettings(
 
 function warningsOf(resourceType: number, texts: ReadonlyMap<string, string>) {
   if (resourceType === ConfigResourceType.BROKER) return brokerNameWarnings(texts)
-  return supportWarnings([...texts.keys()], (name) => tables.get(resourceType)?.get(name)?.support)
+  const scope = scopes.get(resourceType)
+  if (scope === undefined) return []
+  const settings = [...texts].flatMap(([name, text]) => (isUnderstood(scope, name, text) ? [] : name))
+  const message = 'these stored settings or their values are unknown and have no effect; upgrade Ottla, or delete them'
+  return [
+    ...supportWarnings([...texts.keys()], (name) => settingOf(scope, name)?.support),
+    ...(settings.length > 0 ? [{ message, settings }] : []),
+  ]
 }
 
-const tables = new Map<number, ReadonlyMap<string, Setting>>([
-  [ConfigResourceType.TOPIC, topicDefinition.settings],
-  [ConfigResourceType.GROUP, groupDefinition.settings],
-  [ConfigResourceType.CLIENT_METRICS, clientMetricsDefinition.settings],
+const scopes = new Map<number, ConfigScope>([
+  [ConfigResourceType.TOPIC, 'topic'],
+  [ConfigResourceType.GROUP, 'group'],
+  [ConfigResourceType.CLIENT_METRICS, 'client-metrics'],
 ])

@@ -83,6 +83,12 @@ export class SettingType<Value> {
     return this.#isAllowed(value) ? { value } : { expected: this.expected }
   }
 
+  /** Whether a value, or each element of a list, is among the choices. True for a type without choices. */
+  isAmongChoices(value: unknown): boolean {
+    const { choices } = this.#shape
+    return choices === undefined || [value].flat().every((element) => choices.includes(element as string))
+  }
+
   /** Returns the parsed default. */
   defaultValue(): Value {
     const text = this.#shape.defaultText
@@ -136,11 +142,8 @@ export class SettingType<Value> {
   }
 
   #isAllowed(value: Value): boolean {
-    const { choices, checks } = this.#shape
-    if (Number.isNaN(value)) return false
-    const elements = (Array.isArray(value) ? value : [value]) as readonly string[]
-    if (choices !== undefined && !elements.every((element) => choices.includes(element))) return false
-    return checks.every((holds) => holds(value as never))
+    if (Number.isNaN(value) || !this.isAmongChoices(value)) return false
+    return this.#shape.checks.every((holds) => holds(value as never))
   }
 }
 

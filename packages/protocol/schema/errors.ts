@@ -175,4 +175,7 @@ export const errors: readonly ErrorSchema[] = [
   final(131, 'STREAMS_INVALID_TOPOLOGY_EPOCH', 'The topology epoch is not the expected one.'),
   final(132, 'STREAMS_TOPOLOGY_FENCED', 'The member has an older topology than the Streams group.'),
   retriable(133, 'SHARE_SESSION_LIMIT_REACHED', 'The broker has reached its limit of share sessions.'),
+  final(134, 'GROUP_DELETION_FAILED', 'The group could not be deleted.'),
+  final(135, 'STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED', 'The description of the topology could not be stored.'),
+  final(136, 'CONTROLLER_ID_NOT_REGISTERED', 'No controller with this id is registered.'),
 ]

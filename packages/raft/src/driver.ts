@@ -334,6 +334,7 @@ export class QuorumDriver {
   #close(reason: KafkaError): void {
     if (this.#closed !== undefined) return
     this.#closed = reason
+    if (!this.#isStarted) return
     this.#timer?.cancel()
     this.#performer.close()
     this.#feed.push({ kind: 'resign', reason })

@@ -18,6 +18,8 @@ export interface LogConfig {
   readonly indexIntervalBytes: number
   /** `max.message.bytes`: the size limit of one batch as stored. */
   readonly maxMessageBytes: number
+  /** `max.decompressed.message.bytes` */
+  readonly maxDecompressedRecordBytes?: number
   /** `message.timestamp.type` */
   readonly timestampType: 'create' | 'append'
   /** `message.timestamp.before.max.ms` */
@@ -65,6 +67,8 @@ export interface TieringConfig {
   readonly localRetentionMs: number
   /** `local.retention.bytes` */
   readonly localRetentionBytes: number
+  /** `remote.copy.lag.ms` and `remote.copy.lag.bytes`, unless closed segments are copied at once. */
+  readonly copyLag?: { readonly lagMs: number; readonly lagBytes: number }
 }
 
 /** The same defaults as in Kafka. */

@@ -26,6 +26,10 @@ describe.skipIf(directory === '')('recordings outside the repository (needs --ou
       ],
     },
     { command: 'tiered tiered', last: ['20 steps, 0 failed'] },
+    ...['clean', 'killed'].map((stop) => ({
+      command: `folder kafka/4.4.0/data/${stop}.tar.gz kafka/4.4.0/data/expected.jsonl`,
+      last: ['0 differences'],
+    })),
     ...['9c55fcf', '535c6d43', 'ab21fa77'].map((release) => ({
       command: `folder releases/${release}/killed.tar.gz releases/${release}/expected.jsonl`,
       last: ['0 differences'],

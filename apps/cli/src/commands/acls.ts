@@ -23,7 +23,11 @@ export function aclsCommand(): Command {
   const writing = (name: keyof Actions, description: string) =>
     confirmOptions(add(name, description))
       .argument(...PRINCIPAL)
-      .option('--host <address>', 'apply only to clients at this IP address; can be repeated', collectValues)
+      .option(
+        '--host <address>',
+        'apply only to clients at this IP address or in this CIDR range; can be repeated',
+        collectValues,
+      )
       .option('--remove', 'remove these ACLs instead of adding them')
       .addOption(outputOption())
       .action(run(name))

@@ -33,7 +33,7 @@ describe('ottla features', () => {
     expect(out.split('\n')).toContainEqual(
       expect.stringContaining(
         `Feature: ${width('metadata.version', 42)}SupportedMinVersion: ${width('3.3-IV3', 17)}` +
-          `SupportedMaxVersion: ${width('4.3-IV0', 17)}FinalizedVersionLevel: ${width('4.3-IV0', 17)}Epoch: `,
+          `SupportedMaxVersion: ${width('4.4-IV2', 17)}FinalizedVersionLevel: ${width('4.3-IV0', 17)}Epoch: `,
       ),
     )
     const rows = JSON.parse((await change('describe', '-o', 'json', '--node-id', '1')).out)

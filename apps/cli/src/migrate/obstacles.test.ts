@@ -37,6 +37,7 @@ function cluster({
         }),
     },
     configs: {
+      resources: async () => [],
       describe: async (resources: Parameters<Admin['configs']['describe']>[0]) =>
         resources.map((resource) => ({
           resource,
@@ -103,4 +104,36 @@ describe('migration obstacles', () => {
       Object.keys(foreign).map((name) => `setting ${name}`),
     )
   })
+})
+
+it('reports the settings and values of a later Kafka, but not its defaults or those of plug-ins', async () => {
+  const stored: Record<string, [name: string, value: string | null, source: string][]> = {
+    topic: [
+      ['warp.factor', '9', 'topic'],
+      ['compression.type', 'brotli', 'topic'],
+      ['warp.core', '1', 'default'],
+      ['remote.copy.lag.ms', '5', 'topic'],
+    ],
+    group: [['share.warp.enable', 'true', 'group']],
+    broker: [
+      ['log.warp.factor', '9', 'dynamic-default-broker'],
+      ['reporter.url', null, 'static-broker'],
+    ],
+  }
+  const configs: AskedAdmin['configs'] = {
+    resources: async () => (['topic', 'group', 'broker'] as const).map((type) => ({ type, name: '4' })),
+    describe: async (resources) =>
+      resources.map((resource) => ({
+        resource,
+        error: undefined,
+        settings: stored[resource.type]!.map(([name, value, source]) => ({ name, value, source }) as never),
+      })),
+  }
+  const obstacles = await obstaclesOf({ ...cluster({}), configs }, levels)
+  expect(obstacles.map(({ name }) => name)).toEqual([
+    'warp.factor',
+    'compression.type',
+    'share.warp.enable',
+    'log.warp.factor',
+  ])
 })

@@ -1,5 +1,5 @@
-import { refusedSettings } from '@ottla/broker/format'
-import { type Admin, type ConfigResource, succeeded } from '@ottla/client'
+import { isUnderstood, refusedSettings } from '@ottla/broker/format'
+import { type Admin, type ConfigResource, ConnectionError, succeeded } from '@ottla/client'
 import { findTieredTopics } from '@ottla/operations'
 import { AIVEN_CLASS, LOCAL_CLASS } from '@ottla/tiered-storage'
 
@@ -19,7 +19,7 @@ export interface Obstacle {
 export interface AskedAdmin {
   readonly features: Pick<Admin['features'], 'describe'>
   readonly topics: Pick<Admin['topics'], 'list' | 'describe'>
-  readonly configs: Pick<Admin['configs'], 'describe'>
+  readonly configs: Pick<Admin['configs'], 'describe' | 'resources'>
   readonly cluster: Pick<Admin['cluster'], 'describe'>
 }
 
@@ -36,6 +36,7 @@ export async function obstaclesOf(admin: AskedAdmin, levels: ReadonlyMap<string,
   return [
     ...(await tooNewFeatures(admin, levels)),
     ...(await tieredTopics(admin)),
+    ...(await laterSettings(admin)),
     ...(await refusedByBrokers(admin)),
     ...(await missingReplicas(admin)),
   ]
@@ -56,9 +57,33 @@ async function tooNewFeatures(admin: AskedAdmin, levels: ReadonlyMap<string, num
     const highest = levels.get(name) ?? 0
     if (finalized <= highest) return []
     return [
-      { what: 'feature', name, why: `the cluster runs at level ${finalized}, and Ottla supports up to ${highest}` },
+      {
+        what: 'feature',
+        name,
+        why: `the cluster runs at level ${finalized}, and Ottla supports up to ${highest}; upgrade Ottla`,
+      },
     ]
   })
+}
+
+/** Finds the stored settings whose names or values Ottla does not know, and would therefore not apply. */
+async function laterSettings(admin: AskedAdmin): Promise<Obstacle[]> {
+  const resources = await admin.configs
+    .resources(['topic', 'group', 'client-metrics', 'broker'])
+    .catch((error: unknown) => {
+      // Ottla knows all settings of the Kafka releases that cannot list their resources.
+      if (error instanceof ConnectionError && error.kind === 'unsupported-version') return []
+      throw error
+    })
+  return succeeded(await admin.configs.describe(resources)).flatMap(({ resource: { type, name: owner }, settings }) =>
+    settings.flatMap(({ name, value, source }) => {
+      // Kafka hides the values of the settings that it does not know either, such as those of plug-ins.
+      const isSet = type === 'broker' ? source !== 'default' && value !== null : source === type
+      if (!isSet || type === 'broker-logger' || isUnderstood(type, name, value)) return []
+      const why = `${type} ${owner} has ${name}=${value}, which Ottla would keep but not apply; delete it, or upgrade Ottla`
+      return [{ what: 'setting', name, why }]
+    }),
+  )
 }
 
 /** Finds the tiered topics whose remote records an Ottla broker with the same settings could not read. */

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net'
-import { type Acl, type AclFilter, type Operation, succeeded } from '@ottla/client'
+import { type Acl, type AclFilter, type Admin, type Operation, succeeded } from '@ottla/client'
 import {
   type AclResourceNames,
   aclResources,
@@ -13,7 +13,15 @@ import {
   roleOperations,
   rulesOn,
 } from '@ottla/operations'
-import { aclHostOf, bindingOf, describeAcl, WILDCARD } from '@ottla/security/acl'
+import {
+  aclHostOf,
+  bindingOf,
+  describeAcl,
+  enforcesAddressRanges,
+  findRangeProblem,
+  isAddressRange,
+  WILDCARD,
+} from '@ottla/security/acl'
 import { type QuorumAccess, withAnyAdmin } from '../connection/controller-access.ts'
 import { InputError, UsageError } from '../errors/report.ts'
 import { counted } from '../output/amounts.ts'
@@ -50,7 +58,11 @@ export function list(principal: string | undefined, options: AclsOptions): Promi
     'resourceName',
     'host',
   ] as const
-  return withAnyAdmin(options, async (admin) => printRows(await findRules(admin, filters), columns, options.output))
+  return withAnyAdmin(options, async (admin) => {
+    const acls = await findRules(admin, filters)
+    printRows(acls, columns, options.output)
+    await checkRanges(admin, acls)
+  })
 }
 
 export function allow(principal: string, options: AclsOptions): Promise<void> {
@@ -103,13 +115,25 @@ export function why(principal: string | undefined, options: AclsOptions): Promis
   const asked = { principal: principal && parsePrincipal(principal), hosts: options.host?.map(hostOf) }
   return withAnyAdmin(options, async (admin) => {
     const acls = await findRules(admin, resources)
-    const policy = await policyOptionsOf(admin, options)
+    const policy = { ...(await policyOptionsOf(admin, options)), matchesRanges: await checkRanges(admin, acls) }
     const rows = resources.flatMap((resource) =>
       explainRights({ ...asked, resource, operations: options.operation }, acls, policy),
     )
     const resource = resources.length > 1 ? (['resourceType', 'resourceName'] as const) : []
     printRows(rows, [...resource, 'principal', 'host', 'operation', 'decision', 'because'], options.output)
   })
+}
+
+/** Warns of the ACLs whose ranges have no effect, and returns whether the cluster enforces valid ranges. */
+async function checkRanges(admin: Admin, acls: readonly Acl[]): Promise<boolean> {
+  if (!acls.some(({ host }) => isAddressRange(host))) return true
+  const matchesRanges = enforcesAddressRanges((await admin.features.describe()).features)
+  for (const acl of acls) {
+    const problem = findRangeProblem(acl.host, matchesRanges)
+    if (problem !== undefined)
+      process.stderr.write(`ottla: ${ruleText(acl)} matches no client: ${printable(problem)}\n`)
+  }
+  return matchesRanges
 }
 
 function patternsOf(options: AclsOptions): RuleResource[] {
@@ -138,12 +162,13 @@ function filtersOf(principal: string | undefined, resources: readonly AclFilter[
 }
 
 /**
- * Validates and normalizes an ACL host. Brokers compare hosts as strings, so a name, a range or a short IPv6 address
+ * Validates and normalizes an ACL host. Brokers compare hosts as strings, so a name or a short IPv6 address
  * would never match.
  */
 function hostOf(text: string): string {
   if (text === WILDCARD || isIP(text) !== 0) return aclHostOf(text)
-  throw new UsageError(`--host: '${text}' is not a valid IP address; rules take no names and no ranges`)
+  if (isAddressRange(text) && findRangeProblem(text, true) === undefined) return text
+  throw new UsageError(`--host: '${text}' is not a valid IP address or range, such as 10.0.0.7 or 10.0.0.0/8`)
 }
 
 async function write(

@@ -37,6 +37,18 @@ export const groupKindsSettings = {
     'read-only',
     'The maximum number of members in a share group.',
   ),
+  'errors.deadletterqueue.auto.create.topics.enable': setting(
+    boolean().default('false'),
+    'cluster-wide',
+    'Whether a missing dead letter topic of a share group is created, if its name has the prefix.',
+    { isInternal: true },
+  ),
+  'errors.deadletterqueue.topic.name.prefix': setting(
+    string().default('dlq.'),
+    'cluster-wide',
+    'The prefix of dead letter topics. Unless it is set explicitly, it applies only to topics that are created automatically.',
+    { isInternal: true },
+  ),
   'group.share.assignors': setting(
     list().default('simple'),
     'read-only',
@@ -255,6 +267,14 @@ export const groupKindsSettings = {
     int32().min(1).default('2147483647'),
     'read-only',
     'The maximum number of members in a streams group.',
+  ),
+  'group.streams.assignors': setting(
+    list()
+      .refine('sticky, because Ottla loads no Java classes', (names) => names.join() === 'sticky')
+      .default('sticky'),
+    'read-only',
+    'The assignors that streams groups can choose from.',
+    { isInternal: true },
   ),
   'group.streams.num.standby.replicas': setting(
     int32().min(0).default('0'),

@@ -89,13 +89,13 @@ export const groupSettings = {
   'errors.deadletterqueue.topic.name': setting(
     string().default(''),
     'cluster-wide',
-    'The dead letter topic for records that are rejected or reach the delivery count limit. Apache Kafka 4.3 does not have this setting.',
+    'The dead letter topic for records that are rejected or reach the delivery count limit. Apache Kafka has this setting from 4.4.',
     { isInternal: true },
   ),
   'errors.deadletterqueue.copy.record.enable': setting(
     boolean().default('false'),
     'cluster-wide',
-    'Whether a dead letter includes the key, value and headers of the original record. Apache Kafka 4.3 does not have this setting.',
+    'Whether a dead letter includes the key, value and headers of the original record. Apache Kafka has this setting from 4.4.',
     { isInternal: true },
   ),
   'share.assignment.interval.ms': setting(
@@ -115,6 +115,12 @@ export const groupSettings = {
     'cluster-wide',
     'How often the members of this streams group are asked to send a heartbeat.',
     { synonym: 'group.streams.heartbeat.interval.ms' },
+  ),
+  'streams.assignor.name': setting(
+    string().oneOf(['sticky']).default('sticky'),
+    'cluster-wide',
+    'The assignor of this streams group.',
+    { isInternal: true },
   ),
   'streams.num.standby.replicas': setting(
     int32().min(0).default('0'),

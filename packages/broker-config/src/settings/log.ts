@@ -169,6 +169,12 @@ export const logSettings = {
     'The minimum number of in-sync replicas for a write with acks=all to be accepted.',
     { importance: 'high' },
   ),
+  'max.decompressed.message.bytes': setting(
+    int32().min(1).max(2_147_483_639).default('2147483639'),
+    'cluster-wide',
+    'The maximum size of one record, after decompression, in a batch that arrives compressed.',
+    { isInternal: true },
+  ),
   'message.max.bytes': setting(
     int32().min(0).default('1048588'),
     'cluster-wide',

@@ -62,6 +62,12 @@ export const topicSettings = {
     'The maximum size of a record batch, as the broker receives it.',
     { synonym: 'message.max.bytes' },
   ),
+  'max.decompressed.message.bytes': setting(
+    int32().min(1).max(2_147_483_639).default('2147483639'),
+    'cluster-wide',
+    'The maximum size of one record, after decompression, in a batch that arrives compressed.',
+    { synonym: 'max.decompressed.message.bytes', isInternal: true },
+  ),
   'index.interval.bytes': setting(
     int32().min(0).default('4096'),
     'cluster-wide',
@@ -191,6 +197,18 @@ export const topicSettings = {
     'The size of the local log above which local copies of tiered segments are deleted; -2 uses retention.bytes.',
     { synonym: 'log.local.retention.bytes' },
   ),
+  'remote.copy.lag.ms': setting(
+    int64().min(-1).default('0'),
+    'cluster-wide',
+    'The age at which a closed segment is copied to remote storage, unless the lag in bytes is reached first; -1 uses the local retention.',
+    { synonym: 'log.remote.copy.lag.ms', isInternal: true },
+  ),
+  'remote.copy.lag.bytes': setting(
+    int64().min(-1).default('-1'),
+    'cluster-wide',
+    'The size of the newer local records at which a closed segment is copied to remote storage, unless the lag in time is reached first; -1 uses the local retention.',
+    { synonym: 'log.remote.copy.lag.bytes', isInternal: true },
+  ),
   'remote.log.copy.disable': setting(
     boolean().default('false'),
     'cluster-wide',
@@ -218,7 +236,7 @@ export const topicSettings = {
   'errors.deadletterqueue.group.enable': setting(
     boolean().default('false'),
     'cluster-wide',
-    'Whether share groups may use this topic as their dead letter topic. Apache Kafka 4.3 does not have this setting.',
+    'Whether share groups may use this topic as their dead letter topic. Apache Kafka has this setting from 4.4.',
     { isInternal: true },
   ),
   'confluent.value.schema.validation': setting(

@@ -156,6 +156,9 @@ export const changesByApi: ReadonlyMap<number, ChangesOf> = new Map([
     )
   }),
   of(messages.unregisterBrokerApi, ({ brokerId }, { errorCode }) => [onCluster(errorCode, `broker ${brokerId}`)]),
+  of(messages.unregisterControllerApi, ({ controllerId }, { errorCode }) => [
+    onCluster(errorCode, `controller ${controllerId}`),
+  ]),
   of(messages.addRaftVoterApi, ({ voterId }, { errorCode }) => [onCluster(errorCode, `controller ${voterId}`)]),
   of(messages.removeRaftVoterApi, ({ voterId }, { errorCode }) => [onCluster(errorCode, `controller ${voterId}`)]),
 ])

@@ -9,8 +9,8 @@ import {
   TRANSACTION_STATE,
 } from '@ottla/metadata'
 import { type Clock, type Logger, rateLimited } from '@ottla/platform'
-import { coordinatorPartition, errorNameOf, KafkaError } from '@ottla/protocol'
-import { createTopicsRequest } from '@ottla/protocol/messages'
+import { coordinatorPartition, errorNameOf, KafkaError, type MessageInput } from '@ottla/protocol'
+import { type CreateTopicsRequest, createTopicsRequest } from '@ottla/protocol/messages'
 
 export type CoordinatorTopic = typeof CONSUMER_OFFSETS | typeof TRANSACTION_STATE | typeof SHARE_GROUP_STATE
 
@@ -90,7 +90,9 @@ export class InternalTopics {
 
   async #ensure(topic: CoordinatorTopic): Promise<MetadataImage> {
     if (!this.#metadata.image.topicsByName.has(topic)) {
-      const creating = this.#creating.get(topic) ?? this.#create(topic).finally(() => this.#creating.delete(topic))
+      const creating =
+        this.#creating.get(topic) ??
+        this.create(topicFor(topic, this.#config())).finally(() => this.#creating.delete(topic))
       this.#creating.set(topic, creating)
       await creating
     }
@@ -105,8 +107,8 @@ export class InternalTopics {
     return image
   }
 
-  async #create(topic: CoordinatorTopic): Promise<void> {
-    const wanted = topicFor(topic, this.#config())
+  /** Creates a topic in the broker's own name, unless it exists. It may appear in the metadata only later. */
+  async create(wanted: MessageInput<CreateTopicsRequest['topics'][number]>): Promise<void> {
     const request = createTopicsRequest.create({ timeoutMs: CREATE_TIMEOUT_MS, topics: [wanted] })
     const response = await this.#controller.createTopics(request, {
       apiVersion: CREATE_VERSION,

@@ -1,7 +1,8 @@
-export { refusedSettings } from '@ottla/broker-config'
+export { isUnderstood, refusedSettings } from '@ottla/broker-config'
 export {
   type ChosenFeatures,
   chooseFeatures,
+  defaultRelease,
   FeatureError,
   type FeatureRequest,
   featuresOf,

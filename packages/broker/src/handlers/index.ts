@@ -37,6 +37,7 @@ export const nodeHandlers: readonly ListedHandler<NodeContext>[] = [
   { key: 64, effect: 'admin', load: () => import('./64-unregister-broker.ts') },
   { key: 80, effect: 'admin', load: () => import('./80-add-raft-voter.ts') },
   { key: 81, effect: 'admin', load: () => import('./81-remove-raft-voter.ts') },
+  { key: 94, effect: 'admin', load: () => import('./94-unregister-controller.ts') },
 ]
 
 /** The handlers for Raft and for requests from other nodes, on controller listeners only. */

@@ -1,5 +1,12 @@
-import { EMPTY_IMAGE, LayeredMap, type MetadataImage, type MetadataPublisher } from '@ottla/metadata'
-import { type Permissions, parsePrincipals } from '@ottla/security/acl'
+import { EMPTY_IMAGE, LayeredMap, type MetadataImage, type MetadataPublisher, metadataVersionOf } from '@ottla/metadata'
+import type { Logger } from '@ottla/platform'
+import {
+  ADDRESS_RANGES_LEVEL,
+  describeAcl,
+  findRangeProblem,
+  type Permissions,
+  parsePrincipals,
+} from '@ottla/security/acl'
 import type { AuditLog } from '../audit/audit-log.ts'
 import type { Explain } from '../audit/audited-authorizer.ts'
 import type { AuthorizableRequest, Authorizer } from '../security/authorizer.ts'
@@ -13,9 +20,11 @@ export class NodeAuthorization {
   /** Without an authorizer, every request is allowed. */
   readonly authorizer: Authorizer | undefined
   readonly #standard: StandardAuthorizer | undefined
+  readonly #logger: Logger
   #acls = EMPTY_IMAGE.acls
 
-  constructor({ config, authorizer }: BrokerOptions, audit: AuditLog | undefined, denials: NodeDenials) {
+  constructor({ config, authorizer, platform }: BrokerOptions, audit: AuditLog | undefined, denials: NodeDenials) {
+    this.#logger = platform.logger
     if (config.authorizerClassName !== '') {
       const superUsers = parsePrincipals(config.superUsers ?? '')
       this.#standard = new StandardAuthorizer({ superUsers, allowsIfNoAcl: config.allowEveryoneIfNoAclFound })
@@ -33,8 +42,16 @@ export class NodeAuthorization {
     const standard = this.#standard
     if (standard === undefined) return
     const apply = (image: MetadataImage) => {
+      const matchesRanges = metadataVersionOf(image.features) >= ADDRESS_RANGES_LEVEL
+      if (matchesRanges !== standard.matchesRanges) {
+        standard.reset(matchesRanges)
+        this.#acls = EMPTY_IMAGE.acls
+      }
       for (const id of LayeredMap.changedKeys(this.#acls, image.acls)) {
-        standard.replace(this.#acls.get(id), image.acls.get(id))
+        const acl = image.acls.get(id)
+        standard.replace(this.#acls.get(id), acl)
+        const reason = acl && findRangeProblem(acl.host, matchesRanges)
+        if (acl && reason) this.#logger.warn({ acl: describeAcl(acl), reason }, 'an ACL matches no client')
       }
       this.#acls = image.acls
       if (isCaughtUp(image)) standard.completeLoad()

@@ -25,6 +25,7 @@ export function logConfigOf(topic: TopicConfig, name: string, broker: BrokerConf
     indexSizeBytesMax: topic.segmentIndexBytes,
     indexIntervalBytes: topic.indexIntervalBytes,
     maxMessageBytes: topic.maxMessageBytes,
+    maxDecompressedRecordBytes: topic.maxDecompressedMessageBytes,
     timestampType: topic.messageTimestampType === 'LogAppendTime' ? 'append' : 'create',
     timestampBeforeMaxMs: topic.messageTimestampBeforeMaxMs,
     timestampAfterMaxMs: topic.messageTimestampAfterMaxMs,
@@ -56,10 +57,16 @@ function tieringConfigOf(topic: TopicConfig): TieringConfig {
     if (local === SAME_AS_TOTAL) return topic.cleanupPolicy.includes('delete') ? limitOf(total) : limitOf(-1)
     return limitOf(local)
   }
+  const localRetentionMs = localLimit(topic.localRetentionMs, topic.retentionMs)
+  const localRetentionBytes = localLimit(topic.localRetentionBytes, topic.retentionBytes)
+  // A lag from the broker's defaults may exceed a topic's local retention, which then could not delete anything.
+  const lagMs = Math.min(limitOf(topic.remoteCopyLagMs), localRetentionMs)
+  const lagBytes = Math.min(limitOf(topic.remoteCopyLagBytes), localRetentionBytes)
   return Object.freeze({
     isCopying: !topic.remoteLogCopyDisable,
-    localRetentionMs: localLimit(topic.localRetentionMs, topic.retentionMs),
-    localRetentionBytes: localLimit(topic.localRetentionBytes, topic.retentionBytes),
+    localRetentionMs,
+    localRetentionBytes,
+    ...(lagMs > 0 && lagBytes > 0 && { copyLag: { lagMs, lagBytes } }),
   })
 }
 

@@ -18,11 +18,22 @@ const NOT_LOADED: Verdict = { isAllowed: false, reason: 'not-loaded' }
  * partial log may lack a deny rule or still have a deleted allow rule.
  */
 export class StandardAuthorizer implements Authorizer {
-  readonly #policy: AclPolicy
+  readonly #options: AclPolicyOptions
+  #policy: AclPolicy
   #isLoaded = false
 
   constructor(options: AclPolicyOptions) {
+    this.#options = options
     this.#policy = new AclPolicy(options)
+  }
+
+  get matchesRanges(): boolean {
+    return this.#policy.matchesRanges
+  }
+
+  /** Removes all ACLs. */
+  reset(matchesRanges: boolean): void {
+    this.#policy = new AclPolicy({ ...this.#options, matchesRanges })
   }
 
   replace(before: AclBinding | undefined, after: AclBinding | undefined): void {

@@ -125,3 +125,51 @@ it("throttles dead letters to the worker's produce quota", async () => {
   // simulated time.
   expect(served.world.nowMs - startMs).toBeGreaterThan(9_000)
 })
+
+it.each([
+  [{ 'auto.create.topics.enable': 'true' }, 'dlq.jobs', true],
+  [{ 'auto.create.topics.enable': 'true' }, 'failed', false],
+  [{ 'auto.create.topics.enable': 'true', 'topic.name.prefix': '' }, 'failed', true],
+  [{}, 'dlq.jobs', false],
+  [{ 'topic.name.prefix': 'dlq.' }, 'dead', false],
+])('with the cluster settings %o, a dead letter for %s is written: %s', async (settings, topic, isWritten) => {
+  const { served, reject } = await startWorker([Uint8Array.of(1)])
+  const configs = Object.entries(settings).map(([name, value]) => ({ name: `errors.deadletterqueue.${name}`, value }))
+  await served.send(messages.incrementalAlterConfigsApi, {
+    resources: [{ resourceType: 4, resourceName: '', configs }],
+  })
+  await configure(served, { [TOPIC]: topic })
+  await (isWritten ? reject(0, 0) : expect(reject(0, 0)).rejects.toThrow())
+  const { topics } = await served.send(messages.listOffsetsApi, {
+    replicaId: -1,
+    topics: [{ name: topic, partitions: [{ timestamp: -1 }] }],
+  })
+  expect(topics[0]!.partitions[0]!.offset === 1).toBe(isWritten)
+})
+
+it('writes the dead letter of a record that Kafka left in the state archiving, and does not deliver it', async () => {
+  const { served } = await startWorker([Uint8Array.of(1), Uint8Array.of(2)])
+  const { topicId } = (await served.send(messages.metadataApi, { topics: [{ name: 'jobs' }] })).topics[0]!
+  const stateBatches = [{ firstOffset: 0, lastOffset: 0, deliveryState: 3, deliveryCount: 1 }]
+  const partitions = [{ stateEpoch: 100, leaderEpoch: 0, startOffset: 0, stateBatches }]
+  await served.send(messages.writeShareGroupStateApi, { groupId: 'workers', topics: [{ topicId, partitions }] })
+  await served.world.run(async () => {
+    served.simulated.kill()
+    await served.simulated.start()
+    const connection = await served.simulated.connect()
+    const limits = { maxWaitMs: 5_000, maxRecords: 100, batchSize: 100 }
+    const { responses } = await connection.send(messages.shareFetchApi, {
+      groupId: 'workers',
+      memberId: 'n',
+      ...limits,
+      topics: [{ topicId, partitions: [{}] }],
+    })
+    expect(responses[0]!.partitions[0]!.acquiredRecords).toMatchObject([{ firstOffset: 1, lastOffset: 1 }])
+    await served.world.sleep(1_000)
+    const { topics } = await connection.send(messages.listOffsetsApi, {
+      replicaId: -1,
+      topics: [{ name: 'dead', partitions: [{ timestamp: -1 }] }],
+    })
+    expect(topics[0]!.partitions[0]!.offset).toBe(1)
+  })
+})

@@ -27,6 +27,7 @@ const MESSAGES = {
 } as const
 const OMITTED_HEADER = 'ottla.dlq.record.omitted'
 const ERROR_HEADER = 'ottla.dlq.error'
+const PREFIX_SETTING = 'errors.deadletterqueue.topic.name.prefix'
 
 const READ_BYTES = 1024 * 1024
 /** An allowance for the batch header and a record's length fields. */
@@ -45,6 +46,7 @@ export async function sendDeadLetters(
   source: DeadLetterSource,
   run: DeadRun,
 ): Promise<{ readonly last: number; readonly count: number; readonly sizeBytes: number }> {
+  await createIfMissing(parts, source.config.deadLetterTopic)
   const { topic, bytesMax } = targetOf(parts, source)
   const read = await source.reader.read(run.first, run.last - run.first + 1, READ_BYTES)
   const batches = [new RecordBatchBuilder()]
@@ -113,6 +115,15 @@ async function recordsOf({ decode, logger }: ShareParts, span: LogSpan, run: Dea
   }
 }
 
+async function createIfMissing({ image, config, topics }: ShareParts, name: string): Promise<void> {
+  const { errorsDeadletterqueueAutoCreateTopicsEnable: mayCreate, errorsDeadletterqueueTopicNamePrefix: prefix } =
+    config()
+  if (!mayCreate || !name.startsWith(prefix) || image().topicsByName.has(name) || isReservedTopic(name, config()))
+    return
+  const configs = [{ name: 'errors.deadletterqueue.group.enable', value: 'true' }]
+  await topics.create({ name, numPartitions: -1, replicationFactor: -1, configs })
+}
+
 /**
  * Returns the group's dead letter topic, or throws. The topic must opt in with
  * `errors.deadletterqueue.group.enable=true`, because ACLs are checked only when the group's config is changed, not for
@@ -122,6 +133,15 @@ function targetOf({ image, config }: ShareParts, source: DeadLetterSource) {
   const name = source.config.deadLetterTopic
   const topic = image().topicsByName.get(name)
   const refuse = (problem: string) => new KafkaError('INVALID_CONFIG', `The dead letter topic ${name} ${problem}.`)
+  // Earlier releases had no prefix, so its default applies only to topics that would be created.
+  const {
+    layers,
+    errorsDeadletterqueueTopicNamePrefix: prefix,
+    errorsDeadletterqueueAutoCreateTopicsEnable: mayCreate,
+  } = config()
+  const needsPrefix =
+    (mayCreate && topic === undefined) || Object.values(layers).some((texts) => texts.has(PREFIX_SETTING))
+  if (needsPrefix && !name.startsWith(prefix)) throw refuse(`does not start with ${PREFIX_SETTING} (${prefix})`)
   if (topic === undefined) throw refuse('does not exist')
   if (name === source.topic) throw refuse('is read by the group itself')
   // Reject internal topics here too, because the group's config may have been stored without this check.

@@ -91,6 +91,7 @@ export class Deliveries {
   readonly #finished = new OffsetRuns()
   /** Offsets that are no longer locked, but whose new state is not persisted yet. */
   readonly #leaving = new OffsetRuns()
+  readonly #archiving: OffsetRun[] = []
   #changes: StateBatch[] = []
   #hasChanges = false
   #startOffset: number
@@ -115,12 +116,25 @@ export class Deliveries {
       if (deliveryState === DeliveryState.ACKNOWLEDGED || deliveryState === DeliveryState.ARCHIVED) {
         this.available.delete(first, lastOffset)
         this.#finished.set(first, lastOffset, 0)
+      } else if (deliveryState === DeliveryState.ARCHIVING) {
+        this.available.delete(first, lastOffset)
+        this.#archiving.push({ first, last: lastOffset, value: deliveryCount })
       } else {
         this.available.set(first, lastOffset, deliveryCount)
       }
     }
     this.#advance()
     this.#storedStartOffset = this.#startOffset
+  }
+
+  /** Takes over the records whose dead letters a Kafka broker had begun to write. The state does not store their cause. */
+  resumeDeadLetters(): void {
+    for (const run of this.#archiving.splice(0)) {
+      this.#setAside({
+        ...run,
+        cause: run.value >= this.#options.config().deliveryCountLimit ? 'exhausted' : 'rejected',
+      })
+    }
   }
 
   get startOffset(): number {

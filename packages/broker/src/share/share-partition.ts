@@ -238,6 +238,7 @@ export class SharePartition implements PartitionWatcher {
       onFailure,
     })
     const dispenser = new Dispenser({ context, partition, reader, deliveries, config, onDue: () => this.wakeOne() })
+    deliveries.resumeDeadLetters()
     return { deliveries, writer, deadLetters, dispenser }
   }
 

@@ -55,7 +55,10 @@ export class SegmentCopier {
     this.#running.set(remote, upload)
     try {
       // Each segment queues again, so that a partition with a large backlog does not keep the others waiting.
-      while (this.#nextOf(remote) !== undefined) await this.#pool.run(() => this.#copyNext(remote, upload.signal))
+      for (let next = this.#nextOf(remote); next !== undefined; next = this.#nextOf(remote)) {
+        if (remote.log.config.tiering?.copyLag !== undefined && (await remote.log.isWithinCopyLag(next))) return
+        await this.#pool.run(() => this.#copyNext(remote, upload.signal))
+      }
     } catch (error) {
       const { topic, partition } = remote.id
       if (upload.signal.aborted || !this.#mayCopy(remote)) return

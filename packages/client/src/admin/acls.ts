@@ -43,7 +43,7 @@ export interface Acl {
   readonly patternType: 'literal' | 'prefixed' | 'unknown'
   /** A principal such as `User:ann`. `User:*` matches every user. */
   readonly principal: string
-  /** The client's IP address, or `*` for any host. */
+  /** The client's IP address, a range such as `10.0.0.0/8` (from Kafka 4.4), or `*` for any host. */
   readonly host: string
   readonly operation: Operation | 'unknown'
   readonly permission: 'allow' | 'deny' | 'unknown'

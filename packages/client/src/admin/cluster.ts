@@ -1,4 +1,4 @@
-import { describeClusterApi, unregisterBrokerApi } from '@ottla/protocol/messages'
+import { describeClusterApi, unregisterBrokerApi, unregisterControllerApi } from '@ottla/protocol/messages'
 import type { Router } from '../routing.ts'
 import { type Operation, operationsIn } from './authorized-operations.ts'
 import { throwIfFailed } from './throw-if-failed.ts'
@@ -85,6 +85,14 @@ export class ClusterAdmin {
     return this.#router.retrying(async () => {
       const response = await this.#router.send(unregisterBrokerApi, { brokerId })
       throwIfFailed(response.errorCode, response.errorMessage, `broker ${brokerId}`)
+    })
+  }
+
+  /** Removes the registration of a controller that has left the cluster. Needs `metadata.version` 4.4-IV2. */
+  unregisterController(controllerId: number): Promise<void> {
+    return this.#router.retrying(async () => {
+      const response = await this.#router.send(unregisterControllerApi, { controllerId })
+      throwIfFailed(response.errorCode, response.errorMessage ?? `controller ${controllerId}`)
     })
   }
 }

@@ -32,6 +32,7 @@ import {
   removeRaftVoterApi,
   renewDelegationTokenApi,
   unregisterBrokerApi,
+  unregisterControllerApi,
   updateFeaturesApi,
 } from '@ottla/protocol/messages'
 import { type BalancerReport, balancerQuery, balancerReport, logEndReport } from '@ottla/protocol/records'
@@ -44,6 +45,7 @@ import {
   registerBroker,
   registerController,
   unregisterBroker,
+  unregisterController,
 } from '../operations/brokers.ts'
 import { alterClientQuotas } from '../operations/client-quotas.ts'
 import { alterConfigs, type ConfigCheck, incrementalAlterConfigs } from '../operations/configs.ts'
@@ -144,6 +146,7 @@ export const controllerApis = {
     }),
   ),
   brokerHeartbeat: row(brokerHeartbeatApi, heartbeatInSession),
+  unregisterController: row(unregisterControllerApi, unregisterController, asTimeout),
   unregisterBroker: row(
     unregisterBrokerApi,
     (state, request, { sessions, clock }) =>

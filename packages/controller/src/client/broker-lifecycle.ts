@@ -1,6 +1,7 @@
 import {
   type EndpointImage,
   featureEntries,
+  findUnsupportedFeature,
   hasCordonedDirectories,
   hasDirectories,
   imageWhere,
@@ -119,6 +120,8 @@ async function registerInTime(options: BrokerLifecycleOptions, deadlineMs: numbe
     try {
       return await register(options, deadlineMs)
     } catch (error) {
+      if (error instanceof KafkaError && error.errorName === 'UNSUPPORTED_VERSION')
+        throw await explainUnsupported(options, error)
       const isRetriable = error instanceof KafkaError && RETRIABLE_ERRORS.includes(error.errorName)
       if (!isRetriable || clock.monotonicMs() >= deadlineMs) throw error
       if (!hasWarned) logger.warn({ brokerId, error }, 'the broker cannot be registered yet; retrying')
@@ -127,6 +130,17 @@ async function registerInTime(options: BrokerLifecycleOptions, deadlineMs: numbe
   }
 }
 
+/** The controller's response has no message, but the metadata that this broker is fetching shows the level. */
+async function explainUnsupported({ metadata, clock }: BrokerLifecycleOptions, cause: KafkaError): Promise<Error> {
+  await imageWhere(
+    { metadata, clock, timeoutMs: LEVELS_WAIT_MS },
+    ({ features }) => findUnsupportedFeature(features) !== undefined,
+  )
+  const detail = 'the cluster has a feature level that this release does not support; ottla migrate check names it'
+  return findUnsupportedFeature(metadata.image.features) ?? new KafkaError(cause.errorName, detail, { cause })
+}
+
+const LEVELS_WAIT_MS = 5_000
 const RETRIABLE_ERRORS: readonly ErrorName[] = ['DUPLICATE_BROKER_REGISTRATION', 'REQUEST_TIMED_OUT', 'NOT_CONTROLLER']
 const REGISTRATION_RETRY_MS = 500
 

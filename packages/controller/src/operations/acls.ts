@@ -1,4 +1,4 @@
-import { type MetadataRecord, metadataRecord } from '@ottla/metadata'
+import { type MetadataRecord, metadataRecord, metadataVersionOf } from '@ottla/metadata'
 import { once } from '@ottla/platform'
 import { errorCodes, KafkaError, newUuid, type Uuid } from '@ottla/protocol'
 import type {
@@ -10,8 +10,10 @@ import type {
 import {
   type AclBinding,
   type AclBindingFilter,
+  ADDRESS_RANGES_LEVEL,
   ANY,
   CLUSTER_NAME,
+  findRangeProblem,
   MATCH,
   matchesFilter,
   nameOfCode,
@@ -36,11 +38,18 @@ const MATCHES_MAX = 10 * RECORDS_PER_REQUEST_MAX
 /** Adds each valid ACL. An ACL that already exists succeeds without a record, so the request can be retried. */
 export function createAcls(state: ControllerState, { creations }: CreateAclsRequest): Outcome<CreateAclsResponse> {
   requireAtMost(RECORDS_PER_REQUEST_MAX, creations.length, 'create', 'ACLs')
+  const matchesRanges = metadataVersionOf(state.image.features) >= ADDRESS_RANGES_LEVEL
   const seen = new Set<string>()
   const records: MetadataRecord[] = []
   const results = creations.map(bindingOfCreation).map((acl) => {
     const errorMessage = unknownCodeIn(acl) ?? invalidNameIn(acl)
     if (errorMessage !== undefined) return { errorCode: errorCodes.INVALID_REQUEST, errorMessage }
+    const problem = findRangeProblem(acl.host, matchesRanges)
+    if (problem !== undefined) {
+      return { errorCode: errorCodes[matchesRanges ? 'INVALID_REQUEST' : 'UNSUPPORTED_VERSION'], errorMessage: problem }
+    }
+    if (matchesRanges && acl.host === '')
+      return { errorCode: errorCodes.INVALID_REQUEST, errorMessage: 'the host of an ACL must not be empty' }
     const key = aclKey(acl)
     const isNew = !seen.has(key) && state.aclIndex.idsOf(state.image, acl).length === 0
     if (isNew) records.push(metadataRecord('accessControlEntry', 0, { id: newUuid(state.random), ...acl }))

@@ -62,7 +62,7 @@ describe('activate', () => {
 describe('checkFeatures', () => {
   it.each([
     ['nope.version', 1],
-    ['metadata.version', 31],
+    ['metadata.version', 34],
     ['metadata.version', 6],
     ['transaction.version', 3],
   ])('rejects %s at level %s and names the feature', (name, level) => {

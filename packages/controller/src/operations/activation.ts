@@ -1,5 +1,6 @@
 import {
   bootstrapRecords,
+  findUnsupportedFeature,
   hasMetadataTransactions,
   isElrEnabled,
   METADATA_VERSION,
@@ -8,7 +9,6 @@ import {
   type MetadataRecord,
   metadataRecord,
   newestFeatures,
-  supportedFeatures,
 } from '@ottla/metadata'
 import { decodeCheckpoint } from '@ottla/metadata/log'
 import { clusterMinInsyncReplicas } from './features.ts'
@@ -73,16 +73,6 @@ function finalizedBy(records: readonly MetadataRecord[]): ReadonlyMap<string, nu
 /** Throws an error that names the first feature or feature level that this release does not support. */
 export function checkFeatures(features: MetadataImage['features']): void {
   if (!features.has(METADATA_VERSION)) throw new MetadataError('unsupported', `the folder has no ${METADATA_VERSION}`)
-  for (const [name, level] of features) {
-    const range = supportedFeatures.get(name)
-    if (range === undefined) {
-      throw new MetadataError('unsupported', `the folder uses the feature ${name} (level ${level}), which is unknown`)
-    }
-    if (level < range.min || level > range.max) {
-      throw new MetadataError(
-        'unsupported',
-        `the folder is at level ${level} of ${name}, and ${range.min} to ${range.max} are known`,
-      )
-    }
-  }
+  const error = findUnsupportedFeature(features)
+  if (error !== undefined) throw error
 }

@@ -8,7 +8,9 @@ import {
   isOnline,
   type MetadataImage,
   type MetadataRecord,
+  MetadataVersion,
   metadataRecord,
+  metadataVersionOf,
   recordVersions,
   supportedFeatures,
 } from '@ottla/metadata'
@@ -24,6 +26,8 @@ import {
   controllerRegistrationResponse,
   type UnregisterBrokerRequest,
   type UnregisterBrokerResponse,
+  type UnregisterControllerRequest,
+  type UnregisterControllerResponse,
 } from '@ottla/protocol/messages'
 import type { ControllerState, Outcome } from './operation.ts'
 import { canBrokerLead, electionSettings, NO_LEADER, partitionChanges } from './partition-change.ts'
@@ -342,6 +346,23 @@ export function registerController(
   const isSupported = hasControllerRegistration(state.image.features)
   const record = metadataRecord('registerController', 0, { ...registration, endPoints: listeners })
   return { records: isSupported ? [record] : [], response: controllerRegistrationResponse.create({}) }
+}
+
+/** Forgets a controller that has left the cluster, so that its supported levels no longer hold back an upgrade. */
+export function unregisterController(
+  { image }: ControllerState,
+  { controllerId }: UnregisterControllerRequest,
+  { registration }: { readonly registration: ControllerRegistration },
+): Outcome<UnregisterControllerResponse> {
+  if (controllerId === registration.controllerId)
+    throw new KafkaError('INVALID_REQUEST', `Controller ${controllerId} is active, and cannot be unregistered.`)
+  if (metadataVersionOf(image.features) < MetadataVersion.V4_4) {
+    throw new KafkaError('UNSUPPORTED_VERSION', 'Unregistering a controller needs metadata.version 4.4-IV2 or later.')
+  }
+  if (!image.controllers.has(controllerId))
+    throw new KafkaError('CONTROLLER_ID_NOT_REGISTERED', `Controller ID ${controllerId} is not currently registered.`)
+  const response = { throttleTimeMs: 0, errorCode: 0, errorMessage: '' }
+  return { records: [metadataRecord('unregisterController', 0, { controllerId })], response }
 }
 
 /** Builds the request with which a controller registers with the active controller. */

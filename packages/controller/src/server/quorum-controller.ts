@@ -140,10 +140,6 @@ async function loadAsSoleVoter({ log, config, logger }: ControllerOptions): Prom
     const message = 'the folder has access rules (ACLs) that are not enforced: authorizer.class.name is not set'
     logger.warn({ acls: image.acls.size }, message)
   }
-  if (image.unknownRecords.length > 0) {
-    const records = image.unknownRecords.length
-    logger.warn({ records }, 'metadata records of unknown types are kept and have no effect')
-  }
   return { found, bootstrap: hasRecords ? undefined : firstRecords(await log.readBootstrap()) }
 }
 

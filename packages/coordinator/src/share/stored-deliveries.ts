@@ -1,7 +1,7 @@
 import { LAST_OFFSET, OffsetRuns } from './offset-runs.ts'
 
 /** Kafka's codes for the persistent delivery states of a record. The acquired state is never stored. */
-export const DeliveryState = { AVAILABLE: 0, ACKNOWLEDGED: 2, ARCHIVED: 4 } as const
+export const DeliveryState = { AVAILABLE: 0, ACKNOWLEDGED: 2, ARCHIVING: 3, ARCHIVED: 4 } as const
 
 /** A range of records with the same delivery state and delivery count. */
 export interface StateBatch {

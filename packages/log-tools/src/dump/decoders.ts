@@ -62,6 +62,7 @@ function decoded(decoder: ValueDecoder, bytes: Uint8Array): Json {
 const metadataCodecs = framedCodecs([
   records.registerBrokerRecord,
   records.unregisterBrokerRecord,
+  records.unregisterControllerRecord,
   records.topicRecord,
   records.partitionRecord,
   records.configRecord,

@@ -137,6 +137,9 @@ export class MetadataDelta {
       case 'brokerRegistrationChange':
         this.#changeRegistration(record.value)
         break
+      case 'unregisterController':
+        this.#controllers.delete(record.value.controllerId)
+        break
       case 'registerController':
         this.#registerController(record.value)
         break

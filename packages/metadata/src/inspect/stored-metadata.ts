@@ -93,10 +93,13 @@ export class StoredMetadata {
   }
 
   /**
-   * Reads a snapshot. Its file name gives the log position that it covers; `bootstrap.checkpoint` covers no records.
+   * Reads a snapshot. Its file name gives the log position that it covers; the bootstrap records have none.
    */
   async #readSnapshot(name: string): Promise<MetadataImage> {
     const { offset, epoch } = parseSnapshotFileName(name) ?? { offset: 0, epoch: -1 }
-    return decodeSnapshot(await this.#disk.readFile(this.#path), { offset: offset - 1, epoch })
+    return decodeSnapshot(await this.#disk.readFile(this.#path), {
+      offset: offset - 1,
+      epoch: offset === 0 ? -1 : epoch,
+    })
   }
 }

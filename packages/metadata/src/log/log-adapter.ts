@@ -15,6 +15,7 @@ import {
 } from '@ottla/storage'
 import type { MetadataLog } from './metadata-log.ts'
 import { concatenated, lastOffsetIn } from './record-batch.ts'
+import { decodeCheckpoint } from './snapshot.ts'
 
 /**
  * Builds the log config for `LogManager.openMetadataLog`. Normal retention is off: only records covered by a snapshot
@@ -65,8 +66,18 @@ export function metadataLogOn({ log, disk }: MetadataLogParts): MetadataLog {
       await writeSnapshot(disk, log.path, id, batches)
     },
     deleteBefore: (id) => deleteBefore(log, disk, id),
-    readBootstrap: () => readFileIfExists(disk, `${log.directory}/${BOOTSTRAP_CHECKPOINT}`),
+    readBootstrap: () => readBootstrap(log, disk),
   }
+}
+
+/** Kafka 4.4 writes no `bootstrap.checkpoint`, and puts its records into the snapshot at offset 0. */
+async function readBootstrap(log: PartitionLog, disk: Disk): Promise<Uint8Array | undefined> {
+  const checkpoint = await readFileIfExists(disk, `${log.directory}/${BOOTSTRAP_CHECKPOINT}`)
+  if (checkpoint !== undefined) return checkpoint
+  const [first] = await listSnapshots(disk, log.path)
+  if (first?.offset !== 0) return undefined
+  const snapshot = await readSnapshot(disk, log.path, first)
+  return decodeCheckpoint(snapshot).length > 0 ? snapshot : undefined
 }
 
 async function deleteBefore(log: PartitionLog, disk: Disk, id: SnapshotId): Promise<void> {

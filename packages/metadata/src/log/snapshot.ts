@@ -78,8 +78,10 @@ export function snapshotBatches(image: MetadataImage, nowMs: number): IterableIt
 /** Decodes a snapshot into an image. Throws `MetadataError` if it is corrupt or truncated. */
 export function decodeSnapshot(bytes: Uint8Array, position: Omit<ImagePosition, 'timestampMs'>): MetadataImage {
   const delta = new MetadataDelta(EMPTY_IMAGE)
+  // Kafka 4.4 keeps the bootstrap records in the snapshot 0-0. They count only once a controller has committed them.
+  const isBootstrap = position.offset === -1 && position.epoch === 0
   const { lastContainedLogTimestampMs } = readCheckpoint(bytes, {
-    record: (record) => delta.replay(record),
+    record: (record) => (isBootstrap ? undefined : delta.replay(record)),
     control: ({ type, value }) => delta.replayQuorumRecord(type, value),
   })
   return delta.image({ ...position, timestampMs: lastContainedLogTimestampMs })

@@ -7,6 +7,8 @@
  */
 export type MetadataErrorKind = 'unknown' | 'unsupported' | 'damaged' | 'inconsistent'
 
+export const LATER_RELEASE_REMEDY = 'Upgrade Ottla, or run this node with the release that wrote the metadata'
+
 export class MetadataError extends Error {
   readonly kind: MetadataErrorKind
   /** The message without its `metadata: ` prefix. */

@@ -3,11 +3,13 @@
  * determines the version of every record that is written, and only this file maps its levels to record versions.
  */
 
+import { LATER_RELEASE_REMEDY, MetadataError } from './errors.ts'
+
 export const METADATA_VERSION = 'metadata.version'
 export const ELR_VERSION = 'eligible.leader.replicas.version'
 export const TRANSACTION_VERSION = 'transaction.version'
 export const GROUP_VERSION = 'group.version'
-/** Level 1 enables share groups (KIP-932). */
+/** Level 1 enables share groups (KIP-932). At level 2, Kafka's brokers also write dead letters (KIP-1191). */
 export const SHARE_VERSION = 'share.version'
 /** Level 1 enables streams groups (KIP-1071). */
 export const STREAMS_VERSION = 'streams.version'
@@ -35,6 +37,8 @@ export const MetadataVersion = {
   V4_0_ELR: 23,
   /** Adds cordoned log directories. */
   V4_3: 30,
+  /** Adds UnregisterControllerRecord. */
+  V4_4: 33,
 } as const
 
 export interface FeatureRange {
@@ -46,16 +50,16 @@ export interface FeatureRange {
  * The feature levels that this release supports, as advertised in ApiVersions. Metadata at any other level is rejected.
  */
 export const supportedFeatures: ReadonlyMap<string, FeatureRange> = new Map([
-  [METADATA_VERSION, { min: MetadataVersion.V3_3, max: MetadataVersion.V4_3 }],
+  [METADATA_VERSION, { min: MetadataVersion.V3_3, max: MetadataVersion.V4_4 }],
   [ELR_VERSION, { min: 0, max: 1 }],
   [TRANSACTION_VERSION, { min: 0, max: 2 }],
   [GROUP_VERSION, { min: 0, max: 1 }],
-  [SHARE_VERSION, { min: 0, max: 1 }],
+  [SHARE_VERSION, { min: 0, max: 2 }],
   [KRAFT_VERSION, { min: 0, max: 1 }],
   [STREAMS_VERSION, { min: 0, max: 1 }],
 ])
 
-/** The feature levels of a new cluster: those of the newest Kafka release. */
+/** The feature levels of a new cluster: those of Kafka 4.3. */
 export const newestFeatures: ReadonlyMap<string, number> = new Map([
   [METADATA_VERSION, MetadataVersion.V4_3],
   [ELR_VERSION, 1],
@@ -67,6 +71,22 @@ export const newestFeatures: ReadonlyMap<string, number> = new Map([
 
 /** The finalized feature levels. A feature that is absent is at level 0. */
 export type Features = ReadonlyMap<string, number>
+
+/** Returns an error that names the first feature or level that this release does not support. */
+export function findUnsupportedFeature(features: Features): MetadataError | undefined {
+  for (const [name, level] of features) {
+    const range = supportedFeatures.get(name)
+    const { min, max } = range ?? { min: 0, max: 0 }
+    if (level >= min && level <= max) continue
+    const support = range === undefined ? 'does not know that feature' : `supports ${min} to ${max}`
+    const remedy = level < min ? 'Raise the level with kafka-features while Apache Kafka runs' : LATER_RELEASE_REMEDY
+    return new MetadataError(
+      'unsupported',
+      `the cluster is at level ${level} of ${name}, and this release ${support}. ${remedy}`,
+    )
+  }
+  return undefined
+}
 
 export function metadataVersionOf(features: Features): number {
   return features.get(METADATA_VERSION) ?? 0

@@ -24,10 +24,11 @@ import {
   topicRecord,
   unfenceBrokerRecord,
   unregisterBrokerRecord,
+  unregisterControllerRecord,
   userScramCredentialRecord,
   zkMigrationStateRecord,
 } from '@ottla/protocol/records'
-import { MetadataError } from './errors.ts'
+import { LATER_RELEASE_REMEDY, MetadataError } from './errors.ts'
 
 /**
  * One record of the metadata log: its type, version and fields.
@@ -91,6 +92,7 @@ const codecs = {
   removeDelegationToken: removeDelegationTokenRecord,
   registerController: registerControllerRecord,
   clearElr: clearElrRecord,
+  unregisterController: unregisterControllerRecord,
 } as const
 
 const FRAME_VERSION = 1
@@ -123,7 +125,10 @@ export function decodeMetadataRecord(bytes: Uint8Array): MetadataRecord {
   try {
     const frameVersion = reader.unsignedVarint()
     if (frameVersion !== FRAME_VERSION)
-      throw new MetadataError('unknown', `frame version ${frameVersion} of a record is unknown`)
+      throw new MetadataError(
+        'unknown',
+        `frame version ${frameVersion} of a record is unknown. ${LATER_RELEASE_REMEDY}`,
+      )
     const apiKey = reader.unsignedVarint()
     const version = reader.unsignedVarint()
     const kind = kindsByApiKey.get(apiKey)
@@ -131,7 +136,7 @@ export function decodeMetadataRecord(bytes: Uint8Array): MetadataRecord {
     if (kind === undefined) return { kind: 'unknown', version, value: { apiKey, bytes: bytes.slice() } }
     const codec = codecs[kind] as MessageCodec<unknown>
     if (version < codec.lowestVersion || version > codec.highestVersion) {
-      throw new MetadataError('unknown', `${codec.name} version ${version} is unknown`)
+      throw new MetadataError('unknown', `${codec.name} version ${version} is unknown. ${LATER_RELEASE_REMEDY}`)
     }
     const value = codec.read(reader, version)
     if (reader.remaining > 0) throw new MetadataError('damaged', `${codec.name} has ${reader.remaining} bytes too many`)

@@ -12,7 +12,7 @@ describe('releases', () => {
     for (const name of ['3.9', '3.9.1', '3.9-IV0']) expect(releaseByName(name)).toEqual({ name: '3.9-IV0', level: 21 })
     expect(releaseByName('4.0')).toEqual({ name: '4.0-IV3', level: 25 })
     expect(releaseByName('3.3').level).toBe(7)
-    expect(releaseByLevel(30)).toEqual(newestRelease)
+    expect(releaseByLevel(33)).toEqual(newestRelease)
   })
 
   it('are listed in the error for an unknown release', () => {

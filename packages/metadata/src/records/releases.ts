@@ -10,7 +10,7 @@ import {
 } from './features.ts'
 
 /**
- * A level of `metadata.version`. This file lists the levels from Kafka 3.3 to 4.3, each with its default levels of the
+ * A level of `metadata.version`. This file lists the levels from Kafka 3.3 to 4.4, each with its default levels of the
  * other features. `features.ts` says which levels Ottla supports.
  */
 export interface Release {
@@ -47,12 +47,15 @@ const releaseNames = [
   '4.2-IV0',
   '4.2-IV1',
   '4.3-IV0',
+  '4.4-IV0',
+  '4.4-IV1',
+  '4.4-IV2',
 ] as const
 
 const LOWEST_LEVEL = 7
 
 /** The levels that changed the metadata records. All other levels changed only behaviour. */
-const metadataChanges: readonly number[] = [8, 11, 13, 14, 15, 17, 23, 30]
+const metadataChanges: readonly number[] = [8, 11, 13, 14, 15, 17, 23, 30, 32, 33]
 
 /**
  * Whether the metadata records changed between two levels of `metadata.version`, so that a downgrade could lose data.
@@ -64,6 +67,9 @@ export function changesMetadataBetween(lower: number, higher: number): boolean {
 export const releases: readonly Release[] = releaseNames.map((name, index) => ({ name, level: LOWEST_LEVEL + index }))
 
 export const newestRelease: Release = releases.at(-1)!
+
+/** The release of a new cluster: the newest one whose requests Ottla serves completely. */
+export const defaultRelease: Release = releaseByName('4.3')
 
 interface FeatureFacts {
   readonly name: string
@@ -90,7 +96,13 @@ const features: readonly FeatureFacts[] = [
   },
   { name: GROUP_VERSION, levels: [{ level: 1, from: levelOf('4.0-IV0') }] },
   { name: ELR_VERSION, levels: [{ level: 1, from: levelOf('4.1-IV0'), needs: levelOf('4.0-IV1') }] },
-  { name: SHARE_VERSION, levels: [{ level: 1, from: levelOf('4.2-IV0') }] },
+  {
+    name: SHARE_VERSION,
+    levels: [
+      { level: 1, from: levelOf('4.2-IV0') },
+      { level: 2, from: levelOf('4.4-IV0') },
+    ],
+  },
   { name: STREAMS_VERSION, levels: [{ level: 1, from: levelOf('4.2-IV1') }] },
 ]
 
@@ -150,7 +162,7 @@ function isServed(name: string): boolean {
 }
 
 export interface FeatureRequest {
-  /** The value of `--release-version`. The default is the newest release. */
+  /** The value of `--release-version`. The default is `defaultRelease`. */
   readonly release: Release | undefined
   /** The levels given with `--feature name=level`. */
   readonly features: ReadonlyMap<string, number>
@@ -177,7 +189,7 @@ export function chooseFeatures({ release: asked, features: wanted }: FeatureRequ
   if (asked !== undefined && askedLevel !== undefined) {
     throw new FeatureError('Use --release-version instead of --feature metadata.version=X to avoid ambiguity.')
   }
-  const release = asked ?? (askedLevel === undefined ? newestRelease : releaseByLevel(askedLevel))
+  const release = asked ?? (askedLevel === undefined ? defaultRelease : releaseByLevel(askedLevel))
   const levels = new Map([...featuresOf(release)].map(([name, level]) => [name, isServed(name) ? level : 0]))
   for (const [name, level] of wanted) {
     if (name === METADATA_VERSION) continue

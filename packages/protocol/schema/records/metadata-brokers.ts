@@ -103,3 +103,13 @@ export const registerControllerRecord = record({
     ]),
   ],
 })
+
+export const unregisterControllerRecord = record({
+  name: 'UnregisterControllerRecord',
+  about: 'A controller was unregistered.',
+  kind: 'metadata',
+  id: 29,
+  versions: '0',
+  flexible: '0+',
+  fields: [field('controllerId', 'int32', '0+')],
+})

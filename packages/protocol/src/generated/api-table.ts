@@ -1211,6 +1211,19 @@ export const deleteShareGroupOffsetsInfo: ApiInfo = {
   listeners: ['broker'],
 }
 
+export const unregisterControllerInfo: ApiInfo = {
+  key: 94,
+  name: 'UnregisterController',
+  oldest: 0,
+  latestStable: 0,
+  latest: 0,
+  requestHeaderVersion: () => 2,
+  responseHeaderVersion: () => 1,
+  forwardable: true,
+  clusterAction: false,
+  listeners: ['broker', 'controller'],
+}
+
 /** All APIs, by key. */
 export const apis: readonly ApiInfo[] = [
   produceInfo,
@@ -1306,6 +1319,7 @@ export const apis: readonly ApiInfo[] = [
   describeShareGroupOffsetsInfo,
   alterShareGroupOffsetsInfo,
   deleteShareGroupOffsetsInfo,
+  unregisterControllerInfo,
 ]
 
 export const apisByKey: ReadonlyMap<number, ApiInfo> = new Map(apis.map((api) => [api.key, api]))

@@ -163,6 +163,7 @@ import type {
   DeleteShareGroupOffsetsRequest,
   DeleteShareGroupOffsetsResponse,
 } from './messages/92-delete-share-group-offsets.ts'
+import type { UnregisterControllerRequest, UnregisterControllerResponse } from './messages/94-unregister-controller.ts'
 
 /** The type of each API, by key. */
 export interface ApiSpecs {
@@ -259,6 +260,7 @@ export interface ApiSpecs {
   90: ApiSpec<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>
   91: ApiSpec<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>
   92: ApiSpec<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>
+  94: ApiSpec<UnregisterControllerRequest, UnregisterControllerResponse>
 }
 
 export type ApiKey = keyof ApiSpecs
@@ -357,6 +359,7 @@ const loaders: { readonly [Key in ApiKey]: () => Promise<ApiSpecs[Key]> } = {
   90: async () => (await import('./messages/90-describe-share-group-offsets.ts')).describeShareGroupOffsetsApi,
   91: async () => (await import('./messages/91-alter-share-group-offsets.ts')).alterShareGroupOffsetsApi,
   92: async () => (await import('./messages/92-delete-share-group-offsets.ts')).deleteShareGroupOffsetsApi,
+  94: async () => (await import('./messages/94-unregister-controller.ts')).unregisterControllerApi,
 }
 
 /** Loads an API's codec on first use. Returns undefined for an unknown API key. */

@@ -196,6 +196,10 @@ export const errorTable = {
     { code: 132, retriable: false, text: 'The member has an older topology than the Streams group.' },
   SHARE_SESSION_LIMIT_REACHED:
     { code: 133, retriable: true, text: 'The broker has reached its limit of share sessions.' },
+  GROUP_DELETION_FAILED: { code: 134, retriable: false, text: 'The group could not be deleted.' },
+  STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED:
+    { code: 135, retriable: false, text: 'The description of the topology could not be stored.' },
+  CONTROLLER_ID_NOT_REGISTERED: { code: 136, retriable: false, text: 'No controller with this id is registered.' },
 } as const satisfies Record<string, { code: number; retriable: boolean; text: string }>
 
 export type ErrorName = keyof typeof errorTable
@@ -336,4 +340,7 @@ export const errorCodes: Readonly<Record<ErrorName, number>> = {
   STREAMS_INVALID_TOPOLOGY_EPOCH: 131,
   STREAMS_TOPOLOGY_FENCED: 132,
   SHARE_SESSION_LIMIT_REACHED: 133,
+  GROUP_DELETION_FAILED: 134,
+  STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED: 135,
+  CONTROLLER_ID_NOT_REGISTERED: 136,
 }

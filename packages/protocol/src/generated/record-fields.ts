@@ -348,6 +348,9 @@ const registerControllerRecordFields: StructFields = [
   { name: 'endPoints', from: 0, to: 0, fields: registerControllerRecordControllerEndpointFields },
   { name: 'features', from: 0, to: 0, fields: registerControllerRecordControllerFeatureFields },
 ]
+const unregisterControllerRecordFields: StructFields = [
+  { name: 'controllerId', from: 0, to: 0 },
+]
 const noOpRecordFields: StructFields = [
 ]
 const zkMigrationStateRecordFields: StructFields = [
@@ -936,6 +939,7 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   UnfenceBrokerRecord: unfenceBrokerRecordFields,
   BrokerRegistrationChangeRecord: brokerRegistrationChangeRecordFields,
   RegisterControllerRecord: registerControllerRecordFields,
+  UnregisterControllerRecord: unregisterControllerRecordFields,
   NoOpRecord: noOpRecordFields,
   ZkMigrationStateRecord: zkMigrationStateRecordFields,
   BeginTransactionRecord: beginTransactionRecordFields,

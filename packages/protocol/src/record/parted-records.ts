@@ -9,6 +9,8 @@ import { type RecordContext, RecordCursor } from './record.ts'
 export class PartedRecords {
   /** The total size of the parts so far. */
   sizeBytes = 0
+  /** The largest length field of a record that spans chunks. Its cursor shows it without its content. */
+  largestSplitBytes = 0
   readonly #context: RecordContext
   #recordCount = 0
   #part: Uint8Array = new Uint8Array(0)
@@ -93,6 +95,7 @@ export class PartedRecords {
     const body: number[] = []
     const length = yield* this.#varint()
     if (length <= 0) throw this.#corrupt('bad-record', `Record length ${length}`)
+    this.largestSplitBytes = Math.max(this.largestSplitBytes, length)
     const end = this.#offset + length
     for (let index = 0; index < FIXED_FIELDS; index += 1) yield* this.#copyVarint(body, index === 0)
     const keySize = yield* this.#skipField(end)

@@ -10,7 +10,7 @@ function linesOf(release: string): GoldenLine[] {
     .map((line) => JSON.parse(line) as GoldenLine)
 }
 
-const samples = { '3.9.1': linesOf('3.9.1'), '4.3.1': linesOf('4.3.1') }
+const samples = { '3.9.1': linesOf('3.9.1'), '4.3.1': linesOf('4.3.1'), '4.4.0': linesOf('4.4.0') }
 
 describe.each(Object.entries(samples))('the golden bytes of %s', (_release, lines) => {
   it('decode to their values and encode back', () => {

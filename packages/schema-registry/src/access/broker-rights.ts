@@ -47,7 +47,7 @@ export class BrokerRights implements RightsSource {
     const { listAcls, clock } = this.#options
     this.#expiresMs = Number.POSITIVE_INFINITY
     try {
-      return new AclPolicy({}, (await listAcls()).map(bindingOf))
+      return new AclPolicy({ matchesRanges: true }, (await listAcls()).map(bindingOf))
     } finally {
       this.#expiresMs = clock.monotonicMs() + KEPT_MS
     }

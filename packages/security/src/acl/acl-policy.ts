@@ -16,6 +16,8 @@ export interface AclPolicyOptions {
   readonly superUsers?: Iterable<string>
   /** The value of `allow.everyone.if.no.acl.found`. */
   readonly allowsIfNoAcl?: boolean
+  /** True from `ADDRESS_RANGES_LEVEL` on. By default, an ACL for an address range matches no client. */
+  readonly matchesRanges?: boolean
 }
 
 /**
@@ -35,18 +37,20 @@ const NO_MATCH: AclVerdict = { isAllowed: false, reason: 'no-match' }
  */
 export class AclPolicy {
   readonly #superUsers: ReadonlySet<string>
+  readonly matchesRanges: boolean
   readonly #noAcl: AclVerdict
   readonly #byType = new Map<number, TypeRules>(Object.values(resourceTypes).map((code) => [code, new TypeRules()]))
 
   constructor(options: AclPolicyOptions = {}, acls: Iterable<AclBinding> = []) {
     this.#superUsers = new Set(options.superUsers)
+    this.matchesRanges = options.matchesRanges ?? false
     this.#noAcl = { isAllowed: options.allowsIfNoAcl ?? false, reason: 'no-acl' }
     for (const acl of acls) this.add(acl)
   }
 
   /** Ignores a rule for an unknown type of resource, which no request can name. */
   add(acl: AclBinding): void {
-    this.#byType.get(acl.resourceType)?.add(acl)
+    this.#byType.get(acl.resourceType)?.add(acl, this.matchesRanges)
   }
 
   /** Removes an ACL, which must be the same object that was passed to `add`. */
@@ -102,10 +106,10 @@ class TypeRules {
   readonly #prefixed = new PrefixTree<PatternRules>()
   readonly #byPrincipal = new Map<string, Set<AclBinding>>()
 
-  add(acl: AclBinding): void {
+  add(acl: AclBinding, matchesRanges: boolean): void {
     const patterns = isPrefixed(acl) ? this.#prefixed : this.#literal
     const rules = patterns.get(acl.resourceName) ?? new PatternRules()
-    rules.add(acl)
+    rules.add(acl, matchesRanges)
     patterns.set(acl.resourceName, rules)
     const own = this.#byPrincipal.get(acl.principal) ?? new Set()
     this.#byPrincipal.set(acl.principal, own.add(acl))

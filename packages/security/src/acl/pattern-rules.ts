@@ -1,5 +1,7 @@
 import { type AclBinding, permissionTypes, ruleOperations, WILDCARD, WILDCARD_PRINCIPAL } from './acl.ts'
 import { aclHostOf } from './acl-host.ts'
+import { isAddressRange, parseAddressRange, toAddressBits } from './address-range.ts'
+import { PrefixTree } from './prefix-tree.ts'
 
 /** The principal of a request and its address. */
 export interface AclCaller {
@@ -33,9 +35,9 @@ export class PatternRules {
     return this.#indexed?.isEmpty ?? this.acl === undefined
   }
 
-  add(acl: AclBinding): void {
+  add(acl: AclBinding, matchesRanges: boolean): void {
     const acls = [...this.#listed(), acl]
-    if (acls.length > LISTED_MAX || acl.host !== WILDCARD) this.#indexed ??= new IndexedRules()
+    if (acls.length > LISTED_MAX || acl.host !== WILDCARD) this.#indexed ??= new IndexedRules(matchesRanges)
     for (const each of acls) this.#indexed?.add(each)
     this.#list(this.#indexed === undefined ? acls : [])
   }
@@ -77,37 +79,63 @@ class IndexedRules {
   readonly #anyHost: HostRules = new Map()
   /** The ACLs for specific hosts. Allocated lazily, because most patterns have none. */
   #byHost: Map<string, HostRules> | undefined
+  /** The ACLs for address ranges, by their leading bits. */
+  #byRange: PrefixTree<HostRules> | undefined
+  #count = 0
+  readonly #matchesRanges: boolean
+
+  constructor(matchesRanges: boolean) {
+    this.#matchesRanges = matchesRanges
+  }
 
   get isEmpty(): boolean {
-    return this.#anyHost.size === 0 && this.#byHost === undefined
+    return this.#count === 0
   }
 
   add(acl: AclBinding): void {
-    const rules = this.#rulesOf(acl.host)
-    rules.set(acl.principal, [...(rules.get(acl.principal) ?? []), acl])
+    this.#update(acl, (acls) => [...acls, acl])
   }
 
   remove(acl: AclBinding): void {
-    const rules = this.#rulesOf(acl.host)
-    const rest = rules.get(acl.principal)?.filter((other) => other !== acl) ?? []
-    if (rest.length > 0) rules.set(acl.principal, rest)
-    else rules.delete(acl.principal)
-    if (rules.size === 0) this.#byHost?.delete(acl.host)
-    if (this.#byHost?.size === 0) this.#byHost = undefined
+    this.#update(acl, (acls) => acls.filter((other) => other !== acl))
   }
 
-  decide(caller: AclCaller, operation: number, soFar: AclBinding | undefined): AclBinding | undefined {
-    const rule = decideOnHost(this.#anyHost, caller.principal, operation, soFar)
-    const ofHost = this.#byHost?.get(aclHostOf(caller.clientHost))
-    return ofHost === undefined ? rule : decideOnHost(ofHost, caller.principal, operation, rule)
+  decide(
+    { principal, clientHost }: AclCaller,
+    operation: number,
+    soFar: AclBinding | undefined,
+  ): AclBinding | undefined {
+    let rule = decideOnHost(this.#anyHost, principal, operation, soFar)
+    const ofHost = this.#byHost?.get(aclHostOf(clientHost))
+    if (ofHost !== undefined && !isAddressRange(clientHost)) rule = decideOnHost(ofHost, principal, operation, rule)
+    if (this.#byRange === undefined) return rule
+    const ofRanges: HostRules[] = []
+    this.#byRange.collect(toAddressBits(clientHost), ofRanges)
+    for (const rules of ofRanges) rule = decideOnHost(rules, principal, operation, rule)
+    return rule
   }
 
-  #rulesOf(host: string): HostRules {
-    if (host === WILDCARD) return this.#anyHost
-    this.#byHost ??= new Map()
-    const rules = this.#byHost.get(host) ?? new Map()
-    this.#byHost.set(host, rules)
-    return rules
+  #update({ host, principal }: AclBinding, change: (acls: AclBinding[]) => AclBinding[]): void {
+    const [index, key] = this.#indexOf(host)
+    const rules: HostRules = index === undefined ? this.#anyHost : (index.get(key) ?? new Map())
+    const before = rules.get(principal) ?? []
+    const after = change(before)
+    this.#count += after.length - before.length
+    if (after.length > 0) rules.set(principal, after)
+    else rules.delete(principal)
+    if (rules.size > 0) index?.set(key, rules)
+    else index?.delete(key)
+  }
+
+  #indexOf(host: string): [Map<string, HostRules> | PrefixTree<HostRules> | undefined, key: string] {
+    if (host === WILDCARD) return [undefined, host]
+    const bits = this.#matchesRanges ? parseAddressRange(host) : undefined
+    if (bits === undefined) {
+      this.#byHost ??= new Map()
+      return [this.#byHost, host]
+    }
+    this.#byRange ??= new PrefixTree()
+    return [this.#byRange, bits]
   }
 }
 

@@ -33,6 +33,7 @@ import {
   RecordCursor,
   type RecordIterator,
   readInt32,
+  sizeOfVarint,
   writeInt32,
 } from '@ottla/protocol/record'
 import type { LogConfig } from '../config.ts'
@@ -125,6 +126,7 @@ const FREED_BYTES_MIN = 64 * 1024
 const SYNC_PART_BYTES = 1024 * 1024
 /** Validation of a large batch yields to the event loop after this many decompressed bytes. */
 const PAUSE_BYTES = 1024 * 1024
+const RECORD_TOO_LARGE = 'a record is larger than max.decompressed.message.bytes'
 
 export function validateRecords(bytes: Uint8Array, context: ValidationContext): MaybePromise<Validated> {
   try {
@@ -233,6 +235,8 @@ async function validateLarge(view: BatchView, context: ValidationContext): Promi
   let pausedAt = 0
   for await (const part of codecs.decodeParts(view, limitOf(config), { isStrict: true })) {
     for (const cursor of records.add(part)) summary.add(cursor)
+    if (records.largestSplitBytes > (summary.bodyBytesMax ?? Number.POSITIVE_INFINITY))
+      return invalidRecord(RECORD_TOO_LARGE)
     if (records.sizeBytes - pausedAt < PAUSE_BYTES) continue
     // Some codecs run on the event loop, so yield to other clients.
     pausedAt = records.sizeBytes
@@ -296,8 +300,12 @@ class RecordSummary {
   #recordCount = 0
   readonly #view: BatchView
   readonly #context: ValidationContext
+  /** The size limit of a record without its length field. */
+  readonly bodyBytesMax: number | undefined
 
-  constructor(view: BatchView, context: ValidationContext) {
+  constructor(view: BatchView, context: ValidationContext, producerCodec = codecOf(view)) {
+    const isLimited = producerCodec !== 'none' && context.options.origin === 'client'
+    this.bodyBytesMax = isLimited ? context.config.maxDecompressedRecordBytes : undefined
     this.#view = view
     this.#context = context
   }
@@ -309,7 +317,9 @@ class RecordSummary {
     const isStamped = view.timestampType === 'append'
     let index = this.#recordCount
     let maxTimestamp = this.#maxTimestamp
-    let ordinary = cursor instanceof RecordCursor ? ordinaryRecords(view, config, nowMs) : undefined
+    const { bodyBytesMax } = this
+    const checksSize = bodyBytesMax !== undefined && cursor.bytes.length > bodyBytesMax
+    let ordinary = cursor instanceof RecordCursor && !checksSize ? ordinaryRecords(view, config, nowMs) : undefined
     for (;;) {
       if (ordinary !== undefined) {
         const count = (cursor as RecordCursor).moveOverOrdinary(ordinary)
@@ -330,6 +340,8 @@ class RecordSummary {
       if (timestamp < NO_TIMESTAMP) this.hasNegativeTimestamp = true
       if (config.isCompacted && cursor.keySize < 0) {
         this.#refuse('INVALID_RECORD', index, 'a compacted topic does not accept records without a key')
+      } else if (checksSize && (cursor as RecordCursor).sizeBytes > bodyBytesMax + sizeOfVarint(bodyBytesMax)) {
+        this.#refuse('INVALID_RECORD', index, RECORD_TOO_LARGE)
       } else if (checksTime && isTimestampOut(timestamp, nowMs, config)) {
         this.#refuse(
           'INVALID_TIMESTAMP',
@@ -395,7 +407,7 @@ function checkRecords(
   context: ValidationContext,
   producerCodec: CompressionType = codecOf(view),
 ): MaybePromise<Validated> {
-  const summary = new RecordSummary(view, context)
+  const summary = new RecordSummary(view, context, producerCodec)
   summary.add(cursor)
   const bytes = view.compression === 'none' ? view.recordsBytes : cursor.bytes
   return store(view, summary, { sizeBytes: bytes.length, bytes: () => bytes }, context, producerCodec)

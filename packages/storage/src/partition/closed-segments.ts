@@ -47,6 +47,18 @@ export function closedSegmentsFrom({ segments }: LogState, offset: number): Clos
   return closed
 }
 
+/** Whether a segment is still too recent for remote storage. As in Kafka, a timestamp in the future delays nothing. */
+export async function isWithinCopyLag(state: LogState, { baseOffset }: ClosedSegment): Promise<boolean> {
+  const { lagMs = 0, lagBytes = 0 } = state.config.tiering?.copyLag ?? {}
+  let newerBytes = 0
+  for (const other of state.segments) if (other.baseOffset > baseOffset) newerBytes += other.sizeBytes
+  if (newerBytes >= lagBytes) return false
+  const segment = state.segments.containing(baseOffset)
+  const { high, low } = await segment.maxTimestamp()
+  const ageMs = state.environment.clock.now() - (high < 0 ? segment.createdMs : high * 2 ** 32 + (low >>> 0))
+  return ageMs < 0 ? lagMs === Number.POSITIVE_INFINITY : ageMs < lagMs
+}
+
 /**
  * Collects a closed segment for upload. The other replicas delete their copies once the upload is recorded, so this
  * verifies every checksum, and builds the offset and time indexes from the batches instead of trusting their files.

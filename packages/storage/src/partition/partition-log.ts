@@ -19,6 +19,7 @@ import { CleanablePartition } from './cleanable-partition.ts'
 import {
   type ClosedSegment,
   closedSegmentsFrom,
+  isWithinCopyLag,
   readContents,
   readProducerSnapshot,
   type SegmentContents,
@@ -387,6 +388,11 @@ export class PartitionLog {
   /** Lists the closed segments that have records at or after `offset`. */
   closedSegmentsFrom(offset: number): ClosedSegment[] {
     return closedSegmentsFrom(this.#state, offset)
+  }
+
+  /** Whether `remote.copy.lag.*` still keeps a segment from being copied. Rejects with a `StorageError`. */
+  isWithinCopyLag(segment: ClosedSegment): Promise<boolean> {
+    return this.#lookUp(() => isWithinCopyLag(this.#state, segment))
   }
 
   /**

@@ -25,8 +25,7 @@ export interface FolderRound {
 const INT32_MAX = 2 ** 31 - 1
 
 /**
- * The largest expiry settings. Producer state lasts at most 24.8 days, so an old directory's producers may still expire
- * with the real clock.
+ * The largest expiry settings. Producer state lasts at most 24.8 days, so an old directory's producers may still expire.
  */
 const largestExpiry = {
   'producer.id.expiration.ms': String(INT32_MAX),
@@ -38,7 +37,7 @@ const largestExpiry = {
 /**
  * Starts a broker on a copy of a data directory and checks that it serves the expected contents: initially, after a
  * clean restart and after a kill -9. Then continues writing as each idempotent producer in the directory. The broker's
- * clock is set to the latest record's time, so that nothing has expired.
+ * clock is set to the latest record's time, so that recent state has not expired.
  */
 export async function judgeFolder(
   source: string,
@@ -51,7 +50,7 @@ export async function judgeFolder(
   const atMs = isNow ? Date.now() : newestCreateTime(expectation)
   const real = options.kafka === undefined ? ottla() : await apacheKafka(options.kafka)
   const program = isNow ? real : programAtTime(real, atMs)
-  const forgottenBeforeMs = isNow ? atMs - INT32_MAX : 0
+  const forgottenBeforeMs = atMs - INT32_MAX
   const check = { expectation, original: original.data, forgottenBeforeMs }
   const rounds: FolderRound[] = []
   try {

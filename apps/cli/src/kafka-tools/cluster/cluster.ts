@@ -41,6 +41,14 @@ export const main = commandTool(() => {
         print(`Broker ${options.id} is no longer registered.`)
       }),
     )
+  add('unregister-controller', 'Remove the registration of a controller that has left the cluster.')
+    .requiredOption('-i, --id <id>', 'the controller id', integerAtLeast('--id'))
+    .action((options: Options) =>
+      withAdmin(options, async (admin) => {
+        await admin.cluster.unregisterController(options.id)
+        print(`Controller ${options.id} is no longer registered.`)
+      }),
+    )
   add('list-endpoints', 'List the brokers, or the controllers.')
     .addOption(new Option('--include-fenced-brokers', 'include fenced brokers').conflicts('bootstrapController'))
     .action(listEndpoints)

@@ -87,6 +87,13 @@ export const onCluster: readonly Need[] = [
   ),
   need('updatefeatures/plain', messages.updateFeaturesApi, { timeoutMs: 5_000 }, [NO_CLUSTER], cluster('ALTER')),
   need('unregisterbroker/plain', messages.unregisterBrokerApi, { brokerId: 99 }, [NO_CLUSTER], cluster('ALTER')),
+  need(
+    'unregistercontroller/plain',
+    messages.unregisterControllerApi,
+    { controllerId: 99 },
+    [NO_CLUSTER],
+    cluster('ALTER'),
+  ),
   need('addraftvoter/static-quorum', messages.addRaftVoterApi, { voterId: 77 }, [NO_CLUSTER], cluster('ALTER')),
   need('removeraftvoter/static-quorum', messages.removeRaftVoterApi, { voterId: 77 }, [NO_CLUSTER], cluster('ALTER')),
 ]

@@ -964,3 +964,10 @@ export {
   type DeleteShareGroupOffsetsResponse,
   type DeleteShareGroupOffsetsResponseTopic,
 } from './92-delete-share-group-offsets.ts'
+export {
+  unregisterControllerRequest,
+  unregisterControllerResponse,
+  unregisterControllerApi,
+  type UnregisterControllerRequest,
+  type UnregisterControllerResponse,
+} from './94-unregister-controller.ts'

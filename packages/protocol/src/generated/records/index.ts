@@ -126,6 +126,7 @@ export {
   unfenceBrokerRecord,
   brokerRegistrationChangeRecord,
   registerControllerRecord,
+  unregisterControllerRecord,
   type RegisterBrokerRecord,
   type RegisterBrokerRecordBrokerFeature,
   type RegisterBrokerRecordBrokerEndpoint,
@@ -136,6 +137,7 @@ export {
   type RegisterControllerRecord,
   type RegisterControllerRecordControllerFeature,
   type RegisterControllerRecordControllerEndpoint,
+  type UnregisterControllerRecord,
 } from './metadata-brokers.ts'
 export {
   noOpRecord,

@@ -733,3 +733,49 @@ function createRegisterControllerRecordControllerEndpoint(
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created
 }
+
+/** A controller was unregistered. */
+export interface UnregisterControllerRecord {
+  controllerId: number
+  unknownTags?: UnknownTag[]
+}
+
+export const unregisterControllerRecord: MessageCodec<UnregisterControllerRecord> = {
+  name: 'UnregisterControllerRecord',
+  apiKey: 29,
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readUnregisterControllerRecord,
+  write: writeUnregisterControllerRecord,
+  create: createUnregisterControllerRecord,
+}
+
+function readUnregisterControllerRecord(reader: Reader, version: number): UnregisterControllerRecord {
+  checkVersion('UnregisterControllerRecord', version, 0, 0)
+  const controllerId = reader.int32()
+  const unknownTags = reader.unknownTags()
+  const value: UnregisterControllerRecord = { controllerId }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeUnregisterControllerRecord(
+  writer: Writer,
+  value: MessageInput<UnregisterControllerRecord>,
+  version: number,
+): void {
+  checkVersion('UnregisterControllerRecord', version, 0, 0)
+  const { controllerId = 0, unknownTags } = value
+  writer.int32(controllerId)
+  writer.unknownTags(unknownTags)
+}
+
+function createUnregisterControllerRecord(
+  value: MessageInput<UnregisterControllerRecord> = {},
+): UnregisterControllerRecord {
+  const { controllerId = 0, unknownTags } = value
+  const created: UnregisterControllerRecord = { controllerId }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}

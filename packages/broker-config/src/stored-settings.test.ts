@@ -1,0 +1,16 @@
+import { expect, it } from 'vitest'
+import { parseBrokerConfig } from './parse-broker-config.ts'
+import { singleNodeSettings } from './single-node.ts'
+import { isUnderstood } from './stored-settings.ts'
+import { resolveTopicConfig } from './topic-config.ts'
+
+it('uses the default for a later codec, but does not delete records under a later cleanup policy', () => {
+  const stored = new Map([
+    ['compression.type', 'brotli'],
+    ['cleanup.policy', 'archive'],
+    ['segment.bytes', '100'],
+  ])
+  expect([...stored].map(([name, text]) => isUnderstood('topic', name, text))).toEqual([false, false, true])
+  const { config } = resolveTopicConfig(parseBrokerConfig(singleNodeSettings).config!, stored)
+  expect(config).toMatchObject({ compressionType: 'producer', cleanupPolicy: ['archive'], segmentBytes: 100 })
+})

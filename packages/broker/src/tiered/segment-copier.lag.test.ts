@@ -1,0 +1,40 @@
+import { expect, it } from 'vitest'
+import { TieredStage } from '../testing/tiered-stage.ts'
+
+const MS = 'remote.copy.lag.ms'
+const BYTES = 'remote.copy.lag.bytes'
+const HOUR = '3600000'
+const topic = { 'internal.segment.bytes': '1100', 'local.retention.bytes': '-2' }
+
+// The offsets are those that Apache Kafka 4.4.0 reports.
+it.for([
+  [{ [MS]: HOUR }, 0, -1],
+  [{ [MS]: HOUR }, 120, 8],
+  [{ [MS]: HOUR }, -30, 8],
+  [{ [BYTES]: '3000' }, 0, 8],
+  [{ [MS]: HOUR, [BYTES]: '3000' }, 0, 6],
+  [{ [MS]: HOUR, [BYTES]: '0' }, 0, 8],
+  [{ [MS]: '-1', 'local.retention.ms': HOUR }, 0, -1],
+  [{ [MS]: '-1', 'local.retention.ms': HOUR }, 120, 9],
+  [{ [MS]: HOUR, 'local.retention.bytes': '3000' }, 0, 6],
+  [{ [MS]: '-1', 'retention.ms': '-1' }, 120, -1],
+] as const)(
+  'with %o, ten segments that are %i minutes old are copied up to offset %i',
+  { tags: 'slow' },
+  ([settings, ageMinutes, copied]) =>
+    TieredStage.play({ topic: { ...topic, ...settings } }, async (stage) => {
+      await stage.write(10, {
+        sizeBytes: 1_000,
+        timestampMs: stage.cluster.node(1).node.platform.clock.now() - ageMinutes * 60_000,
+      })
+      await stage.settle()
+      expect(await stage.offsets()).toMatchObject({ start: 0, copied })
+    }),
+)
+
+it('rejects a lag above the local retention', () =>
+  TieredStage.play({ topic }, async (stage) => {
+    await expect(stage.alter({ [MS]: '2000', 'retention.ms': '1000' })).rejects.toThrow('local.retention.ms (1000)')
+    await expect(stage.alter({ [BYTES]: '2000', 'local.retention.bytes': '1000' })).rejects.toThrow(BYTES)
+    await stage.alter({ [MS]: '1000', 'local.retention.ms': '1000' })
+  }))
