@@ -50,11 +50,13 @@ it.each(twins)(
   "the broker's default for %s acts like it, from the file and when set dynamically",
   (name, { type, synonym }) => {
     const value = CANDIDATES.find((text) => text !== type.defaultText && 'value' in type.parse(text))!
-    const expected = effectOf(configure({}), { [name]: value })
-    expect(expected).not.toEqual(effectOf(configure({})))
+    // A lag in bytes delays nothing while the lag in time is 0.
+    const own: Settings = name === 'remote.copy.lag.bytes' ? { 'remote.copy.lag.ms': '-1' } : {}
+    const expected = effectOf(configure({}), { ...own, [name]: value })
+    expect(expected).not.toEqual(effectOf(configure({}), own))
     const twin = { [synonym!]: value }
     for (const broker of [configure(twin), configure({}, twin), configure({}, {}, twin)]) {
-      expect(effectOf(broker)).toEqual(expected)
+      expect(effectOf(broker, own)).toEqual(expected)
     }
   },
 )
