@@ -12,9 +12,15 @@ catalog:
   "@bufbuild/cel": 0.6.2
   "@bufbuild/protobuf": 2.17.0
   "@changesets/cli": 2.31.1
+  "@codemirror/autocomplete": 6.20.4
+  "@codemirror/commands": 6.11.2
+  "@codemirror/lang-sql": 6.10.0
+  "@codemirror/language": 6.13.1
+  "@codemirror/view": 6.44.3
   "@fastify/cookie": 11.1.0
   "@fastify/helmet": 13.2.0
   "@jitl/quickjs-singlefile-mjs-release-sync": 0.32.0
+  "@lezer/highlight": 1.2.5
   "@modelcontextprotocol/sdk": 1.32.3
   "@mongodb-js/zstd": 1.2.2
   "@nestjs/common": 11.2.12

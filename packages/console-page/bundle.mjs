@@ -29,17 +29,21 @@ async function bundle(entry, more = {}) {
 
 /**
  * Returns the bundled files, keyed by the names they are served under, and the paths of all their source files. The
- * script and the styles are inlined in the HTML, so the first view needs one request. The chart code is loaded later.
+ * script and the styles are inlined in the HTML, so the first view needs one request. The charts and the SQL editor
+ * are loaded on demand.
  */
 export async function bundlePage() {
-  const [plot, icon, style] = await Promise.all(
-    ['parts/plot.ts', 'icon.svg', 'style.css'].map((entry) => bundle(entry)),
+  const [plot, editor, icon, style] = await Promise.all(
+    ['parts/plot.ts', 'sql/code-editor.ts', 'icon.svg', 'style.css'].map((entry) => bundle(entry)),
   )
-  const plotApart = {
-    name: 'plot-apart',
-    setup: ({ onResolve }) => onResolve({ filter: /\/plot\.ts$/ }, () => ({ path: `/${plot.name}`, external: true })),
+  const loadedLater = {
+    name: 'loaded-later',
+    setup({ onResolve }) {
+      onResolve({ filter: /\/plot\.ts$/ }, () => ({ path: `/${plot.name}`, external: true }))
+      onResolve({ filter: /\/code-editor\.ts$/ }, () => ({ path: `/${editor.name}`, external: true }))
+    },
   }
-  const main = await bundle('main.ts', { plugins: [plotApart] })
+  const main = await bundle('main.ts', { plugins: [loadedLater] })
   if (/<!--|<\/(script|style)/i.test(main.text + style.text)) throw new Error('the bundle cannot be part of a page')
   const page = `<!doctype html>
 <html lang="en">
@@ -52,7 +56,7 @@ export async function bundlePage() {
 <noscript>The console needs JavaScript.</noscript>
 `
   return {
-    files: { 'index.html': page, [plot.name]: plot.text, [icon.name]: icon.text },
-    inputs: [plot, icon, style, main].flatMap(({ inputs }) => inputs),
+    files: { 'index.html': page, [plot.name]: plot.text, [editor.name]: editor.text, [icon.name]: icon.text },
+    inputs: [plot, editor, icon, style, main].flatMap(({ inputs }) => inputs),
   }
 }

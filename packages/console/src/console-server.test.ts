@@ -123,6 +123,8 @@ describe('without sign-in', () => {
     [{}, all.toReversed()],
     [{ from: 'oldest' }, all],
     [{ from: 'time', at: `${START_MS + 85}` }, all.slice(85)],
+    [{ from: 'time', at: `${START_MS + 85}`, until: `${START_MS + 200}` }, all.slice(85, 201)],
+    [{ until: `${START_MS + 120}` }, all.slice(0, 121).reverse()],
     [{ from: 'offset', at: '60', partition: '0' }, [420, 427]],
     [{ key: 'k3' }, all.filter((n) => n % 10 === 3).reverse()],
     [{ filter: 'value % 2 == 0' }, all.filter((n) => n % 2 === 0).reverse()],

@@ -83,6 +83,8 @@ export {
   distinctAcls,
   findRules,
   type Grantees,
+  listStreamsNeeds,
+  type Needs,
   operationsOn,
   parseOperations,
   type RuleResource,

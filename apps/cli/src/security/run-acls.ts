@@ -1,5 +1,5 @@
 import { isIP } from 'node:net'
-import { type Acl, type AclFilter, type Admin, type Operation, succeeded } from '@ottla/client'
+import { type Acl, type AclFilter, type Admin, succeeded } from '@ottla/client'
 import {
   type AclResourceNames,
   aclResources,
@@ -7,6 +7,8 @@ import {
   deleteRules,
   distinctAcls,
   findRules,
+  listStreamsNeeds,
+  type Needs,
   parseOperations,
   parsePrincipal,
   type RuleResource,
@@ -44,8 +46,6 @@ export interface AclsOptions extends QuorumAccess, AclResourceNames, PolicyFlags
   readonly outputTopic?: readonly string[]
   readonly output: OutputFormat
 }
-
-type Needs = readonly (readonly [resources: readonly RuleResource[], operations: readonly Operation[]])[]
 
 export function list(principal: string | undefined, options: AclsOptions): Promise<void> {
   const filters = filtersOf(principal, aclResources(options, 'match'))
@@ -87,21 +87,8 @@ function allowRoles(principal: string, roles: readonly ClientRole[], options: Ac
   return write({ permission: 'allow', principal, needs }, options)
 }
 
-/**
- * Adds a Streams application's ACLs. Its internal topics and transactional ids start with the application id and a
- * dash. Purging repartition topics needs Delete.
- */
 export function streams(principal: string, options: AclsOptions): Promise<void> {
-  const { applicationId, inputTopic, outputTopic = [] } = options
-  const own = [`${applicationId}-`]
-  const needs: Needs = [
-    [aclResources({ topic: inputTopic }, 'literal'), ['read', 'describe']],
-    [aclResources({ topic: outputTopic }, 'literal'), ['write', 'describe']],
-    [aclResources({ group: [applicationId] }, 'literal'), ['read', 'describe']],
-    [aclResources({ topic: own }, 'prefixed'), ['read', 'write', 'create', 'delete', 'describe', 'describe-configs']],
-    [aclResources({ transactionalId: own }, 'prefixed'), ['write', 'describe']],
-  ]
-  return write({ permission: 'allow', principal, needs }, options)
+  return write({ permission: 'allow', principal, needs: listStreamsNeeds(options) }, options)
 }
 
 export function remove(principal: string | undefined, options: AclsOptions): Promise<void> {

@@ -11,7 +11,7 @@ import { Detail, placeText } from './detail.tsx'
 import { primitiveChoices } from './part-types.ts'
 import { useSearch } from './use-search.ts'
 
-const FIELDS = ['from', 'at', 'partition', 'key', 'text', 'filter', 'keyType', 'valueType']
+const FIELDS = ['from', 'at', 'until', 'partition', 'key', 'text', 'filter', 'keyType', 'valueType']
 const QUERY = [...FIELDS, 'control', 'committed']
 
 const starts = [
@@ -139,8 +139,10 @@ function QueryForm({ onSearch }: { onSearch: () => void }) {
   const form = useRef<HTMLFormElement>(null)
   // The form is filled again from the URL, so every change of the URL must carry all that was typed.
   const apply = (changes: Values) => {
-    const { time, ...values } = valuesOf(form.current!)
-    go(here({ at: time && new Date(time).getTime(), ...values, ...changes }))
+    const { time, end, ...values } = valuesOf(form.current!)
+    // The input has whole seconds, and the last one is included.
+    const until = end && values.from !== 'live' ? new Date(end).getTime() + 999 : ''
+    go(here({ at: time && new Date(time).getTime(), until, ...values, ...changes }))
   }
   const pick = (picked: string) => {
     setFrom(picked)
@@ -160,6 +162,15 @@ function QueryForm({ onSearch }: { onSearch: () => void }) {
       {from === 'offset' && <Field label="Offset" name="at" type="number" min={0} defaultValue={at} required />}
       {from === 'time' && (
         <Field label="Time" name="time" type="datetime-local" step={1} defaultValue={localTime} required />
+      )}
+      {from !== 'live' && (
+        <Field
+          label="Until"
+          name="end"
+          type="datetime-local"
+          step={1}
+          defaultValue={param('until') && dateTime(Number(param('until'))).replace(' ', 'T')}
+        />
       )}
       <Field
         label="Partition"

@@ -21,8 +21,9 @@ export function onKey(event: KeyboardEvent, places: readonly Place[], find: () =
   isAfterG = false
   if (key === 'k' && (ctrlKey || metaKey)) run(find)
   if (ctrlKey || metaKey || altKey || target.closest('dialog')) return
-  if (target.closest('input, textarea, select')) {
-    if (key === 'Escape') run(() => document.querySelector('main')?.focus({ preventScroll: true }))
+  if (target.closest('input, textarea, select, .sql-text')) {
+    if (key === 'Escape' && !event.defaultPrevented)
+      run(() => document.querySelector('main')?.focus({ preventScroll: true }))
     return
   }
   const place = wasAfterG ? places.find((one) => one.key === key) : undefined

@@ -3,12 +3,15 @@ import type { ComponentChildren } from 'preact'
 import { go, here, param, params } from '../address.ts'
 import type { Reading } from '../server.ts'
 import { state } from '../state.ts'
+import { type Bulk, useBulk } from './bulk.tsx'
 import { exact } from './figures.ts'
 import { Check } from './form.tsx'
 import { Loaded, type Parent, SCROLLABLE } from './layout.tsx'
 
 export interface Column<Row> {
   readonly title: string
+  /** A control that takes the place of the title. */
+  readonly head?: ComponentChildren
   readonly cell: (row: Row) => ComponentChildren
   /** The row field by which the server sorts this column. */
   readonly sort?: keyof Row & string
@@ -63,7 +66,7 @@ export function Table<Row>(props: TableProps<Row> & { rows: readonly Row[]; isSo
 
 function Head<Row>({ column, isSortable }: { column: Column<Row>; isSortable: boolean | undefined }) {
   const { title, sort, look } = column
-  if (!sort || !isSortable) return <th class={look}>{title}</th>
+  if (!sort || !isSortable) return <th class={look}>{column.head ?? title}</th>
   const order = param('sort') === sort ? 'ascending' : param('sort') === `-${sort}` ? 'descending' : undefined
   const isDescendingNext = order === undefined ? look?.includes('number') : order === 'ascending'
   return (
@@ -74,8 +77,12 @@ function Head<Row>({ column, isSortable }: { column: Column<Row>; isSortable: bo
 }
 
 /** A list that the server searches, sorts and pages. `children` appear next to the search box. */
-export function List<Row>(props: TableProps<Row> & Parent & { reading: Reading<Page<Row>>; search: string }) {
-  const { reading, search, children, empty, ...table } = props
+export function List<Row>(
+  props: TableProps<Row> & Parent & { reading: Reading<Page<Row>>; search: string; bulk?: Bulk<Row> },
+) {
+  const { reading, search, children, empty, bulk, ...table } = props
+  const { start, bar, column } = useBulk(bulk, reading.data?.rows ?? [])
+  const columns = column ? [column, ...table.columns] : table.columns
   return (
     <>
       <div class="bar">
@@ -87,10 +94,14 @@ export function List<Row>(props: TableProps<Row> & Parent & { reading: Reading<P
           onInput={({ currentTarget }) => go(here({ q: currentTarget.value, page: '' }), 'replace')}
         />
         {children}
+        {start}
         {reading.data && <Pager {...reading.data} />}
       </div>
+      {bar}
       <Loaded reading={reading}>
-        {({ rows }) => <Table {...table} rows={rows} empty={param('q') ? 'Nothing matches.' : empty} isSortable />}
+        {({ rows }) => (
+          <Table {...table} columns={columns} rows={rows} empty={param('q') ? 'Nothing matches.' : empty} isSortable />
+        )}
       </Loaded>
     </>
   )

@@ -1,11 +1,16 @@
+import type { EditorView } from '@codemirror/view'
+import type { ResultOf } from '@ottla/console/api'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { go, here, param } from '../address.ts'
 import { Problem } from '../parts/layout.tsx'
+import { read } from '../server.ts'
+import { state } from '../state.ts'
 import { Results } from './results.tsx'
 import { useRun } from './use-run.ts'
 
 /** A longer text is not put into the URL, because servers limit the length of a request line. */
 const LINKED_LENGTH_MAX = 2_000
+const LENGTH_MAX = 100_000
 
 /** The text of the editor, which is kept while the user looks at other pages. */
 let draft = ''
@@ -25,22 +30,54 @@ function locate(text: string, error = '') {
 
 export function Editor() {
   const { run, start, stop } = useRun()
-  const area = useRef<HTMLTextAreaElement>(null)
+  const host = useRef<HTMLDivElement>(null)
+  const view = useRef<EditorView | undefined>(undefined)
+  const sources = useRef<ResultOf<'sql-sources'>>([])
+  const [problem, setProblem] = useState<string>()
+  const [hasNames, setHasNames] = useState(true)
   const [isFromStart, setFromStart] = useState(param('from') !== 'latest')
   useLayoutEffect(() => {
     draft = param('text') || draft
-    area.current!.value = draft
+    import('./code-editor.ts').then(
+      ({ mountCodeEditor }) => {
+        if (host.current === null) return
+        view.current = mountCodeEditor(host.current, {
+          text: draft,
+          sources: () => sources.current,
+          onChange: (text) => {
+            draft = text
+          },
+          onRun: () => host.current!.closest('form')!.requestSubmit(),
+        })
+      },
+      () => setProblem('The editor could not be loaded. Reload the page.'),
+    )
+    return () => view.current?.destroy()
   }, [])
+  useLayoutEffect(() => {
+    read('sql-sources', {}).then(
+      (found) => {
+        sources.current = found
+        setHasNames(true)
+      },
+      () => setHasNames(false),
+    )
+  }, [state.changes])
   const fault = run && locate(run.text, run.error)
   useLayoutEffect(() => {
-    if (fault === undefined || area.current!.value !== run?.text) return
-    area.current!.focus()
-    area.current!.setSelectionRange(fault.offset, fault.offset + fault.word.length)
+    if (fault === undefined || view.current?.state.doc.toString() !== run?.text) return
+    view.current!.focus()
+    view.current!.dispatch({
+      selection: { anchor: fault.offset, head: fault.offset + fault.word.length },
+      scrollIntoView: true,
+    })
   }, [run])
   const submit = (event: Event) => {
     event.preventDefault()
-    const text = area.current!.value
+    const text = draft
     if (text.trim() === '' || run?.isChanging) return
+    setProblem(text.length > LENGTH_MAX ? `The text has more than ${LENGTH_MAX} characters.` : undefined)
+    if (text.length > LENGTH_MAX) return
     // Statements that may contain passwords or records stay out of the browser's history.
     const isLinked = encodeURIComponent(text).length <= LINKED_LENGTH_MAX && !/\b(CONNECTOR|VALUES)\b/i.test(text)
     go(here({ text: isLinked && text, from: !isFromStart && 'latest' }), 'replace')
@@ -49,18 +86,7 @@ export function Editor() {
   return (
     <>
       <form class="sql-editor" onSubmit={submit}>
-        <textarea
-          ref={area}
-          aria-label="SQL statements"
-          rows={8}
-          maxLength={100_000}
-          spellcheck={false}
-          placeholder="SELECT * FROM orders EMIT CHANGES;"
-          onInput={({ currentTarget }) => {
-            draft = currentTarget.value
-          }}
-          onKeyDown={(event) => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && submit(event)}
-        />
+        <div ref={host} class="sql-text" />
         <div class="bar">
           <button type="submit" class="primary" disabled={run?.isChanging} title="Ctrl Enter">
             Run
@@ -72,9 +98,10 @@ export function Editor() {
             <input type="checkbox" checked={isFromStart} onChange={() => setFromStart(!isFromStart)} />
             Read streams from the beginning
           </label>
+          {!hasNames && <span class="faint">The names of streams and tables could not be loaded for completion.</span>}
         </div>
       </form>
-      <Problem text={run?.error} />
+      <Problem text={problem ?? run?.error} />
       {fault && (
         <pre class="sql-fault">
           <span class="faint">{fault.line} | </span>

@@ -3,10 +3,33 @@ import { Code } from '../parts/code.tsx'
 import { counted } from '../parts/figures.ts'
 import { Name, Problem, Section } from '../parts/layout.tsx'
 import { type Column, Table } from '../parts/table.tsx'
+import { notify } from '../state.ts'
+import { formatCsv, saveCsv } from './result-file.ts'
 import type { Run } from './use-run.ts'
 
+const PUSH_ROWS_MAX = 200
+
+function exportRows({ columns = [], rows, isRunning, ending = 'Failed' }: Run): void {
+  saveCsv(
+    'query-results.csv',
+    formatCsv(
+      columns.map(({ name }) => name),
+      rows,
+    ),
+  )
+  const cutCount = rows.filter(({ isCut }) => isCut).length
+  const notes = [
+    `Exported ${counted(rows.length, 'row')}`,
+    isRunning ? 'The query is still running' : ending !== 'Done' && ending,
+    cutCount > 0 && `Long values are shortened in ${counted(cutCount, 'row')}`,
+  ]
+  notify(notes.filter(Boolean).join(' · '))
+}
+
 export function Results({ run }: { run: Run }) {
-  const { columns, rows, rowCount, entities, isRunning, ending } = run
+  const { columns, entities, isRunning, ending } = run
+  const rowCount = run.rows.length
+  const rows = run.isPush ? run.rows.slice(-PUSH_ROWS_MAX).reverse() : run.rows
   if (run.error !== undefined && columns === undefined) return null
   const notes = [
     isRunning ? 'Running' : (ending ?? 'Failed'),
@@ -23,8 +46,18 @@ export function Results({ run }: { run: Run }) {
       },
     }),
   )
+  const aside = (
+    <div class="actions">
+      <span class="faint">{notes.filter(Boolean).join(' · ')}</span>
+      {rowCount > 0 && (
+        <button type="button" onClick={() => exportRows(run)}>
+          Export CSV
+        </button>
+      )}
+    </div>
+  )
   return (
-    <Section title="Results" aside={<span class="faint">{notes.filter(Boolean).join(' · ')}</span>}>
+    <Section title="Results" aside={aside}>
       {columns && <Table rows={rows} columns={shown} empty={isRunning ? 'Waiting for rows…' : 'There are no rows.'} />}
       {entities?.map((entity, index) => (
         <Entity key={index} entity={entity} />

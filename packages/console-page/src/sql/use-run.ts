@@ -6,14 +6,11 @@ import { change, closeSocket, openSocket } from '../server.ts'
 export interface Run extends SqlEvent {
   readonly text: string
   readonly rows: readonly SqlRow[]
-  readonly rowCount: number
   readonly isRunning: boolean
   /** Whether a change has been sent, which cannot be stopped. */
   readonly isChanging?: boolean
   readonly error?: string
 }
-
-const PUSH_ROWS_MAX = 200
 
 /** Runs SQL. A query ends when its socket closes: on `stop`, on the next `start`, or when the user leaves the page. */
 export function useRun() {
@@ -24,7 +21,7 @@ export function useRun() {
     setRun((now) => (now?.isRunning ? { ...now, ...end, isRunning: false, isChanging: false } : now))
   const start = (text: string, isFromStart: boolean) => {
     closeSocket(socket.current)
-    setRun({ text, rows: [], rowCount: 0, isRunning: true })
+    setRun({ text, rows: [], isRunning: true })
     socket.current = openSocket<SqlEvent>({ sql: { text, isFromStart } }, (event) => {
       if (event.error !== undefined || event.ending !== undefined) return finish(event)
       if (!event.isChange) return setRun((now) => now && addRows(now, event))
@@ -45,7 +42,5 @@ export function useRun() {
 }
 
 function addRows(run: Run, event: SqlEvent): Run {
-  const { rows: added = [], isPush } = event
-  const rows = isPush ? [...added.toReversed(), ...run.rows].slice(0, PUSH_ROWS_MAX) : [...run.rows, ...added]
-  return { ...run, ...event, rows, rowCount: run.rowCount + added.length }
+  return { ...run, ...event, rows: run.rows.concat(event.rows ?? []) }
 }

@@ -72,6 +72,16 @@ function ConnectorList() {
     <List
       reading={useRead('connectors', listParams())}
       columns={columns}
+      bulk={{
+        noun: 'connector',
+        nameOf: ({ name }) => name,
+        isAllowed: can('alter-configs', 'cluster'),
+        actions: [
+          { label: 'Pause', apply: ({ name }) => change('change-connector', { name, action: 'pause' }) },
+          { label: 'Resume', apply: ({ name }) => change('change-connector', { name, action: 'resume' }) },
+          { label: 'Restart', apply: ({ name }) => change('change-connector', { name, action: 'restart' }) },
+        ],
+      }}
       search="Search connectors"
       empty="There are no connectors yet."
     />

@@ -4,7 +4,8 @@ import { Trend } from '../parts/chart.tsx'
 import { amount, duration, rate } from '../parts/figures.ts'
 import { Heading, Name, Status } from '../parts/layout.tsx'
 import { type Column, List, listParams } from '../parts/table.tsx'
-import { useRead } from '../server.ts'
+import { change, useRead } from '../server.ts'
+import { state } from '../state.ts'
 
 const LATE_SECONDS = 60
 /**
@@ -49,5 +50,25 @@ export function Groups() {
 export function GroupList({ topic }: { topic?: string }) {
   const reading = useRead('groups', { ...listParams(), topic })
   const empty = topic === undefined ? 'There are no groups yet.' : 'No group has committed offsets for this topic.'
-  return <List reading={reading} columns={groupColumns} keyOf={({ id }) => id} search="Search groups" empty={empty} />
+  return (
+    <List
+      reading={reading}
+      columns={groupColumns}
+      keyOf={({ id }) => id}
+      bulk={{
+        noun: 'group',
+        nameOf: ({ id }) => id,
+        isAllowed: !state.session?.isReadOnly,
+        actions: [
+          {
+            label: 'Delete groups',
+            warning: 'Their committed offsets are deleted, for all topics.',
+            apply: ({ id }) => change('delete-group', { id }),
+          },
+        ],
+      }}
+      search="Search groups"
+      empty={empty}
+    />
+  )
 }

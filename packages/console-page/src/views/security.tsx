@@ -6,6 +6,7 @@ import { Heading, Name, Status, Tabs } from '../parts/layout.tsx'
 import { type Column, List, listParams } from '../parts/table.tsx'
 import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
+import { AclPreset } from './acl-preset.tsx'
 
 type Acl = InputOf<'create-acl'>
 
@@ -29,6 +30,11 @@ const quotas = [
   'controller_mutation_rate',
   'connection_creation_rate',
 ]
+
+function describeAcl(acl: ResultOf<'acls'>['rows'][number]): string {
+  const resource = `${acl.resourceType}${acl.patternType === 'prefixed' ? 's that start with' : ''} ${acl.resourceName}`
+  return `${acl.principal}: ${acl.permission} ${acl.operation} on ${resource}, from ${acl.host === '*' ? 'any host' : acl.host}`
+}
 
 const aclColumns: readonly Column<ResultOf<'acls'>['rows'][number]>[] = [
   { title: 'Principal', sort: 'principal', look: 'key', cell: ({ principal }) => <Name of={principal} /> },
@@ -57,7 +63,7 @@ const aclColumns: readonly Column<ResultOf<'acls'>['rows'][number]>[] = [
         isDanger
         onSubmit={() => change('delete-acl', acl as Acl)}
       >
-        <p>{`${acl.principal}: ${acl.permission} ${acl.operation} on ${acl.resourceType} ${acl.resourceName}`}</p>
+        <p>{describeAcl(acl)}</p>
       </Action>
     ),
   },
@@ -78,9 +84,22 @@ function Acls() {
       reading={reading}
       columns={aclColumns}
       keyOf={(acl) => JSON.stringify(acl)}
+      bulk={{
+        noun: 'ACL',
+        nameOf: describeAcl,
+        isAllowed: can('alter', 'cluster'),
+        actions: [
+          {
+            label: 'Delete ACLs',
+            warning: 'Permissions change at once, perhaps also your own.',
+            apply: (acl) => change('delete-acl', acl as Acl),
+          },
+        ],
+      }}
       search="Search ACLs"
       empty="There are no ACLs."
     >
+      <AclPreset />
       <Action label="Create ACL" isAllowed={can('alter', 'cluster')} onSubmit={create}>
         <div class="row">
           <Field label="Principal" name="principal" defaultValue="User:" pattern=".+:.+" required />

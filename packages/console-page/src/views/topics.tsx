@@ -76,6 +76,23 @@ export function Topics() {
         reading={reading}
         columns={reading.data?.rows.some(({ tiering }) => tiering) ? tieredColumns : topicColumns}
         keyOf={({ name }) => name}
+        bulk={{
+          noun: 'topic',
+          nameOf: ({ name }) => name,
+          isAllowed: can('delete', 'any-topic'),
+          actions: [
+            {
+              label: 'Delete all messages',
+              warning: 'The topics and their settings stay.',
+              apply: ({ name }) => change('empty-topic', { name }),
+            },
+            {
+              label: 'Delete topics',
+              warning: 'All their messages are deleted.',
+              apply: ({ name }) => change('delete-topic', { name }),
+            },
+          ],
+        }}
         search="Search topics"
         empty="There are no topics yet."
       >

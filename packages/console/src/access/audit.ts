@@ -41,7 +41,14 @@ export class Audit {
       outcome = `failed: ${(error as Error).message}`.slice(0, TEXT_MAX)
       throw error
     } finally {
-      const entry = { user, address, action, details: JSON.stringify(asked).slice(0, TEXT_MAX), outcome }
+      // A dual-stack listener reports IPv4 callers as mapped IPv6 addresses.
+      const entry = {
+        user,
+        address: address.replace(/^::ffff:(?=\d+\.)/i, ''),
+        action,
+        details: JSON.stringify(asked).slice(0, TEXT_MAX),
+        outcome,
+      }
       this.#logger.info({ ...entry, ...(this.#cluster && { cluster: this.#cluster }) }, 'console audit')
       this.#entries.unshift({ ...entry, atMs: this.#clock.now() })
       this.#entries.splice(KEPT_MAX)

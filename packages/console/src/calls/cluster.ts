@@ -75,6 +75,13 @@ function settingRow({ name, value, source, isReadOnly, isSensitive, synonyms, do
   return { name, value, source, isReadOnly, isSensitive, isChanged, byDefault, documentation, since }
 }
 
+/** Recognizes the internal topics of other tools, and those of a Streams application, which start with its group id. */
+function isAuxiliary(topic: string, groups: ReadonlyMap<string, unknown>): boolean {
+  if (/^(__|_confluent)/.test(topic)) return true
+  if (!/-(changelog|repartition|subscription-(registration|response)(-\d+)?-topic)$/i.test(topic)) return false
+  return [...topic.matchAll(/-/g)].some(({ index }) => groups.has(topic.slice(0, index)))
+}
+
 const resource = { type: z.enum(['topic', 'broker', 'group']), name }
 
 export const clusterReads = {
@@ -84,7 +91,8 @@ export const clusterReads = {
     const groups = [...sample.groups.values()]
     const unhealthy = [...sample.topics.values()].flatMap(({ partitions }) => partitions.filter(isUnhealthy))
     const brokers = brokerRows(sample, context.watch.silentBrokers)
-    const busiest = [...topics]
+    const busiest = topics
+      .filter(({ name }) => !isAuxiliary(name, sample.groups))
       .sort((a, b) => (b.rate ?? 0) - (a.rate ?? 0) || b.records - a.records)
       .slice(0, TOP_ROWS)
     const furthest = [...groups].sort((a, b) => b.lag - a.lag).slice(0, TOP_ROWS)

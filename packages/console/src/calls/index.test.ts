@@ -134,6 +134,37 @@ it('creates ACLs, and deletes only the one that is named', async () => {
   await expect.poll(() => client.admin.acls.list(), WITHIN).toEqual([one])
 })
 
+it.each([
+  ['producer', ['describe topic orders', 'write topic orders', 'write transactional-id shop'], 4],
+  ['consumer', ['describe topic orders', 'read topic orders', 'read group shop'], 3],
+  ['streams', ['read topic orders', 'read group shop', 'create topic shop-', 'write transactional-id shop-'], 12],
+])('grants a %s its access', async (preset, expected, count) => {
+  const principal = `User:${preset}` as const
+  const input = { preset, principal, topics: ['orders'], outputTopics: [], id: 'shop', patternType: 'literal' }
+  await refused('grant-access', { ...input, topics: ['orders*'] }, 'choose prefixed')
+  await refused('grant-access', { ...input, principal: 'User:' }, 'not a valid principal')
+  await change('grant-access', input)
+  const granted = async () =>
+    (await client.admin.acls.list({ principal })).map(
+      (acl) => `${acl.operation} ${acl.resourceType} ${acl.resourceName}`,
+    )
+  await expect.poll(granted, WITHIN).toHaveLength(count)
+  await expect.poll(granted, WITHIN).toEqual(expect.arrayContaining(expected))
+})
+
+it('keeps the internal topics of a Streams application out of the busiest topics', async () => {
+  const topics = ['word-count-totals-changelog', 'word-count-words-repartition', 'product-changelog']
+  for (const topic of topics)
+    await client.produce(
+      topic,
+      Array.from({ length: 2_000 }, () => ({ value: 'x' })),
+    )
+  await client.admin.groups.commit('word-count', [{ topic: topics[1]!, partition: 0, offset: 0 }])
+  const shown = async () =>
+    (await served.read('overview')).busiest.map(({ name }) => name).filter((name) => topics.includes(name))
+  await expect.poll(shown, WITHIN).toEqual(['product-changelog'])
+})
+
 it('creates and deletes a user, whose password stays out of the log', async () => {
   const user = { user: 'ann', mechanism: 'SCRAM-SHA-512' }
   const users = async () => (await served.read('users')).rows
@@ -389,6 +420,8 @@ it('shows, filters and rewrites Avro in its readable form, and exports its JSON 
   expect((await served.search(query)).messages.map(({ value }) => value!.text)).toEqual([readable, readable])
   const { text } = await served.ask(`/api/export?${new URLSearchParams({ ...query, format: 'ndjson' })}`)
   expect(text.match(/(?<="valueJson":).*(?=}$)/gm)).toEqual([standard, standard])
+  const csv = await served.ask(`/api/export?${new URLSearchParams({ ...query, format: 'csv' })}`)
+  expect(csv.text).toContain('""amount"":249.30,')
 })
 
 it('writes an edited message with its own schema, and searches both forms of Avro', { tags: 'slow' }, async () => {

@@ -1,6 +1,15 @@
 import { aclWords, type QuotaEntity, succeeded } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
-import { expandUnits } from '@ottla/operations'
+import {
+  aclResources,
+  distinctAcls,
+  expandUnits,
+  listStreamsNeeds,
+  type Needs,
+  parsePrincipal,
+  roleOperations,
+  rulesOn,
+} from '@ottla/operations'
 import { z } from 'zod'
 import { call, listing, name, pageOf } from './call.ts'
 
@@ -12,6 +21,36 @@ const acl = {
   resourceName: name,
   patternType: z.enum(aclWords.patternTypes),
   host: name,
+}
+
+const access = z.object({
+  preset: z.enum(['producer', 'consumer', 'streams']),
+  principal: name,
+  topics: z.array(name).min(1).max(100),
+  outputTopics: z.array(name).max(100).default([]),
+  /** The transactional id, the group or the application id. */
+  id: name.optional(),
+  patternType: z.enum(['literal', 'prefixed']).default('literal'),
+})
+
+function listNeeds({ preset, topics, outputTopics, id, patternType }: z.output<typeof access>): Needs {
+  const ids = id === undefined ? [] : [id]
+  // Kafka would store such a pattern, but it would never match.
+  const starred = [...topics, ...outputTopics, ...ids].find(
+    (one) => one.includes('*') && (one !== '*' || patternType === 'prefixed'),
+  )
+  if (starred !== undefined)
+    throw new HttpError(
+      400,
+      `${starred}: * is valid only on its own, as a literal. For a prefix, omit it and choose prefixed`,
+    )
+  if (preset === 'streams') {
+    if (id === undefined) throw new HttpError(400, 'A Streams application needs an application id')
+    return listStreamsNeeds({ applicationId: id, inputTopic: topics, outputTopic: outputTopics }, patternType)
+  }
+  if (outputTopics.length > 0) throw new HttpError(400, 'Only a Streams application has output topics')
+  const names = { topic: topics, ...(preset === 'producer' ? { transactionalId: ids } : { group: ids }) }
+  return aclResources(names, patternType).map((one) => [[one], roleOperations([preset], one.resourceType)])
 }
 
 const mechanism = z.enum(['SCRAM-SHA-256', 'SCRAM-SHA-512'])
@@ -46,6 +85,19 @@ export const securityReads = {
 export const securityChanges = {
   'create-acl': call(acl, async ({ client }, rule) => {
     succeeded(await client.admin.acls.create([rule]))
+  }),
+
+  /** Creates the same ACLs as `ottla acls producer`, `consumer` or `streams`. */
+  'grant-access': call(access.shape, async ({ client }, input) => {
+    const grantees = {
+      permission: 'allow',
+      principals: [parsePrincipal(input.principal.trim())],
+      hosts: ['*'],
+    } as const
+    const rules = listNeeds(input).flatMap(([resources, operations]) =>
+      resources.flatMap((one) => rulesOn(one, operations, grantees)),
+    )
+    return { count: succeeded(await client.admin.acls.create(distinctAcls(rules))).length }
   }),
 
   'delete-acl': call(acl, async ({ client }, rule) => {

@@ -11,24 +11,31 @@ export interface Range {
 }
 
 const FETCH_BYTES = 256 * 1024
+/** Timestamps may be out of order, so a search reads this many offsets past the first message after its end time. */
+const LATE_OFFSETS_MAX = 10_000
 export const isolationOf = ({ committed }: MessageQuery) => (committed ? 'read-committed' : 'read-uncommitted')
 
 /** The offsets that a query covers. Partitions without a leader are left out, and named in `notes`. */
 export async function rangesOf(client: Client, query: MessageQuery): Promise<{ ranges: Range[]; notes: string[] }> {
-  const { topic, partition, from, at } = query
+  const { topic, partition, from, at, until } = query
+  if (until !== undefined && from === 'live') throw new HttpError(400, 'A live tail cannot have an end time')
+  if (until !== undefined && from === 'time' && until < at)
+    throw new HttpError(400, 'The end time is before the start time')
   const all = (await client.topic(topic, { fresh: true, allowAutoTopicCreation: false })).partitions
   const chosen = all.filter((one) => partition === undefined || one.partition === partition)
   if (chosen.length === 0) throw new HttpError(404, `${topic} has no partition ${partition}`)
   const led = chosen.filter(({ leader }) => leader >= 0).map((one) => one.partition)
   const places = led.map((partition) => ({ topic, partition }))
   const offsets = (at: WantedPlace['at']) => client.admin.partitions.offsetsAt(places, at, isolationOf(query))
-  const [starts, ends, times] = await Promise.all([
+  const [starts, ends, times, laters] = await Promise.all([
     offsets('earliest'),
     offsets('latest'),
     from === 'time' ? offsets(at) : undefined,
+    until === undefined ? undefined : offsets(until + 1),
   ])
   const ranges = led.map((partition, index) => {
-    const end = ends[index]!
+    const later = laters?.[index] ?? -1
+    const end = later < 0 ? ends[index]! : Math.min(ends[index]!, later + LATE_OFFSETS_MAX)
     const wanted = from === 'offset' ? at : from === 'live' ? end : (times?.[index] ?? 0)
     return { partition, start: wanted < 0 ? end : Math.min(Math.max(starts[index]!, wanted), end), end }
   })

@@ -30,6 +30,8 @@ export const messageQuery = z.object({
   from: z.enum(['newest', 'oldest', 'offset', 'time', 'live']).default('newest'),
   /** The offset, or the time in milliseconds since the epoch. */
   at: z.coerce.number().int().min(0).default(0),
+  /** The latest timestamp to include, in milliseconds since the epoch. */
+  until: z.coerce.number().int().min(0).optional(),
   key: text,
   text,
   filter: text,
@@ -117,6 +119,7 @@ export class Selection {
     for (const raw of records) {
       this.scanned += 1
       if (raw.isControl && !this.#query.control) continue
+      if (this.#query.until !== undefined && raw.timestampMs > this.#query.until) continue
       // Await only if necessary, because most records decode synchronously.
       const pending = this.#show(raw, 'readable')
       const shown = pending instanceof Promise ? await pending : pending

@@ -10,6 +10,8 @@ export interface SqlRow {
   /** The values as strings, so that the browser cannot round a BIGINT or a DECIMAL. */
   readonly cells: readonly (string | null)[]
   readonly isTombstone?: boolean
+  /** Whether a value was shortened. */
+  readonly isCut?: true
 }
 
 /** A message to the browser about the text that it asked to run. */
@@ -92,7 +94,7 @@ export class ResultParser {
     for (const line of lines) {
       const row = this.#parseLine(line)
       if (row === undefined) continue
-      rows.push(row)
+      rows.push(row.cells.some((cell) => (cell?.length ?? 0) > CELL_LENGTH_MAX) ? { ...row, isCut: true } : row)
       this.#rowCount += 1
       this.#length += row.cells.reduce((sum, cell) => sum + (cell?.length ?? 0), 0)
       if (this.#rowCount < this.#rowsMax && this.#length < RESULT_LENGTH_MAX) continue

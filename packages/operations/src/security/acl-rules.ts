@@ -87,6 +87,32 @@ export function roleOperations(roles: readonly ClientRole[], resourceType: AclRe
   return roles.flatMap((role) => (ROLE_OPERATIONS[role] as RoleOperations)[resourceType] ?? [])
 }
 
+/** The operations that a client needs on each set of resources. */
+export type Needs = readonly (readonly [resources: readonly RuleResource[], operations: readonly Operation[]])[]
+
+/**
+ * Lists the permissions of a Streams application. Its internal topics and transactional ids start with the application
+ * id and a dash. Purging repartition topics needs Delete.
+ */
+export function listStreamsNeeds(
+  names: {
+    readonly applicationId: string
+    readonly inputTopic: readonly string[]
+    readonly outputTopic?: readonly string[]
+  },
+  topicPattern: RuleResource['patternType'] = 'literal',
+): Needs {
+  const { applicationId, inputTopic, outputTopic = [] } = names
+  const own = [`${applicationId}-`]
+  return [
+    [aclResources({ topic: inputTopic }, topicPattern), ['read', 'describe']],
+    [aclResources({ topic: outputTopic }, topicPattern), ['write', 'describe']],
+    [aclResources({ group: [applicationId] }, 'literal'), ['read', 'describe']],
+    [aclResources({ topic: own }, 'prefixed'), ['read', 'write', 'create', 'delete', 'describe', 'describe-configs']],
+    [aclResources({ transactionalId: own }, 'prefixed'), ['write', 'describe']],
+  ]
+}
+
 export interface Grantees {
   readonly permission: 'allow' | 'deny'
   readonly principals: readonly string[]
