@@ -329,6 +329,22 @@ describe('a broker with a failed disk', () => {
     }))
 })
 
+it('puts no partition into a separate metadata directory, where it would have no leader', () =>
+  inWorld(
+    'separate metadata',
+    async (simulated, world) => {
+      await simulated.start()
+      const connection = await simulated.connect()
+      await createTopic(connection, 't')
+      await world.sleep(5_000)
+      expect((await produceToAll(connection, 't')).codes).toEqual([0, 0, 0, 0])
+      const dirs = [{ path: '/data', topics: [{ name: 't', partitions: [0] }] }]
+      const { results } = await connection.send(alterReplicaLogDirsApi, { dirs })
+      expect(results[0]!.partitions[0]!.errorCode).toBe(errorCodes.LOG_DIR_NOT_FOUND)
+    },
+    { 'log.dirs': '/one,/two', 'metadata.log.dir': '/data' },
+  ))
+
 describe('a broker shuts down', () => {
   it.each([
     ['the disk of the metadata log fails', twoDisks, /^\/data\//, 'the folder of the metadata log, /data, has failed'],

@@ -402,7 +402,8 @@ export class BrokerRole {
       directoryIds: this.#directoryIds(),
       offlineDirectoryIds: () => this.#offlineDirectoryIds(),
       cordonedDirectoryIds: () => this.#cordonedDirectoryIds(),
-      describeDirectories: () => this.#logs.describe(),
+      describeDirectories: async () =>
+        (await this.#logs.describe()).filter(({ path }) => this.#config.logDirs.includes(path)),
       findLog: (topicId, partition) => this.#logs.get(topicId, partition),
       directoryFailureTimeoutMs: this.#config.logDirFailureTimeoutMs,
       onDirectoryUnheard: (id) => this.#onDirectoryReportTimeout(id),

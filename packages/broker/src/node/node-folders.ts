@@ -45,6 +45,7 @@ export async function openFolders(
     random,
     logger,
     directories,
+    hasMetadataDirectory: !logDirs.includes(metadataLogDir),
     nodeId,
     clusterId,
     // If a metadata log already exists, an unformatted directory is either an unmounted disk or a new one. The operator

@@ -193,6 +193,8 @@ export class LogDirectoryState {
   failure: StorageError | undefined
   /** Whether the directory is closed to new logs. */
   isCordoned = false
+  /** Whether this is a `metadata.log.dir` that is not in `log.dirs`. The controller counts a replica there as offline. */
+  isMetadataOnly = false
   readonly #disk: Disk
   /** Undefined if the directory could not be read. */
   #properties: MetaProperties | undefined

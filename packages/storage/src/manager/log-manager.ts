@@ -43,6 +43,8 @@ export interface LogManagerOptions {
   readonly logger: Logger
   /** The directories in `log.dirs`. A separate metadata log directory must come first. */
   readonly directories: readonly string[]
+  /** Whether the first directory is only for the metadata log. */
+  readonly hasMetadataDirectory?: boolean
   readonly nodeId: number
   /** The expected cluster ID. If undefined, it is read from the directories, or generated if none has one. */
   readonly clusterId: string | undefined
@@ -110,6 +112,7 @@ export class LogManager {
     this.clusterId = claimed.clusterId
     this.nodeId = options.nodeId
     this.isNewlyFormatted = claimed.isNewlyFormatted
+    claimed.directories[0]!.isMetadataOnly = options.hasMetadataDirectory === true
     const logs = new NodeLogs(claimed.directories, logger, (directory) => options.onDirectoryFailure?.(directory))
     const background = new BackgroundWork(clock, logger, logs)
     const environment = this.#environmentOf(options, files, logs, background)
@@ -274,7 +277,7 @@ export class LogManager {
     path: string,
   ): Promise<'accepted' | 'no-directory' | 'offline' | 'cordoned' | 'no-log' | 'long-name'> {
     const directory = this.#logs.directories.find((each) => each.path === path)
-    if (directory === undefined) return 'no-directory'
+    if (directory === undefined || directory.isMetadataOnly) return 'no-directory'
     if (directory.failure !== undefined) return 'offline'
     if (directory.isCordoned) return 'cordoned'
     if (!canMove(topic, partition)) return 'long-name'

@@ -65,7 +65,8 @@ export class NodeLogs {
   directoryFor(id: Uuid | undefined): LogDirectoryState {
     let best: LogDirectoryState | undefined
     for (const directory of this.directories) {
-      if (directory.failure !== undefined || (id !== undefined && directory.id !== id)) continue
+      if (directory.failure !== undefined || (id === undefined ? directory.isMetadataOnly : directory.id !== id))
+        continue
       if (best === undefined || isBetter(directory, best)) best = directory
     }
     if (best === undefined) throw new StorageError('offline', `no log directory ${id ?? ''} is online`)
