@@ -25,6 +25,7 @@ import { ListenError } from '../server/socket-server.ts'
 import type { Cluster } from './cluster.ts'
 import { NodeListeners, type OpenListener } from './node-listeners.ts'
 import type { NodeParts } from './node-parts.ts'
+import { rejectRunningTwin } from './running-twin.ts'
 
 /** The controller role of a node: the metadata log, and the controller listeners for admin tools and other nodes. */
 export class ControllerRole implements Cluster {
@@ -87,6 +88,11 @@ export class ControllerRole implements Cluster {
   }
 
   async start(): Promise<void> {
+    const { config } = this.#parts.options
+    if (hasOthers(config)) {
+      const voter = config.controllerQuorumVoters.find(({ id }) => id === config.nodeId)
+      await rejectRunningTwin(this.#parts, voter ?? config.advertisedControllerListeners[0], config.listeners)
+    }
     // Listen first, because the registration needs the bound ports.
     await this.#listen()
     try {
@@ -139,6 +145,7 @@ export class ControllerRole implements Cluster {
     const log = metadataLogOn(files)
     this.log = log
     try {
+      await rejectRunningTwin(this.#parts, quorum.storedEndpointOf(nodeId), endpoints)
       this.#running = await startController({
         log,
         quorum,

@@ -88,6 +88,12 @@ export class QuorumMember implements MetadataQuorum {
     this.snapshots = snapshotsOf(driver, metadataLogOn(files), files)
   }
 
+  /** A voter's address in the metadata log, if the quorum is dynamic and has other voters. */
+  storedEndpointOf(nodeId: number): { readonly host: string; readonly port: number } | undefined {
+    const { kraftVersion, voters } = this.#driver
+    return kraftVersion > 0 && voters.length > 1 ? voters.find(({ id }) => id === nodeId)?.endpoints[0] : undefined
+  }
+
   start(listener: QuorumListener, heardOffset: number): void {
     const leaderChanged = (leader: QuorumLeader | undefined) => {
       this.#leader = leader
