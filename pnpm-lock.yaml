@@ -2345,6 +2345,9 @@ importers:
       '@ottla/coordinator':
         specifier: workspace:*
         version: link:../../packages/coordinator
+      '@ottla/log-tools':
+        specifier: workspace:*
+        version: link:../../packages/log-tools
       '@ottla/platform':
         specifier: workspace:*
         version: link:../../packages/platform

@@ -5,6 +5,7 @@ import { clusterWorkload } from './workload/cluster.ts'
 import { consumersWorkload } from './workload/consumers.ts'
 import { groupsWorkload } from './workload/groups.ts'
 import { metadataWorkload } from './workload/metadata.ts'
+import { operatorWorkload } from './workload/operator.ts'
 import { produceWorkload } from './workload/produce.ts'
 import { quorumWorkload } from './workload/quorum.ts'
 import { shareWorkload } from './workload/share.ts'
@@ -32,6 +33,7 @@ export const workloads: readonly Workload[] = [
   clusterWorkload,
   shareWorkload,
   tieredWorkload,
+  operatorWorkload,
   balanceWorkload,
   balanceModelWorkload,
   streamsWorkload,
