@@ -13,7 +13,6 @@ const PROBE = join(import.meta.dirname, '../../drivers/resource-probe.cjs')
 
 /** State that brokers keep for days by default expires within minutes, so that any remaining growth is a leak. */
 const SETTINGS = {
-  'log.roll.ms': '30000',
   'log.retention.check.interval.ms': '10000',
   'remote.log.manager.task.interval.ms': '10000',
   'rlmm.config.remote.log.metadata.topic.num.partitions': '3',

@@ -10,6 +10,8 @@ export interface Activity {
   run(round: number): Promise<unknown>
 }
 
+/** Not a default of the brokers: `__remote_log_metadata` keeps all its segments, and each holds a descriptor. */
+const SEGMENTS = { 'segment.ms': '30000' }
 const TIERED = { 'remote.storage.enable': 'true', 'local.retention.ms': '10000', 'retention.ms': '600000' }
 const COMPACTED = { 'cleanup.policy': 'compact', 'delete.retention.ms': '60000', 'min.cleanable.dirty.ratio': '0.1' }
 
@@ -17,7 +19,9 @@ const COMPACTED = { 'cleanup.policy': 'compact', 'delete.retention.ms': '60000',
 export async function prepareLoad(client: Client, bootstrap: string): Promise<Activity[]> {
   const { admin } = client
   const create = async (name: string, configs: Record<string, string>) =>
-    succeeded(await admin.topics.create([{ name, partitions: 3, replicationFactor: 3, configs }]))
+    succeeded(
+      await admin.topics.create([{ name, partitions: 3, replicationFactor: 3, configs: { ...SEGMENTS, ...configs } }]),
+    )
   await create('clicks', TIERED)
   await create('accounts', COMPACTED)
   const withNewClient = (job: (visitor: Client, round: number) => Promise<void>) => async (round: number) => {
