@@ -99,7 +99,7 @@ async function list(options: Common & { durationFilter?: number; transactionalId
 }
 
 async function describe(options: Common & { transactionalId: string }): Promise<void> {
-  await withClient(options, async (client) => {
+  await withClient(impatient(options), async (client) => {
     const found = await client.admin.transactions.describe(options.transactionalId)
     const { coordinatorId, transactionalId, producerId, producerEpoch, state, timeoutMs, startMs } = found
     const row = {
