@@ -1,7 +1,7 @@
 import { chooseFeatures, KRAFT_VERSION, type Release, releaseByName } from '@ottla/metadata'
 import { formatCluster, type InitialVoter } from '@ottla/metadata/log'
 import type { Disk, Random } from '@ottla/platform'
-import { newUuid } from '@ottla/storage/format'
+import { joinPath, newUuid } from '@ottla/storage/format'
 import { initialControllers } from './initial-controllers.ts'
 import { SCRAM_LEVEL, scramRecord } from './scram-credential.ts'
 import { directoriesOf, type StorageSettings } from './settings.ts'
@@ -39,9 +39,12 @@ export async function formatStorage(
     throw new StorageToolError(`SCRAM is only supported in metadata.version ${SCRAM_LEVEL.name} or later.`)
   }
   const records = request.scram.map((text) => scramRecord(text, random))
-  const quorum = quorumOf(settings, request, random)
-  checkKraftVersion(chosen.kraftVersion, quorum)
   const { metadataLogDir } = settings
+  // A node that only gets a new data disk keeps its place in the quorum.
+  const hasQuorum =
+    request.ignoreFormatted && (await disk.stat(joinPath(metadataLogDir, 'meta.properties'))) !== undefined
+  const quorum = quorumOf(settings, request, random, hasQuorum)
+  checkKraftVersion(chosen.kraftVersion, quorum)
   const formatted = await formatCluster({
     disk,
     random,
@@ -87,7 +90,7 @@ const QUORUM_NOT_SPECIFIED =
   'Because controller.quorum.voters is not set on this controller, you must specify one of the following: ' +
   '--standalone, --initial-controllers, or --no-initial-controllers.'
 
-function quorumOf(settings: StorageSettings, request: FormatRequest, random: Random): Quorum {
+function quorumOf(settings: StorageSettings, request: FormatRequest, random: Random, hasQuorum: boolean): Quorum {
   const chosen = [request.standalone, request.noInitialControllers, request.initialControllers !== undefined]
   if (chosen.filter(Boolean).length > 1) {
     throw new StorageToolError(
@@ -97,7 +100,8 @@ function quorumOf(settings: StorageSettings, request: FormatRequest, random: Ran
   const { hasStaticVoters, isController, nodeId, controllerEndpoint } = settings
   const namesVoters = request.standalone || request.initialControllers !== undefined
   if (hasStaticVoters && namesVoters) throw new StorageToolError(NOT_WITH_STATIC_VOTERS)
-  if (isController && !hasStaticVoters && !chosen.includes(true)) throw new StorageToolError(QUORUM_NOT_SPECIFIED)
+  if (isController && !hasStaticVoters && !hasQuorum && !chosen.includes(true))
+    throw new StorageToolError(QUORUM_NOT_SPECIFIED)
   const isDynamic = !hasStaticVoters && chosen.includes(true)
   if (!namesVoters) return { isDynamic, voters: undefined, directoryId: undefined }
   if (!isController)
