@@ -9,7 +9,6 @@ const namesByCode = new Map<number, ErrorName>(
 
 /** An error with a Kafka error code. The message is `detail`, or the code's standard description by default. */
 export class KafkaError extends Error {
-  static #omitsStacks = false
   readonly errorName: ErrorName
   readonly code: number
   /** The same request may succeed later. */
@@ -17,28 +16,11 @@ export class KafkaError extends Error {
 
   constructor(errorName: ErrorName, detail?: string, options?: { cause?: unknown }) {
     const { code, retriable, text } = errorTable[errorName]
-    const { stackTraceLimit } = Error
-    if (KafkaError.#omitsStacks) Reflect.set(Error, 'stackTraceLimit', 0)
     super(detail ?? text, options)
-    if (KafkaError.#omitsStacks) Reflect.set(Error, 'stackTraceLimit', stackTraceLimit)
     this.name = 'KafkaError'
     this.errorName = errorName
     this.code = code
     this.retriable = retriable
-  }
-
-  /**
-   * Runs synchronous work whose `KafkaError`s only become error codes. They get no stack, which is most of their cost.
-   * @internal
-   */
-  static withoutStacks<T>(work: () => T): T {
-    const before = KafkaError.#omitsStacks
-    KafkaError.#omitsStacks = true
-    try {
-      return work()
-    } finally {
-      KafkaError.#omitsStacks = before
-    }
   }
 
   /** Returns the error for a response's code: `undefined` for 0, and UNKNOWN_SERVER_ERROR for an unknown code. */

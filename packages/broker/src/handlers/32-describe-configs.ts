@@ -39,7 +39,7 @@ export const handler = defineNodeHandler<DescribeConfigsRequest, DescribeConfigs
       const entries = new Entries(request, context.apiVersion)
       const results: Result[] = []
       const add = (resource: Resource) => {
-        const described = KafkaError.withoutStacks(() => result(resource, entries, context, times))
+        const described = result(resource, entries, context, times)
         budget.spend(described.configs.length)
         results.push(described)
       }
@@ -66,7 +66,10 @@ function result(resource: Resource, entries: Entries, context: NodeContext, time
   const { resourceType, resourceName } = resource
   const who = { resourceType, resourceName }
   try {
-    const configs = settingsOf(resource, entries, context).map((setting) => {
+    const settings = settingsOf(resource, entries, context)
+    if (!Array.isArray(settings))
+      return { resourceType, resourceName, errorCode: settings.code, errorMessage: settings.message, configs: [] }
+    const configs = settings.map((setting) => {
       const described = entries.of(resourceType, setting)
       const time = times && timeOf(setting, resource, context.broker.brokerId, times)
       return time === undefined ? described : { ...described, unknownTags: asExtension(settingTime, time) }
@@ -74,13 +77,16 @@ function result(resource: Resource, entries: Entries, context: NodeContext, time
     return { ...who, errorCode: errorCodes.NONE, errorMessage: '', configs }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
-    // As in Kafka, an unknown topic gets an error code without a message.
-    const errorMessage = error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION' ? '' : error.message
-    return { ...who, errorCode: error.code, errorMessage, configs: [] }
+    return { ...who, errorCode: error.code, errorMessage: error.message, configs: [] }
   }
 }
 
-function settingsOf(resource: Resource, entries: Entries, context: NodeContext): DescribedSetting[] {
+/** Returns its errors, because throwing one for each of very many resources takes seconds. */
+function settingsOf(
+  resource: Resource,
+  entries: Entries,
+  context: NodeContext,
+): DescribedSetting[] | Pick<KafkaError, 'code' | 'message'> {
   const { access, broker } = context
   // `broker.config` already includes the dynamic configs of the current metadata image.
   const { config } = broker
@@ -93,26 +99,30 @@ function settingsOf(resource: Resource, entries: Entries, context: NodeContext):
   switch (resourceType) {
     case ConfigResourceType.TOPIC: {
       const problem = topicNameProblem(resourceName)
-      if (problem !== undefined) throw new KafkaError('INVALID_TOPIC_EXCEPTION', problem)
+      if (problem !== undefined) return { code: errorCodes.INVALID_TOPIC_EXCEPTION, message: problem }
       if (typeof access.topics.named('DESCRIBE_CONFIGS', resourceName) !== 'string') {
         return shared(() => describeTopicConfig(config, own, names))
       }
-      throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic ${resourceName}`)
+      // As in Kafka, an unknown topic gets an error code without a message.
+      return { code: errorCodes.UNKNOWN_TOPIC_OR_PARTITION, message: '' }
     }
     case ConfigResourceType.BROKER:
       if (resourceName === '') return describeBrokerDefaults(own, names)
       if (isBrokerId(resourceName, broker.brokerId)) return describeBrokerConfig(config, names)
-      throw new KafkaError('INVALID_REQUEST', `this is broker ${broker.brokerId} and not '${resourceName}'`)
+      return {
+        code: errorCodes.INVALID_REQUEST,
+        message: `this is broker ${broker.brokerId} and not '${resourceName}'`,
+      }
     case ConfigResourceType.BROKER_LOGGER:
       return describeLoggers(resourceName, names, context)
     case ConfigResourceType.CLIENT_METRICS:
       if (resourceName !== '') return describeClientMetricsConfig(own, names)
-      throw new KafkaError('INVALID_REQUEST', 'the name of the subscription is empty')
+      return { code: errorCodes.INVALID_REQUEST, message: 'the name of the subscription is empty' }
     case ConfigResourceType.GROUP:
       if (resourceName !== '') return shared(() => describeGroupConfig(config, own, names))
-      throw new KafkaError('INVALID_REQUEST', 'the name of the group is empty')
+      return { code: errorCodes.INVALID_REQUEST, message: 'the name of the group is empty' }
     default:
-      throw new KafkaError('INVALID_REQUEST', `resources of type ${resourceType} have no settings`)
+      return { code: errorCodes.INVALID_REQUEST, message: `resources of type ${resourceType} have no settings` }
   }
 }
 
