@@ -149,6 +149,17 @@ export class LogCopy {
     if (this.#log.retainedStartOffset < this.#log.logStartOffset) this.#openFuture.copyEpochsOf(this.#log)
   }
 
+  /** Checkpoints the source's log start offset in the target, if the copy has deleted records. Call it before the rename. */
+  async keepStart(): Promise<void> {
+    if (this.#log.retainedStartOffset <= this.#openFuture.logStartOffset) return
+    this.#target.arriving.add(this.#log)
+    try {
+      await this.#target.logStartOffsets.write()
+    } catch (error) {
+      throw this.#failureOf(error, `checkpoint the start of ${this.path}`)
+    }
+  }
+
   /** Flushes the future replica and closes its files. */
   async close(): Promise<void> {
     await this.#future?.close()
@@ -161,6 +172,7 @@ export class LogCopy {
 
   /** Removes the future replica from the target directory's checkpointed logs. */
   forget(): void {
+    this.#target.arriving.delete(this.#log)
     if (this.#future !== undefined) this.#target.copies.delete(this.#future)
   }
 

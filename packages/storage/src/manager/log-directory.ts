@@ -186,6 +186,8 @@ export class LogDirectoryState {
   readonly logs = new Set<PartitionLog>()
   /** The future replicas that are being copied to this directory. */
   readonly copies = new Set<PartitionLog>()
+  /** Logs of other directories that are about to switch to their copies here, and whose start offsets must come along. */
+  readonly arriving = new Set<PartitionLog>()
   logsBeingMade = 0
   readonly recoveryPoints: CheckpointFile
   readonly logStartOffsets: CheckpointFile
@@ -260,7 +262,12 @@ export class LogDirectoryState {
       () => [...this.copies].filter((copy) => ![...this.logs].some((log) => hasSameName(log, copy))),
     )
     this.highWatermarks = this.#checkpoint(HIGH_WATERMARK_CHECKPOINT, highWatermarks, (log) => log.highWatermark)
-    this.logStartOffsets = this.#checkpoint(LOG_START_OFFSET_CHECKPOINT, logStartOffsets, (log) => log.lastingLogStart)
+    this.logStartOffsets = this.#checkpoint(
+      LOG_START_OFFSET_CHECKPOINT,
+      logStartOffsets,
+      (log) => (this.arriving.has(log) ? log.retainedStartOffset : log.lastingLogStart),
+      () => [...this.arriving].filter((one) => ![...this.logs].some((log) => hasSameName(log, one))),
+    )
   }
 
   get wasCleanShutdown(): boolean {

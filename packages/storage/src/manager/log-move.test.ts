@@ -590,3 +590,27 @@ it.each(['/a', '/b'])('does not undo a truncation when %s has failed at the end 
     }
   })
 })
+
+it('keeps deleted records deleted if the target fails to checkpoint the log start offset', async () => {
+  const world = new World(1)
+  const node = world.node('n')
+  await world.run(async () => {
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    await log.append(testBatch(10), fromClient)
+    log.advanceHighWatermark(10)
+    await manager.moveLog(id, '/b')
+    log.incrementLogStartOffset(4)
+    // Let the copy begin, which also writes the checkpoint.
+    const { volume } = node.disk
+    const isCopied = ({ path }: { path: string }) => /^\/b\/.*\.log$/.test(path) && volume.content(path).length > 0
+    while (![...volume.files()].some(isCopied)) await world.sleep(0.1)
+    const heal = node.disk.faults.add({ path: /^\/b\/log-start/, kind: 'io' })
+    await world.sleep(120_000)
+    expect(manager.directories[2]!.failure).toBeDefined()
+    heal()
+    node.crash()
+    node.restart()
+    expect((await started(node)).get(testTopicId, 0)!.logStartOffset).toBe(4)
+  })
+})

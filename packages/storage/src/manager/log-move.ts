@@ -156,6 +156,7 @@ export class LogMove {
     await this.#copy.copyAll(this.#abort.signal)
     const { logEndOffset } = this.#copy
     this.#copy.keepRemotePart()
+    await this.#copy.keepStart()
     await this.#copy.close()
     await this.#actions.carryCompaction()
     const path = this.target.pathOf(partitionFolderName(topic, partition))
