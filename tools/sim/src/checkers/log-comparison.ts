@@ -187,6 +187,8 @@ function demandProducers(model: LogModel, log: PartitionLog, expiredMs: number):
     // If a producer's data batches were deleted but its marker was not, recovery may see only the marker.
     const lastData = known.batches.at(-1) as KnownBatch | undefined
     const isDataGone = lastData !== undefined && lastData.lastOffset < log.logStartOffset
+    // As in Kafka, compaction may then remove the marker too, and a copy of the log has no trace of the producer.
+    if (isDataGone && model.wasCompacted && entry === undefined) continue
     const lastSequence = isDataGone && entry?.batches.length === 0 ? -1 : known.lastSequence
     const expected = [known.epoch, lastSequence, isCutOff ? entry.currentTxnFirstOffset : openSince]
     demand(found?.join(' ') === expected.join(' '), () => {

@@ -54,7 +54,9 @@ export function checkTransactionIndexes(segments: readonly IndexedSegment[]): vo
       // read, so such an entry would hide this one. Ignore deleted records, because a replica may start after them.
       const hiding = earlier.find((each) => each.lastStableOffset > Math.max(entry.firstOffset, startOffset))
       demand(hiding === undefined, () => `${path}: ${JSON.stringify(entry)} is hidden by ${JSON.stringify(hiding)}`)
-      earlier = [...earlier, entry]
+      // A start that is killed while it repairs a swap can leave the index of the merged segment beside the first
+      // original one. The next start rebuilds an index with entries beyond its segment, so those hide nothing.
+      if (entry.lastOffset <= (batches.at(-1)?.lastOffset ?? -1)) earlier = [...earlier, entry]
     }
   }
 }
