@@ -50,6 +50,8 @@ export class PartitionQueue {
   #lastTakenMs = 0
   /** Whether a batch has failed permanently and left a gap in the sequence. */
   #isBroken = false
+  /** The rejected batches of a transaction whose sequence numbers the later batches have yet to take over. */
+  readonly #skipped: QueuedBatch[] = []
 
   constructor(topic: string, partition: number) {
     this.topic = topic
@@ -65,6 +67,10 @@ export class PartitionQueue {
     return this.waiting.length + this.inFlight.length
   }
 
+  get hasGaps(): boolean {
+    return this.#skipped.length > 0
+  }
+
   get openBatch(): QueuedBatch | undefined {
     // Reading index -1 of an empty array would be a slow lookup of a named property.
     const { waiting } = this
@@ -77,7 +83,7 @@ export class PartitionQueue {
   next(connection: Connection, nowMs: number, isIdempotent: boolean): QueuedBatch | undefined {
     const head = this.waiting[0]
     if (head === undefined || !head.isDue || head.isCompressing || this.#isBlocked) return undefined
-    if (this.failed.length > 0 || this.retryAtMs > nowMs) return undefined
+    if (this.failed.length > 0 || this.hasGaps || this.retryAtMs > nowMs) return undefined
     if (this.inFlight.length === 0) {
       if (this.connection !== connection || nowMs - this.#lastTakenMs > FORGOTTEN_AFTER_MS) this.#isProven = false
       return head
@@ -156,6 +162,29 @@ export class PartitionQueue {
     if (!this.failed.some(({ hasUnknownOutcome }) => hasUnknownOutcome)) this.#isBroken = true
   }
 
+  /** Removes a rejected batch of a transaction, which cannot start a new sequence under another epoch. */
+  skip(batch: QueuedBatch): void {
+    this.#remove(batch)
+    this.drop(batch, false)
+    this.#skipped.push(batch)
+  }
+
+  /**
+   * Takes back the sequence numbers of the skipped batches and of all unwritten ones, once nothing is in flight. Returns
+   * false if that is unsafe, because a request with one of these numbers may still reach the broker.
+   */
+  closeGaps(): boolean {
+    if (!this.hasGaps || this.inFlight.length > 0 || this.#isBlocked) return true
+    const numbered = [...this.#skipped.splice(0), ...this.failed, ...this.waiting].filter(({ identity }) => identity)
+    if (numbered.some(({ hasUnknownOutcome }) => hasUnknownOutcome)) return false
+    for (const batch of numbered) {
+      this.#nextSequence = (this.#nextSequence - batch.recordCount) & 0x7fffffff
+      batch.identity = undefined
+      batch.baseSequence = -1
+    }
+    return true
+  }
+
   /** Replaces a batch that awaits its retry with smaller ones that take over its position and sequence numbers. */
   split(batch: QueuedBatch, parts: readonly QueuedBatch[]): void {
     let sequence = batch.baseSequence
@@ -173,10 +202,7 @@ export class PartitionQueue {
   /** Removes an expired batch. Returns false if it is in flight, in which case its response removes it. */
   expire(batch: QueuedBatch): boolean {
     if (this.inFlight.includes(batch)) return false
-    for (const queue of [this.waiting, this.failed]) {
-      const index = queue.indexOf(batch)
-      if (index >= 0) queue.splice(index, 1)
-    }
+    this.#remove(batch)
     // If the broker may have written this batch, the next batch reveals whether it did: the broker accepts the next
     // sequence only if it has this batch.
     this.drop(batch, !batch.hasUnknownOutcome)
@@ -232,6 +258,13 @@ export class PartitionQueue {
 
   get #isBlocked(): boolean {
     return this.isHeld || this.splittingCount > 0
+  }
+
+  #remove(batch: QueuedBatch): void {
+    for (const queue of [this.waiting, this.failed]) {
+      const index = queue.indexOf(batch)
+      if (index >= 0) queue.splice(index, 1)
+    }
   }
 
   #return(batch: QueuedBatch): void {

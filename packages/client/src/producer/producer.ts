@@ -41,8 +41,8 @@ export interface SendOptions {
   /** Overrides `compression.type` for this call. */
   readonly compression?: CompressionType | undefined
   /**
-   * Lets a transaction commit without these records if the client rejects them before they are sent, for example because they
-   * are too large. By default, any failed send makes the commit fail.
+   * Lets a transaction commit without those of these records that the client or a broker rejects, for example because they
+   * are too large or invalid. By default, any failed send makes the commit fail.
    */
   readonly isSkippable?: boolean | undefined
 }
@@ -367,9 +367,10 @@ export class Producer {
   }
 
   #tracked<T>(sending: Promise<T>, options: SendOptions | undefined): Promise<T> {
-    return this.#transactions === undefined || options?.isSkippable === true
-      ? sending
-      : this.#transactions.track(sending)
+    if (this.#transactions === undefined) return sending
+    if (options?.isSkippable !== true) return this.#transactions.track(sending)
+    this.#transactions.hasSkippableSends = true
+    return sending
   }
 
   async #close({ timeoutMs }: CloseOptions): Promise<void> {

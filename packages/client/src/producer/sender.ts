@@ -30,6 +30,10 @@ export interface SendGate {
   admits(queue: PartitionQueue): boolean
   /** Whether the transaction will be aborted, so that failed batches need no retry. */
   readonly isLost: boolean
+  /** Whether the transaction may outlive a rejected record. The failure of its send then decides. */
+  readonly maySkipRecords: boolean
+  /** Starts new sequences after this transaction. */
+  requestEpoch(): void
   /** Called when a batch fails permanently, which prevents the commit. */
   onBatchFailed(error: unknown): void
 }
@@ -304,6 +308,9 @@ export class Sender {
         batch.logStartOffset = result!.logStartOffset
         this.#succeed(batch, result!.baseOffset, result!.logAppendTimeMs)
       } else if (error.errorName === 'DUPLICATE_SEQUENCE_NUMBER') this.#succeed(batch, -1, -1)
+      else if (this.#isSkippable(batch, error) && batch.hasUnknownOutcome)
+        this.#onError(node, batch, sequenceGap(batch.queue))
+      else if (this.#isSkippable(batch, error) && batch.recordCount === 1) this.#skip(batch, error)
       else if (this.#mayHaveValidRecords(batch, error)) this.#split(batch, errorsOfRecords(result!, batch, error))
       else this.#onError(node, batch, error)
     }
@@ -351,8 +358,8 @@ export class Sender {
     } else if (error.errorName === 'MESSAGE_TOO_LARGE' && batch.recordCount > 1) this.#split(batch)
     else if (this.#isIdempotent && sequenceErrors.has(error.errorName) && this.#options.gate === undefined) {
       this.#onSequenceLost(batch)
-    } else if (error.errorName === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && queue.failed.length > 0) {
-      // The batch follows one that failed with a retriable error.
+    } else if (error.errorName === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && (queue.failed.length > 0 || queue.hasGaps)) {
+      // The batch follows one that was skipped, or failed with a retriable error.
       queue.again(batch)
     } else if (error.retriable && this.#mayTryAgain(batch)) {
       const { retryBackoffMs } = this.#options.config
@@ -370,10 +377,25 @@ export class Sender {
     }
   }
 
-  /** A transaction fails with its first rejected record, so it has no use for the others. */
+  /** A transaction that fails with its first rejected record has no use for the others. */
   #mayHaveValidRecords({ isSettled, recordCount }: QueuedBatch, { errorName }: KafkaError): boolean {
     const { gate, failsWholeBatch } = this.#options
-    return recordErrors.has(errorName) && recordCount > 1 && !isSettled && gate === undefined && !failsWholeBatch
+    return (
+      recordErrors.has(errorName) && recordCount > 1 && !isSettled && (gate?.maySkipRecords ?? true) && !failsWholeBatch
+    )
+  }
+
+  #isSkippable({ isSettled, recordCount }: QueuedBatch, { errorName }: KafkaError): boolean {
+    const isAtFault = recordErrors.has(errorName) || (errorName === 'MESSAGE_TOO_LARGE' && recordCount === 1)
+    return isAtFault && !isSettled && this.#options.gate?.maySkipRecords === true
+  }
+
+  /** Fails a rejected record, but not its transaction. */
+  #skip(batch: QueuedBatch, error: unknown): void {
+    // An abort may discard later batches before the gap is closed.
+    this.#options.gate?.requestEpoch()
+    batch.queue.skip(batch)
+    this.#fail(batch, error)
   }
 
   #mayTryAgain(batch: QueuedBatch): boolean {
@@ -401,12 +423,15 @@ export class Sender {
   }
 
   #giveUp(batch: QueuedBatch, error: unknown): void {
-    const { accumulator, gate } = this.#options
+    this.#fail(batch, error)
+    this.#options.gate?.onBatchFailed(error)
+  }
+
+  #fail(batch: QueuedBatch, error: unknown): void {
     batch.fail(error)
     this.#cluster.metrics.onRecordsFailed(batch.recordCount)
     // Do not reuse the buffer, because a socket may still reference it.
-    accumulator.release(batch, false)
-    gate?.onBatchFailed(error)
+    this.#options.accumulator.release(batch, false)
   }
 
   /**
@@ -443,7 +468,9 @@ export class Sender {
           queue.split(batch, parts)
           accumulator.release(batch, true)
           for (const [index, start] of [...writers.keys()].entries()) {
-            if (rejected.has(start)) this.drop(parts[index]!, rejected.get(start))
+            if (!rejected.has(start)) continue
+            if (this.#options.gate === undefined) this.drop(parts[index]!, rejected.get(start))
+            else this.#skip(parts[index]!, rejected.get(start))
           }
         },
         (error: unknown) => {
@@ -460,6 +487,7 @@ export class Sender {
   #resume(batches: readonly QueuedBatch[]): void {
     for (const { queue } of batches) {
       if (queue.isInDoubt && queue.inFlight.length === 0) this.#resolveUnknownOutcomes(queue)
+      if (!queue.closeGaps()) this.#options.gate?.onBatchFailed(sequenceGap(queue))
       const left = queue.recover()
       // Only the coordinator bumps the epoch of a transactional producer, after the abort.
       if (left !== undefined && this.#options.gate === undefined) this.#options.identity.leave(left)
@@ -615,6 +643,11 @@ const loginErrors: ReadonlySet<string> = new Set([
 function isRejectedLogin(error: unknown): boolean {
   if (error instanceof ClientError) return error.kind === 'invalid-config'
   return error instanceof KafkaError && loginErrors.has(error.errorName)
+}
+
+function sequenceGap({ name }: PartitionQueue): KafkaError {
+  const text = `a rejected record for ${name} cannot be skipped, because an earlier request has an unknown outcome`
+  return new KafkaError('OUT_OF_ORDER_SEQUENCE_NUMBER', text)
 }
 
 function noLeader({ name }: PartitionQueue): KafkaError {

@@ -58,6 +58,8 @@ export interface TransactionManagerOptions {
 /** Runs a producer's transactions one at a time, with version 1 or 2 of the transaction protocol. */
 export class TransactionManager implements SendGate {
   readonly transactionalId: string
+  /** Set by the first skippable send. Any other send still fails its transaction, through `track`. */
+  hasSkippableSends = false
   readonly #options: TransactionManagerOptions
   #state: State = 'idle'
   /** The error that failed the transaction or fenced the producer. */
@@ -87,6 +89,10 @@ export class TransactionManager implements SendGate {
 
   get isLost(): boolean {
     return this.#state === 'failed' || this.#state === 'aborting' || this.#state === 'fenced'
+  }
+
+  get maySkipRecords(): boolean {
+    return this.hasSkippableSends && !this.isLost
   }
 
   get hasTransaction(): boolean {
@@ -126,6 +132,7 @@ export class TransactionManager implements SendGate {
       throw new ClientError('invalid-state', 'a transaction has already begun: a producer has one at a time')
     }
     this.#state = 'open'
+    this.hasSkippableSends = false
     this.#beganAtMs = this.#options.cluster.clock.monotonicMs()
     try {
       await this.#options.identity.ensure()

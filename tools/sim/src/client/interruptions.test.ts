@@ -296,6 +296,32 @@ describe('a record that the broker rejects', () => {
     }),
   )
 
+  it.each([{}, { batchSize: 150 }, { batchSize: 0 }])(
+    'is left out of a transaction if it is skippable, with %o',
+    (options) =>
+      play(async (_stage, client) => {
+        const configs = { 'cleanup.policy': 'compact', 'max.message.bytes': '3000' }
+        succeeded(await client.admin.topics.create([{ name: 'prices', configs }]))
+        const records = orders(60).map(({ value }, index) => ({
+          value: index === 35 ? value.repeat(500) : value,
+          key: [0, 20, 21, 59].includes(index) ? null : value,
+        }))
+        const producer = client.producer({ ...options, transactionalId: 'billing-1' })
+        const run = (isSkippable: (index: number) => boolean) =>
+          producer.transaction(({ send }) =>
+            Promise.allSettled(records.map((one, index) => send('prices', one, { isSkippable: isSkippable(index) }))),
+          )
+        const sends = await run(() => true)
+        const failed = [...sends.keys()].filter((index) => sends[index]!.status === 'rejected')
+        expect(failed).toEqual([0, 20, 21, 35, 59])
+        await expect(run((index) => index !== 20)).rejects.toMatchObject({ kind: 'transaction-aborted' })
+        await run(() => true)
+        await client.clock.sleep(1_000)
+        const valid = records.filter((_, index) => !failed.includes(index)).map(({ value }) => value)
+        expect(await valuesIn(client, 'prices')).toEqual([...valid, ...valid])
+      }),
+  )
+
   it('is named in a PartialSendError, unless failsWholeBatch or a transaction fails all records', () =>
     play(async (_stage, client) => {
       const records = [{ value: 'valid' }, { value: 'ahead', timestampMs: client.clock.now() + 2 * HOUR_MS }]

@@ -208,8 +208,7 @@ export class Output {
   #handleRejected(topic: string, record: Outgoing | undefined, error: unknown): void {
     if (isRecoverable(error) || this.#failure !== undefined) throw error
     const isTooLarge = error instanceof ClientError && error.kind === 'record-too-large'
-    // A record that a broker rejects aborts its transaction, whatever the handler returns.
-    const isRefused = error instanceof KafkaError && recordErrors.has(error.errorName) && !this.#isExactlyOnce
+    const isRefused = error instanceof KafkaError && recordErrors.has(error.errorName)
     if (record?.target === undefined || !(isTooLarge || isRefused)) {
       const reason = error instanceof Error ? error.message : String(error)
       throw new StreamsError('production', `could not write to ${topic}: ${reason}`, { cause: error })
