@@ -96,6 +96,10 @@ export type Step =
       readonly rightWidth: number
       readonly key: KeyEncoding
       readonly keyWidth: number
+      /** True if the key has several columns, and matches nothing while one of them is null. */
+      readonly hasPartialKeys?: boolean | undefined
+      /** Expressions over the left row. If one is null, the row matches nothing, whatever its key. */
+      readonly leftGuard?: readonly BoundExpression[] | undefined
       readonly within?: JoinWindow | undefined
       /** The right table's key as expressions over the left row, in a foreign-key join. */
       readonly foreignKey?: readonly BoundExpression[] | undefined

@@ -10,7 +10,7 @@ import { type Call, distinctCalls, rejectSetFunctions } from './calls.ts'
 import { bindTyped, type Columns, findColumns } from './columns.ts'
 import type { Planning } from './planning.ts'
 import type { Relation, RelationColumn } from './relation.ts'
-import { checkKeyType, isKeyedBy } from './repartition.ts'
+import { checkKeyType, hasOptionalKey, isKeyedBy } from './repartition.ts'
 import { storeVolatile } from './retractions.ts'
 import { planWindow } from './windows.ts'
 
@@ -89,7 +89,8 @@ export function planAggregation(
     input.isPartitioned &&
     input.keyEncoding.window === undefined &&
     keys.length > 0 &&
-    isKeyedBy(input, groupBy)
+    isKeyedBy(input, groupBy) &&
+    !hasOptionalKey(input, groupBy)
   const part = staysInPlace ? input.keyEncoding.part : undefined
   const name = planning.nameStep('Aggregate')
   const step: Step = {

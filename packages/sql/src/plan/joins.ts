@@ -9,7 +9,7 @@ import { GeneratedNames } from './generated-names.ts'
 import { type JoinCondition, matchKey, splitJoinCondition } from './join-condition.ts'
 import type { Planning } from './planning.ts'
 import { type KeyColumn, type Relation, type RelationColumn, referenceTo } from './relation.ts'
-import { checkKeyType, isKeyColumn, isKeyedBy, isSameEncoding, repartition } from './repartition.ts'
+import { checkKeyType, hasOptionalKey, isKeyColumn, isKeyedBy, isSameEncoding, repartition } from './repartition.ts'
 import { storeVolatile } from './retractions.ts'
 
 /** One side of a join with the expressions that it is joined on. */
@@ -51,7 +51,10 @@ export function planJoin(
       relation,
       nodes,
       keys: nodes.map((node) => bindTyped(node, scope, functions)),
-      isKeyed: isKeyedBy(relation, nodes),
+      // In an unmatched row, a column is null, but any other expression may have a value that belongs to another partition.
+      isKeyed:
+        isKeyedBy(relation, nodes) &&
+        (!hasOptionalKey(relation, nodes) || nodes.every(({ kind }) => kind === 'column')),
     }
   }) as [Side, Side]
   checkTypes(leftSide, rightSide, columns)
@@ -80,6 +83,8 @@ export function planJoin(
     leftWidth: left.width,
     rightWidth: right.width,
     keyWidth,
+    hasPartialKeys: (!isForeignKey && leftSide.keys.length > 1) || undefined,
+    leftGuard: planLeftGuard(join, leftSide),
     within: join.within,
     foreignKey: foreignKey?.map(stored.resolve),
   }
@@ -126,6 +131,18 @@ function planCondition(join: Join, right: Relation, columns: Columns): JoinCondi
     join,
     `The table ${formatName(alias)} can be joined only on its primary key, ${key}.`,
     hint,
+  )
+}
+
+/** An unmatched row of an earlier outer join keeps its key, but must not be joined on a column of its missing side. */
+function planLeftGuard(join: Join, { relation, nodes, keys, isKeyed }: Side): StepOf<'join'>['leftGuard'] {
+  if (!isKeyed || !hasOptionalKey(relation, nodes)) return undefined
+  if (join.type !== 'FULL' || relation.type === 'STREAM') return keys
+  return reject(
+    'invalid-join-condition',
+    join,
+    'A FULL JOIN of tables cannot use the optional side of an earlier join, because two rows could get the same key.',
+    'Join on the key of the other side of that join.',
   )
 }
 
@@ -214,7 +231,7 @@ function copartition(
     if (canStay(side) && isSameEncoding(relation.keyEncoding, key)) return relation.step
     const keyed: Step = side.isKeyed
       ? relation.step
-      : { kind: 'rekey', input: relation.step, keys: side.keys, isStrict: true }
+      : { kind: 'rekey', input: relation.step, keys: side.keys, isStrict: side.keys.length === 1 }
     return repartition(keyed, relation, `${name}-${suffix}`, key)
   }
   planning.copartitioned.push([left.relation.leftmost, right.relation.leftmost])
@@ -256,9 +273,14 @@ function joinKeyColumn(
   const nodes = [left.nodes[index]!, right.nodes[index]!]
   const earlier = left.isKeyed ? left.relation.key[index] : undefined
   const equals = join.type === 'FULL' ? [] : [...(earlier?.equals ?? []), ...nodes]
+  const optionals =
+    join.type === 'RIGHT'
+      ? equals.slice(0, -1)
+      : [...(earlier?.optionals ?? []), ...(join.type === 'LEFT' ? nodes.slice(1) : [])]
   if (generated !== undefined) {
     return {
       type,
+      optionals,
       equals: [...equals, referenceTo(generated)],
       selectors: [referenceTo(generated)],
       origin: 'generated join key',
@@ -267,7 +289,7 @@ function joinKeyColumn(
   const selectors = [...(earlier?.selectors ?? []), ...nodes].filter(
     (node) => node.kind === 'column' && node.source !== undefined,
   )
-  return { type, equals, selectors, origin: 'join column' }
+  return { type, equals, optionals, selectors, origin: 'join column' }
 }
 
 function addCondition(

@@ -18,6 +18,8 @@ export interface KeyColumn {
   readonly type: SqlType
   /** The expressions that equal this column. Grouping or joining by one of them needs no repartitioning. */
   readonly equals: readonly Expression[]
+  /** Those of `equals` that come from the optional side of an outer join, and differ from the key in unmatched rows. */
+  readonly optionals?: readonly Expression[]
   /** The expressions by which a SELECT can name this column, in the order of preference. */
   readonly selectors: readonly Expression[]
   /** Describes the column in messages, such as "grouping expression". */

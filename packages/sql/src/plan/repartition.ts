@@ -14,6 +14,11 @@ export function isKeyedBy({ key }: Relation, expressions: readonly Expression[])
   return key.length === expressions.length && key.every((column, index) => isKeyColumn(column, expressions[index]!))
 }
 
+/** Returns whether one of the expressions by which a relation is keyed equals the key only in the matches of a join. */
+export function hasOptionalKey({ key }: Relation, expressions: readonly Expression[]): boolean {
+  return key.some(({ optionals }, index) => optionals?.some((node) => isSameExpression(node, expressions[index]!)))
+}
+
 /** Returns whether equal keys have the same bytes under two encodings. */
 export function isSameEncoding(a: KeyEncoding, b: KeyEncoding): boolean {
   const describe = ({ part }: KeyEncoding) => {

@@ -21,9 +21,11 @@ export interface Item {
 /** Qualifies the columns of an expression, and turns an aggregate such as `COUNT(*)` into `COUNT(ROWTIME)`. */
 export function prepareExpression(node: Expression, columns: Columns, { context }: Planning): Expression {
   const rowTime = referenceTo({ source: columns.sources[0], name: 'ROWTIME' })
+  // In an outer join, the leftmost source may have no row.
+  const counted: Expression = columns.sources.length > 1 ? { kind: 'number', form: 'integer', text: '1' } : rowTime
   const fill = (part: Expression): Expression =>
     part.kind === 'call' && part.arguments.length === 0 && context.functions.kindOf(part.name) === 'aggregate'
-      ? { ...part, arguments: [rowTime] }
+      ? { ...part, arguments: [part.name === 'COUNT' ? counted : rowTime] }
       : mapChildren(part, fill)
   return fill(columns.qualify(node))
 }

@@ -12,6 +12,8 @@ export interface StreamClock {
   time: number
   /** The largest timestamp that was passed to `advance`. After a restart, it is known only if it is later than `time`. */
   readonly seen: number
+  /** The task's watermark, which is infinite if it has none. */
+  readonly limit: number
   /** Returns the time that `advance` would set. */
   timeAfter(timestamp: number): number
   advance(timestamp: number): void

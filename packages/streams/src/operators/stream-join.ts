@@ -65,7 +65,7 @@ export function joiningStreams<K>(options: StreamJoinSideOptions<K>): Processor<
         })
       }
       if (!isOuter) return
-      if (unmatched === undefined || untilMs < unmatched.streamTime) return forwardAlone(record)
+      if (!unmatched?.awaitsMatch(untilMs)) return forwardAlone(record)
       unmatched.add(key, timestamp, value)
     }
 

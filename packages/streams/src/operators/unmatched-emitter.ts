@@ -49,8 +49,13 @@ export class UnmatchedEmitter<K> {
     this.#awaited.time = oldest?.timestamp ?? Number.MAX_SAFE_INTEGER
   }
 
-  get streamTime(): number {
-    return this.#clock.time
+  /**
+   * Returns whether a new record waits for a match, given the end of its window. Kafka ignores the grace period here,
+   * and so reports a record as unmatched although its match is not late. Only tasks without a watermark do the same.
+   */
+  awaitsMatch(untilMs: number): boolean {
+    const { time, limit } = this.#clock
+    return untilMs + (Number.isFinite(limit) ? this.#side.windows.graceMs : 0) >= time
   }
 
   /** Advances the join's stream time. Returns whether the timestamp is not behind it. */

@@ -43,6 +43,8 @@ export class EventTime implements ExpiryLimit {
   followsWatermark = false
   /** True if the watermark has advanced a clock since the last commit. */
   hasUncommitted = false
+  /** True if a record may have closed a window since the operators last emitted all of their due results. */
+  hasNewRecords = false
   readonly isLimited: boolean
   readonly #metadata: Map<string, number>
   readonly #clocks = new Map<string, Clock>()
@@ -71,6 +73,11 @@ export class EventTime implements ExpiryLimit {
     return keepsTime && (this.followsWatermark || this.streamTime > this.watermark)
   }
 
+  /** True if results may be waiting for the emit interval, which only another record would check. */
+  get mayHaveDueResults(): boolean {
+    return this.hasNewRecords && this.#timed.some((timed) => !(timed instanceof Clock))
+  }
+
   addStore(store: Expirable): void {
     this.#stores.push(store)
   }
@@ -97,6 +104,7 @@ export class EventTime implements ExpiryLimit {
   /** Continues from a commit. An instance without watermarks has let the clocks reach its stream time. */
   resume(streamTime: number, watermark: number | undefined): void {
     this.streamTime = streamTime
+    this.hasNewRecords = streamTime >= 0
     if (this.isLimited) this.watermark = watermark ?? streamTime
   }
 
@@ -110,6 +118,7 @@ export class EventTime implements ExpiryLimit {
   ): MaybePromise<void> {
     const next = Math.min(target, ...this.#stores.map((store) => store.segmentEndAfter(this.watermark)))
     this.hasUncommitted = true
+    this.hasNewRecords = false
     const emitted = inOrder(this.#timed, (timed) => {
       if (!(timed instanceof Clock)) return run(timed.step, () => timed.operator.emitDue())
       timed.limit = next

@@ -57,6 +57,8 @@ export class Task implements StoreContext, TaskWork {
   current: StreamRecord<unknown, unknown> | undefined
   metadata: RecordMetadata | undefined
   isCommitRequested = false
+  /** True if a processor has run since the last commit. */
+  mayHaveWritten = false
   readonly #topology: Topology
   readonly #nodes: readonly TopologyNode[]
   readonly #partition: number
@@ -121,6 +123,7 @@ export class Task implements StoreContext, TaskWork {
 
   /** Creates the processors. A standby task has none. */
   start(): void {
+    this.mayHaveWritten = true
     for (const node of this.#nodes) this.#addStep(node)
     for (const step of this.#steps.values()) step.init()
   }
@@ -155,6 +158,8 @@ export class Task implements StoreContext, TaskWork {
     this.#sourceBytes = undefined
     this.metadata = { topic: bare.topic, partition: bare.partition, offset: bare.offset }
     if (record.timestamp > this.time.streamTime) this.time.streamTime = record.timestamp
+    this.time.hasNewRecords = true
+    this.mayHaveWritten = true
     return this.#settled(source.step.process(record))
   }
 
@@ -183,8 +188,12 @@ export class Task implements StoreContext, TaskWork {
 
   /** Advances the watermark towards a time, and emits the results that are then due. It may take several calls. */
   advanceWatermark(target: number): MaybePromise<void> {
+    return this.time.isHeldBack ? this.emitDue(target) : this.time.raise(target)
+  }
+
+  /** Emits the results that are due at a watermark, which by default is the current one. */
+  emitDue(target: number = this.time.watermark): MaybePromise<void> {
     const { time } = this
-    if (!time.isHeldBack) return time.raise(target)
     // Cached updates are older than the new watermark, so they must reach later stores first.
     const flush = () => (this.stores.size > 1 ? this.#flushStores(this.stores.size) : undefined)
     const run = (step: string, act: () => MaybePromise<void>) =>
@@ -308,6 +317,7 @@ export class Task implements StoreContext, TaskWork {
   }
 
   #runWithoutRecord(step: string, timestamp: number, act: () => MaybePromise<void>): MaybePromise<void> {
+    this.mayHaveWritten = true
     // Any record that the action forwards or stores gets this timestamp.
     this.current = new StreamRecord(null, null, timestamp)
     this.metadata = undefined

@@ -35,7 +35,9 @@ export function buildAggregate(
   const add = (_key: Row, row: Row, state: Row) => aggregator.add(state, row)
   let states: KTable<RecordKey, Row>
   if (input instanceof KStream) {
-    const rows = input.filter((row): row is Row => row !== null)
+    const hasGroup = (key: RecordKey, row: Row) =>
+      step.groupBy !== undefined || key === null || isGroup(key as Row, row, environment)
+    const rows = input.filter((row, key): row is Row => row !== null && hasGroup(key, row))
     const keyed =
       step.groupBy === undefined
         ? rows.mapValues(aggregator.narrow)
@@ -69,13 +71,17 @@ function compileGroupKey({ groupBy = [] }: StepOf<'aggregate'>, environment: Run
   const project = compileProjection(groupBy, environment)
   return (row) => {
     const key = project(row)
-    if (!key.includes(null)) return key
-    environment.onError(
-      new Error(`The row is left out of its aggregate, because GROUP BY expression ${key.indexOf(null) + 1} is null.`),
-      row,
-    )
-    return null
+    return isGroup(key, row, environment) ? key : null
   }
+}
+
+function isGroup(key: Row, row: Row, environment: RunEnvironment): boolean {
+  if (!key.includes(null)) return true
+  environment.onError(
+    new Error(`The row is left out of its aggregate, because GROUP BY expression ${key.indexOf(null) + 1} is null.`),
+    row,
+  )
+  return false
 }
 
 function aggregateStream(

@@ -9,35 +9,45 @@ import { rowSerde } from '../row-encoding.ts'
 import type { RowStream, RowTable } from './flow.ts'
 
 type Joiner = (left: Row | null, right: Row | null, key: RecordKey) => Row
+/** Returns false for a row that is joined on a null, although its key is not null. */
+type Guard = (row: Row, key: RecordKey) => boolean
 
 export function buildJoin(
   step: StepOf<'join'>,
   left: RowStream | RowTable,
   right: RowStream | RowTable,
   environment: RunEnvironment,
+  isCached: boolean,
 ): RowStream | RowTable {
   const { type, name } = step
-  const join = compileJoiner(step, environment)
+  const [leftMayMatch, rightMayMatch] = compileGuards(step, environment)
+  const join = compileJoiner(step, environment, type === 'LEFT' ? leftMayMatch : undefined)
   const flipped: Joiner = (rightRow, leftRow, key) => join(leftRow, rightRow, key)
   const key = createKeySerde(step.key)
   if (left instanceof KStream) {
-    const rows = left.filter((row): row is Row => row !== null)
+    const rowsOf = (stream: RowStream, mayMatch?: Guard) =>
+      stream.filter((row, key): row is Row => row !== null && (mayMatch?.(row, key) ?? true))
     if (!(right instanceof KStream))
-      return (type === 'LEFT' ? rows.leftJoin(right, join, { name }) : rows.join(right, join, { name })) as RowStream
-    const others = right.filter((row): row is Row => row !== null)
+      return (
+        type === 'LEFT'
+          ? rowsOf(left).leftJoin(right, join, { name })
+          : rowsOf(left, leftMayMatch).join(right, join, { name })
+      ) as RowStream
+    const [rows, others] = [rowsOf(left, leftMayMatch), rowsOf(right, rightMayMatch)]
     const windows = toJoinWindows(step.within!)
     const options = { name, store: name, key, value: rowSerde, otherValue: rowSerde }
-    if (type === 'RIGHT')
-      return others.leftJoin(
-        rows,
-        flipped,
-        windows.before(windows.afterMs).after(windows.beforeMs),
-        options,
-      ) as RowStream
-    if (type === 'FULL') return rows.outerJoin(others, join, windows, options) as RowStream
-    return (
-      type === 'LEFT' ? rows.leftJoin(others, join, windows, options) : rows.join(others, join, windows, options)
-    ) as RowStream
+    if (type === 'INNER') return rows.join(others, join, windows, options) as RowStream
+    let joined =
+      type === 'RIGHT'
+        ? others.leftJoin(rows, flipped, windows.before(windows.afterMs).after(windows.beforeMs), options)
+        : type === 'FULL'
+          ? rows.outerJoin(others, join, windows, options)
+          : rows.leftJoin(others, join, windows, options)
+    const addUnmatched = (stream: RowStream, mayMatch: Guard, joiner: Joiner) =>
+      joined.merge(rowsOf(stream, (row, key) => !mayMatch(row, key)).mapValues((row, key) => joiner(row, null, key)))
+    if (leftMayMatch && type !== 'RIGHT') joined = addUnmatched(left, leftMayMatch, join)
+    if (rightMayMatch && type !== 'LEFT') joined = addUnmatched(right, rightMayMatch, flipped)
+    return joined as RowStream
   }
   const table = right as RowTable
   if (step.foreignKey !== undefined) {
@@ -47,16 +57,28 @@ export function buildJoin(
       return columns.includes(null) ? null : columns
     }
     // The result is stored, so that a later filter knows which rows it has let through.
-    const options = { name, store: `${name}-result`, key, value: rowSerde }
+    const options = { name, store: `${name}-result`, key, value: rowSerde, isCached }
     return type === 'LEFT'
       ? left.leftJoinByForeignKey(table, foreignKeyOf, join, options)
       : left.joinByForeignKey(table, foreignKeyOf, join, options)
   }
-  if (type === 'RIGHT') return table.leftJoin(left, flipped, { name })
+  // Equal partial keys match here, because a table cannot have two rows with one key.
   if (type === 'FULL') return left.outerJoin(table, join, { name })
-  return type === 'LEFT'
-    ? left.leftJoin(table, join, { name })
-    : left.join(table, join, { name, sendsAllDeletes: true })
+  if (type === 'LEFT') return left.leftJoin(table, join, { name })
+  const rows = leftMayMatch === undefined ? left : left.filter(leftMayMatch)
+  return type === 'RIGHT'
+    ? table.leftJoin(rows, flipped, { name })
+    : rows.join(table, join, { name, sendsAllDeletes: true })
+}
+
+/** Returns the guard of each side, or undefined for a side whose rows all match by their keys. */
+function compileGuards(
+  { hasPartialKeys, leftGuard }: StepOf<'join'>,
+  environment: RunEnvironment,
+): (Guard | undefined)[] {
+  const byKey: Guard | undefined = hasPartialKeys ? (_row, key) => !keyColumnsOf(key)?.includes(null) : undefined
+  const project = leftGuard && compileProjection(leftGuard, environment)
+  return [project ? (row) => !project(row).includes(null) : byKey, byKey]
 }
 
 function toJoinWindows({ beforeMs, afterMs, graceMs }: JoinWindow): JoinWindows {
@@ -68,6 +90,7 @@ function toJoinWindows({ beforeMs, afterMs, graceMs }: JoinWindow): JoinWindows 
 function compileJoiner(
   { leftWidth, rightWidth, keyWidth, condition }: StepOf<'join'>,
   environment: RunEnvironment,
+  leftMayMatch: Guard | undefined,
 ): Joiner {
   const concatenate: Joiner = (left, right, key) => {
     const row: Value[] = new Array(leftWidth + rightWidth)
@@ -77,10 +100,12 @@ function compileJoiner(
     for (let index = 0; index < keyWidth; index++) row.push(keyColumnsOf(key)?.[index] ?? null)
     return row
   }
-  if (condition === undefined) return concatenate
-  const matches = compilePredicate(condition, environment)
+  if (condition === undefined && leftMayMatch === undefined) return concatenate
+  const matches = condition && compilePredicate(condition, environment)
   return (left, right, key) => {
     const row = concatenate(left, right, key)
-    return right === null || matches(row) ? row : concatenate(left, null, key)
+    return right === null || ((leftMayMatch?.(left!, key) ?? true) && (matches?.(row) ?? true))
+      ? row
+      : concatenate(left, null, key)
   }
 }

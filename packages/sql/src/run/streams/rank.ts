@@ -92,6 +92,11 @@ function ranking(
     },
     process(record) {
       const [identity, removed, added] = record.value as Update
+      // The result would have no key, which a table's topic rejects.
+      if (!hasRankInKey && partitionBy.length === 1 && (record.key[0] as Row)[0] === null) {
+        const problem = 'The row is left out of its ranking, because its PARTITION BY expression is null.'
+        return added === null ? undefined : environment.onError(new Error(problem), added)
+      }
       const prefix = encodeRow(record.key)
       const before = readLeading(prefix, count)
       const suffix = identity === null ? nextArrival(before) : encodeRow(identity)

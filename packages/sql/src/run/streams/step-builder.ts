@@ -5,8 +5,8 @@ import {
   StreamsBuilder,
   type TimestampExtractor,
 } from '@ottla/streams'
-import { listSteps, type Step, type StepOf } from '../../catalog/query-plan.ts'
-import { hasUnreliableOldRows } from '../../catalog/volatility.ts'
+import { isTableStep, listSteps, type Step, type StepOf } from '../../catalog/query-plan.ts'
+import { hasUnreliableOldRows, skipRowSteps } from '../../catalog/volatility.ts'
 import { compileExpression, compilePredicate, compileProjection } from '../../expressions/compile.ts'
 import { MAX_COLUMNS } from '../../syntax/limits.ts'
 import type { Row } from '../../types/value.ts'
@@ -32,12 +32,14 @@ export class StepBuilder {
   readonly streams = new StreamsBuilder()
   readonly #environment: RunEnvironment
   readonly #steps: readonly Step[]
+  readonly #uncached: ReadonlySet<Step>
 
   /** A topology can have only one source node for each topic, even if the query reads it several times. */
   readonly #sources = new Map<string, RowStream>()
 
   constructor(lastStep: Step, environment: RunEnvironment) {
     this.#steps = listSteps(lastStep)
+    this.#uncached = new Set(this.#steps.flatMap(listJoinedTables))
     this.#environment = environment
   }
 
@@ -50,6 +52,7 @@ export class StepBuilder {
   /** `isStored` is true if a later step keeps the resulting rows of a table, and so knows which deletes are needed. */
   build(step: Step, isStored = false): RowStream | RowTable {
     const environment = this.#environment
+    const isCached = !this.#uncached.has(step)
     switch (step.kind) {
       case 'source':
         return this.#source(step)
@@ -84,18 +87,18 @@ export class StepBuilder {
       case 'toStream':
         return this.stream(step.input)
       case 'toTable':
-        return this.stream(step.input).toTable({ name: `${step.name}-update`, ...storeOf(step) })
+        return this.stream(step.input).toTable({ name: `${step.name}-update`, ...storeOf(step, isCached) })
       case 'materialize': {
         const input = this.build(step.input, true) as RowTable
         // A filter with a store passes on only the deletes of rows that it has.
         return endsWithFilter(step.input)
-          ? input.filter(() => true, storeOf(step))
-          : input.mapValues((row) => row, storeOf(step))
+          ? input.filter(() => true, storeOf(step, isCached))
+          : input.mapValues((row) => row, storeOf(step, isCached))
       }
       case 'aggregate':
         return buildAggregate(step, this.build(step.input), environment)
       case 'join':
-        return buildJoin(step, this.build(step.left), this.build(step.right), environment)
+        return buildJoin(step, this.build(step.left), this.build(step.right), environment, isCached)
       case 'union':
         return step.inputs.map((input) => this.stream(input)).reduce((merged, stream) => merged.merge(stream))
       case 'deduplicate':
@@ -148,12 +151,22 @@ export class StepBuilder {
   }
 }
 
+/**
+ * Returns the tables that a step joins by key. They must have no cache: the join computes the row to retract from the
+ * other table, and would read values there that it has not joined yet.
+ */
+function listJoinedTables(step: Step): Step[] {
+  return step.kind === 'join' && step.foreignKey === undefined && isTableStep(step)
+    ? [step.left, step.right].map(skipRowSteps)
+    : []
+}
+
 function endsWithFilter(step: Step): boolean {
   return step.kind === 'project' ? endsWithFilter(step.input) : step.kind === 'filter'
 }
 
-function storeOf({ name, key, width }: StepOf<'toTable' | 'materialize'>) {
-  return { store: name, key: createKeySerde(key), value: paddedRowSerde(width) }
+function storeOf({ name, key, width }: StepOf<'toTable' | 'materialize'>, isCached: boolean) {
+  return { isCached, store: name, key: createKeySerde(key), value: paddedRowSerde(width) }
 }
 
 /** Chooses where a topic is first read. Undefined leaves it to `auto.offset.reset`. */

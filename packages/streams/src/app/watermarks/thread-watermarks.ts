@@ -56,6 +56,7 @@ export class ThreadWatermarks {
         await task.advanceWatermark(time)
         if (isDue && clock.monotonicMs() - startMs >= SLICE_MS) return true
       }
+      if (isDue && task.time.mayHaveDueResults) await task.emitDue()
     }
     if (isDue) this.#nextAdvanceMs = startMs + INTERVAL_MS
     return false

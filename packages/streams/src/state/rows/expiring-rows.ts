@@ -98,7 +98,8 @@ export class ExpiringRows implements Rows, Expirable {
   }
 
   expire(): void {
-    const time = Math.min(this.#seen, this.#options.expiry?.limit ?? this.#seen)
+    // A record that is exactly the grace period before the limit is not late, and needs entries as old as the retention.
+    const time = Math.min(this.#seen, (this.#options.expiry?.limit ?? Number.POSITIVE_INFINITY) - 1)
     if (time <= this.#latest) return
     this.#latest = time
     this.marks.latest = time
