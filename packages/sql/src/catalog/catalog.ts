@@ -24,7 +24,9 @@ export class Catalog {
     const { sources, types, queries } = this
     switch (change.kind) {
       case 'putSource': {
-        const { source, query } = change
+        const { query } = change
+        const originalName = sources.get(change.source.name)?.originalName
+        const source = originalName === undefined ? change.source : { ...change.source, originalName }
         return new Catalog(
           withEntry(sources, source.name, source),
           types,
@@ -42,6 +44,8 @@ export class Catalog {
             this.writersOf(change.name).map(({ id }) => id),
           ),
         )
+      case 'swapSources':
+        return new Catalog(...this.#swap(...change.names))
       case 'putType':
         return new Catalog(sources, withEntry(types, change.name, change.type), queries)
       case 'dropType':
@@ -66,6 +70,10 @@ export class Catalog {
     throw new SqlError('unknown-source', `There is no stream or table ${formatName(name)}.`, { position, hint })
   }
 
+  originalNameOf(name: string): string {
+    return this.sources.get(name)?.originalName ?? name
+  }
+
   /** Returns the queries that read a stream or table. */
   readersOf(name: string): PersistentQuery[] {
     return [...this.queries.values()].filter((query) => query.sources.includes(name) && query.plan.writesTopic)
@@ -80,6 +88,22 @@ export class Catalog {
   creatorOf(name: string): PersistentQuery | undefined {
     for (const query of this.queries.values()) if (query.sink === name && !query.isInsert) return query
     return undefined
+  }
+
+  /** The queries keep their plans, and so continue on their topics without a restart. */
+  #swap(a: string, b: string) {
+    const rename = (name: string) => (name === a ? b : name === b ? a : name)
+    const sources = new Map(this.sources)
+    for (const name of [a, b])
+      sources.set(rename(name), {
+        ...this.requireSource(name),
+        name: rename(name),
+        originalName: this.originalNameOf(name),
+      })
+    const queries = new Map<string, PersistentQuery>()
+    for (const [id, query] of this.queries)
+      queries.set(id, { ...query, sink: rename(query.sink), sources: query.sources.map(rename) })
+    return [sources, this.types, queries] as const
   }
 }
 

@@ -23,6 +23,7 @@ export type CatalogChange =
   | { readonly kind: 'putSource'; readonly source: Source; readonly query?: PersistentQuery | undefined }
   | { readonly kind: 'putQuery'; readonly query: PersistentQuery }
   | { readonly kind: 'dropSource'; readonly name: string }
+  | { readonly kind: 'swapSources'; readonly names: readonly [string, string] }
   | { readonly kind: 'putType'; readonly name: string; readonly type: SqlType }
   | { readonly kind: 'dropType'; readonly name: string }
   | {
@@ -33,10 +34,12 @@ export type CatalogChange =
 
 /** The version of the commands that this release writes. It also reads all earlier versions. */
 export const COMMAND_VERSION = 1
+/** Only `swapSources` has this version, so that older servers can follow a service until it is first used. */
+export const SWAP_VERSION = 2
 
 /** A planned statement, as it is stored in the command topic. Applying it needs neither the planner nor a registry. */
 export interface Command {
-  readonly version: typeof COMMAND_VERSION
+  readonly version: typeof COMMAND_VERSION | typeof SWAP_VERSION
   readonly statement: string
   readonly change: CatalogChange
 }

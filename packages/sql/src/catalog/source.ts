@@ -27,6 +27,8 @@ export interface TimestampColumn {
 /** A stream or a table. It is plain data, so that it can be stored in a plan. */
 export interface Source {
   readonly name: string
+  /** The name that it was created with, if SWAP WITH has renamed it. Its generated schemas keep that name. */
+  readonly originalName?: string | undefined
   readonly type: SourceType
   readonly columns: readonly Column[]
   readonly topic: string

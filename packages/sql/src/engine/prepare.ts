@@ -1,5 +1,5 @@
 import { noteSituation } from '@ottla/platform'
-import { COMMAND_VERSION, type Command, type PersistentQuery } from '../catalog/command.ts'
+import { COMMAND_VERSION, type Command, type PersistentQuery, SWAP_VERSION } from '../catalog/command.ts'
 import { listSteps } from '../catalog/query-plan.ts'
 import { recordPartOf, type Source } from '../catalog/source.ts'
 import { SqlError } from '../errors.ts'
@@ -12,6 +12,7 @@ import {
   planCreateType,
   planDropSource,
   planDropType,
+  planSwapSources,
 } from '../plan/catalog-changes.ts'
 import type { PlanContext } from '../plan/context.ts'
 import { forSingleKey } from '../plan/format-properties.ts'
@@ -33,6 +34,7 @@ const COMMAND_KINDS = [
   'insertInto',
   'dropSource',
   'alterSource',
+  'swapSources',
   'createType',
   'dropType',
   'controlQuery',
@@ -64,7 +66,8 @@ export async function prepareCommand(
 ): Promise<PreparedCommand> {
   try {
     const { change, message, effects = [] } = await prepare(statement, text, context, cluster)
-    return { command: change && { version: COMMAND_VERSION, statement: text, change }, message, effects }
+    const version = change?.kind === 'swapSources' ? SWAP_VERSION : COMMAND_VERSION
+    return { command: change && { version, statement: text, change }, message, effects }
   } catch (error) {
     throw error instanceof SqlError ? error.at(statement.position) : error
   }
@@ -109,6 +112,8 @@ async function prepare(
     }
     case 'alterSource':
       return planAlterSource(statement, context)
+    case 'swapSources':
+      return planSwapSources(statement, context)
     case 'createType':
       return planCreateType(statement, context)
     case 'dropType':
@@ -200,6 +205,18 @@ async function prepareCreateAs(
   const planned = planCreateAs(statement, text, properties, context)
   const { plan } = planned.query
   const [oldSource, oldQuery] = [context.catalog.sources.get(name), context.catalog.creatorOf(name)]
+  const swapped = [...context.catalog.sources.values()].find(
+    (one) => one.originalName && one.topic === plan.target.topic,
+  )
+  if (swapped !== undefined && oldSource === undefined && !properties.has('KAFKA_TOPIC')) {
+    throw new SqlError(
+      'invalid-topic',
+      `The topic ${swapped.topic} has belonged to ${formatName(swapped.name)} since a swap.`,
+      {
+        hint: 'Choose another name, or set KAFKA_TOPIC.',
+      },
+    )
+  }
   if (oldSource !== undefined) checkSourceReplacement(oldSource, plan.target, position)
   if (oldQuery !== undefined) checkQueryReplacement(oldQuery.plan, plan, position)
   await checkSourceTopics(planned, cluster)

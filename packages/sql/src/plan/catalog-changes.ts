@@ -17,7 +17,7 @@ export interface Outcome {
 
 function requireType(
   source: Source,
-  { type, position }: StatementOf<'dropSource' | 'alterSource'>,
+  { type, position }: StatementOf<'dropSource' | 'alterSource' | 'swapSources'>,
   verb: string,
 ): void {
   if (source.type === type) return
@@ -90,6 +90,22 @@ export function planAlterSource(statement: StatementOf<'alterSource'>, { catalog
   return {
     change: { kind: 'putSource', source },
     message: `${old.type === 'STREAM' ? 'Stream' : 'Table'} ${old.name} altered.`,
+  }
+}
+
+export function planSwapSources(statement: StatementOf<'swapSources'>, { catalog }: PlanContext): Outcome {
+  const { name, otherName, position } = statement
+  const [source, other] = [catalog.requireSource(name, position), catalog.requireSource(otherName, position)]
+  requireType(source, statement, 'ALTER')
+  if (source === other || source.type !== other.type) {
+    const problem = `${formatName(name)} can be swapped only with another ${source.type.toLowerCase()}.`
+    throw new SqlError('wrong-source-type', problem, { position })
+  }
+  const readers = catalog.readersOf(name).map(({ id }) => id)
+  const notice = readers.length === 0 ? '' : ` These queries still read ${source.topic}: ${readers.join(', ')}.`
+  return {
+    change: { kind: 'swapSources', names: [name, otherName] },
+    message: `${formatName(name)} now has the topic ${other.topic}, and ${formatName(otherName)} has ${source.topic}.${notice}`,
   }
 }
 

@@ -93,13 +93,16 @@ export function completeFormat(
   columns: readonly Field[],
   sourceName: string,
   properties: Properties,
-  { settings }: PlanContext,
+  { settings, catalog }: PlanContext,
 ): Format {
   let completed = format
   if (part === 'key') {
     completed = columns.length === 1 ? forSingleKey(format) : { ...format, isWrapped: undefined }
     if (format.name === 'AVRO' && format.schemaId === undefined)
-      completed = { ...completed, schemaFullName: format.schemaFullName ?? createAvroKeyName(sourceName) }
+      completed = {
+        ...completed,
+        schemaFullName: format.schemaFullName ?? createAvroKeyName(catalog.originalNameOf(sourceName)),
+      }
   } else if (columns.length !== 1 && properties.has('WRAP_SINGLE_VALUE')) {
     throw properties.invalid(
       'WRAP_SINGLE_VALUE',

@@ -158,7 +158,8 @@ function checkScan(
   const ranges = (where ? splitConjunction(where) : [])
     .flatMap(toComparisons)
     .filter(({ column }) => column === key[0]!.name)
-  const isRangeScan = key.length === 1 && source.window === undefined && ranges.length === 1
+  const isRangeScan =
+    key.length === 1 && source.window === undefined && ranges.length === 1 && ranges[0]!.operator !== '='
   if (isRangeScan && readFlag(settings, 'ksql.query.pull.range.scan.enabled') !== false) return
   throw new SqlError(
     'table-scan-disabled',

@@ -3,7 +3,7 @@ import { formatColumns, type Source } from '../catalog/source.ts'
 import { type Position, SqlError } from '../errors.ts'
 import { formatName } from '../syntax/format-expression.ts'
 
-const HINT = 'To make other changes, drop it and create it again.'
+const HINT = 'To make other changes, create it under another name, and then switch to that with ALTER ... SWAP WITH.'
 
 /** Checks that a source can replace another without changing the meaning of the records in their topic. */
 export function checkSourceReplacement(old: Source, next: Source, position: Position): void {
@@ -44,21 +44,13 @@ export function checkQueryReplacement(old: QueryPlan, next: QueryPlan, position:
   const reject = (problem: string) =>
     new SqlError(
       'invalid-replace',
-      `The query of ${formatName(old.target.name)} cannot be replaced, because ${problem}`,
+      `The query of ${formatName(next.target.name)} cannot be replaced, because ${problem}`,
       { position, hint: HINT },
     )
   if (isSameQuery(old, next)) return
   const steps = [...listSteps(old.step), ...listSteps(next.step)]
-  if (steps.some((step) => step.kind === 'join' || (step.kind === 'aggregate' && step.window !== undefined)))
-    throw reject('it has a join or a window.')
-  if (
-    steps.some(
-      (step) =>
-        step.kind === 'rank' || step.kind === 'deduplicate' || (step.kind === 'read' && step.input.kind !== 'source'),
-    )
-  ) {
-    throw reject('it has a subquery, DISTINCT or QUALIFY.')
-  }
+  if (steps.some(hasJoinOrWindow)) throw reject('it has a join or a window.')
+  if (steps.some(hasSubquery)) throw reject('it has a subquery, DISTINCT or QUALIFY.')
   if (describeState(old.step) !== describeState(next.step))
     throw reject('its sources, its key, its grouping or its aggregates would change.')
   if (describeRetractions(old.step) !== describeRetractions(next.step))
@@ -89,12 +81,37 @@ export function continuePlan(old: QueryPlan, next: QueryPlan): QueryPlan {
   return { ...next, step: old.step.kind === 'materialize' ? { ...old.step, input, width } : input }
 }
 
-/** Returns whether two plans have the same steps, so that a replacement changes only settings. */
+/** Returns whether two plans are the same query, so that a replacement changes only settings. */
 function isSameQuery(old: QueryPlan, next: QueryPlan): boolean {
-  // A source that was declared again, with the same columns, has only another statement.
-  const describe = ({ step }: QueryPlan) =>
-    JSON.stringify(step, (key, value) => (key === 'isReplaced' || key === 'statement' ? undefined : value))
-  return describe(old) === describe(next)
+  // A source that was swapped, or declared again with the same columns, is still the same.
+  const anonymous = { name: undefined, originalName: undefined, statement: undefined }
+  const describeSteps = ({ step }: QueryPlan) =>
+    JSON.stringify(step, (key, value) =>
+      key === 'isReplaced' ? undefined : key === 'source' ? { ...value, ...anonymous } : value,
+    )
+  return describeSteps(old) === describeSteps(next) || (!isChangeable(old) && describeText(old) === describeText(next))
+}
+
+/** Identifies a query by its text, whose plan may differ in another release or after a source has gained a column. */
+function describeText({ step, target }: QueryPlan): string {
+  const text = target.statement.replace(
+    /^\s*CREATE\s+(OR\s+REPLACE\s+)?\w+\s+(IF\s+NOT\s+EXISTS\s+)?(\w+|`[^`]*`)/i,
+    '',
+  )
+  const topics = listSteps(step).flatMap((one) => (one.kind === 'source' ? one.source.topic : []))
+  return JSON.stringify([text, topics, formatColumns(target.columns)])
+}
+
+function isChangeable({ step }: QueryPlan): boolean {
+  return !listSteps(step).some((one) => hasJoinOrWindow(one) || hasSubquery(one))
+}
+
+function hasJoinOrWindow(step: Step): boolean {
+  return step.kind === 'join' || (step.kind === 'aggregate' && step.window !== undefined)
+}
+
+function hasSubquery(step: Step): boolean {
+  return step.kind === 'rank' || step.kind === 'deduplicate' || (step.kind === 'read' && step.input.kind !== 'source')
 }
 
 function isHaving(step: Step): step is StepOf<'filter'> {
@@ -112,7 +129,7 @@ function describeRetractions(last: Step): string {
 /** Describes the steps on which stored state and output keys depend. Slots are named by their source fields, which are stable. */
 function describeState(last: Step): string {
   const describe = (step: Step) => {
-    if (step.kind === 'source') return [step.source.name]
+    if (step.kind === 'source') return [step.source.originalName ?? step.source.name, step.source.topic]
     if (step.kind !== 'aggregate' && step.kind !== 'rekey') return []
     const { fields } = listSteps(step).find((one) => one.kind === 'read')!
     const bySourceField = (_key: string, value: { kind?: string; index?: number } | null) =>

@@ -5,6 +5,7 @@ import { SqlError } from '../errors.ts'
 import { bindAs } from '../expressions/bind.ts'
 import { formatName } from '../syntax/format-expression.ts'
 import { type Field, isSameType, type SqlType } from '../types/sql-type.ts'
+import { asDecimalType, isNumberType, numberRankOf } from '../types/widening.ts'
 import { isSameExpression } from './columns.ts'
 import type { Planning } from './planning.ts'
 import type { Relation } from './relation.ts'
@@ -77,7 +78,7 @@ export function projectForRecords(planned: PlannedSelect, options: RecordOptions
   }
   const values = valueItems.map(({ name, expression, bound }) => {
     const wanted = options.targetColumns?.find((column) => column.name === name)?.type
-    const isWidened = wanted !== undefined && canWiden(bound.type, wanted)
+    const isWidened = wanted !== undefined && canWiden(bound, wanted)
     return isWidened
       ? { name, type: wanted, bound: bindAs(expression, wanted, scope, planning.context.functions) }
       : { name, type: bound.type, bound }
@@ -99,14 +100,16 @@ export function projectForRecords(planned: PlannedSelect, options: RecordOptions
   }
 }
 
-function canWiden(from: SqlType, to: SqlType): boolean {
-  if (isSameType(from, to)) return false
-  if (from.kind === 'DECIMAL' && to.kind === 'DECIMAL')
-    return from.scale <= to.scale && from.precision - from.scale <= to.precision - to.scale
-  return (
-    (from.kind === 'INTEGER' && to.kind === 'BIGINT') ||
-    (to.kind === 'DOUBLE' && ['INTEGER', 'BIGINT', 'DECIMAL'].includes(from.kind))
-  )
+/** Returns whether a number converts to a wider type. A literal needs only as many digits as its value has. */
+function canWiden(bound: BoundItem['bound'], to: SqlType): boolean {
+  const { type: from } = bound
+  if (isSameType(from, to) || !isNumberType(from) || !isNumberType(to) || numberRankOf(from) > numberRankOf(to))
+    return false
+  if (to.kind !== 'DECIMAL') return true
+  const digits = bound.kind === 'literal' ? /^-?0*(\d*)(?:\.(\d*?)0*)?$/.exec(bound.text ?? '') : null
+  const { precision, scale } = asDecimalType(from)
+  const [before, after] = digits ? [digits[1]!.length, digits[2]?.length ?? 0] : [precision - scale, scale]
+  return after <= to.scale && before <= to.precision - to.scale
 }
 
 /** Returns the item that names each key column. Returns undefined if one is missing and `mayOmitKey` allows that. */

@@ -211,6 +211,8 @@ class StatementParser {
     if (type === 'SYSTEM')
       return { kind: 'alterSystem', name: tokens.string('the name of a setting'), value: this.#assignedString() }
     const name = tokens.name(`a ${type.toLowerCase()} name`)
+    if (tokens.accept('SWAP', 'WITH'))
+      return { kind: 'swapSources', type, name, otherName: tokens.name(`a ${type.toLowerCase()} name`) }
     const columns = tokens.list(() => {
       tokens.expect('ADD')
       tokens.accept('COLUMN')

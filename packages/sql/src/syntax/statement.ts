@@ -57,6 +57,7 @@ export type Statement = { readonly position: Position } & (
       readonly name: string
       readonly columns: readonly ColumnDefinition[]
     }
+  | { readonly kind: 'swapSources'; readonly type: SourceType; readonly name: string; readonly otherName: string }
   | { readonly kind: 'createType'; readonly name: string; readonly type: SqlType; readonly ifNotExists: boolean }
   | { readonly kind: 'dropType'; readonly name: string; readonly ifExists: boolean }
   // A query id of undefined means ALL.

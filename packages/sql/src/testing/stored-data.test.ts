@@ -44,9 +44,16 @@ describe.each(Array.from({ length: COMMAND_VERSION }, (_, index) => index + 1))(
   })
 })
 
+it('applies the stored form of a swap, which is the only command of version 2', () => {
+  const { catalog } = replayCommands(directoryOf(1))
+  const [a, b] = [...catalog.sources.values()].filter(({ type }) => type === 'TABLE')
+  const stored = `{"version":2,"statement":"","change":{"kind":"swapSources","names":["${a!.name}","${b!.name}"]}}`
+  expect(catalog.apply(JSON.parse(stored)).requireSource(a!.name).topic).toBe(b!.topic)
+})
+
 it('has stored commands with every kind of change, step and expression, and with every aggregate', () => {
   // biome-ignore format: The table is easier to read with several entries on a line.
-  const kinds: Record<(CatalogChange | Step | BoundExpression)['kind'], 1> = {
+  const kinds: Record<Exclude<(CatalogChange | Step | BoundExpression)['kind'], 'swapSources'>, 1> = {
     putSource: 1, putQuery: 1, dropSource: 1, putType: 1, dropType: 1, controlQueries: 1,
     source: 1, read: 1, filter: 1, project: 1, flatten: 1, rekey: 1, repartition: 1, toStream: 1, toTable: 1,
     aggregate: 1, join: 1, union: 1, deduplicate: 1, rank: 1, materialize: 1,

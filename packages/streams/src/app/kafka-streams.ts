@@ -1,5 +1,7 @@
 import { connect } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
+import { requireStore } from '../query/local-store.ts'
+import { QueryError } from '../query/query-error.ts'
 import { instanceView, Queryable } from '../query/queryable.ts'
 import type { InstanceView } from '../runtime/instance-view.ts'
 import type { StateStore } from '../state/state-store.ts'
@@ -110,6 +112,32 @@ export class KafkaStreams extends Queryable {
   stores<S extends StateStore = StateStore>(name: string): S[] {
     const current = this.#view.localStores(name).filter(({ role }) => role === 'active' || role === 'global')
     return current.map(({ store }) => store as S)
+  }
+
+  /**
+   * Resolves when all writes so far to a partition of a local store are committed, and starts that commit early. Call it
+   * right after a read, with no `await` in between. Rejects with a retriable `QueryError` if the writes are rolled back.
+   *
+   * @example
+   * ```ts
+   * import { type KafkaStreams, QueryableStoreTypes } from '@ottla/streams'
+   *
+   * declare const app: KafkaStreams
+   * const balance = app.store('balances', QueryableStoreTypes.keyValueStore(), { partition: 0 }).get('a-17')
+   * await app.whenCommitted('balances', 0)
+   * console.log(balance)
+   * ```
+   */
+  async whenCommitted(store: string, partition: number): Promise<void> {
+    requireStore(this.#view, store)
+    const local = this.#running?.pool.tasks.find(
+      ({ task, assigned }) => assigned.plan.partition === partition && task.stores.has(store),
+    )
+    if (!(await local?.commitWrites()))
+      throw new QueryError(
+        'migrated',
+        `partition ${partition} of the store ${store} was rolled back or is not on this instance`,
+      )
   }
 
   /** Stops processing, punctuation and standby updates. The instance keeps its tasks, commits, and answers queries. */

@@ -88,7 +88,7 @@ export function inferConnectColumns(schema: ConnectSchema | null, part: 'key' | 
       return sql.mapType(convert(inner.keySchema, depth + 1), convert(inner.valueSchema, depth + 1))
     }
     if (inner.type !== 'struct') return toScalarType(inner)
-    const wrapped = format.nullableRepresentation === 'WRAPPER' && depth > 0 ? findWrappedSchema(inner) : undefined
+    const wrapped = format.name === 'PROTOBUF' && depth > 0 ? findWrappedSchema(inner) : undefined
     if (wrapped !== undefined) return toScalarType(wrapped)
     const names = new Set<string>()
     const fields = (inner.fields ?? []).map((field) => {

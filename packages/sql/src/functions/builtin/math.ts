@@ -14,7 +14,7 @@ import { type Int64, subtractBigints, truncateToBigint, wrapToInteger } from '..
 import { decimalType, formatType } from '../../types/sql-type.ts'
 import { toBigintValue, type Value } from '../../types/value.ts'
 import { isNumberType } from '../../types/widening.ts'
-import { type ScalarOverload, scalar, strict } from '../definition.ts'
+import { lenient, type ScalarOverload, scalar, strict } from '../definition.ts'
 import { logarithm } from './logarithm.ts'
 
 const toRadians = (degrees: number) => degrees * (Math.PI / 180)
@@ -66,8 +66,8 @@ export const MATH_FUNCTIONS = [
   ),
   scalar(
     'GEO_DISTANCE',
-    "Returns the great-circle distance between two points, in `'km'` (the default) or `'mi'`.",
-    strict('lat1 DOUBLE, lon1 DOUBLE, lat2 DOUBLE, lon2 DOUBLE, unit STRING?', 'DOUBLE', measureDistance),
+    "Returns the great-circle distance between two points, in `'km'` or `'mi'`, which may be spelled out. A missing or null unit means kilometres.",
+    lenient('lat1 DOUBLE, lon1 DOUBLE, lat2 DOUBLE, lon2 DOUBLE, unit STRING?', 'DOUBLE', measureDistance),
   ),
   scalar(
     'ABS',
@@ -98,7 +98,15 @@ export const MATH_FUNCTIONS = [
   scalar('LEAST', 'Returns the smallest argument that is not null.', pickingExtreme('LEAST', -1)),
 ]
 
-function measureDistance(lat1: number, lon1: number, lat2: number, lon2: number, unit = 'km'): number {
+function measureDistance(
+  lat1: number | null,
+  lon1: number | null,
+  lat2: number | null,
+  lon2: number | null,
+  given?: string | null,
+): number | null {
+  if (lat1 === null || lon1 === null || lat2 === null || lon2 === null) return null
+  const unit = given ?? 'km'
   if (Math.max(Math.abs(lat1), Math.abs(lat2)) > 90 || Math.max(Math.abs(lon1), Math.abs(lon2)) > 180) {
     throw new EvaluationError('GEO_DISTANCE needs latitudes from -90 to 90 and longitudes from -180 to 180.')
   }

@@ -61,7 +61,7 @@ export class Permissions {
   }
 
   /** Throws if the topic holds the secrets of a service, whatever its name, unless the operator allows that. */
-  async requireNoSecrets(caller: SqlCaller, topic: string): Promise<void> {
+  async requireNoSecrets(caller: Pick<SqlCaller, 'client'>, topic: string): Promise<void> {
     if (!this.#allowsSecrets) rejectSecrets(topic, await findSecretTopic(caller.client, topic))
   }
 

@@ -57,6 +57,8 @@ export interface TableRead extends Pick<ReadBounds, 'keys' | 'windowStart' | 'wi
   readonly partitions: readonly number[]
   /** Whether a standby may be read. */
   readonly isStale: boolean
+  /** Whether rows are held back until their transaction has committed. */
+  readonly isCommitted?: boolean | undefined
 }
 
 /** The transport between the servers of a service. Each request carries the login of the user who caused it. */

@@ -76,7 +76,15 @@ export class PeerClient implements Peers {
 }
 
 /** Parses the request that `readTable` sends. Any user can send it, so nothing in it is trusted. */
-export function parseTableRead({ table, partitions, isStale, keys, windowStart, windowEnd }: JsonBody): TableRead {
+export function parseTableRead({
+  table,
+  partitions,
+  isStale,
+  isCommitted,
+  keys,
+  windowStart,
+  windowEnd,
+}: JsonBody): TableRead {
   try {
     const rows = keys === undefined ? undefined : fromBase64(String(keys))
     const isValid =
@@ -89,6 +97,7 @@ export function parseTableRead({ table, partitions, isStale, keys, windowStart, 
       table,
       partitions: [...new Set<number>(partitions)],
       isStale: isStale === true,
+      isCommitted: isCommitted === true,
       keys: rows as Row[] | undefined,
       windowStart: toRange(windowStart),
       windowEnd: toRange(windowEnd),

@@ -92,6 +92,7 @@ export class PullQueries {
       // A few short IN lists over the columns of a key can combine to many keys.
       budget.addToTotal(estimateSize(keys ?? bounds.keys ?? []))
       await permissions.require(caller, 'read', plan.source.topic)
+      if (isScan) await permissions.requireNoSecrets(caller, plan.source.topic)
       const evaluator = prepared.evaluator ?? new PullEvaluator(plan, environment, budget)
       const batches = isScan
         ? await this.#openTopic(prepared, caller, sink)
@@ -143,6 +144,7 @@ export class PullQueries {
     const current = this.#persistent.runners.get(plan.owner!.id)?.current
     const isPossible =
       keys.length <= AT_ONCE_MAX &&
+      !prepared.settings.get('ksql.query.pull.read.committed') &&
       settings.get('ksql.pull.queries.enable') &&
       this.runningCount < settings.get('ksql.query.pull.max.concurrent.requests') &&
       permissions.isKnownToAllow(caller, 'read', plan.source.topic)
@@ -257,8 +259,9 @@ export class PullQueries {
     const queryId = plan.owner!.id
     const { windowStart, windowEnd } = bounds
     const isStale = settings.get('ksql.query.pull.enable.standby.reads')
+    const isCommitted = settings.get('ksql.query.pull.read.committed')
     return readTable(
-      { table: queryId, keys: keys ?? bounds.keys, windowStart, windowEnd, isStale },
+      { table: queryId, keys: keys ?? bounds.keys, windowStart, windowEnd, isStale, isCommitted },
       {
         name: plan.source.name,
         sink,

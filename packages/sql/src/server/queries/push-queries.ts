@@ -257,6 +257,7 @@ export class PushQueries {
     const { permissions, settings, client, hasLogins, logger } = this.#context
     const check = () => Promise.all(sources.map(({ topic }) => permissions.require(caller, 'read', topic)))
     await check()
+    for (const { topic } of sources) await permissions.requireNoSecrets(caller, topic)
     if (!hasLogins) return
     const periodMs = Math.max(1, settings.get('ksql.authorization.cache.expiry.time.secs')) * 1000
     const checkLater = () =>

@@ -9,7 +9,7 @@ import { type QueryFailure, type QueryStatus, slowestWatermark } from '../cluste
 import type { ServiceContext } from '../service-context.ts'
 import { messageOf } from '../service-error.ts'
 import { type QueryLog, toRunEnvironment } from './processing-logs.ts'
-import { applicationIdOf, toStreamsOptions } from './query-application.ts'
+import { applicationIdOf, inputTopicsOf, toStreamsOptions } from './query-application.ts'
 
 /** A query that has run this long without a failure restarts after the shortest delay again. */
 const STABLE_AFTER_MS = 300_000
@@ -124,6 +124,10 @@ export class QueryRunner {
   }
 
   async #runOnce(): Promise<void> {
+    // The query may be older than the secrets in its topic, or than the rule against reading them.
+    for (const topic of inputTopicsOf(this.#query))
+      await this.#context.permissions.requireNoSecrets(this.#context, topic)
+    if (this.#stopping.signal.aborted) return
     const { topology, table, application } = buildQuery(this.#context, this.#query, this.log)
     const onStateChange = (state: string) => {
       if (state === 'running') this.#isFailed = false

@@ -1,4 +1,4 @@
-import type { Clock } from '@ottla/platform'
+import { type Clock, endsWithin } from '@ottla/platform'
 import { type KafkaStreams, QueryError } from '@ottla/streams'
 import type { TableReader } from '../../run/streams/table-reader.ts'
 import type { Row } from '../../types/value.ts'
@@ -13,6 +13,10 @@ export interface LocalTable {
 }
 
 const ROWS_PER_BATCH = 256
+/** Each batch of a committed read may wait for a commit. */
+const ROWS_PER_COMMIT = 4096
+/** After this time the read is routed again, because the partition may have moved. */
+const COMMIT_TIMEOUT_MS = 2500
 
 /** Throws a retriable `QueryError` while the query is not running on this server. */
 export function findLocalTable(queries: PersistentQueries, queryId: string): LocalTable {
@@ -33,16 +37,30 @@ export function findLocalTable(queries: PersistentQueries, queryId: string): Loc
  */
 export async function* readLocalRows(table: LocalTable, read: TableRead, clock: Clock): AsyncGenerator<Row[]> {
   const slice = new TimeSlice(clock)
+  const batchSize = read.isCommitted ? ROWS_PER_COMMIT : ROWS_PER_BATCH
   let rows: Row[] = []
   for (const row of readStepwise(table, read)) {
     if (row !== null) rows.push(row)
     const { isOver } = slice
-    if (!isOver && rows.length < ROWS_PER_BATCH) continue
+    if (!isOver && rows.length < batchSize) continue
+    if (read.isCommitted) await untilCommitted(table, read, clock)
     yield rows
     rows = []
     if (isOver) await slice.renew()
   }
+  // An empty result waits too, because a row may be missing only through an uncommitted delete.
+  if (read.isCommitted) await untilCommitted(table, read, clock)
   if (rows.length > 0) yield rows
+}
+
+async function untilCommitted(
+  { app, reader }: LocalTable,
+  { partitions, table }: TableRead,
+  clock: Clock,
+): Promise<void> {
+  const commits = Promise.all(partitions.map((partition) => app.whenCommitted(reader.store, partition)))
+  if (!(await endsWithin(clock, COMMIT_TIMEOUT_MS, commits)))
+    throw new QueryError('migrated', `The query ${table} has not committed its updates within ${COMMIT_TIMEOUT_MS} ms`)
 }
 
 /** Yields the rows, and null after each piece of work that may have found none. */

@@ -242,6 +242,10 @@ export const querySettings = {
     false,
     'Lets a pull query read a standby, which may lag, if the owner of a partition is not available.',
   ),
+  'ksql.query.pull.read.committed': flag(
+    false,
+    'Makes a pull query on a table wait until the updates that it has read are committed, so that no crash can take them back.',
+  ),
   'ksql.query.push.v2.enabled': flag(
     false,
     'Gives a push query without state over the result of a persistent query the id that ksqlDB gives a scalable push query. Such queries never need a group.',

@@ -194,21 +194,23 @@ export class CommandExecutor {
     const requireTopic = async (topic: string, check: typeof checkOfNew) => {
       if (!(await permissions[check](caller, 'write', topic))) await permissions.require(caller, 'read', topic, check)
     }
-    const name =
-      change.kind === 'putSource' ? change.source.name : change.kind === 'dropSource' ? change.name : undefined
-    const oldSource = name === undefined ? undefined : catalog.sources.get(name)
+    const names = changedNamesOf(change)
     const oldQueries =
       change.kind === 'controlQueries'
         ? change.ids.flatMap((id) => catalog.queries.get(id) ?? [])
-        : name === undefined
-          ? []
-          : catalog.writersOf(name)
-    if (oldSource !== undefined) await requireTopic(oldSource.topic, 'allowsOrIsMissing')
+        : names.flatMap((name) => catalog.writersOf(name))
+    for (const { topic } of names.flatMap((name) => catalog.sources.get(name) ?? []))
+      await requireTopic(topic, 'allowsOrIsMissing')
     for (const query of oldQueries) await requireQuery(query, 'allowsOrIsMissing')
     if (change.kind === 'putSource') await requireTopic(change.source.topic, checkOfNew)
     const query = queryOf(change)
     if (query !== undefined) await requireQuery(query, checkOfNew)
   }
+}
+
+function changedNamesOf(change: CatalogChange): readonly string[] {
+  if (change.kind === 'swapSources') return change.names
+  return change.kind === 'putSource' ? [change.source.name] : change.kind === 'dropSource' ? [change.name] : []
 }
 
 function queryOf(change: CatalogChange): PersistentQuery | undefined {
@@ -225,6 +227,7 @@ function toCommandId(statement: CommandStatement): string {
       return `stream/${quoteName(statement.target)}/create`
     case 'dropSource':
     case 'alterSource':
+    case 'swapSources':
       return `${statement.type.toLowerCase()}/${statement.name}/${statement.kind === 'dropSource' ? 'drop' : 'alter'}`
     case 'createType':
     case 'dropType':

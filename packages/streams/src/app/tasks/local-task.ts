@@ -64,9 +64,12 @@ export class LocalTask {
   #nextLookupMs = 0
   #start: TaskStart | undefined
   #isFollowing = false
+  #isReleased = false
   #isPreparedForQueries = false
   #checkpointedMs: number
   #hasUnsavedState = false
+  #nextCommit: Promise<boolean> | undefined
+  #settleNextCommit: ((isCommitted: boolean) => void) | undefined
 
   constructor(assigned: AssignedTask, state: TaskState | undefined, parts: ThreadParts) {
     const { topology, settings, globalStores, client } = parts.instance
@@ -158,6 +161,27 @@ export class LocalTask {
     }
   }
 
+  /** Asks for a commit if the stores may have uncommitted writes. Resolves to false if the task discards them instead. */
+  commitWrites(): Promise<boolean> {
+    if (this.#isReleased) return Promise.resolve(false)
+    // A standby or restoring task has only committed records.
+    if (this.input === undefined || !this.task.mayHaveWritten) return Promise.resolve(true)
+    this.#nextCommit ??= new Promise((resolve) => {
+      this.#settleNextCommit = resolve
+      this.task.isCommitRequested = true
+      this.#parts.wakeup.wake()
+    })
+    return this.#nextCommit
+  }
+
+  /** Reports to the callers of `commitWrites` what has become of all writes so far. */
+  settleWrites(isCommitted: boolean): void {
+    this.task.mayHaveWritten = false
+    this.#settleNextCommit?.(isCommitted)
+    this.#nextCommit = undefined
+    this.#settleNextCommit = undefined
+  }
+
   /** Starts a background checkpoint if one is due. The stores must have no uncommitted writes. */
   checkpointIfDue(): void {
     const { client, settings } = this.#parts.instance
@@ -184,6 +208,7 @@ export class LocalTask {
   }
 
   async #release(): Promise<void> {
+    this.#isReleased = true
     try {
       this.#stop()
       this.task.close()
@@ -257,6 +282,7 @@ export class LocalTask {
   }
 
   #stop(): void {
+    this.settleWrites(false)
     this.#lookup?.abort()
     this.#nextLookupMs = 0
     this.#start = undefined

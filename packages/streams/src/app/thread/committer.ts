@@ -46,7 +46,10 @@ export class Committer {
       }
       this.#sensor.record(1, client.clock.monotonicMs() - startMs)
     }
-    for (const task of tasks) task.checkpointIfDue()
+    for (const task of tasks) {
+      task.settleWrites(true)
+      task.checkpointIfDue()
+    }
     this.dueMs = client.clock.monotonicMs() + settings.commitIntervalMs
     if (this.#toPurge.size > 0 && startMs - this.#purgedMs >= settings.repartitionPurgeIntervalMs) void this.#purge()
     return true
