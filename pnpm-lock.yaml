@@ -2372,6 +2372,9 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      libsql:
+        specifier: 'catalog:'
+        version: 0.5.29
     devDependencies:
       vitest:
         specifier: 'catalog:'

@@ -10,6 +10,7 @@ import { produceWorkload } from './workload/produce.ts'
 import { quorumWorkload } from './workload/quorum.ts'
 import { shareWorkload } from './workload/share.ts'
 import { sqlWorkload } from './workload/sql.ts'
+import { sqlFuzzWorkload } from './workload/sql-fuzz.ts'
 import { sqlWindowsWorkload } from './workload/sql-windows.ts'
 import { compactionWorkload, storageRacesWorkload, storageWorkload } from './workload/storage.ts'
 import { streamsWorkload } from './workload/streams.ts'
@@ -39,4 +40,5 @@ export const workloads: readonly Workload[] = [
   streamsWorkload,
   sqlWorkload,
   sqlWindowsWorkload,
+  sqlFuzzWorkload,
 ]

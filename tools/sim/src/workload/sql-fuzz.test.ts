@@ -1,0 +1,20 @@
+import { SeededRandom } from '@ottla/platform/simulated'
+import { describe, expect, it } from 'vitest'
+import { itRunsSeeds } from './seed-tests.ts'
+import { drawCase } from './sql-fuzz/fuzz-case.ts'
+import { shrink } from './sql-fuzz/shrink.ts'
+import { runCase, sqlFuzzWorkload } from './sql-fuzz.ts'
+
+describe('sql-fuzz', () => itRunsSeeds(sqlFuzzWorkload, 1, 150))
+
+it('reports a difference from SQLite, and shrinks it to a few records', async () => {
+  const drawn = drawCase(new SeededRandom('sql-fuzz 4'))
+  const wrong = { ...drawn, query: { ...drawn.query, lite: `SELECT * FROM (${drawn.query.lite}) WHERE FALSE` } }
+  const smallest = await shrink(
+    wrong,
+    async (one) => (await Promise.allSettled([runCase(1, one)]))[0].status === 'rejected',
+  )
+  expect(smallest).toMatchObject({ faults: [], serverCount: 1, partitionCount: 1 })
+  expect(smallest.records.length).toBeLessThan(4)
+  await expect(runCase(1, smallest)).rejects.toThrow("lacks 0 of SQLite's 0 rows")
+})

@@ -1,0 +1,90 @@
+import type { SeededRandom } from '@ottla/platform/simulated'
+import { drawSqlPlan, type SqlPlan } from '../sql/sql-plan.ts'
+import { DAY_MS, declareSource, drawRecords, drawSource, type InputRecord, type Source } from './input.ts'
+import { computeInSqlite } from './oracle.ts'
+import { drawQuery } from './queries.ts'
+import { listRelations, type Relation } from './relation.ts'
+
+/** Everything that a run depends on, apart from the timing of the simulated world. */
+export interface FuzzCase extends SqlPlan {
+  readonly query: Relation
+  readonly records: readonly InputRecord[]
+  /** True if the query is replaced after the first round of input, with itself if it has no other replacement. */
+  readonly isReplaced: boolean
+  /** True if a resulting stream has a compacted topic, so that the broker rejects its rows without a key. */
+  readonly rejectsNullKeys: boolean
+}
+
+/** Joins can multiply rows. This keeps runs short, and groups below the limits of the collecting aggregates. */
+const ROWS_MAX = 300
+
+export function drawCase(random: SeededRandom): FuzzCase {
+  const plan = drawSqlPlan(random)
+  const serverCount = random.pick([1, 2, 2, 3])
+  const isExactlyOnce = random.chance(0.85)
+  return {
+    ...plan,
+    ...drawQueryWithInput(random),
+    serverCount,
+    isExactlyOnce,
+    isReplaced: random.chance(0.6),
+    rejectsNullKeys: random.chance(0.4),
+    // Without transactions, any other fault may count a record twice.
+    faults: plan.faults.map((one) => ({
+      ...one,
+      instance: one.instance % serverCount,
+      kind: isExactlyOnce ? one.kind : 'close',
+    })),
+    settings: {
+      ...plan.settings,
+      'processing.guarantee': isExactlyOnce ? 'exactly_once_v2' : 'at_least_once',
+      'auto.offset.reset': 'earliest',
+      'statestore.cache.max.bytes': random.pick([0, 2_000, 1_000_000]),
+      'num.stream.threads': random.pick([1, 1, 2]),
+      'watermark.idle.timeout.ms': 3_000,
+      'state.checkpoint.interval.ms': random.pick([0, 10_000]),
+      'ksql.query.pull.read.committed': String(random.chance(0.3)),
+    },
+  }
+}
+
+function drawQueryWithInput(random: SeededRandom): Pick<FuzzCase, 'query' | 'records'> {
+  for (;;) {
+    const keyType = random.pick(['INT', 'BIGINT', 'STRING'] as const)
+    const kinds = { S1: 'stream', S2: 'stream', T1: 'table', T2: 'table', L1: 'lookup' } as const
+    const sources = Object.entries(kinds).map(([name, kind]) => drawSource(random, name, kind, keyType))
+    const disorderMs = random.pick([0, 1_000, 5_000, DAY_MS])
+    let nameCount = 0
+    const nextName = (prefix: string) => `${prefix}${++nameCount}`
+    const query = drawQuery({ random, keyType, disorderMs, sources, nextName }, random.pick([0, 0, 1, 1, 2]))
+    const records = drawRecords(random, sourcesOf(query), disorderMs)
+    const sizes = listRelations(query).map((relation) => computeInSqlite(relation, records).length)
+    if (Math.max(...sizes) <= ROWS_MAX && (sizes.at(-1)! > 0 || random.chance(0.1))) return { query, records }
+  }
+}
+
+export function sourcesOf(query: Relation): Source[] {
+  return listRelations(query).flatMap(({ source }) => source ?? [])
+}
+
+export function toStatement({ type, name }: Relation, select: string): string {
+  return `CREATE OR REPLACE ${type} ${name} WITH (FORMAT='JSON') AS ${select};`
+}
+
+export function listStatements(query: Relation): string[] {
+  const queries = listRelations(query).filter((one) => one.hasTopic || one === query)
+  return [...sourcesOf(query).map(declareSource), ...queries.map((one) => toStatement(one, one.sql))]
+}
+
+export function formatCase(fuzzCase: FuzzCase): string {
+  const { query, records, serverCount, partitionCount, faults, rejectsNullKeys, isReplaced } = fuzzCase
+  return [
+    ...listStatements(query),
+    ...(isReplaced ? [`replaced with ${query.replacement ?? 'itself'}`] : []),
+    ...records.map(
+      ({ source, key, value, timeMs, at }) =>
+        `${source} ${key} ${JSON.stringify(value)} time ${timeMs}${at < 0 ? ' (backlog)' : ''}`,
+    ),
+    JSON.stringify({ serverCount, partitionCount, rejectsNullKeys, faults: faults.map(({ kind }) => kind) }),
+  ].join('\n')
+}
