@@ -13,6 +13,8 @@ export interface TimePaths {
   readonly writers: ReadonlyMap<string, Lineage>
   /** True if results of these nodes reach other such nodes through a repartition topic. */
   readonly isAwaited: boolean
+  /** True if a writer comes after another such node, whose results are not in time order. */
+  readonly hasTimedWriters: boolean
 }
 
 /** Returns the paths of the subtopologies that keep state by time, by their ids. */
@@ -52,7 +54,12 @@ export function findTimePaths(topology: Topology, { subtopologies, sources }: To
   return new Map(
     paths.map(({ id, own, writers }) => [
       id,
-      { own, writers, isAwaited: own.some((node) => timed.has(node.name) && upstream.has(node)) },
+      {
+        own,
+        writers,
+        hasTimedWriters: [...writers.values()].flat().some(({ name }) => timed.has(name)),
+        isAwaited: own.some((node) => timed.has(node.name) && upstream.has(node)),
+      },
     ]),
   )
 }

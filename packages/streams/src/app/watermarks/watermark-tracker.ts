@@ -53,7 +53,8 @@ export class WatermarkTracker {
       this.#addMark(topic, { ...slowestOf(feeders), offsets: partitions.map(({ endOffset }) => endOffset) }, partitions)
     }
     this.#ownTopics = new Set(sample.inputsOf(own).map(({ topic }) => topic))
-    this.#isOrdered = [...writers.values()].every((lineage) => sample.inputsOf(lineage).length === 1)
+    this.#isOrdered =
+      !this.paths.hasTimedWriters && [...writers.values()].every((lineage) => sample.inputsOf(lineage).length === 1)
   }
 
   /** Returns the watermark of a task that has processed its inputs up to these offsets. */

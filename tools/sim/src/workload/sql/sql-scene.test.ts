@@ -61,6 +61,15 @@ describe('event time', () => {
       expect(await rows('SELECT n FROM r;')).toEqual([[1], [2]])
     }))
 
+  it('does not take final results for late in a second window, with one partition', () =>
+    play(async ({ run, write, rows }) => {
+      await run(`CREATE TABLE r AS SELECT n, COUNT(*) total
+        FROM (SELECT id, SUM(n) n FROM a WINDOW TUMBLING (SIZE 10 SECONDS) GROUP BY id EMIT FINAL)
+        WINDOW TUMBLING (SIZE 1 SECOND, RETENTION 1 DAY, GRACE PERIOD 0 SECONDS) GROUP BY n;`)
+      await write('a', ['y', 1, 0], ['x', 1, 5], ['z', 1, 20])
+      expect(await rows('SELECT total FROM r;')).toEqual([[1], [1]])
+    }))
+
   const join = (within: string) =>
     `CREATE STREAM r AS SELECT a.id, b.n n FROM a LEFT JOIN b WITHIN ${within} ON a.id = b.id;`
 
