@@ -18,6 +18,7 @@ import { soak } from './soak/index.ts'
 import { killSqlServers } from './sql/kills.ts'
 import { checkLogins } from './sql/logins.ts'
 import { readStandbys } from './sql/standby.ts'
+import { checkWatermarks } from './sql/watermarks.ts'
 import { killStreams } from './streams/index.ts'
 
 interface EosOptions {
@@ -106,6 +107,15 @@ export async function main(argv: readonly string[]): Promise<number> {
       say(`${timesMs.length} lookups without the owner, in ms: ${timesMs.map(Math.round).join(' ')}`)
       await checkLogins(say)
     })
+
+  program
+    .command('sql-upgrade')
+    .description('upgrade two SQL servers in turn under a windowed query, kill one, and check the final windows')
+    .argument('<commit>', 'the release to start with')
+    .option('--kafka <version>', 'run on Apache Kafka; needs Java')
+    .action(async (commit: string, { kafka }: { kafka?: string }) =>
+      checkWatermarks(kafka === undefined ? ottla() : await apacheKafka(kafka), commit, say),
+    )
 
   program
     .command('connect')

@@ -27,15 +27,12 @@ export class SqlProcess {
   static async start(
     settings: Readonly<Record<string, string | number>>,
     nodeFlags: readonly string[] = [],
+    program: string = appPathOf('bin/ottla-sql.js'),
   ): Promise<SqlProcess> {
     await SqlProcess.build()
     const all = { listeners: 'http://127.0.0.1:0', 'ksql.connect.url': '', ...settings }
     const overrides = Object.entries(all).flatMap(([name, value]) => ['--override', `${name}=${value}`])
-    const app = new AppProcess('ottla-sql', process.execPath, [
-      ...nodeFlags,
-      appPathOf('bin/ottla-sql.js'),
-      ...overrides,
-    ])
+    const app = new AppProcess('ottla-sql', process.execPath, [...nodeFlags, program, ...overrides])
     try {
       return new SqlProcess((await app.printed(/ottla-sql on (\S+)/, READY_WITHIN_MS))[1]!, app)
     } catch (error) {

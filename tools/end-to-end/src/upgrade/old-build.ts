@@ -33,6 +33,13 @@ export async function oldStreamsBuild(revision: string, say: (line: string) => v
   return folder
 }
 
+/** Bundles the SQL server in the build of an earlier commit, and returns the path of its program. */
+export async function oldSqlBuild(revision: string, say: (line: string) => void): Promise<string> {
+  const folder = (await oldBuild(revision, say)).slice(0, -PROGRAM.length)
+  await run(folder, process.execPath, 'apps/sql-server/build.mjs')
+  return join(folder, 'apps/sql-server/bin/ottla-sql.js')
+}
+
 async function commitOf(revision: string): Promise<string> {
   const args = ['rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{commit}`]
   const { code, stdout } = await runProgram('git', args, { cwd: workspaceFolder() })
