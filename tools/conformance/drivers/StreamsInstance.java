@@ -23,7 +23,7 @@ public class StreamsInstance {
         .mapValues(count -> count.toString())
         .to("digit-counts");
     events
-        .groupByKey()
+        .groupBy((customer, id) -> customer)
         .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofMinutes(1)))
         .count(Materialized.with(Serdes.String(), Serdes.Long()))
         .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))

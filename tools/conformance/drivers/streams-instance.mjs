@@ -1,6 +1,6 @@
 // An @ottla/streams instance of the `conformance streams-mixed` application. StreamsInstance.java has the same
 // topology.
-// Arguments: bootstrap server, state directory, group protocol, endpoint.
+// Arguments: bootstrap server, state directory, group protocol, endpoint, and optionally `watermarks`.
 import { string } from '@ottla/client'
 import { JoinWindows, KafkaStreams, SessionWindows, StreamsBuilder, TimeWindows } from '@ottla/streams'
 
@@ -13,7 +13,7 @@ events
   .mapValues(String)
   .to('digit-counts')
 events
-  .groupByKey()
+  .groupBy((customer) => customer)
   .windowedBy(TimeWindows.ofSizeWithNoGrace('1m'))
   .count({ key: string() })
   .suppress({ until: 'windowCloses' })
@@ -46,7 +46,7 @@ builder
   .toStream()
   .to('order-names')
 
-const [bootstrapServers, stateDir, groupProtocol, applicationServer] = process.argv.slice(2)
+const [bootstrapServers, stateDir, groupProtocol, applicationServer, mode] = process.argv.slice(2)
 const topology = builder.build()
 console.log(`topology ${Buffer.from(topology.describe()).toString('base64')}`)
 const app = new KafkaStreams(topology, {
@@ -56,6 +56,8 @@ const app = new KafkaStreams(topology, {
   processingGuarantee: 'exactly_once_v2',
   groupProtocol,
   applicationServer,
+  // No partition becomes idle, so windows close only by the times that the other instance commits.
+  ...(mode === 'watermarks' && { taskTimeAlignment: true, watermarkIdleTimeoutMs: 3_600_000 }),
   numStandbyReplicas: groupProtocol === 'classic' ? 1 : 0,
   consumer: { sessionTimeoutMs: 15_000, heartbeatIntervalMs: 1000 },
 })

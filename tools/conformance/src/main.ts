@@ -329,6 +329,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--kafka-version <version>', "the version of Kafka's Streams library", '4.3.1')
     .addOption(new Option('--protocol <name>', 'the group protocol').choices(['classic', 'streams']).default('classic'))
     .addOption(new Option('--broker <name>', 'which broker to start').choices(['ottla', 'kafka']).default('ottla'))
+    .option('--watermarks', 'turn on task.time.alignment in the TypeScript instances')
     .description("run one Streams application on Java and TypeScript instances that take over each other's state")
     .action((options: MixedOptions) => runMixedApplication(options, (line) => process.stdout.write(`${line}\n`)))
 

@@ -40,6 +40,7 @@ export interface MixedOptions {
   readonly kafkaVersion: string
   readonly protocol: 'classic' | 'streams'
   readonly broker: 'ottla' | 'kafka'
+  readonly watermarks?: boolean
 }
 
 /** Broker settings for a streams group, which replace the instance settings that a classic group uses. */
@@ -68,6 +69,7 @@ export async function runMixedApplication(options: MixedOptions, tell: (line: st
       join(broker.folder, `state-${started.length}`),
       protocol,
       `instance-${started.length}:1`,
+      ...(options.watermarks ? ['watermarks'] : []),
     ]
     const jvm = ['-Xmx512M', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', join(jars, '*')]
     started.push(
