@@ -103,8 +103,12 @@ export class WatermarkTracker {
     const { topic, partition, processorMetadata: metadata } = feeder
     const input = this.#inputAt(feeder, feeder.committedOffset)
     const held = Math.min(...lineage.map(({ name }) => metadata.get(HELD_PREFIX + name) ?? Number.POSITIVE_INFINITY))
-    // Windows that are still open when the task has caught up with its idle sources wait for new records.
-    const isSettled = input.idleAt !== undefined && (metadata.get(WATERMARK_KEY) ?? -1) >= input.idleAt
+    // The open windows of a task on an idle source wait for its next record, and must not hold the others back. A task
+    // after a repartition topic follows its watermark instead, so later windows can wait for its results.
+    const isSettled =
+      !this.paths.writers.has(topic) &&
+      input.idleAt !== undefined &&
+      (metadata.get(WATERMARK_KEY) ?? -1) >= input.idleAt
     return isSettled || held >= input.time ? input : { time: held, heldBy: { topic, partition } }
   }
 

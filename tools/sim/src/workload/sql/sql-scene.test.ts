@@ -70,6 +70,17 @@ describe('event time', () => {
       expect(await rows('SELECT total FROM r;')).toEqual([[1], [1]])
     }))
 
+  it('keeps a second window open for the results that the first one holds while its source is idle', () =>
+    play(async ({ run, write, rows, world }) => {
+      await run(`CREATE TABLE r AS SELECT c, COUNT(*) total
+        FROM (SELECT n, COUNT(*) c FROM a WINDOW TUMBLING (SIZE 10 SECONDS) GROUP BY n EMIT FINAL)
+        WINDOW TUMBLING (SIZE 1 SECOND, RETENTION 1 DAY, GRACE PERIOD 0 SECONDS) GROUP BY c;`)
+      await write('a', ['x', 2, 0], ['x', 1, 5])
+      await world.sleep(30_000)
+      await write('a', ['x', 3, 20])
+      expect(await rows('SELECT total FROM r;')).toEqual([[1], [1]])
+    }))
+
   const join = (within: string) =>
     `CREATE STREAM r AS SELECT a.id, b.n n FROM a LEFT JOIN b WITHIN ${within} ON a.id = b.id;`
 
