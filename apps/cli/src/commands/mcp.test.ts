@@ -258,5 +258,5 @@ it('sends Connect and the SQL server each their own login', async () => {
   const { call } = await openMcp({ connect: `http://a:b@${address}`, sql: address }, { OTTLA_SQL_TOKEN: 'token' })
   await call('list_connectors')
   await call('list_sql_sources')
-  expect(logins).toEqual(['/connectors?expand=status Basic YTpi', '/ksql Bearer token'])
+  expect(logins).toEqual(['/connectors?expand=status&lag=true Basic YTpi', '/ksql Bearer token'])
 })

@@ -102,6 +102,11 @@ export interface SourceContext extends TaskContext {
   /** Returns the currently stored offset of a source partition, or null if there is none. */
   offsetOf(partition: SourcePosition): Promise<SourcePosition | null>
   /**
+   * Stores an offset at once. A task uses it before its first record, for a start position that has to survive a crash.
+   * It is absent with exactly-once support, where no record becomes visible without its offset.
+   */
+  readonly storeOffset?: ((place: PlaceOffset) => Promise<void>) | undefined
+  /**
    * Controls transactions. Present only with `transaction.boundary=connector` on a worker with exactly-once source
    * support.
    */

@@ -20,7 +20,8 @@ const offsetsBody = z.strictObject({
   offsets: z.array(z.strictObject({ partition: position, offset: position })).min(1),
 })
 
-const listQuery = z.object({ expand: z.array(z.enum(['status', 'info'])).optional() })
+const lagQuery = z.object({ lag: z.boolean().optional() })
+const listQuery = lagQuery.extend({ expand: z.array(z.enum(['status', 'info'])).optional() })
 const restartQuery = z.object({ includeTasks: z.boolean(), onlyFailed: z.boolean() }).partial()
 
 const ONE = '/connectors/{name}'
@@ -42,9 +43,14 @@ export const connectorRoutes: readonly Route[] = [
     put(request, parseBody(request, settingsBody), {}),
   ),
   route(`PATCH ${ONE}/config`, 'Change a config', changing, patch),
-  route(`GET ${ONE}/status`, 'Get connector status', { result: results.status }, status),
+  route(`GET ${ONE}/status`, 'Get connector status', { query: lagQuery, result: results.status }, status),
   route(`GET ${ONE}/tasks`, 'List tasks', { result: results.tasks }, tasks),
-  route(`GET ${ONE}/tasks/{task}/status`, 'Get task status', { result: results.taskStatus }, taskStatus),
+  route(
+    `GET ${ONE}/tasks/{task}/status`,
+    'Get task status',
+    { query: lagQuery, result: results.taskStatus },
+    taskStatus,
+  ),
   route(`POST ${ONE}/tasks/{task}/restart`, 'Restart a task', {}, (request) =>
     request.herder.restart(request.name, taskOf(request)),
   ),
@@ -72,7 +78,7 @@ function list({ herder, query }: RestRequest): unknown {
   const expand = query.getAll('expand')
   if (expand.length === 0) return names
   const entries = names.flatMap((name) => {
-    const status = expand.includes('status') ? herder.status(name) : undefined
+    const status = expand.includes('status') ? findStatus({ herder, query, name }) : undefined
     // Consoles expect a status in each entry, so omit a connector that has none yet.
     if (expand.includes('status') && status === undefined) return []
     return [[name, { status, info: expand.includes('info') ? herder.info(name) : undefined }]]
@@ -106,8 +112,13 @@ function checkName(name: string, config: GivenProperties): void {
     throw new HttpError(400, `The name in the config (${config.name}) is not that of the connector (${name})`)
 }
 
-function status({ herder, name }: RestRequest): unknown {
-  return herder.status(name) ?? notFound(`No status found for connector ${name}`)
+/** The lag is added only on request, because some clients reject fields that Kafka does not have. */
+function findStatus({ herder, query, name }: Pick<RestRequest, 'herder' | 'query' | 'name'>) {
+  return query.get('lag') === 'true' ? herder.statusWithLag(name) : herder.status(name)
+}
+
+function status({ herder, query, name }: RestRequest): unknown {
+  return findStatus({ herder, query, name }) ?? notFound(`No status found for connector ${name}`)
 }
 
 function setState(state: Parameters<Herder['setTargetState']>[1]): Route['handle'] {
@@ -120,10 +131,10 @@ function tasks({ herder, name }: RestRequest): unknown {
 }
 
 function taskStatus(request: RestRequest): unknown {
-  const { herder, name } = request
+  const { name } = request
   const task = taskOf(request)
   return (
-    herder.status(name)?.tasks.find(({ id }) => id === task) ?? notFound(`No status found for task ${name}-${task}`)
+    findStatus(request)?.tasks.find(({ id }) => id === task) ?? notFound(`No status found for task ${name}-${task}`)
   )
 }
 

@@ -5,7 +5,13 @@ const text = z.string()
 const texts = z.array(text)
 const connectorType = z.enum(['source', 'sink', 'unknown'])
 const taskId = z.object({ connector: text, task: z.int() })
-const state = z.object({ state: text, worker_id: text, version: text.nullable(), trace: text.optional() })
+const state = z.object({
+  state: text,
+  worker_id: text,
+  version: text.nullable(),
+  trace: text.optional(),
+  lag_ms: z.number().nullable().optional(),
+})
 const position = z.record(text, z.unknown()).nullable()
 
 export const names = texts

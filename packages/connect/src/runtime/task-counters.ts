@@ -1,7 +1,7 @@
 const totals = [
   ...['read', 'written', 'active', 'partitions', 'commitFailures', 'commitSkips'],
   ...['errors', 'failures', 'skipped', 'retries', 'logged', 'deadLetters', 'deadLetterFailures', 'lastErrorMs'],
-  ...['call', 'callSinceMs'],
+  ...['call', 'callSinceMs', 'caughtUpToMs'],
 ] as const
 const samples = ['batchSize', 'batchMs', 'commitMs', 'transactionSize', 'activeCount'] as const
 

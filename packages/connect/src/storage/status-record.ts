@@ -9,6 +9,8 @@ const jobStatus = z.object({
   worker_id: z.string(),
   generation: z.int(),
   version: z.string().nullable().default(null),
+  /** Only Ottla writes this field, and only for a task that is behind. */
+  lag_ms: z.number().optional(),
 })
 const topicUse = z.object({ task: z.int(), discoverTimestamp: z.number() })
 

@@ -9,6 +9,7 @@ import type { JobState } from '../storage/status-record.ts'
 import { connectorNamed, Leader, type LeaderRequests, NotLeaderError } from './leader.ts'
 import { OffsetAdmin } from './offset-admin.ts'
 import { Supervisor } from './supervisor.ts'
+import { TaskRun } from './task-run.ts'
 import { type GivenProperties, validateConnector } from './validation.ts'
 import { isExactlyOnce, type WorkerParts } from './worker-parts.ts'
 
@@ -26,6 +27,8 @@ export interface StateInfo {
   readonly worker_id: string
   readonly version: string | null
   readonly trace?: string
+  /** How far a task, or a connector's slowest task, is behind its input. It is null if that is unknown. */
+  readonly lag_ms?: number | null
 }
 
 /** The state of a connector and its tasks, as `GET /connectors/{name}/status` returns it. */
@@ -89,6 +92,26 @@ export class Herder {
   /** Returns a connector's status, or undefined until a worker has reported one. */
   status(name: string): ConnectorStatus | undefined {
     return this.#status(name, new Set())
+  }
+
+  /** Like `status`, with `lag_ms` for the connector and each task. */
+  statusWithLag(name: string): ConnectorStatus | undefined {
+    const status = this.status(name)
+    if (status === undefined) return undefined
+    const tasks = status.tasks.map((task) => {
+      const job = jobOf(name, task.id)
+      const run = this.supervisor.runs.get(job)
+      if (run instanceof TaskRun) return { ...task, lag_ms: run.lagMs }
+      // A status with this worker's ID but without a run was left by its previous process.
+      const isLive = task.worker_id !== this.parts.workerId && task.state === 'RUNNING'
+      return { ...task, lag_ms: isLive ? (this.parts.statuses.statuses.get(job)?.lag_ms ?? 0) : null }
+    })
+    const known = tasks.flatMap(({ lag_ms }) => lag_ms ?? [])
+    return {
+      ...status,
+      connector: { ...status.connector, lag_ms: known.length > 0 ? Math.max(...known) : null },
+      tasks,
+    }
   }
 
   /** Validates a connector config on any worker. Throws one ConfigError that lists all problems. */

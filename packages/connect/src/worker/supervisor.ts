@@ -173,11 +173,17 @@ export class Supervisor {
   #putStatus(job: Job, state: JobState, trace: string | null = null): void {
     const { configs, plugins, statuses, membership, workerId } = this.#parts
     const version = plugins.findConnector(configs.state.connectors.get(parseJob(job).connector))?.version ?? null
-    statuses.put(job, { state, trace, worker_id: workerId, generation: membership.generation, version })
+    const run = this.runs.get(job)
+    const lag = run instanceof TaskRun && run.publishedLagMs > 0 && { lag_ms: run.publishedLagMs }
+    statuses.put(job, { state, trace, worker_id: workerId, generation: membership.generation, version, ...lag })
   }
 
   #checkBlocked(): void {
-    for (const run of this.runs.values()) if (run instanceof TaskRun) run.checkBlocked()
+    for (const run of this.runs.values()) {
+      if (!(run instanceof TaskRun)) continue
+      run.checkBlocked()
+      run.checkLag()
+    }
     this.#blockCheck =
       this.runs.size === 0 ? undefined : this.#parts.platform.clock.setTimer(BLOCK_CHECK_MS, () => this.#checkBlocked())
   }

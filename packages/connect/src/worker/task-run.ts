@@ -12,10 +12,13 @@ import { openOffsets } from './internal-topics.ts'
 import { JobRun } from './job-run.ts'
 import { contextOf, isExactlyOnce, transactionalIdOf } from './worker-parts.ts'
 
+const LAG_PUBLISHED_MIN_MS = 10_000
+
 /** Runs a task on its assigned worker. */
 export class TaskRun extends JobRun {
   readonly taskId = parseJob(this.options.job).task
   readonly counters = new TaskCounters()
+  publishedLagMs = 0
   readonly #properties = this.options.parts.configs.state.configOf(this.options.job)!
   #handle: TaskHandle | undefined
   #offsets: ConnectorOffsets | undefined
@@ -31,6 +34,21 @@ export class TaskRun extends JobRun {
     this.#handle?.setPaused(isPaused)
     if (isPaused || this.#hasStarted) this.report(isPaused ? 'PAUSED' : 'RUNNING', this.trace)
     super.update()
+  }
+
+  /** How far the task is behind its input, or null if it has not read from it. */
+  get lagMs(): number | null {
+    const timeMs = this.counters.get('caughtUpToMs')
+    return timeMs > 0 ? Math.max(0, Math.round(this.options.parts.platform.clock.now() - timeMs)) : null
+  }
+
+  /** Publishes the lag for other workers when it has changed by a quarter, so that a healthy task writes no statuses. */
+  checkLag(): void {
+    if (this.state !== 'RUNNING' || this.stopping.signal.aborted) return
+    const lagMs = (this.lagMs ?? 0) < LAG_PUBLISHED_MIN_MS ? 0 : this.lagMs!
+    if (Math.abs(lagMs - this.publishedLagMs) <= this.publishedLagMs / 4) return
+    this.publishedLagMs = lagMs
+    this.options.onStatus()
   }
 
   /** Reports a task that stays in one call for too long, in the log and in its status trace. */

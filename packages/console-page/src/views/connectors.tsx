@@ -1,6 +1,7 @@
 import type { InputOf, ResultOf } from '@ottla/console/api'
 import { go, href, param } from '../address.ts'
 import { Code } from '../parts/code.tsx'
+import { duration } from '../parts/figures.ts'
 import { Action, Area } from '../parts/form.tsx'
 import { Heading, Loaded, Name, Section, Status } from '../parts/layout.tsx'
 import { type Column, List, listParams, Table } from '../parts/table.tsx'
@@ -8,6 +9,8 @@ import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
 import { state } from '../state.ts'
 import { CreateConnector } from './new-connector.tsx'
+
+const formatLag = (lagMs: number | null | undefined) => (typeof lagMs === 'number' ? duration(lagMs / 1000) : 'unknown')
 
 const columns: readonly Column<ResultOf<'connectors'>['rows'][number]>[] = [
   {
@@ -28,6 +31,7 @@ const columns: readonly Column<ResultOf<'connectors'>['rows'][number]>[] = [
       </>
     ),
   },
+  { title: 'Lag', look: 'number', cell: ({ lagMs }) => formatLag(lagMs) },
   { title: 'Worker', look: 'wide faint', cell: ({ worker }) => worker },
 ]
 
@@ -96,6 +100,7 @@ export function Connector() {
   const taskColumns: Column<ResultOf<'connector'>['tasks'][number]>[] = [
     { title: 'Task', cell: ({ id }) => id },
     { title: 'State', cell: (task) => <Status of={task.state} /> },
+    { title: 'Lag', look: 'number', cell: (task) => formatLag(task.lag_ms) },
     { title: 'Worker', look: 'grow', cell: (task) => task.worker_id },
     {
       title: '',

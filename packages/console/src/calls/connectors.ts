@@ -12,6 +12,8 @@ export interface ConnectState {
   readonly state: string
   readonly worker_id: string
   readonly trace?: string
+  /** Kafka's workers do not report it. */
+  readonly lag_ms?: number | null
 }
 
 interface ConnectorStatus {
@@ -56,12 +58,12 @@ function healthOf({ connector, tasks }: ConnectorStatus): string {
 
 async function listConnectors(context: CallContext) {
   const ask = await connectFor(context, 'describe-configs')
-  const all = await ask<Record<string, { status: ConnectorStatus }>>('GET', '/connectors?expand=status')
+  const all = await ask<Record<string, { status: ConnectorStatus }>>('GET', '/connectors?expand=status&lag=true')
   return Object.values(all).map(({ status }) => {
     const { name, type, connector, tasks } = status
     const failed = tasks.filter(({ state }) => state === 'FAILED').length
-    const { state, worker_id: worker } = connector
-    return { name, type, state, health: healthOf(status), worker, tasks: tasks.length, failed }
+    const { state, worker_id: worker, lag_ms: lagMs } = connector
+    return { name, type, state, health: healthOf(status), worker, tasks: tasks.length, failed, lagMs }
   })
 }
 
@@ -99,7 +101,7 @@ export const connectorReads = {
   connector: call({ name: pathName }, async (context, { name }) => {
     const ask = await connectFor(context, 'describe-configs')
     const [status, config] = await Promise.all([
-      ask<ConnectorStatus>('GET', `${pathOf(name)}/status`).catch(orUnassigned(name)),
+      ask<ConnectorStatus>('GET', `${pathOf(name)}/status?lag=true`).catch(orUnassigned(name)),
       ask<ConnectorSettings>('GET', `${pathOf(name)}/config`),
     ])
     return {

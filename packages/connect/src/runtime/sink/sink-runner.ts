@@ -15,6 +15,8 @@ import { nameOf, type SinkPartition, SinkPartitions } from './sink-partitions.ts
 
 /** An idle task gets an empty `put` this often. */
 const POLL_MS = 500
+/** The default session timeout of a worker. */
+const SESSION_MS = 10_000
 /** The bounds of the exponential backoff between `put` retries, unless the task sets its own timeout. */
 const RETRY_MIN_MS = 100
 const RETRY_MAX_MS = 10_000
@@ -67,6 +69,7 @@ export class SinkRunner {
     const defaults = { 'group.id': `connect-${spec.connectorName}`, 'auto.offset.reset': 'earliest' }
     const lease = this.#scope.lease('consumer', defaults)
     const consumer = lease.client.consumer({
+      ...this.#sessionDefaults(lease.consumer),
       ...(lease.consumer as ConsumerOptions),
       'enable.auto.commit': false,
       topics: pattern === '' ? topics.filter((topic) => topic !== '') : new JavaPattern(pattern).whole,
@@ -77,6 +80,26 @@ export class SinkRunner {
     })
     this.#scope.onClose(() => consumer.close({ timeoutMs: 0 }))
     return consumer
+  }
+
+  /**
+   * The consumer of a killed worker keeps its partitions until its session expires. With the client's default of 45
+   * seconds, the restarted task would be running long before that, without getting any records.
+   */
+  #sessionDefaults(given: Readonly<Record<string, unknown>>): ConsumerOptions {
+    const isChosen = ['session.timeout.ms', 'heartbeat.interval.ms', 'group.instance.id'].some((name) => name in given)
+    if (isChosen || /consumer/i.test(String(given['group.protocol']))) return {}
+    return { 'session.timeout.ms': Math.max(SESSION_MS, Number(this.#scope.spec.worker['session.timeout.ms']) || 0) }
+  }
+
+  /** An empty batch shows that the task has caught up only if it could have had records. */
+  #noteProgress(last: SinkRecord | undefined): void {
+    const { clock, counters, isPaused } = this.#scope
+    const { all } = this.#partitions
+    if (last !== undefined) counters.set('caughtUpToMs', last.timestamp ?? clock.now())
+    else if (!isPaused && all.length > 0 && !all.some((partition) => partition.isPaused))
+      counters.set('caughtUpToMs', clock.now())
+    else if (all.length === 0) counters.set('caughtUpToMs', 0)
   }
 
   #context(): SinkContext {
@@ -180,6 +203,7 @@ export class SinkRunner {
     this.#retry = undefined
     for (const state of this.#partitions.all) state.taken = state.read
     this.#countActive()
+    this.#noteProgress(records.at(-1))
     if (count === 0) return
     counters.add('written', count)
     counters.record('activeCount', counters.get('active'))

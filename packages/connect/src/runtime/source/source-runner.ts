@@ -26,6 +26,7 @@ export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline
   const context: SourceContext = {
     ...scope.context,
     offsetOf: (partition) => host.readOffset(partition),
+    storeOffset: spec.transactionalId === undefined ? (place) => host.storeOffsets([place]) : undefined,
     transaction: delivery.transaction,
   }
   const encode = (record: SourceRecord) => {
@@ -82,10 +83,22 @@ async function* polls(
 
 async function poll(scope: TaskScope, task: SourceTask): Promise<readonly SourceRecordInput[]> {
   try {
-    return (await scope.call('poll', () => task.poll())) ?? []
+    const polled = (await scope.call('poll', () => task.poll())) ?? []
+    scope.counters.set('caughtUpToMs', findSourceTime(polled) ?? scope.clock.now())
+    return polled
   } catch (error) {
     if (!(error instanceof RetriableError)) throw error
     scope.logger.warn({ error }, 'a poll failed; retrying')
     return []
   }
+}
+
+/** Returns when the last record of a batch arose. Debezium's change events have that time in `source.ts_ms`. */
+function findSourceTime(records: readonly SourceRecordInput[]): number | undefined {
+  for (let index = records.length - 1; index >= 0; index -= 1) {
+    const record = records[index]
+    const timeMs = (record?.value as { source?: { ts_ms?: unknown } } | null)?.source?.ts_ms ?? record?.timestamp
+    if (typeof timeMs === 'number' && timeMs > 0) return timeMs
+  }
+  return undefined
 }
