@@ -64,6 +64,7 @@ catalog:
   lz4-wasm-nodejs: 0.9.2
   markdown-it: 15.0.3
   minisearch: 7.2.0
+  mongodb: 7.10.1
   mysql2: 3.27.0
   node-forge: 1.4.5
   nx: 24.1.1
@@ -95,6 +96,7 @@ overrides:
   light-my-request: 6.6.0
   file-type: 21.3.4
   "@hono/node-server": 2.1.13
+  "@mongodb-js/zstd": 1.2.2
 
 # Hoist the development tools of tools/workspace so that every package can use them. They are not root dependencies,
 # because npm would then download them whenever it installs the CLI from the repository.

@@ -79,7 +79,8 @@ export async function bundleApp(folderUrl, bundles) {
       ...form,
       platform: 'node',
       target: 'node20.19',
-      external: Object.keys(manifest.dependencies),
+      // The MongoDB driver loads the last two only for logins that need them, if the operator has installed them.
+      external: [...Object.keys(manifest.dependencies), 'kerberos', '@aws-sdk/credential-providers'],
       alias,
       plugins: format === 'cachedScript' ? [separateS3Sdk] : [],
       define: {

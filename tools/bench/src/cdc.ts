@@ -12,7 +12,7 @@ import {
   ottlaConnect,
   ToolError,
 } from '@ottla/rig'
-import { cdcDatabases, cdcParts, type Part } from './cdc-databases.ts'
+import { type CapturedDatabase, cdcDatabases, cdcParts, type Part } from './cdc-databases.ts'
 import { type CommonOptions, inTurn } from './options.ts'
 import type { Column, Measures, Round } from './report.ts'
 
@@ -20,7 +20,7 @@ export interface CdcOptions extends CommonOptions {
   readonly database: keyof typeof cdcDatabases
   readonly rows: number
   readonly only?: readonly Part[]
-  readonly debeziumVersion: string
+  readonly debeziumVersion?: string
   /** Whether each JSON record includes its schema. */
   readonly schemas?: true
   /** A limit for the heap of each worker. */
@@ -42,6 +42,8 @@ const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
 /** The share of the rows that passes before the measurement starts, so that it leaves out start-up and compilation. */
 const WARM_UP_SHARE = 0.2
 
+type Server = Pick<DatabaseServer, 'stop'>
+
 interface Contender {
   readonly name: string
   readonly program: ConnectProgram
@@ -50,7 +52,7 @@ interface Contender {
 
 interface Stage {
   readonly options: CdcOptions
-  readonly server: DatabaseServer
+  readonly server: Server
   readonly broker: BrokerProcess
   readonly client: Client
 }
@@ -59,7 +61,7 @@ interface Stage {
 export async function benchCdc(options: CdcOptions, onRound: (round: Round) => void): Promise<void> {
   if (options.bootstrap !== undefined || (options.peer ?? 'kafka') !== 'kafka')
     throw new ToolError('cdc starts its own broker, and its only peer is kafka')
-  const database = cdcDatabases[options.database]
+  const database: CapturedDatabase<Server> = cdcDatabases[options.database]
   const contenders = await contendersOf(options)
   const server = await database.start()
   await using _server = { [Symbol.asyncDispose]: server.stop }
@@ -86,7 +88,7 @@ async function contendersOf({
   peer,
   heapMb,
   kafkaVersion,
-  debeziumVersion,
+  debeziumVersion = cdcDatabases[database].debeziumVersion,
 }: CdcOptions): Promise<Contender[]> {
   const own = ottlaConnect()
   const limit = heapMb === undefined ? [] : [`--max-old-space-size=${heapMb}`]
@@ -107,7 +109,7 @@ async function measure(
   name: string,
 ): Promise<Measures> {
   const { rows } = options
-  const database = cdcDatabases[options.database]
+  const database: CapturedDatabase<Server> = cdcDatabases[options.database]
   const topic = `${name}.${database.table}`
   succeeded(await client.admin.topics.create([{ name: topic, partitions: 1 }]))
   const own = await database.prepareRun(server, { part, name, bootstrap: broker.bootstrap })
@@ -125,10 +127,6 @@ async function measure(
   await worker.start()
   await worker.put(name, {
     ...own,
-    'database.hostname': '127.0.0.1',
-    'database.port': String(server.port),
-    'database.user': server.user,
-    'database.password': server.password,
     'topic.prefix': name,
   })
   const reach = async (wanted: number) => {

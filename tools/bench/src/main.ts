@@ -259,7 +259,10 @@ export async function main(argv: readonly string[]): Promise<number> {
     )
     .option('--rows <count>', 'rows to capture per round', Number, 1_000_000)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(cdcParts))
-    .option('--debezium-version <version>', 'the Debezium version to use as the peer', '2.7.4.Final')
+    .option(
+      '--debezium-version <version>',
+      'the Debezium version to use as the peer (default: 2.7.4.Final, or 3.6.1.Final for MongoDB)',
+    )
     .option('--schemas', 'include the schema in each JSON record')
     .option('--heap-mb <size>', 'limit the heap of each worker; Kafka defaults to 2,048', Number)
     .action((options: CdcOptions) => report(options, cdcColumns, (onRound) => benchCdc(options, onRound)))

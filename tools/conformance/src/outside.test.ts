@@ -25,6 +25,8 @@ describe.skipIf(directory === '')('recordings outside the repository (needs --ou
         '54 of 54 agree in protobuf-diffs.jsonl',
       ],
     },
+    { command: 'debezium connect/debezium --database=mongodb', last: ['427 records agree, 0 differences'] },
+    { command: 'debezium connect/debezium --only=cloud,notify,reselect', last: ['110 records agree, 0 differences'] },
     { command: 'tiered tiered', last: ['20 steps, 0 failed'] },
     ...['clean', 'killed'].map((stop) => ({
       command: `folder kafka/4.4.0/data/${stop}.tar.gz kafka/4.4.0/data/expected.jsonl`,
@@ -39,7 +41,7 @@ describe.skipIf(directory === '')('recordings outside the repository (needs --ou
     const args = [
       join(import.meta.dirname, '../bin/conformance.js'),
       name!,
-      ...paths.map((path) => join(directory, path)),
+      ...paths.map((path) => (path.startsWith('--') ? path : join(directory, path))),
     ]
     const { stdout, stderr } = await runProgram(process.execPath, args, { timeoutMs: timeout })
     expect(String(stdout).trim().split('\n').slice(-last.length), `${stdout}${stderr}`).toEqual(last)

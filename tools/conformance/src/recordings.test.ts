@@ -5,8 +5,6 @@ import { runProgram } from '@ottla/rig'
 import { describe, expect, test } from 'vitest'
 import { runBatches } from './batches.ts'
 import { replayConnect } from './connect/replay.ts'
-import { mariadb } from './debezium/mysql.ts'
-import { postgres } from './debezium/postgres.ts'
 import { replayDebezium } from './debezium/replay.ts'
 import { runGolden } from './golden.ts'
 import { findReplayTimeout, isOverloaded } from './overload.ts'
@@ -75,7 +73,7 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
 
   test("the PostgreSQL CDC connector writes Debezium's bytes in every scenario", async ({ expect, skip }) => {
     skip(findPostgres() === undefined, 'PostgreSQL is not installed')
-    const results = [...(await replayDebezium(recording('debezium'), { databases: [postgres], only: '' }))]
+    const results = [...(await replayDebezium(recording('debezium'), { database: 'postgres', only: '' }))]
     const problems = results.flatMap(([name, { notes, differences }]) =>
       [...notes, ...differences].map((line) => `${name}: ${line}`),
     )
@@ -85,7 +83,7 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
 
   test("the MySQL CDC connector writes Debezium's bytes on MariaDB", async ({ expect, skip }) => {
     skip(findMariadb() === undefined, 'MariaDB is not installed')
-    const results = [...(await replayDebezium(recording('debezium'), { databases: [mariadb], only: 'my_' })).values()]
+    const results = [...(await replayDebezium(recording('debezium'), { database: 'mariadb', only: 'my_' })).values()]
     expect(results.flatMap(({ notes, differences }) => [...notes, ...differences])).toEqual([])
     expect(results.reduce((sum, { equalCount }) => sum + equalCount, 0)).toBe(133)
   })

@@ -49,3 +49,12 @@ export function messageOf(error: unknown): string {
   if (error instanceof AggregateError) return error.errors.map(messageOf).join('; ')
   return error instanceof Error ? error.message : String(error)
 }
+
+/** The codes of PostgreSQL and MySQL for an unknown column or table. */
+const UNKNOWN_NAME = /^(42703|42P01|1054|1146)$/
+
+/** Handles the failure of a query that was built from the catalog. If DDL has outdated it, a new attempt will succeed. */
+export function retryAfterSchemaChange(error: unknown): never {
+  if (!(error instanceof SqlError && UNKNOWN_NAME.test(error.code ?? ''))) throw error
+  throw new SqlError(`a table changed during its snapshot: ${error.message}`, { kind: 'transient', code: error.code })
+}

@@ -213,7 +213,7 @@ export async function startMysql(flags: readonly string[] = []): Promise<Databas
   })
 }
 
-class ServerProcess {
+export class ServerProcess {
   readonly folder: string
   port = 0
   /** The user to run the server as when the tests run as root, because neither server runs as root. */
@@ -238,7 +238,7 @@ class ServerProcess {
     try {
       await run(file, args, this.#spawnOptions)
     } catch (error) {
-      await this.#remove()
+      await this.remove()
       throw error
     }
   }
@@ -260,9 +260,14 @@ class ServerProcess {
       password: PASSWORD,
       url: (database) => `jdbc:${scheme}://127.0.0.1:${this.port}/${database}`,
       sql,
-      crash: () => this.#end().then(() => this.#retry(() => this.#spawn())),
-      stop: () => this.#remove(),
+      crash: () => this.crash(),
+      stop: () => this.remove(),
     }
+  }
+
+  async crash(): Promise<void> {
+    await this.#end()
+    await this.#retry(() => this.#spawn())
   }
 
   get #spawnOptions() {
@@ -275,21 +280,22 @@ class ServerProcess {
         return await start()
       } catch (error) {
         if (attempt < PORT_ATTEMPTS) await delay(500 * attempt)
-        else return this.#remove().then(() => Promise.reject(error))
+        else return this.remove().then(() => Promise.reject(error))
       }
     }
   }
 
   #spawn(): Promise<void> {
     const { file, args, ready } = this.#launch
-    const child = spawn(file, args(this.port), { ...this.#spawnOptions, stdio: ['ignore', 'ignore', 'pipe'] })
+    const child = spawn(file, args(this.port), { ...this.#spawnOptions, stdio: ['ignore', 'pipe', 'pipe'] })
     this.#child = child
     let output = ''
     return new Promise((resolve, reject) => {
-      child.stderr.on('data', (chunk: Buffer) => {
-        output = (output + chunk.toString()).slice(-8192)
-        if (ready.test(output)) resolve()
-      })
+      for (const stream of [child.stdout, child.stderr])
+        stream.on('data', (chunk: Buffer) => {
+          output = output.slice(-8192) + chunk.toString()
+          if (ready.test(output)) resolve()
+        })
       child.once('error', reject)
       child.once('exit', () => reject(new Error(`${file} ended before it was ready:\n${output}`)))
     })
@@ -301,7 +307,7 @@ class ServerProcess {
     if (this.#kill()) await once(this.#child!, 'exit')
   }
 
-  async #remove(): Promise<void> {
+  async remove(): Promise<void> {
     process.off('exit', this.#kill)
     await this.#end()
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 })
@@ -320,7 +326,7 @@ async function runClient(
   return (await running).stdout.split('\n').slice(0, -1)
 }
 
-function findProgram(name: string, folders: readonly string[] = []): string | undefined {
+export function findProgram(name: string, folders: readonly string[] = []): string | undefined {
   return [...folders, ...(process.env.PATH ?? '').split(delimiter)].map((folder) => join(folder, name)).find(existsSync)
 }
 

@@ -1,3 +1,6 @@
+export type { BsonDocument } from '../mongodb/bson.ts'
+export { toDriverDocument } from '../mongodb/driver.ts'
+export { parseDocument } from '../mongodb/json-parser.ts'
 export {
   BINLOG_FLAGS,
   type DatabaseServer,
@@ -8,4 +11,6 @@ export {
   startMysql,
   startPostgres,
 } from './database-server.ts'
+export { findMongodb, type MongodbServer, startMongodb } from './mongodb-server.ts'
 export { type MysqlSession, openMysqlSession } from './mysql-session.ts'
+export { runRawCommand } from './raw-command.ts'

@@ -18,7 +18,7 @@ export function addDebeziumCommands(program: Command, fromHere: (path: string) =
     .command('debezium')
     .argument('<folder>', 'a folder with recorded scenarios, such as postgres.jsonl')
     .option('--only <scenarios>', 'only scenarios whose name contains one of these comma-separated strings')
-    .option('--database <name>', `only the scenarios of ${DATABASES.map(({ name }) => name).join(' or ')}`)
+    .option('--database <name>', `only the scenarios of ${DATABASES.map(({ name }) => name).join(', ')} or mongodb`)
     .description("compare the CDC connectors with Debezium's recorded records; needs the database servers")
     .action((folder: string, options: ReplayFlags) => replay(fromHere(folder), options))
   program
@@ -43,9 +43,8 @@ interface ReplayFlags {
 }
 
 async function replay(folder: string, { only, database }: ReplayFlags): Promise<void> {
-  const databases = DATABASES.filter(({ name }) => database === undefined || name === database)
   const total = { equal: 0, different: 0 }
-  for (const [name, result] of await replayDebezium(folder, { only, databases })) {
+  for (const [name, result] of await replayDebezium(folder, { only, database })) {
     const { equalCount, differences, notes } = result
     print(`${name}: ${equalCount} records agree, ${differences.length} differences`)
     for (const line of [...notes, ...differences.slice(0, only === undefined ? 1 : undefined)]) print(`  ${line}`)

@@ -1,26 +1,19 @@
 import type { DatabaseServer } from '@ottla/connect-databases/testing'
-import type { Scenario, TextRecord } from './records.ts'
-
-/** Replaces the records that show a fault of Debezium with the right ones. */
-export type Correction = (recorded: readonly TextRecord[]) => readonly TextRecord[]
+import type { ComparisonRules, Scenario } from './records.ts'
 
 /** The parts of a replay that depend on the database. */
-export interface ReplayedDatabase {
+export interface ReplayedDatabase extends ComparisonRules {
   /** The scenarios are in the files whose names start with this name and end in `.jsonl`. */
   readonly name: string
   /** The last part of the name of Debezium's Maven artifact, such as `postgres`. */
   readonly debeziumConnector: string
   /** The number of scenarios that can run on one server at the same time. */
   readonly parallelCount: number
-  /** The correction for each scenario that has a `doNotCopy`. */
-  readonly corrections: Readonly<Record<string, Correction>>
   /** The reason why the database's scenarios cannot run on this machine, if that is only a reason to skip them. */
   readonly skipReason?: string | undefined
   start(): Promise<DatabaseServer>
   /** Creates a scenario's database, and runs its setup. */
   open(scenario: Scenario, server: DatabaseServer, bootstrap: string): Promise<ScenarioDatabase>
-  /** Hides the values that change from run to run, beyond those that all connectors have. */
-  mask?(json: string): string
 }
 
 export interface ScenarioDatabase {

@@ -1,7 +1,6 @@
 /** The right records for the scenarios in which Debezium's connector for MySQL has a fault. */
 
-import type { Correction } from './database.ts'
-import type { TextRecord } from './records.ts'
+import type { Correction, TextRecord } from './records.ts'
 
 /** Replaces strings in the values of records. */
 function replacing(...pairs: readonly (readonly [wrong: string | RegExp, right: string])[]): Correction {
@@ -54,11 +53,14 @@ function asOneTransaction(recorded: readonly TextRecord[]): TextRecord[] {
 /** Debezium reads the year 0000 and days before October 15, 1582 differently in the snapshot and in the binlog. */
 const oldDates = replacing([/"c15":(1900|2000)\b/g, '"c15":0'], [':-12218860800000', ':-12219724800000'])
 const commaInLabel = replacing([':"x\\\\,y"', ':"x,y"'])
+const roundedFloat = replacing(['"c23":1234570.0', '"c23":1234567.9'])
 
 export const corrections: Readonly<Record<string, Correction>> = {
   my_times: replacing(['"id":102,"v":"1970-01-01T00:00:00Z"', '"id":102,"v":null']),
   my_transactions: asOneTransaction,
   ms_times: oldDates,
+  ms_numbers: roundedFloat,
+  mx_numbers: roundedFloat,
   ms_texts: commaInLabel,
   mx_texts: commaInLabel,
 }

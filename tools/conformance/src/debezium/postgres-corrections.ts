@@ -1,10 +1,9 @@
 /** The right records for each PostgreSQL scenario in which Debezium has a fault. */
-import type { Correction } from './database.ts'
-import type { TextRecord } from './records.ts'
+import type { Correction, TextRecord } from './records.ts'
 
 type Edit = readonly [wrong: string | RegExp, right: string]
 
-function replace(...edits: readonly Edit[]): Correction {
+export function replace(...edits: readonly Edit[]): Correction {
   const apply = (json: string | null) =>
     json && edits.reduce((text, [wrong, right]) => text.replaceAll(wrong, right), json)
   return (records) => records.map((record) => ({ ...record, value: apply(record.value) }))
@@ -73,5 +72,22 @@ export const postgresCorrections: Readonly<Record<string, Correction>> = {
     ['{"id":2,"n":5}', '{"id":2,"n":null}'],
   ),
   unwrap_fields: replace(['"qty":5', '"qty":null']),
+  // The unchanged array is read again, so it is the same as in the snapshot.
+  reselect_arrays: (records) => {
+    const uuids = /\["[\da-f]{8}-[^\]]*\]/g
+    return replace([uuids, records[0]!.value!.match(uuids)![0]])(records)
+  },
   toast_modes: replace(['"b":null', '"b":["gone"]']),
 }
+
+/** Removes what Debezium 3 has added to every event, because the connector writes the envelope of Debezium 2.7. */
+export const withoutAdditionsOfDebezium3: Correction = (records) =>
+  replace(
+    [/,\{"type":"string","optional":true,"field":"origin"\},\{[^}]*"origin_lsn"\}/g, ''],
+    [/,"(iodebezium)?origin":null,"(iodebezium)?origin_?lsn":null/g, ''],
+    ['postgresql.Source","version":1', 'postgresql.Source"'],
+    ['true,first,first_in_data_collection,last_in_data_collection,', 'true,'],
+  )(records).map((record) => ({
+    ...record,
+    headers: record.headers.filter(([name]) => !name.startsWith('__debezium.context.')),
+  }))

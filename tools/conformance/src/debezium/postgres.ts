@@ -1,6 +1,6 @@
 import { startPostgres } from '@ottla/connect-databases/testing'
 import type { ReplayedDatabase } from './database.ts'
-import { postgresCorrections } from './postgres-corrections.ts'
+import { postgresCorrections, withoutAdditionsOfDebezium3 } from './postgres-corrections.ts'
 import { MARKER_TABLE } from './records.ts'
 
 export const postgres: ReplayedDatabase = {
@@ -8,6 +8,7 @@ export const postgres: ReplayedDatabase = {
   debeziumConnector: 'postgres',
   parallelCount: 4,
   corrections: postgresCorrections,
+  normalize: withoutAdditionsOfDebezium3,
   start: () => startPostgres({ timezone: 'UTC', max_replication_slots: '200', max_wal_senders: '30' }),
   async open({ config, setup }, server) {
     const database = config['database.dbname']!

@@ -11,6 +11,10 @@ export interface Scenario {
   readonly records: readonly RecordedRecord[]
   /** Describes a fault of Debezium that the records show. */
   readonly doNotCopy?: string
+  /** The number of records after the start and after each group. Only the recordings of Debezium 3 have it. */
+  readonly counts?: readonly number[]
+  /** The messages with which the task failed. */
+  readonly failure?: readonly string[]
 }
 
 interface RecordedRecord {
@@ -20,8 +24,8 @@ interface RecordedRecord {
   readonly headers: readonly Header[]
 }
 
-/** An index into the scenario's schemas, and the payload as JSON. */
-type RecordedPart = readonly [schema: number, payload: string] | null
+/** An index into the scenario's schemas, and the payload as JSON. A string is the whole key or value. */
+type RecordedPart = readonly [schema: number, payload: string] | string | null
 type Header = readonly [name: string, value: string | null]
 
 export interface TextRecord {
@@ -39,13 +43,33 @@ export interface Comparison {
   readonly notes: readonly string[]
 }
 
+export interface Outcome {
+  readonly scenario: Scenario
+  readonly records: readonly TextRecord[]
+  /** The reason why the connector was rejected or failed. */
+  readonly failure: string | undefined
+}
+
+/** Replaces the records that show a fault of Debezium with the right ones. */
+export type Correction = (recorded: readonly TextRecord[]) => readonly TextRecord[]
+
+export interface ComparisonRules {
+  /** The correction for each scenario that has a `doNotCopy`. */
+  readonly corrections: Readonly<Record<string, Correction>>
+  /** Removes the intended differences from the records of both sides. */
+  readonly normalize?: Correction
+  /** Hides the values that change from run to run, beyond those that all connectors have. */
+  mask?(json: string): string
+}
+
 type Mask = (json: string) => string
 
 /** The table that gets a row after each group of statements, to show that the connector has caught up. */
 export const MARKER_TABLE = 'zz_mark'
 
-export function recordedRecords({ schemas, records }: Scenario): TextRecord[] {
-  const toJson = (part: RecordedPart) => part && `{"schema":${schemas[part[0]]},"payload":${part[1]}}`
+function recordedRecords({ schemas, records }: Scenario): TextRecord[] {
+  const toJson = (part: RecordedPart) =>
+    typeof part === 'string' ? part : part && `{"schema":${schemas[part[0]]},"payload":${part[1]}}`
   return records.map((record) => ({ ...record, key: toJson(record.key), value: toJson(record.value) }))
 }
 
@@ -64,8 +88,31 @@ export function withRecords(scenario: Scenario, records: readonly TextRecord[]):
   return { ...scenario, records: recorded, schemas }
 }
 
+/** Compares what a connector did with a scenario's recording, after correcting the faults of Debezium. */
+export function judge({ scenario, records, failure }: Outcome, rules: ComparisonRules): Comparison {
+  const { normalize = (all) => all } = rules
+  const correct = scenario.doNotCopy === undefined ? undefined : rules.corrections[scenario.name]
+  const recorded = recordedRecords(scenario)
+  const { differences, equalCount } = compareRecords(
+    normalize(records),
+    normalize(correct?.(recorded) ?? recorded),
+    rules.mask,
+  )
+  const isExplained = differences.length > 0 && scenario.doNotCopy !== undefined && correct === undefined
+  const notes = [
+    scenario.failure === undefined && failure,
+    isExplained && `Debezium has a fault here, which is not copied: ${scenario.doNotCopy}`,
+  ]
+  const missed = scenario.failure !== undefined && failure === undefined ? ["the task runs, but Debezium's failed"] : []
+  return {
+    equalCount,
+    differences: [...differences, ...missed],
+    notes: notes.filter((note) => typeof note === 'string'),
+  }
+}
+
 /** Compares the records of each topic in order, byte for byte apart from the values that change from run to run. */
-export function compareRecords(
+function compareRecords(
   ours: readonly TextRecord[],
   recorded: readonly TextRecord[],
   maskMore: Mask = (json) => json,
@@ -94,7 +141,10 @@ function comparedRecords(records: readonly TextRecord[], topic: string): TextRec
 
 function comparable(records: readonly TextRecord[], topic: string, maskMore: Mask): string[] {
   return comparedRecords(records, topic).map(({ key, value, headers }) => {
-    const maskedHeaders = headers.map(([name, text]) => [name, /(lsn|ts_ms|txId)$/.test(name) ? '<varies>' : text])
+    const maskedHeaders = headers.map(([name, text]) => [
+      name,
+      /(lsn|ts_ms|txId|runId)$/.test(name) ? '<varies>' : text,
+    ])
     return maskMore(`key ${mask(key)} value ${mask(value)} headers ${JSON.stringify(maskedHeaders)}`)
   })
 }
@@ -106,13 +156,31 @@ function withoutMarkerTransactions(records: readonly TextRecord[]): TextRecord[]
 }
 
 function mask(json: string | null): string | undefined {
-  return json
+  return (json?.includes('common.Notification') ? maskNotification(json) : json)
     ?.replace(/"(\w*ts_[mun]s|\w*txId|\w*lsn|__at)":\d+/g, '"$1":<varies>')
     .replace(/"sequence":"(?:[^"\\]|\\.)*"/g, '"sequence":<varies>')
     .replace(/(?<="source":\{"version":)"[^"]*"/, '<varies>')
+    .replace(
+      /"(time|iodebezium(?:version|ts[mun]s|sequence|txId|txid|lsn))":"(?:[^"\\]|\\.)*"(?=.*"data":)/g,
+      '"$1":<varies>',
+    )
+    .replace(/;lsn:\d+;txId:\d+;sequence:\[.*?\]/, ';<varies>')
     .replace(/"id":"\d+:\d+"/g, '"id":<varies>')
-    .replace(/[\da-f-]{36}(?=-(open|close)")/g, '<varies>')
+    .replace(/[\da-f-]{36}(?=-(open|close)\\?")/g, '<varies>')
     .replace(/(?<=WindowTimestamp\\": \\")[^\\]+/g, '<varies>')
+}
+
+/** Debezium lists tables in an accidental order, and sometimes lists the signal table, which it does not read. */
+function maskNotification(json: string): string {
+  return json
+    .replace(/"id":"[\da-f-]{36}"|"timestamp":\d+/g, '<varies>')
+    .replace(/(?<="data_collections":")[^"]*/, (names) =>
+      names
+        .split(',')
+        .filter((name) => !name.endsWith('.signals'))
+        .sort()
+        .join(),
+    )
 }
 
 function describeDifference(actual: string | undefined, expected: string | undefined): string {

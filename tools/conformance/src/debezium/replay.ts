@@ -2,9 +2,10 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { readLines } from '../connect/recording.ts'
 import type { ReplayedDatabase } from './database.ts'
+import { replayMongodb } from './mongodb.ts'
 import { mariadb, mysql } from './mysql.ts'
 import { postgres } from './postgres.ts'
-import { type Comparison, compareRecords, recordedRecords, type Scenario } from './records.ts'
+import { type Comparison, judge, type Scenario } from './records.ts'
 import { runScenarios } from './run-scenarios.ts'
 
 export const DATABASES: readonly ReplayedDatabase[] = [postgres, mariadb, mysql]
@@ -12,40 +13,39 @@ export const DATABASES: readonly ReplayedDatabase[] = [postgres, mariadb, mysql]
 export interface ReplayOptions {
   /** Selects the scenarios whose names contain one of these comma-separated strings. */
   readonly only?: string | undefined
-  readonly databases?: readonly ReplayedDatabase[]
+  readonly database?: string | undefined
 }
 
 /** Runs the recorded scenarios with a real database, broker and worker. Returns the results by scenario. */
 export async function replayDebezium(
   folder: string,
-  { only = '', databases = DATABASES }: ReplayOptions = {},
+  { only = '', database: chosen }: ReplayOptions = {},
 ): Promise<Map<string, Comparison>> {
-  const results = new Map<string, Comparison>()
-  for (const database of databases) {
-    const scenarios = readdirSync(folder)
-      .filter((file) => file.startsWith(database.name) && file.endsWith('.jsonl'))
-      .flatMap((file) => readLines<Scenario>(join(folder, file)))
+  const filesOf = (name: string) =>
+    readdirSync(folder)
+      .filter((file) => file.startsWith(name) && file.endsWith('.jsonl'))
+      .map((file) => join(folder, file))
+  const isWanted = (name: string) => only.split(',').some((part) => name.includes(part))
+  const results = await replayMongodb((chosen ?? 'mongodb') === 'mongodb' ? filesOf('mongodb') : [], isWanted)
+  for (const database of DATABASES.filter(({ name }) => name === (chosen ?? name))) {
+    const scenarios = filesOf(database.name)
+      .flatMap((file) => readLines<Scenario>(file))
       .map(withDefaultsOfItsRelease)
-      .filter(({ name }) => only.split(',').some((part) => name.includes(part)))
+      .filter(({ name }) => isWanted(name))
     if (scenarios.length === 0) continue
     if (database.skipReason !== undefined) {
       process.stderr.write(`skipped the scenarios of ${database.name}: ${database.skipReason}\n`)
       continue
     }
-    for (const { scenario, records, failure } of await runScenarios(database, scenarios)) {
-      const correct = scenario.doNotCopy === undefined ? undefined : database.corrections[scenario.name]
-      const recorded = recordedRecords(scenario)
-      const { differences, ...counts } = compareRecords(records, correct?.(recorded) ?? recorded, database.mask)
-      const isExplained = differences.length > 0 && scenario.doNotCopy !== undefined && correct === undefined
-      const notes = [failure, isExplained && `Debezium has a fault here, which is not copied: ${scenario.doNotCopy}`]
-      results.set(scenario.name, { ...counts, differences, notes: notes.filter((note) => typeof note === 'string') })
-    }
+    for (const outcome of await runScenarios(database, scenarios))
+      results.set(outcome.scenario.name, judge(outcome, database))
   }
   return results
 }
 
 /** ExtractNewRecordState drops deletes by default in Debezium 2.7, but not in Debezium 3 or in Ottla. */
 function withDefaultsOfItsRelease(scenario: Scenario): Scenario {
+  if (scenario.counts !== undefined) return scenario
   const config = { ...scenario.config }
   for (const [name, value] of Object.entries(scenario.config)) {
     if (value !== 'io.debezium.transforms.ExtractNewRecordState') continue

@@ -2,18 +2,11 @@ import { type Client, connect } from '@ottla/client'
 import type { DatabaseServer } from '@ottla/connect-databases/testing'
 import { BrokerProcess, ConnectProcess, type ConnectProgram, ottla, ottlaConnect, type TaskState } from '@ottla/rig'
 import type { ReplayedDatabase, ScenarioDatabase } from './database.ts'
-import { MARKER_TABLE, type Scenario, type TextRecord } from './records.ts'
+import { MARKER_TABLE, type Outcome, type Scenario, type TextRecord } from './records.ts'
 
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
 /** How long to wait for more records if it is not known how many will come, or if some are missing. */
 const QUIET_MS = 4000
-
-export interface Outcome {
-  readonly scenario: Scenario
-  readonly records: readonly TextRecord[]
-  /** The reason why the connector was rejected or failed. */
-  readonly failure: string | undefined
-}
 
 export interface WorkerChoice {
   readonly program: ConnectProgram
@@ -93,7 +86,9 @@ async function capture(scenario: Scenario, database: ScenarioDatabase, rig: Rig)
   const isMarker = (topic: string) => isOwn(topic) && topic.endsWith(MARKER_TABLE)
   const followsLog = config['snapshot.mode'] !== 'initial_only'
   if (followsLog) await untilOrFailed('the start of streaming', database.isCapturing)
-  for (const [index, statements] of followsLog ? [[], ...steps].entries() : []) {
+  // The recordings of Debezium 3 have no marker before their first group.
+  const groups = scenario.counts === undefined ? [[], ...steps] : steps
+  for (const [index, statements] of followsLog ? groups.entries() : []) {
     if (failure !== undefined) break
     await database.run([...statements, `INSERT INTO ${MARKER_TABLE} VALUES (${database.markerCount + index})`])
     const isRead = async () => (await readTopics(client, isMarker)).length > database.markerCount + index

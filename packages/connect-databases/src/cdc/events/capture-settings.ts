@@ -23,7 +23,8 @@ export function patternSetting() {
     .default('')
 }
 
-export const captureSettings = {
+/** The settings that the connector for MongoDB has too. */
+export const commonSettings = {
   'topic.prefix': topicPart.describe(
     "The prefix of each table's topic name. It also identifies the connector's stored offset.",
   ),
@@ -56,33 +57,8 @@ export const captureSettings = {
   'topic.transaction': topicPart
     .default('transaction')
     .describe('The suffix that is added after topic.prefix to name the transaction topic.'),
-  'table.include.list': patterns().describe('Regular expressions for the tables to capture, as schema.table.'),
-  'table.exclude.list': patterns().describe('Regular expressions for the tables to exclude.'),
-  'column.include.list': patterns().describe(
-    'Regular expressions for the columns to include in record values, as schema.table.column.',
-  ),
-  'column.exclude.list': patterns().describe('Regular expressions for the columns to exclude from record values.'),
-  'column.propagate.source.type': patterns().describe(
-    'Regular expressions for the columns whose SQL type, length and scale become parameters of their schema.',
-  ),
-  'datatype.propagate.source.type': patterns().describe(
-    'Like column.propagate.source.type, but it selects columns by type, as schema.table.type.',
-  ),
-  'include.schema.comments': z
-    .boolean()
-    .default(false)
-    .describe("Whether a column's comment becomes the documentation of its field."),
-  'message.key.columns': z
-    .string()
-    .default('')
-    .describe(
-      'Columns to use as the record key instead of the primary key, as schema.table:column,column;schema.table:column.',
-    ),
   'snapshot.include.collection.list': patterns().describe(
     'Regular expressions for the tables to include in the snapshot. Empty means all captured tables.',
-  ),
-  'snapshot.select.statement.overrides': list().describe(
-    'The tables whose snapshot uses the query in snapshot.select.statement.overrides.SCHEMA.TABLE.',
   ),
   'snapshot.fetch.size': z.int32().min(0).default(2000).describe('The number of snapshot rows to fetch at a time.'),
   'snapshot.delay.ms': z.int().min(0).default(0).describe('How long to wait before the initial snapshot.'),
@@ -94,32 +70,12 @@ export const captureSettings = {
       'it can list c, u, d and t, or be none',
     )
     .describe('The operations to skip: c (create), u (update), d (delete) and t (truncate).'),
-  'skip.messages.without.change': z
-    .boolean()
-    .default(false)
-    .describe('Whether to skip an update that changes no included column. The log has to contain the whole old row.'),
   'provide.transaction.metadata': z
     .boolean()
     .default(false)
     .describe("Whether to write a record at each transaction's begin and end, and to number the changes between them."),
-  'decimal.handling.mode': choice(['precise', 'double', 'string'], 'precise').describe(
-    'How exact numbers are represented.',
-  ),
-  'binary.handling.mode': choice(['bytes', 'base64', 'base64-url-safe', 'hex'], 'bytes').describe(
-    'How binary columns are represented.',
-  ),
-  'unavailable.value.placeholder': z
-    .string()
-    .default(DEFAULT_PLACEHOLDER)
-    .describe('The placeholder for a large value that an update did not change, and that the log therefore omits.'),
   'schema.name.adjustment.mode': choice(['none', 'avro', 'avro_unicode'], 'none').describe(
     'How to replace characters that Avro does not allow in the name of a schema: with _ (avro) or _uXXXX (avro_unicode).',
-  ),
-  'field.name.adjustment.mode': choice(['none', 'avro', 'avro_unicode'], 'none').describe(
-    'How to replace characters that Avro does not allow in a field name: with _ (avro) or _uXXXX (avro_unicode).',
-  ),
-  'event.converting.failure.handling.mode': choice(['fail', 'warn', 'skip'], 'warn').describe(
-    'How to handle a value that its field cannot represent. With warn and skip, the field is null.',
   ),
   'event.processing.failure.handling.mode': choice(['fail', 'warn', 'skip', 'ignore'], 'fail').describe(
     'How to handle a change that cannot be converted. With any mode but fail, the whole change is skipped.',
@@ -129,7 +85,6 @@ export const captureSettings = {
     .min(0)
     .default(0)
     .describe('How often to write a heartbeat record. 0 means never.'),
-  'heartbeat.action.query': z.string().default('').describe('SQL to run with each heartbeat.'),
   'signal.data.collection': z.string().default('').describe('The signal table, as schema.table.'),
   'signal.enabled.channels': list(['source'])
     .refine(
@@ -166,6 +121,66 @@ export const captureSettings = {
     .min(0)
     .default(10_000)
     .describe('The delay before each reconnection attempt.'),
+  'notification.enabled.channels': list().describe(
+    'Where the progress of snapshots is reported: in a topic (sink) or in the log. Any other channel is reported and ignored.',
+  ),
+  'notification.sink.topic.name': z.string().default('').describe('The topic for notifications.'),
+}
+
+export type CommonSettings = SettingsOf<typeof commonSettings>
+
+export const captureSettings = {
+  ...commonSettings,
+  'table.include.list': patterns().describe('Regular expressions for the tables to capture, as schema.table.'),
+  'table.exclude.list': patterns().describe('Regular expressions for the tables to exclude.'),
+  'column.include.list': patterns().describe(
+    'Regular expressions for the columns to include in record values, as schema.table.column.',
+  ),
+  'column.exclude.list': patterns().describe('Regular expressions for the columns to exclude from record values.'),
+  'column.propagate.source.type': patterns().describe(
+    'Regular expressions for the columns whose SQL type, length and scale become parameters of their schema.',
+  ),
+  'datatype.propagate.source.type': patterns().describe(
+    'Like column.propagate.source.type, but it selects columns by type, as schema.table.type.',
+  ),
+  'include.schema.comments': z
+    .boolean()
+    .default(false)
+    .describe("Whether a column's comment becomes the documentation of its field."),
+  'message.key.columns': z
+    .string()
+    .default('')
+    .describe(
+      'Columns to use as the record key instead of the primary key, as schema.table:column,column;schema.table:column.',
+    ),
+  'snapshot.select.statement.overrides': list().describe(
+    'The tables whose snapshot uses the query in snapshot.select.statement.overrides.SCHEMA.TABLE.',
+  ),
+  'skip.messages.without.change': z
+    .boolean()
+    .default(false)
+    .describe('Whether to skip an update that changes no included column. The log has to contain the whole old row.'),
+  'decimal.handling.mode': choice(['precise', 'double', 'string'], 'precise').describe(
+    'How exact numbers are represented.',
+  ),
+  'binary.handling.mode': choice(['bytes', 'base64', 'base64-url-safe', 'hex'], 'bytes').describe(
+    'How binary columns are represented.',
+  ),
+  'unavailable.value.placeholder': z
+    .string()
+    .default(DEFAULT_PLACEHOLDER)
+    .describe('The placeholder for a large value that an update did not change, and that the log therefore omits.'),
+  'field.name.adjustment.mode': choice(['none', 'avro', 'avro_unicode'], 'none').describe(
+    'How to replace characters that Avro does not allow in a field name: with _ (avro) or _uXXXX (avro_unicode).',
+  ),
+  'event.converting.failure.handling.mode': choice(['fail', 'warn', 'skip'], 'warn').describe(
+    'How to handle a value that its field cannot represent. With warn and skip, the field is null.',
+  ),
+  'heartbeat.action.query': z.string().default('').describe('SQL to run with each heartbeat.'),
+  'read.only': z
+    .boolean()
+    .default(false)
+    .describe('Whether incremental snapshots use log positions instead of writing markers to the signal table.'),
 }
 
 export type CaptureSettings = SettingsOf<typeof captureSettings>
@@ -183,8 +198,6 @@ export const otherCaptureSettings: Original['settings'] = {
   'signal.consumer.*': supported('Client settings for reading the signal topic.'),
   'signal.kafka.poll.timeout.ms': noEffect('The signal topic is read to its end at each interval.'),
   'signal.kafka.consumer.offset.commit.enabled': noEffect('The position in the signal topic is always stored.'),
-  'notification.enabled.channels': fixed('log', 'The progress of snapshots is logged.'),
-  'notification.sink.topic.name': unsupported('The progress of snapshots is logged.'),
   converters: unsupported(NO_JAVA),
   'transaction.metadata.factory': fixed('io.debezium.pipeline.txmetadata.DefaultTransactionMetadataFactory', NO_JAVA),
   'snapshot.query.mode': fixed('select_all', 'Use snapshot.select.statement.overrides.'),
@@ -221,17 +234,35 @@ export function captureProblems(
   properties: Properties,
   parts: readonly string[] = [],
 ): SettingProblems {
-  const problems: Record<string, string> = columnRuleProblems(properties)
-  for (const part of [...parts, 'table', 'column']) {
-    const [include, exclude] = [`${part}.include.list`, `${part}.exclude.list`]
-    if (properties[include]?.trim() && properties[exclude]?.trim())
-      problems[exclude] = `${include} and ${exclude} cannot both be set`
+  const problems: Record<string, string> = {
+    ...columnRuleProblems(properties),
+    ...commonProblems(settings, properties, [...parts, 'table', 'column']),
   }
   if (parseKeyRules(settings['message.key.columns']) === undefined) {
     problems['message.key.columns'] =
       'message.key.columns has to have the form schema.table:column,column;schema.table:column'
   }
-  const require = (name: keyof CaptureSettings, reason: string) => {
+  if (![0, 2].includes(splitList(settings['signal.data.collection'], '.').length))
+    problems['signal.data.collection'] = 'signal.data.collection has to have the form schema.table'
+  for (const table of settings['snapshot.select.statement.overrides']) {
+    const name = `snapshot.select.statement.overrides.${table}`
+    if (!properties[name]?.trim()) problems['snapshot.select.statement.overrides'] = `${name} is required`
+  }
+  return problems
+}
+
+export function commonProblems(
+  settings: CommonSettings,
+  properties: Properties,
+  parts: readonly string[],
+): Record<string, string> {
+  const problems: Record<string, string> = {}
+  for (const part of parts) {
+    const [include, exclude] = [`${part}.include.list`, `${part}.exclude.list`]
+    if (properties[include]?.trim() && properties[exclude]?.trim())
+      problems[exclude] = `${include} and ${exclude} cannot both be set`
+  }
+  const require = (name: keyof CommonSettings, reason: string) => {
     if (settings[name] === '') problems[name] = `${name} is required ${reason}`
   }
   if (settings['topic.naming.strategy'].includes('Regex')) {
@@ -241,11 +272,7 @@ export function captureProblems(
   if (settings['topic.key.field.regex'] !== '') require('topic.key.field.replacement', 'with topic.key.field.regex')
   if (settings['signal.enabled.channels'].includes('kafka'))
     require('signal.kafka.bootstrap.servers', 'by the kafka signal channel')
-  if (![0, 2].includes(splitList(settings['signal.data.collection'], '.').length))
-    problems['signal.data.collection'] = 'signal.data.collection has to have the form schema.table'
-  for (const table of settings['snapshot.select.statement.overrides']) {
-    const name = `snapshot.select.statement.overrides.${table}`
-    if (!properties[name]?.trim()) problems['snapshot.select.statement.overrides'] = `${name} is required`
-  }
+  if (settings['notification.enabled.channels'].includes('sink'))
+    require('notification.sink.topic.name', 'by the sink notification channel')
   return problems
 }

@@ -8,10 +8,11 @@ import {
   type SourceRecordInput,
 } from '@ottla/connect'
 import type { RowValue } from '../../sql/row-struct.ts'
-import type { CaptureSettings } from './capture-settings.ts'
+import type { CaptureSettings, CommonSettings } from './capture-settings.ts'
 import type { CapturedTable } from './captured-table.ts'
 import { heartbeatKeySchema, heartbeatSchema, transactionKeySchema, transactionSchema } from './envelope.ts'
 import { inHashMapOrder } from './hash-map-order.ts'
+import { Notifications } from './notifications.ts'
 import type { Row } from './struct-reader.ts'
 
 /** A source record. The connector sets its offset. */
@@ -38,6 +39,8 @@ interface Content {
   readonly after: RowValue | null
 }
 
+type EventSettings = CommonSettings & Partial<CaptureSettings>
+
 const NO_HEADERS: readonly ConnectHeader[] = []
 
 /** Completes the new row of an update. The log may have an unchanged large value only in the old row. */
@@ -49,7 +52,8 @@ export function withOldCells<Cell>(after: Row<Cell>, before: Row<Cell> | undefin
 /** Builds records in Debezium's format from snapshot rows and changes. */
 export class ChangeEvents {
   readonly partition: SourcePosition
-  readonly #settings: CaptureSettings
+  readonly notifications: Notifications
+  readonly #settings: EventSettings
   readonly #context: ConnectorContext
   readonly #skipped: ReadonlySet<string>
   /** The number of events in the open transaction, in total and for each table. */
@@ -57,8 +61,9 @@ export class ChangeEvents {
   #now = { ms: 0, ns: 0n }
   #heartbeatAtMs = 0
 
-  constructor(settings: CaptureSettings, context: ConnectorContext) {
-    this.partition = { server: settings['topic.prefix'] }
+  constructor(settings: EventSettings, context: ConnectorContext, partitionKey = 'server') {
+    this.partition = { [partitionKey]: settings['topic.prefix'] }
+    this.notifications = new Notifications(settings, context)
     this.#settings = settings
     this.#context = context
     this.#skipped = new Set(settings['skipped.operations'])
@@ -179,7 +184,7 @@ export class ChangeEvents {
   ): ChangeEvent {
     const nowMs = this.#context.platform.clock.now()
     if (nowMs !== this.#now.ms) this.#now = { ms: nowMs, ns: BigInt(nowMs) * 1_000_000n }
-    const transaction = transactionId === undefined ? null : this.#count(table.name, transactionId)
+    const transaction = transactionId === undefined ? null : this.count(table.name, transactionId)
     return {
       topic: table.topic,
       keySchema: key === null ? null : table.key.schema,
@@ -192,7 +197,8 @@ export class ChangeEvents {
     }
   }
 
-  #count(table: string, id: string): RowValue | null {
+  /** Counts an event of the open transaction, and returns its `transaction` field. */
+  count(table: string, id: string): RowValue | null {
     const transaction = this.#transaction
     if (transaction === undefined) return null
     const order = (transaction.byTable.get(table) ?? 0) + 1
@@ -202,7 +208,11 @@ export class ChangeEvents {
 
   #failed<Cell>(table: CapturedTable<Cell>, row: Row<Cell>, cause: unknown): ChangeEvent[] {
     if (!(cause instanceof DataError)) throw cause
-    const error = new DataError(`${table.describe(row)} cannot be read: ${cause.message}`)
+    return this.skipOrFail(new DataError(`${table.describe(row)} cannot be read: ${cause.message}`))
+  }
+
+  /** Applies `event.processing.failure.handling.mode` to a change that cannot be converted. */
+  skipOrFail(error: DataError): ChangeEvent[] {
     const mode = this.#settings['event.processing.failure.handling.mode']
     if (mode === 'fail') throw error
     this.#context.logger[mode === 'warn' ? 'warn' : 'debug']({ error }, 'skipped a change')

@@ -40,7 +40,7 @@ export function sourceSchemaOf(
   )
 }
 
-const transaction = schemas.struct(
+export const transactionBlockSchema = schemas.struct(
   { id: schemas.string(), total_order: schemas.int64(), data_collection_order: schemas.int64() },
   { optional: true, name: 'event.block', version: 1 },
 )
@@ -48,7 +48,16 @@ const transaction = schemas.struct(
 export function envelopeSchema(name: string, row: ConnectSchema, source: ConnectSchema): ConnectSchema {
   const time = schemas.int64(optional)
   return schemas.struct(
-    { before: row, after: row, source, transaction, op: schemas.string(), ts_ms: time, ts_us: time, ts_ns: time },
+    {
+      before: row,
+      after: row,
+      source,
+      transaction: transactionBlockSchema,
+      op: schemas.string(),
+      ts_ms: time,
+      ts_us: time,
+      ts_ns: time,
+    },
     { name, version: 2 },
   )
 }

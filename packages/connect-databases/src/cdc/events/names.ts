@@ -1,6 +1,6 @@
 /** Debezium's rules for the names of topics, schemas and fields. */
 import { JavaPattern } from '@ottla/java-compat/regex'
-import type { CaptureSettings } from './capture-settings.ts'
+import type { CommonSettings } from './capture-settings.ts'
 import type { TableId } from './table-selection.ts'
 
 export type AdjustmentMode = 'none' | 'avro' | 'avro_unicode'
@@ -17,7 +17,7 @@ export interface TableTopic {
  * Names a table's topic. The Schema strategies include only a schema in the name, and the Default strategies only a
  * database, so the result depends on which of the two `table.schema` is.
  */
-export function nameTopic(settings: CaptureSettings, table: TableId, namespace: 'schema' | 'database'): TableTopic {
+export function nameTopic(settings: CommonSettings, table: TableId, namespace: 'schema' | 'database'): TableTopic {
   const strategy = settings['topic.naming.strategy'].replace('io.debezium.schema.', '')
   const hasNamespace = strategy === '' || strategy.startsWith('Schema') === (namespace === 'schema')
   const original = [settings['topic.prefix'], ...(hasNamespace ? [table.schema] : []), table.name].join(

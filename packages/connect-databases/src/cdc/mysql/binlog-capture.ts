@@ -1,4 +1,4 @@
-import { type ConnectorContext, type SourcePosition, schemas } from '@ottla/connect'
+import { type SourceContext, type SourcePosition, schemas } from '@ottla/connect'
 import type { RowValue } from '../../sql/row-struct.ts'
 import { nameFilter } from '../../sql/settings.ts'
 import { DEBEZIUM_VERSION } from '../events/capture-settings.ts'
@@ -46,7 +46,7 @@ const optional = { optional: true }
 /** Selects the captured tables, and builds the parts of records that the snapshot and the binlog share. */
 export class BinlogCapture implements Capture {
   readonly settings: BinlogSettings
-  readonly context: ConnectorContext
+  readonly context: SourceContext
   readonly connector: ConnectorName
   readonly namespace = 'database'
   readonly sourceSchema
@@ -58,7 +58,7 @@ export class BinlogCapture implements Capture {
   readonly #tables = new WeakMap<Table, CapturedTable<Cell>>()
   #time = { micros: 0, nanos: 0n }
 
-  constructor(connector: ConnectorName, settings: BinlogSettings, context: ConnectorContext) {
+  constructor(connector: ConnectorName, settings: BinlogSettings, context: SourceContext) {
     this.connector = connector
     this.settings = settings
     this.context = context

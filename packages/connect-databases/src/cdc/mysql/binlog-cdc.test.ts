@@ -3,6 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
   converters,
+  type PlaceOffset,
   RetriableError,
   type SourcePosition,
   type SourceRecord,
@@ -105,6 +106,7 @@ describe.for([
   let folder: string
   let database = ''
   let testCount = 0
+  const storedOffsets: PlaceOffset['offset'][] = []
   const sql = (text: string) => session.sql(text)
   const write = (name: string, text: string) => {
     writeFileSync(join(folder, name), text, { mode: 0o644 })
@@ -122,7 +124,7 @@ describe.for([
     const tls = ['--ssl', `--ssl-cert=${write('cert.pem', certificate)}`, `--ssl-key=${write('key.pem', key)}`]
     const unusual = ['--default-time-zone=+05:30', '--max-allowed-packet=64M']
     server = await launch([...BINLOG_FLAGS, ...flags, ...unusual, ...tls.slice(isMariadb ? 0 : 1)])
-  }, PATIENCE_MS)
+  }, 5 * PATIENCE_MS)
   beforeEach(async () => {
     if (isSkipped) return
     database = `shop${++testCount}`
@@ -160,7 +162,10 @@ describe.for([
       'retriable.restart.connector.wait.ms': '0',
       ...settings,
     }
-    tasks.push(await plugin.startTask(properties, sourceContext({ properties, offsetOf: async () => offset })))
+    const storeOffset = async (place: PlaceOffset) => void storedOffsets.push(place.offset)
+    tasks.push(
+      await plugin.startTask(properties, sourceContext({ properties, storeOffset, offsetOf: async () => offset })),
+    )
     return tasks.at(-1)!
   }
 
@@ -179,6 +184,45 @@ describe.for([
     }
     return all
   }
+
+  test('reports the delete of a row that was written before the first offset was flushed', async () => {
+    storedOffsets.length = 0
+    await snapshot()
+    await sql('DELETE FROM t; INSERT INTO t (id) VALUES (2)')
+    expect(storedOffsets).toHaveLength(1)
+    expect((await take(await start({}, storedOffsets[0]), 4)).map(summarize)).toEqual(['r 2', 'd 1', '- 1', 'c 2'])
+  })
+
+  test('keeps all digits of a FLOAT, and repeats a snapshot during which a column is dropped', async () => {
+    await sql(
+      'INSERT INTO t (id) VALUES (2), (3); CREATE TABLE u (id int PRIMARY KEY, f float, old int); INSERT INTO u VALUES (1, 1234567, 0)',
+    )
+    const task = await start({ 'max.batch.size': '1' })
+    await take(task, 1)
+    await sql('ALTER TABLE u DROP old')
+    let last: SourceRecord | undefined
+    while (!last?.topic.endsWith('.u')) last = (await task.poll().catch(ignoreRetriable)).map(sourceRecord).at(-1)
+    expect(eventOf(last).after).toEqual({ id: 1, f: 1234567 })
+  })
+
+  test('takes a read-only incremental snapshot without a signal table', async () => {
+    const offset = await snapshot()
+    const file = write('read-only-signals', '')
+    const task = await start(
+      {
+        'read.only': 'true',
+        'signal.enabled.channels': 'file',
+        'signal.file': file,
+        'signal.poll.interval.ms': '10',
+        'incremental.snapshot.chunk.size': '2',
+      },
+      offset,
+    )
+    await sql('INSERT INTO t (id) VALUES (2), (3); FLUSH BINARY LOGS')
+    await take(task, 2)
+    write('read-only-signals', `{"type": "execute-snapshot", "data": {"data-collections": ["${database}.t"]}}\n`)
+    expect((await take(task, 3)).map(summarize)).toEqual(['r 1', 'r 2', 'r 3'])
+  })
 
   /** Makes the server log the changes of the open transaction even if they are rolled back. */
   const irreversible = (id: number) => `CREATE TEMPORARY TABLE scratch${id} (i int)`

@@ -115,6 +115,8 @@ export class BinlogReader {
       } else {
         bytes += event.body.length + 1
         this.#handle(event)
+        this.#session.streamed.file = this.#stream.file
+        this.#session.streamed.position = event.end
         const signaling = isRowsEvent(event.type) ? this.#handleRows(event) : undefined
         if (signaling !== undefined) await signaling
         if (this.#signals.blocking.length > 0 && !this.isInTransaction) break

@@ -23,6 +23,8 @@ export class BinlogSession {
   position: Omit<LogPosition, 'gtids'> = { file: '', position: 0 }
   /** The last change of the signal table. The rows of an incremental snapshot take their `source` from it. */
   lastSignal: EventPlace | undefined
+  /** The end of the last event that was read. Unlike the offset, it also passes the events at the start of a file. */
+  readonly streamed = { file: '', position: 0 }
   readonly #options: ServerOptions
 
   /** Opens a session. Its connections close when `signal` is aborted. */

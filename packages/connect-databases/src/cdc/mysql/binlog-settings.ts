@@ -168,7 +168,6 @@ export function otherBinlogSettings(sourceMaker: string): Original['settings'] {
     'min.row.count.to.stream.results': noEffect('The rows of every table are streamed.'),
     'use.nongraceful.disconnect': noEffect('The binlog connection is always closed at once.'),
     'snapshot.mode.configuration.based.*': noEffect('It applies only to a snapshot.mode that is not supported.'),
-    'read.only': fixed('false', 'An incremental snapshot writes its watermarks to the signal table.'),
     'sourceinfo.struct.maker': fixed(sourceMaker, 'Ottla cannot load Java classes.'),
     '*.type': supported('The class of an entry of converters.'),
     '*.selector': supported('Regular expressions for the columns that an entry of converters applies to.'),

@@ -1,15 +1,16 @@
 import {
   ConnectError,
   type PlaceOffset,
-  RetriableError,
   type SourceContext,
   type SourcePosition,
+  type SourceRecordInput,
   type SourceTask,
 } from '@ottla/connect'
 import { pause } from '../../sql/pause.ts'
 import type { RowValue } from '../../sql/row-struct.ts'
 import { explainFailure, isTransient, SqlError } from '../../sql/sql-error.ts'
 import type { ChangeEvent } from '../events/change-events.ts'
+import { retryOrFail } from '../events/retry.ts'
 import { isSignalTable, nameOfTable, orderForSnapshot, type TableId } from '../events/table-selection.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
 import { Signals } from '../signals/signals.ts'
@@ -25,6 +26,8 @@ import { recordSchemas, SnapshotReader, type TableToRead } from './snapshot-read
 import { beginSnapshot, readSchemas } from './snapshot-schemas.ts'
 import { checkOffset, findEarliestOffset, PositionLostError } from './start-position.ts'
 import type { Cell } from './values/cell.ts'
+
+const IN_SNAPSHOT = { snapshot: true, history_complete: true }
 
 /** The readers of one session. */
 interface Work {
@@ -78,6 +81,7 @@ export class BinlogTask implements SourceTask {
         task.#firstAttempt = position
       }
       if (!task.#isFinished) await task.#connect()
+      if (task.#offset !== undefined) task.#capture.events.notifications.initial('SKIPPED')
     } catch (error) {
       if (context.signal.aborted) return task
       await task.stop()
@@ -94,17 +98,17 @@ export class BinlogTask implements SourceTask {
     )
   }
 
-  async poll(): Promise<ChangeEvent[]> {
+  async poll(): Promise<SourceRecordInput[]> {
     if (this.#isFinished) return []
     try {
       const work = this.#work ?? (await this.#connect())
       const events = await (this.#offset === undefined ? this.#readSnapshot(work) : this.#readChanges(work))
       this.#failures = 0
-      return events
+      return this.#capture.events.notifications.appendTo(events)
     } catch (error) {
       this.#disconnect()
       if (this.#capture.context.signal.aborted || this.#startsAgainAfter(error)) return []
-      throw await this.#retryOrFail(error)
+      throw await retryOrFail(this.#capture, error, ++this.#failures)
     }
   }
 
@@ -179,7 +183,7 @@ export class BinlogTask implements SourceTask {
     const { reader, offset, isRepeated } = work.snapshot!
     const rows = await reader.read()
     const events = schemaEvents.length > 0 ? [...schemaEvents, ...rows] : rows
-    const unfinished = { ...offset, snapshot: true, history_complete: true }
+    const unfinished = { ...offset, ...IN_SNAPSHOT }
     for (const event of events) event.sourceOffset = unfinished
     if (!reader.isDone) return events
     await work.session.control.query('UNLOCK TABLES')
@@ -218,6 +222,7 @@ export class BinlogTask implements SourceTask {
     session.position = schemas.position
     const offset = earlier ?? formatBinlogOffset(schemas.position, Math.floor(context.platform.clock.now() / 1000))
     this.#firstAttempt = offset
+    await context.storeOffset?.({ partition: this.#capture.events.partition, offset: { ...offset, ...IN_SNAPSHOT } })
     work.snapshot = {
       reader: new SnapshotReader(session, connection, tables),
       offset,
@@ -251,7 +256,8 @@ export class BinlogTask implements SourceTask {
     const { reader, signals } = work.stream
     await signals.work()
     const isBlocked = signals.blocking.length > 0 && !reader.isInTransaction
-    const events = await (isBlocked ? this.#readBlocking(work.session, work.stream) : reader.read())
+    let events = reader.isInTransaction ? [] : await signals.readWithoutMarkers(this.#offset!, work.stream.reads)
+    if (events.length === 0) events = await (isBlocked ? this.#readBlocking(work.session, work.stream) : reader.read())
     const offset = reader.takeBoundaryOffset() ?? events.at(-1)?.sourceOffset ?? this.#offset!
     if (builder.isHeartbeatDue) {
       if (settings['heartbeat.action.query'] !== '')
@@ -299,6 +305,7 @@ export class BinlogTask implements SourceTask {
       // A mistake in the signal's query must not stop the task, which would run the same query after each restart.
       if (!(error instanceof SqlError) || isTransient(error)) throw error
       this.#capture.context.logger.error({ error }, 'gave up a blocking snapshot; correct the cause and signal again')
+      this.#capture.events.notifications.initial('ABORTED')
       reader.close()
       return []
     })
@@ -312,15 +319,6 @@ export class BinlogTask implements SourceTask {
       if (events.length > 0) events.at(-1)!.sourceOffset = finished
     }
     return events
-  }
-
-  async #retryOrFail(cause: unknown): Promise<unknown> {
-    if (!isTransient(cause)) return cause
-    const { 'errors.max.retries': retriesMax, 'retriable.restart.connector.wait.ms': waitMs } = this.#capture.settings
-    this.#failures += 1
-    if (retriesMax >= 0 && this.#failures > retriesMax) return cause
-    await pause(this.#capture.context, waitMs)
-    return new RetriableError(cause.message, { cause })
   }
 
   #disconnect(): void {

@@ -1,19 +1,23 @@
+import { ConnectError, type SourcePosition } from '@ottla/connect'
 import { backQuoted } from '../../mysql/mysql-text.ts'
 import type { CapturedColumn, CapturedTable } from '../events/captured-table.ts'
 import type { Origin } from '../events/change-events.ts'
 import type { TableId } from '../events/table-selection.ts'
-import type { OpenTable, SnapshotDatabase } from '../signals/snapshot-database.ts'
+import type { LogProbe, OpenTable, SnapshotDatabase } from '../signals/snapshot-database.ts'
+import { parseBinlogOffset } from './binlog-offset.ts'
 import type { BinlogSession } from './binlog-session.ts'
 import { Catalog } from './schema/catalog.ts'
 import { applyStatement, quoteTable } from './schema/ddl-statements.ts'
 import { type Column, labelsOf, type Table } from './schema/table.ts'
 import type { ServerConnection } from './server/server-connection.ts'
+import { type LogPosition, readLogEnd, readMysqlGtids } from './server/server-state.ts'
+import { snapshotPlace } from './snapshot-reader.ts'
 import { listTables } from './snapshot-schemas.ts'
 import { selectAll, TableScan } from './table-scan.ts'
 import { type Cell, type CivilTime, pad, type Row, ZERO_TIMESTAMP } from './values/cell.ts'
 
 /** Reads tables for the snapshots that signals request. */
-export class RequestedReads implements SnapshotDatabase<Cell> {
+export class RequestedReads implements SnapshotDatabase<Cell>, LogProbe {
   readonly quoteName = backQuoted
   readonly #session: BinlogSession
   readonly #definitions = new WeakMap<CapturedTable<Cell>, Table>()
@@ -100,8 +104,28 @@ export class RequestedReads implements SnapshotDatabase<Cell> {
     }
   }
 
+  async isVisible(offset: SourcePosition): Promise<boolean> {
+    const { control, server, capture } = this.#session
+    const read = parseBinlogOffset(offset)
+    if (server.isMariadb) {
+      const status = Object.fromEntries(await control.query("SHOW STATUS LIKE 'Binlog_snapshot_%'"))
+      return hasReached({ file: status.Binlog_snapshot_file, position: Number(status.Binlog_snapshot_position) }, read)
+    }
+    if (read.gtids === undefined)
+      throw new ConnectError('an incremental snapshot with read.only=true needs gtid_mode=ON and an offset with GTIDs')
+    return (await readMysqlGtids(control)).executed.includes(read.gtids, capture.hasGtidSource)
+  }
+
+  async findEnd(): Promise<(offset: SourcePosition) => boolean> {
+    const end = await readLogEnd(this.#session.control)
+    return (offset) => hasReached(parseBinlogOffset(offset), end) || hasReached(this.#session.streamed, end)
+  }
+
   originOf({ schema, name }: TableId): Origin {
-    const place = { ...this.#session.lastSignal!, snapshot: 'incremental' }
+    const place = {
+      ...(this.#session.lastSignal ?? snapshotPlace(this.#session, this.#session.position)),
+      snapshot: 'incremental',
+    }
     return { source: this.#session.capture.source(place, schema, name) }
   }
 }
@@ -123,4 +147,8 @@ function formatDuration(micros: number): string {
   const seconds = Math.floor(Math.abs(micros) / 1e6)
   const clock = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60].map((part) => pad(part, 2))
   return `${micros < 0 ? '-' : ''}${clock.join(':')}.${pad(Math.abs(micros) % 1e6, 6)}`
+}
+
+function hasReached(one: Omit<LogPosition, 'gtids'>, other: Omit<LogPosition, 'gtids'>): boolean {
+  return (one.file.localeCompare(other.file, 'en', { numeric: true }) || one.position - other.position) >= 0
 }

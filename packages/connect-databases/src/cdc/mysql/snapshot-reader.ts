@@ -1,6 +1,8 @@
 import { ConnectError } from '@ottla/connect'
+import { retryAfterSchemaChange } from '../../sql/sql-error.ts'
 import type { CapturedTable } from '../events/captured-table.ts'
 import type { ChangeEvent, Origin } from '../events/change-events.ts'
+import { SnapshotProgress } from '../events/notifications.ts'
 import { SnapshotMarks } from '../events/snapshot-marks.ts'
 import { nameOfTable, snapshotQueryOf } from '../events/table-selection.ts'
 import type { EventPlace } from './binlog-capture.ts'
@@ -28,6 +30,7 @@ export class SnapshotReader {
   readonly #place: EventPlace
   readonly #tables: TableToRead[]
   readonly #marks = new SnapshotMarks()
+  readonly #progress: SnapshotProgress
   #current: { readonly scan: TableScan; readonly table: CapturedTable<Cell>; readonly origin: Origin } | undefined
 
   /** The reader closes `connection` after the last row. */
@@ -36,6 +39,10 @@ export class SnapshotReader {
     this.#connection = connection
     this.#place = snapshotPlace(session, session.position)
     this.#tables = [...tables]
+    this.#progress = new SnapshotProgress(
+      session.capture.events.notifications,
+      tables.map(({ table }) => nameOfTable(table)),
+    )
   }
 
   /** Returns the next records. The batch after which `isDone` is set has the last row, unless there is no row at all. */
@@ -57,6 +64,7 @@ export class SnapshotReader {
       else if (row === undefined) await this.#connection.waitForResult()
       else {
         bytes += scan.rowBytes
+        this.#progress.rowCount += 1
         const event = builder.ofSnapshotRow(table, row, origin)
         add(event && this.#marks.add(event))
       }
@@ -72,12 +80,14 @@ export class SnapshotReader {
   async #startNextTable() {
     const { capture } = this.#session
     const { table, query } = this.#tables.shift() ?? {}
+    this.#progress.advance(table && nameOfTable(table))
     if (table === undefined) return undefined
     capture.context.logger.info({ table: nameOfTable(table) }, 'taking the snapshot of a table')
     this.#marks.nextTable()
-    const sql =
-      query ?? snapshotQueryOf(capture.settings, capture.context.properties, table) ?? selectAll(capture, table)
-    const scan = await TableScan.start(this.#connection, table, sql)
+    const sql = query ?? snapshotQueryOf(capture.settings, capture.context.properties, table)
+    const scan = await (sql === undefined
+      ? TableScan.start(this.#connection, table, selectAll(capture, table)).catch(retryAfterSchemaChange)
+      : TableScan.start(this.#connection, table, sql))
     const origin = { source: capture.source(this.#place, table.schema, table.name) }
     this.#current = { scan, table: capture.capturedTable(table), origin }
     return this.#current
@@ -105,7 +115,7 @@ export async function recordSchemas(
   return described.flatMap(({ events }) => events)
 }
 
-function snapshotPlace({ capture }: BinlogSession, { file, position }: Omit<LogPosition, 'gtids'>): EventPlace {
+export function snapshotPlace({ capture }: BinlogSession, { file, position }: Omit<LogPosition, 'gtids'>): EventPlace {
   const timeMicros = capture.context.platform.clock.now() * 1000
   return { timeMicros, snapshot: 'true', serverId: 0, gtid: null, file, position, thread: null, query: null }
 }

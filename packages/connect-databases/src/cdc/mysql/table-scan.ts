@@ -15,7 +15,8 @@ export function selectAll(capture: BinlogCapture, table: Table): string {
   const keyIndexes = capture.capturedTable(table).key.indexes
   const names = table.columns
     .filter(({ name }, index) => keyIndexes.includes(index) || isIncluded(`${nameOfTable(table)}.${name}`))
-    .map(({ name }) => backQuoted(name))
+    // The server prints only six digits of a FLOAT, but all digits of a DOUBLE.
+    .map(({ name, kind }) => (kind === 'float' ? `${backQuoted(name)} * 1e0 AS ` : '') + backQuoted(name))
   return `SELECT ${names.join(', ') || 'NULL'} FROM ${quoteTable(table)}`
 }
 

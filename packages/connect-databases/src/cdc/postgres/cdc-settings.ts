@@ -167,7 +167,6 @@ export const debeziumForPostgres: Original = {
     'database.sslfactory': fixed('org.postgresql.ssl.LibPQFactory', 'Use database.sslmode and database.sslrootcert.'),
     'database.tcpKeepAlive': noEffect('TCP keep-alive is always on.'),
     'database.query.timeout.ms': noEffect('Use database.socketTimeout, which is in seconds.'),
-    'read.only': fixed('false', 'An incremental snapshot writes its markers to the signal table.'),
     'xmin.fetch.interval.ms': fixed('0', 'source.xmin is always null.'),
     'sourceinfo.struct.maker': fixed('io.debezium.connector.postgresql.PostgresSourceInfoStructMaker'),
     'snapshot.locking.mode': fixed(['none', 'shared'], 'A snapshot always holds ACCESS SHARE locks on its tables.'),

@@ -3,7 +3,6 @@ import {
   ConnectError,
   int64,
   type PlaceOffset,
-  RetriableError,
   type SourceContext,
   type SourcePosition,
   type SourceRecordInput,
@@ -12,6 +11,7 @@ import {
 import { pause } from '../../sql/pause.ts'
 import { explainFailure, isTransient, SqlError } from '../../sql/sql-error.ts'
 import { type ChangeEvent, ChangeEvents } from '../events/change-events.ts'
+import { retryOrFail } from '../events/retry.ts'
 import { isSignalTable, nameOfTable, orderForSnapshot, snapshotQueryOf } from '../events/table-selection.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
 import { type CdcOffset, parseCdcOffset } from './cdc-offset.ts'
@@ -98,6 +98,7 @@ export class CdcTask implements SourceTask {
     this.#offset = offset
     this.#needsSnapshot = this.#plan.snapshots === 'always' || (!isResuming && this.#plan.snapshots === 'once')
     this.#reliesOnSlot = isResuming && !this.#needsSnapshot && !settings['slot.drop.on.stop']
+    if (!this.#needsSnapshot) parts.events.notifications.initial('SKIPPED')
   }
 
   async poll(): Promise<SourceRecordInput[]> {
@@ -107,11 +108,11 @@ export class CdcTask implements SourceTask {
       const last = events.at(-1)
       if (last !== undefined) this.#offset = parseCdcOffset(last.sourceOffset!)
       this.#failures = 0
-      return events
+      return this.#parts.events.notifications.appendTo(events)
     } catch (error) {
       await this.#disconnect()
       if (this.#context.signal.aborted || error instanceof StreamReleased) return []
-      throw await this.#retryOrFail(error)
+      throw await retryOrFail(this.#parts, error, ++this.#failures)
     }
   }
 
@@ -312,6 +313,7 @@ export class CdcTask implements SourceTask {
       // A mistake in the signal's query must not stop the task, which would read the same signal after each restart.
       if (!(error instanceof SqlError) || isTransient(error)) throw error
       context.logger.error({ error }, 'gave up a blocking snapshot; correct the cause and signal again')
+      session.events.notifications.initial('ABORTED')
       await client.query('ROLLBACK')
       connections.blockingSnapshot = undefined
       signals.finishBlocking()
@@ -323,15 +325,6 @@ export class CdcTask implements SourceTask {
     const delayMs = this.#parts.settings[setting]
     if (delayMs > 0) await pause(this.#context, delayMs)
     this.#context.signal.throwIfAborted()
-  }
-
-  async #retryOrFail(cause: unknown): Promise<unknown> {
-    if (!isTransient(cause)) return cause
-    const { 'errors.max.retries': retriesMax, 'retriable.restart.connector.wait.ms': waitMs } = this.#parts.settings
-    this.#failures += 1
-    if (retriesMax >= 0 && this.#failures > retriesMax) return cause
-    await pause(this.#context, waitMs)
-    return new RetriableError(cause.message, { cause })
   }
 
   async #disconnect(): Promise<void> {

@@ -15,6 +15,7 @@ import { Reselector } from './reselect.ts'
 import type { Session } from './session.ts'
 import { snapshotDatabaseOf } from './snapshot-queries.ts'
 import { type Moment, messageRecorder, momentOf, sourceOf } from './source-info.ts'
+import { WalProbe } from './wal-probe.ts'
 
 /** How long a poll waits for a change. */
 const WAIT_MS = 300
@@ -45,6 +46,7 @@ export class ChangeReader {
   readonly #from: CdcOffset | undefined
   readonly #recordMessage: ReturnType<typeof messageRecorder>
   readonly #currentRows: CurrentRows
+  readonly #probe: WalProbe
   readonly #reselectors: readonly Reselector[]
   /** The known tables, keyed by OID. The value is null for a table that is not captured. */
   readonly #tables = new Map<number, LoggedTable | null>()
@@ -65,6 +67,7 @@ export class ChangeReader {
     this.stream = stream
     this.#session = session
     this.#from = from
+    this.#probe = new WalProbe(session)
     this.#readLsn = stream.startLsn
     this.#recordMessage = messageRecorder(session.settings, session.events)
     const { client, context, settings } = session
@@ -91,6 +94,9 @@ export class ChangeReader {
 
   async read(): Promise<ChangeEvent[]> {
     await this.stream.keepOpenDuring(this.signals.work())
+    const offset = this.#session.settings['read.only'] ? this.offsetBetweenTransactions : undefined
+    const chunk = offset && (await this.stream.keepOpenDuring(this.signals.readWithoutMarkers(offset, this.#probe)))
+    if (chunk?.length) return chunk
     if (this.#next === this.#messages.length) {
       this.#messages = await this.stream.read(WAIT_MS)
       this.#next = 0
@@ -159,6 +165,7 @@ export class ChangeReader {
     const { id, moment } = this.#openTransaction
     this.#transaction = undefined
     this.#previousLsn = this.#readLsn = endLsn
+    this.#probe.noteCommit(id)
     for (const event of this.#session.events.end(`${id}:${endLsn}`, Math.floor(moment.timeUs / 1000)))
       events.push({ ...event, sourceOffset: this.#offsetAt(endLsn) })
   }

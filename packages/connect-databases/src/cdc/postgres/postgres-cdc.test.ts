@@ -87,6 +87,35 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     return tasks.at(-1)!
   }
 
+  it('takes a read-only incremental snapshot in which a change replaces its row, and sends notifications', async () => {
+    await sql(`CREATE TABLE viewed (id int PRIMARY KEY, n int); INSERT INTO viewed SELECT generate_series(1, 3);
+      CREATE TABLE asks (id text PRIMARY KEY, type text, data text)`)
+    const task = await start('viewed', {
+      'snapshot.mode': 'no_data',
+      'read.only': 'true',
+      'signal.data.collection': 'public.asks',
+      'incremental.snapshot.chunk.size': '2',
+      'max.batch.size': '1',
+      'notification.enabled.channels': 'sink',
+      'notification.sink.topic.name': 'progress',
+    })
+    await sql(`INSERT INTO asks VALUES ('s', 'execute-snapshot', '{"data-collections": ["public.viewed"]}')`)
+    const first = await take(task, 3)
+    // The reader is past the signal's commit once it has an offset between transactions.
+    while (task.currentOffsets!().length === 0) await task.poll()
+    await sql('UPDATE viewed SET n = 1 WHERE id = 2')
+    const records = [...first, ...(await take(task, 7))]
+    expect(summaryOf(records.filter(({ topic }) => topic !== 'progress'))).toEqual(['c s', 'u 2', 'r 1', 'r 3'])
+    expect(records.flatMap(({ value }) => (value as Row).type ?? [])).toEqual([
+      'SKIPPED',
+      'STARTED',
+      'IN_PROGRESS',
+      'IN_PROGRESS',
+      'TABLE_SCAN_COMPLETED',
+      'COMPLETED',
+    ])
+  })
+
   it("emits a snapshot and then each change once, in Debezium's envelope", async () => {
     await sql(`CREATE TABLE "My Users" (id int PRIMARY KEY, "Name" text NOT NULL, note text, twice int GENERATED ALWAYS AS (id * 2) STORED);
       CREATE TABLE ignored (id int); INSERT INTO "My Users" VALUES (1, 'a'), (2, 'b')`)

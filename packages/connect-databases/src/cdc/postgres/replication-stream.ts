@@ -97,10 +97,10 @@ export class ReplicationStream {
    * Keeps the connection open until `work` ends, even if the queue is full for a long time. `work` must wait only for the
    * same server: a shutdown then ends its query, so this cannot block the shutdown.
    */
-  async keepOpenDuring(work: Promise<void>): Promise<void> {
+  async keepOpenDuring<T>(work: Promise<T>): Promise<T> {
     this.#isKeptOpen = true
     try {
-      await work
+      return await work
     } finally {
       this.#isKeptOpen = false
       // The reader gets the full time again to empty the queue.

@@ -1,10 +1,13 @@
 import { int64, type SourcePosition } from '@ottla/connect'
 import type { TextRow } from '../../postgres/postgres-client.ts'
+import { retryAfterSchemaChange } from '../../sql/sql-error.ts'
 import { singleQuoted } from '../../sql/standard-sql.ts'
 import type { CapturedTable } from '../events/captured-table.ts'
 import type { ChangeEvent, Origin } from '../events/change-events.ts'
+import { SnapshotProgress } from '../events/notifications.ts'
 import { SnapshotMarks } from '../events/snapshot-marks.ts'
 import type { Row } from '../events/struct-reader.ts'
+import { nameOfTable } from '../events/table-selection.ts'
 import { parseLsn } from './pgoutput.ts'
 import { type PublishedTable, quotedTable } from './publication.ts'
 import { LOG_END } from './replication-slot.ts'
@@ -47,6 +50,7 @@ export class SnapshotReader {
   readonly #fetchSize: number
   readonly #marks = new SnapshotMarks()
   #moment!: Moment
+  #progress!: SnapshotProgress
   #position!: { readonly lsn: number | bigint; readonly ts_usec: number; readonly txId: number }
   #tables: SnapshotTable[] = []
   #cursor: Cursor | undefined
@@ -61,9 +65,11 @@ export class SnapshotReader {
     reader.#position = { lsn: int64(parseLsn(lsn!)), ts_usec: Number(timeUs), txId: Number(id) }
     reader.#moment = momentOf('true', Number(timeUs), Number(id))
     reader.#tables = await options.tables()
+    reader.#progress = new SnapshotProgress(session.events.notifications, reader.#tables.map(nameOfTable))
     // A table that is rewritten during the snapshot would appear empty. Reading from it now takes a lock that prevents
     // the rewrite.
-    for (const table of reader.#tables.filter(hasRows)) await client.query(`SELECT FROM ${quotedTable(table)} LIMIT 0`)
+    for (const table of reader.#tables.filter(hasRows))
+      await client.query(`SELECT FROM ${quotedTable(table)} LIMIT 0`).catch(retryAfterSchemaChange)
     return reader
   }
 
@@ -94,6 +100,7 @@ export class SnapshotReader {
     }
     const rows = cursor.rows.splice(0, this.#session.settings['max.batch.size'])
     const offset = this.#options.offsetOf(this.#position, false)
+    this.#progress.rowCount += rows.length
     for (const row of rows) {
       const event = this.#session.events.ofSnapshotRow(cursor.table, row, cursor.origin)
       if (event === undefined) continue
@@ -106,6 +113,7 @@ export class SnapshotReader {
   async #finish(events: ChangeEvent[]): Promise<void> {
     await this.#session.client.query('COMMIT')
     this.isDone = true
+    this.#progress.advance()
     const last = this.#marks.end()
     if (last !== undefined) events.push({ ...last, sourceOffset: this.#options.offsetOf(this.#position, true) })
   }
@@ -114,10 +122,12 @@ export class SnapshotReader {
     const { client, tables, settings } = this.#session
     for (let next = this.#tables.shift(); next !== undefined; next = this.#tables.shift()) {
       this.#marks.nextTable()
+      this.#progress.advance(nameOfTable(next))
       if (!hasRows(next)) continue
       const { table, select, condition } = await tables.ofTable(next, { skipsUnused: true })
       const query = next.query ?? (condition === undefined ? select : `${select} WHERE ${condition}`)
-      await client.query(`DECLARE ottla NO SCROLL CURSOR FOR ${query}`)
+      const declared = client.query(`DECLARE ottla NO SCROLL CURSOR FOR ${query}`)
+      await (next.query === undefined ? declared.catch(retryAfterSchemaChange) : declared)
       const origin = { source: sourceOf(settings, this.#moment, next, this.#position.lsn) }
       const cursor = { table, origin, hasOwnQuery: next.query !== undefined }
       return { ...cursor, rows: [], next: this.#fetch(cursor) }

@@ -1,7 +1,7 @@
 import { readFile, truncate } from 'node:fs/promises'
 import { Client, type ClientOptions, settingsByOwner } from '@ottla/client'
 import type { ConnectorContext } from '@ottla/connect'
-import type { CaptureSettings } from '../events/capture-settings.ts'
+import type { CommonSettings } from '../events/capture-settings.ts'
 import { parseSignal, type Signal } from './signal.ts'
 
 const CONSUMER_PREFIX = 'signal.consumer.'
@@ -13,7 +13,7 @@ const CONSUMER_PREFIX = 'signal.consumer.'
 export class SignalChannels {
   /** The offset in the signal topic after the signals that `take` has returned. */
   topicOffset: number | undefined
-  readonly #settings: CaptureSettings
+  readonly #settings: CommonSettings
   readonly #context: ConnectorContext
   #client: Client | undefined
   #received: Signal[] = []
@@ -21,7 +21,7 @@ export class SignalChannels {
   /** When to read next. It is infinite while a read is in progress, and if no channel is enabled. */
   #readAtMs: number
 
-  constructor(settings: CaptureSettings, context: ConnectorContext, topicOffset: number | undefined) {
+  constructor(settings: CommonSettings, context: ConnectorContext, topicOffset: number | undefined) {
     this.topicOffset = this.#nextOffset = topicOffset
     this.#settings = settings
     this.#context = context

@@ -1,3 +1,4 @@
+import type { SourcePosition } from '@ottla/connect'
 import type { CapturedColumn, CapturedTable } from '../events/captured-table.ts'
 import type { Origin } from '../events/change-events.ts'
 import type { Row } from '../events/struct-reader.ts'
@@ -25,4 +26,15 @@ export interface OpenTable<Cell = string> {
   readonly select: string
   /** A condition that restricts the rows of `select`, such as a publication's row filter. */
   readonly condition?: string | undefined
+}
+
+/** Compares the connector's offset with the database, for incremental snapshots without markers. */
+export interface LogProbe {
+  /**
+   * Whether queries see every transaction before the offset. A commit that waits for a synchronous replica is already
+   * in the log, so a chunk could otherwise overwrite its changes with older rows.
+   */
+  isVisible(offset: SourcePosition): Promise<boolean>
+  /** Reads the current end of the log, and returns a test for the offsets that have reached it. */
+  findEnd(): Promise<(offset: SourcePosition) => boolean>
 }

@@ -14,7 +14,8 @@ import { DEBEZIUM_VERSION } from '../events/capture-settings.ts'
 import { fieldSchemaOf, isEnvelope, type Struct, valueAt } from './change-record.ts'
 import { SchemaCache } from './schema-cache.ts'
 
-const settings = {
+/** The settings that ExtractNewDocumentState has too. */
+export const unwrapSettings = {
   'delete.tombstone.handling.mode': choice(
     ['', 'drop', 'tombstone', 'delete-to-tombstone', 'rewrite', 'rewrite-with-tombstone'],
     '',
@@ -29,6 +30,10 @@ const settings = {
   'add.fields.prefix': z.string().default('__').describe('The prefix for the names of added fields.'),
   'add.headers': list().describe('Fields of the event to add as headers.'),
   'add.headers.prefix': z.string().default('__').describe('The prefix for the names of added headers.'),
+}
+
+const settings = {
+  ...unwrapSettings,
   'route.by.field': z.string().default('').describe('A field of the row whose value becomes the topic name.'),
   'drop.fields.header.name': z
     .string()
@@ -45,7 +50,7 @@ const settings = {
 type Settings = SettingsOf<typeof settings>
 
 /** An event field to add to the result: its new name and its path in the event. */
-interface Addition {
+export interface Addition {
   readonly name: string
   readonly path: readonly string[]
 }
@@ -77,17 +82,10 @@ class Unwrapper {
   #deleteHeaders: readonly ConnectHeader[] = []
 
   constructor(given: Settings) {
-    const {
-      'delete.tombstone.handling.mode': mode,
-      'delete.handling.mode': olderMode,
-      'drop.tombstones': drops,
-    } = given
-    const isOlder = mode === '' && (olderMode !== '' || drops !== undefined)
-    const chosen = isOlder ? olderMode || 'drop' : mode
+    const { deletes, keepsTombstones } = chooseDeleteHandling(given)
     this.#settings = given
-    if (chosen === 'none' || chosen === 'tombstone') this.#deletes = 'null'
-    else this.#deletes = chosen.startsWith('rewrite') ? 'rewrite' : chosen === 'drop' ? 'drop' : 'tombstone'
-    this.#keepsTombstones = isOlder ? drops === false : mode === 'rewrite-with-tombstone'
+    this.#deletes = deletes
+    this.#keepsTombstones = keepsTombstones
     this.#fields = given['add.fields'].map((entry) => additionOf(entry, given['add.fields.prefix']))
     this.#headers = given['add.headers'].map((entry) => additionOf(entry, given['add.headers.prefix']))
   }
@@ -197,9 +195,10 @@ function hasDebeziumFormat(record: ConnectRecord): boolean {
 }
 
 /** Parses an entry of `add.fields` or `add.headers`, such as `op`, `lsn`, `source.ts_ms` or `source.ts_ms:changed`. */
-function additionOf(entry: string, prefix: string): Addition {
+export function additionOf(entry: string, prefix: string): Addition {
   const [field = '', name = field.replace('.', '_')] = entry.split(':').map((part) => part.trim())
-  if (field.includes('.') || /^(op|ts_[mun]s)$/.test(field)) return { name: prefix + name, path: field.split('.') }
+  if (field.includes('.') || /^(op|ts_[mun]s|updateDescription)$/.test(field))
+    return { name: prefix + name, path: field.split('.') }
   return {
     name: prefix + name,
     path: [/^(id|total_order|data_collection_order)$/.test(field) ? 'transaction' : 'source', field],
@@ -214,9 +213,21 @@ function applicable(additions: readonly Addition[], envelope: ConnectSchema | nu
 }
 
 /** Returns the schema of an event's field, made optional and without its default. */
-function schemaAt(envelope: ConnectSchema, path: readonly string[]): ConnectSchema {
+export function schemaAt(envelope: ConnectSchema, path: readonly string[]): ConnectSchema {
   const found = path.reduce<ConnectSchema | undefined>(fieldSchemaOf, envelope)
   if (found === undefined) throw new DataError(`the change event has no field ${path.join('.')}`)
   const { default: _, ...schema } = found
   return { ...schema, optional: true }
+}
+
+export function chooseDeleteHandling(given: SettingsOf<typeof unwrapSettings>) {
+  const { 'delete.tombstone.handling.mode': mode, 'delete.handling.mode': olderMode, 'drop.tombstones': drops } = given
+  const isOlder = mode === '' && (olderMode !== '' || drops !== undefined)
+  const chosen = isOlder ? olderMode || 'drop' : mode
+  const keepsTombstones = isOlder ? drops === false : mode === 'rewrite-with-tombstone'
+  if (chosen === 'none' || chosen === 'tombstone') return { deletes: 'null', keepsTombstones } as const
+  return {
+    deletes: chosen.startsWith('rewrite') ? 'rewrite' : chosen === 'drop' ? 'drop' : 'tombstone',
+    keepsTombstones,
+  } as const
 }

@@ -27,7 +27,7 @@ const UNITS_PER_MS: ReadonlyMap<string | undefined, number> = new Map([
 
 const column = (fallback: string, description: string) => z.string().default(fallback).describe(description)
 
-const settings = {
+export const outboxSettings = {
   'table.field.event.id': column('id', "The column with the event's ID, which becomes the header id."),
   'table.field.event.key': column('aggregateid', "The column that becomes the record's key."),
   'table.field.event.payload': column('payload', "The column that becomes the record's value."),
@@ -80,7 +80,7 @@ const settings = {
 export const outboxEventRouter = defineTransform({
   name: 'io.debezium.transforms.outbox.EventRouter',
   version: DEBEZIUM_VERSION,
-  settings,
+  settings: outboxSettings,
   original: {
     name: 'Debezium 2.7 to 3.3',
     settings: {
@@ -109,15 +109,15 @@ interface Placement {
   readonly name: string
 }
 
-class OutboxRouter {
-  readonly #settings: SettingsOf<typeof settings>
+export class OutboxRouter {
+  readonly #settings: SettingsOf<typeof outboxSettings>
   readonly #placements: readonly Placement[]
   readonly #pattern: JavaPattern
   readonly #schemas = new SchemaCache()
   readonly #logger: ConnectorContext['logger'] | undefined
   readonly #topicsWithUpdates = new Set<string>()
 
-  constructor(given: SettingsOf<typeof settings>, logger: ConnectorContext['logger'] | undefined) {
+  constructor(given: SettingsOf<typeof outboxSettings>, logger: ConnectorContext['logger'] | undefined) {
     this.#settings = given
     this.#logger = logger
     this.#pattern = new JavaPattern(given['route.topic.regex'])
@@ -184,7 +184,14 @@ class OutboxRouter {
         name,
         ...(version !== null && { version }),
       })
-    return { schema: this.#schemas.get(payload.schema, `${name} ${version}`, derive), value }
+    return {
+      schema: this.#schemas.get(
+        given['table.expand.json.payload'] ? payload.schema : row.schema,
+        `${name} ${version}`,
+        derive,
+      ),
+      value,
+    }
   }
 
   #expand(payload: Typed): Typed {

@@ -61,6 +61,22 @@ function sinkTests(kind: DatabaseKind): void {
     return { reportError: async (_record, { message }) => void reported.push(message) }
   }
 
+  it('fails on a placeholder for a missing row, unless a later record settles that row', async () => {
+    const settings = { ...keyed, 'insert.mode': 'upsert', 'delete.enabled': 'true' }
+    const schema = schemas.struct({ id: schemas.int64(), n: schemas.int32(), body: schemas.string() })
+    const partial = (id: number) => ({ id, n: 1, body: '__debezium_unavailable_value' })
+    const records = recordsOf('gaps', schema, [partial(1), partial(2), 1, { ...partial(2), body: 'whole' }, partial(3)])
+    const patient = await start(settings)
+    const committed = []
+    for (const record of records) {
+      await patient.put([record])
+      committed.push(...(await patient.preCommit!([{ topic: 'gaps', partition: 2, offset: record.offset + 1 }])))
+    }
+    expect(committed.map(({ offset }) => offset)).toEqual([0, 0, 1, 4, 4])
+    const strict = await start({ ...settings, 'missing.row.timeout.ms': '0' })
+    await expect(strict.put(records)).rejects.toThrow('gaps-2, offset 4 updates a row that is missing')
+  })
+
   it('creates a table that stores every type exactly, with quotes and capitals in names', async () => {
     const schema = schemas.struct({
       id: schemas.int64(),

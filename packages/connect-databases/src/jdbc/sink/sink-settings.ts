@@ -1,5 +1,6 @@
 import { type Original, originalSetting, type SettingProblems, type SettingsOf } from '@ottla/connect'
 import { z } from 'zod'
+import { missingRowTimeout } from '../../sql/missing-rows.ts'
 import { choice, list } from '../../sql/settings.ts'
 import { DEFAULT_PLACEHOLDER } from '../../sql/unavailable-value.ts'
 import { connectionSettings, otherConnectionSettings, urlProblems } from '../jdbc-database.ts'
@@ -45,6 +46,7 @@ export const sinkSettings = {
     .describe(
       "The source connector's placeholder for a large value that an update did not change. Only Ottla has this setting.",
     ),
+  'missing.row.timeout.ms': missingRowTimeout,
   'max.retries': z.int32().min(0).default(10).describe('The number of times to retry a write before the task fails.'),
   'retry.backoff.ms': z.int32().min(0).default(3000).describe('The delay before a write is retried.'),
 }

@@ -3,18 +3,21 @@ import {
   ConnectError,
   type ConnectSchema,
   DataError,
+  type PartitionOffset,
   RetriableError,
   type SinkContext,
   type SinkRecord,
   type SinkTask,
+  type TopicPartition,
 } from '@ottla/connect'
 import { type Column, qualifiedName, type SqlValue } from '../../sql/database.ts'
+import { MissingRows } from '../../sql/missing-rows.ts'
 import { SqlError } from '../../sql/sql-error.ts'
 import { JdbcDatabase } from '../jdbc-database.ts'
 import { type RowPlan, RowPlanner } from './row-plan.ts'
 import type { SinkSettings } from './sink-settings.ts'
 import type { SinkVariant } from './sink-variant.ts'
-import { columnOfValue, type PlannedRow, statementsOf } from './statements.ts'
+import { columnOfValue, keyOf, type PlannedRow, statementsOf } from './statements.ts'
 import { tableOfTopic } from './table-name.ts'
 
 interface KnownPlan {
@@ -38,6 +41,7 @@ export class JdbcSinkTask implements SinkTask {
   readonly #database: JdbcDatabase
   readonly #planner: RowPlanner
   readonly #variant: SinkVariant
+  readonly #missing: MissingRows
   readonly #plans = new Map<string, KnownPlan[]>()
   /**
    * Records of an unfinished `put` that are already committed or reported. They are skipped when the worker retries the
@@ -52,12 +56,13 @@ export class JdbcSinkTask implements SinkTask {
     this.#variant = variant
     this.#settings = settings
     this.#context = context
+    this.#missing = new MissingRows(settings['missing.row.timeout.ms'], context)
     this.#database = new JdbcDatabase(settings, context, { mayCreate: settings['auto.create'] })
     this.#planner = new RowPlanner(settings, this.#database, variant, context.logger)
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
-    if (records.length === 0) return
+    if (records.length === 0) return this.#missing.throwIfOverdue()
     try {
       await this.#write(await this.#rowsOf(records))
     } catch (error) {
@@ -72,6 +77,15 @@ export class JdbcSinkTask implements SinkTask {
     this.#settled.clear()
     this.#retries = 0
     this.#isFresh = false
+    this.#missing.throwIfOverdue()
+  }
+
+  preCommit(offsets: readonly PartitionOffset[]): PartitionOffset[] {
+    return this.#missing.limitOffsets(offsets)
+  }
+
+  close(partitions: readonly TopicPartition[]): void {
+    this.#missing.release(partitions)
   }
 
   stop(): Promise<void> {
@@ -164,6 +178,7 @@ export class JdbcSinkTask implements SinkTask {
     try {
       await (await this.#database.connection()).write(statements)
       if (missing.length > 0) this.#warnOfMissingRows(missing)
+      if (missing.length > 0 || !this.#missing.isEmpty) this.#trackMissingRows(rows, new Set(missing))
       if (isPart) for (const { record } of rows) this.#settled.add(record)
     } catch (error) {
       if (!(error instanceof SqlError) || !this.#isFaultOfRow(error)) throw error
@@ -176,10 +191,18 @@ export class JdbcSinkTask implements SinkTask {
     }
   }
 
-  /**
-   * This is not an error: after a restart, an update can be repeated for a row that has since been deleted, and during an
-   * incremental snapshot it can precede its row.
-   */
+  #trackMissingRows(rows: readonly PlannedRow[], missing: ReadonlySet<PlannedRow>): void {
+    // With insert.mode=update, the user has asked to leave out the rows that the table lacks.
+    if (this.#settings['insert.mode'] !== 'upsert') return
+    for (const row of rows) {
+      const { table, keyCount, kept, operation } = row.plan
+      const key = String(keyOf(row.values, keyCount))
+      if (missing.has(row)) this.#missing.add(qualifiedName(table), key, row.record)
+      else if (kept === undefined)
+        this.#missing.settle(qualifiedName(table), operation === 'truncate' ? undefined : key)
+    }
+  }
+
   #warnOfMissingRows(rows: readonly PlannedRow[]): void {
     const { originalTopic: topic, originalPartition: partition, originalOffset: offset } = rows[0]!.record
     this.#context.logger.warn(

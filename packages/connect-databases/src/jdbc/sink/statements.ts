@@ -73,7 +73,7 @@ function lengthOf(values: SqlRow): number {
   return length
 }
 
-function keyOf(values: SqlRow, keyCount: number): unknown {
+export function keyOf(values: SqlRow, keyCount: number): unknown {
   const part = (value: SqlValue) => (value instanceof Uint8Array ? hexOf(value) : value)
   return keyCount === 1 ? part(values[0]!) : values.slice(0, keyCount).map(part).join('\0')
 }

@@ -1,0 +1,200 @@
+import { isDeepStrictEqual } from 'node:util'
+import {
+  ConnectError,
+  type PlaceOffset,
+  type SourceContext,
+  type SourcePosition,
+  type SourceRecordInput,
+  type SourceTask,
+} from '@ottla/connect'
+import { classifyError, loadDriver } from '../../mongodb/driver.ts'
+import { pause } from '../../sql/pause.ts'
+import { nameFilter } from '../../sql/settings.ts'
+import { isTransient, SqlError } from '../../sql/sql-error.ts'
+import type { ChangeEvent } from '../events/change-events.ts'
+import { retryOrFail } from '../events/retry.ts'
+import { SignalChannels } from '../signals/signal-channels.ts'
+import { checkOffset, findStartOffset } from './change-stream.ts'
+import { CollectionSnapshot } from './collection-snapshot.ts'
+import { Deployment } from './deployment.ts'
+import type { MongodbSettings } from './mongodb-settings.ts'
+import { StreamReader } from './stream-reader.ts'
+
+/** Matches the server's errors for a position that is not in its oplog. */
+const LOST_POSITION = /^(136|286) |^280 .*not found/s
+
+/**
+ * Takes a snapshot if needed, then streams changes from a position before it. An interrupted snapshot keeps that
+ * position, because only the change stream shows which of the documents that were already written have been deleted.
+ */
+export class MongodbTask implements SourceTask {
+  readonly #deployment: Deployment
+  readonly #channels: SignalChannels
+  /** The offset after everything that `poll` has returned. It has `initsync` until the snapshot is complete. */
+  #offset: SourcePosition | undefined
+  #reportedOffset: SourcePosition | undefined
+  #snapshot: CollectionSnapshot | undefined
+  #stream: StreamReader | undefined
+  #streamingDelayMs = 0
+  #failures = 0
+
+  /** Starts the task. A failure here is not retried, so that a wrong setting appears in the task's status. */
+  static async start(settings: MongodbSettings, context: SourceContext): Promise<MongodbTask> {
+    const driver = await loadDriver()
+    let deployment: Deployment | undefined
+    try {
+      deployment = new Deployment(driver, settings, context)
+      const task = new MongodbTask(deployment, await context.offsetOf(deployment.events.partition))
+      await deployment.client.connect()
+      task.#offset ??= await task.#storeStart()
+      if (!task.#offset.initsync) deployment.events.notifications.initial('SKIPPED')
+      return task
+    } catch (error) {
+      await deployment?.client.close()
+      throw classifyError(driver, error)
+    }
+  }
+
+  private constructor(deployment: Deployment, stored: SourcePosition | null) {
+    const { settings, context } = deployment
+    const signalOffset = stored?.signal_topic_offset
+    this.#deployment = deployment
+    this.#channels = new SignalChannels(settings, context, typeof signalOffset === 'number' ? signalOffset : undefined)
+    if (stored === null) return
+    const { initsync, ...position } = stored
+    // Debezium's offset has no position during a snapshot.
+    if (initsync ? !position.resume_token : settings['snapshot.mode'] === 'always') return
+    checkOffset(stored)
+    this.#offset = this.#reportedOffset = this.#takesSnapshots ? stored : position
+  }
+
+  async poll(): Promise<SourceRecordInput[]> {
+    const { driver, settings, context, events: builder } = this.#deployment
+    try {
+      this.#offset ??= await this.#storeStart()
+      const events = await (this.#offset.initsync ? this.#readSnapshot(this.#offset) : this.#readChanges(this.#offset))
+      this.#failures = 0
+      return builder.notifications.appendTo(events)
+    } catch (cause) {
+      await this.#closeReaders()
+      if (context.signal.aborted) return []
+      const error = classifyError(driver, cause)
+      if (!(error instanceof SqlError && LOST_POSITION.test(`${error.code} ${error.message}`)))
+        throw await retryOrFail(this.#deployment, error, ++this.#failures)
+      if (settings['snapshot.mode'] !== 'when_needed') {
+        throw new ConnectError(
+          `the connector's resume token is no longer available in the oplog, so changes are missing. Reset the connector's offsets or set snapshot.mode=when_needed to take a new snapshot. ${error.message}`,
+        )
+      }
+      context.logger.warn(
+        { error },
+        'the resume token has left the oplog; taking a new snapshot, but the deletes in between are lost',
+      )
+      this.#offset = undefined
+      return []
+    }
+  }
+
+  /** Moves the stored offset past changes that are not captured, so that it stays within the oplog. */
+  currentOffsets(): PlaceOffset[] {
+    const offset = this.#offset
+    if (offset === undefined || isDeepStrictEqual(offset, this.#reportedOffset)) return []
+    this.#reportedOffset = offset
+    return [{ partition: this.#deployment.events.partition, offset }]
+  }
+
+  async stop(): Promise<void> {
+    await this.#deployment.client.close()
+    await this.#channels.close()
+  }
+
+  get #takesSnapshots(): boolean {
+    return !['no_data', 'never'].includes(this.#deployment.settings['snapshot.mode'])
+  }
+
+  async #storeStart(): Promise<SourcePosition> {
+    const { context, events } = this.#deployment
+    const offset = { ...(await findStartOffset(this.#deployment)), ...(this.#takesSnapshots && { initsync: true }) }
+    await context.storeOffset?.({ partition: events.partition, offset })
+    return offset
+  }
+
+  async #readSnapshot(offset: SourcePosition): Promise<ChangeEvent[]> {
+    const { settings, context } = this.#deployment
+    if (this.#snapshot === undefined) {
+      await pause(context, settings['snapshot.delay.ms'])
+      const isWanted = nameFilter(settings['snapshot.include.collection.list'], [])
+      const names = (await this.#deployment.listCollections()).filter((name) => isWanted(name))
+      if (names.length === 0) context.logger.warn({}, 'the settings capture no existing collection')
+      this.#snapshot = new CollectionSnapshot(
+        this.#deployment,
+        names.map((table) => ({ table })),
+      )
+    }
+    return this.#readDocuments(this.#snapshot, offset, () => {
+      const { initsync: _, ...finished } = offset
+      this.#streamingDelayMs = settings['streaming.delay.ms']
+      return finished
+    })
+  }
+
+  /** Returns the next batch of a snapshot. After the last one, `finish` returns the offset from which to stream. */
+  async #readDocuments(
+    snapshot: CollectionSnapshot,
+    offset: SourcePosition,
+    finish: () => SourcePosition,
+  ): Promise<ChangeEvent[]> {
+    const events = await snapshot.read()
+    if (snapshot.isDone) {
+      await this.#closeReaders()
+      this.#deployment.context.logger.info({}, 'the snapshot is complete')
+    }
+    // The last batch has at most one record.
+    this.#offset = snapshot.isDone ? finish() : offset
+    for (const event of events) event.sourceOffset = this.#offset
+    return events
+  }
+
+  async #readChanges(offset: SourcePosition): Promise<ChangeEvent[]> {
+    const { settings, context, events: builder } = this.#deployment
+    if (settings['snapshot.mode'] === 'initial_only') return []
+    if (this.#streamingDelayMs > 0) await pause(context, this.#streamingDelayMs)
+    this.#streamingDelayMs = 0
+    this.#stream ??= new StreamReader(this.#deployment, this.#channels, offset)
+    const stream = this.#stream
+    if (stream.signals.blocking.length > 0) return this.#readBlocking(stream)
+    await stream.signals.work()
+    this.#offset = stream.offset
+    const events = await stream.read()
+    this.#offset = stream.offset
+    if (builder.isHeartbeatDue) events.push(builder.heartbeat(this.#offset))
+    return events
+  }
+
+  async #readBlocking(stream: StreamReader): Promise<ChangeEvent[]> {
+    const { driver, context, events } = this.#deployment
+    const finish = () => {
+      stream.signals.finishBlocking()
+      return stream.offset
+    }
+    this.#snapshot ??= new CollectionSnapshot(this.#deployment, stream.signals.blocking)
+    try {
+      return await this.#readDocuments(this.#snapshot, stream.offset, finish)
+    } catch (cause) {
+      // A mistake in the signal's filter must not stop the task, which would run the same query after each restart.
+      const error = classifyError(driver, cause)
+      if (isTransient(error) || !(error instanceof ConnectError)) throw error
+      context.logger.error({ error }, 'gave up a blocking snapshot; correct the cause and signal again')
+      events.notifications.initial('ABORTED')
+      await this.#closeReaders()
+      this.#offset = finish()
+      return []
+    }
+  }
+
+  async #closeReaders(): Promise<void> {
+    const readers = [this.#snapshot, this.#stream]
+    this.#snapshot = this.#stream = undefined
+    for (const reader of readers) await reader?.close()
+  }
+}

@@ -1,0 +1,26 @@
+import { defineSink } from '@ottla/connect'
+import { classifyError, loadDriver } from '../mongodb/driver.ts'
+import { throwIfProblems } from '../sql/settings.ts'
+import { mongoSinkOriginal, mongoSinkProblems, mongoSinkSettings } from './sink-settings.ts'
+import { MongoSinkTask } from './sink-task.ts'
+
+/** A sink connector that writes documents to MongoDB, or applies Debezium's change events to it. */
+export const mongodbSink = defineSink({
+  name: 'com.mongodb.kafka.connect.MongoSinkConnector',
+  taskClassName: 'com.mongodb.kafka.connect.sink.MongoSinkTask',
+  version: '2.0.0',
+  settings: mongoSinkSettings,
+  original: mongoSinkOriginal,
+  validate: mongoSinkProblems,
+  tasks: (_settings, tasksMax) => Array.from({ length: tasksMax }, () => ({})),
+  alterOffsets: () => true,
+  start: async (settings, context) => {
+    throwIfProblems(mongoSinkProblems(settings))
+    const driver = await loadDriver()
+    try {
+      return new MongoSinkTask(driver, await driver.MongoClient.connect(settings['connection.uri']), settings, context)
+    } catch (error) {
+      throw classifyError(driver, error)
+    }
+  },
+})

@@ -1,0 +1,97 @@
+/** Writes Extended JSON byte for byte as MongoDB's Java driver does, in the styles that Debezium uses. */
+import { formatDouble } from '@ottla/java-compat/numbers'
+import type { Bson, TaggedBson } from './bson.ts'
+
+const ISO_DATE_MS_MAX = 253_402_300_799_999n
+const NOT_PLAIN = /[^ !#-[\]-~]/
+/** Java classifies UTF-16 units, so it escapes both halves of a surrogate pair. */
+const ESCAPED = /["\\\p{C}\p{M}\p{Lm}\p{Zl}\p{Zp}\u{10000}-\u{10ffff}]/gu
+
+class JsonStyle {
+  readonly #mode: 'strict' | 'relaxed' | 'canonical'
+  readonly #comma: string
+
+  constructor(mode: 'strict' | 'relaxed' | 'canonical', comma: string) {
+    this.#mode = mode
+    this.#comma = comma
+  }
+
+  write(value: Bson): string {
+    if (typeof value === 'string') return quote(value)
+    if (typeof value === 'number') return this.#mode === 'canonical' ? `{"$numberInt": "${value}"}` : String(value)
+    if (typeof value === 'bigint') return this.#mode === 'relaxed' ? String(value) : `{"$numberLong": "${value}"}`
+    if (typeof value === 'boolean' || value === null) return String(value)
+    if (Array.isArray(value)) return `[${value.map((item) => this.write(item)).join(this.#comma)}]`
+    if (!(value instanceof Map)) return this.#tagged(value)
+    let text = ''
+    for (const [name, item] of value) text += `${text && this.#comma}${quote(name)}: ${this.write(item)}`
+    return `{${text}}`
+  }
+
+  #tagged(tagged: TaggedBson): string {
+    const comma = this.#comma
+    const isStrict = this.#mode === 'strict'
+    const isRelaxed = this.#mode === 'relaxed'
+    switch (tagged.type) {
+      case 'double': {
+        const text = formatDouble(tagged.value)
+        return isStrict || (isRelaxed && Number.isFinite(tagged.value)) ? text : `{"$numberDouble": "${text}"}`
+      }
+      case 'date':
+        if (isStrict) return `{"$date": ${tagged.value}}`
+        return isRelaxed && tagged.value >= 0n && tagged.value <= ISO_DATE_MS_MAX
+          ? `{"$date": "${new Date(Number(tagged.value)).toISOString().replace(/\.?0*Z/, 'Z')}"}`
+          : `{"$date": {"$numberLong": "${tagged.value}"}}`
+      case 'binary': {
+        const data = tagged.value.toString('base64')
+        const subtype = tagged.subtype.toString(16).toUpperCase().padStart(2, '0')
+        return isStrict
+          ? `{"$binary": "${data}"${comma}"$type": "${subtype}"}`
+          : `{"$binary": {"base64": "${data}"${comma}"subType": "${subtype}"}}`
+      }
+      case 'regex':
+        return isStrict
+          ? `{"$regex": ${quote(tagged.value)}${comma}"$options": ${quote(tagged.options)}}`
+          : `{"$regularExpression": {"pattern": ${quote(tagged.value)}${comma}"options": ${quote(tagged.options)}}}`
+      case 'code':
+        return `{"$code": ${quote(tagged.value)}${tagged.scope ? `${comma}"$scope": ${this.write(tagged.scope)}` : ''}}`
+      case 'timestamp':
+        return `{"$timestamp": {"t": ${tagged.seconds}${comma}"i": ${tagged.increment}}}`
+      case 'undefined':
+        return '{"$undefined": true}'
+      case 'minKey':
+      case 'maxKey':
+        return `{"$${tagged.type}": 1}`
+      default:
+        return `{"$${tagged.type}": ${quote(tagged.value)}}`
+    }
+  }
+}
+
+/** The style of `before` and `after`. */
+export const documentJson = new JsonStyle('strict', ',')
+export const keyJson = new JsonStyle('relaxed', ',')
+/** The style of `updatedFields`. */
+export const updateJson = new JsonStyle('relaxed', ', ')
+export const canonicalJson = new JsonStyle('canonical', ',')
+
+/** Writes the style of an outbox event's payload. */
+export function writeIndentedJson(value: Bson): string {
+  let depth = 0
+  const newLine = () => `\n${'  '.repeat(depth)}`
+  return canonicalJson.write(value).replace(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\}|\[\]|[{}[\],]/g, (token) => {
+    if (token.length > 1) return token
+    const isEnd = token === '}' || token === ']'
+    if (token !== ',') depth += isEnd ? -1 : 1
+    return isEnd ? newLine() + token : token + newLine()
+  })
+}
+
+function quote(text: string): string {
+  return `"${NOT_PLAIN.test(text) ? text.replace(ESCAPED, escapeCharacter) : text}"`
+}
+
+function escapeCharacter(character: string): string {
+  if (character < '\x7f') return JSON.stringify(character).slice(1, -1)
+  return character.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+}

@@ -1,0 +1,90 @@
+import {
+  ConnectError,
+  type ConnectorContext,
+  type PartitionOffset,
+  type SinkRecord,
+  type TopicPartition,
+} from '@ottla/connect'
+import { z } from 'zod'
+
+const ROWS_MAX = 100_000
+
+export const missingRowTimeout = z
+  .int()
+  .min(-1)
+  .default(300_000)
+  .describe(
+    'How long to wait for the whole row or its delete, after a partial update of a row that the target lacks. The task then fails. -1 only logs a warning. Only Ottla has this setting.',
+  )
+
+interface MissingRow extends PartitionOffset {
+  readonly table: string
+  readonly sinceMs: number
+}
+
+/**
+ * Tracks the rows for which a sink had only a partial update that it could not apply. That is harmless if a later record
+ * settles the row: a restart can repeat an update of a row that was deleted since, and an update can precede its row in
+ * an incremental snapshot. Otherwise the copy is wrong, so the task fails. Until then the update's offset is not
+ * committed, so that a restart does not forget it.
+ */
+export class MissingRows {
+  readonly #timeoutMs: number
+  readonly #context: ConnectorContext
+  readonly #rows = new Map<string, MissingRow>()
+
+  constructor(timeoutMs: number, context: ConnectorContext) {
+    this.#timeoutMs = timeoutMs
+    this.#context = context
+  }
+
+  get isEmpty(): boolean {
+    return this.#rows.size === 0
+  }
+
+  add(
+    table: string,
+    key: string,
+    { originalTopic: topic, originalPartition: partition, originalOffset: offset }: SinkRecord,
+  ): void {
+    const id = `${table}\0${key}`
+    if (this.#timeoutMs < 0 || this.#rows.has(id)) return
+    this.#rows.set(id, { table, topic, partition, offset, sinceMs: this.#context.platform.clock.monotonicMs() })
+  }
+
+  /** Notes that a row was written whole or deleted. Without a key, the table was truncated. */
+  settle(table: string, key?: string): void {
+    if (key !== undefined) this.#rows.delete(`${table}\0${key}`)
+    else for (const [id, row] of this.#rows) if (row.table === table) this.#rows.delete(id)
+  }
+
+  /** Forgets the rows of partitions that another task will read again. */
+  release(partitions: readonly TopicPartition[]): void {
+    for (const [id, row] of this.#rows) if (partitions.some((one) => isSamePartition(one, row))) this.#rows.delete(id)
+  }
+
+  limitOffsets(offsets: readonly PartitionOffset[]): PartitionOffset[] {
+    const rows = [...this.#rows.values()]
+    return offsets.map((one) => ({
+      ...one,
+      offset: rows.reduce(
+        (least, row) => (isSamePartition(one, row) ? Math.min(least, row.offset) : least),
+        one.offset,
+      ),
+    }))
+  }
+
+  throwIfOverdue(): void {
+    const [oldest] = this.#rows.values()
+    if (oldest === undefined) return
+    const { table, topic, partition, offset, sinceMs } = oldest
+    if (this.#rows.size <= ROWS_MAX && this.#context.platform.clock.monotonicMs() - sinceMs < this.#timeoutMs) return
+    throw new ConnectError(
+      `the record at ${topic}-${partition}, offset ${offset} updates a row that is missing or different in ${table}, and it lacks the row's unchanged values, such as large (TOAST) ones. No later record has completed or deleted ${this.#rows.size} such rows. Take a snapshot of the source and restart the task, or change missing.row.timeout.ms`,
+    )
+  }
+}
+
+function isSamePartition(one: TopicPartition, other: TopicPartition): boolean {
+  return one.partition === other.partition && one.topic === other.topic
+}
