@@ -13,6 +13,7 @@ import { fillController } from './quorum/full-controller.ts'
 import { growFromOne } from './quorum/grow.ts'
 import { troubleNodes } from './quorum/index.ts'
 import { killRegistries } from './registry/index.ts'
+import { addReplicationCommand } from './replication/commands.ts'
 import { letFilesRot, type RotFinding } from './rot/index.ts'
 import { soak } from './soak/index.ts'
 import { killSqlServers } from './sql/kills.ts'
@@ -210,6 +211,8 @@ export async function main(argv: readonly string[]): Promise<number> {
       say(`${findings.length} files damaged, ${failures.length} failures`)
       if (failures.length > 0) exitCode = 1
     })
+
+  addReplicationCommand(program, say)
 
   program
     .command('soak')
