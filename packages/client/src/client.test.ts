@@ -1,7 +1,11 @@
 import { World } from '@ottla/platform/simulated'
 import { KafkaError } from '@ottla/protocol'
 import { describe, expect, it } from 'vitest'
+import { ClusterAdmin } from './admin/cluster.ts'
 import { Client } from './client.ts'
+import { silentLogger } from './client-logger.ts'
+import { startMetricsServer } from './metrics/metrics-server.ts'
+import { json, topic } from './serde/index.ts'
 import { ModelBroker } from './testing/model-broker.ts'
 
 async function play<T>(body: (client: Client, broker: ModelBroker) => Promise<T>): Promise<T> {
@@ -58,4 +62,40 @@ describe('Client', () => {
     const { platform } = new World(1).node('client')
     expect(() => new Client({ brokers: ['a:1'], platform } as never)).toThrow('did you mean bootstrapServers?')
   })
+})
+
+describe('a mistake in plain JavaScript', () => {
+  it.each<[string, (client: Client) => unknown]>([
+    ['did you mean value?', () => topic('orders', { values: json() } as never)],
+    ['value of topic orders is a function', () => topic('orders', { value: json } as never)],
+    ['takes { key, value }', () => topic('orders', json() as never)],
+    ['is a string: wrap it', (client) => client.producer().send('orders', 'a' as never)],
+    ['is bytes: wrap it', (client) => client.producer().send('orders', [Buffer.from('a')] as never)],
+    ['takes an array', (client) => client.admin.topics.delete('orders' as never)],
+    ['port="9464": expected a number', (client) => startMetricsServer(client, { port: '9464' } as never)],
+  ])('is rejected with "%s"', (message, call) =>
+    play((client) => expect(async () => call(client)).rejects.toThrow(message)),
+  )
+
+  it.each<[string, (client: Client) => { close(options: never): Promise<void> }]>([
+    ['client', (client) => client],
+    ['producer', (client) => client.producer()],
+    ['consumer', (client) => client.consumer({ groupId: 'billing', topics: ['orders'] })],
+  ])('in the options of %s.close is logged', async (_name, choose) => {
+    const world = new World(1)
+    const warnings: unknown[] = []
+    const logger = { ...silentLogger, warn: (fields: unknown) => void warnings.push(fields) }
+    const client = new Client({ bootstrapServers: 'broker:9092', platform: world.node('client').platform, logger })
+    await world.run(() => choose(client).close({ timeout: 5_000 } as never))
+    expect(warnings).toEqual([{ problem: 'timeout is not an option of close; did you mean timeoutMs?' }])
+  })
+})
+
+it.each([
+  ['unregisterBroker', 'broker'],
+  ['unregisterController', 'controller'],
+] as const)('%s names the node and the problem if the broker sends no message', async (method, role) => {
+  const { code, message } = new KafkaError('CLUSTER_AUTHORIZATION_FAILED')
+  const router = { retrying: (call: () => unknown) => call(), send: () => ({ errorCode: code, errorMessage: null }) }
+  await expect(new ClusterAdmin(router as never)[method](7)).rejects.toThrow(`${role} 7: ${message}`)
 })

@@ -11,7 +11,7 @@ import { clientSettings, isWithoutEffect } from './config/client-settings.ts'
 import { type OptionsOf, parseSettings } from './config/parse-settings.ts'
 import { securitySettings } from './config/security-settings.ts'
 import { inheritSettings, pickSharedSettings, type SharedSettings } from './config/shared-settings.ts'
-import { warnOfUnknownOptions } from './config/unknown-options.ts'
+import { warnOfCloseOptions, warnOfUnknownOptions } from './config/unknown-options.ts'
 import type { Connection, ConnectionProtection, ExchangeObserver, SendOptions } from './connection/connection.ts'
 import { ConnectionError } from './connection/connection-error.ts'
 import { ConnectionPool, type ConnectionPurpose } from './connection/pool.ts'
@@ -367,6 +367,7 @@ export class Client implements Router {
    * `timeoutMs` limits the whole call. When it expires, pending sends are rejected and the connections are closed.
    */
   async close(options?: { readonly timeoutMs?: number | undefined }): Promise<void> {
+    warnOfCloseOptions(this.cluster.logger, options)
     const timeoutMs = options?.timeoutMs
     if (timeoutMs === undefined) return await this.#closeInOrder({})
     if (!Number.isFinite(timeoutMs) || timeoutMs < 0) {

@@ -3,7 +3,7 @@ import type { Connection } from '../connection/connection.ts'
 import { ConnectionError } from '../connection/connection-error.ts'
 import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import { type CoordinatorKind, findCoordinators, goneCoordinator } from '../coordinator.ts'
-import { isRetriableError } from '../errors.ts'
+import { ClientError, isRetriableError } from '../errors.ts'
 import type { Router } from '../routing.ts'
 
 /** The target of a request: a broker id, or `any` broker. */
@@ -60,6 +60,8 @@ export async function askEach<Item, Value>(
   items: readonly Item[],
   { place, ask, asksLeaders }: Asking<Item, Value>,
 ): Promise<(Value | KafkaError)[]> {
+  if (!Array.isArray(items))
+    throw new ClientError('invalid-argument', 'this admin call takes an array, even for one item')
   const results = new Map<number, Value | KafkaError>()
   let open = items.map((_item, index) => index)
   let attempt = 0

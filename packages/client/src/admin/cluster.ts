@@ -92,7 +92,7 @@ export class ClusterAdmin {
   unregisterController(controllerId: number): Promise<void> {
     return this.#router.retrying(async () => {
       const response = await this.#router.send(unregisterControllerApi, { controllerId })
-      throwIfFailed(response.errorCode, response.errorMessage ?? `controller ${controllerId}`)
+      throwIfFailed(response.errorCode, response.errorMessage, `controller ${controllerId}`)
     })
   }
 }

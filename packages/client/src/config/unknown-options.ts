@@ -34,6 +34,12 @@ export function warnOfUnknownOptions(
   if (problem !== undefined) logger?.warn({ problem }, 'ignoring an unknown option')
 }
 
+/** Logs a misspelt `timeoutMs`. Other arguments are ignored, because `close` is often an event listener. */
+export function warnOfCloseOptions(logger: Logger | undefined, options: object | undefined): void {
+  const problem = describeMisspeltOptions('close', options ?? {}, ['timeoutMs'])
+  if (problem !== undefined) logger?.warn({ problem }, 'ignoring an unknown option')
+}
+
 /** Returns one line for each option that `owner` does not have, or undefined if there is none. */
 export function describeUnknownOptions(owner: string, options: object, known: readonly string[]): string | undefined {
   let problems: string | undefined

@@ -2,7 +2,7 @@ import { endsWithin, type LogFields, noteSituation, type Timer } from '@ottla/pl
 import { consumerLag } from '@ottla/protocol'
 import type { CommittedOffset } from '../admin/groups/group-offsets.ts'
 import type { Cluster } from '../cluster.ts'
-import { warnOfUnknownOptions } from '../config/unknown-options.ts'
+import { warnOfCloseOptions, warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import type { OffsetToSend } from '../producer/transaction-requests.ts'
 import { BlockWatch, callerOf } from './block-watch.ts'
@@ -462,7 +462,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    * records: by default 30 seconds, or one second after `poll`. A record that takes longer, or whose handler or loop
    * body awaits `close`, is delivered again to the partition's next owner.
    */
-  close({ timeoutMs, waitMsMax = Number.POSITIVE_INFINITY }: ConsumerCloseOptions = {}): Promise<void> {
+  close(options: ConsumerCloseOptions = {}): Promise<void> {
+    warnOfCloseOptions(this.#cluster.logger, options)
+    const { timeoutMs, waitMsMax = Number.POSITIVE_INFINITY } = options
     const isHandling = this.#reader !== undefined
     this.#closing ??= this.#close(Math.min(timeoutMs ?? (isHandling ? STEP_CLOSE_MS : SHORT_CLOSE_MS), waitMsMax))
     return isHandling ? this.#closeWait.join(this.#closing) : this.#closing

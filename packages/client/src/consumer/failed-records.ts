@@ -188,6 +188,13 @@ export class FailedRecords {
     state: RunState,
   ): Promise<void> {
     if (this.#policy.deadLetterTopic === undefined) throw cause
+    if (record.topic === this.#policy.deadLetterTopic) {
+      const { topic, partition, offset } = record
+      const text =
+        `the handler failed at offset ${offset} of ${topic}-${partition}, and ${topic} is the deadLetterTopic, ` +
+        'so the record would be copied forever: remove that topic from the subscription'
+      throw new ClientError('invalid-argument', text, { cause })
+    }
     while (!state.isLost()) {
       try {
         return await this.#sendOn(record, bytes, cause)

@@ -46,5 +46,7 @@ it('authenticates with a custom KafkaJS mechanism', async () => {
   })
   expect(await logIn(mechanism(framed('Simon says')), 'fine')).toEqual(['SIMON', 'Simon says'])
   expect(answers).toEqual(['h:1 fine'])
-  await expect(logIn(mechanism(Buffer.from('Simon says')))).rejects.toThrow('has to begin with its length')
+  await expect(logIn(mechanism(Buffer.from('Simon says')))).rejects.toThrow(
+    'encode() must return a buffer that starts with',
+  )
 })

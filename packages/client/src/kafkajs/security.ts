@@ -64,7 +64,9 @@ function ownMechanism(name: string, provider: Mechanism['authenticationProvider'
       const saslAuthenticate = async <Result>({ request, response }: SaslAuthenticateArgs<Result>) => {
         const encoded = await request.encode()
         if (encoded.length < LENGTH_BYTES || encoded.readInt32BE(0) !== encoded.length - LENGTH_BYTES) {
-          throw new KafkaJSNonRetriableError(`A request of ${name} has to begin with its length, as an int32`)
+          throw new KafkaJSNonRetriableError(
+            `SASL ${name}: request.encode() must return a buffer that starts with the length of the rest, as an int32`,
+          )
         }
         const answer = await send(encoded.subarray(LENGTH_BYTES))
         if (response === undefined) return undefined

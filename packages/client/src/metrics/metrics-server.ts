@@ -17,6 +17,9 @@ interface Measured {
 
 export async function startMetricsServer(client: Measured, options: PrometheusOptions): Promise<TextServer> {
   const { port, host = '127.0.0.1' } = options ?? {}
+  if (typeof port === 'string') {
+    throw new ClientError('invalid-config', `prometheus.port=${JSON.stringify(port)}: expected a number, not a string`)
+  }
   if (!Number.isInteger(port) || typeof host !== 'string') {
     const text = `prometheus=${JSON.stringify(options)}: expected an object such as { port: 9464, host: '0.0.0.0' }`
     throw new ClientError('invalid-config', text)

@@ -3,7 +3,7 @@ import type { CompressionType } from '@ottla/protocol/compression'
 import { abortable } from '../abortable.ts'
 import type { Cluster } from '../cluster.ts'
 import { producerSettings } from '../config/producer-settings.ts'
-import { warnOfUnknownOptions } from '../config/unknown-options.ts'
+import { warnOfCloseOptions, warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import type { Topic } from '../serde/topic.ts'
 import { Accumulator } from './accumulator.ts'
@@ -320,6 +320,7 @@ export class Producer {
 
   /** Flushes pending records and releases the producer's resources. A transaction is aborted unless it is committing. */
   close(options: CloseOptions = {}): Promise<void> {
+    warnOfCloseOptions(this.#cluster.logger, options)
     this.#closing ??= this.#close(options)
     return this.#closing
   }

@@ -85,7 +85,7 @@ export class QueuedSend {
   serialize(): SerializedRecord | Promise<SerializedRecord> {
     const record = this.records[this.index]
     if (record === undefined || record === null || record.value === undefined) {
-      throw new ClientError('invalid-argument', `${this.#name} has no value; use null for a tombstone`)
+      throw new ClientError('invalid-argument', `${this.#name} ${describeMissingValue(record)}`)
     }
     const given = hasHeaders(record.headers) ? headersOf(record.headers) : spare
     const key = record.key ?? null
@@ -209,4 +209,10 @@ function kindOf(value: unknown): string {
   if (value === undefined) return 'undefined'
   if (Array.isArray(value)) return 'an array'
   return typeof value === 'object' ? 'an object' : `a ${typeof value}`
+}
+
+function describeMissingValue(record: unknown): string {
+  if (typeof record === 'string') return 'is a string: wrap it as { value }'
+  if (record instanceof Uint8Array) return 'is bytes: wrap it as { value }'
+  return 'has no value; use null for a tombstone'
 }

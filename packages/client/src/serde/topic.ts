@@ -1,3 +1,5 @@
+import { describeMisspeltOptions } from '../config/unknown-options.ts'
+import { ClientError } from '../errors.ts'
 import { bytes } from './bytes.ts'
 import type { Serde } from './serde.ts'
 
@@ -34,9 +36,21 @@ export function topic<K = Uint8Array, V = Uint8Array, Name extends string = stri
   name: Name,
   serdes: TopicSerdes<K, V> = {},
 ): Topic<K, V, Name> {
+  const problem = describeMistake(`topic ${name}`, serdes)
+  if (problem !== undefined) throw new ClientError('invalid-argument', problem)
   return {
     name,
     key: serdes.key ?? (bytes() as unknown as Serde<K>),
     value: serdes.value ?? (bytes() as unknown as Serde<V>),
   }
+}
+
+/** Without types, these mistakes would deliver raw bytes, or make every record look undecodable. */
+function describeMistake<K, V>(owner: string, serdes: TopicSerdes<K, V>): string | undefined {
+  const isSerde = (given: unknown) => 'serialize' in Object(given) || 'deserialize' in Object(given)
+  const parts = ['key', 'value'] as const
+  if (isSerde(serdes)) return `${owner} takes { key, value }, not a serde, as in { value: json() }`
+  const uncalled = parts.find((part) => typeof serdes[part] === 'function' && !isSerde(serdes[part]))
+  if (uncalled !== undefined) return `the ${uncalled} of ${owner} is a function, not a serde: call it, as in json()`
+  return describeMisspeltOptions(owner, serdes, parts)
 }

@@ -142,6 +142,7 @@ it.each([
   const principal = `User:${preset}` as const
   const input = { preset, principal, topics: ['orders'], outputTopics: [], id: 'shop', patternType: 'literal' }
   await refused('grant-access', { ...input, topics: ['orders*'] }, 'choose prefixed')
+  await refused('grant-access', { ...input, topics: [] }, 'name at least one topic')
   await refused('grant-access', { ...input, principal: 'User:' }, 'not a valid principal')
   await change('grant-access', input)
   const granted = async () =>

@@ -26,7 +26,7 @@ const acl = {
 const access = z.object({
   preset: z.enum(['producer', 'consumer', 'streams']),
   principal: name,
-  topics: z.array(name).min(1).max(100),
+  topics: z.array(name).min(1, 'name at least one topic').max(100),
   outputTopics: z.array(name).max(100).default([]),
   /** The transactional id, the group or the application id. */
   id: name.optional(),

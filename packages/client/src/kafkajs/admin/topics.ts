@@ -41,7 +41,8 @@ export function topicMethods(context: AdminContext): TopicMethods {
         return {
           topics: found.map((name) => {
             const topic = metadata.topic(name)
-            if (topic === undefined) throw metadata.errors.get(name) ?? new Error(`There is no metadata of ${name}`)
+            if (topic === undefined)
+              throw metadata.errors.get(name) ?? new Error(`The broker returned no metadata for topic ${name}`)
             return { name, partitions: partitionMetadataOf(topic) }
           }),
         }

@@ -11,7 +11,9 @@ type ProduceOptions = Parameters<Broker['produce']>[0]
 /** Writes messages to explicit partitions. They go to the leaders, whichever `Broker` object was called. */
 export async function produceMessages(client: Client, options: ProduceOptions) {
   const { topicData, acks = -1, compression = 0, transactionalId } = options
-  if (transactionalId !== undefined) throw new KafkaJSNotImplemented('Transactions are for producers, not for brokers')
+  if (transactionalId !== undefined) {
+    throw new KafkaJSNotImplemented('broker.produce() does not support transactionalId: use producer.transaction()')
+  }
   const producer = client.producer({
     acks: acksSetting(acks),
     enableIdempotence: false,

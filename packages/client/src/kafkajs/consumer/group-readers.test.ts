@@ -14,7 +14,7 @@ it('returns the member that owns the partition, or only the group id if no membe
   const [first, second] = [reader('first', 0), reader('second', 1)]
   readers.add('g', first, new OffsetTracker())
   // A consumer that read from the partition must have owned it, so it has been reassigned.
-  expect(() => readers.memberFor('g', offsets)).toThrow('t-1 is not assigned to a consumer of group g here any more')
+  expect(() => readers.memberFor('g', offsets)).toThrow('t-1: no consumer of group g in this process owns it')
   readers.add('g', second, new OffsetTracker())
   expect(readers.memberFor('g', offsets)).toMatchObject({ memberId: 'second' })
   readers.delete('g', first)

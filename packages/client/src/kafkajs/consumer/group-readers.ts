@@ -42,7 +42,7 @@ export class GroupReaders {
       const isIt = (one: TopicPartition) => one.topic === topic && one.partition === partition
       const owner = readers.find(({ assigned }) => assigned.some(isIt))
       if (owner !== undefined) return owner
-      const text = `${topic}-${partition} is not assigned to a consumer of group ${groupId} here any more`
+      const text = `Cannot send the offset of ${topic}-${partition}: no consumer of group ${groupId} in this process owns it. Abort the transaction`
       throw new ClientError('invalid-state', text)
     })
     return (owners[0] ?? readers[0]!).groupMember

@@ -34,3 +34,11 @@ it('partitions by fresh metadata after an idle time, and keeps the order of the 
     await broker.close()
   })
 })
+
+it('points to CompressionTypes if the compression is given by name', async () => {
+  const sender = new MessageSender({} as never)
+  const record = { topic: 'orders', messages: [{ value: 'a' }], compression: 'gzip' as never }
+  await expect(async () => sender.send(record)).rejects.toThrow(
+    'Invalid compression "gzip", expected one of CompressionTypes',
+  )
+})

@@ -71,7 +71,11 @@ export class MessageSender {
     }
     const byTopic = this.#checked(topicMessages)
     const codec = compressionById[compression ?? 0]
-    if (codec === undefined) throw new KafkaJSNonRetriableError(`${compression} is not a compression type`)
+    if (codec === undefined) {
+      throw new KafkaJSNonRetriableError(
+        `Invalid compression ${JSON.stringify(compression)}, expected one of CompressionTypes, such as CompressionTypes.GZIP`,
+      )
+    }
     const client = this.#options.client()
     const producer = this.#options.producerFor(acks, Number(timeout))
     try {
