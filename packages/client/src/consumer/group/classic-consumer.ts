@@ -71,6 +71,11 @@ export class ClassicConsumer implements Membership, GroupProtocol {
     return this.#committer!.committer
   }
 
+  get isJoining(): boolean {
+    const { state } = this.#member
+    return state === 'joining' || state === 'assigning' || state === 'syncing'
+  }
+
   start(): void {
     const { cluster } = this.#options
     this.#stopListening ??= cluster.onMetadata((now) => this.#compare(now))

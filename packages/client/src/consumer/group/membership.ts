@@ -13,6 +13,8 @@ export interface Membership {
    * valid.
    */
   readonly committer: Committer | undefined
+  /** Whether a classic member is between its JoinGroup request and its SyncGroup response. */
+  readonly isJoining?: boolean
   /** Handles the error of a commit that was made as `committer`. */
   learn(errorName: ErrorName, committer: Committer): void
   /** Notifies the group that the subscription has changed. */

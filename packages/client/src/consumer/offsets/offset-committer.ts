@@ -24,6 +24,9 @@ export type OffsetToCommit = TopicPartition & GroupOffset
 /** Errors that require a new coordinator lookup. */
 const moved: ReadonlySet<ErrorName> = new Set(['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'])
 
+/** The errors of a commit that arrives while the group changes its generation. */
+const betweenGenerations: ReadonlySet<ErrorName> = new Set(['ILLEGAL_GENERATION', 'REBALANCE_IN_PROGRESS'])
+
 /** Commits offsets for a consumer, one request at a time, so that an older offset never overwrites a newer one. */
 export class OffsetCommitter {
   readonly #options: OffsetCommitterOptions
@@ -86,8 +89,15 @@ export class OffsetCommitter {
     const { cluster, link, groupId, timeoutMs, membership, assigned } = this.#options
     const member = membership()
     let missing = offsets
+    // A cooperative member keeps its partitions while it joins, so a commit can race with the new generation. It is
+    // retried only if no other member can have owned them since, or it could overwrite that member's offsets.
+    const owned = offsets.map((one) => assigned(one))
+    const ownsAll = () => owned.every((one) => one !== undefined && !one.isLost && assigned(one) === one)
+    let raceError: KafkaError | undefined
     await cluster.retrying(
       async () => {
+        if (raceError !== undefined && !ownsAll()) throw raceError
+        const wasJoining = member?.isJoining
         const committer = member === undefined ? outsider : member.committer
         if (committer === undefined) {
           throw new ClientError('invalid-state', `cannot commit: the consumer is not in group ${groupId} at the moment`)
@@ -107,12 +117,16 @@ export class OffsetCommitter {
           if (moved.has(errorName)) link.forget()
           else member?.learn(errorName, committer)
         }
-        throw this.#errorOf(first, failures.get(placeOf(first))!)
+        const error = this.#errorOf(first, failures.get(placeOf(first))!)
+        const hasRaced = member !== undefined && (wasJoining || member.isJoining || member.committer !== committer)
+        if (hasRaced && betweenGenerations.has(error.errorName)) raceError = error
+        throw error
       },
       {
         timeoutMs,
         // STALE_MEMBER_EPOCH is retried, because a heartbeat in flight returns the current epoch.
         isRetriable: (error) => {
+          if (error === raceError) return ownsAll()
           const errorName = error instanceof KafkaError ? error.errorName : undefined
           const isStale = errorName === 'STALE_MEMBER_EPOCH'
           // Do not retry partitions that have moved to another member.

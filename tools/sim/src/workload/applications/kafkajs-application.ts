@@ -68,7 +68,11 @@ export function startKafkaJSApplication(host: ApplicationHost): Application {
   return {
     consuming: new Promise((resolve, reject) => {
       onClosed = resolve
-      consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || reject(payload.error))
+      consumer.on(consumer.events.CRASH, ({ payload: { restart, error } }) => {
+        // A consumer whose handler uses up its retries during `disconnect` must not restart.
+        const isStopped = isClosing && error.name === 'KafkaJSNumberOfRetriesExceeded'
+        if (!restart && !isStopped) reject(error)
+      })
       connecting.then(run).catch(reject)
     }),
     async close() {
