@@ -82,7 +82,9 @@ export class ConsumerLifecycle {
     if (current !== undefined) {
       if (current.run !== undefined) {
         await current.run.stop()
-        this.#options.readers.delete(config.groupId, current.run.core)
+        // Without its reader, a late handler's `sendOffsets` would name no member, and the broker could not fence it.
+        const { core, handling } = current.run
+        void Promise.allSettled(handling).then(() => this.#options.readers.delete(config.groupId, core))
       }
       this.#current = undefined
       emitter.emit(events.STOP)

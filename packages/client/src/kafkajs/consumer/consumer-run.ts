@@ -45,6 +45,8 @@ const LOOKUP_RETRY_MS = 1_000
 
 /** One period in which a KafkaJS consumer is running, from joining its group to leaving it. */
 export class ConsumerRun {
+  /** The batches whose handlers are running. They can outlive `stop`. */
+  readonly handling = new Set<Promise<void>>()
   readonly #options: ConsumerRunOptions
   readonly #core: CoreConsumer<BufferRecord>
   readonly #runner: BatchRunner
@@ -83,7 +85,13 @@ export class ConsumerRun {
       concurrency: clampSetting(concurrency ?? 1, 1),
       // With `eachMessage`, each message gets its own span instead of the batch.
       isTraced: !this.#options.settings.eachMessage,
-      eachBatch: (batch) => this.#runner.handle(batch),
+      eachBatch: (batch) => {
+        const handling = this.#runner.handle(batch)
+        const forget = () => this.handling.delete(handling)
+        this.handling.add(handling)
+        handling.then(forget, forget)
+        return handling
+      },
       busySince: () => this.#runner.busySince,
     })
   }
