@@ -116,6 +116,12 @@ function convertTagged(tagged: TaggedBson, name: string): Converted {
     case 'numberDecimal':
     case 'code':
       if (!('scope' in tagged)) return { schema: STRING, value: tagged.value }
+      break
+    case 'symbol':
+    case 'minKey':
+    case 'maxKey':
+    case 'undefined':
+      break
   }
   throw new DataError(`${name} has the BSON type ${tagged.type}, which no Connect type represents`)
 }
