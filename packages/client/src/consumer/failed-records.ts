@@ -59,6 +59,8 @@ const CLOCK_SKEW_MS = 60_000
 const ERROR_CHARACTERS_MAX = 1_000
 const BACKOFF_MS = 100
 const RESEND_MS = 1_000
+/** How often a record is written to a dead letter topic that its consumer also reads. */
+const ROUNDS_MAX = 10
 /** The part of `max.poll.interval.ms` that a record's attempts may use. The rest is for forwarding it. */
 const ATTEMPTS_SHARE = 0.8
 const encoder = new TextEncoder()
@@ -189,11 +191,13 @@ export class FailedRecords {
   ): Promise<void> {
     if (this.#policy.deadLetterTopic === undefined) throw cause
     if (record.topic === this.#policy.deadLetterTopic) {
-      const { topic, partition, offset } = record
-      const text =
-        `the handler failed at offset ${offset} of ${topic}-${partition}, and ${topic} is the deadLetterTopic, ` +
-        'so the record would be copied forever: remove that topic from the subscription'
-      throw new ClientError('invalid-argument', text, { cause })
+      const failureCount = countFailures(record)
+      if (failureCount >= ROUNDS_MAX * (this.retryTopics.length + 1)) {
+        const { topic, partition, offset } = record
+        const fields = { topic, partition, offset, failureCount, error: cause }
+        this.#logger?.warn(fields, 'leaving a record in the dead letter topic, because it fails every time it is read')
+        return
+      }
     }
     while (!state.isLost()) {
       try {
@@ -219,7 +223,7 @@ export class FailedRecords {
       [failureHeaders.partition]: headerAsString({ headers }, failureHeaders.partition) ?? String(record.partition),
       [failureHeaders.offset]: headerAsString({ headers }, failureHeaders.offset) ?? String(record.offset),
       [failureHeaders.error]: String(error).slice(0, ERROR_CHARACTERS_MAX),
-      [failureHeaders.failures]: String(Number(headerAsString({ headers }, failureHeaders.failures) ?? 0) + 1),
+      [failureHeaders.failures]: String(countFailures(record) + 1),
       ...(next !== undefined && { [failureHeaders.due]: String(this.#clock.now() + next.delayMs) }),
     }
     const ours: readonly string[] = Object.values(failureHeaders)
@@ -231,6 +235,12 @@ export class FailedRecords {
       ],
     })
   }
+}
+
+/** Any producer can write the header, so an implausible count is ignored. */
+function countFailures(record: Pick<ConsumedRecord, 'headers'>): number {
+  const count = Number(headerAsString(record, failureHeaders.failures))
+  return Number.isInteger(count) && count > 0 ? count : 0
 }
 
 /** Returns the topic from which a failed record was first consumed. */

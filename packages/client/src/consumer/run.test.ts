@@ -109,25 +109,6 @@ it.each([
 })
 
 describe('a record that fails', () => {
-  it('is not written back to the dead letter topic from which it was read', () =>
-    world.run(async () => {
-      stub.append('t', 0, ['a'])
-      const sent = []
-      const consumer = consume({}, async (topic) => {
-        sent.push(topic)
-        void consumer.close()
-      })
-      const cause = new Error('the order is invalid')
-      const running = consumer.run({ eachRecord: () => Promise.reject(cause), onFailure: { deadLetterTopic: 't' } })
-      await expect(running).rejects.toMatchObject({
-        message: expect.stringContaining('t is the deadLetterTopic'),
-        cause,
-      })
-      await consumer.close()
-      expect(sent).toEqual([])
-      expect(stub.committed.get('0 t') ?? 0).toBe(0)
-    }))
-
   it('is delayed only in a retry topic and at most by its delay, whatever its header says (CVE-2026-41727)', () => {
     const { clock } = world.node('clock').platform
     const policy = { retryTopics: [{ topic: 'later', delayMs: 1_000 }], deadLetterTopic: 'dead' }

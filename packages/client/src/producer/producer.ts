@@ -14,6 +14,7 @@ import type { Partitioner } from './partitioner.ts'
 import type { ProducedBatch, ProducedRecord } from './produced-record.ts'
 import { type ProducerConfig, type ProducerSettingOptions, parseProducerOptions } from './producer-config.ts'
 import type { RecordToSend } from './queued-send.ts'
+import { warnOfMisspeltFields } from './record-fields.ts'
 import { Sender } from './sender.ts'
 import { TransactionManager } from './transaction-manager.ts'
 import { type GroupReader, initProducerId, type OffsetToSend, type TransactionGroup } from './transaction-requests.ts'
@@ -81,6 +82,7 @@ export class Producer {
   readonly #sender: Sender
   readonly #transactions: TransactionManager | undefined
   readonly #stop: (() => void)[]
+  readonly #checkedFields = new Set<string>()
   /** Whether `transaction` could not abort, for example during an outage. Its next call tries again. */
   #isAbortOwed = false
   #closing: Promise<void> | undefined
@@ -194,6 +196,7 @@ export class Producer {
       if (typeof target?.name !== 'string') {
         throw new ClientError('invalid-argument', "send takes a topic or its name first: send('orders', { value })")
       }
+      warnOfMisspeltFields(this.#cluster.logger, list, this.#checkedFields)
       const sendOptions = { isMany, signal: options?.signal, compression: options?.compression }
       if (this.#interceptors.length > 0) return this.#sendIntercepted(target, list, sendOptions)
       return this.#write(target, list, sendOptions)

@@ -153,6 +153,19 @@ it('reads all its partitions after exceeding max.poll.interval.ms during a coope
     expect(partitions.sort()).toEqual([0, 0, 1, 1])
   }))
 
+it('warns once of each misspelt field of a record, but not of the fields of a consumed one', () =>
+  play(async (stage, client) => {
+    const producer = client.producer()
+    const misspelt = { value: 'x', header: { trace: '1' }, timestamp: 1 }
+    await producer.send('a', [{ value: 'x' }, misspelt, misspelt])
+    await producer.send('b', await client.consumer(inGroup).poll({ timeoutMs: 10_000 }))
+    expect(await readAll(client, 'b')).toHaveLength(3)
+    expect(stage.warnings.map(({ fields }) => fields.problem)).toEqual([
+      'header is not an option of a record; did you mean headers?',
+      'timestamp is not an option of a record; did you mean timestampMs?',
+    ])
+  }))
+
 describe('onFailure', () => {
   const onFailure = { retryTopics: [{ topic: 'retry', delayMs: 10_000 }], deadLetterTopic: 'dead' }
   const writeRetries = (client: Client, ...delays: number[]) =>
@@ -178,6 +191,25 @@ describe('onFailure', () => {
       consumer.resume()
       await stage.until(() => count === 1)
     }))
+
+  it.each([[[]], [[{ topic: 'retry', delayMs: 10 }]]])(
+    'reads its own dead letter topic without an endless loop, with retry topics %j',
+    (retryTopics) =>
+      play(async (stage, client) => {
+        await write(client, 'xy')
+        succeeded(await client.admin.topics.create([{ name: 'retry' }]))
+        let attemptCount = 0
+        const running = client.consumer(inGroup).run({
+          onFailure: { retryTopics, deadLetterTopic: 'a' },
+          eachRecord: (record) => (valueAsString(record) === 'x' || ++attemptCount < 3) && fail(),
+        })
+        await Promise.race([running, stage.world.sleep(30_000)])
+        const values = (await readAll(client, 'a')).map(valueAsString)
+        expect([attemptCount, await committed(client)]).toEqual([3, values.length])
+        expect(values.filter((value) => value === 'x')).toHaveLength(11)
+        expect(stage.messages).toEqual([expect.stringContaining('leaving a record in the dead letter topic')])
+      }),
+  )
 
   it('keeps the retries of one key in order', () =>
     play(async (stage, client) => {
@@ -248,6 +280,59 @@ describe('the KafkaJS API', () => {
       })
       await stage.world.sleep(60_000)
       expect([count, await committed(client)]).toEqual([2, 1])
+    }))
+
+  it.each([
+    ['the same consumer', 1],
+    ['another consumer of the process', 2],
+  ])('rejects the offsets of a stalled handler after %s has got its partition', (_, consumerCount) =>
+    play(async (stage, client) => {
+      await write(client, 'x')
+      const kafka = kafkaOn(stage)
+      const outcomes: string[] = []
+      let count = 0
+      const eachMessage = async () => {
+        const call = ++count
+        if (call === 1) await stage.world.sleep(consumerCount === 1 ? 40_000 : 330_000)
+        const producer = kafka.producer({ transactionalId: `billing-${call}` })
+        await producer.connect()
+        const transaction = await producer.transaction()
+        const topics = [{ topic: 'a', partitions: [{ partition: 0, offset: '1' }] }]
+        await transaction.sendOffsets({ consumerGroupId: 'billing', topics }).then(
+          () => transaction.commit().then(() => outcomes.push(`${call} committed`)),
+          () => transaction.abort().then(() => outcomes.push(`${call} rejected`)),
+        )
+      }
+      for (let index = 0; index < consumerCount; index++) {
+        const consumer = kafka.consumer({ groupId: 'billing', sessionTimeout: 6_000, heartbeatInterval: 2_000 })
+        await consumer.subscribe({ topic: 'a', fromBeginning: true })
+        await consumer.run({ autoCommit: false, eachMessage })
+        await stage.until(() => count > 0)
+      }
+      if (consumerCount === 1) {
+        stage.world.network.cut('worker', 'broker')
+        await stage.world.sleep(9_000)
+        stage.world.network.heal()
+      }
+      await stage.until(() => outcomes.length === 2, 400_000)
+      expect(outcomes.sort()).toEqual(['1 rejected', '2 committed'])
+    }),
+  )
+
+  it('lets a handler await the stop of its own consumer', () =>
+    play(async (stage, client) => {
+      await write(client, 'x')
+      const consumer = kafkaOn(stage).consumer({ groupId: 'billing' })
+      await consumer.subscribe({ topic: 'a', fromBeginning: true })
+      let isStopped = false
+      await consumer.run({
+        async eachMessage() {
+          await consumer.stop()
+          isStopped = true
+        },
+      })
+      await stage.world.sleep(10_000)
+      expect(isStopped).toBe(true)
     }))
 
   it('does not restart a consumer that is disconnected while it crashes', () =>

@@ -5,13 +5,11 @@ import type { SilenceWatch } from '../silence-watch.ts'
 import { kafkaJSErrorOf } from '../translate-error.ts'
 import type { ConsumerRunConfig } from '../types/consumer.ts'
 import { ConsumerRun, type ConsumerRunOptions } from './consumer-run.ts'
-import type { GroupReaders } from './group-readers.ts'
 import { RunControls } from './run-controls.ts'
 import type { Topics } from './topics.ts'
 
 export interface ConsumerLifecycleOptions extends Omit<ConsumerRunOptions, 'settings' | 'controls' | 'topics'> {
   readonly topics: Topics
-  readonly readers: GroupReaders
   readonly restartOnFailure: ((error: Error) => Promise<boolean>) | undefined
 }
 
@@ -82,9 +80,7 @@ export class ConsumerLifecycle {
     if (current !== undefined) {
       if (current.run !== undefined) {
         await current.run.stop()
-        // Without its reader, a late handler's `sendOffsets` would name no member, and the broker could not fence it.
-        const { core, handling } = current.run
-        void Promise.allSettled(handling).then(() => this.#options.readers.delete(config.groupId, core))
+        this.#options.readers.delete(config.groupId, current.run.core)
       }
       this.#current = undefined
       emitter.emit(events.STOP)

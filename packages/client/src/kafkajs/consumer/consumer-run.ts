@@ -10,6 +10,7 @@ import type { ConsumerConfig, ConsumerRunConfig } from '../types/consumer.ts'
 import type { TopicPartitions } from '../types/messages.ts'
 import { assignorsOf } from './assigners.ts'
 import { BatchRunner, type BatchRunnerOptions } from './batch-runner.ts'
+import type { GroupReaders } from './group-readers.ts'
 import type { Handling } from './handling.ts'
 import { type BufferRecord, buffers } from './message.ts'
 import { OffsetCommits } from './offset-commits.ts'
@@ -20,6 +21,7 @@ export interface ConsumerRunOptions
     'retry' | 'clock' | 'random' | 'logger' | 'emitter' | 'events' | 'tracker' | 'controls' | 'rootLogger'
   > {
   readonly link: CoreLink
+  readonly readers: GroupReaders
   readonly config: ConsumerConfig
   readonly settings: ConsumerRunConfig
   /** The subscribed topics, each with its `fromBeginning` flag. */
@@ -45,8 +47,6 @@ const LOOKUP_RETRY_MS = 1_000
 
 /** One period in which a KafkaJS consumer is running, from joining its group to leaving it. */
 export class ConsumerRun {
-  /** The batches whose handlers are running. They can outlive `stop`. */
-  readonly handling = new Set<Promise<void>>()
   readonly #options: ConsumerRunOptions
   readonly #core: CoreConsumer<BufferRecord>
   readonly #runner: BatchRunner
@@ -76,7 +76,7 @@ export class ConsumerRun {
   /** Consumes until the consumer is stopped. Rejects with the error that crashes it. */
   async consume(): Promise<void> {
     const { partitionsConsumedConcurrently: concurrency = 1 } = this.#options.settings
-    const { topics, settings, logger } = this.#options
+    const { topics, settings, logger, readers, config } = this.#options
     if (topics.size === 0) logger.warn('consumer#run was called without a subscription that matches a topic')
     if (!settings.eachMessage && !settings.eachBatch) {
       logger.warn('consumer#run was called without eachMessage or eachBatch, so no message is consumed')
@@ -86,11 +86,8 @@ export class ConsumerRun {
       // With `eachMessage`, each message gets its own span instead of the batch.
       isTraced: !this.#options.settings.eachMessage,
       eachBatch: (batch) => {
-        const handling = this.#runner.handle(batch)
-        const forget = () => this.handling.delete(handling)
-        this.handling.add(handling)
-        handling.then(forget, forget)
-        return handling
+        const handler = { groupId: config.groupId, reader: this.#core, topic: batch.topic, partition: batch.partition }
+        return readers.track(handler, () => this.#runner.handle(batch))
       },
       busySince: () => this.#runner.busySince,
     })

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import type { Consumer, OffsetToCommit } from '../../consumer/consumer.ts'
 import type { TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import { ClientError } from '../../errors.ts'
@@ -6,12 +7,20 @@ import type { OffsetTracker } from './offset-tracker.ts'
 
 type Reader = Pick<Consumer, 'assigned' | 'groupMember'>
 
+interface RunningHandler extends TopicPartition {
+  readonly groupId: string
+  readonly reader: Reader
+}
+
 /**
  * The running consumers of one `Kafka` instance. KafkaJS's `sendOffsets` takes only a group id. If a member of that
  * group runs here, its identity is sent too, so that offsets of reassigned partitions are not committed.
  */
 export class GroupReaders {
   readonly #readers = new Map<string, Map<Reader, OffsetTracker>>()
+  /** Oldest first. */
+  readonly #handlers = new Set<RunningHandler>()
+  readonly #caller = new AsyncLocalStorage<RunningHandler>()
 
   add(groupId: string, reader: Reader, tracker: OffsetTracker): void {
     const readers = this.#readers.get(groupId) ?? new Map()
@@ -24,6 +33,21 @@ export class GroupReaders {
     if (readers?.size === 0) this.#readers.delete(groupId)
   }
 
+  /**
+   * Runs a handler. If a stalled one is still working on the same partition, the new one gets an async context, by which
+   * `memberFor` tells them apart. Other handlers get none, because a context slows down every promise of the process.
+   */
+  async track(handler: RunningHandler, handle: () => Promise<void>): Promise<void> {
+    const hasRival = this.#findCaller(handler.groupId, handler) !== undefined
+    this.#handlers.add(handler)
+    try {
+      await (hasRival ? this.#caller.run(handler, handle) : handle())
+    } finally {
+      this.#handlers.delete(handler)
+      if (this.#handlers.size === 0) this.#caller.disable()
+    }
+  }
+
   /** Removes the offsets that a transaction has committed from `uncommittedOffsets()`. */
   setCommitted(groupId: string, offsets: readonly OffsetToCommit[]): void {
     for (const tracker of this.#readers.get(groupId)?.values() ?? []) {
@@ -33,18 +57,32 @@ export class GroupReaders {
 
   /**
    * Returns the member identity for a transactional commit. Throws a `ClientError` if no local consumer owns a
-   * partition, or if the owner is not currently in the group.
+   * partition, if the calling handler's consumer has lost it, or if the owner is not currently in the group.
    */
   memberFor(groupId: string, partitions: readonly TopicPartition[]): TransactionGroup {
     const readers = [...(this.#readers.get(groupId)?.keys() ?? [])]
-    if (readers.length === 0) return { groupId }
+    // A handler can outlive its consumer, and the broker cannot fence offsets that name no member.
+    if (readers.length === 0 && !partitions.some((one) => this.#findCaller(groupId, one))) return { groupId }
     const owners = partitions.map(({ topic, partition }) => {
       const isIt = (one: TopicPartition) => one.topic === topic && one.partition === partition
       const owner = readers.find(({ assigned }) => assigned.some(isIt))
-      if (owner !== undefined) return owner
-      const text = `Cannot send the offset of ${topic}-${partition}: no consumer of group ${groupId} in this process owns it. Abort the transaction`
+      const caller = this.#findCaller(groupId, { topic, partition })?.reader
+      if (caller?.assigned.some(isIt)) return caller
+      if (caller === undefined && owner !== undefined) return owner
+      const reason =
+        owner === undefined
+          ? `no consumer of group ${groupId} in this process owns it`
+          : 'it has moved to another consumer since the handler started'
+      const text = `Cannot send the offset of ${topic}-${partition}: ${reason}. Abort the transaction`
       throw new ClientError('invalid-state', text)
     })
     return (owners[0] ?? readers[0]!).groupMember
+  }
+
+  #findCaller(groupId: string, { topic, partition }: TopicPartition): RunningHandler | undefined {
+    const running = [...this.#handlers].filter(
+      (one) => one.partition === partition && one.topic === topic && one.groupId === groupId,
+    )
+    return running.find((one) => one === this.#caller.getStore()) ?? running[0]
   }
 }
