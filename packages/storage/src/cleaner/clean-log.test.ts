@@ -9,7 +9,8 @@ import { lastRecordsOf, MemoryLog, markerOf, producersOf, recordsIn, tableOf } f
 import { buildLog, type LogEvent } from '../testing/random-log.ts'
 import { testBatch } from '../testing/test-logs.ts'
 import { workInTurns } from './chunk-work.ts'
-import { cleanLog, MapTooSmallError, type RoundOptions, SegmentsGoneError, SegmentTooLargeError } from './clean-log.ts'
+import { cleanLog, MapTooSmallError, type RoundOptions, SegmentTooLargeError } from './clean-log.ts'
+import { SegmentsGoneError } from './cleanable-log.ts'
 import { cleanableRange } from './cleanable-range.ts'
 import { TableMemory } from './offset-map.ts'
 

@@ -3,7 +3,7 @@ import type { Throttle } from '../concurrency/throttle.ts'
 import type { CleaningStats } from './batch-cleaner.ts'
 import { ChunkMemory, ChunkReader } from './chunk-reader.ts'
 import type { ChunkWork } from './chunk-work.ts'
-import type { CleanableLog, CleanableSegment } from './cleanable-log.ts'
+import { type CleanableLog, type CleanableSegment, SegmentsGoneError } from './cleanable-log.ts'
 import type { CleanableRange } from './cleanable-range.ts'
 import { CleanedTooLargeError, CleanedWriter } from './cleaned-writer.ts'
 import { type LastRecord, packLastRecords } from './last-records.ts'
@@ -71,14 +71,6 @@ export class MapTooSmallError extends Error {
  */
 export function cleanLog(log: CleanableLog, range: CleanableRange, options: RoundOptions): Promise<RoundResult> {
   return new Round(log, range, options).run()
-}
-
-/** Segments were removed from the log while they were being cleaned. */
-export class SegmentsGoneError extends Error {
-  constructor(path: string) {
-    super(`${path}: segments were removed while they were cleaned`)
-    this.name = 'SegmentsGoneError'
-  }
 }
 
 class Round {

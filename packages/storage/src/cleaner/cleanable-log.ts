@@ -73,3 +73,11 @@ export interface CleanableLog {
    */
   replace(segments: readonly CleanableSegment[], cleaned: CleanedSegment): Promise<boolean>
 }
+
+/** Segments were removed from the log while they were being cleaned. */
+export class SegmentsGoneError extends Error {
+  constructor(path: string) {
+    super(`${path}: segments were removed while they were cleaned`)
+    this.name = 'SegmentsGoneError'
+  }
+}

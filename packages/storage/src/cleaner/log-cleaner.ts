@@ -4,8 +4,8 @@ import { Throttle } from '../concurrency/throttle.ts'
 import { type StorageError, storageErrorOf } from '../errors.ts'
 import { isDamage } from './batch-cleaner.ts'
 import { type ChunkWork, workInTurns, workOnThreads } from './chunk-work.ts'
-import { cleanLog, MapTooSmallError, type RoundResult, SegmentsGoneError, SegmentTooLargeError } from './clean-log.ts'
-import type { CleanableLog } from './cleanable-log.ts'
+import { cleanLog, MapTooSmallError, type RoundResult, SegmentTooLargeError } from './clean-log.ts'
+import { type CleanableLog, SegmentsGoneError } from './cleanable-log.ts'
 import { type CleanableRange, cleanableRange, needsCleaning } from './cleanable-range.ts'
 import type { CleanerCheckpoint } from './cleaner-checkpoint.ts'
 import { cleanerMetrics } from './metrics.ts'
@@ -260,7 +260,8 @@ export class LogCleaner {
       if (range.isCheckpointWrong) await checkpoint.set(log.topic, log.partition, range.firstDirtyOffset)
       return range
     } catch (error) {
-      this.#fail(log, error)
+      // `pause` does not wait for these reads, so a truncation may have removed the files under them.
+      this.#fail(log, this.#disturbed.has(log.path) ? new SegmentsGoneError(log.path) : error)
       return undefined
     }
   }

@@ -1,6 +1,6 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
-import { beforeAll, expect, test } from 'vitest'
+import { beforeAll, expect, test, vi } from 'vitest'
 import { synchronousCodecs } from '../batches/batch-validator.ts'
 import { compactionTasks } from '../cleaner/chunk-tasks.ts'
 import { DEFAULT_LOG_CLEANER_CONFIG } from '../cleaner-config.ts'
@@ -243,4 +243,25 @@ test('an append that arrives during the handover uses the settings in effect whe
     expect(await answers[0]).toMatchObject({ errorName: 'NONE', baseOffset: 100, logAppendTimeMs: -1 })
     expect((await log.append(testBatch(1), fromClient)).logAppendTimeMs).toBeGreaterThan(0)
     await manager.shutdown({ brokerEpoch: 1 })
+  }))
+
+test('a copy waits while its source is being restarted at a later offset', () =>
+  inWorld(1, async (node) => {
+    const [manager, log] = await halfMoved(node)
+    const { disk, clock } = node.platform
+    const rename = disk.rename.bind(disk)
+    vi.spyOn(disk, 'rename').mockImplementation(async (from, to) => {
+      if (to === '/a/log-start-offset-checkpoint') await clock.sleep(5_000)
+      return rename(from, to)
+    })
+    // A loop that never yields would hang the test, so it is broken by a read that never ends.
+    const read = log.read.bind(log)
+    let readCount = 0
+    log.read = (options) => (++readCount < 100 ? read(options) : new Promise(() => undefined))
+    await log.truncateFullyAndStartAt(2_000)
+    expect(readCount).toBeLessThan(100)
+    await fill(log, 1)
+    manager.setMoveRate(unlimited)
+    await moved(node, log)
+    expect((await readAll(log)).batches.map(({ baseOffset }) => baseOffset)).toEqual([2_000])
   }))

@@ -223,6 +223,8 @@ export class LogCopy {
   /** Empties the copy and restarts it at the source's log start offset. */
   async #restart(): Promise<void> {
     const future = this.#openFuture
+    // In the middle of a truncation, the source still serves records that it is about to drop, or starts after its end.
+    while (this.#log.cutting !== undefined) await this.#log.cutting
     const { logStartOffset, cutCount } = this.#log
     this.#cutCount = cutCount
     // A transaction can begin in remote storage and be aborted in a local segment. The copy needs the producer state at

@@ -2,6 +2,7 @@ import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { endTransactionBatch } from '@ottla/protocol/record'
 import { beforeAll, describe, expect, test, vi } from 'vitest'
+import { SegmentsGoneError } from '../cleaner/cleanable-log.ts'
 import { CleanerCheckpoint } from '../cleaner/cleaner-checkpoint.ts'
 import { UNKNOWN } from '../cleaner/last-records.ts'
 import { LogCleaner } from '../cleaner/log-cleaner.ts'
@@ -85,6 +86,22 @@ function inWorld(seed: number, body: (node: SimulatedNode, world: World) => Prom
 }
 
 describe('a partition', () => {
+  test('does not take a segment that retention deletes during a read of the cleaner for a disk failure', () =>
+    inWorld(1, async (node) => {
+      const { log: first } = await open(node)
+      await fill(first, 12)
+      await first.close()
+      const { log } = await open(node, { recoveryPoint: 60 })
+      const { disk } = node.platform
+      const openFile = disk.open.bind(disk)
+      vi.spyOn(disk, 'open').mockImplementationOnce(async (path, mode) => {
+        log.incrementLogStartOffset(50)
+        await log.deleteOldSegments()
+        return openFile(path, mode)
+      })
+      await expect(log.cleanable.segments()[0]!.maxTimestampMs()).rejects.toThrow(SegmentsGoneError)
+    }))
+
   test('releases all files if a swap runs out of file descriptors', () =>
     inWorld(12, async (node) => {
       const { log } = await open(node)

@@ -1,5 +1,11 @@
 import { noteSituation } from '@ottla/platform'
-import type { CleanableLog, CleanableSegment, CleanedSegment, CompactionConfig } from '../cleaner/cleanable-log.ts'
+import {
+  type CleanableLog,
+  type CleanableSegment,
+  type CleanedSegment,
+  type CompactionConfig,
+  SegmentsGoneError,
+} from '../cleaner/cleanable-log.ts'
 import { type LastRecord, NO_DATA, UNKNOWN } from '../cleaner/last-records.ts'
 import { endSwap, promote, removeRetired, retire, SWAP_SUFFIX, settle } from '../cleaner/swap-files.ts'
 import { type StorageError, storageErrorOf } from '../errors.ts'
@@ -158,18 +164,22 @@ export class CleanablePartition implements CleanableLog {
   }
 
   #cleanable(segment: Segment): PartitionSegment {
+    // Retention can delete a segment during a read. Its missing files do not indicate a disk failure.
+    const rethrow = (error: unknown): never => {
+      throw this.#state.segments.holds([segment]) ? error : new SegmentsGoneError(this.path)
+    }
     return {
       segment,
       baseOffset: segment.baseOffset,
       sizeBytes: segment.sizeBytes,
       modifiedMs: segment.createdMs,
-      read: (target, position) => segment.withLog((file) => file.read(target, position)),
+      read: (target, position) => segment.withLog((file) => file.read(target, position)).catch(rethrow),
       maxTimestampMs: async () => {
         if (segment.sizeBytes === 0) return -1
-        const { high, low } = await segment.maxTimestamp()
+        const { high, low } = await segment.maxTimestamp().catch(rethrow)
         return high * 2 ** 32 + (low >>> 0)
       },
-      firstTimestampMs: () => this.#firstTimestamp(segment),
+      firstTimestampMs: () => this.#firstTimestamp(segment).catch(rethrow),
     }
   }
 

@@ -3,7 +3,7 @@ import type { LogConfig } from '../config.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
 import { findBreach, type RetainedSegment } from './retention.ts'
-import { isRemovable, removeFirst } from './segment-removal.ts'
+import { finishRemoval, isRemovable, removeFirst } from './segment-removal.ts'
 
 /** The log operations that retention needs. */
 export interface RetentionActions {
@@ -17,6 +17,7 @@ export interface RetentionActions {
 
 /** Deletes the segments that breach the retention settings, and returns how many it deleted. */
 export async function deleteOldSegments(state: LogState, actions: RetentionActions): Promise<number> {
+  if (state.leavingSegment !== undefined) await state.fileWork.runExclusive(() => finishRemoval(state))
   const { config, logStartOffset, highWatermark, environment } = state
   const list = [...state.segments].filter((segment) => segment.isCreated)
   const segments = list.map((segment, index) => retained(state, segment, list[index + 1]))

@@ -7,6 +7,7 @@ import type { LeaderEpochs } from '../indexes/leader-epochs.ts'
 import { writeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
 import type { LoadedLog } from '../recovery/log-loader.ts'
+import type { Segment } from '../segment/segment.ts'
 import { SegmentList } from '../segment/segment-list.ts'
 import { UnsyncedRollsMark } from './unsynced-rolls.ts'
 
@@ -63,6 +64,11 @@ export class LogState {
   snapshotOffset: number
   /** Whether files were created or removed since the partition directory was last synced. */
   areNamesDirty = false
+  /**
+   * A former first segment whose files may still exist, because their removal is in flight or has failed. They must be
+   * gone before those of any other segment, or recovery would find a gap and truncate the log there.
+   */
+  leavingSegment: Segment | undefined
   /** The log start offset to checkpoint during a truncation, while the segment files do not reflect it. */
   #keptStart: number | undefined
   failure: StorageError | undefined
@@ -164,7 +170,8 @@ export class LogState {
     if (this.#keptStart !== undefined) return this.#keptStart
     // Kafka does not infer a tiered log's start offset from its first segment.
     if (this.config.isTiered === true) return this.retainedStartOffset
-    return this.logStartOffset > this.segments.first.baseOffset ? this.logStartOffset : undefined
+    const firstOnDisk = this.leavingSegment ?? this.segments.first
+    return this.logStartOffset > firstOnDisk.baseOffset ? this.logStartOffset : undefined
   }
 
   /**

@@ -69,6 +69,7 @@ export class LogWriter {
   readonly #idleWaiters: (() => void)[] = []
   /** Whether a failed write may have left extra bytes at the end of the active segment's file. */
   #hasPartialWrite = false
+  #mustSyncFirst = false
   /** The log end offset covered by the most recently started flush. */
   #flushingTo = 0
 
@@ -88,6 +89,14 @@ export class LogWriter {
         this.#idleWaiters.push(resolve)
       })
     }
+  }
+
+  /**
+   * For a recovered log. The process may have been killed between truncating the last segment and syncing it. A power
+   * loss would then restore the truncated records, at offsets that newer records have taken.
+   */
+  syncBeforeNextWrite(): void {
+    this.#mustSyncFirst = true
   }
 
   /** Truncates the bytes left by a failed write, if that has not succeeded yet. */
@@ -364,6 +373,8 @@ export class LogWriter {
   async #step(): Promise<readonly PendingAppend[]> {
     try {
       if (!this.#state.isFolderSynced) await this.#state.syncFolder()
+      if (this.#mustSyncFirst) await this.#actions.syncRecords()
+      this.#mustSyncFirst = false
       if (this.#hasPartialWrite) await this.truncatePartialWrite()
       const head = this.#queue[0]
       assert(head !== undefined, 'the write queue is not emptied during a step')

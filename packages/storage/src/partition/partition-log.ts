@@ -31,7 +31,7 @@ import { deleteOldSegments } from './log-retention.ts'
 import { LogState } from './log-state.ts'
 import { LogWriter } from './log-writer.ts'
 import type { ReadOptions, ReadResult, TimestampedOffset } from './read.ts'
-import { removeSegmentsBelowStart } from './segment-removal.ts'
+import { finishRemoval, removeSegmentsBelowStart } from './segment-removal.ts'
 import { findMaxTimestamp, findTimestamp } from './time-lookup.ts'
 import { TruncatedRecords } from './truncated-records.ts'
 import { lowerRecoveryPoint, type RemoteBase, restartAfterRemote, restartAt, truncateTo } from './truncation.ts'
@@ -86,6 +86,8 @@ export class PartitionLog {
   #uncertainEndOffset: number
   /** The number of truncations. If it changes, records that were read earlier may no longer be in the log. */
   cutCount = 0
+  /** Settles when the truncation that `cutCount` already includes has ended. Until then, the offsets are in flux. */
+  cutting: Promise<void> | undefined
   /**
    * Returns the offset below which all local records are also in remote storage. Tiered storage sets it, and until then
    * retention deletes no segment of a log that is being copied.
@@ -120,6 +122,7 @@ export class PartitionLog {
       flush: () => this.#flusher.flush(),
       syncRecords: () => this.#flusher.syncRecords(),
     })
+    if (!options.wasCleanShutdown) this.#writer.syncBeforeNextWrite()
     this.advanceHighWatermark(options.highWatermark)
     // Pass the effective high watermark, because the checkpointed one may have been beyond the recovered log end.
     state.producers.advanceHighWatermark(state.highWatermark)
@@ -650,11 +653,15 @@ export class PartitionLog {
       let hasBegun = false
       try {
         const cut = async () => {
+          await finishRemoval(state)
           await lowerRecoveryPoint(state, offset)
           hasBegun = true
           this.cutCount += 1
           this.#writer.forgetFlushes()
-          return work(state)
+          this.cutting = work(state).finally(() => {
+            this.cutting = undefined
+          })
+          return this.cutting
         }
         // Abort any compaction of this log before entering the `fileWork` queue, because the compaction may be using
         // that queue.

@@ -1,6 +1,7 @@
-import { World } from '@ottla/platform/simulated'
+import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
 import { fromClient, openTestLog, readAll, testBatch, testEnvironment } from '../testing/test-logs.ts'
+import type { PartitionLog } from './partition-log.ts'
 
 const config = { segmentSizeBytes: 1000 }
 
@@ -84,4 +85,43 @@ it.each(['removeHead', 'deleteOldSegments'] as const)(
       expect([log.failure?.kind, environment.failures.length]).toEqual(['io', 1])
     })
   },
+)
+
+/** Runs `body` with a log whose segments have ten records each, and whose records below `startOffset` are deleted. */
+function withDeletedRecords(startOffset: number, body: (log: PartitionLog, node: SimulatedNode) => Promise<void>) {
+  const world = new World(3)
+  const node = world.node('a')
+  return world.run(async () => {
+    const log = await openTestLog(testEnvironment(node.platform), { config: { segmentSizeBytes: 300 } })
+    for (let index = 0; index < 5; index += 1) await log.append(testBatch(10), fromClient)
+    await log.flush()
+    log.advanceHighWatermark(50)
+    log.incrementLogStartOffset(startOffset)
+    await body(log, node)
+  })
+}
+
+it.each(['io', 'full'] as const)('loses no records if a removal fails with "%s" and another one follows', (kind) =>
+  withDeletedRecords(30, async (log, node) => {
+    node.disk.faults.add({ operations: ['rename'], path: /\.log$/, kind, times: 1 })
+    const [first] = await Promise.allSettled([log.removeHead(), log.removeHead()])
+    expect(first).toMatchObject({ reason: { kind } })
+    node.kill()
+    const found = await openTestLog(testEnvironment(node.restart()), { wasCleanShutdown: false, logStartOffset: 30 })
+    expect((await readAll(found)).batches.map(({ baseOffset }) => baseOffset)).toEqual([30, 40])
+  }),
+)
+
+it.each([
+  ['retention check', (log: PartitionLog) => log.deleteOldSegments()],
+  ['truncation', (log: PartitionLog) => log.truncateFullyAndStartAt(70)],
+])('checkpoints the start while a removed segment is on disk, and removes it with the next %s', (_, next) =>
+  withDeletedRecords(10, async (log, node) => {
+    node.disk.faults.add({ operations: ['rename'], path: /\.log$/, kind: 'full', times: 1 })
+    await expect(log.removeHead()).rejects.toMatchObject({ kind: 'full' })
+    expect(log.lastingLogStart).toBe(10)
+    await next(log)
+    expect(node.disk.volume.find('/logs/t-0/00000000000000000000.log')).toBeUndefined()
+    expect(log.lastingLogStart).toBeUndefined()
+  }),
 )

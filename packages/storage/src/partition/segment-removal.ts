@@ -23,9 +23,10 @@ function isBelowStart(state: LogState): boolean {
   return second !== undefined && second.baseOffset <= state.logStartOffset && isRemovable(state)
 }
 
-/** Whether the first segment can be removed: it must be inactive and fully synced. */
-export function isRemovable({ segments }: LogState): boolean {
+/** Whether the first segment can be removed: it must be inactive and fully synced, and the log must be online. */
+export function isRemovable({ segments, failure }: LogState): boolean {
   const { first } = segments
+  if (failure !== undefined) return false
   return segments.at(1)?.isCreated === true && !first.isDirty && first.areIndexesWritten
 }
 
@@ -36,24 +37,37 @@ export function isRemovable({ segments }: LogState): boolean {
  */
 export async function removeFirst(state: LogState): Promise<void> {
   assert(isRemovable(state), `the first segment of ${state.path} may be removed`)
-  const segment = state.segments.removeFirst()
-  segment.leave()
+  if (state.leavingSegment !== undefined) await finishRemoval(state)
+  state.leavingSegment = state.segments.removeFirst()
+  state.leavingSegment.leave()
+  await finishRemoval(state)
+}
+
+/** Removes the files of `LogState.leavingSegment`, if there is one. Call it within `LogState.fileWork`. */
+export async function finishRemoval(state: LogState): Promise<void> {
+  const segment = state.leavingSegment
+  if (segment === undefined) return
+  if (state.failure !== undefined) throw state.failure
   await segment.close()
   await removeFiles(state, segment.baseOffset)
+  state.leavingSegment = undefined
 }
 
 /** Renames a segment's files to `.deleted` and schedules their deletion. */
 export async function removeFiles(state: LogState, baseOffset: number): Promise<void> {
   const { disk, later } = state.environment
   const renamed: string[] = []
-  for (const kind of KINDS) {
-    const path = joinPath(state.path, segmentFileName(baseOffset, kind))
-    if (await renameIfThere(state, path)) renamed.push(path + REMOVED_SUFFIX)
-    if (kind === 'log') await disk.syncDirectory(state.path)
+  try {
+    for (const kind of KINDS) {
+      const path = joinPath(state.path, segmentFileName(baseOffset, kind))
+      if (await renameIfThere(state, path)) renamed.push(path + REMOVED_SUFFIX)
+      if (kind === 'log') await disk.syncDirectory(state.path)
+    }
+  } finally {
+    later(state.config.fileDeleteDelayMs, async () => {
+      for (const path of renamed) await disk.remove(path)
+    })
   }
-  later(state.config.fileDeleteDelayMs, async () => {
-    for (const path of renamed) await disk.remove(path)
-  })
 }
 
 async function renameIfThere(state: LogState, path: string): Promise<boolean> {

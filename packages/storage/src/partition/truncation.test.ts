@@ -567,3 +567,23 @@ it.each(cuts)('serves reads during %s, and only the remaining records afterwards
     expect(await again.offsetForMaxTimestamp()).toEqual(last && expect.objectContaining(last))
   })
 })
+
+it.each([1, 2, 3, 4, 5, 6])('never mixes new records with those of a truncation that was killed (seed %i)', (seed) => {
+  const world = new World(seed)
+  const node = world.node('a')
+  const recover = () => openTestLog(testEnvironment(node.restart()), { config, wasCleanShutdown: false })
+  return world.run(async () => {
+    const { disk } = node.platform
+    const log = await openTestLog(testEnvironment(node.platform), { config })
+    for (const path of ['/', '/logs']) await disk.syncDirectory(path)
+    for (let index = 0; index < 2; index += 1) await log.append(testBatch(10), fromClient)
+    await log.flush()
+    await (await disk.open(log.fileOf(0), 'read-write')).truncate(log.sizeBytes / 2)
+    node.kill()
+    const killed = await recover()
+    await killed.append(testBatch(1), fromClient)
+    await killed.roll()
+    node.crash()
+    expect([[10], [10, 11]]).toContainEqual(await endsOf(await recover()))
+  })
+})
