@@ -273,18 +273,31 @@ export class ReplicaFetcher {
   /**
    * A leader with tiered storage shows no sign of it either after all its records were deleted. That leader goes on to
    * delete the remote segments, and then adopting its start loses nothing. This needs a timer, because the responses of
-   * a fetch session leave out an idle partition.
+   * a fetch session leave out an idle partition. Unfinished copies and deletions, which can stay for long, do not count:
+   * no replica relies on them for its records.
    */
   #adoptStartOnceDeleted(followed: FollowedPartition, leaderStart: number): void {
-    followed.startCheck = this.#options.clock.setTimer(START_CHECK_MS, () => {
-      if (this.#mayHaveRemoteRecordsBelow(followed, leaderStart))
-        return this.#adoptStartOnceDeleted(followed, leaderStart)
+    followed.startCheck = this.#options.clock.setTimer(START_CHECK_MS, async () => {
+      const isDeleted = await this.#isDeletedRemotely(followed, leaderStart)
+      if (followed.isOver) return
+      if (!isDeleted) return this.#adoptStartOnceDeleted(followed, leaderStart)
       noteSituation('follower-adopts-ignored-log-start')
       followed.ignoredStartOffset = undefined
       const { log } = followed
       if (log.failure === undefined) log.incrementLogStartOffset(Math.min(leaderStart, log.highWatermark))
       this.#session.moved(followed)
     })
+  }
+
+  async #isDeletedRemotely({ partition }: FollowedPartition, offset: number): Promise<boolean> {
+    try {
+      return (await this.#options.remote?.()?.hasFinishedCopyBelow(partition, offset)) === false
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+      const facts = { topic: partition.topic, partition: partition.partition, error }
+      this.#options.logger.debug(facts, 'cannot read the remote metadata; retrying')
+      return false
+    }
   }
 
   #mayHaveRemoteRecordsBelow({ partition }: FollowedPartition, offset: number): boolean {

@@ -27,4 +27,9 @@ export interface RemoteRecords {
   describeTopics(): TieringReport['topics']
   /** Returns false if this broker has read a partition's remote metadata, and no segment begins below `offset`. */
   mayHaveRecordsBelow(partition: Partition, offset: number): boolean
+  /**
+   * Whether a finished copy begins below `offset`, according to all metadata that was recorded before the call. Rejects
+   * with a `KafkaError`.
+   */
+  hasFinishedCopyBelow(partition: Partition, offset: number): Promise<boolean>
 }

@@ -39,3 +39,20 @@ it('segments that cannot be deleted do not keep the rest of a deleted topic', ()
     await stage.settle()
     expect(stage.stored).toEqual(range(0, 9).map((index) => index * 5))
   }))
+
+it('a follower adopts the start of a leader whose records are all deleted, although the store still has them', () =>
+  TieredStage.play({ replicas: [2, 3] }, async (stage) => {
+    await stage.write(8)
+    await stage.settle()
+    await stage.cluster.stop([3])
+    stage.bucket.fault = ({ operation }) => (operation === 'delete' ? { outcome: 'fail' } : undefined)
+    await stage.deleteRecords(8)
+    await stage.settle()
+    // After its restart, the leader no longer knows that it has copied anything.
+    await stage.restart(2)
+    await stage.cluster.start([3])
+    await stage.settle()
+    expect(stage.world.log.lines().some(({ message }) => message.includes('no sign of tiered storage'))).toBe(true)
+    await stage.deleteRecords(8)
+    expect(stage.stored).toContain(0)
+  }))

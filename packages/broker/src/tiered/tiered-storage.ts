@@ -226,6 +226,16 @@ export class TieredStorage implements RemoteRecords {
     return !metadata.isLoaded(partition) || (oldest !== undefined && oldest.startOffset < offset)
   }
 
+  async hasFinishedCopyBelow(partition: Partition, offset: number): Promise<boolean> {
+    const { metadata } = this.#context
+    const isKnown = () => {
+      const [oldest] = metadata.segmentsOf(partition)?.segments({ state: 'copy-finished' }) ?? []
+      return oldest !== undefined && oldest.startOffset < offset
+    }
+    if (!isKnown()) await metadata.refresh(partition)
+    return isKnown()
+  }
+
   describeTopics(): TieringReport['topics'] {
     const { clock, meter, image } = this.#context
     const topics = new Map<string, TieringReport['topics'][number]>()
