@@ -74,6 +74,19 @@ export class ModelBrokers {
     return sizes[partition]!
   }
 
+  /** Sums the squares of the brokers' long-term disk use, in segments. The sum is lowest if all use the same. */
+  sumSquaredLoads({ topicsById }: Image): number {
+    const loads = new Map<number, number>()
+    for (const topic of topicsById.values()) {
+      for (const [partition, { replicas }] of topic.partitions.entries()) {
+        // The active segment is half full on average.
+        const segments = this.retainedBytesOf(topic, partition) / SEGMENT_BYTES + 0.5
+        for (const id of replicas) loads.set(id, (loads.get(id) ?? 0) + segments)
+      }
+    }
+    return [...loads.values()].reduce((sum, load) => sum + load ** 2, 0)
+  }
+
   async sendHeartbeats({ controller, metadata: { image } }: RunningController): Promise<void> {
     const running = [...this.brokers.values()].filter(({ isUp }) => isUp)
     const reports = this.#buildReports(

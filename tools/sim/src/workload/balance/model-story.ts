@@ -20,6 +20,7 @@ const DEAD_MS = 30_000
 const DISK_WINDOW_MS = 60_000
 const DISK_TOLERANCE = 0.2
 const SETTLE_MS = 3_600_000
+const LATE_CORRECTIONS_MAX = 3
 const [TOPIC, BROKER] = [2, 4]
 const [SET, APPEND] = [0, 2]
 const OPERATOR_RATE = ['follower.replication.throttled.rate', '1000'] as const
@@ -72,15 +73,33 @@ export class ModelStory {
       await this.#wait(this.#random.between([TICK_MS, 15 * TICK_MS]))
     }
     await this.#settle()
-    this.#checkResult()
-    const { moveCount } = this.#checker
-    const { offset } = this.#running.metadata.image
-    await this.#wait(2 * DISK_WINDOW_MS)
-    demand(this.#checker.moveCount === moveCount, () => `${this.#checker.moveCount - moveCount} moves followed the end`)
-    demand(this.#running.metadata.image.offset === offset, () => 'the controller still writes metadata')
+    await this.#checkRest()
     const [error] = this.#world.log.errors()
     demand(error === undefined, () => `the controller has logged an error: ${JSON.stringify(error)}`)
     await this.#running.stop()
+  }
+
+  /**
+   * Checks that the balancer stays still. Its averaged sizes still ripple slightly, so a real imbalance that is right at
+   * a threshold can be corrected late. Such moves must even out the true sizes, which moves caused by noise would not.
+   */
+  async #checkRest(): Promise<void> {
+    for (let lateCount = 0; ; lateCount += 1) {
+      this.#checkResult()
+      const { moveCount } = this.#checker
+      const { image } = this.#running.metadata
+      await this.#wait(2 * DISK_WINDOW_MS)
+      if (this.#checker.moveCount === moveCount) {
+        demand(this.#running.metadata.image.offset === image.offset, () => 'the controller still writes metadata')
+        return
+      }
+      await this.#settle()
+      const isMoreEven = this.#model.sumSquaredLoads(this.#running.metadata.image) < this.#model.sumSquaredLoads(image)
+      demand(
+        isMoreEven && lateCount < LATE_CORRECTIONS_MAX,
+        () => `${this.#checker.moveCount - moveCount} moves followed the end`,
+      )
+    }
   }
 
   async #cause(event: ModelEvent): Promise<void> {
@@ -118,6 +137,9 @@ export class ModelStory {
         await this.#settle()
         const lost = remaining.slice(0, Math.ceil(brokers.size / 3))
         setUp(lost, false)
+        await this.#until('the controller notices the outage', () =>
+          lost.some(({ id }) => this.#running.metadata.image.brokers.get(id)!.isFenced),
+        )
         const { moveCount } = this.#checker
         await this.#wait(2 * DEAD_MS)
         demand(
