@@ -1,4 +1,5 @@
 import { countSituations } from '@ottla/platform'
+import { watchForLoop } from './loop-watchdog.ts'
 import type { RunOptions, RunReport, Workload } from './workload.ts'
 
 export type SeedOutcome = { readonly seed: number } & (
@@ -26,6 +27,7 @@ export async function runSeed(workload: Workload, seed: number, options: RunOpti
   const unhandled: unknown[] = []
   const onUnhandled = (error: unknown) => unhandled.push(error)
   process.on('unhandledRejection', onUnhandled)
+  const stopWatching = watchForLoop(`${workload.name} ${seed}`)
   try {
     const [report, situations] = await countSituations(() =>
       workload.run(seed, options).catch((error: unknown) => {
@@ -38,6 +40,7 @@ export async function runSeed(workload: Workload, seed: number, options: RunOpti
     }
     return { ...report, situations }
   } finally {
+    stopWatching()
     process.off('unhandledRejection', onUnhandled)
   }
 }
