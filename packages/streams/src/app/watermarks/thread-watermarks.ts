@@ -29,9 +29,9 @@ export class ThreadWatermarks {
     this.#logger = rateLimited(logger, client.clock, WARNING_INTERVAL_MS)
     if (!settings.taskTimeAlignment) return
     for (const [id, paths] of findTimePaths(topology, planner)) {
-      // The records of a single source topic need no watermark.
+      // The records of a single source topic need no watermark, unless a later window waits for their results.
       const topics = paths.own.flatMap((node) => (node.kind === 'source' ? [node.topics].flat() : []))
-      if (paths.writers.size > 0 || topics.length > 1 || topics[0] instanceof RegExp)
+      if (paths.isAwaited || paths.writers.size > 0 || topics.length > 1 || topics[0] instanceof RegExp)
         this.#trackers.set(id, new WatermarkTracker(paths, settings.watermarkIdleTimeoutMs))
     }
   }

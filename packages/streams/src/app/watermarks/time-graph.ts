@@ -13,6 +13,11 @@ export interface TimePaths {
   readonly writers: ReadonlyMap<string, Lineage>
   /** True if results of these nodes reach other such nodes through a repartition topic. */
   readonly isAwaited: boolean
+  /**
+   * The nodes that read the source topics of these paths, and of the paths that await their results. An idle partition
+   * takes its time from all of them. Otherwise its held results would stop a later window that has other sources too.
+   */
+  readonly origins: Lineage
   /** True if a writer comes after another such node, whose results are not in time order. */
   readonly hasTimedWriters: boolean
 }
@@ -50,16 +55,20 @@ export function findTimePaths(topology: Topology, { subtopologies, sources }: To
     visit(own)
     return own.length === 0 ? [] : [{ id, own, writers }]
   })
-  const upstream = new Set(paths.flatMap(({ writers }) => [...writers.values()].flat()))
+  const isOrigin = (node: TopologyNode) =>
+    node.kind === 'source' && !sources.of([node], new Map()).some((topic) => sources.isRepartition(topic))
+  const timedWritersOf = ({ writers }: Pick<TimePaths, 'writers'>) =>
+    [...writers.values()].flat().filter(({ name }) => timed.has(name))
   return new Map(
-    paths.map(({ id, own, writers }) => [
-      id,
-      {
-        own,
-        writers,
-        hasTimedWriters: [...writers.values()].flat().some(({ name }) => timed.has(name)),
-        isAwaited: own.some((node) => timed.has(node.name) && upstream.has(node)),
-      },
-    ]),
+    paths.map(({ id, ...path }) => {
+      const awaiting = paths.filter((other) => timedWritersOf(other).some((node) => path.own.includes(node)))
+      const origins = [path, ...awaiting]
+        .flatMap(({ own, writers }) => [own, ...writers.values()].flat())
+        .filter(isOrigin)
+      return [
+        id,
+        { ...path, origins, hasTimedWriters: timedWritersOf(path).length > 0, isAwaited: awaiting.length > 0 },
+      ]
+    }),
   )
 }

@@ -1,6 +1,6 @@
 import type { TopicPartition } from '@ottla/client'
 import { placeOf } from '@ottla/client/parts'
-import { HELD_PREFIX, WATERMARK_KEY } from '../../runtime/event-time.ts'
+import { HELD_PREFIX } from '../../runtime/event-time.ts'
 import type { PartitionSample, ProgressSample } from './progress-sample.ts'
 import type { Lineage, TimePaths } from './time-graph.ts'
 
@@ -9,8 +9,6 @@ export interface Watermark {
   readonly time: number
   /** The partition that is furthest behind. Undefined if all sources are idle, or if nothing is known yet. */
   readonly heldBy?: TopicPartition | undefined
-  /** Set if all sources are idle: their largest timestamp. */
-  readonly idleAt?: number | undefined
 }
 
 /** A watermark of a repartition topic, which holds for the records from the given offset of each partition. */
@@ -43,10 +41,9 @@ export class WatermarkTracker {
   }
 
   update(sample: ProgressSample): void {
-    const { own, writers } = this.paths
+    const { own, writers, origins } = this.paths
     const inputs = sample.inputsOf([own, ...writers.values()].flat())
-    const sources = inputs.filter(({ topic }) => !writers.has(topic))
-    this.#updateSources(sources, sample.atMs)
+    this.#updateSources(sample.inputsOf(origins), sample.atMs)
     for (const [topic, lineage] of writers) {
       const feeders = sample.inputsOf(lineage).map((feeder) => this.#outputOf(feeder, lineage))
       const partitions = inputs.filter((input) => input.topic === topic)
@@ -85,7 +82,7 @@ export class WatermarkTracker {
       sources.map(({ topic, partition, partitionTime: time, committedOffset, endOffset }) => {
         const place = placeOf({ topic, partition })
         const isIdle = committedOffset >= endOffset && this.#silences.get(place)!.lengthMs >= this.#idleTimeoutMs
-        return [place, isIdle ? { time: newest, idleAt: time } : { time, heldBy: { topic, partition } }]
+        return [place, isIdle ? { time: newest } : { time, heldBy: { topic, partition } }]
       }),
     )
   }
@@ -103,13 +100,7 @@ export class WatermarkTracker {
     const { topic, partition, processorMetadata: metadata } = feeder
     const input = this.#inputAt(feeder, feeder.committedOffset)
     const held = Math.min(...lineage.map(({ name }) => metadata.get(HELD_PREFIX + name) ?? Number.POSITIVE_INFINITY))
-    // The open windows of a task on an idle source wait for its next record, and must not hold the others back. A task
-    // after a repartition topic follows its watermark instead, so later windows can wait for its results.
-    const isSettled =
-      !this.paths.writers.has(topic) &&
-      input.idleAt !== undefined &&
-      (metadata.get(WATERMARK_KEY) ?? -1) >= input.idleAt
-    return isSettled || held >= input.time ? input : { time: held, heldBy: { topic, partition } }
+    return held >= input.time ? input : { time: held, heldBy: { topic, partition } }
   }
 
   #addMark(topic: string, mark: Mark, partitions: readonly PartitionSample[]): void {
@@ -121,10 +112,8 @@ export class WatermarkTracker {
 }
 
 function slowestOf(watermarks: readonly Watermark[]): Watermark {
-  const { time, heldBy } = watermarks.reduce(
+  return watermarks.reduce(
     (slowest, one) => (one.time < slowest.time || (one.time === slowest.time && one.heldBy) ? one : slowest),
     watermarks[0] ?? UNKNOWN,
   )
-  const isIdle = watermarks.every(({ idleAt }) => idleAt !== undefined)
-  return { time, heldBy, idleAt: isIdle ? watermarks.reduce((max, one) => Math.max(max, one.idleAt!), -1) : undefined }
 }
