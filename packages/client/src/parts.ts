@@ -3,6 +3,7 @@
  * use the same version of both packages.
  */
 export { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
+export { toRetriableIfFenced } from './admin/topic-creation-error.ts'
 export { silentLogger } from './client-logger.ts'
 export { isWithoutEffect } from './config/client-settings.ts'
 export type { ConfigOf, OptionsOf } from './config/parse-settings.ts'

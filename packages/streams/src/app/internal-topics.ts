@@ -1,4 +1,5 @@
 import { type Client, isRetriableError } from '@ottla/client'
+import { toRetriableIfFenced } from '@ottla/client/parts'
 import { KafkaError } from '@ottla/protocol'
 import { StreamsError } from '../errors.ts'
 import type { Instance } from './instance.ts'
@@ -41,7 +42,8 @@ async function makeTopics(
     configs,
     ...(replicationFactor > 0 && { replicationFactor }),
   }))
-  for (const { topic, error } of await client.admin.topics.create(asked)) {
+  for (const { topic, error: reported } of await client.admin.topics.create(asked)) {
+    const error = toRetriableIfFenced(reported)
     // Another instance may have created the topic first.
     if (error === undefined || (error instanceof KafkaError && error.errorName === 'TOPIC_ALREADY_EXISTS')) continue
     if (isRetriableError(error)) throw error

@@ -1,4 +1,5 @@
 import { type Client, succeeded, type TopicDescription, type TopicToCreate } from '@ottla/client'
+import { toRetriableIfFenced } from '@ottla/client/parts'
 import { KafkaError } from '@ottla/protocol'
 import type { RegistryClient } from '@ottla/serdes'
 import type { Cluster, NewTopic, TopicState } from '../../engine/cluster.ts'
@@ -57,8 +58,10 @@ export async function describeTopic(client: Client, name: string): Promise<Topic
 export async function ensureTopic(client: Client, topic: TopicToCreate): Promise<TopicDescription> {
   const existing = await client.retrying(() => describeTopic(client, topic.name))
   if (existing !== undefined) return existing
-  const [created] = await client.admin.topics.create([topic])
-  if (created?.error !== undefined && created.error.errorName !== 'TOPIC_ALREADY_EXISTS') throw created.error
+  await client.retrying(async () => {
+    const error = (await client.admin.topics.create([topic]))[0]?.error
+    if (error !== undefined && error.errorName !== 'TOPIC_ALREADY_EXISTS') throw toRetriableIfFenced(error)
+  })
   return client.retrying(async () => {
     const described = await describeTopic(client, topic.name)
     if (described === undefined) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', topic.name)

@@ -21,6 +21,7 @@ const COMMAND_BYTES_MAX = 16 * 1024 * 1024
 /** The header by which a writer recognizes its own record. */
 const WRITE_ID_HEADER = 'ottla.write.id'
 const WRITE_WITHIN_MS = 60_000
+const INTERRUPTED = 'The server is stopping. Check on another server whether the statement has taken effect.'
 
 export function commandTopicOf(settings: SqlSettings): string {
   return `_confluent-ksql-${settings.get('ksql.service.id')}_command_topic`
@@ -117,9 +118,11 @@ export class CommandTopic implements CommandStore {
           else await producer.abort()
           return { ...prepared!, offset: pending.offset ?? this.state.lastOffset }
         } catch (error) {
+          // Closing ends the reader and aborts the transaction, which fails whichever step is running.
+          if (this.#isClosed) throw new ServiceError('stopping', INTERRUPTED)
           if (isPreparing) throw error
           await this.#discardProducer()
-          if (this.#isClosed || !isWorthRetrying(error) || clock.monotonicMs() >= deadlineMs) throw error
+          if (!isWorthRetrying(error) || clock.monotonicMs() >= deadlineMs) throw error
           // The first failure is usually that another server has written since this one did.
           if (failureCount > 0)
             await clock.sleep(

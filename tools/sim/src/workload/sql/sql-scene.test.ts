@@ -70,16 +70,31 @@ describe('event time', () => {
       expect(await rows('SELECT total FROM r;')).toEqual([[1], [1]])
     }))
 
-  it('keeps a second window open for the results that the first one holds while its source is idle', () =>
+  it.each(['id', 'n'])('keeps a second window open for the results that one on %s holds for an idle source', (key) =>
     play(async ({ run, write, rows, world }) => {
       await run(`CREATE TABLE r AS SELECT c, COUNT(*) total
-        FROM (SELECT n, COUNT(*) c FROM a WINDOW TUMBLING (SIZE 10 SECONDS) GROUP BY n EMIT FINAL)
+        FROM (SELECT ${key}, COUNT(*) c FROM a WINDOW TUMBLING (SIZE 10 SECONDS) GROUP BY ${key} EMIT FINAL)
         WINDOW TUMBLING (SIZE 1 SECOND, RETENTION 1 DAY, GRACE PERIOD 0 SECONDS) GROUP BY c;`)
-      await write('a', ['x', 2, 0], ['x', 1, 5])
+      await write('a', ['y', 2, 0], ['x', 1, 5])
       await world.sleep(30_000)
       await write('a', ['x', 3, 20])
       expect(await rows('SELECT total FROM r;')).toEqual([[1], [1]])
-    }))
+    }),
+  )
+
+  it.each(['id', 'n'])('emits the rows that a join on %s holds for idle sources when another source advances', (key) =>
+    play(async ({ run, write, rows, world }) => {
+      await run(`CREATE STREAM c (id STRING KEY, n INT) WITH (KAFKA_TOPIC='c', VALUE_FORMAT='JSON', PARTITIONS=1);
+        CREATE STREAM r AS SELECT k, total FROM (SELECT k, COUNT(*) total FROM (
+          SELECT a.n + 1 k, 1 one FROM a LEFT JOIN b WITHIN 5 SECONDS GRACE PERIOD 0 SECONDS ON a.${key} = b.${key} PARTITION BY a.n + 1
+          UNION ALL SELECT n k, 1 one FROM c PARTITION BY n
+        ) WINDOW TUMBLING (SIZE 10 SECONDS, RETENTION 1 DAY) GROUP BY k EMIT FINAL);`)
+      await write('a', ['x', 1, 0])
+      await write('c', ['x', 2, 1], ['x', 2, 60])
+      await world.sleep(30_000)
+      expect(await rows('SELECT total FROM r;')).toEqual([[2]])
+    }),
+  )
 
   const join = (within: string) =>
     `CREATE STREAM r AS SELECT a.id, b.n n FROM a LEFT JOIN b WITHIN ${within} ON a.id = b.id;`
@@ -196,3 +211,41 @@ it('does not read a topic that has received secrets since it was declared', () =
     await untilReady(world, servers)
     await expect(rows('SELECT * FROM kept;')).rejects.toThrow('has failed')
   }))
+
+it('says that it is stopping to a statement that its shutdown interrupts', () =>
+  play(async ({ servers, world }) => {
+    const server = servers[0]!
+    const outcomes = new Set<string>()
+    world.network.setQuality({ latencyMs: [5, 5], bytesPerMs: 100_000 })
+    for (let delayMs = 0; !outcomes.has('done'); delayMs += 5) {
+      await server.call(async (service) => {
+        const running = service.runStatements({ text: `CREATE TYPE t${delayMs} AS INT;` }, service.ownCaller)
+        const [outcome] = await Promise.allSettled([running, world.sleep(delayMs).then(() => service.stop())])
+        outcomes.add(outcome.status === 'fulfilled' ? 'done' : (outcome.reason.cause ?? outcome.reason).kind)
+      })
+      server.node.kill()
+      server.start()
+      await untilReady(world, servers)
+    }
+    expect([...outcomes]).toEqual(['stopping', 'done'])
+  }))
+
+it.each(['CREATE STREAM r AS SELECT * FROM a;', 'SELECT n, COUNT(*) FROM a GROUP BY n EMIT CHANGES LIMIT 1;'])(
+  'waits for a broker that can take the topics of %s',
+  (text) =>
+    play(async ({ run, rows, write, client, world }) => {
+      await write('a', ['x', 1, 0])
+      const resource = { type: 'broker', name: '1' } as const
+      const cordon = (value: string) =>
+        client.admin.configs
+          .alter([{ resource, changes: [{ name: 'cordoned.log.dirs', operation: 'set', value }] }])
+          .then(succeeded)
+      await cordon('*')
+      await world.sleep(5_000)
+      const [result] = await Promise.all([
+        (text.startsWith('CREATE') ? run : rows)(text),
+        world.sleep(3_000).then(() => cordon('')),
+      ])
+      expect(result).toHaveLength(1)
+    }),
+)
