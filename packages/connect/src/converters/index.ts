@@ -1,5 +1,6 @@
 import type { ConfigDef, Properties } from '../config/config-def.ts'
 import type { ConverterPlugin, HeaderConverter, Plugin } from '../plugin.ts'
+import { apicurioConverters } from '../registry/apicurio/apicurio-converter.ts'
 import { avroConverter } from '../registry/avro/avro-converter.ts'
 import { jsonSchemaConverter } from '../registry/json-schema/json-schema-converter.ts'
 import { protobufConverter } from '../registry/protobuf/protobuf-converter.ts'
@@ -40,7 +41,10 @@ function plugin(
 
 /** All built-in converters, keyed by Java class name. */
 export const converters: ReadonlyMap<string, ConverterPlugin> = new Map(
-  [...plugins, avroConverter, jsonSchemaConverter, protobufConverter].map((each) => [each.className, each]),
+  [...plugins, avroConverter, jsonSchemaConverter, protobufConverter, ...apicurioConverters].map((each) => [
+    each.className,
+    each,
+  ]),
 )
 
 const simpleHeaders: Plugin<HeaderConverter> = {

@@ -78,7 +78,7 @@ class RegistryConverter implements Converter {
   }
 }
 
-function translated<T>(convert: () => T | Promise<T>): T | Promise<T> {
+export function translated<T>(convert: () => T | Promise<T>): T | Promise<T> {
   try {
     const result = convert()
     if (!(result instanceof Promise)) return result

@@ -58,17 +58,8 @@ export function knownPlugin<P extends { readonly className: string }>(
 ): P {
   if (name === undefined) throw new ConfigError(`${setting} has to be set: it has no default`)
   const found = findPlugin(plugins, name.trim())
-  if (found === undefined)
-    throw new ConfigError(
-      `${setting} is ${name}, which this worker does not have${suggestReplacement(setting, name.trim())}`,
-    )
+  if (found === undefined) throw new ConfigError(`${setting} is ${name}, which this worker does not have`)
   return found
-}
-
-function suggestReplacement(setting: string, name: string): string {
-  if (!name.startsWith('io.apicurio.')) return ''
-  const converter = name.includes('Json') ? 'json.JsonSchemaConverter' : 'avro.AvroConverter'
-  return `. Set ${setting}=io.confluent.connect.${converter} and ${setting}.schema.registry.url=http://REGISTRY/apis/ccompat/v7, which is Apicurio's Confluent-compatible API. The records then have Confluent's format, which their consumers have to expect`
 }
 
 /**

@@ -19,6 +19,7 @@ export type {
 export { fullName } from '../avro/type.ts'
 export { loadAvroType } from './avro-type.ts'
 export type { Decoder, Encoder, Format, GivenSchema } from './format.ts'
+export { Lookups } from './lookups.ts'
 export type { MessagePath } from './message-path.ts'
 export type { PrefixedWriter } from './prefix.ts'
 export { referencesOf } from './references.ts'

@@ -234,17 +234,27 @@ export class RegistryClient {
     this.#http.close()
   }
 
+  /** @internal Sends a request to another vendor's API, with this client's login and retries. Returns the response's body. */
+  sendRaw(
+    method: string,
+    path: string,
+    body?: string,
+    headers: Readonly<Record<string, string>> = {},
+  ): Promise<string> {
+    return this.#send(method, path, body, headers)
+  }
+
   #known(path: string): Promise<StoredSchema> {
     return this.#schemas.find(path, () => this.#send('GET', path))
   }
 
-  async #send<T>(method: string, path: string, body?: unknown): Promise<T> {
+  async #send<T>(method: string, path: string, body?: unknown, rawHeaders?: object): Promise<T> {
     const { retries = 3, retryPauseMs = 1000, retryPauseMaxMs = 20_000 } = this.#options
     for (let round = 0; ; round++) {
       let failure: RegistryClientError | undefined
       for (let turn = 0; turn < this.#nodes.length; turn++) {
         const index = this.#current
-        const answer = await this.#sendToNode(this.#nodes[index]!, { method, path, body })
+        const answer = await this.#sendToNode(this.#nodes[index]!, { method, path, body, rawHeaders })
         if (!(answer instanceof RegistryClientError)) return answer as T
         failure = answer
         // A concurrent request may have moved on to the next node already.
@@ -263,7 +273,7 @@ export class RegistryClient {
    */
   async #sendToNode(
     node: URL,
-    { method, path, body }: { method: string; path: string; body: unknown },
+    { method, path, body, rawHeaders }: { method: string; path: string; body: unknown; rawHeaders: object | undefined },
   ): Promise<unknown | RegistryClientError> {
     const { token, headers: given } = this.#options
     const bearer = typeof token === 'function' ? await fetchToken(token) : token
@@ -273,14 +283,15 @@ export class RegistryClient {
       accept: mediaType,
       ...(body !== undefined && { 'content-type': mediaType }),
       ...(authorization !== undefined && { authorization }),
+      ...rawHeaders,
     }
     const url = `${node.pathname.replace(/\/$/, '')}${path}`
-    const text = body === undefined ? '' : JSON.stringify(body)
+    const text = body === undefined ? '' : rawHeaders === undefined ? JSON.stringify(body) : String(body)
     try {
       const response = await this.#http.forward(node.origin, { method, url, headers, body: text })
       const { status } = response
       const answer = parsed(response.body.toString())
-      if (status === 200 && answer !== undefined) return answer
+      if (status === 200 && answer !== undefined) return rawHeaders === undefined ? answer : response.body.toString()
       const { error_code: code = status, message = 'a response that is not JSON' } = (answer ?? {}) as {
         error_code?: number
         message?: string

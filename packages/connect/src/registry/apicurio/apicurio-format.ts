@@ -1,0 +1,17 @@
+import type { RecordHeader } from '@ottla/protocol/record'
+import type { ConnectSchema, SchemaAndValue } from '../../values/schema.ts'
+import type { ConnectValue } from '../../values/value.ts'
+import type { SchemaId } from './apicurio-registry.ts'
+
+export type Write = (value: ConnectValue, headers: RecordHeader[]) => Uint8Array
+export type Read = (payload: Buffer) => SchemaAndValue
+
+/** The bytes of one of Apicurio's converters. `stored` is a schema from the registry, after those that it refers to. */
+export interface ApicurioFormat {
+  readonly artifactType: string
+  readonly idKind: SchemaId['kind']
+  formatSchema(schema: ConnectSchema): string
+  createWriter(stored: readonly string[], schema: ConnectSchema, id: number): Write
+  createReader(stored: readonly string[]): Read
+  split(bytes: Buffer, headers: readonly RecordHeader[]): SchemaId & { readonly payload: Buffer }
+}
