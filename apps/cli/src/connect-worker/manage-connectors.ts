@@ -35,15 +35,19 @@ export async function listConnectors(options: Printing): Promise<void> {
 }
 
 export async function showStatus(name: string, options: Printing): Promise<void> {
-  const status = await readConnect<ConnectorStatus>(options, `GET ${pathOf(name)}/status`)
+  const status = await readConnect<ConnectorStatus>(options, `GET ${pathOf(name)}/status?lag=true`)
   if (options.output !== 'table') return say(render(status, options.output))
   const parts = [
     { part: 'connector', ...status.connector },
     ...status.tasks.map((task) => ({ part: `task ${task.id}`, ...task })),
   ]
   printRows(
-    parts.map((part) => ({ ...part, worker: part.worker_id })),
-    ['part', 'state', 'worker'],
+    parts.map((part) => ({
+      ...part,
+      worker: part.worker_id,
+      lag: typeof part.lag_ms === 'number' ? `${(part.lag_ms / 1000).toFixed(1)} s` : '-',
+    })),
+    ['part', 'state', 'worker', 'lag'],
     'table',
   )
   for (const { part, trace } of parts) if (trace) say(`\n${part}: ${trace}`)

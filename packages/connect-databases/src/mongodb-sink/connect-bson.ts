@@ -1,8 +1,11 @@
 /** Converts Connect values to BSON. */
+
 import { type ConnectSchema, type ConnectValue, DataError, Decimal, millisecondsOf, TypedNumber } from '@ottla/connect'
 import { bytesOf, getOwn } from '@ottla/connect/formats'
+import { decimalOf } from '../jdbc/sink/column-writer.ts'
 import type { Bson, BsonDocument } from '../mongodb/bson.ts'
 import { parseDocument, unwrapType } from '../mongodb/json-parser.ts'
+import { kindOfField } from '../sql/field-kind.ts'
 
 type Schema = ConnectSchema | null | undefined
 
@@ -22,7 +25,8 @@ function toBson(schema: Schema, value: ConnectValue): Bson {
     return type === 'int64' ? BigInt(number) : type.startsWith('int') ? number : { type: 'double', value: number }
   }
   if (typeof value !== 'object') return value
-  if (value instanceof Decimal) return { type: 'numberDecimal', value: value.toString() }
+  if (value instanceof Decimal || (schema && kindOfField(schema) === 'decimal'))
+    return { type: 'numberDecimal', value: decimalOf(value).toString() }
   if (value instanceof Date) return { type: 'date', value: BigInt(millisecondsOf(value)) }
   if (ArrayBuffer.isView(value)) return { type: 'binary', subtype: 0, value: Buffer.from(bytesOf(value)!) }
   if (Array.isArray(value)) return value.map((item) => toBson(schema?.valueSchema, item))

@@ -13,3 +13,6 @@ const logicalKinds: ReadonlyMap<string | undefined, ColumnKind> = new Map([
 export function kindOfField({ name, type }: ConnectSchema): ColumnKind | undefined {
   return logicalKinds.get(name) ?? (type === 'struct' || type === 'map' ? undefined : type)
 }
+
+/** The schema parameter of a struct that is a whole document, so that a field that it lacks has been removed. */
+export const WHOLE_DOCUMENT = 'ottla.whole.document'

@@ -55,3 +55,16 @@ test.for([sink, { 'connector.class': 'Reader' }])(
       await eventually(() => expect(Math.max(...lags())).toBeLessThan(1000))
     }),
 )
+
+test('a sink with topics.regex finds a new topic within seconds', { tags: 'slow' }, () =>
+  simulateConnect(async ({ world, client, start }) => {
+    const { state, plugins } = createPlugins()
+    const { herder } = await start('a', plugins, clusterSettings('g'))
+    await herder.putConnector('x', { 'connector.class': 'Writer', 'topics.regex': 'shop.*' })
+    await world.sleep(5_000)
+    state.openCount = 0
+    await client.admin.topics.create([{ name: 'shop.orders', partitions: 1 }])
+    await world.sleep(15_000)
+    expect(state.openCount).toBe(1)
+  }),
+)

@@ -32,6 +32,8 @@ export function formatJsonDouble(value: number): string {
  */
 const SPECIAL = /[^ !#-[\]-\ud7ff\ue000-\uffff]/
 const ALL_SPECIAL = /[^ !#-[\]-\ud7ff\ue000-\uffff]/g
+/** Without these characters, the much faster `JSON.stringify` agrees with Jackson. */
+const NEEDS_HEX_ESCAPE = /[^\t\n\r -\ud7ff\ue000-\uffff]/
 const CONTROL_OR_QUOTING = /[^ !#-[\]-\uffff]/g
 
 /**
@@ -49,7 +51,8 @@ export function quoteJson(text: string): string {
  * too.
  */
 export function quoteJsonUtf8(text: string): string {
-  return SPECIAL.test(text) ? `"${text.replace(ALL_SPECIAL, escapeCharacter)}"` : `"${text}"`
+  if (!SPECIAL.test(text)) return `"${text}"`
+  return NEEDS_HEX_ESCAPE.test(text) ? `"${text.replace(ALL_SPECIAL, escapeCharacter)}"` : JSON.stringify(text)
 }
 
 const shortEscapes: Readonly<Record<string, string>> = {

@@ -97,6 +97,8 @@ class ScenarioRun {
   async #start(): Promise<void> {
     const properties = {
       'cursor.max.await.time.ms': '20',
+      // Debezium continues after a drop.
+      'collection.drop.handling.mode': 'warn',
       ...this.scenario.config,
       'mongodb.connection.string': this.#server.url,
     }

@@ -53,7 +53,9 @@ function asOneTransaction(recorded: readonly TextRecord[]): TextRecord[] {
 /** Debezium reads the year 0000 and days before October 15, 1582 differently in the snapshot and in the binlog. */
 const oldDates = replacing([/"c15":(1900|2000)\b/g, '"c15":0'], [':-12218860800000', ':-12219724800000'])
 const commaInLabel = replacing([':"x\\\\,y"', ':"x,y"'])
-const roundedFloat = replacing(['"c23":1234570.0', '"c23":1234567.9'])
+const realAsDouble = (name: string) =>
+  [new RegExp(`"type":"float"(?=[^{}]*"field":"${name}")`, 'g'), '"type":"double"'] as const
+const roundedFloat = replacing(['"c23":1234570.0', '"c23":1234567.9'], realAsDouble('c29'))
 
 export const corrections: Readonly<Record<string, Correction>> = {
   my_times: replacing(['"id":102,"v":"1970-01-01T00:00:00Z"', '"id":102,"v":null']),
@@ -61,6 +63,8 @@ export const corrections: Readonly<Record<string, Correction>> = {
   ms_times: oldDates,
   ms_numbers: roundedFloat,
   mx_numbers: roundedFloat,
+  ms_defaults: replacing(realAsDouble('c14')),
+  mx_defaults: replacing(realAsDouble('c14')),
   ms_texts: commaInLabel,
   mx_texts: commaInLabel,
 }

@@ -94,8 +94,13 @@ export class ChangeEvents {
   }
 
   ofTruncation<Cell>(table: CapturedTable<Cell>, origin: Origin): ChangeEvent[] {
-    if (this.#skipped.has('t')) return []
-    return [this.#event(table, { op: 't', key: null, before: null, after: null }, origin, NO_HEADERS)]
+    if (!this.#skipped.has('t'))
+      return [this.#event(table, { op: 't', key: null, before: null, after: null }, origin, NO_HEADERS)]
+    this.#context.logger.warn(
+      { topic: table.topic },
+      'skipped a truncation, so copies keep their rows; skipped.operations=none sends it',
+    )
+    return []
   }
 
   /** Starts counting the events of a transaction. Returns its BEGIN record if `provide.transaction.metadata` is set. */

@@ -126,6 +126,47 @@ describe.skipIf(findMongodb() === undefined)('MongoDB', { timeout: PATIENCE_MS }
     await expect(start()).rejects.toThrow('resume_token')
   })
 
+  it.each([
+    ['dropped', () => collection().drop()],
+    ['dropped', () => server.client.db(name()).dropDatabase()],
+    ['renamed to', () => collection().rename('old')],
+    [
+      'renamed to',
+      () =>
+        collection()
+          .aggregate([{ $out: 'c' }])
+          .toArray(),
+    ],
+  ])(
+    'fails after the earlier changes if a collection is %s, until it is told to continue (%#)',
+    async (verb, change) => {
+      const settings = { 'snapshot.mode': 'no_data', 'collection.include.list': `${name()}.c` }
+      const task = await start(settings)
+      await collection('other').insertOne({ _id: 1 })
+      await collection('other').drop()
+      await insert(1)
+      await change()
+      await insert(2)
+      expect(summaryOf(await take(task, 1))).toEqual(['c 1'])
+      await expect(take(task, 1)).rejects.toThrow(`was ${verb}`)
+      stored = task.currentOffsets!()[0]!.offset
+      await expect(take(await start(settings), 1)).rejects.toThrow(`${name()}.c`)
+      const tolerant = await start({ ...settings, 'collection.drop.handling.mode': 'warn' })
+      expect(summaryOf(await take(tolerant, 1))).toEqual(['c 2'])
+    },
+  )
+
+  it('writes a numeric without a fixed scale as a decimal', async () => {
+    const numeric = schemas.struct(
+      { scale: schemas.int32(), value: schemas.bytes() },
+      { name: 'io.debezium.data.VariableScaleDecimal' },
+    )
+    const valueSchema = schemas.struct({ _id: schemas.int32(), price: numeric })
+    const value = { _id: 1, price: { scale: 2, value: Buffer.of(125) } }
+    await (await startSink({})).put(toSinkRecords([{ valueSchema, value }]))
+    expect(await contents('copy')).toEqual([{ _id: 1, price: new server.driver.Decimal128('1.25') }])
+  })
+
   it('moves its offset past changes that it does not capture', async () => {
     const task = await start({ 'snapshot.mode': 'no_data' })
     await server.client.db('other').collection('c').insertOne({})

@@ -86,6 +86,11 @@ export const mongodbSettings = {
   ),
   'extended.headers.enabled': z.boolean().default(true).describe('Whether events have the __debezium.context headers.'),
   ...commonSettings,
+  // Documents of a larger batch survive the young generation's collections, which costs time and memory.
+  'max.batch.size': z.int32().min(1).default(512).describe('The maximum number of changes in one batch.'),
+  'collection.drop.handling.mode': choice(['fail', 'warn'], 'fail').describe(
+    'How to handle the drop or rename of a captured collection, which has no event. Debezium lacks this setting, and continues.',
+  ),
   'signal.data.collection': text('The signal collection, as database.collection.'),
 }
 

@@ -25,6 +25,8 @@ export class StreamReader {
   #transactionId: string | undefined
   /** The parts so far of a change that the server has split. */
   #fragments: BsonDocument | undefined
+  /** Waits for the next `read`, so that the changes before it are written first. */
+  #failure: ConnectError | undefined
 
   constructor(deployment: Deployment, channels: SignalChannels, stored: SourcePosition) {
     const { settings, context } = deployment
@@ -43,6 +45,7 @@ export class StreamReader {
 
   async read(): Promise<ChangeEvent[]> {
     const { settings, events: builder } = this.#deployment
+    if (this.#failure !== undefined) throw this.#failure
     this.#cursor ??= openChangeStream(this.#deployment, this.#position)
     const { documents, resumeToken, isLast } = await this.#cursor.read()
     const events: ChangeEvent[] = []
@@ -52,7 +55,8 @@ export class StreamReader {
       const op = OPERATIONS.get(entry.get('operationType'))
       const collection = builder.collectionOf(namespaceOf(entry, 'ns'))
       if (op === undefined || collection === null) {
-        this.#reportSkipped(entry)
+        this.#failure = this.#checkSkipped(entry)
+        if (this.#failure !== undefined) return events
         continue
       }
       const previous = this.offset
@@ -92,18 +96,26 @@ export class StreamReader {
     return this.#fragments === undefined ? whole : undefined
   }
 
-  #reportSkipped(entry: BsonDocument): void {
-    const { context, events } = this.#deployment
+  #checkSkipped(entry: BsonDocument): ConnectError | undefined {
+    const { context, events, settings } = this.#deployment
     const operation = entry.get('operationType')
     if (operation === undefined || (OPERATIONS.has(operation) && !entry.has('ns')))
       throw new ConnectError('cursor.pipeline has to keep operationType and ns')
-    if (operation !== 'drop' && operation !== 'rename') return
+    if (operation !== 'drop' && operation !== 'rename') return undefined
     const collections = ['ns', 'to'].filter((name) => entry.has(name)).map((name) => namespaceOf(entry, name))
-    if (collections.some((name) => events.filter.has(name)))
-      context.logger.error(
-        { operation, collections },
-        'a captured collection was dropped or renamed, which has no event; do the same to its copies',
+    if (!collections.some((name) => events.filter.has(name) && name !== settings['signal.data.collection']))
+      return undefined
+    if (settings['collection.drop.handling.mode'] === 'fail') {
+      const change = operation === 'drop' ? 'dropped' : `renamed to ${collections[1]}`
+      return new ConnectError(
+        `the collection ${collections[0]} was ${change}, which has no event. Do the same to its copies, and set collection.drop.handling.mode=warn to continue`,
       )
+    }
+    context.logger.warn(
+      { operation, collections },
+      'a captured collection was dropped or renamed, which has no event; do the same to its copies',
+    )
+    return undefined
   }
 
   /** A change stream does not mark commits, so a transaction ends with the first change that is not part of it. */

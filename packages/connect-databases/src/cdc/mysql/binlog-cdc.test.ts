@@ -287,6 +287,13 @@ describe.for([
     }
   })
 
+  test('keeps all digits of a REAL column from streamed DDL', async () => {
+    const offset = await snapshot()
+    await sql("ALTER TABLE t ADD a real, ADD b real(20, 10); INSERT INTO t VALUES (2, 'b', 1.23456789012345, 16777217)")
+    const [record] = await take(await start({}, offset), 1)
+    expect(eventOf(record!).after).toMatchObject({ a: 1.23456789012345, b: 16_777_217 })
+  })
+
   test("parses DDL with the statement's SQL mode, also from the history", async () => {
     const offset = await snapshot()
     await sql("SET sql_mode = 'NO_BACKSLASH_ESCAPES'")

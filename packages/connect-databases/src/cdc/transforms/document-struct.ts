@@ -1,5 +1,6 @@
 import { type ConnectSchema, type ConnectValue, DataError, dateOf, int64, schemas } from '@ottla/connect'
 import { type Bson, type BsonDocument, isTagged, type TaggedBson } from '../../mongodb/bson.ts'
+import { WHOLE_DOCUMENT } from '../../sql/field-kind.ts'
 import { type AdjustmentMode, adjustFieldName } from '../events/names.ts'
 import { fieldSchemaOf, valueAt } from './change-record.ts'
 import { SchemaCache } from './schema-cache.ts'
@@ -36,8 +37,9 @@ export class DocumentConverter {
   }
 
   /** Builds the outermost struct. Documents of the same shape get the same schema object. */
-  finish(fields: readonly ConvertedField[], name?: string): Converted {
-    const { schema, value } = toStruct(fields, name === undefined ? {} : { name })
+  finish(fields: readonly ConvertedField[], name?: string, isMarkedWhole = false): Converted {
+    const mark = isMarkedWhole && { parameters: { [WHOLE_DOCUMENT]: 'true' } }
+    const { schema, value } = toStruct(fields, name === undefined ? {} : { name, ...mark })
     return { schema: this.#schemas.get(STRING, JSON.stringify(schema), () => schema), value }
   }
 

@@ -96,6 +96,8 @@ class DocumentUnwrapper {
     const { schema, value } = this.#converter.finish(
       this.#settings['flatten.struct'] ? this.#flatten(fields) : fields,
       name,
+      // A source's records have to keep Debezium's bytes.
+      'kind' in record && record.kind === 'sink' && valueAt(record.value, 'after') !== null,
     )
     return { ...keyed, valueSchema: schema, value }
   }

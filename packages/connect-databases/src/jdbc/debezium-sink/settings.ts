@@ -43,6 +43,7 @@ export const debeziumSinkSettings = {
   'dialect.postgres.postgis.schema': z.string().min(1).default('public').describe('The schema of the PostGIS types.'),
   'batch.size': z.int32().min(0).default(500).describe('The maximum number of rows in one statement.'),
   'unavailable.value.placeholder': sinkSettings['unavailable.value.placeholder'],
+  'missing.field.mode': sinkSettings['missing.field.mode'],
   'missing.row.timeout.ms': sinkSettings['missing.row.timeout.ms'],
   'flush.max.retries': z
     .int32()
@@ -137,6 +138,7 @@ export function toSinkSettings(settings: DebeziumSinkSettings): SinkSettings {
     'timestamp.fields.list': [],
     'timestamp.precision.mode': 'microseconds',
     'unavailable.value.placeholder': settings['unavailable.value.placeholder'],
+    'missing.field.mode': settings['missing.field.mode'],
     'missing.row.timeout.ms': settings['missing.row.timeout.ms'],
     'max.retries': settings['flush.max.retries'],
     'retry.backoff.ms': settings['flush.retry.delay.ms'],

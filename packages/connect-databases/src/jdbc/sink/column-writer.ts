@@ -48,6 +48,7 @@ export function columnWriter(schema: ConnectSchema, target: WriterTarget): Colum
       )
     case 'float32':
     case 'float64':
+      if (dialect.name === 'MySQL' && column.kind.startsWith('int')) return unrounded
       // The PostgreSQL driver would drop the sign of a negative zero.
       return dialect.name === 'PostgreSQL' ? (value) => (Object.is(Number(value), -0) ? '-0' : Number(value)) : finite
     case 'decimal':
@@ -86,6 +87,12 @@ export function unsupported({ type, name }: ConnectSchema, dialect: Dialect): Da
     ? "Unwrap Debezium's events with ExtractNewRecordState"
     : 'Create a JSON column for it, or use the Flatten transform or fields.whitelist'
   return new DataError(`${dialect.name} has no column type for this ${type}. ${advice}`)
+}
+
+/** MySQL rounds a fraction for an integer column, even in strict mode. */
+function unrounded(value: ConnectValue): number {
+  if (Number.isInteger(Number(value))) return Number(value)
+  throw new DataError(`${Number(value)} would be rounded: the column holds integers`)
 }
 
 function storesTime({ kind, typeName }: ColumnType): boolean {
@@ -135,7 +142,7 @@ function vectorWriter(dialect: Dialect): ColumnWriter {
   }
 }
 
-function decimalOf(value: ConnectValue): Decimal {
+export function decimalOf(value: ConnectValue): Decimal {
   if (value instanceof Decimal) return value
   const { scale, value: bytes } = value as { scale?: number; value?: Uint8Array }
   if (typeof scale !== 'number' || !(bytes instanceof Uint8Array) || bytes.length === 0) {

@@ -11,6 +11,7 @@ import {
   validateConfig,
 } from '@ottla/connect'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { extractNewDocumentState } from '../../cdc/transforms/extract-new-document-state.ts'
 import { type DatabaseKind, isMissing, openTestDatabase, type TestDatabase } from '../../testing/test-database.ts'
 import { debeziumSink } from '../debezium-sink/debezium-sink.ts'
 import { jdbcSink } from './jdbc-sink.ts'
@@ -59,6 +60,29 @@ function sinkTests(kind: DatabaseKind): void {
 
   function reportingTo(reported: string[]): Partial<SinkContext> {
     return { reportError: async (_record, { message }) => void reported.push(message) }
+  }
+
+  function documentsOf(topic: string, documents: readonly object[]): SinkRecord[] {
+    const unwrap = extractNewDocumentState.create({ 'flatten.struct': 'true' })
+    const envelope = schemas.struct({ after: schemas.string(), op: schemas.string() }, { name: 'c.Envelope' })
+    const events = documents.map((document) => ({ op: 'u', after: JSON.stringify(document) }))
+    return recordsOf(topic, envelope, events).map((record) => unwrap.apply({ ...record, key: { id: '1' } })!)
+  }
+
+  it.each([
+    ['auto', 'none'],
+    ['keep', 'Oslo'],
+  ])('handles a field that was removed from a document with missing.field.mode=%s', async (mode, city) => {
+    const task = await start({ ...keyed, 'insert.mode': 'upsert', 'auto.evolve': 'true', 'missing.field.mode': mode })
+    await task.put(documentsOf(`people_${mode}`, [{ name: 'a' }, { name: 'b', home: { city: 'Oslo' } }, { name: 'c' }]))
+    expect(await database.sql(`SELECT name, coalesce(home_city, 'none') FROM people_${mode}`)).toEqual([`c|${city}`])
+  })
+
+  if (kind !== 'SQLite') {
+    it('rejects a fraction for a column that an integer has created', async () => {
+      const task = await start({ ...keyed, 'insert.mode': 'upsert' })
+      await expect(task.put(documentsOf('scores', [{ score: 1 }, { score: 1.5 }]))).rejects.toThrow('column score')
+    })
   }
 
   it('fails on a placeholder for a missing row, unless a later record settles that row', async () => {

@@ -17,7 +17,7 @@ import {
   type SqlValue,
   type TableName,
 } from '../../sql/database.ts'
-import { kindOfField } from '../../sql/field-kind.ts'
+import { kindOfField, WHOLE_DOCUMENT } from '../../sql/field-kind.ts'
 import { isTransient, SqlError } from '../../sql/sql-error.ts'
 import { placeholderBytes, placeholderTest } from '../../sql/unavailable-value.ts'
 import type { JdbcDatabase } from '../jdbc-database.ts'
@@ -39,6 +39,8 @@ export interface RowPlan {
   readonly casts: readonly string[]
   /** The indexes of the columns that an existing row keeps. */
   readonly kept?: readonly number[]
+  /** The table's number of columns, if the plan clears those without a field. A new column outdates such a plan. */
+  readonly tableWidth: number | undefined
   /** Returns the plan for one record. It differs from this plan if the record has placeholders for unchanged values. */
   planFor(record: SinkRecord): RowPlan
   /** Converts a record to a row. Throws a DataError that names the column at fault. */
@@ -78,18 +80,30 @@ export class RowPlanner {
     const isTombstone = record.value === null || record.value === undefined
     const isRemoval = isTombstone || isTruncation
     if (isRemoval && this.#settings['auto.create'] && (await connection.describe(table)) === undefined) return undefined
-    const columns = await this.#ensureColumns(connection, table, fields)
+    const { columns, others } = await this.#ensureColumns(connection, table, fields)
     const cells = fields.map((field, index) => this.#cellReader(field, columns[index]!))
+    const clears = !isRemoval && this.#clearsColumns(record)
+    const wanted = this.#settings['fields.whitelist']
+    const cleared = others.filter(
+      ({ name, isNullable }) => clears && isNullable && (wanted.length === 0 || wanted.includes(name)),
+    )
+    cells.push(...cleared.map(() => () => null))
     const plan: RowPlan = {
       table,
       operation: isTruncation ? 'truncate' : isTombstone ? 'delete' : this.#settings['insert.mode'],
-      columns,
+      columns: [...columns, ...cleared],
+      tableWidth: clears ? columns.length + others.length : undefined,
       keyCount: fields.filter(({ isKey }) => isKey).length,
-      casts: fields.map(({ schema }, index) => castFor(schema, columns[index]!)),
+      casts: [...fields.map(({ schema }, index) => castFor(schema, columns[index]!)), ...cleared.map(() => '')],
       planFor: () => plan,
       rowOf: (one) => cells.map((cell) => cell(one)),
     }
     return isRemoval ? plan : this.#withPlaceholders(plan, fields, cells)
+  }
+
+  #clearsColumns({ valueSchema }: SinkRecord): boolean {
+    const mode = this.#settings['missing.field.mode']
+    return mode === 'null' || (mode === 'auto' && valueSchema?.parameters?.[WHOLE_DOCUMENT] !== undefined)
   }
 
   /** Extends a plan, so that the placeholder for an unchanged value is neither converted nor stored as that value. */
@@ -179,16 +193,17 @@ export class RowPlanner {
   }
 
   /**
-   * Returns each field's column, creating or altering the table if needed. After a failed DDL statement the table is
-   * checked again, because another task may have changed it concurrently.
+   * Returns each field's column and the other columns, creating or altering the table if needed. After a failed DDL
+   * statement the table is checked again, because another task may have changed it concurrently.
    */
-  async #ensureColumns(connection: Connection, table: TableName, fields: readonly RecordField[]): Promise<Column[]> {
+  async #ensureColumns(connection: Connection, table: TableName, fields: readonly RecordField[]) {
     const failures = new Map<string, unknown>()
     for (;;) {
       const existing = await connection.describe(table)
       const columns = this.#match(fields, existing ?? [])
       const missing = fields.filter((_, index) => columns[index] === undefined)
-      if (missing.length === 0) return columns as Column[]
+      if (missing.length === 0)
+        return { columns: columns as Column[], others: existing?.filter((one) => !columns.includes(one)) ?? [] }
       const sql = existing === undefined ? this.#createTable(table, fields) : this.#addColumn(table, missing)
       if (failures.has(sql)) throw failures.get(sql)
       failures.set(sql, new DataError(`the column ${missing[0]!.name} is still missing after: ${sql}`))

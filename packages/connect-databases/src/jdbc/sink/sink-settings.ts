@@ -46,6 +46,9 @@ export const sinkSettings = {
     .describe(
       "The source connector's placeholder for a large value that an update did not change. Only Ottla has this setting.",
     ),
+  'missing.field.mode': choice(['auto', 'null', 'keep'], 'auto').describe(
+    "Whether a nullable column that a record has no field for becomes null or keeps its value. auto means null for the documents of this sink's ExtractNewDocumentState, and keep otherwise.",
+  ),
   'missing.row.timeout.ms': missingRowTimeout,
   'max.retries': z.int32().min(0).default(10).describe('The number of times to retry a write before the task fails.'),
   'retry.backoff.ms': z.int32().min(0).default(3000).describe('The delay before a write is retried.'),

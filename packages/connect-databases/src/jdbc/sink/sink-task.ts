@@ -84,6 +84,11 @@ export class JdbcSinkTask implements SinkTask {
     return this.#missing.limitOffsets(offsets)
   }
 
+  /** The previous owner of a partition may have added columns. */
+  open(): void {
+    this.#plans.clear()
+  }
+
   close(partitions: readonly TopicPartition[]): void {
     this.#missing.release(partitions)
   }
@@ -165,7 +170,10 @@ export class JdbcSinkTask implements SinkTask {
     )
     if (plan === undefined) return undefined
     const known = { keySchema, valueSchema, isTombstone: plan.operation === 'delete', plan }
-    this.#plans.set(topic, [known, ...(this.#plans.get(topic) ?? [])].slice(0, PLANS_PER_TOPIC_MAX))
+    const current = (this.#plans.get(topic) ?? []).filter((one) =>
+      [undefined, plan.tableWidth].includes(one.plan.tableWidth),
+    )
+    this.#plans.set(topic, [known, ...current].slice(0, PLANS_PER_TOPIC_MAX))
     return plan
   }
 

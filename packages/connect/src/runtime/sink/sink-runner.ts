@@ -66,7 +66,12 @@ export class SinkRunner {
   #createConsumer(): Consumer {
     const { spec, signal } = this.#scope
     const { topics, 'topics.regex': pattern } = parseConfig(sinkSettings, spec.connector)
-    const defaults = { 'group.id': `connect-${spec.connectorName}`, 'auto.offset.reset': 'earliest' }
+    const defaults = {
+      'group.id': `connect-${spec.connectorName}`,
+      'auto.offset.reset': 'earliest',
+      // With the client's default, a topic that a source creates a moment later would wait for five minutes.
+      ...(pattern !== '' && { 'metadata.max.age.ms': '10000' }),
+    }
     const lease = this.#scope.lease('consumer', defaults)
     const consumer = lease.client.consumer({
       ...this.#sessionDefaults(lease.consumer),

@@ -72,7 +72,8 @@ function mapColumn(column: Column, settings: BinlogSettings): Mapping {
     case 'integer':
       return mapInteger(column, settings)
     case 'float': {
-      const isSingle = column.jdbcType === 7 || (column.jdbcType === 6 && column.scale === undefined && length <= 24)
+      // Debezium also makes REAL a float32, although the server stores a double.
+      const isSingle = column.jdbcType === 6 && column.scale === undefined && length <= 24
       return isSingle ? { schema: schemas.float32(), read: Math.fround } : { schema: schemas.float64(), read: same }
     }
     case 'decimal':
