@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream'
 import { expect, it } from 'vitest'
 import { type CsvOptions, csvEntries } from './csv-entries.ts'
 import { jsonLineReader } from './json-entries.ts'
@@ -31,9 +32,16 @@ it.each([
   'film,year\nAlien,1979\nHeat,1995\nTotal Recall,1990\n',
   'size,currency\nL,EUR\nM,USD\n',
   'name,age\nAnn,unknown\nBob,41\n',
+  'country,GDP 2024\nNarnia,unknown\nNorway,484\n',
+  'report,owner\nsales,Ann\nstock,Bob\n',
   'note,amount\nrent,5\n,7\n,9\n',
 ])('takes every row of %j as data', async (text) => {
   expect(await read(text)).toEqual(text.trim().replaceAll(',', '|').split('\n').slice(1))
+})
+
+it('yields no record for the second line of a padded title', async () => {
+  const input = Readable.from([Buffer.from('Sales,,\nAll shops,,\n,,\nid,name,city\n1,a,b\n')])
+  await expect(csvEntries(input, {}).next()).rejects.toThrow('a title above the header')
 })
 
 it('drops the spaces around a delimiter only if the header has them too', async () => {
@@ -48,6 +56,8 @@ it.each([
   'Sales in March\nAll shops\nid;name\n1;a\n',
   'Sales, March\nid,name,city\n1,a,b\n',
   ',Sales,\nid,name,city\n1,a,b\n',
+  'Sales,March 2026\nid,name\n1,a\n',
+  'Shop:,North,all items\nid,name,city\n1,a,b\n',
 ])('names the title above the header of %j', async (text) => {
   await expect(read(text)).rejects.toThrow('a title above the header')
 })

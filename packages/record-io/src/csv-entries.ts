@@ -5,7 +5,7 @@ import { ByteOrderMark } from './byte-order-mark.ts'
 import { bytesOfCell } from './csv-cells.ts'
 import { headersOfText } from './json-record.ts'
 import { atLine, type Entry, isExport, type RowOptions, rowRecords } from './row-records.ts'
-import { type Row, SummaryRows } from './summary-rows.ts'
+import { type Row, SummaryRows, TITLE_ADVICE } from './summary-rows.ts'
 import { InputError, UsageError } from './user-errors.ts'
 import { utcTimeMs } from './utc-time.ts'
 
@@ -23,7 +23,7 @@ export interface CsvOptions extends RowOptions {
 const ROW_CHARACTERS_MAX = 500 * 1024 * 1024
 const HEADER_CHARACTERS_MAX = 1024 * 1024
 const DELIMITERS = [',', ';', '\t', '|']
-const TITLE_ADVICE = 'if the file has a title above the header, remove it'
+const TITLE_ROWS_MAX = 10
 
 /** Yields the records of a CSV file that has a header row. */
 export async function* csvEntries(input: AsyncIterable<Buffer>, options: CsvOptions): AsyncGenerator<Entry[]> {
@@ -35,12 +35,14 @@ export async function* csvEntries(input: AsyncIterable<Buffer>, options: CsvOpti
     try {
       for (const row of rows) {
         if (recordOf === undefined) {
+          rejectPaddedTitle(row, rows.slice(1, TITLE_ROWS_MAX))
           recordOf = atLine(row.line, () => readerOf(row.cells, options))
           const isTable = !isExport(
             row.cells.map((name) => name.trim().toLowerCase()),
             options,
           )
-          if (isTable && options.summaryRows !== 'keep') summaries = new SummaryRows(options.summaryRows === 'skip')
+          if (isTable && options.summaryRows !== 'keep')
+            summaries = new SummaryRows(row, options.summaryRows === 'skip')
         } else for (const data of summaries?.push(row) ?? [row]) entries.push(entryOf(data))
       }
     } finally {
@@ -49,6 +51,14 @@ export async function* csvEntries(input: AsyncIterable<Buffer>, options: CsvOpti
     }
   }
   for (const row of summaries?.end() ?? []) yield [entryOf(row)]
+}
+
+/** A spreadsheet pads a title to the table's width. Its further lines would fit that header, and become records. */
+function rejectPaddedTitle({ cells, line }: Row, below: readonly Row[]): void {
+  const isFull = (row: Row) => row.cells.length === cells.length && row.cells.every((cell) => cell.trim() !== '')
+  const full = cells.at(-1)!.trim() === '' ? below.find(isFull) : undefined
+  if (full !== undefined)
+    throw new UsageError(`line ${line} does not name all columns of line ${full.line}; ${TITLE_ADVICE}`)
 }
 
 async function* texts(input: AsyncIterable<Buffer>, encoding: string | undefined): AsyncGenerator<string> {

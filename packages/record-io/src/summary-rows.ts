@@ -5,27 +5,36 @@ export interface Row {
   readonly line: number
 }
 
+export const TITLE_ADVICE = 'if the file has a title above the header, remove it'
+
+type Kind = 'units' | 'totals' | 'names'
+
 const TOTAL = /^((grand|sub)[ -]?)?(totals?|sum)\s*:?$|^(summe|gesamt|totale|totaal|итого|合计|合計)\s*:?$/i
 /** A number as a spreadsheet displays it, such as `-1,234.50`, `$12` or `7 %`. */
 const AMOUNT = /^[-+(\p{Sc}\s]*\d[\d.,'\s]*[%)\p{Sc}\s]*$/u
+/** Matches a cell of a title, such as `March 2026` or `Exported by:`. */
+const TITLE = /\b(19|20)\d\d\b|:(\s|$)|\b(report|export(ed)?)\b/i
+const COLUMN_NAME = /^(?!(unknown|none|null|n\/?a|nan|missing|tbd)$)[\p{L}_#]/iu
 const UNIT_NAME =
   '[kcmµnMGT]?([gmlsWVAJNB]|Wh|Hz|iB|Pa)[23²³]?|hPa|m?bar|psi|rpm|ppm|dB|°\\s?[CF]?|deg\\s?[CF]?|[CFKLht%]|\\p{Sc}|USD|EUR|GBP|CHF|JPY|' +
   'CNY|INR|CAD|AUD|sec|min|hours|days|years|pcs|pieces|units?|count|lbs?|oz|ft|in|mi|mph|percent'
 const UNIT = new RegExp(`^([[(][^\\d].*[)\\]]|(${UNIT_NAME})(/(${UNIT_NAME}))?)$`, 'u')
 
 /**
- * Finds the rows that a spreadsheet has besides its data: units under the header, and totals. A row that might be one
- * is held back until the next row, or the end of the file, decides it.
+ * Finds the rows that a spreadsheet has besides its data: units under the header, totals, and the real header under a
+ * title. A row that might be one is held back until the next row, or the end of the file, decides it.
  */
 export class SummaryRows {
   readonly #isSkipping: boolean
+  readonly #mayHaveTitle: boolean
   /** The sum of each column so far, or NaN if it has anything but plain numbers. */
   readonly #sums: number[] = []
   #count = 0
-  #held: { readonly row: Row; readonly kind: 'units' | 'totals' } | undefined
+  #held: { readonly row: Row; readonly kind: Kind } | undefined
 
   /** Unless `isSkipping`, such a row throws a `UsageError`. */
-  constructor(isSkipping: boolean) {
+  constructor(header: Row, isSkipping: boolean) {
+    this.#mayHaveTitle = header.cells.some((cell) => TITLE.test(cell))
     this.#isSkipping = isSkipping
   }
 
@@ -34,7 +43,9 @@ export class SummaryRows {
     const held = this.#held
     this.#held = undefined
     const rows = held === undefined ? [] : this.#decide(held.row, held.kind, row)
-    if (this.#count === 0 && held === undefined && mayBeUnits(row)) this.#held = { row, kind: 'units' }
+    const isFirst = this.#count === 0 && held === undefined
+    if (isFirst && mayBeUnits(row)) this.#held = { row, kind: 'units' }
+    else if (isFirst && this.#mayHaveTitle && mayBeNames(row)) this.#held = { row, kind: 'names' }
     else if (this.#count > 0 && this.#mayBeTotals(row)) this.#held = { row, kind: 'totals' }
     else rows.push(this.#counted(row))
     return rows
@@ -44,8 +55,14 @@ export class SummaryRows {
     return this.#held === undefined ? [] : this.#decide(this.#held.row, this.#held.kind, undefined)
   }
 
-  #decide(row: Row, kind: 'units' | 'totals', next: Row | undefined): Row[] {
+  #decide(row: Row, kind: Kind, next: Row | undefined): Row[] {
     const { cells, line } = row
+    if (kind === 'names') {
+      if (!next?.cells.some((cell) => AMOUNT.test(cell))) return [this.#counted(row)]
+      throw new UsageError(
+        `line ${line} looks like the header; ${TITLE_ADVICE}, or use --summary-rows keep if that line is data`,
+      )
+    }
     // Between other rows, "Total" may be a name. A subtotal has empty cells, or its label in a column of numbers.
     const isSubtotal = () =>
       cells.some((cell) => /total/i.test(cell)) && (cells.includes('') || Number.isFinite(this.#sums[0]))
@@ -82,4 +99,8 @@ export class SummaryRows {
 
 function mayBeUnits({ cells }: Row): boolean {
   return !cells.some((cell) => AMOUNT.test(cell)) && cells.some((cell) => UNIT.test(cell.trim()))
+}
+
+function mayBeNames({ cells }: Row): boolean {
+  return new Set(cells).size === cells.length && cells.every((cell) => COLUMN_NAME.test(cell.trim()))
 }

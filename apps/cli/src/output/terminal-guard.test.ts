@@ -44,6 +44,12 @@ it('escapes whatever any command writes to a terminal', async () => {
   }
 })
 
+it('escapes an error that is written to a pipe', async () => {
+  const { err } = await captured(() => main(['topics', HOSTILE]))
+  expect(err).toContain('title')
+  expect(err).not.toMatch(CONTROL)
+})
+
 it('escapes the names and records of other clients, but not the format that the user gave', async () => {
   const kafka = await startCommandFixture({ 'offsets.topic.num.partitions': '1' })
   onTestFinished(() => kafka.stop())

@@ -9,10 +9,11 @@ const guardedWrites = new WeakSet<object>()
 
 /**
  * Escapes everything that is written to a terminal from now on. Names, records and error messages come from other
- * parties, and a terminal would obey the control sequences in them. Pipes and files still get the exact bytes.
+ * parties, and a terminal would obey the control sequences in them. Redirected standard output keeps its exact bytes.
+ * Standard error is always escaped, because it is no data, and reaches terminals through `tee` and logs.
  */
 export function guardTerminal(stream: NodeJS.WriteStream): void {
-  if (!stream.isTTY || guardedWrites.has(stream.write)) return
+  if ((!stream.isTTY && stream !== process.stderr) || guardedWrites.has(stream.write)) return
   const write = stream.write.bind(stream) as (chunk: string | Uint8Array, ...rest: unknown[]) => boolean
   const decoder = new StringDecoder()
   // JSON leaves the characters from DEL on unescaped, and stays valid only with the `\u` form.

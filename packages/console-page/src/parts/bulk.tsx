@@ -53,7 +53,10 @@ export function useBulk<Row>(bulk: Bulk<Row> | undefined, rows: readonly Row[]) 
       if (!form.isConnected) break
       await apply(row).then(
         () => left.delete(name),
-        (error: Error) => failures.push(`${name}: ${error.message}`),
+        ({ message }: Error) =>
+          failures.push(
+            message.startsWith(`${name}: `) || message.startsWith(`${name} `) ? message : `${name}: ${message}`,
+          ),
       )
     }
     setSelected(left.size === 0 ? undefined : left)

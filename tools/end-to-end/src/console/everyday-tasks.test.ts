@@ -35,7 +35,7 @@ describe.skipIf(!hasBrowser)('everyday tasks in the console', () => {
     await page.getByLabel('Select all on this page').check()
     await inspect('bulk selection')
     await submit('Delete topics', { count: '3' })
-    await sees(/Done for 2 of 3 topics.\s_schemas: .*internal topic/)
+    await sees(/Done for 2 of 3 topics.\s_schemas is an internal topic/)
     await inspect('bulk failure')
     const left = async () =>
       (await client.admin.topics.list())
