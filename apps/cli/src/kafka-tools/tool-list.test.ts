@@ -180,7 +180,7 @@ test.each([
 })
 
 test('an unavailable tool explains why', async () => {
-  expect(toolList.size).toBe(43)
+  expect(toolList.size).toBe(44)
   expect(await tool('kafka-run-class')).toMatchObject({ code: 1, err: expect.stringContaining('Java class') })
 })
 

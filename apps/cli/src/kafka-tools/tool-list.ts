@@ -14,13 +14,20 @@ const ALL = 'All flags.'
 const mainOf = (module: () => Promise<{ main: ToolMain }>) => async () => (await module()).main
 const aliases = () => import('./command-aliases.ts')
 
-/** All 43 tools of Apache Kafka 4.3.1. Each is imported only when it runs. */
+/** All 44 tools of Apache Kafka 4.4.0. Each is imported only when it runs. */
 export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedTool>([
   [
     'connect-distributed',
     {
       note: 'Runs a distributed Connect worker. Connectors are JavaScript modules, not jars.',
       load: async () => (await aliases()).connectWorker('distributed'),
+    },
+  ],
+  [
+    'connect-internal-topics',
+    {
+      note: "All commands and flags. It omits Kafka's four lines about its own progress.",
+      load: mainOf(() => import('./connect-topics.ts')),
     },
   ],
   [

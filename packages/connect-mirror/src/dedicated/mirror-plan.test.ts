@@ -17,6 +17,7 @@ test('routes settings to the same workers and connectors as Kafka does', () => {
     'b.offset.flush.interval.ms': '5',
     'b.group.id': 'own',
     'offset.storage.replication.factor': '1',
+    'internal.topics.automatic.creation.enable': 'false',
     'tasks.max': '3',
     topics: 'all',
     'a->b.topics': 'x.*',
@@ -30,6 +31,7 @@ test('routes settings to the same workers and connectors as Kafka does', () => {
     'producer.linger.ms': '8',
     'offset.flush.interval.ms': '5',
     'offset.storage.replication.factor': '1',
+    'internal.topics.automatic.creation.enable': 'false',
     'offset.storage.topic': 'mm2-offsets.a.internal',
   })
   expect(worker).not.toHaveProperty('consumer.group.id')

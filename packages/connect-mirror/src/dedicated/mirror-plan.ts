@@ -27,7 +27,7 @@ const ROLES = ['producer', 'consumer', 'admin']
 const BYTES = 'org.apache.kafka.connect.converters.ByteArrayConverter'
 const OF_ALL_CLUSTERS = /^(bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)/
 const OF_ALL_WORKERS =
-  /^((offset|config|status)\.storage\.|(key|value|header)\.converter|task\.|worker\.|config\.providers|plugin\.path$)/
+  /^((offset|config|status)\.storage\.|(key|value|header)\.converter|internal\.topics\.|task\.|worker\.|config\.providers|plugin\.path$)/
 const NESTED_IN_CONNECTORS = /^(transforms|predicates|topic\.creation)\./
 /**
  * Settings that are accepted without a warning. Nodes need no internal REST API, because each writes its own task

@@ -23,6 +23,11 @@ export const distributedSettings = {
   'status.storage.topic': required('STRING', 'The topic for the states of connectors and tasks.', { check: notEmpty }),
   'status.storage.partitions': partitions(5),
   'status.storage.replication.factor': replicas,
+  'internal.topics.automatic.creation.enable': optional(
+    'BOOLEAN',
+    true,
+    "Whether to create the three internal topics, and a connector's own offsets topic, if they are missing.",
+  ),
   'connect.protocol': optional(
     'STRING',
     'sessioned',

@@ -13,3 +13,7 @@ export async function ensureTopic({ admin }: Client, topic: TopicToCreate): Prom
   if (error === undefined || error.errorName === 'TOPIC_ALREADY_EXISTS') return error === undefined
   throw new ConfigError(`the topic ${topic.name} cannot be created: ${error.message}`, { cause: error })
 }
+
+export function ensureCompactedTopic(client: Client, topic: TopicToCreate): Promise<boolean> {
+  return ensureTopic(client, { ...topic, configs: { ...topic.configs, 'cleanup.policy': 'compact' } })
+}

@@ -2,7 +2,7 @@ import { type Client, type Producer, succeeded, type TopicToCreate } from '@ottl
 import { CompactedTopicReader } from '@ottla/client/parts'
 import type { Logger } from '@ottla/platform'
 import { ConfigError, ConnectError } from '../errors.ts'
-import { ensureTopic } from './ensure-topic.ts'
+import { ensureCompactedTopic } from './ensure-topic.ts'
 import type { ApplyRecord, RecordLog, TextRecord } from './record-log.ts'
 
 export interface TopicLogOptions {
@@ -11,6 +11,8 @@ export interface TopicLogOptions {
   readonly topic: TopicToCreate
   /** Whether to reject a topic with several partitions, because all records must be totally ordered. */
   readonly isOrdered?: boolean
+  /** Whether to create the topic if it is missing. Defaults to true. */
+  readonly mayCreate?: boolean | undefined
   readonly logger: Logger
 }
 
@@ -35,8 +37,14 @@ export class TopicLog implements RecordLog {
   }
 
   async start(): Promise<void> {
-    const { client, topic, isOrdered, logger } = this.#options
-    const isNew = await ensureTopic(client, { ...topic, configs: { ...topic.configs, 'cleanup.policy': 'compact' } })
+    const { client, topic, isOrdered, mayCreate = true, logger } = this.#options
+    const [described] = mayCreate ? [] : await client.admin.topics.describe([topic.name])
+    if (described?.error?.errorName === 'UNKNOWN_TOPIC_OR_PARTITION') {
+      throw new ConfigError(
+        `the topic ${topic.name} is missing, and internal.topics.automatic.creation.enable is false. Create it with cleanup.policy=compact; connect-internal-topics creates a worker's three topics`,
+      )
+    }
+    const isNew = mayCreate && (await ensureCompactedTopic(client, topic))
     const { partitions } = await client.retrying(() => client.topic(topic.name, { fresh: true }))
     if (!isNew) await this.#checkCompacted()
     if (isOrdered && partitions.length > 1) {

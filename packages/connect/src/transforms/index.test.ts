@@ -227,6 +227,18 @@ const cases: readonly Case[] = [
     ab,
     { keySchema: { type: 'struct', fields: [a] }, key: { struct: { a: { int32: 5 } } } },
   ],
+  [
+    'ValueToKey',
+    { fields: 'in.a', 'field.syntax.version': 'V2' },
+    { valueSchema: struct({ name: 'in', schema: ab.valueSchema }), value: { struct: { in: ab.value } } },
+    { keySchema: { type: 'struct', fields: [{ ...a, name: 'in.a' }] }, key: { struct: { 'in.a': { int32: 5 } } } },
+  ],
+  [
+    'ValueToKey',
+    { fields: '`x.y`.b', 'field.syntax.version': 'V2' },
+    { valueSchema: null, value: { map: [['x.y', map.value]] } },
+    { keySchema: null, key: { map: [['`x.y`.b', 'two']] } },
+  ],
   ['ValueToKey', { fields: 'nosuch' }, ab, dataException],
 ]
 

@@ -1,17 +1,9 @@
 import { type ConfigDef, parseConfig } from '../config/config-def.ts'
 import { DataError } from '../errors.ts'
 import type { Plugin, Transformation } from '../plugin.ts'
-import { fieldOf, structOf } from '../values/schema.ts'
-import {
-  entryOf,
-  fieldValue,
-  mapOf,
-  memoizeBySchema,
-  newStruct,
-  replaceNull,
-  requireMap,
-  requireStruct,
-} from './fields.ts'
+import { structOf } from '../values/schema.ts'
+import { fieldPath, pathSettings } from './field-path.ts'
+import { mapOf, memoizeBySchema, newStruct, replaceNull, requireMap, requireStruct } from './fields.ts'
 
 const settings = {
   fields: {
@@ -21,6 +13,7 @@ const settings = {
     check: (fields: readonly string[]) =>
       fields.length > 0 && !fields.includes('') ? undefined : 'it has to name one field at least, and no empty one',
   },
+  ...pathSettings,
   'replace.null.with.default': replaceNull,
 } as const satisfies ConfigDef
 
@@ -29,12 +22,17 @@ export const valueToKey: Plugin<Transformation> = {
   className: 'org.apache.kafka.connect.transforms.ValueToKey',
   config: settings,
   create: (properties) => {
-    const { fields, 'replace.null.with.default': takesDefault } = parseConfig(settings, properties)
+    const {
+      fields,
+      'replace.null.with.default': takesDefault,
+      'field.syntax.version': version,
+    } = parseConfig(settings, properties)
+    const paths = fields.map((name) => fieldPath(name, version))
     const keySchemaOf = memoizeBySchema((schema) =>
       structOf(
-        fields.map((name) => {
-          const field = fieldOf(schema, name)
-          if (field !== undefined) return field
+        fields.map((name, index) => {
+          const field = paths[index]!.fieldOf(schema)
+          if (field !== undefined) return { ...field, name }
           throw new DataError(`the value has no field ${JSON.stringify(name)}`)
         }),
       ),
@@ -44,11 +42,20 @@ export const valueToKey: Plugin<Transformation> = {
         const { valueSchema, value } = record
         if (valueSchema === null) {
           const map = requireMap(value)
-          return { ...record, keySchema: null, key: mapOf(fields.map((name) => [name, entryOf(map, name)])) }
+          return {
+            ...record,
+            keySchema: null,
+            key: mapOf(fields.map((name, index) => [name, paths[index]!.valueInMap(map)])),
+          }
         }
         const struct = requireStruct(value)
         const keySchema = keySchemaOf(valueSchema)
-        const key = newStruct(keySchema.fields!.map((field) => [field, fieldValue(struct, field, takesDefault)]))
+        const key = newStruct(
+          keySchema.fields!.map((field, index) => [
+            field,
+            paths[index]!.valueInStruct(valueSchema, struct, takesDefault),
+          ]),
+        )
         return { ...record, keySchema, key }
       },
     }

@@ -81,7 +81,9 @@ async function openStores(
   const openLog = (kind: 'config' | 'offset' | 'status', clientName: string): OpenLog => {
     const client = clients.ofWorker(`${groupId}-${clientName}`)
     const topic = internalTopic({ properties, distributed }, kind)
-    return (apply) => new TopicLog({ client, topic, isOrdered: kind === 'config', logger: platform.logger }, apply)
+    const mayCreate = distributed['internal.topics.automatic.creation.enable']
+    return (apply) =>
+      new TopicLog({ client, topic, mayCreate, isOrdered: kind === 'config', logger: platform.logger }, apply)
   }
   const configs = new ConfigStore(openLog('config', 'configs'), platform.clock)
   const statuses = new StatusStore(openLog('status', 'statuses'), platform)

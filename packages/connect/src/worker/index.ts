@@ -9,6 +9,7 @@ export { type AnyPlugin, BUILT_IN_VERSION, type ConnectorPlugin } from '../runti
 export type { OffsetStore } from '../storage/offset-store.ts'
 export { TextOffsetStore } from '../storage/offset-store.ts'
 export type { ConnectorInfo, ConnectorStatus, Herder, PutOptions, StateInfo } from './herder.ts'
+export { createInternalTopics } from './internal-topics.ts'
 export { NotLeaderError } from './leader.ts'
 export { workerReference } from './reference.ts'
 export type { ConnectorState, TaskStatus } from './running-connector.ts'
