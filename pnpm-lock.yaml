@@ -2278,6 +2278,9 @@ importers:
       '@ottla/sql-client':
         specifier: workspace:*
         version: link:../../packages/sql-client
+      '@ottla/tiered-storage':
+        specifier: workspace:*
+        version: link:../../packages/tiered-storage
       commander:
         specifier: 'catalog:'
         version: 14.0.3

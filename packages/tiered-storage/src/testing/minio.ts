@@ -16,6 +16,8 @@ export interface Minio {
   /** A client with the server's root credentials. */
   readonly client: S3Client
   createBucket(name: string): Promise<void>
+  /** Creates a bucket, and returns the broker settings that use it, through a proxy at `endpoint` if one is given. */
+  createStore(bucket: string, endpoint?: string): Promise<Record<string, string>>
   /** Stops the server and removes its data. */
   stop(): Promise<void>
 }
@@ -90,7 +92,15 @@ async function launch(file: string, port: number): Promise<Minio> {
   const createBucket = async (Bucket: string) => {
     await client.send(new CreateBucketCommand({ Bucket }))
   }
-  return { endpoint, region, ...credentials, client, createBucket, stop }
+  const createStore = async (bucket: string, through = endpoint) => {
+    await createBucket(bucket)
+    return {
+      'remote.log.storage.url': `s3://${bucket}?endpoint=${through}`,
+      'rsm.config.storage.aws.access.key.id': credentials.accessKeyId,
+      'rsm.config.storage.aws.secret.access.key': credentials.secretAccessKey,
+    }
+  }
+  return { endpoint, region, ...credentials, client, createBucket, createStore, stop }
 }
 
 function isReady(endpoint: string): Promise<boolean> {

@@ -62,12 +62,7 @@ export async function withS3(delayMs: number, use: (store: Settings) => Promise<
     if (proxy !== undefined) adopt(proxy)
     const endpoint =
       proxy === undefined ? minio.endpoint : `http://127.0.0.1:${Number(await once(proxy.stdout, 'data'))}`
-    await minio.createBucket('bench')
-    await use({
-      'remote.log.storage.url': `s3://bench?endpoint=${endpoint}`,
-      'rsm.config.storage.aws.access.key.id': minio.accessKeyId,
-      'rsm.config.storage.aws.secret.access.key': minio.secretAccessKey,
-    })
+    await use(await minio.createStore('bench', endpoint))
   } finally {
     proxy?.kill()
     await minio.stop()

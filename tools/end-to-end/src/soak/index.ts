@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type BrokerProgram, freePorts, ottlaNode, ThreeNodes, ToolError } from '@ottla/rig'
+import { startMinio } from '@ottla/tiered-storage/testing'
 import { connectTo, until } from '../cluster/topic.ts'
 import { type Activity, prepareLoad } from './mixed-load.ts'
 import { findTrends, type Sample } from './trends.ts'
@@ -41,8 +42,9 @@ export async function soak(minutes: number, say: Say): Promise<boolean> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-soak-'))
   say(`the samples are in ${folder}/*/resources.jsonl`)
   const metricsPorts = await freePorts(3)
+  const minio = await startMinio()
   const nodes = await ThreeNodes.launch({
-    settings: { ...SETTINGS, 'remote.log.storage.url': join(folder, 'cold') },
+    settings: { ...SETTINGS, ...(await minio.createStore('soak')) },
     programOf: (node) => addProbe(ottlaNode(node), metricsPorts[node.id - 1]!),
     folderOf: (id) => mkdirSync(join(folder, `node-${id}`), { recursive: true }),
   })
@@ -58,9 +60,8 @@ export async function soak(minutes: number, say: Say): Promise<boolean> {
     for (const node of nodes.all) if (!node.isRunning) say(`${node.name} has exited:\n${node.output}`)
     await client.close()
     await nodes.dispose()
-    for (const path of ['cold', ...nodes.ids.map((id) => `node-${id}/data`)]) {
-      rmSync(join(folder, path), { recursive: true, force: true })
-    }
+    await minio.stop()
+    for (const id of nodes.ids) rmSync(join(folder, `node-${id}/data`), { recursive: true, force: true })
   }
 }
 
@@ -70,7 +71,7 @@ function addProbe(program: BrokerProgram, metricsPort: number): BrokerProgram {
     settings: { 'metrics.listen': `127.0.0.1:${metricsPort}` },
     command(place) {
       const { file, args } = program.command(place)
-      return { file, args: ['--require', PROBE, ...args] }
+      return { file, args: ['--expose-gc', '--require', PROBE, ...args] }
     },
   }
 }

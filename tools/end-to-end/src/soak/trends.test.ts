@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { findTrends, type Sample } from './trends.ts'
 
-const STEADY = { residentMb: 200, heapMb: 30, buffersMb: 70, descriptors: 90, timers: 40 }
+const STEADY = { residentMb: 200, heapMb: 30, codeMb: 10, buffersMb: 70, descriptors: 90, timers: 40 }
 
 function findGrowing(change: (minute: number) => Partial<Sample>): string[] {
   const trends = findTrends(Array.from({ length: 120 }, (_, minute) => ({ ...STEADY, ...change(minute) })))

@@ -1,5 +1,5 @@
 /** The growth that counts as noise, in addition to `NOISE_SHARE` of the earlier value. */
-const NOISE = { residentMb: 10, heapMb: 1, buffersMb: 8, descriptors: 5, timers: 5 }
+const NOISE = { residentMb: 10, heapMb: 1, codeMb: 4, buffersMb: 8, descriptors: 5, timers: 5 }
 const NOISE_SHARE = 0.05
 const SAMPLES_MIN = 12
 
