@@ -1,4 +1,4 @@
-import type { Disk, Logger } from '@ottla/platform'
+import { type Disk, DiskError, type Logger, overwriteContent } from '@ottla/platform'
 import { partitionKey } from '../partition-key.ts'
 import { readTextFile, replaceFile } from './atomic-file.ts'
 import { formatOffsetCheckpoint, type OffsetCheckpointEntry, parseOffsetCheckpoint } from './checkpoint.ts'
@@ -18,6 +18,8 @@ export class CheckpointFile {
   #mentioned: ReadonlySet<string>
   #running: Promise<void> | undefined
   #next: Promise<void> | undefined
+  /** The error of the last write that found no room, but lowered the offsets in the old file. */
+  #loweredDespite: DiskError | undefined
 
   constructor(options: {
     readonly disk: Disk
@@ -50,6 +52,13 @@ export class CheckpointFile {
     return this.#next
   }
 
+  /** Ensures that no offset in the file is above its current value. Unlike `write`, this works on a full disk. */
+  lower(): Promise<void> {
+    return this.write().catch((error: unknown) => {
+      if (error !== this.#loweredDespite) throw error
+    })
+  }
+
   /**
    * Ensures that the file has no entry for a deleted partition. Checkpoints identify topics only by name, so after a
    * crash a stale entry would apply to a recreated topic.
@@ -65,9 +74,36 @@ export class CheckpointFile {
     const mentioned = new Set(entries.map(({ topic, partition }) => partitionKey(topic, partition)))
     this.#written = undefined
     this.#mentioned = new Set([...this.#mentioned, ...mentioned])
-    await replaceFile(this.#disk, this.#directory, this.#name, text)
+    try {
+      await replaceFile(this.#disk, this.#directory, this.#name, text)
+    } catch (error) {
+      if (error instanceof DiskError && error.kind === 'full' && !error.operation.startsWith('sync')) {
+        await lowerInPlace(this.#disk, joinPath(this.#directory, this.#name), toContent(entries))
+        this.#loweredDespite = error
+      }
+      throw error
+    }
     this.#written = text
     this.#mentioned = mentioned
+  }
+}
+
+/**
+ * Overwrites the offsets that are too high with as many digits, which needs no new space. Deleting the file would not
+ * do: without its recovery point, recovery takes the gaps in a formerly compacted log for lost records.
+ */
+async function lowerInPlace(disk: Disk, path: string, offsets: CheckpointContent): Promise<void> {
+  const text = (await readTextFile(disk, path)) ?? ''
+  // A crash can mix old and new digits. Once the first changed digit is durable, every mix is below the old offset.
+  for (const isWhole of [false, true]) {
+    const lowered = text.replace(/^(\S+) (\d+) (\d+)$/gm, (line, topic: string, partition: string, old: string) => {
+      const offset = offsetIn(offsets, topic, Number(partition))
+      if (offset >= Number(old)) return line
+      const digits = String(offset).padStart(old.length, '0')
+      const count = isWhole ? old.length : [...digits].findIndex((digit, index) => digit !== old[index]) + 1
+      return `${topic} ${partition} ${digits.slice(0, count)}${old.slice(count)}`
+    })
+    if (lowered !== text) await overwriteContent(disk, path, new TextEncoder().encode(lowered))
   }
 }
 
@@ -103,7 +139,9 @@ export async function readCheckpoint(
   name: string,
 ): Promise<CheckpointContent> {
   const entries = await readCheckpointEntries(disk, logger, joinPath(directory, name))
-  return entries === undefined
-    ? LOST_CHECKPOINT
-    : new Map(entries.map(({ topic, partition, offset }) => [partitionKey(topic, partition), offset]))
+  return entries === undefined ? LOST_CHECKPOINT : toContent(entries)
+}
+
+function toContent(entries: readonly OffsetCheckpointEntry[]): CheckpointContent {
+  return new Map(entries.map(({ topic, partition, offset }) => [partitionKey(topic, partition), offset]))
 }

@@ -7,8 +7,10 @@ import { beforeAll, describe, expect, test } from 'vitest'
 import { synchronousCodecs } from '../batches/batch-validator.ts'
 import { DEFAULT_STORAGE_CONFIG } from '../config.ts'
 import { replaceFile } from '../files/atomic-file.ts'
+import { parseOffsetCheckpoint } from '../files/checkpoint.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
 import { fromClient, readAll, testBatch, testLogConfig, testTimestampMs, testTopicId } from '../testing/test-logs.ts'
+import { appendMarker, readCommitted } from '../testing/transactions.ts'
 import { LogManager, type LogManagerOptions } from './log-manager.ts'
 
 beforeAll(loadSyncCodecs)
@@ -814,6 +816,40 @@ describe('when a disk fails', () => {
       await world.sleep(2_000)
       expect(left()).toEqual([])
     }))
+
+  test.each([55, 30, 5])('a log is truncated to %i although its disk stays completely full', (offset) =>
+    inWorld(async (node) => {
+      const manager = await started(node, { directories: ['/a'] })
+      const [log, other] = [await create(manager, 0), await create(manager, 1)]
+      await other.append(testBatch(7), fromClient)
+      await log.truncateFullyAndStartAt(30)
+      const producer = { producerId: 7, producerEpoch: 0 }
+      await log.append(testBatch(24, { ...producer, baseSequence: 0, isTransactional: true }), fromClient)
+      await appendMarker(log, 'ABORT', 7)
+      await log.append(testBatch(145), { ...fromClient, leaderEpoch: 1 })
+      await manager.shutdown({ brokerEpoch: 1 })
+
+      const follower = (await started(node, { directories: ['/a'] })).get(testTopicId, 0)!
+      follower.advanceHighWatermark(200)
+      node.disk.volume.setCapacity(0)
+      const heal = node.disk.faults.add({ operations: ['write'], path: /\.tmp$/, kind: 'full' })
+      await follower.truncateDiverged(offset)
+      expect([follower.logEndOffset, follower.failure]).toEqual([offset, undefined])
+      expect(parseOffsetCheckpoint(textOf(node, '/a/recovery-point-offset-checkpoint'))).toEqual(
+        expect.arrayContaining([
+          { topic: 't', partition: 0, offset: offset === 55 ? 54 : offset },
+          { topic: 't', partition: 1, offset: 7 },
+        ]),
+      )
+      node.disk.volume.setCapacity(Number.POSITIVE_INFINITY)
+      heal()
+      await follower.append(testBatch(3), { ...fromClient, leaderEpoch: 2 })
+      const recovered = (await started(node, { directories: ['/a'] })).get(testTopicId, 0)!
+      expect(recovered.logEndOffset).toBe(offset + 3)
+      recovered.advanceHighWatermark(offset + 3)
+      expect(await readCommitted(recovered, recovered.logStartOffset, 10_000)).toHaveLength(1)
+    }),
+  )
 
   test('a checkpoint that hits a full disk is written at the next interval', () =>
     inWorld(async (node, world) => {

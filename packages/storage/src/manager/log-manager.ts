@@ -356,7 +356,7 @@ export class LogManager {
         const directory = logs.directoryAt(path)
         return background.run(directory, directory.logStartOffsets.write())
       },
-      onRecoveryPointMoved: (path) => this.#writeRecoveryPoints(logs.directoryAt(path)),
+      onRecoveryPointMoved: (path) => this.#lowerRecoveryPoints(logs.directoryAt(path)),
       whileCut: (log, endOffset, work) => this.#whileCut(log, endOffset, work),
       onTruncated: (path, isCommitted) => {
         if (isCommitted) this.#truncated.countCommittedTruncation()
@@ -426,9 +426,9 @@ export class LogManager {
     }
   }
 
-  async #writeRecoveryPoints(directory: LogDirectoryState): Promise<void> {
+  async #lowerRecoveryPoints(directory: LogDirectoryState): Promise<void> {
     try {
-      await directory.recoveryPoints.write()
+      await directory.recoveryPoints.lower()
     } catch (error) {
       const failure = storageErrorOf(error, `write recovery points of ${directory.path}`)
       if (failure.kind === 'io') this.#logs.failDirectory(directory.path, failure)

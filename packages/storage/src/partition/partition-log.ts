@@ -466,10 +466,16 @@ export class PartitionLog {
     const isRemote = offset < logStartOffset && servedStartOffset < logStartOffset
     const lower = Math.min(offset, servedStartOffset)
     let aside: TruncatedRecords | undefined
+    let hasBegun = false
     await this.#cut(isRemote ? lower : offset, (state) => {
+      hasBegun = true
       aside = isWanted ? new TruncatedRecords(state, { topic, partition, timeMs: clock.now(), isCommitted }) : undefined
       const base = { startOffset: lower, endOffset: lower, epochs: [] }
       return isRemote ? restartAfterRemote(state, base, aside) : cutAt(state, offset, aside)
+    }).catch((error: unknown) => {
+      // If the log is still online, the records are gone and only the flush after that has failed. The next flush writes
+      // the leader epochs, and until then recovery takes them from the batches.
+      if (!hasBegun || this.failure !== undefined) throw error
     })
     this.#uncertainEndOffset = Math.min(this.#uncertainEndOffset, offset)
     if (aside !== undefined) {

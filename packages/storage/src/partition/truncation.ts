@@ -1,4 +1,5 @@
 import { noteIfInterrupted, noteSituation, replaceContent } from '@ottla/platform'
+import { storageErrorOf } from '../errors.ts'
 import { type EpochEntry, formatEpochCheckpoint } from '../files/checkpoint.ts'
 import { joinPath, LEADER_EPOCH_CHECKPOINT, parseSegmentFileName, segmentFileName } from '../files/disk-layout.ts'
 import { preallocatedBytes } from '../files/preallocation.ts'
@@ -21,8 +22,8 @@ import type { TruncatedRecords } from './truncated-records.ts'
  */
 
 /**
- * Lowers and checkpoints the recovery point before a truncation. If it rejects, for example on a full disk, nothing has
- * changed and the caller may retry.
+ * Lowers and checkpoints the recovery point before a truncation. If it rejects, nothing has changed and the caller
+ * may retry.
  */
 export async function lowerRecoveryPoint(state: LogState, offset: number): Promise<void> {
   const { recoveryPoint, indexedOffset, segments } = state
@@ -59,7 +60,12 @@ export async function truncateTo(state: LogState, offset: number, aside?: Trunca
   await replacement.openForAppend({ hasIndexFiles: false })
   const { path, config } = state
   const source = { environment, path, config, segments: [...segments].slice(0, -1).concat(replacement), snapshots }
-  if (hasTransactions) await replacement.replaceTransactions(await abortedInSegment(source, replacement))
+  if (hasTransactions) {
+    // The index of an active segment stays in memory, and recovery rebuilds it, so its file can wait for room.
+    await replacement.replaceTransactions(await abortedInSegment(source, replacement)).catch((error: unknown) => {
+      if (storageErrorOf(error, `truncate ${path}`).kind !== 'full') throw error
+    })
+  }
   segments.replaceActive(replacement)
   holding.leave()
   await holding.close()
