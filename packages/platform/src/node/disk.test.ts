@@ -1,7 +1,7 @@
 import { mkdtemp, rm, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { describeDisk } from '../testing/index.ts'
 import { NodeDisk } from './disk.ts'
 
@@ -29,4 +29,20 @@ describe('node disk: links', () => {
     ])
     await rm(directory, { recursive: true })
   })
+})
+
+it('leaves no threads behind for each disk that a process has used', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'ottla-disk-'))
+  let threadCount = 0
+  const count = () => threadCount++
+  process.on('worker', count)
+  onTestFinished(() => {
+    process.off('worker', count)
+    return rm(directory, { recursive: true })
+  })
+  for (const disk of [new NodeDisk(), new NodeDisk(), new NodeDisk()]) {
+    // The first syncs need no thread.
+    for (let round = 0; round < 40; round++) await disk.syncDirectory(directory)
+  }
+  expect(threadCount).toBeLessThan(3)
 })

@@ -26,15 +26,20 @@ const flagsByMode: Record<OpenMode, number> = {
   create: O_RDWR | O_CREAT,
 }
 
+/**
+ * All disks share these by default, because a disk is never closed and its threads would stay. There are two, so that a
+ * short sync of the metadata log does not wait for the sync of a full segment.
+ */
+const sharedSyncThreads = new SyncThreads(2)
+
 /** The real file system. */
 export class NodeDisk implements Disk {
   readonly openFilesMax = openFilesLimit()
   readonly #syncThreads: SyncThreads
   readonly #directWrites = new DirectWrites()
 
-  constructor(options: NodeDiskOptions = {}) {
-    // Two threads by default, so that a short sync of the metadata log does not wait for the sync of a full segment.
-    this.#syncThreads = new SyncThreads(options.syncThreadsMax ?? 2)
+  constructor({ syncThreadsMax }: NodeDiskOptions = {}) {
+    this.#syncThreads = syncThreadsMax === undefined ? sharedSyncThreads : new SyncThreads(syncThreadsMax)
   }
 
   open(path: string, mode: OpenMode): Promise<DiskFile> {
