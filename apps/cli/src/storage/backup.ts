@@ -1,4 +1,5 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
+import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createProcessLogger } from '@ottla/app-kit/log-level'
@@ -49,10 +50,12 @@ export async function open(directories: readonly string[], options: OpenBackupOp
   const platform = nodePlatform({ logger: createProcessLogger(), metrics: new MetricRegistry() })
   const backup = await readBackup(platform.disk, directories)
   const given = options.serverConfig === undefined ? [] : [...readSettingsFile(options.serverConfig).entries]
-  const directory = mkdtempSync(join(options.workDir ?? tmpdir(), 'ottla-backup-'))
+  const directory = await mkdtemp(join(options.workDir ?? tmpdir(), 'ottla-backup-')).catch((error: Error) => {
+    throw new StorageToolError(`the work directory cannot be used (${error.message}); choose another with --work-dir`)
+  })
   process.once('exit', () => rmSync(directory, { recursive: true, force: true }))
   let onStop = (): void => process.exit(1)
-  onStopSignal({ onStop: () => onStop(), onForce: () => process.exit(1) })
+  onStopSignal({ signals: ['SIGINT', 'SIGTERM', 'SIGHUP'], onStop: () => onStop(), onForce: () => process.exit(1) })
   const overrides = new Map([
     ...given.filter(([name]) => STORE_SETTINGS.test(name)),
     ...Object.entries(PARTITION_COUNTS).flatMap(([topic, setting]) => {

@@ -10,12 +10,14 @@ import {
 import { formatCluster } from '@ottla/metadata/log'
 import type { Disk, Platform } from '@ottla/platform'
 import {
+  CLEAN_SHUTDOWN_MARK,
   copyLogFolder,
   formatOffsetCheckpoint,
   joinPath,
   LOG_START_OFFSET_CHECKPOINT,
   newUuid,
   parseOffsetCheckpoint,
+  RECOVERY_POINT_CHECKPOINT,
   readPartitionMetadata,
   readTextFile,
   replaceFile,
@@ -68,6 +70,14 @@ export async function verifyBackup(disk: Disk, { image, partitions }: Backup) {
   const problems: string[] = []
   const notes: string[] = []
   const topics = new Map<string, { topic: string; partitions: number; missing: number; records: number }>()
+  const recoveryPoints = new Map<string, number>()
+  const cleanlyStopped = new Set<string>()
+  for (const { path } of new Set(partitions.flatMap(({ directories }) => directories))) {
+    for (const { topic, partition, offset } of await readOffsets(disk, path, RECOVERY_POINT_CHECKPOINT)) {
+      recoveryPoints.set(joinPath(path, `${topic}-${partition}`), offset)
+    }
+    if ((await disk.stat(joinPath(path, CLEAN_SHUTDOWN_MARK))) !== undefined) cleanlyStopped.add(path)
+  }
   for (const { topic, partition, directories, lackingNodeIds } of partitions) {
     const row = topics.get(topic) ?? { topic, partitions: 0, missing: 0, records: 0 }
     topics.set(topic, row)
@@ -82,10 +92,16 @@ export async function verifyBackup(disk: Disk, { image, partitions }: Backup) {
     const isCompacted = policy?.includes('compact') === true
     for (const directory of directories) {
       const folder = joinPath(directory.path, `${topic}-${partition}`)
-      const segments = (await disk.list(folder)).filter(({ name }) => parseSegmentFileName(name)?.kind === 'log')
+      const names = new Set((await disk.list(folder)).map(({ name }) => name))
+      const segments = [...names].filter((name) => parseSegmentFileName(name)?.kind === 'log')
       if (segments.length === 0) problems.push(`${folder} has no segment`)
+      // In a snapshot of a running broker, an index can outlive a segment that was just being deleted.
+      for (const name of cleanlyStopped.has(directory.path) ? names : []) {
+        const log = name.replace(/\.index$/, '.log')
+        if (!names.has(log)) problems.push(`${joinPath(folder, log)} is missing`)
+      }
       let nextOffset: number | undefined
-      for (const [index, { name }] of segments.entries()) {
+      for (const [index, name] of segments.entries()) {
         const { baseOffset } = parseSegmentFileName(name)!
         if (!isCompacted && nextOffset !== undefined && nextOffset < baseOffset) {
           problems.push(`${folder} lacks the offsets ${nextOffset} to ${baseOffset - 1}, unless they were compacted`)
@@ -96,9 +112,15 @@ export async function verifyBackup(disk: Disk, { image, partitions }: Backup) {
           if (directory === directories[0] && !batch.isControl) row.records += batch.recordCount
         })
         if (end === undefined) continue
-        nextOffset = undefined
         if (end.isTorn && index === segments.length - 1) notes.push(`${end.detail}, as after a power loss`)
-        else problems.push(end.detail)
+        else {
+          problems.push(end.detail)
+          nextOffset = undefined
+        }
+      }
+      const synced = recoveryPoints.get(folder) ?? 0
+      if (nextOffset !== undefined && nextOffset < synced) {
+        problems.push(`${folder} ends at offset ${nextOffset}, but was synced up to ${synced}`)
       }
     }
   }
@@ -157,10 +179,13 @@ export async function copyBackup(
     const used = partitions.filter(({ directories }) => directories[0] === source)
     const names = new Set(used.map(({ topic, partition }) => `${topic}-${partition}`))
     for (const name of names) await copyLogFolder(disk, joinPath(source.path, name), joinPath(directory, name))
-    const text = await readTextFile(disk, joinPath(source.path, LOG_START_OFFSET_CHECKPOINT))
-    for (const entry of parseOffsetCheckpoint(text ?? '') ?? []) {
+    for (const entry of await readOffsets(disk, source.path, LOG_START_OFFSET_CHECKPOINT)) {
       if (names.has(`${entry.topic}-${entry.partition}`)) starts.push(entry)
     }
   }
   await replaceFile(disk, directory, LOG_START_OFFSET_CHECKPOINT, formatOffsetCheckpoint(starts))
+}
+
+async function readOffsets(disk: Disk, directory: string, checkpoint: string) {
+  return parseOffsetCheckpoint((await readTextFile(disk, joinPath(directory, checkpoint))) ?? '') ?? []
 }

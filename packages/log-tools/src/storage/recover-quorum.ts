@@ -38,6 +38,12 @@ export async function recoverQuorum(
   if (properties.nodeId !== nodeId) {
     throw new StorageToolError(`${metadataLogDir} belongs to node ${properties.nodeId}, not to ${nodeId}`)
   }
+  const empty = directories.slice(1).find(({ image }) => image === undefined)
+  if (empty !== undefined) {
+    throw new StorageToolError(
+      `there is no metadata log in ${empty.path}; --from needs a node's metadata.log.dir, or else the first of its log.dirs`,
+    )
+  }
   const newest = findNewestMetadata(directories)
   const dynamicVoters = storedVoters(newest.image)?.map(({ voterId, endpoints }) => ({ id: voterId, ...endpoints[0]! }))
   const isDynamic = dynamicVoters !== undefined

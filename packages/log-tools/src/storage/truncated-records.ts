@@ -1,8 +1,10 @@
 import type { Disk } from '@ottla/platform'
 import { controlRecordType } from '@ottla/protocol/record'
 import { jsonLine } from '@ottla/record-io'
+import { META_PROPERTIES } from '@ottla/storage/format'
 import { joinPath, parseTruncatedFileName } from '@ottla/storage/inspect'
 import { readSegmentBatches } from './segment-batches.ts'
+import { StorageToolError } from './storage-tool-error.ts'
 
 const DECOMPRESSED_BYTES_MAX = 1024 * 1024 * 1024
 
@@ -24,7 +26,11 @@ export interface Truncation {
 export async function listTruncations(disk: Disk, directories: readonly string[]): Promise<Truncation[]> {
   const found = new Map<string, Truncation>()
   for (const directory of directories) {
-    for (const { name } of await disk.list(directory)) {
+    const entries = (await disk.stat(directory)) === undefined ? [] : await disk.list(directory)
+    if (!entries.some(({ name }) => name === META_PROPERTIES || parseTruncatedFileName(name) !== undefined)) {
+      throw new StorageToolError(`${directory} is not a log directory, and has no .truncated files`)
+    }
+    for (const { name } of entries) {
       const file = parseTruncatedFileName(name)
       if (file === undefined) continue
       const { baseOffset: firstOffset, ...identity } = file

@@ -12,6 +12,7 @@ export {
   META_PROPERTIES,
   MIGRATION_JOURNAL,
   PARTITION_METADATA,
+  RECOVERY_POINT_CHECKPOINT,
   strayFolderName,
 } from '../files/disk-layout.ts'
 export {

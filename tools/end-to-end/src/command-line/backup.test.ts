@@ -1,4 +1,15 @@
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { BrokerProcess, ottla } from '@ottla/rig'
@@ -64,6 +75,44 @@ test('verify reports a damaged batch and a missing replica', async () => {
   writeFileSync(join(copy, 'orders-0', FIRST_SEGMENT), bytes.fill(7, 100, 110))
   rmSync(join(copy, 'clicks-0'), { recursive: true })
   await expect(runOttla(['backup', 'verify', copy])).rejects.toThrow(/clicks-0, but its log is missing.*damaged batch/s)
+})
+
+test.each([0, 100])('verify reports a last segment that was cut to %i bytes after it was synced', async (size) => {
+  const copy = join(folder, `cut-${size}`)
+  cpSync(data, copy, { recursive: true })
+  truncateSync(join(copy, 'orders-0', FIRST_SEGMENT), size)
+  await expect(runOttla(['backup', 'verify', copy])).rejects.toThrow(/orders-0 ends at offset \d+, but .* 500/)
+})
+
+test('verify reports a missing first segment', async () => {
+  const copy = join(folder, 'headless')
+  cpSync(data, copy, { recursive: true })
+  rmSync(join(copy, 'orders-0', FIRST_SEGMENT))
+  writeFileSync(join(copy, 'orders-0', `${'500'.padStart(20, '0')}.log`), '')
+  await expect(runOttla(['backup', 'verify', copy])).rejects.toThrow(`${FIRST_SEGMENT} is missing`)
+})
+
+test('open removes its copy when its terminal is closed', async () => {
+  const work = join(folder, 'work')
+  const args = ['backup', 'open', data, '--port', '0', '--work-dir', work]
+  await expect(runOttla(args)).rejects.toThrow('choose another with --work-dir')
+  mkdirSync(work)
+  const opened = new OttlaCommand(...args)
+  onTestFinished(() => opened.signal('SIGKILL'))
+  await opened.printed('Ctrl-C')
+  opened.signal('SIGHUP')
+  await opened.exitCode()
+  expect(readdirSync(work)).toEqual([])
+})
+
+test('a wrong directory is not taken for one without truncations or with older metadata', async () => {
+  await expect(runOttla(['storage', 'truncated', store])).rejects.toThrow('is not a log directory')
+  const [other, settings] = [join(folder, 'second-disk'), join(folder, 'controller.properties')]
+  cpSync(join(data, 'meta.properties'), join(other, 'meta.properties'))
+  const node = 'node.id=1\nprocess.roles=controller\ncontroller.listener.names=C\nlisteners=C://127.0.0.1:1'
+  writeFileSync(settings, `${node}\ncontroller.quorum.voters=1@127.0.0.1:1\nlog.dirs=${data}\n`)
+  const recover = ['quorum', 'recover', '-c', settings, '--from', other, '--dry-run']
+  await expect(runOttla(recover)).rejects.toThrow(`there is no metadata log in ${other}`)
 })
 
 test('records that were set aside are listed and exported', async () => {
