@@ -77,8 +77,8 @@ const alerts: Readonly<Record<string, Alert>> = {
     severity: 'critical',
     summary: 'An out-of-sync replica became leader. Acknowledged records may be lost.',
     steps: [
-      'Copy the log directory of the former leader before you start it. It will truncate the records that the new leader lacks.',
-      'Read the lost records from the copy with `ottla dump-log`.',
+      'Start the former leader if you can, and [export the records that it sets aside](lost-records.md#records-that-were-set-aside).',
+      'If it runs Apache Kafka or Ottla up to 0.2.0, copy its log directory first, because it deletes them. `ottla dump-log` reads the copy.',
     ],
   },
   OttlaDiskFailed: {

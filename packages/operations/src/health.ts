@@ -1,6 +1,7 @@
 import { type Admin, type Client, QuorumAdmin, type QuorumDescription } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { KafkaError } from '@ottla/protocol'
+import { metadataApi } from '@ottla/protocol/messages'
 import { liveBrokerIds } from './brokers.ts'
 import { namePartitions } from './gaps.ts'
 import { unhealthyPartitions } from './topics.ts'
@@ -26,6 +27,7 @@ export type HealthStatus = 'healthy' | 'unhealthy' | 'unknown'
 
 type StorageOutcome = Awaited<ReturnType<Admin['logDirs']['describe']>>[number]
 
+const PING_TIMEOUT_MS = 5_000
 const CONTROLLER_TIMEOUT_MS = 5_000
 /** Voters fetch at least twice a second, even from an idle leader. */
 const VOTER_SILENCE_MS_MAX = 10_000
@@ -52,6 +54,32 @@ export async function checkHealth(client: Client) {
 export function healthStatus(findings: readonly HealthFinding[], unhealthyPartitionCount: number): HealthStatus {
   if (unhealthyPartitionCount > 0 || findings.some(({ problem }) => problem !== 'unknown')) return 'unhealthy'
   return findings.length > 0 ? 'unknown' : 'healthy'
+}
+
+/** Uses a connection of its own, because a broker serves each connection in order, and other requests may keep one busy. */
+export async function pingBroker(client: Client, id: number): Promise<void> {
+  const connection = await client.connectionTo(id, 'control:probe')
+  await connection.send(metadataApi, { topics: [] })
+}
+
+/** Tries each broker once, so that the caller need not wait for a dead one at every later step. */
+export async function findUnreachable(client: Client, brokerIds: readonly number[]): Promise<Map<number, KafkaError>> {
+  const unreachable = new Map<number, KafkaError>()
+  const probe = async (id: number) => {
+    const reason = await new Promise<string | undefined>((resolve, reject) => {
+      const timer = client.clock.setTimer(PING_TIMEOUT_MS, () => resolve(`timed out after ${PING_TIMEOUT_MS} ms`))
+      void pingBroker(client, id)
+        .then(
+          () => resolve(undefined),
+          (error: unknown) =>
+            error instanceof KafkaError || error instanceof ConnectionError ? resolve(error.message) : reject(error),
+        )
+        .finally(() => timer.cancel())
+    })
+    if (reason !== undefined) unreachable.set(id, new KafkaError('NETWORK_EXCEPTION', reason))
+  }
+  await Promise.all(brokerIds.map(probe))
+  return unreachable
 }
 
 /** Asks the active controller through each broker, because a broker that is cut off from it has stale metadata. */

@@ -39,9 +39,11 @@ export {
   checkControllers,
   checkHealth,
   checkStorage,
+  findUnreachable,
   type HealthFinding,
   type HealthStatus,
   healthStatus,
+  pingBroker,
 } from './health.ts'
 export { comparePartitions, compareText, groupByTopic, partitionName, sortPartitions } from './partition-order.ts'
 export {

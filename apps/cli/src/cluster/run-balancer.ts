@@ -1,8 +1,7 @@
 import type { BalancerStatus } from '@ottla/client'
-import { describeBalancer, enableBalancer, isOutage, pauseBalancer } from '@ottla/operations'
+import { describeBalancer, enableBalancer, pauseBalancer } from '@ottla/operations'
 import { withClient } from '../connection/cluster-access.ts'
-import { impatient } from '../connection/partial-results.ts'
-import { InputError } from '../errors/user-errors.ts'
+import { fromController, impatient } from '../connection/partial-results.ts'
 import { bytesText, counted, listed, secondsText } from '../output/amounts.ts'
 import { printData, tableOf } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
@@ -11,13 +10,7 @@ import { type ClusterOptions, formatDrained } from './run-cluster.ts'
 
 export function showBalancer(options: ClusterOptions): Promise<void> {
   return withClient(impatient(options), async (client) => {
-    const status = await describeBalancer(client).catch((error: unknown) => {
-      if (!isOutage(error)) throw error
-      throw new InputError(
-        `the state of the balancer is unknown, because no active controller responds: ${error.message}`,
-        { cause: error },
-      )
-    })
+    const status = await fromController('the state of the balancer', describeBalancer(client))
     printData(status, options.output)
     if (options.output === 'table') process.stdout.write(formatStatus(status))
   })

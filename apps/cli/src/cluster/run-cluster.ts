@@ -1,6 +1,6 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import type { Client } from '@ottla/client'
-import { checkHealth, findDrainedBrokers } from '@ottla/operations'
+import { checkHealth, findDrainedBrokers, findUnreachable } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { impatient } from '../connection/partial-results.ts'
 import { InputError } from '../errors/user-errors.ts'
@@ -29,6 +29,13 @@ export function describeCluster(options: ClusterOptions): Promise<void> {
         leaders: partitions.filter(({ leader }) => leader === id).length,
         replicas: partitions.filter(({ replicas }) => replicas.includes(id)).length,
       }))
+    const listedIds = brokers.map(({ id }) => id)
+    for (const id of new Set(partitions.flatMap(({ replicas }) => replicas))) {
+      if (!listedIds.includes(id)) printNotice(`broker ${id} is down`)
+    }
+    for (const [id, { message }] of await findUnreachable(client, listedIds)) {
+      printNotice(printable(`broker ${id} does not respond: ${message}`))
+    }
     await printDrained(client)
     printData({ clusterId, topics: topics.length, partitions: partitions.length, brokers }, options.output)
     if (options.output !== 'table') return

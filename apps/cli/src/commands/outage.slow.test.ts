@@ -56,6 +56,13 @@ it('prints what it can while partitions have no leader, and says that a returned
   const producers = await ottla('transactions', 'describe-producers', '--topic', 'orders', '--partition', '1')
   expect(producers.err).toContain('orders-1 has no leader')
 
+  expect((await ottla('cluster')).err).toContain(`broker ${lost!.id} is down`)
+  const preview = async (...args: string[]) =>
+    (await ottla('partitions', 'elect', '--election-type', 'unclean', '--dry-run', ...args)).err
+  expect(await preview()).toContain('would elect nobody: no replica can lead')
+  expect(await preview('--leader', '9')).toContain('broker 9 has no live replica')
+  expect(await preview('--topic', 'orders', '--partition', '0')).toContain('no such partition lacks a leader')
+
   await startDrain(client, lost!.id)
   await kafka.broker(lost!.id).start()
   await until(async () => expect((await ottla('cluster')).err).toContain(`broker ${lost!.id} is drained`))

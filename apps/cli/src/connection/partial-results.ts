@@ -1,5 +1,6 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
-import { explain } from '../errors/report.ts'
+import { isOutage } from '@ottla/operations'
+import { explain, InputError } from '../errors/report.ts'
 import { printable } from '../output/printable.ts'
 import { printNotice } from '../output/status-line.ts'
 import type { ClusterAccess } from './cluster-access.ts'
@@ -21,4 +22,12 @@ export function printGap(what: string, error: Error): void {
 export function reportGap(what: string, error: Error): void {
   printGap(what, error)
   process.exitCode = exitCode.failed
+}
+
+/** Names the cause if a request that a broker forwards to the controller times out. */
+export function fromController<T>(what: string, asking: Promise<T>): Promise<T> {
+  return asking.catch((cause: unknown) => {
+    if (!isOutage(cause)) throw cause
+    throw new InputError(`${what} is unknown, because no active controller responds: ${cause.message}`, { cause })
+  })
 }

@@ -7,6 +7,7 @@ import { type ElectionCandidates, electionCandidates, electionOptions } from '@o
 type Replica = ElectionCandidates['replicas'][number]
 
 export const CANDIDATE_COLUMNS = ['partition', 'broker', 'lastEpoch', 'logEnd', 'highWatermark', 'outcome'] as const
+export const ELECTED = 'becomes the leader'
 const UNCLEAN = 1
 const TIMEOUT_MS = 20_000
 
@@ -37,7 +38,7 @@ export async function previewElection(
 }
 
 function describeOutcome(replica: Replica, leader: Replica | undefined): string {
-  if (replica.isChosen) return 'becomes the leader'
+  if (replica.isChosen) return ELECTED
   if (replica.logEndOffset < 0) return `${replica.canLead ? 'log not reported' : 'offline'}; may lose records`
   if (leader === undefined) return 'no replica can be elected'
   if (leader.logEndOffset < 0) return replica.logEndOffset === 0 ? 'loses nothing' : 'may lose records'

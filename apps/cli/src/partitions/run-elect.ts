@@ -2,10 +2,11 @@ import type { TopicPartition } from '@ottla/client'
 import { partitionName } from '@ottla/operations'
 import type { KafkaError } from '@ottla/protocol'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { fromController } from '../connection/partial-results.ts'
 import { InputError, UsageError } from '../errors/report.ts'
 import { type OutputFormat, printData, printRows, tableOf } from '../output/format.ts'
 import { type ConfirmOptions, isConfirmed } from '../prompts/confirm.ts'
-import { CANDIDATE_COLUMNS, electBroker, previewElection } from './election-preview.ts'
+import { CANDIDATE_COLUMNS, ELECTED, electBroker, previewElection } from './election-preview.ts'
 import { listIn, partitionIn, readJsonFile, rejectDuplicates } from './json-file.ts'
 
 /** The flags of kafka-leader-election. */
@@ -34,7 +35,7 @@ export async function electUnclean(
   const { leader, dryRun, output = 'table' } = options
   const partitions = selectPartitions(options)
   await withClient(options, async (client) => {
-    const candidates = await previewElection(client, partitions, leader)
+    const candidates = await fromController('the state of the replicas', previewElection(client, partitions, leader))
     if (candidates === undefined) {
       const limit =
         'the controller, Apache Kafka or an earlier release, elects the first live replica whatever it holds'
@@ -42,12 +43,20 @@ export async function electUnclean(
       process.stderr.write(`warning: ${limit}\n`)
     } else if (dryRun) printRows(candidates, CANDIDATE_COLUMNS, output)
     else if (candidates.length > 0) process.stderr.write(tableOf(candidates, CANDIDATE_COLUMNS))
-    if (!(await isConfirmed(options, 'elect out-of-sync leaders and lose the records that they lack'))) return
+    if (!(await isConfirmed(options, describeElection(candidates, partitions !== undefined, leader)))) return
     const outcomes = await (leader === undefined
       ? client.admin.partitions.electLeaders('unclean', partitions)
       : electBroker(client, partitions, leader))
     report(outcomes, 'unclean', output)
   })
+}
+
+function describeElection(candidates: readonly { outcome: string }[] | undefined, isNamed: boolean, leader?: number) {
+  if (candidates?.length === 0) return `elect nobody: no ${isNamed ? 'such ' : ''}partition lacks a leader`
+  if (candidates?.every(({ outcome }) => outcome !== ELECTED)) {
+    return `elect nobody: ${leader === undefined ? 'no replica can lead' : `broker ${leader} has no live replica`}`
+  }
+  return 'elect out-of-sync leaders and lose the records that they lack'
 }
 
 function selectPartitions(options: ElectOptions): TopicPartition[] | undefined {

@@ -2,7 +2,7 @@ import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { readDirectoryId, StorageToolError } from '@ottla/log-tools/storage'
 import { NodeDisk } from '@ottla/platform/node'
 import { type QuorumAccess, withQuorum } from '../connection/controller-access.ts'
-import { impatient } from '../connection/partial-results.ts'
+import { fromController, impatient } from '../connection/partial-results.ts'
 import { InputError, UsageError } from '../errors/report.ts'
 import { type OutputFormat, printData, printOutcome } from '../output/format.ts'
 import { readStorageSettings } from '../storage/read-settings.ts'
@@ -40,7 +40,7 @@ async function describe(options: DescribeOptions): Promise<void> {
     throw new UsageError('The option --human-readable is only supported along with --replication')
   }
   await withQuorum(impatient(options), async ({ clusterId, admin }) => {
-    const description = await admin.describe()
+    const description = await fromController('the state of the quorum', admin.describe())
     if (output !== 'table') {
       const value = replication ? replicationRows(description) : { clusterId, ...description }
       printData(value, output)

@@ -35,7 +35,7 @@ function positionColumns({ largestLag }: GroupFacts): Column<GroupFacts['positio
     {
       title: 'Committed',
       look: 'number',
-      cell: ({ topic, partition, offset, lag }) => (
+      cell: ({ topic, partition, offset, lag = 0 }) => (
         <a
           title="Show the next message of the group"
           href={topicHref(topic, { from: 'offset', partition, at: offset, open: lag > 0 && `${partition}:${offset}` })}
@@ -46,7 +46,7 @@ function positionColumns({ largestLag }: GroupFacts): Column<GroupFacts['positio
     },
     { title: 'End', look: 'number wide', cell: ({ end }) => exact(end) },
     { title: 'Lag', sort: 'lag', look: 'number', cell: ({ lag }) => exact(lag) },
-    { title: '', look: 'wide', cell: ({ lag }) => <Meter value={lag} of={largestLag} tone="amber" /> },
+    { title: '', look: 'wide', cell: ({ lag = 0 }) => <Meter value={lag} of={largestLag} tone="amber" /> },
     { title: 'Behind', sort: 'lagSeconds', look: 'number wide', cell: behind },
   ]
 }

@@ -13,7 +13,8 @@ const LATE_SECONDS = 60
  */
 const NORMAL_SECONDS = 10
 
-export function behind({ lagSeconds }: { lagSeconds: number }) {
+export function behind({ lagSeconds }: { lagSeconds: number | undefined }) {
+  if (lagSeconds === undefined) return amount(undefined)
   return lagSeconds < LATE_SECONDS ? duration(lagSeconds) : <b class="amber">{duration(lagSeconds)}</b>
 }
 

@@ -98,7 +98,7 @@ function Partitions({ name, partitions }: ResultOf<'topic'>) {
     { title: 'First offset', sort: 'start', look: 'number wide', cell: ({ start }) => exact(start) },
     { title: 'Next offset', sort: 'end', look: 'number wide', cell: ({ end }) => exact(end) },
     { title: 'Messages', sort: 'records', look: 'number', cell: ({ records }) => exact(records) },
-    { title: '', look: 'wide', cell: ({ records }) => <Meter value={records} of={reading.data?.largest ?? 0} /> },
+    { title: '', look: 'wide', cell: ({ records = 0 }) => <Meter value={records} of={reading.data?.largest ?? 0} /> },
     { title: 'Size', sort: 'bytes', look: 'number', cell: ({ bytes }) => size(bytes) },
     { title: '', cell: (row) => <MovePartition topic={name} {...row} /> },
   ]

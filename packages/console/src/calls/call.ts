@@ -88,10 +88,14 @@ export async function sampled<T>(
   { watch }: CallContext,
   what: string,
   find: (sample: Sample) => T | undefined,
+  isComplete: (sample: Sample) => boolean = () => true,
 ): Promise<[T, Sample]> {
   let sample = await watch.current()
   if (find(sample) === undefined) sample = await watch.refresh()
   const found = find(sample)
+  if (found === undefined && !isComplete(sample)) {
+    throw new HttpError(503, `Whether there is a ${what} is unknown. ${sample.gaps.join(' ')}`)
+  }
   if (found === undefined) throw new HttpError(404, `There is no ${what}, or you may not see it`)
   return [found, sample]
 }

@@ -22,7 +22,13 @@ export function groupRow(group: GroupSample, only?: string) {
   return { ...groupFigures(group, only), topics: topics.slice(0, TOPICS_IN_ROW), topicCount: topics.length }
 }
 
-const groupNamed = (context: CallContext, id: string) => sampled(context, `group ${id}`, ({ groups }) => groups.get(id))
+const groupNamed = (context: CallContext, id: string) =>
+  sampled(
+    context,
+    `group ${id}`,
+    ({ groups }) => groups.get(id),
+    ({ hasAllGroups }) => hasAllGroups,
+  )
 const keyOf = ({ topic, partition }: TopicPartition) => `${topic}/${partition}`
 const inOrder = (a: TopicPartition, b: TopicPartition) => a.topic.localeCompare(b.topic) || a.partition - b.partition
 
@@ -51,7 +57,8 @@ export const groupReads = {
     const lags = new Map(group.positions.map((one) => [keyOf(one), one.lag]))
     const positions = [...group.positions].sort(inOrder).map((one) => {
       const owner = owners.get(keyOf(one))
-      return { ...one, owner: owner && `${owner.clientId} ${owner.host}` }
+      const unknown = one.end === undefined && one.lag === 0 && { lag: undefined, lagSeconds: undefined }
+      return { ...one, ...unknown, owner: owner && `${owner.clientId} ${owner.host}` }
     })
     const memberRows = members.map(({ assignment, ...member }) => ({
       ...member,
@@ -68,7 +75,7 @@ export const groupReads = {
       topics: topics.slice(0, 1_000),
       writeRate,
       memberCount: members.length,
-      largestLag: largestOf(positions, ({ lag }) => lag),
+      largestLag: largestOf(group.positions, ({ lag }) => lag),
       findings: findingsOf({ ...group, state: described.state }, { members: members.length, sample }),
       positions: pageOf(positions, query.tab === '' ? query : unpaged, (row) => `${row.topic} ${row.owner}`),
       members: pageOf(memberRows, query.tab === 'members' ? query : unpaged, (row) => `${row.clientId} ${row.host}`),

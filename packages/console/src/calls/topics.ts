@@ -59,8 +59,8 @@ export const topicReads = {
 
   partitions: call({ name, ...listing }, async (context, query) => {
     const { partitions } = await topicNamed(context, query.name)
-    const rows = partitions.map((one) => ({ ...one, records: (one.end ?? 0) - (one.start ?? one.end ?? 0) }))
-    return { ...pageOf(rows, query, (row) => `${row.partition}`), largest: largestOf(rows, (row) => row.records) }
+    const rows = partitions.map((one) => ({ ...one, records: one.end && one.end - (one.start ?? one.end) }))
+    return { ...pageOf(rows, query, (row) => `${row.partition}`), largest: largestOf(rows, (row) => row.records ?? 0) }
   }),
 
   producers: call({ name, partition: whole, ...listing }, async ({ client }, query) => {

@@ -1,7 +1,7 @@
 import type { Client } from '@ottla/client'
+import { pingBroker } from '@ottla/operations'
 import type { Timer } from '@ottla/platform'
 import { type History, NO_VALUE } from '@ottla/platform/history'
-import { metadataApi } from '@ottla/protocol/messages'
 import { BrokerProbe, type SilentBroker } from './broker-probe.ts'
 import { RecordAges } from './record-ages.ts'
 import { largestOf, type Sample, sumOf, sumRates } from './sample.ts'
@@ -165,12 +165,6 @@ export class ClusterWatch {
     this.#timer?.cancel()
     if (!this.#isStopped) this.#timer = this.#options.client.clock.setTimer(delayMs, () => void this.#sample())
   }
-}
-
-/** Uses a connection of its own, because a broker serves each connection in order, and a sample may keep one busy. */
-async function pingBroker(client: Client, id: number): Promise<void> {
-  const connection = await client.connectionTo(id, 'control:probe')
-  await connection.send(metadataApi, { topics: [] })
 }
 
 /**

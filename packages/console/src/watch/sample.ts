@@ -11,6 +11,8 @@ export interface Sample {
   readonly groups: ReadonlyMap<string, GroupSample>
   /** Descriptions of the parts of the sample that could not be fetched. */
   readonly gaps: readonly string[]
+  /** False if a group may be missing from `groups` because of an outage. */
+  readonly hasAllGroups: boolean
   /** The problems of controllers, brokers and disks, and the checks that could not be made. */
   readonly findings: readonly HealthFinding[]
 }

@@ -3,6 +3,8 @@ import { type Client, connect, succeeded } from '@ottla/client'
 import { checkHealth } from '@ottla/operations'
 import { World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
+import type { CallContext } from '../calls/call.ts'
+import { groupReads } from '../calls/groups.ts'
 import { RecordAges } from './record-ages.ts'
 import { takeSample } from './take-sample.ts'
 
@@ -18,7 +20,7 @@ async function play(
     const client = await connect({
       bootstrapServers: 'node-2:9092',
       platform,
-      retryTimeoutMs: 2_000,
+      retryTimeoutMs: 10_000,
       openTelemetry: false,
     })
     const configs = { 'min.insync.replicas': '3' }
@@ -43,7 +45,12 @@ it('does not trust the frozen metadata of a cluster without a majority', () =>
       { problem: 'broker unreachable' },
     ]
     expect(await checkHealth(client)).toMatchObject({ status: 'unhealthy', findings, partitions: [] })
+    const startMs = client.clock.now()
     const sample = await takeSample(client, new RecordAges(client), undefined)
+    // In simulated time, it waits only for the controller, and retries no dead broker.
+    expect(sample.atMs - startMs).toBeLessThan(8_000)
+    const context = { watch: { current: async () => sample, refresh: async () => sample } } as CallContext
+    await expect(groupReads.group.run(context, { id: 'billing' } as never)).rejects.toThrow('billing is unknown')
     expect(sample.findings).toMatchObject(findings)
     expect(sample.gaps.join('\n')).toMatch(/^No active controller.*the groups of broker 1.*offsets could not be read/s)
   }))

@@ -1,7 +1,14 @@
 import { type Client, type GroupListing, isRetriableError, type TopicPartition } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { serviceTopicNamed } from '@ottla/client/service-topics'
-import { checkControllers, checkStorage, isOutage, listAtCoordinators, sumTiering } from '@ottla/operations'
+import {
+  checkControllers,
+  checkStorage,
+  findUnreachable,
+  isOutage,
+  listAtCoordinators,
+  sumTiering,
+} from '@ottla/operations'
 import { type Clock, inTurns, nextTurn } from '@ottla/platform'
 import { consumerLag, KafkaError } from '@ottla/protocol'
 import { RateMeter } from './rate-meter.ts'
@@ -19,6 +26,7 @@ import {
 } from './sample.ts'
 
 type Topics = ReadonlyMap<string, TopicSample>
+type Unreachable = ReadonlyMap<number, KafkaError>
 
 interface CommittedGroup extends GroupListing {
   readonly offsets: readonly (TopicPartition & { readonly offset: number; readonly lag?: number | undefined })[]
@@ -48,15 +56,19 @@ export async function takeSample(client: Client, ages: RecordAges, before: Sampl
       return []
     })
   const [cluster, topics] = await Promise.all([describeCluster(client), listTopics(client, before)])
-  const alive = cluster.brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id)
+  const unfenced = cluster.brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id)
+  const unreachable = await findUnreachable(client, unfenced)
+  const alive = unfenced.filter((id) => !unreachable.has(id))
+  let hasAllGroups = true
   const [committed, controllers, { brokers, tiering, storage }] = await Promise.all([
     // Fetch committed offsets before end offsets, so that no lag is negative.
-    orGap('Groups', committedGroups(client, topics, gaps)).then(async (groups) => {
-      await addOffsets(client, topics, gaps)
+    orGap('Groups', committedGroups(client, topics, unreachable, gaps)).then(async (groups) => {
+      hasAllGroups = gaps.length === 0
+      await addOffsets(client, topics, unreachable, gaps)
       return groups
     }),
     checkControllers(client, alive),
-    withDirectories(client, cluster.brokers, alive),
+    withDirectories(client, cluster.brokers, alive, unreachable),
   ])
   if (!hasController({ findings: controllers })) gaps.unshift(NO_CONTROLLER)
   const atMs = clock.now()
@@ -74,7 +86,16 @@ export async function takeSample(client: Client, ages: RecordAges, before: Sampl
     groups.set(group.id, group)
   })
   await addLagSeconds([...groups.values()], { clock, topics, ages, atMs })
-  return { atMs, clusterId: cluster.clusterId, brokers, topics, groups, gaps, findings: [...controllers, ...storage] }
+  return {
+    atMs,
+    clusterId: cluster.clusterId,
+    brokers,
+    topics,
+    groups,
+    hasAllGroups,
+    gaps,
+    findings: [...controllers, ...storage],
+  }
 }
 
 /**
@@ -123,10 +144,17 @@ async function listTopics(client: Client, before: Sample | undefined): Promise<T
   return topics
 }
 
-async function committedGroups({ admin }: Client, topics: Topics, gaps: string[]): Promise<CommittedGroup[]> {
+async function committedGroups(
+  { admin }: Client,
+  topics: Topics,
+  unreachable: Unreachable,
+  gaps: string[],
+): Promise<CommittedGroup[]> {
   const { groups } = admin
   const onGap = (what: string, error: Error) => gaps.push(`Could not read ${what}: ${error.message}.`)
-  const listed = await listAtCoordinators(admin, 'groups', (id) => groups.list({ brokerIds: [id] }), onGap, topics)
+  const list = (id: number) =>
+    unreachable.has(id) ? Promise.reject(unreachable.get(id)) : groups.list({ brokerIds: [id] })
+  const listed = await listAtCoordinators(admin, 'groups', list, onGap, topics)
   listed.sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
   const isShare = ({ type }: GroupListing) => type.toLowerCase() === 'share'
   const wanted = (chosen: readonly GroupListing[]) => chosen.map(({ groupId }) => ({ groupId }))
@@ -153,6 +181,7 @@ async function withDirectories(
   client: Client,
   brokers: readonly Omit<BrokerSample, 'directories'>[],
   alive: readonly number[],
+  unreachable: Unreachable,
 ) {
   const outcomes = await client.admin.logDirs.describe(alive)
   const described = outcomes.flatMap((one) => (one.error ? [] : [one]))
@@ -162,13 +191,13 @@ async function withDirectories(
       .map((broker): BrokerSample => ({ ...broker, directories: found.get(broker.id) ?? [] }))
       .sort((a, b) => a.id - b.id),
     tiering: sumTiering(described.flatMap(({ tiering = [] }) => tiering)),
-    storage: checkStorage(outcomes),
+    storage: checkStorage([...outcomes, ...Array.from(unreachable, ([brokerId, error]) => ({ brokerId, error }))]),
   }
 }
 
-async function addOffsets(client: Client, topics: Topics, gaps: string[]): Promise<void> {
+async function addOffsets(client: Client, topics: Topics, unreachable: Unreachable, gaps: string[]): Promise<void> {
   const led = [...topics.values()].flatMap(({ name: topic, partitions }) =>
-    partitions.filter(({ leader }) => leader >= 0).map((sample) => ({ topic, sample })),
+    partitions.filter(({ leader }) => leader >= 0 && !unreachable.has(leader)).map((sample) => ({ topic, sample })),
   )
   const add = async (at: 'earliest' | 'latest', field: 'start' | 'end') => {
     const wanted = led.map(({ topic, sample }) => ({ topic, partition: sample.partition, at }))
