@@ -30,6 +30,7 @@ const SETTINGS = {
   'initial.broker.registration.timeout.ms': '180000',
   'replica.high.watermark.checkpoint.interval.ms': '2000',
   'offsets.topic.num.partitions': '2',
+  'transaction.state.log.num.partitions': '1',
   'balancer.interval.ms': '1000',
   'log.initial.task.delay.ms': '0',
   'log.retention.check.interval.ms': '1000',
@@ -121,6 +122,11 @@ export class OperatedCluster {
     for (const [name, configs] of Object.entries(TOPICS)) {
       await client.admin.createTopic({ name, partitions: PARTITIONS.length, configs })
     }
+    this.resumeLoad()
+  }
+
+  resumeLoad(): void {
+    const { producer } = this.#load!
     const write = async (topic: string, partition: number) => {
       for (let number = 0; this.#isWriting; number++) {
         const value = JSON.stringify({ number, at: new Date() })

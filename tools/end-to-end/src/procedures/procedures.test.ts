@@ -1,9 +1,10 @@
-import { cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { succeeded } from '@ottla/client'
-import { freePorts } from '@ottla/rig'
-import { afterAll, describe, expect, test, vi } from 'vitest'
+import { freePorts, workspaceFolder } from '@ottla/rig'
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { runOttla } from '../command-line/documented.ts'
+import { OttlaCommand } from '../command-line/ottla-command.ts'
 import { isInstalled, runTool } from '../deploy/run-tool.ts'
 import { DISKS, OperatedCluster, PARTITIONS } from './operated-cluster.ts'
 
@@ -17,7 +18,11 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
   afterAll(() => cluster?.dispose())
 
   /** Declares a test. The tests share a cluster, which is replaced after a failure. */
-  function procedure(title: string, steps: () => Promise<void>, options: { skip?: boolean; topics?: string[] } = {}) {
+  function procedure(
+    title: string,
+    steps: () => Promise<void>,
+    options: { skip?: boolean; topics?: string[]; voters?: number } = {},
+  ) {
     test(title, { timeout: 900_000, skip: options.skip ?? false }, async () => {
       try {
         if (!isReusable) {
@@ -30,7 +35,7 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
         isReusable = false
         await steps()
         await cluster.checkRecords(options.topics)
-        expect((await describeQuorum()).voters).toHaveLength(3)
+        expect((await describeQuorum()).voters).toHaveLength(options.voters ?? 3)
         isReusable = options.topics === undefined
       } catch (cause) {
         const outputs = [...cluster.nodes.values()].map(({ name, output }) => `${name}:\n${output}`)
@@ -53,10 +58,25 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
     await cluster.untilInSync()
   }
 
-  function setLogDirs(id: number, disks: readonly string[]): void {
-    const line = `log.dirs=${disks.map((disk) => cluster.pathOf(id, disk))}`
+  function editSetting(id: number, name: string, edit: (value: string) => string): void {
     const file = cluster.pathOf(id, 'server.properties')
-    writeFileSync(file, readFileSync(file, 'utf8').replace(/^log\.dirs=.*/m, line))
+    writeFileSync(file, readFileSync(file, 'utf8').replace(new RegExp(`(?<=^${name}=).*`, 'm'), edit))
+  }
+
+  const setLogDirs = (id: number, disks: readonly string[]) =>
+    editSetting(id, 'log.dirs', () => disks.map((disk) => cluster.pathOf(id, disk)).join())
+
+  function findFiles(id: number, pattern: RegExp): string[] {
+    const paths = readdirSync(cluster.pathOf(id), { recursive: true }).map((name) => cluster.pathOf(id, `${name}`))
+    expect(paths).toContainEqual(expect.stringMatching(pattern))
+    return paths.filter((path) => pattern.test(path))
+  }
+
+  async function whileAllStopped(work: (id: number) => void): Promise<void> {
+    await Promise.all([1, 2, 3].map((id) => cluster.node(id).kill()))
+    for (const id of [1, 2, 3]) work(id)
+    await Promise.all([1, 2, 3].map((id) => cluster.node(id).start()))
+    await cluster.untilInSync()
   }
 
   async function bringBack(id: number): Promise<void> {
@@ -93,7 +113,8 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
     return topics.flatMap(({ partitions }) => partitions.filter(({ replicas }) => replicas.includes(id))).length
   }
 
-  const decommission = () => runOttla([...cluster.commandOf('balancer.md', /^cluster decommission/), '--yes'])
+  const decommission = (id = 4) =>
+    runOttla([...cluster.commandOf('balancer.md', /^cluster decommission/, id, { 4: `${id}` }), '--yes'])
 
   procedure('in a rolling restart', async () => {
     for (const id of [1, 2, 3]) await whileStopped(id, () => undefined)
@@ -149,6 +170,74 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
       cluster.remove(2, DISKS)
       copy(join(cluster.folder, 'backup'), cluster.pathOf(2))
     })
+  })
+
+  procedure('when all nodes are restored from backups', async () => {
+    const backupOf = (id: number) => join(cluster.folder, `backup-${id}`)
+    const offsetsAt = (offset: number) => [{ topic: 'payments', partition: 0, offset }]
+    await cluster.ask(({ admin }) => admin.groups.commit('audit', offsetsAt(1)))
+    // A restore gives up the records that are acknowledged after the backup.
+    await cluster.stopLoad()
+    await whileAllStopped((id) => copy(cluster.pathOf(id), backupOf(id)))
+    await patiently(() => cluster.ask(({ admin }) => admin.groups.commit('audit', offsetsAt(2))))
+    await cluster.ask((client) => client.produce('payments', [{ value: 'after the backup' }]))
+    await runOttla(['backup', 'verify', ...[1, 2, 3].flatMap((id) => DISKS.map((disk) => join(backupOf(id), disk)))])
+    await whileAllStopped((id) => {
+      cluster.remove(id, DISKS)
+      copy(backupOf(id), cluster.pathOf(id))
+    })
+    expect(await patiently(() => cluster.ask(({ admin }) => admin.groups.committed('audit')))).toMatchObject(
+      offsetsAt(1),
+    )
+    cluster.resumeLoad()
+  })
+
+  procedure('when a topic is exported and written back', async () => {
+    await cluster.ask(({ admin }) => admin.createTopic({ name: 'copy', partitions: PARTITIONS.length }))
+    const read = (orders: string) => cluster.follow('backup.md', /^consume/, 1, { orders })
+    const exported = await read('payments')
+    await runOttla(cluster.commandOf('backup.md', /^produce/, 1, { orders: 'copy' }), exported)
+    const contentOf = (lines: string) => lines.match(/"timestampMs".*/g)!.sort()
+    expect(contentOf(await read('copy'))).toEqual(contentOf(exported))
+    await cluster.ask(({ admin }) => admin.deleteTopics(['copy']))
+  })
+
+  procedure('when the small files of a log directory are repaired', async () => {
+    await cluster.ask(async (client) => {
+      succeeded(await client.admin.topics.create([{ name: 'ledger', assignment: [[1]] }]))
+      const producer = client.producer({ transactionalId: 'ledger' })
+      for (const value of ['abort', 'commit'] as const) {
+        await producer.begin()
+        await producer.send('ledger', [{ value }])
+        await producer[value]()
+      }
+      await producer.close()
+    })
+    const consume = 'consume ledger --from-beginning --max 1 --isolation read-committed -b'.split(' ')
+    const repair = async (damage: () => void) => {
+      await whileStopped(1, damage)
+      await cluster.follow('partitions.md', /^partitions elect/)
+      await cluster.checkRecords()
+      expect(await runOttla([...consume, cluster.bootstrap])).toBe('commit\n')
+    }
+    await repair(() => {
+      for (const path of findFiles(1, /\.txnindex$/)) for (const one of [path, path.replace('.txn', '.')]) rmSync(one)
+      writeFileSync(cluster.pathOf(1, 'disk-b/meta.properties'), '')
+    })
+    await repair(() => {
+      const small =
+        /(index|\.snapshot|-checkpoint|partition\.metadata|quorum-state|cleanshutdown|bootstrap\.checkpoint)$/
+      for (const path of findFiles(1, small)) writeFileSync(path, '')
+    })
+    const [, voterId] = /^1\s+(\S+)/m.exec(await cluster.follow('log-directory.md', /^quorum describe/))!
+    await repair(() => {
+      const page = readFileSync(join(workspaceFolder(), 'docs/operate/log-directory.md'), 'utf8')
+      const [lines] = /^version=1\n[^`]*cluster\.id=/m.exec(page)!
+      for (const path of findFiles(1, /meta\.properties$/)) writeFileSync(path, `${lines}${cluster.clusterId}\n`)
+      if (isDynamic) appendFileSync(cluster.pathOf(1, 'metadata/meta.properties'), `directory.id=${voterId}\n`)
+    })
+    await cluster.ask(({ admin }) => admin.deleteTopics(['ledger']))
+    expect((await describeQuorum()).observers).toEqual([])
   })
 
   procedure(
@@ -226,6 +315,31 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
   })
 
   procedure(
+    'when a node with both roles is decommissioned',
+    async () => {
+      await cluster.addBroker(4)
+      const stopWhenDrained = async () => {
+        await patiently(async () => expect(await countReplicas(3)).toBe(0))
+        const DIRECTORY_ID = (await describeQuorum()).voters.find(({ id }) => id === 3)!.directoryId
+        if (isDynamic) await cluster.follow('balancer.md', /remove-controller/, 3, { 4: '3', DIRECTORY_ID })
+        await cluster.node(3).stop()
+      }
+      await Promise.all([decommission(3), stopWhenDrained()])
+      if (isDynamic) return
+      editSetting(3, 'process.roles', () => 'controller')
+      editSetting(3, 'listeners', (listeners) => listeners.split(',')[1]!)
+      const controller = new OttlaCommand('broker', 'start', cluster.pathOf(3, 'server.properties'))
+      onTestFinished(() => controller.signal('SIGKILL'))
+      const { highWatermark } = await describeQuorum()
+      await patiently(async () => {
+        const { voters } = await describeQuorum()
+        expect(voters.filter(({ logEndOffset }) => logEndOffset > highWatermark)).toHaveLength(3)
+      })
+    },
+    { voters: isDynamic ? 2 : 3 },
+  )
+
+  procedure(
     'of a tiered topic when the cluster is restored from its store',
     async () => {
       const offsets = [{ topic: 'clicks', partition: 0, offset: 1 }]
@@ -239,6 +353,9 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
         expect(JSON.parse(status)).toMatchObject([{ localBytes: 0 }])
       })
       await cluster.launch()
+      const values = { orders: 'clicks', 's3://bucket/prefix': join(cluster.folder, 'cold') }
+      await cluster.follow('tiered-storage.md', /^tiered restore .*--take-over/, 1, values)
+      await cluster.checkRecords(['clicks'])
       for (const flag of [/--dry-run/, /--take-over/]) await cluster.follow('restore-cluster.md', flag)
       expect(await cluster.ask(({ admin }) => admin.groups.committed('billing'))).toMatchObject(offsets)
     },
