@@ -56,3 +56,21 @@ it('a follower adopts the start of a leader whose records are all deleted, altho
     await stage.deleteRecords(8)
     expect(stage.stored).toContain(0)
   }))
+
+it('a leader that is cut off from the controller does not report a missing object as lost', () =>
+  TieredStage.play({ replicas: [2] }, async (stage) => {
+    await stage.write(8)
+    await stage.settle()
+    // A successor may have deleted the objects. The metadata topic is read between the two attempts of the fetch.
+    stage.bucket.objects.clear()
+    const asked = new Set<string>()
+    stage.bucket.fault = ({ operation, key }) => {
+      if (operation !== 'get') return undefined
+      if (asked.has(key)) stage.cluster.node(1).kill()
+      asked.add(key)
+      return undefined
+    }
+    await stage.fetch([0])
+    await stage.world.sleep(60_000)
+    expect(stage.errors).toEqual([])
+  }))

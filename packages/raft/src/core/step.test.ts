@@ -4,6 +4,7 @@ import type { SceneNode } from '../testing/scene-node.ts'
 import type { Request, Response } from './messages.ts'
 import type { RaftNode, RoleName } from './node.ts'
 import { NO_DIRECTORY } from './replica-key.ts'
+import type { Follower } from './roles/follower.ts'
 import { step } from './step.ts'
 
 const key = (id: number) => ({ id, directoryId: NO_DIRECTORY })
@@ -156,6 +157,20 @@ describe('step', () => {
     const about = { problem: 'leader-lacks-committed', offset: 0, committedOffset: 1 }
     expect(effects).toContainEqual({ kind: 'complain', about })
     expect(node.log.endOffset).toBe(1)
+  })
+
+  it('continues a snapshot download after the leader has rejected an update of its voter entry', () => {
+    const node = nodeIn('follower')
+    const { epoch, nowMs, asVoter: voter } = node
+    node.snapshotFetch = { snapshot: { offset: 9, epoch }, position: 100, isInstalling: false }
+    const { number } = node.exchanges.begin(
+      (node.role as Follower).leader,
+      { kind: 'update-voter', epoch, voter },
+      nowMs,
+    )
+    const response: Response = { kind: 'update-voter', error: 'REQUEST_TIMED_OUT', ...node.leaderInfo }
+    const sent = step(node, { kind: 'response', number, response, nowMs }).filter(({ kind }) => kind === 'send')
+    expect(sent).toMatchObject([{ request: { kind: 'fetch-snapshot', position: 100 } }])
   })
 
   it('throws if it would commit beyond the log end offset', () => {
