@@ -1,6 +1,6 @@
 import type { Disk, Platform } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { OpenFiles } from '../files/open-files.ts'
 import { fromClient, openTestLog, readAll, testBatch, testEnvironment, testTimestampMs } from '../testing/test-logs.ts'
 
@@ -376,5 +376,21 @@ test.each([1, 2, 3, 4, 5, 6])('syncs a truncation that recovery finds (seed %i)'
   node.restart()
   await world.run(async () => {
     expect((await openTestLog(testEnvironment(node.platform))).logEndOffset).toBe(4)
+  })
+})
+
+test('writes the indexes of a segment that was rolled during a flush', () => {
+  const world = new World(1)
+  const node = world.node('a')
+  return world.run(async () => {
+    const { disk } = node.platform
+    const log = await openTestLog(testEnvironment(node.platform), { config: { isCompacted: true } })
+    await log.append(testBatch(10), fromClient)
+    // The flush renames the leader epoch checkpoint after it has passed the segments.
+    const rename = disk.rename.bind(disk)
+    vi.spyOn(disk, 'rename').mockImplementationOnce((from, to) => log.roll().then(() => rename(from, to)))
+    await log.flush()
+    await world.sleep(1_000)
+    expect(node.disk.volume.find('/logs/t-0/00000000000000000000.timeindex')).toMatchObject({ sizeBytes: 12 })
   })
 })

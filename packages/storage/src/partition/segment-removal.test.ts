@@ -1,5 +1,5 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { fromClient, openTestLog, readAll, testBatch, testEnvironment } from '../testing/test-logs.ts'
 import type { PartitionLog } from './partition-log.ts'
 
@@ -125,3 +125,19 @@ it.each([
     expect(log.lastingLogStart).toBeUndefined()
   }),
 )
+
+it('finishes the removal of a segment before a deleted log gives up its directory', () =>
+  withDeletedRecords(10, async (log, node) => {
+    const { disk, clock } = node.platform
+    const rename = disk.rename.bind(disk)
+    let deleting: Promise<void> | undefined
+    await log.flush()
+    vi.spyOn(disk, 'rename').mockImplementationOnce(async (from, to) => {
+      deleting = log.discard().then(() => rename(log.path, '/logs/t-0-delete'))
+      await clock.sleep(1_000)
+      return rename(from, to)
+    })
+    expect(await log.deleteOldSegments()).toBe(1)
+    await deleting
+    expect(node.disk.volume.find('/logs/t-0-delete/00000000000000000000.log.deleted')).toBeDefined()
+  }))

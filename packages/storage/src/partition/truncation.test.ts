@@ -587,3 +587,20 @@ it.each([1, 2, 3, 4, 5, 6])('never mixes new records with those of a truncation 
     expect([[10], [10, 11]]).toContainEqual(await endsOf(await recover()))
   })
 })
+
+it('starts a leader epoch after the appends that are being held', () => {
+  const world = new World(1)
+  return world.run(async () => {
+    const log = await openTestLog(testEnvironment(world.node('a').platform), { config })
+    await fill(log)
+    const truncating = log.truncateTo(20)
+    while (log.cutCount === 0) await world.sleep(0.001)
+    const appending = log.append(testBatch(10), { leaderEpoch: 4, origin: 'client' })
+    log.beginLeaderEpoch(5)
+    await Promise.all([truncating, appending])
+    expect(log.epochs.slice(1)).toEqual([
+      { epoch: 4, startOffset: 20 },
+      { epoch: 5, startOffset: 30 },
+    ])
+  })
+})
