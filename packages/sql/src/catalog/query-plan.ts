@@ -78,6 +78,8 @@ export type Step =
       readonly name: string
       /** Undefined if the records are already partitioned by the grouping columns. */
       readonly groupBy: readonly BoundExpression[] | undefined
+      /** The grouping columns, if they can be null in a record with a key: those of an outer join's optional side. */
+      readonly guard?: readonly BoundExpression[] | undefined
       readonly key: KeyEncoding
       /** The positions of the input that the aggregates read. Only these pass through the repartition topic. */
       readonly fields: readonly number[]

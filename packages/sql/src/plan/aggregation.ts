@@ -90,7 +90,7 @@ export function planAggregation(
     input.keyEncoding.window === undefined &&
     keys.length > 0 &&
     isKeyedBy(input, groupBy) &&
-    !hasOptionalKey(input, groupBy)
+    (!hasOptionalKey(input, groupBy) || groupBy.every(({ kind }) => kind === 'column'))
   const part = staysInPlace ? input.keyEncoding.part : undefined
   const name = planning.nameStep('Aggregate')
   const step: Step = {
@@ -98,6 +98,7 @@ export function planAggregation(
     input: stored.step,
     name,
     groupBy: staysInPlace ? undefined : keys.map(stored.resolve),
+    guard: staysInPlace && hasOptionalKey(input, groupBy) ? keys : undefined,
     key: { part },
     fields,
     aggregates,

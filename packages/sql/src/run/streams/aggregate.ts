@@ -35,8 +35,9 @@ export function buildAggregate(
   const add = (_key: Row, row: Row, state: Row) => aggregator.add(state, row)
   let states: KTable<RecordKey, Row>
   if (input instanceof KStream) {
+    const guard = step.guard && compileProjection(step.guard, environment)
     const hasGroup = (key: RecordKey, row: Row) =>
-      step.groupBy !== undefined || key === null || isGroup(key as Row, row, environment)
+      step.groupBy !== undefined || key === null || isGroup(guard?.(row) ?? (key as Row), row, environment)
     const rows = input.filter((row, key): row is Row => row !== null && hasGroup(key, row))
     const keyed =
       step.groupBy === undefined
