@@ -14,7 +14,7 @@ import {
   planDropType,
   planSwapSources,
 } from '../plan/catalog-changes.ts'
-import type { PlanContext } from '../plan/context.ts'
+import { type PlanContext, readFlag } from '../plan/context.ts'
 import { forSingleKey } from '../plan/format-properties.ts'
 import { planCreateAs, planInsertInto, planSourceTable } from '../plan/persistent-query.ts'
 import { Properties, SINK_PROPERTIES, SOURCE_PROPERTIES } from '../plan/properties.ts'
@@ -164,9 +164,14 @@ async function prepareSource(
     readDeclaredFormat('value', statement, properties, context),
   ]
   const topic = readTopic(properties)
+  const old = context.catalog.sources.get(statement.name)
+  const keepsWrappers = readFlag(context.settings, 'ksql.protobuf.wrappers.as.structs')
   const define = async (part: 'key' | 'value', [format, isInferred]: typeof key): Promise<PartDefinition> => {
     if (!isInferred || !FORMATS[format.name].usesRegistry) return { format, inferred: [] }
-    const found = await inferColumns(cluster.registry, topic, part, part === 'key' ? forSingleKey(format) : format)
+    const found = await inferColumns(cluster.registry, topic, part, part === 'key' ? forSingleKey(format) : format, {
+      keepsWrappers,
+      declared: old && recordPartOf(old, part).columns,
+    })
     if (found !== undefined) return { format: found.format, inferred: found.columns }
     if (part === 'key' && statement.type === 'STREAM') return { format, inferred: [] }
     throw new SqlError(
@@ -179,7 +184,6 @@ async function prepareSource(
   }
   const parts = { key: await define('key', key), value: await define('value', value) }
   const source = defineSource(statement, text, properties, parts, context)
-  const old = context.catalog.sources.get(source.name)
   if (old !== undefined) checkSourceReplacement(old, source, statement.position)
   const listed = (['key', 'value'] as const).filter((part) => parts[part].inferred.length === 0)
   const effects = [
@@ -202,9 +206,11 @@ async function prepareCreateAs(
 ): Promise<Prepared> {
   const { name, position } = statement
   const properties = new Properties(statement.properties, SINK_PROPERTIES, position)
-  const planned = planCreateAs(statement, text, properties, context)
-  const { plan } = planned.query
   const [oldSource, oldQuery] = [context.catalog.sources.get(name), context.catalog.creatorOf(name)]
+  const warnings: string[] = []
+  const tolerate = oldQuery ? ({ problem }: SqlError) => void warnings.push(problem) : context.tolerate
+  const planned = planCreateAs(statement, text, properties, { ...context, tolerate })
+  const { plan } = planned.query
   const swapped = [...context.catalog.sources.values()].find(
     (one) => one.originalName && one.topic === plan.target.topic,
   )
@@ -233,7 +239,7 @@ async function prepareCreateAs(
   const query = oldQuery === undefined ? planned.query : continueQuery(oldQuery, planned.query)
   return {
     change: { kind: 'putSource', source: plan.target, query },
-    message: `Created query with ID ${query.id}`,
+    message: [`Created query with ID ${query.id}`, ...warnings].join('. Warning: '),
     effects,
   }
 }

@@ -245,6 +245,7 @@ class Binder {
 
   #bindField(node: ExpressionOf<'field'>): BoundExpression {
     const base = this.#bindTyped(node.base, 'the left side of ->')
+    if ('isWrapper' in base.type && node.name.toUpperCase() === 'VALUE') return base
     if (base.type.kind !== 'STRUCT') {
       const hint = base.type.kind === 'MAP' ? "Read the value of a map with map['key']." : undefined
       throw reject('type-mismatch', node, `-> needs a STRUCT, but found ${describe(node.base, base.type)}.`, hint)

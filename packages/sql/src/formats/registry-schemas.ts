@@ -12,6 +12,13 @@ export interface InferredColumns {
   readonly format: Format
 }
 
+interface InferOptions {
+  /** Whether Protobuf's wrapper types become structs. */
+  readonly keepsWrappers?: boolean | undefined
+  /** The columns of the stream or table that is replaced. */
+  readonly declared?: readonly Field[] | undefined
+}
+
 /**
  * Returns the columns of the schema with the format's schema id, or else those of the subject's latest schema. Returns
  * undefined if the format has no registry, or if it has no schema id and the subject does not exist.
@@ -21,6 +28,7 @@ export async function inferColumns(
   topic: string,
   part: 'key' | 'value',
   format: Format,
+  { keepsWrappers = false, declared = [] }: InferOptions = {},
 ): Promise<InferredColumns | undefined> {
   if (!FORMATS[format.name].usesRegistry) return undefined
   const client = requireRegistry(registry, format)
@@ -29,7 +37,10 @@ export async function inferColumns(
     ? findLatest(client, subject)
     : fetchById(client, subject, format.schemaId))
   if (text === undefined) return undefined
-  const columns = (await loadSchema(client, text, format)).inferColumns(part, format)
+  const schema = await loadSchema(client, text, format)
+  const columns = keepsWrappers
+    ? schema.inferColumns(part, format)
+    : inferLike(schema, { part, format, columns: declared })
   const isBareKey = part === 'key' && isUnwrapped({ part, format, columns })
   return { columns, format: isBareKey ? { ...format, isWrapped: false } : format }
 }
@@ -161,7 +172,7 @@ async function fetchFittingSchema(
   id: number,
 ): Promise<SchemaText> {
   const text = await fetchById(registry, subject, id)
-  const fields = (await loadSchema(registry, text, part.format)).inferColumns(part.part, formatWithWrapping(part))
+  const fields = inferLike(await loadSchema(registry, text, part.format), { ...part, format: formatWithWrapping(part) })
   const differing = findDifferingColumns(part, fields)
   if (differing.length === 0) return text
   const list = (columns: readonly Field[]) => columns.map(formatField).join(', ')
@@ -179,12 +190,24 @@ async function findEquivalent(
   const latest = await findLatest(registry, subject)
   if (latest === undefined) return undefined
   try {
-    const fields = (await loadSchema(registry, latest, part.format)).inferColumns(part.part, formatWithWrapping(part))
+    const fields = inferLike(await loadSchema(registry, latest, part.format), {
+      ...part,
+      format: formatWithWrapping(part),
+    })
     return fields.length === part.columns.length && findDifferingColumns(part, fields).length === 0 ? latest : undefined
   } catch (error) {
     if (error instanceof SqlError) return undefined
     throw error
   }
+}
+
+/** Infers Protobuf's wrapper types as scalars, unless the given columns have them as structs. */
+function inferLike(schema: LoadedSchema, given: RecordPart): Field[] {
+  const { part, format } = given
+  if (format.name !== 'PROTOBUF') return schema.inferColumns(part, format)
+  const scalars = schema.inferColumns(part, { ...format, nullableRepresentation: 'WRAPPER' })
+  const structs = schema.inferColumns(part, format)
+  return findDifferingColumns(given, structs).length < findDifferingColumns(given, scalars).length ? structs : scalars
 }
 
 function formatWithWrapping(part: RecordPart): Format {

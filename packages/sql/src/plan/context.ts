@@ -14,6 +14,8 @@ export interface PlanContext {
   readonly sequence?: number | undefined
   /** The current time, for expressions such as UNIX_TIMESTAMP() in STARTING AT. */
   readonly nowMs?: number | undefined
+  /** Set if the query may exist already. It receives the errors that earlier releases lacked, and planning continues. */
+  readonly tolerate?: ((error: SqlError) => void) | undefined
 }
 
 /** Reads a boolean setting. Returns undefined if it is not set. */

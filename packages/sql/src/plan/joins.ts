@@ -84,7 +84,7 @@ export function planJoin(
     rightWidth: right.width,
     keyWidth,
     hasPartialKeys: (!isForeignKey && leftSide.keys.length > 1) || undefined,
-    leftGuard: planLeftGuard(join, leftSide),
+    leftGuard: planLeftGuard(join, leftSide, planning),
     within: join.within,
     foreignKey: foreignKey?.map(stored.resolve),
   }
@@ -135,15 +135,21 @@ function planCondition(join: Join, right: Relation, columns: Columns): JoinCondi
 }
 
 /** An unmatched row of an earlier outer join keeps its key, but must not be joined on a column of its missing side. */
-function planLeftGuard(join: Join, { relation, nodes, keys, isKeyed }: Side): StepOf<'join'>['leftGuard'] {
+function planLeftGuard(
+  join: Join,
+  { relation, nodes, keys, isKeyed }: Side,
+  { context }: Planning,
+): StepOf<'join'>['leftGuard'] {
   if (!isKeyed || !hasOptionalKey(relation, nodes)) return undefined
   if (join.type !== 'FULL' || relation.type === 'STREAM') return keys
-  return reject(
+  const error = new SqlError(
     'invalid-join-condition',
-    join,
     'A FULL JOIN of tables cannot use the optional side of an earlier join, because two rows could get the same key.',
-    'Join on the key of the other side of that join.',
+    { position: join.position, hint: 'Join on the key of the other side of that join.' },
   )
+  if (context.tolerate === undefined) throw error
+  context.tolerate(error)
+  return undefined
 }
 
 function checkTypes(left: Side, right: Side, columns: Columns): void {

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { SqlTestDriver } from '../testing/sql-test-driver.ts'
 
 async function start(statements: string) {
@@ -45,12 +45,23 @@ it.each([
   expect(await sql.query(`SELECT CAST(GEO_DISTANCE(0, 0, 0, id, ${unit}) AS INT) d FROM sales`)).toEqual([{ D }])
 })
 
-it("infers scalar columns from Protobuf's wrapper types", async () => {
-  const sql =
-    await start(`CREATE STREAM wrapped WITH (VALUE_FORMAT='PROTOBUF', VALUE_PROTOBUF_NULLABLE_REPRESENTATION='WRAPPER')
-      AS SELECT id, n, unit FROM sales;
-    CREATE STREAM r WITH (KAFKA_TOPIC='WRAPPED', VALUE_FORMAT='PROTOBUF');`)
-  expect(await sql.query('SELECT * FROM r')).toEqual([{ N: 7, UNIT: null }])
+describe("Protobuf's wrapper types", () => {
+  const WRAPPED = `CREATE STREAM wrapped WITH (VALUE_FORMAT='PROTOBUF', VALUE_PROTOBUF_NULLABLE_REPRESENTATION='WRAPPER')
+    AS SELECT id, n, unit FROM sales;`
+  const INFERRED = "CREATE OR REPLACE STREAM r WITH (KAFKA_TOPIC='WRAPPED', VALUE_FORMAT='PROTOBUF');"
+
+  it('are inferred as scalars whose field can be named', async () => {
+    const sql = await start(WRAPPED + INFERRED)
+    expect(await sql.query('SELECT *, n->value FROM r')).toEqual([{ N: 7, UNIT: null, VALUE: 7 }])
+    await expect(sql.query('SELECT n->value FROM sales')).rejects.toThrow('needs a STRUCT')
+  })
+
+  it('stay structs in a stream that has them, which can be replaced and written', async () => {
+    const setting = "'ksql.protobuf.wrappers.as.structs'"
+    const sql = await start(`${WRAPPED} SET ${setting}='true'; ${INFERRED} UNSET ${setting}; ${INFERRED}
+      INSERT INTO r (n) VALUES (STRUCT(value := 3));`)
+    expect(await sql.query('SELECT n FROM r')).toEqual([{ N: { VALUE: 3 } }, { N: { VALUE: 7 } }])
+  })
 })
 
 it.each([

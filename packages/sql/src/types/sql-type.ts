@@ -18,7 +18,8 @@ export interface Field {
 
 /** The type of a column or an expression. It is plain data, so that it can be stored in a plan. */
 export type SqlType =
-  | { readonly kind: PrimitiveKind }
+  /** `isWrapper` marks a type that was inferred from a Protobuf wrapper, whose field `->value` may still be named. */
+  | { readonly kind: PrimitiveKind; readonly isWrapper?: true }
   | { readonly kind: 'DECIMAL'; readonly precision: number; readonly scale: number }
   | { readonly kind: 'ARRAY'; readonly element: SqlType }
   | { readonly kind: 'MAP'; readonly key: SqlType; readonly value: SqlType }

@@ -88,8 +88,8 @@ export function inferConnectColumns(schema: ConnectSchema | null, part: 'key' | 
       return sql.mapType(convert(inner.keySchema, depth + 1), convert(inner.valueSchema, depth + 1))
     }
     if (inner.type !== 'struct') return toScalarType(inner)
-    const wrapped = format.name === 'PROTOBUF' && depth > 0 ? findWrappedSchema(inner) : undefined
-    if (wrapped !== undefined) return toScalarType(wrapped)
+    const wrapped = format.nullableRepresentation === 'WRAPPER' && depth > 0 ? findWrappedSchema(inner) : undefined
+    if (wrapped !== undefined) return { kind: toScalarType(wrapped).kind as sql.PrimitiveKind, isWrapper: true }
     const names = new Set<string>()
     const fields = (inner.fields ?? []).map((field) => {
       const name = format.schemaId === undefined ? field.name.toUpperCase() : field.name

@@ -196,6 +196,10 @@ export const querySettings = {
     ...flag(true, 'The default of `WRAP_SINGLE_VALUE`.'),
     defaultValue: undefined,
   } as Setting<boolean | undefined>,
+  'ksql.protobuf.wrappers.as.structs': flag(
+    false,
+    "Infers Protobuf's wrapper types as `STRUCT<value type>` instead of scalars. In headless mode, the default is true.",
+  ),
   'ksql.timestamp.throw.on.invalid': flag(
     false,
     'Fails a query at a record with an invalid timestamp, instead of skipping the record.',

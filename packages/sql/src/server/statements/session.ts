@@ -29,6 +29,7 @@ export class Session {
   settings: SqlSettings
   /** The overrides that were accepted although they have no effect. */
   readonly ignored = new Set<string>()
+  tolerate: PlanContext['tolerate']
   readonly #serverSettings: SqlSettings
 
   constructor(
@@ -55,7 +56,15 @@ export class Session {
 
   toPlanContext({ functions, client }: ServiceContext, catalog: Catalog, sequence?: number): PlanContext {
     const { forPlans, overrides } = this.settings
-    return { catalog, functions, settings: forPlans, overrides, sequence, nowMs: client.clock.now() }
+    return {
+      catalog,
+      functions,
+      settings: forPlans,
+      overrides,
+      sequence,
+      nowMs: client.clock.now(),
+      tolerate: this.tolerate,
+    }
   }
 
   /** Applies a statement that changes only the session. Returns false for any other statement. */

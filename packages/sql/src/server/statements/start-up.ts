@@ -29,7 +29,11 @@ export async function createLogStream(parts: StatementParts, caller: SqlCaller):
 /** Runs the file of a headless server. */
 export async function runHeadless(parts: StatementParts, text: string, caller: SqlCaller): Promise<void> {
   const { context, commands } = parts
-  const session = new Session(context.settings, caller, {})
+  // The file is planned at every start, and must keep its meaning and its state through an upgrade.
+  const wrappers = 'ksql.protobuf.wrappers.as.structs'
+  const settings = context.settings.withStored(context.settings.isGiven(wrappers) ? {} : { [wrappers]: 'true' })
+  const session = new Session(settings, caller, {})
+  session.tolerate = ({ message }) => context.logger.warn({ problem: message }, 'a query can have wrong results')
   const executor = new CommandExecutor(parts)
   let insertCount = 0
   for (const source of splitStatements(text)) {
