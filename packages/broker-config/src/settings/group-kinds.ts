@@ -269,12 +269,10 @@ export const groupKindsSettings = {
     'The maximum number of members in a streams group.',
   ),
   'group.streams.assignors': setting(
-    list()
-      .refine('sticky, because Ottla loads no Java classes', (names) => names.join() === 'sticky')
-      .default('sticky'),
+    list().default('sticky'),
     'read-only',
     'The assignors that streams groups can choose from.',
-    { isInternal: true },
+    { isInternal: true, refusal: { when: (text) => text !== 'sticky', because: 'the only assignor is sticky' } },
   ),
   'group.streams.num.standby.replicas': setting(
     int32().min(0).default('0'),
