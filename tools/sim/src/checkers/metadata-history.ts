@@ -1,5 +1,4 @@
 import type { MetadataLog } from '@ottla/broker/testing'
-import { noteSituation } from '@ottla/platform'
 import { batches } from '@ottla/protocol/record'
 import type { LogStore } from '@ottla/raft'
 import { demand } from './violation.ts'
@@ -20,7 +19,6 @@ export class MetadataHistory {
   durableEnd = 0
   /** Whether power was lost since the log was last checked. */
   #hasLostPower = false
-  #endAtLastStart = 0
 
   get endOffset(): number {
     return (this.#batches.at(-1)?.lastOffset ?? -1) + 1
@@ -62,8 +60,6 @@ export class MetadataHistory {
     )
     this.#batches = this.#batches.filter(({ lastOffset }) => lastOffset < endOffset)
     demand(this.endOffset === endOffset, () => `the log ends at ${endOffset}, and no batch ended there`)
-    noteSituation('power-loss-takes-records-that-survived-kill', endOffset < this.#endAtLastStart)
-    this.#endAtLastStart = endOffset
     // Records that survive a power loss are on disk. Records that survive a kill may be only in the page cache.
     if (this.#hasLostPower) this.durableEnd = endOffset
     this.#hasLostPower = false
