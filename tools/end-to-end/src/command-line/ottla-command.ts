@@ -43,7 +43,7 @@ export class OttlaCommand {
     }
   }
 
-  signal(name: 'SIGINT' | 'SIGTERM' | 'SIGKILL' | 'SIGUSR2'): void {
+  signal(name: 'SIGINT' | 'SIGTERM' | 'SIGKILL' | 'SIGUSR2' | 'SIGHUP'): void {
     this.#child.kill(name)
   }
 
