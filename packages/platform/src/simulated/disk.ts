@@ -214,13 +214,11 @@ class SimulatedFile implements DiskFile {
   /** Performs a write. If the disk is full, writes the part that fits and throws. */
   #writeUpToCapacity(write: PendingWrite): void {
     const sizeBytes = write.buffers.reduce((sum, buffer) => sum + buffer.length, 0)
-    const { usableBytes } = this.#device.volume
-    const freshBytes = write.position + sizeBytes - this.#stored.sizeBytes
-    if (freshBytes <= usableBytes) {
+    const takenBytes = this.#stored.fittingBytes(write.position, sizeBytes, this.#device.volume.usableBytes)
+    if (takenBytes === sizeBytes) {
       this.#device.write(write)
       return
     }
-    const takenBytes = Math.max(0, sizeBytes - (freshBytes - usableBytes))
     this.#device.write({ ...write, buffers: firstOf(write.buffers, takenBytes) })
     throw this.#failure('full', 'write')
   }

@@ -199,6 +199,18 @@ describe('disk faults', () => {
     })
   })
 
+  it('a file grows by truncation without space, but filling its hole needs space', async () => {
+    const world = new World(1)
+    const node = world.node('a', { disk: { capacityBytes: 40_960 } })
+    await world.run(async () => {
+      const file = await node.platform.disk.open('/f', 'create')
+      await file.truncate(100_000)
+      expect(await failureKindOf(file.write([bytesOf(1, 50_000)], 0))).toBe('full')
+      await file.write([bytesOf(2, 40_960)], 0)
+      expect([...node.disk.volume.content('/f').subarray(40_959, 40_961)]).toEqual([2, 0])
+    })
+  })
+
   it('rot() flips the requested bit', async () => {
     const world = new World(1)
     const node = world.node('a')

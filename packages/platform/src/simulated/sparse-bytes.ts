@@ -16,6 +16,19 @@ export class SparseBytes {
     return this.#pages.size * PAGE_BYTES
   }
 
+  /** Returns how much of a write fits into `usableBytes`. Growing the file needs space, and so does filling a hole. */
+  fittingBytes(position: number, length: number, usableBytes: number): number {
+    let left = usableBytes
+    for (let at = position; at < position + length; ) {
+      const index = Math.floor(at / PAGE_BYTES)
+      const end = Math.min((index + 1) * PAGE_BYTES, position + length)
+      left -= Math.max(0, end - (this.#pages.has(index) ? Math.max(at, this.#sizeBytes) : at))
+      if (left < 0) return end + left - position
+      at = end
+    }
+    return length
+  }
+
   /** Reads into `target` and returns the number of bytes read, which is short only at the end. */
   read(target: Uint8Array, position: number): number {
     const length = Math.max(0, Math.min(target.length, this.#sizeBytes - position))

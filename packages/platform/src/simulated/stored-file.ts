@@ -43,6 +43,10 @@ export class StoredFile {
     return this.#changes.length > 0
   }
 
+  fittingBytes(position: number, length: number, usableBytes: number): number {
+    return this.#content.fittingBytes(position, length, usableBytes)
+  }
+
   read(target: Uint8Array, position: number): number {
     return this.#content.read(target, position)
   }
