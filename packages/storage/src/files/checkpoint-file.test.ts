@@ -27,9 +27,7 @@ test('coalesces requests during a write into one later write of the current stat
     })
     const first = file.write()
     offset = 2
-    const second = file.write()
-    expect(file.write()).toBe(second)
-    await Promise.all([first, second])
+    await Promise.all([first, file.write(), file.write(), file.lower()])
     expect(collected).toBe(2)
     const content = await readCheckpoint(disk, logger, '/d', 'c')
     expect([offsetIn(content, 't', 0), offsetIn(content, 't', 1)]).toEqual([2, 0])

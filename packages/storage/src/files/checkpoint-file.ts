@@ -4,6 +4,11 @@ import { readTextFile, replaceFile } from './atomic-file.ts'
 import { formatOffsetCheckpoint, type OffsetCheckpointEntry, parseOffsetCheckpoint } from './checkpoint.ts'
 import { joinPath } from './disk-layout.ts'
 
+/** `noRoom` is the error of a write that could only lower the offsets in the old file. */
+interface Outcome {
+  readonly noRoom?: DiskError
+}
+
 /**
  * Writes one checkpoint file of a log directory. Only one write runs at a time. All requests that arrive during a write
  * are served by one following write, which collects the offsets when it starts.
@@ -16,10 +21,8 @@ export class CheckpointFile {
   #written: string | undefined
   /** The partitions that the file on disk may contain. */
   #mentioned: ReadonlySet<string>
-  #running: Promise<void> | undefined
-  #next: Promise<void> | undefined
-  /** The error of the last write that found no room, but lowered the offsets in the old file. */
-  #loweredDespite: DiskError | undefined
+  #running: Promise<Outcome> | undefined
+  #next: Promise<Outcome> | undefined
 
   constructor(options: {
     readonly disk: Disk
@@ -37,26 +40,14 @@ export class CheckpointFile {
   }
 
   /** Writes the current offsets, unless they are unchanged since the last write. */
-  write(): Promise<void> {
-    if (this.#running === undefined) {
-      this.#running = this.#run().finally(() => {
-        this.#running = undefined
-      })
-      return this.#running
-    }
-    const start = () => {
-      this.#next = undefined
-      return this.write()
-    }
-    this.#next ??= this.#running.then(start, start)
-    return this.#next
+  async write(): Promise<void> {
+    const { noRoom } = await this.#schedule()
+    if (noRoom !== undefined) throw noRoom
   }
 
   /** Ensures that no offset in the file is above its current value. Unlike `write`, this works on a full disk. */
-  lower(): Promise<void> {
-    return this.write().catch((error: unknown) => {
-      if (error !== this.#loweredDespite) throw error
-    })
+  async lower(): Promise<void> {
+    await this.#schedule()
   }
 
   /**
@@ -67,10 +58,25 @@ export class CheckpointFile {
     if (this.#mentioned.has(partitionKey(topic, partition))) await this.write()
   }
 
-  async #run(): Promise<void> {
+  #schedule(): Promise<Outcome> {
+    if (this.#running === undefined) {
+      this.#running = this.#run().finally(() => {
+        this.#running = undefined
+      })
+      return this.#running
+    }
+    const start = () => {
+      this.#next = undefined
+      return this.#schedule()
+    }
+    this.#next ??= this.#running.then(start, start)
+    return this.#next
+  }
+
+  async #run(): Promise<Outcome> {
     const entries = this.#collect()
     const text = formatOffsetCheckpoint(entries)
-    if (text === this.#written) return
+    if (text === this.#written) return {}
     const mentioned = new Set(entries.map(({ topic, partition }) => partitionKey(topic, partition)))
     this.#written = undefined
     this.#mentioned = new Set([...this.#mentioned, ...mentioned])
@@ -79,18 +85,19 @@ export class CheckpointFile {
     } catch (error) {
       if (error instanceof DiskError && error.kind === 'full' && !error.operation.startsWith('sync')) {
         await lowerInPlace(this.#disk, joinPath(this.#directory, this.#name), toContent(entries))
-        this.#loweredDespite = error
+        return { noRoom: error }
       }
       throw error
     }
     this.#written = text
     this.#mentioned = mentioned
+    return {}
   }
 }
 
 /**
  * Overwrites the offsets that are too high with as many digits, which needs no new space. Deleting the file would not
- * do: without its recovery point, recovery takes the gaps in a formerly compacted log for lost records.
+ * do: without its recovery point, recovery cannot tell lost records from the gaps in a formerly compacted log.
  */
 async function lowerInPlace(disk: Disk, path: string, offsets: CheckpointContent): Promise<void> {
   const text = (await readTextFile(disk, path)) ?? ''
