@@ -604,3 +604,40 @@ it('starts a leader epoch after the appends that are being held', () => {
     ])
   })
 })
+
+it('finishes a truncation that waits for the cleaner before it closes cleanly', () => {
+  const world = new World(1)
+  const node = world.node('a')
+  return world.run(async () => {
+    const log = await openTestLog(
+      { ...testEnvironment(node.platform), whileCut: (_log, _offset, work) => world.sleep(1_000).then(work) },
+      { config },
+    )
+    for (const path of ['/', '/logs']) await node.platform.disk.syncDirectory(path)
+    await fill(log)
+    await Promise.all([log.truncateTo(20), world.sleep(1).then(() => log.close())])
+    node.crash()
+    await expectWhole(await openTestLog(testEnvironment(node.restart()), { config }), 20)
+  })
+})
+
+it.each([1, 2, 3, 4, 5, 6])('makes a truncation that was killed durable with the next flush (seed %i)', (seed) => {
+  const world = new World(seed)
+  const node = world.node('a')
+  const recover = () => openTestLog(testEnvironment(node.restart()), { wasCleanShutdown: false, recoveryPoint: 10 })
+  return world.run(async () => {
+    const { disk } = node.platform
+    const log = await openTestLog(testEnvironment(node.platform))
+    for (const path of ['/', '/logs']) await disk.syncDirectory(path)
+    for (let index = 0; index < 2; index += 1) await log.append(testBatch(10), fromClient)
+    await log.flush()
+    await (await disk.open(log.fileOf(0), 'read-write')).truncate(log.sizeBytes / 2)
+    node.kill()
+    const killed = await recover()
+    // After the background flush, only the segment is left to sync.
+    await world.sleep(1_000)
+    await killed.flush()
+    node.crash()
+    expect(await endsOf(await recover())).toEqual([10])
+  })
+})
