@@ -6,6 +6,7 @@ import type { LogEnvironment } from '../environment.ts'
 import { StorageError, storageErrorOf } from '../errors.ts'
 import { writePartitionMetadata } from '../files/identity-files.ts'
 import { PartitionLog } from '../partition/partition-log.ts'
+import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import type { LogDirectoryState } from './log-directory.ts'
 
 const CHUNK_BYTES = 1024 * 1024
@@ -242,10 +243,31 @@ export class LogCopy {
     // The source's log start offset is in the middle of its first batch.
     if (baseOffset < copied) await future.truncateFullyAndStartAt(baseOffset)
     else if (this.#log.segmentAt(baseOffset).baseOffset >= copied) await future.roll()
+    if (future.sizeBytes === 0) await this.#carryOpenTransactions()
     const appended = await future.appendAsFollower(bytes)
     if (appended.errorName !== 'NONE') {
       throw new StorageError('offline', `${this.path}: ${appended.errorMessage ?? appended.errorName}`)
     }
+  }
+
+  /**
+   * Tells an empty copy about the open transactions that began in deleted records. The last stable offsets in its
+   * transaction indexes and its producer snapshots depend on them. A remote part comes with its own producer state.
+   */
+  async #carryOpenTransactions(): Promise<void> {
+    const future = this.#openFuture
+    const { retainedStartOffset: startOffset, logStartOffset: endOffset } = future
+    const open = this.#log
+      .producers()
+      .filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0 && currentTxnFirstOffset < endOffset)
+      .map((entry) => {
+        const batches = entry.batches.filter(({ lastOffset }) => lastOffset < endOffset)
+        // A producer without an epoch may continue at any sequence number.
+        return { ...entry, batches, producerEpoch: batches.length === 0 ? -1 : entry.producerEpoch }
+      })
+    if (open.length === 0 || startOffset < endOffset) return
+    const producerSnapshot = encodeProducerSnapshot(open, open.length)
+    await future.restartAfterRemote({ startOffset, endOffset, epochs: [], producerSnapshot })
   }
 
   /**

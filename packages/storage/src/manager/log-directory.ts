@@ -164,7 +164,13 @@ function checkOwner(
 /** A log's state at the last shutdown, according to its log directory's checkpoints. */
 export type CheckpointedLog = Pick<
   OpenLogOptions,
-  'wasCleanShutdown' | 'recoveryPoint' | 'logStartOffset' | 'isLogStartLost' | 'isLogStartDoubted' | 'highWatermark'
+  | 'wasCleanShutdown'
+  | 'recoveryPoint'
+  | 'isRecoveryPointLost'
+  | 'logStartOffset'
+  | 'isLogStartLost'
+  | 'isLogStartDoubted'
+  | 'highWatermark'
 >
 
 /** The checkpointed state of a newly created log. */
@@ -248,6 +254,8 @@ export class LogDirectoryState {
     this.checkpointed = (topic, partition) => ({
       wasCleanShutdown: this.wasCleanShutdown,
       recoveryPoint: offsetIn(recoveryPoints, topic, partition),
+      // The metadata log has no entry, and never a gap.
+      isRecoveryPointLost: recoveryPoints === LOST_CHECKPOINT && topic !== METADATA_TOPIC,
       logStartOffset: offsetIn(logStartOffsets, topic, partition),
       isLogStartLost: logStartOffsets === LOST_CHECKPOINT,
       isLogStartDoubted,

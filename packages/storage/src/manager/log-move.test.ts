@@ -6,6 +6,7 @@ import { synchronousCodecs } from '../batches/batch-validator.ts'
 import { DEFAULT_STORAGE_CONFIG, type LogConfig } from '../config.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
 import { fromClient, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
+import { appendMarker } from '../testing/transactions.ts'
 import { LogManager } from './log-manager.ts'
 
 beforeAll(loadSyncCodecs)
@@ -614,3 +615,55 @@ it('keeps deleted records deleted if the target fails to checkpoint the log star
     expect((await started(node)).get(testTopicId, 0)!.logStartOffset).toBe(4)
   })
 })
+
+it.each([2, 3])('moves an open transaction that began before the log start offset %i', async (startOffset) => {
+  const world = new World(1)
+  const node = world.node('n')
+  await world.run(async () => {
+    const manager = await started(node)
+    let log = await logIn(manager, '/a')
+    const write = (producerId: number, baseSequence: number) =>
+      log.append(testBatch(2, { producerId, producerEpoch: 0, baseSequence, isTransactional: true }), fromClient)
+    await write(7, 0)
+    await write(8, 0)
+    await appendMarker(log, 'ABORT', 8)
+    for (let sequence = 2; sequence < 14; sequence += 2) await write(7, sequence)
+    log.advanceHighWatermark(log.logEndOffset)
+    log.incrementLogStartOffset(startOffset)
+    await manager.moveLog(id, '/b')
+    await world.sleep(5_000)
+    await appendMarker(log, 'ABORT', 7)
+    expect(await log.abortedIn(startOffset, 4)).toMatchObject([{ lastStableOffset: 0 }, { producerId: 7 }])
+    node.crash()
+    node.restart()
+    log = (await started(node)).get(testTopicId, 0)!
+    await log.truncateTo(5)
+    log.advanceHighWatermark(5)
+    expect([log.directory, log.lastStableOffset]).toEqual(['/b', startOffset])
+    expect(await write(7, 2)).toMatchObject({ errorName: 'NONE', isDuplicate: false })
+  })
+})
+
+it.each(['crash', 'clean stop'])(
+  'keeps the gaps of a formerly compacted log if its recovery point is lost after a %s',
+  async (ending) => {
+    const world = new World(1)
+    const node = world.node('n')
+    await world.run(async () => {
+      const manager = await started(node)
+      const log = await logIn(manager, '/a')
+      log.setConfig({ ...config, isCompacted: true })
+      for (const baseOffset of [0, 10, 20]) await log.appendAsFollower(testBatch(1, { baseOffset, valueBytes: 1_500 }))
+      if (ending === 'clean stop') await manager.shutdown({ brokerEpoch: 1 })
+      node.kill()
+      node.disk.volume.remove('/a/recovery-point-offset-checkpoint')
+      // The first start writes a new checkpoint, on which the second one relies.
+      for (const _ of ['without the checkpoint', 'with a new one']) {
+        node.restart()
+        expect((await started(node)).get(testTopicId, 0)!.logEndOffset).toBe(21)
+        if (ending === 'clean stop') await world.sleep(120_000)
+        node.crash()
+      }
+    })
+  },
+)

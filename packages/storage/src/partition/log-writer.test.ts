@@ -227,6 +227,7 @@ describe('when a write fails', () => {
 
   test('for a follower batch that rolled after an offset gap, the log continues at the new segment', () =>
     withLog(async ({ log, world }) => {
+      log.setConfig({ ...log.config, isCompacted: true })
       for (let count = 0; count < 3; count += 1) await log.append(batch(), fromClient)
       const copy = testBatch(2, { valueBytes: 100, baseOffset: 9, partitionLeaderEpoch: 0 })
       world.node('a').disk.faults.add({ operations: ['write'], path: /9\.log$/, kind: 'full', times: 1 })

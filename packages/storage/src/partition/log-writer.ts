@@ -13,7 +13,7 @@ import { preallocatedBytes } from '../files/preallocation.ts'
 import { markerOf, type NotedBatch, noteProducer } from '../producers/producer-batch.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import type { ProducerBatch, ProducerVerdict } from '../producers/producer-state.ts'
-import { randomJitterMs, Segment } from '../segment/segment.ts'
+import { OFFSET_SPAN_MAX, randomJitterMs, Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
 import { gather, type PendingAppend, type Resolve, recordsToWrite, suitsMainThread } from './pending-append.ts'
 
@@ -192,8 +192,11 @@ export class LogWriter {
       resolve(result)
       return
     }
+    // A formerly compacted topic has gaps. Keep them inside a segment, or recovery would take them for lost records.
+    const mustAdjoin = !state.config.isCompacted && endOffset - state.nextOffset <= OFFSET_SPAN_MAX
+    const rollOffset = mustAdjoin ? state.nextOffset : baseOffset
     state.nextOffset = endOffset
-    this.#place(bytes, maxTimestamp, { memory: memory?.share(), result, resolve })
+    this.#place(bytes, maxTimestamp, { memory: memory?.share(), result, resolve }, rollOffset)
   }
 
   /** Assigns offsets and the leader epoch in place, and returns the batches' maximum timestamp. */
@@ -215,12 +218,13 @@ export class LogWriter {
     bytes: Uint8Array,
     maxTimestampMs: number,
     { memory, result, resolve }: Pick<PendingAppend, 'result' | 'resolve'> & Pick<AppendOptions, 'memory'>,
+    rollOffset = result.baseOffset,
   ): void {
     const { segments, config, environment, producers, epochs } = this.#state
     const { lastOffset } = result
     let segment = segments.active
     if (segment.isFullFor(bytes.length, lastOffset, maxTimestampMs, environment.clock.now(), config)) {
-      segment = this.#planRoll(result.baseOffset)
+      segment = this.#planRoll(rollOffset)
     }
     let undo: NotedBatch[] | undefined
     const view = this.#view

@@ -52,8 +52,9 @@ export interface OpenLogOptions {
   readonly recoveryPoint: number
   readonly logStartOffset: number
   readonly highWatermark: number
-  /** Whether the log start offset checkpoint was lost. `LoadOptions` documents this option and the next two. */
+  /** Whether the log start offset checkpoint was lost. `LoadOptions` documents this option and the next three. */
   readonly isLogStartLost?: boolean
+  readonly isRecoveryPointLost?: boolean
   readonly isLogStartDoubted?: boolean
   readonly isRotRefused?: boolean
   /**
@@ -101,6 +102,11 @@ export class PartitionLog {
       const log = new PartitionLog(environment, options, new LogState(environment, options, loaded))
       // Persist the indexes that recovery rebuilt, so that another crash does not repeat the work.
       if (!options.wasCleanShutdown) log.#flushInBackground()
+      // The next checkpoint must be above the gaps that recovery has kept.
+      if (options.isRecoveryPointLost === true && !options.wasCleanShutdown) {
+        log.#flushInBackground(log.#flusher.flush())
+        await log.#flusher.idle()
+      }
       return log
     } catch (error) {
       throw storageErrorOf(error, `open ${options.path}`)

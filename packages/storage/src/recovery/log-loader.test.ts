@@ -713,6 +713,18 @@ test('a log that was switched to compact keeps the gaps that it copies from its 
   })
 })
 
+test('a killed follower keeps the gaps that it copied from a formerly compacted log', async () => {
+  const world = new World(1)
+  const node = world.node('a')
+  await world.run(async () => {
+    const log = await open(node)
+    for (const baseOffset of [0, 10, 20]) await log.appendAsFollower(testBatch(1, { baseOffset, valueBytes: 1_500 }))
+    node.restart()
+    const { batches } = await readAll(await open(node, unclean))
+    expect(batches.map(({ baseOffset }) => baseOffset)).toEqual([0, 10, 20])
+  })
+})
+
 test.each([true, false])('a log syncs ahead of its next roll only if it is compacted: %s', async (isCompacted) => {
   const world = new World(1)
   await world.run(async () => {

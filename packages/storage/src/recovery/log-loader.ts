@@ -30,6 +30,11 @@ export interface LoadOptions {
   readonly config: LogConfig
   readonly wasCleanShutdown: boolean
   readonly recoveryPoint: number
+  /**
+   * Whether the recovery point checkpoint was lost. Gaps between segments are then kept, as in Kafka, because any of
+   * them may be from a time when the topic was compacted.
+   */
+  readonly isRecoveryPointLost?: boolean
   /** The checkpointed log start offset, or 0 if there is no entry. */
   readonly logStartOffset: number
   /** Whether the log start offset checkpoint was lost. The offset is then inferred from the leader epochs. */
@@ -124,7 +129,7 @@ class LogLoader {
   }
 
   async #load(): Promise<LoadedLog> {
-    const { path } = this.#options
+    const { path, recoveryPoint, isRecoveryPointLost = false, wasCleanShutdown } = this.#options
     await this.#readFolder()
     await this.#readEpochs()
     const checkpointedStart = await this.#findStart()
@@ -150,7 +155,7 @@ class LogLoader {
     // Sync the directory, because a killed process may have left unsynced directory entries. If a power loss removed
     // the first segment but not a later one, the log would appear to start at that later segment.
     const syncFolder = logEndOffset === 0 ? this.#options.syncFolder : undefined
-    const areNamesUnsynced = this.#areNamesDirty || !this.#options.wasCleanShutdown
+    const areNamesUnsynced = this.#areNamesDirty || !wasCleanShutdown
     if (areNamesUnsynced && syncFolder === undefined) await this.#environment.disk.syncDirectory(path)
     // Most logs stay idle after a start: they need no open file until a client reads or writes.
     for (const segment of this.#segments) if (segment !== this.#created) await segment.log.close()
@@ -161,7 +166,7 @@ class LogLoader {
       epochs: this.#epochs,
       ...start,
       logEndOffset,
-      recoveryPoint: Math.min(this.#options.recoveryPoint, logEndOffset),
+      recoveryPoint: isRecoveryPointLost && wasCleanShutdown ? logEndOffset : Math.min(recoveryPoint, logEndOffset),
       indexedOffset: this.#segments.find((segment) => !segment.areIndexesWritten)?.baseOffset ?? logEndOffset,
       snapshotOffset,
       hasUnsyncedRolls: this.#hasUnsyncedRolls,
@@ -305,9 +310,9 @@ class LogLoader {
   }
 
   async #recover(): Promise<number> {
-    const { recoveryPoint, wasCleanShutdown, path } = this.#options
+    const { recoveryPoint, isRecoveryPointLost = false, wasCleanShutdown, path } = this.#options
     const { clock } = this.#environment
-    const isGapDataLoss = this.#hasUnsyncedRolls || !this.#options.config.isCompacted
+    const isGapDataLoss = !isRecoveryPointLost && (this.#hasUnsyncedRolls || !this.#options.config.isCompacted)
     const startedMs = clock.monotonicMs()
     const activeIndex = this.#segments.length - 1
     const holding = this.#segments.findLastIndex((segment) => segment.baseOffset <= recoveryPoint)

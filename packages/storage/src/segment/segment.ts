@@ -14,7 +14,7 @@ import { SegmentIndexes } from './segment-indexes.ts'
 import { SegmentMaxTimestamp } from './segment-max-timestamp.ts'
 import { SegmentTransactions } from './segment-transactions.ts'
 
-const OFFSET_SPAN_MAX = 0x7fffffff
+export const OFFSET_SPAN_MAX = 0x7fffffff
 /**
  * The largest segment for which an empty offset index is accepted. For a larger segment the index is rebuilt, because
  * every read would otherwise scan from the start. A segment that is a single batch is exempt.
