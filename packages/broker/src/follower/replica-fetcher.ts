@@ -291,7 +291,7 @@ export class ReplicaFetcher {
 
   async #isDeletedRemotely({ partition }: FollowedPartition, offset: number): Promise<boolean> {
     try {
-      return (await this.#options.remote?.()?.hasFinishedCopyBelow(partition, offset)) === false
+      return (await this.#options.remote?.()?.isDeletedBelow(partition, offset)) === true
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
       const facts = { topic: partition.topic, partition: partition.partition, error }

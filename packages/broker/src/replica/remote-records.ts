@@ -28,8 +28,9 @@ export interface RemoteRecords {
   /** Returns false if this broker has read a partition's remote metadata, and no segment begins below `offset`. */
   mayHaveRecordsBelow(partition: Partition, offset: number): boolean
   /**
-   * Whether a finished copy begins below `offset`, according to all metadata that was recorded before the call. Rejects
-   * with a `KafkaError`.
+   * Whether a follower may give up the records below `offset`, its leader's start. It may if no finished copy begins
+   * below it, according to all metadata that was recorded before the call. A copy that contains the offset stays in the
+   * store, so then the leader is asked. Rejects with a `KafkaError`.
    */
-  hasFinishedCopyBelow(partition: Partition, offset: number): Promise<boolean>
+  isDeletedBelow(partition: Partition, offset: number): Promise<boolean>
 }

@@ -4,11 +4,12 @@ import type { RemoteBase } from '@ottla/storage'
 import { parseEpochs, type RemoteSegment } from '@ottla/tiered-storage'
 import type { OtherBrokers } from '../coordinator/other-brokers.ts'
 import { ListOffsetsTimestamp } from '../replica/local-replicas.ts'
+import type { Partition } from '../replica/partition.ts'
 import { readProducerSnapshot } from './partition-restorer.ts'
 import type { RemoteLog } from './remote-log.ts'
 import type { TieringContext } from './tiering-context.ts'
 
-const { EARLIEST, EARLIEST_LOCAL, EARLIEST_PENDING_UPLOAD } = ListOffsetsTimestamp
+const { EARLIEST, EARLIEST_LOCAL, EARLIEST_PENDING_UPLOAD, LATEST } = ListOffsetsTimestamp
 
 /**
  * Finds the state from which a follower continues if its next record is only in remote storage. That is the end of the
@@ -21,7 +22,7 @@ export async function findFollowerBase(
   remote: RemoteLog,
 ): Promise<RemoteBase> {
   const { config, metadata, storage } = context
-  const leader = new LeaderQuestions(context.brokerId, others, remote)
+  const leader = new LeaderQuestions(context.brokerId, others, remote.partition)
   const skipsCopied = config().followerFetchLastTieredOffsetEnable && remote.log.sizeBytes === 0
   const startOffset = await leader.listOffset(EARLIEST)
   for (const timestamp of skipsCopied ? [EARLIEST_PENDING_UPLOAD, EARLIEST_LOCAL] : [EARLIEST_LOCAL]) {
@@ -59,25 +60,34 @@ async function findSegmentBefore(
   return undefined
 }
 
+/**
+ * Whether a leader's start can be trusted although it is inside a copy that ends at `lastOffset`. It can if the leader
+ * has tiered storage. An empty log cannot show that, but a copy that reaches beyond the leader's log has lost an unclean
+ * election, and the leader has deleted no local records because of it.
+ */
+export async function mayStartInsideCopy(leader: LeaderQuestions, lastOffset: number): Promise<boolean> {
+  return (await leader.listOffset(EARLIEST_PENDING_UPLOAD)) >= 0 || (await leader.listOffset(LATEST)) <= lastOffset
+}
+
 /** A follower's requests to its leader. They reject with a `KafkaError`. */
-class LeaderQuestions {
+export class LeaderQuestions {
   readonly #replicaId: number
   readonly #others: Pick<OtherBrokers, 'ask'>
-  readonly #remote: RemoteLog
+  readonly #partition: Partition
   readonly #leaderId: number
   readonly #currentLeaderEpoch: number
 
-  constructor(replicaId: number, others: Pick<OtherBrokers, 'ask'>, remote: RemoteLog) {
+  constructor(replicaId: number, others: Pick<OtherBrokers, 'ask'>, partition: Partition) {
     this.#replicaId = replicaId
     this.#others = others
-    this.#remote = remote
-    this.#leaderId = remote.partition.leaderId
-    this.#currentLeaderEpoch = remote.partition.leaderEpoch
+    this.#partition = partition
+    this.#leaderId = partition.leaderId
+    this.#currentLeaderEpoch = partition.leaderEpoch
   }
 
   /** Returns -1 if the leader has no such offset, or is too old to know the special timestamp. */
   async listOffset(timestamp: number): Promise<number> {
-    const { topic: name, partition: partitionIndex } = this.#remote.id
+    const { topic: name, partition: partitionIndex } = this.#partition
     const topics = [{ name, partitions: [{ partitionIndex, currentLeaderEpoch: this.#currentLeaderEpoch, timestamp }] }]
     const response = await this.#others.ask(this.#leaderId, listOffsetsApi, { replicaId: this.#replicaId, topics })
     const { errorCode = -1, offset = -1 } = response.topics[0]?.partitions[0] ?? {}
@@ -88,7 +98,7 @@ class LeaderQuestions {
 
   /** Returns the offset at which a leader epoch ends in the leader's log, or -1 if the log does not have that epoch. */
   async findEpochEnd(leaderEpoch: number): Promise<number> {
-    const { topic, partition } = this.#remote.id
+    const { topic, partition } = this.#partition
     const topics = [{ topic, partitions: [{ partition, currentLeaderEpoch: this.#currentLeaderEpoch, leaderEpoch }] }]
     const response = await this.#others.ask(this.#leaderId, offsetForLeaderEpochApi, {
       replicaId: this.#replicaId,

@@ -57,6 +57,30 @@ it('a follower adopts the start of a leader whose records are all deleted, altho
     expect(stage.stored).toContain(0)
   }))
 
+it.each([0, 3])('a follower adopts a start inside a segment that lost an unclean election, %i records later', (count) =>
+  TieredStage.play(
+    { replicas: [2, 3], topic: { 'local.retention.bytes': '100000', 'unclean.leader.election.enable': 'true' } },
+    async (stage) => {
+      await stage.write(3)
+      await stage.cluster.stop([3])
+      await stage.write(5)
+      await stage.settle()
+      await stage.cluster.stop([2])
+      await stage.cluster.start([3])
+      await stage.settle()
+      await stage.deleteRecords(3)
+      await stage.restart(3)
+      await stage.cluster.start([2])
+      await stage.cluster.until('the follower ignores the start', async () =>
+        stage.world.log.lines().some(({ message }) => message.includes('no sign of tiered storage')),
+      )
+      await stage.write(count)
+      await stage.deleteRecords(3)
+      expect([stage.stored, await stage.readAll()]).toEqual([[0], range(8, 8 + count)])
+    },
+  ),
+)
+
 it('a leader that is cut off from the controller does not report a missing object as lost', () =>
   TieredStage.play({ replicas: [2] }, async (stage) => {
     await stage.write(8)

@@ -16,7 +16,7 @@ import type { RemoteRecords } from '../replica/remote-records.ts'
 import type { FetchFromReplicas, FetchResult, ListOffset } from '../replica/replicas.ts'
 import { ClusterSaver, type ClusterSources } from './cluster-saver.ts'
 import { ControllerChecks } from './controller-checks.ts'
-import { findFollowerBase } from './follower-base.ts'
+import { findFollowerBase, LeaderQuestions, mayStartInsideCopy } from './follower-base.ts'
 import { restoreLostEpochs } from './lost-epochs.ts'
 import { MetadataTopic } from './metadata-topic.ts'
 import { describeMetadataTopic } from './metadata-topic-settings.ts'
@@ -226,14 +226,25 @@ export class TieredStorage implements RemoteRecords {
     return !metadata.isLoaded(partition) || (oldest !== undefined && oldest.startOffset < offset)
   }
 
-  async hasFinishedCopyBelow(partition: Partition, offset: number): Promise<boolean> {
-    const { metadata } = this.#context
-    const isKnown = () => {
-      const [oldest] = metadata.segmentsOf(partition)?.segments({ state: 'copy-finished' }) ?? []
-      return oldest !== undefined && oldest.startOffset < offset
+  async isDeletedBelow(partition: Partition, offset: number): Promise<boolean> {
+    const { metadata, brokerId } = this.#context
+    const findLowestEnd = () => {
+      let lowest: number | undefined
+      for (const { startOffset, endOffset } of metadata.segmentsOf(partition)?.segments({ state: 'copy-finished' }) ??
+        []) {
+        if (startOffset >= offset) break
+        if (endOffset < offset) return endOffset
+        lowest = Math.min(lowest ?? endOffset, endOffset)
+      }
+      return lowest
     }
-    if (!isKnown()) await metadata.refresh(partition)
-    return isKnown()
+    if ((findLowestEnd() ?? offset) < offset) return false
+    await metadata.refresh(partition)
+    const lastOffset = findLowestEnd()
+    if (lastOffset === undefined) return true
+    return (
+      lastOffset >= offset && mayStartInsideCopy(new LeaderQuestions(brokerId, this.#others, partition), lastOffset)
+    )
   }
 
   describeTopics(): TieringReport['topics'] {
