@@ -1,6 +1,9 @@
 import type { SimulatedBroker } from '@ottla/broker/testing'
 import type { SimulatedNode, World } from '@ottla/platform/simulated'
 
+/** The retry timeout of the client that writes the input. Consecutive broker faults can outlast the default. */
+export const INPUT_TIMEOUT_MS = 300_000
+
 /** A simulated machine with one restartable process of an application that keeps state on its disk. */
 export interface Instance {
   readonly node: SimulatedNode

@@ -2,11 +2,28 @@ import { describe, expect, it } from 'vitest'
 import { checkCommands, type Outcome, type QueryModel, type Request } from '../checkers/sql-catalog.ts'
 import { checkRows } from '../checkers/sql-results.ts'
 import { itRunsSeeds } from './seed-tests.ts'
+import { drawSqlPlan } from './sql/sql-plan.ts'
+import { runSqlScene } from './sql/sql-scene.ts'
 import { sqlWorkload } from './sql.ts'
 import { sqlWindowsWorkload } from './sql-windows.ts'
 
 describe('sql', () => itRunsSeeds(sqlWorkload, 1, 1))
 describe('sql-windows', () => itRunsSeeds(sqlWindowsWorkload, 1, 9))
+
+it('writes its input through broker outages that outlast the default timeout of a client', () =>
+  runSqlScene({
+    name: 'sql',
+    seed: 1,
+    options: undefined,
+    drawPlan: drawSqlPlan,
+    async play({ world, broker, client }) {
+      await broker.stop()
+      const restarting = world.sleep(90_000).then(() => broker.start())
+      expect(await client.produce('payments', [{ value: '{}' }])).toMatchObject([{ offset: 0 }])
+      await restarting
+      return {}
+    },
+  }))
 
 describe('the checkers of the sql workload', () => {
   const view = { kind: 'LARGE', name: 'V' } as const

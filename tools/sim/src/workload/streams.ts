@@ -6,7 +6,7 @@ import { checkResults } from '../checkers/streams-results.ts'
 import { demand } from '../checkers/violation.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { createWorld } from './create-world.ts'
-import { injectAll } from './instance-faults.ts'
+import { INPUT_TIMEOUT_MS, injectAll } from './instance-faults.ts'
 import { streamsInjections } from './streams/streams-faults.ts'
 import { drawInput, writeInput } from './streams/streams-input.ts'
 import { StreamsInspector } from './streams/streams-inspector.ts'
@@ -65,7 +65,11 @@ async function play(broker: SimulatedBroker, parts: InstanceParts): Promise<RunR
   const { world, plan, bootstrapServers } = parts
   if (plan.isSlowNetwork) world.network.setQuality({ latencyMs: [1, 25], bytesPerMs: 2_000 })
   await broker.start()
-  const client = new Client({ bootstrapServers, platform: world.node('keeper').platform })
+  const client = new Client({
+    bootstrapServers,
+    platform: world.node('keeper').platform,
+    retryTimeoutMs: INPUT_TIMEOUT_MS,
+  })
   for (const name of [...inputTopics, ...outputTopics]) {
     await client.retrying(() => client.admin.topics.create([{ name, partitions: plan.partitionCount }]).then(succeeded))
   }

@@ -54,9 +54,19 @@ export class ClusterSteps {
 
   /** Repairs all faults, and waits until all replicas are in sync. */
   async makePeace(): Promise<void> {
-    const { replicationFactor } = this.#stage.plan
+    const { world, plan } = this.#stage
     await this.endFaults()
     noteSituation('broker-lags-after-faults', !this.#stage.isMetadataKnown)
+    await this.#untilInSync()
+    if (plan.release !== '3.9') return
+    // A session can still expire because of a repaired fault. Without eligible leader replicas, the next data loss
+    // could then hit the last in-sync replica, which Kafka elects regardless.
+    await world.sleep(Number(plan.settings['broker.session.timeout.ms']))
+    await this.#untilInSync()
+  }
+
+  async #untilInSync(): Promise<void> {
+    const { replicationFactor } = this.#stage.plan
     // Wait for current metadata first, because a broker that was isolated would report a stale ISR.
     await this.until('all brokers know the newest metadata', async () => this.#stage.isMetadataKnown)
     await this.until('all replicas are in sync', async () => {

@@ -4,6 +4,7 @@ import type { SeededRandom, World } from '@ottla/platform/simulated'
 import { demand } from '../../checkers/violation.ts'
 import type { RunOptions, RunReport } from '../../workload.ts'
 import { createWorld } from '../create-world.ts'
+import { INPUT_TIMEOUT_MS } from '../instance-faults.ts'
 import { SqlNode } from './sql-node.ts'
 import type { SqlPlan } from './sql-plan.ts'
 
@@ -43,7 +44,11 @@ export async function runSqlScene<Plan extends SqlPlan>(parts: SceneParts<Plan>)
     if (plan.isSlowNetwork) world.network.setQuality({ latencyMs: [1, 25], bytesPerMs: 2_000 })
     await broker.start()
     const bootstrapServers = `${broker.node.name}:${broker.port}`
-    const client = new Client({ bootstrapServers, platform: world.node('keeper').platform })
+    const client = new Client({
+      bootstrapServers,
+      platform: world.node('keeper').platform,
+      retryTimeoutMs: INPUT_TIMEOUT_MS,
+    })
     const servers = new Map<string, SqlNode>()
     for (let index = 0; index < plan.serverCount; index++)
       servers.set(`sql-${index}`, new SqlNode(`sql-${index}`, { world, plan, bootstrapServers, servers }))
