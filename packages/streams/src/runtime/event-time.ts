@@ -9,7 +9,15 @@ export const WATERMARK_KEY = 'watermark:'
 /** The prefix of the entries with the smallest timestamp that a step may still emit for input that it has processed. */
 export const HELD_PREFIX = `${CLOCK_PREFIX}held:`
 
+interface TimedStep {
+  readonly step: string
+  readonly operator: TimedOperator
+  /** The steps with state that receive the operator's results within the task. */
+  readonly readers: readonly string[]
+}
+
 class Clock implements StreamClock {
+  readonly steps = new Set<string>()
   time: number
   seen: number
   limit: number
@@ -39,7 +47,7 @@ export class EventTime implements ExpiryLimit {
   streamTime = -1
   /** Infinite if the task has no watermark. */
   watermark: number
-  /** True if the clocks advance to the watermark even without records, because a later task waits for the results. */
+  /** True if the clocks advance to the watermark even without records, because a later step waits for the results. */
   followsWatermark = false
   /** True if the watermark has advanced a clock since the last commit. */
   hasUncommitted = false
@@ -49,8 +57,10 @@ export class EventTime implements ExpiryLimit {
   readonly #metadata: Map<string, number>
   readonly #clocks = new Map<string, Clock>()
   /** The clocks and operators in the order of the topology. */
-  readonly #timed: (Clock | { readonly step: string; readonly operator: TimedOperator })[] = []
+  readonly #timed: (Clock | TimedStep)[] = []
   readonly #stores: Expirable[] = []
+  /** The watermark of the steps that wait for the results of an earlier step. */
+  #innerWatermark = Number.POSITIVE_INFINITY
 
   constructor(metadata: Map<string, number>, isLimited: boolean) {
     this.#metadata = metadata
@@ -60,7 +70,7 @@ export class EventTime implements ExpiryLimit {
 
   /** The stream time that punctuations and stores see. After a crash, a restored store can be ahead of it. */
   get limit(): number {
-    return Math.min(this.watermark, this.streamTime)
+    return Math.min(this.watermark, this.#innerWatermark, this.streamTime)
   }
 
   get hasExpiringStores(): boolean {
@@ -82,13 +92,14 @@ export class EventTime implements ExpiryLimit {
     this.#stores.push(store)
   }
 
-  addOperator(step: string, operator: TimedOperator): void {
-    this.#timed.push({ step, operator })
+  addOperator(timed: TimedStep): void {
+    this.#timed.push(timed)
   }
 
-  clock(name: string, lowerBound: number): StreamClock {
+  clock(step: string, name: string, lowerBound: number): StreamClock {
     const key = CLOCK_PREFIX + name
     const known = this.#clocks.get(key)
+    known?.steps.add(step)
     if (known !== undefined) return known
     // Without a committed value, the operator's stream time starts at `lowerBound`, capped at the task's stream time.
     // The task's stream time is -1 after an offset reset, so old timestamps in the stores cannot close windows whose
@@ -96,6 +107,7 @@ export class EventTime implements ExpiryLimit {
     const time = this.#metadata.get(key) ?? Math.min(lowerBound, this.limit)
     const seen = this.#metadata.get(`${key}/seen`) ?? (this.followsWatermark ? time : -1)
     const clock = new Clock(time, seen, this.watermark)
+    clock.steps.add(step)
     this.#clocks.set(key, clock)
     this.#timed.push(clock)
     return clock
@@ -121,11 +133,18 @@ export class EventTime implements ExpiryLimit {
     this.hasNewRecords = false
     const emitted = inOrder(this.#timed, (timed) => {
       if (!(timed instanceof Clock)) return run(timed.step, () => timed.operator.emitDue())
-      timed.limit = next
+      timed.limit = Math.min(
+        next,
+        this.#oldestHeldFor((step) => timed.steps.has(step)),
+      )
       timed.time = timed.timeAfter(this.followsWatermark && timed.seen >= 0 ? next : timed.seen)
     })
     // The stores expire last, because the operators have read closed windows from them.
     return whenReady(emitted, () => {
+      this.#innerWatermark = Math.max(
+        Math.min(this.watermark, this.#innerWatermark),
+        this.#oldestHeldFor(() => true),
+      )
       this.watermark = next
       for (const store of this.#stores) store.expire()
     })
@@ -146,7 +165,11 @@ export class EventTime implements ExpiryLimit {
       metadata.set(key, time)
       setIf(seen > time, `${key}/seen`, seen)
     }
-    setIf(this.isLimited, WATERMARK_KEY, Math.floor(this.followsWatermark ? this.watermark : this.limit))
+    setIf(
+      this.isLimited,
+      WATERMARK_KEY,
+      Math.floor(this.followsWatermark ? Math.min(this.watermark, this.#innerWatermark) : this.limit),
+    )
     for (const timed of this.#timed) {
       if (timed instanceof Clock) continue
       const oldest = (this.isLimited ? timed.operator.oldestHeld?.() : undefined) ?? Number.POSITIVE_INFINITY
@@ -158,5 +181,16 @@ export class EventTime implements ExpiryLimit {
   stop(): void {
     this.#clocks.clear()
     this.#timed.length = 0
+  }
+
+  /** Returns the smallest timestamp that operators may still emit to some steps of this task. */
+  #oldestHeldFor(isReader: (step: string) => boolean): number {
+    // An operator that waits for its own next record could stop the later steps for ever.
+    const awaited = this.followsWatermark ? this.#timed : []
+    return Math.min(
+      ...awaited.flatMap((timed) =>
+        timed instanceof Clock || !timed.readers.some(isReader) ? [] : (timed.operator.oldestHeld?.() ?? []),
+      ),
+    )
   }
 }

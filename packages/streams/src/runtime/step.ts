@@ -123,11 +123,15 @@ export class Step implements OperatorContext<unknown, unknown> {
   }
 
   streamClock(name: string, lowerBound = -1): StreamClock {
-    return this.task.time.clock(name, lowerBound)
+    return this.task.time.clock(this.name, name, lowerBound)
   }
 
   onWatermark(operator: TimedOperator): void {
-    this.task.time.addOperator(this.name, operator)
+    // Iterating over a set also visits the entries that the loop adds.
+    const later = new Set(this.children)
+    for (const step of later) for (const child of step.children) later.add(child)
+    const readers = [...later].filter(({ stores }) => stores.size > 0).map(({ name }) => name)
+    this.task.time.addOperator({ step: this.name, operator, readers })
   }
 
   shared<T>(owner: object, create: () => T): T {

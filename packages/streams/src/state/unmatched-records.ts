@@ -48,6 +48,7 @@ export class UnmatchedRecords<K> implements StateStore {
     return {
       name,
       changelog: isLogged ? { cleanupPolicy: 'compact', config: {} } : undefined,
+      delaysRecords: true,
       build: (host) => {
         const rows = new StoredRows({
           name,

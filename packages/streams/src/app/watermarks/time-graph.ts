@@ -11,7 +11,7 @@ export interface TimePaths {
   readonly own: Lineage
   /** The lineage of the sinks of each repartition topic on the paths. A topic comes after those that feed it. */
   readonly writers: ReadonlyMap<string, Lineage>
-  /** True if results of these nodes reach other such nodes through a repartition topic. */
+  /** True if results of these nodes reach other such nodes through a repartition topic, or from an outer join. */
   readonly isAwaited: boolean
   /**
    * The nodes that read the source topics of these paths, and of the paths that await their results. An idle partition
@@ -57,6 +57,11 @@ export function findTimePaths(topology: Topology, { subtopologies, sources }: To
   })
   const isOrigin = (node: TopologyNode) =>
     node.kind === 'source' && !sources.of([node], new Map()).some((topic) => sources.isRepartition(topic))
+  const delaying = [...topology.stores.values()].flatMap(({ builder, users }) =>
+    builder.delaysRecords ? [...users] : [],
+  )
+  const followsDelay = (node: TopologyNode) =>
+    node.kind !== 'source' && node.parents.some((name) => delaying.includes(name))
   const timedWritersOf = ({ writers }: Pick<TimePaths, 'writers'>) =>
     [...writers.values()].flat().filter(({ name }) => timed.has(name))
   return new Map(
@@ -67,7 +72,12 @@ export function findTimePaths(topology: Topology, { subtopologies, sources }: To
         .filter(isOrigin)
       return [
         id,
-        { ...path, origins, hasTimedWriters: timedWritersOf(path).length > 0, isAwaited: awaiting.length > 0 },
+        {
+          ...path,
+          origins,
+          hasTimedWriters: timedWritersOf(path).length > 0,
+          isAwaited: awaiting.length > 0 || path.own.some(followsDelay),
+        },
       ]
     }),
   )

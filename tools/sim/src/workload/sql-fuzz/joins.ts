@@ -3,10 +3,8 @@ import { DAY_MS, ROUND_COUNT } from './input.ts'
 import { and, closedUntil, type Drawing, type From } from './relation.ts'
 
 /** Returns the smallest grace period with which no row may be late. */
-export function graceFor({ disorderMs }: Drawing, from: From, key: readonly Expression[]): number {
-  // After a join, the columns of both sides stand for the key.
-  const mayStay = key.length === from.key.length && (from.inputs.length > 1 || key[0]!.sql === from.key[0]!.sql)
-  return disorderMs === DAY_MS ? 2 * DAY_MS : disorderMs + (mayStay ? from.delayMs : 0)
+export function graceFor({ disorderMs }: Drawing): number {
+  return disorderMs === DAY_MS ? 2 * DAY_MS : disorderMs
 }
 
 export function canHold({ disorderMs }: Drawing, holds: number): boolean {
@@ -49,20 +47,16 @@ export function drawJoin(drawing: Drawing, left: From, right: From): From | unde
   let on = leftKey.map((one, index) => code`${one} ${equals} ${rightKey[index]!}`).reduce(and)
   if ((kind === 'INNER' || (kind === 'LEFT' && !isWindowed)) && random.chance(0.3))
     on = and(on, code`NOT ${drawCondition(random, scope)}`)
-  let { time, roundTime, where, delayMs } = left
+  let { time, roundTime, where } = left
   let within = ''
   if (isWindowed) {
     const [beforeMs, afterMs] = [random.pick([0, 1_000, 4_000]), random.pick([500, 4_000])]
-    const graceMs = Math.max(graceFor(drawing, left, leftKey), graceFor(drawing, right, rightKey))
+    const graceMs = graceFor(drawing)
     within = ` WITHIN (${beforeMs} MILLISECONDS, ${afterMs} MILLISECONDS) GRACE PERIOD ${graceMs} MILLISECONDS`
     on = { ...on, lite: `${on.lite} AND ${right.time} BETWEEN ${time} - ${beforeMs} AND ${time} + ${afterMs}` }
     time = `MAX(COALESCE(${time}, 0), COALESCE(${right.time}, 0))`
     roundTime = code`COALESCE(${roundTime}, ${right.roundTime})`
-    delayMs = Math.max(delayMs, right.delayMs)
-    if (kind !== 'INNER') {
-      where = code`${roundTime} < ${closedUntil(++holds)}`
-      delayMs += beforeMs + afterMs + graceMs
-    }
+    if (kind !== 'INNER') where = code`${roundTime} < ${closedUntil(++holds)}`
   }
   const keepsKey = isOptional && leftKey.every(isColumn)
   const key = rightKey.map(({ type, sql, lite }, index) => {
@@ -79,7 +73,6 @@ export function drawJoin(drawing: Drawing, left: From, right: From): From | unde
     roundTime,
     where,
     holds,
-    delayMs,
     key: isForeign ? left.key : key,
     optionalKey: isForeign ? [] : kind === 'LEFT' ? rightKey : kind === 'RIGHT' ? leftKey : [],
     joinedOn: isForeign ? [left.key] : [leftKey, rightKey],

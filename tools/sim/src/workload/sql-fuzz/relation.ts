@@ -10,8 +10,6 @@ export interface Traits {
   readonly isTimed: boolean
   /** The longest chain of steps that emit only when a window closes. Each needs one more round of input. */
   readonly holds: number
-  /** How long after their times an outer join emits rows. A window on the same key must allow for it. */
-  readonly delayMs: number
   /** The size of the window after the columns of a record key. */
   readonly windowBytes: number
   readonly inputs: readonly Relation[]
@@ -58,18 +56,17 @@ export interface Drawing {
 
 export function readSource(source: Source): Relation {
   const { name, kind, columns } = source
-  const traits = { isTimed: kind === 'stream', holds: 0, delayMs: 0, windowBytes: 0, inputs: [] }
+  const traits = { isTimed: kind === 'stream', holds: 0, windowBytes: 0, inputs: [] }
   return { ...traits, ...code``, type: kind === 'stream' ? 'STREAM' : 'TABLE', name, columns, keyWidth: 1, source }
 }
 
 export function selectFrom(relation: Relation, alias: string, isRepeated = false): From {
-  const { name, source, hasTopic, isFinal, holds, delayMs, windowBytes } = relation
+  const { name, source, hasTopic, isFinal, holds, windowBytes } = relation
   const scope = relation.columns.map((column) => typed(column.type, code`${alias}.${column.name}`))
   const sql = isRepeated ? `(SELECT * FROM ${name})` : source || hasTopic ? name : `(${relation.sql})`
   return {
     ...code`${{ sql, lite: name }} ${alias}`,
     holds,
-    delayMs,
     windowBytes,
     scope,
     type: isFinal ? 'STREAM' : relation.type,

@@ -31,14 +31,13 @@ function drawList({ random, keyType }: Drawing, { scope }: From, max: number): E
 function nameColumns(drawing: Drawing, from: From, key: readonly Expression[], values: readonly Expression[]) {
   const all = [...key, ...values.map((one) => ({ ...one, sql: `AS_VALUE(${one.sql})` }))]
   const columns = all.map(({ type }) => ({ name: drawing.nextName('C'), type }))
-  const { type, isTimed, holds, delayMs, windowBytes, inputs } = from
+  const { type, isTimed, holds, windowBytes, inputs } = from
   return {
     items: code`${all.map((one, index) => code`${one} AS ${columns[index]!.name}`)}`,
     result: {
       type,
       isTimed,
       holds,
-      delayMs,
       windowBytes,
       inputs,
       columns,
@@ -49,7 +48,7 @@ function nameColumns(drawing: Drawing, from: From, key: readonly Expression[], v
 }
 
 const withTime = (items: Code, time: string): Code => ({ ...items, lite: `${items.lite}, ${time} AS rt` })
-const TABLE = { type: 'TABLE', isTimed: false, delayMs: 0, windowBytes: 0 } as const
+const TABLE = { type: 'TABLE', isTimed: false, windowBytes: 0 } as const
 
 export const project: DrawSelect = (drawing, from) => {
   const { items, result } = nameColumns(drawing, from, from.key, drawList(drawing, from, 4))
@@ -89,9 +88,9 @@ export const deduplicate: DrawSelect = (drawing, from) => {
     return { ...result, ...select('0'), isTimed: false, ...(random.chance(0.5) && { sql: `${qualify}) = 1` }) }
   // All rows of a slot of time are within WITHIN of each other.
   const slotMs = random.pick([1, 4_000])
-  const withinMs = Math.max(slotMs, graceFor(drawing, { ...from, delayMs: 0 }, values))
+  const withinMs = Math.max(slotMs, graceFor(drawing))
   const sql = `${qualify}, ROWTIME / ${slotMs}) = 1 WITHIN ${withinMs} MILLISECONDS`
-  return { ...result, ...select(`${from.time} / ${slotMs}`), sql, isTimed: slotMs === 1, delayMs: 0 }
+  return { ...result, ...select(`${from.time} / ${slotMs}`), sql, isTimed: slotMs === 1 }
 }
 
 /** Rows that tie have the same values, because the query sorts by all that it selects. */
@@ -187,7 +186,7 @@ function drawWindow(drawing: Drawing, from: From, drawHaving: DrawFilter, isFina
   const having = clause('HAVING', and(isClosed, drawHaving(values)))
   const expires = random.chance(0.5)
   const size = `${kind === 'SESSION' ? '' : 'SIZE '}${sizeMs} MILLISECONDS${kind === 'HOPPING' ? `, ADVANCE BY ${advanceMs} MILLISECONDS` : ''}`
-  const window = `WINDOW ${kind} (${size}${expires ? '' : ', RETENTION 5 DAYS'}, GRACE PERIOD ${graceFor(drawing, from, key)} MILLISECONDS)`
+  const window = `WINDOW ${kind} (${size}${expires ? '' : ', RETENTION 5 DAYS'}, GRACE PERIOD ${graceFor(drawing)} MILLISECONDS)`
   return {
     ...result,
     ...TABLE,
@@ -218,7 +217,6 @@ export function unite(drawing: Drawing, first: From, second: From): Relation | u
     ...code`SELECT ${withTime(a.items, first.time)} ${rowsOf(first)} UNION ALL SELECT ${withTime(b.items, second.time)} ${rowsOf(filtered)}`,
     isTimed: first.isTimed && second.isTimed,
     holds: Math.max(first.holds, second.holds),
-    delayMs: 0,
     inputs: [...first.inputs, ...second.inputs],
   }
 }

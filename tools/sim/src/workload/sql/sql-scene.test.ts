@@ -96,6 +96,27 @@ describe('event time', () => {
     }),
   )
 
+  it.each([
+    [
+      'window',
+      'TABLE r AS SELECT id, COUNT(*) n FROM $ WINDOW TUMBLING (SIZE 1 SECOND, RETENTION 1 DAY) GROUP BY id EMIT FINAL',
+    ],
+    ['join', 'STREAM r AS SELECT j.id id, j.n n FROM $ JOIN a WITHIN 1 SECOND GRACE PERIOD 0 SECONDS ON j.id = a.id'],
+  ])('keeps a %s open for the unmatched rows of an outer join on the same key', (_, query) =>
+    play(async ({ run, write, rows, world, servers }) => {
+      const outer = '(SELECT a.id id, a.n n FROM a LEFT JOIN b WITHIN 1 MINUTE GRACE PERIOD 0 SECONDS ON a.id = b.id) j'
+      await run(`CREATE ${query.replace('$', outer)};`)
+      await write('a', ['x', 1, 0], ['y', 1, 30])
+      await write('b', ['y', 1, 30])
+      servers[0]!.loseDisk()
+      servers[0]!.start()
+      await world.sleep(30_000)
+      await write('a', ['z', 1, 100])
+      await world.sleep(30_000)
+      expect(await rows("SELECT n FROM r WHERE id = 'x';")).toEqual([[1]])
+    }),
+  )
+
   const join = (within: string) =>
     `CREATE STREAM r AS SELECT a.id, b.n n FROM a LEFT JOIN b WITHIN ${within} ON a.id = b.id;`
 
