@@ -33,6 +33,8 @@ function isStale(bundle, list) {
   const made = modifiedAt(bundle)
   if (made === undefined || modifiedAt(list) === undefined) return true
   const inputs = JSON.parse(readFileSync(list, 'utf8'))
+  // The build cache can restore a bundle from another checkout, whose inputs say nothing about the files here.
+  if (!inputs.includes(import.meta.filename)) return true
   return inputs.some((file) => (modifiedAt(file) ?? Number.POSITIVE_INFINITY) > made)
 }
 
