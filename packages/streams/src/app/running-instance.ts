@@ -126,7 +126,8 @@ export class RunningInstance {
     for (const thread of this.pool.threads) {
       for (const local of thread.tasks.open.values()) {
         if (onlyPartition !== undefined && local.assigned.plan.partition !== onlyPartition) continue
-        const { task, assigned, role, input } = local
+        const { task, assigned, input } = local
+        const role = local.role === 'active' && thread.hasLostTasks ? 'restoring' : local.role
         const store = task.stores.get(name)
         if (store === undefined) continue
         const position: LocalStore['position'][number][] = []

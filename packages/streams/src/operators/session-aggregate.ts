@@ -84,8 +84,11 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
             whenReady(replaceOthers(), () =>
               whenReady(add(key, value, base), (aggregate) => {
                 const session = new Windowed(key, startMs, endMs)
+                // A session of one instant is updated in place. Kafka sends no old value for it unless it is cached, so
+                // a later filter misses the delete. The merger may have changed the aggregate that was read before.
+                const old = startMs === endMs && near.length > 0 ? store.fetchSession(key, startMs, endMs) : null
                 store.put(session, aggregate)
-                return update(session, aggregate, null)
+                return update(session, aggregate, old)
               }),
             ),
           )

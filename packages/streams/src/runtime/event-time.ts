@@ -21,6 +21,9 @@ class Clock implements StreamClock {
   time: number
   seen: number
   limit: number
+  /** The watermark of the inputs that reach its steps, and how far `advance` has followed it. */
+  target = -1
+  reached = -1
 
   constructor(time: number, seen: number, limit: number) {
     this.time = time
@@ -88,6 +91,17 @@ export class EventTime implements ExpiryLimit {
     return this.hasNewRecords && this.#timed.some((timed) => !(timed instanceof Clock))
   }
 
+  /** True if `advance` has yet to move a clock to the watermark of its own steps. */
+  get hasClockBehind(): boolean {
+    return this.#timed.some((timed) => timed instanceof Clock && timed.reached < timed.target)
+  }
+
+  /** Sets the watermarks of single steps, by their names. Their clocks may then pass the watermark of the task. */
+  aimSteps(watermarks: ReadonlyMap<string, number>): void {
+    for (const clock of this.#clocks.values())
+      clock.target = Math.min(...[...clock.steps].map((step) => watermarks.get(step) ?? -1))
+  }
+
   addStore(store: Expirable): void {
     this.#stores.push(store)
   }
@@ -128,16 +142,19 @@ export class EventTime implements ExpiryLimit {
     target: number,
     run: (step: string, act: () => MaybePromise<void>) => MaybePromise<void>,
   ): MaybePromise<void> {
-    const next = Math.min(target, ...this.#stores.map((store) => store.segmentEndAfter(this.watermark)))
+    const towards = (from: number, to: number) =>
+      Math.min(to, ...this.#stores.map((store) => store.segmentEndAfter(from)))
+    const next = towards(this.watermark, target)
     this.hasUncommitted = true
     this.hasNewRecords = false
     const emitted = inOrder(this.#timed, (timed) => {
       if (!(timed instanceof Clock)) return run(timed.step, () => timed.operator.emitDue())
+      timed.reached = Math.max(timed.reached, next, towards(Math.max(timed.reached, this.watermark), timed.target))
       timed.limit = Math.min(
-        next,
+        timed.reached,
         this.#oldestHeldFor((step) => timed.steps.has(step)),
       )
-      timed.time = timed.timeAfter(this.followsWatermark && timed.seen >= 0 ? next : timed.seen)
+      timed.time = timed.timeAfter(this.followsWatermark && timed.seen >= 0 ? timed.reached : timed.seen)
     })
     // The stores expire last, because the operators have read closed windows from them.
     return whenReady(emitted, () => {

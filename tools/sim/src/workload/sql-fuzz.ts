@@ -1,6 +1,7 @@
-import { succeeded } from '@ottla/client'
+import { KafkaError, succeeded } from '@ottla/client'
 import { SeededRandom } from '@ottla/platform/simulated'
 import { SqlError } from '@ottla/sql'
+import { QueryError } from '@ottla/streams'
 import { demand, Violation } from '../checkers/violation.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { injectAll, instanceInjections } from './instance-faults.ts'
@@ -97,7 +98,16 @@ async function play(scene: SqlScene<FuzzCase>): Promise<RunReport['counts']> {
   await untilProcessed(scene)
   const problems = [await compareTopic(client, query, expected)]
   if (query.type === 'TABLE' && !query.expires)
-    for (const server of servers) problems.push(await comparePulls(server, query, expected))
+    await settle(world, servers, async (server) => {
+      try {
+        problems.push(await comparePulls(server, query, expected))
+        return undefined
+      } catch (error) {
+        // A server that has yet to rejoin its group may reject a pull query, but it must never return wrong rows.
+        if ((error as Error).cause instanceof QueryError) return (error as Error).message
+        throw error
+      }
+    })
   for (const problem of problems) demand(problem === undefined, () => problem!)
   return { acknowledged: written.length, results: expected.length, replacements: replacedAt === undefined ? 0 : 1 }
 }
@@ -112,14 +122,15 @@ async function untilProcessed({ world, client, plan }: SqlScene<FuzzCase>): Prom
       for (const { partition } of partitions) {
         const offsets = committed.filter((one) => one.topic === topic && one.partition === partition)
         const from = offsets.length === 0 ? 'earliest' : Math.min(...offsets.map(({ offset }) => offset))
-        for await (const { offset } of client.read({
-          topic,
-          partition,
-          from,
-          until: 'end',
-          isolation: 'read-committed',
-        }))
-          return `the record at offset ${offset} of ${topic}-${partition} is not processed`
+        const records = client.read({ topic, partition, from, until: 'end', isolation: 'read-committed' })
+        try {
+          for await (const { offset } of records)
+            return `the record at offset ${offset} of ${topic}-${partition} is not processed`
+        } catch (error) {
+          // A query may have committed and purged more records since its offsets were fetched.
+          if (error instanceof KafkaError && error.errorName === 'OFFSET_OUT_OF_RANGE') return error.message
+          throw error
+        }
       }
     }
     return undefined

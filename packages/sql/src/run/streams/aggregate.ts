@@ -25,12 +25,13 @@ export function buildAggregate(
   step: StepOf<'aggregate'>,
   input: RowStream | RowTable,
   environment: RunEnvironment,
+  isCached: boolean,
 ): RowTable {
   const isFatal = readFlag(environment.settings, 'ksql.fail.on.sum.overflow') === true
   const aggregator = compileAggregates(step, environment, isFatal ? undefined : environment.onError)
   const key = createKeySerde(step.key) as Serde<Row>
   const serdes = { key, value: rowSerde }
-  const store = { key, value: stateSerde, store: aggregateStoreOf(step) }
+  const store = { key, value: stateSerde, store: aggregateStoreOf(step), isCached }
   const groupOf = compileGroupKey(step, environment)
   const add = (_key: Row, row: Row, state: Row) => aggregator.add(state, row)
   let states: KTable<RecordKey, Row>

@@ -23,7 +23,12 @@ type Update = readonly [identity: Row | null, removed: Row | null, added: Row | 
  * Keeps the first rows of each partition. The candidates are in a store that is sorted by partition and ORDER BY, so an
  * update reads only the leading ones. A table keeps all of its rows there, because a deleted row lets the next one move up.
  */
-export function buildRank(step: StepOf<'rank'>, input: RowStream | RowTable, environment: RunEnvironment): RowTable {
+export function buildRank(
+  step: StepOf<'rank'>,
+  input: RowStream | RowTable,
+  environment: RunEnvironment,
+  isCached: boolean,
+): RowTable {
   const { name } = step
   const project = compileProjection(step.partitionBy, environment)
   // The extra array keeps the key from being empty, and makes its bytes a prefix of no other key.
@@ -42,7 +47,7 @@ export function buildRank(step: StepOf<'rank'>, input: RowStream | RowTable, env
   const ranked = updates
     .repartition({ ...serdes, name })
     .process(() => ranking(step, environment), { name: `${name}-rank`, stores: [candidates] })
-  return ranked.toTable({ ...serdes, name: `${name}-result`, store: `${name}-result` }) as RowTable
+  return ranked.toTable({ ...serdes, name: `${name}-result`, store: `${name}-result`, isCached }) as RowTable
 }
 
 /** Turns the updates of a table into changes of partitions. A row that moves to another partition changes two. */

@@ -39,7 +39,7 @@ export class StepBuilder {
 
   constructor(lastStep: Step, environment: RunEnvironment) {
     this.#steps = listSteps(lastStep)
-    this.#uncached = new Set(this.#steps.flatMap(listJoinedTables))
+    this.#uncached = new Set(this.#steps.flatMap(listUncachedInputs))
     this.#environment = environment
   }
 
@@ -96,7 +96,7 @@ export class StepBuilder {
           : input.mapValues((row) => row, storeOf(step, isCached))
       }
       case 'aggregate':
-        return buildAggregate(step, this.build(step.input), environment)
+        return buildAggregate(step, this.build(step.input), environment, isCached)
       case 'join':
         return buildJoin(step, this.build(step.left), this.build(step.right), environment, isCached)
       case 'union':
@@ -104,7 +104,7 @@ export class StepBuilder {
       case 'deduplicate':
         return buildDeduplicate(step, this.stream(step.input), environment)
       case 'rank':
-        return buildRank(step, this.build(step.input), environment)
+        return buildRank(step, this.build(step.input), environment, isCached)
     }
   }
 
@@ -151,14 +151,13 @@ export class StepBuilder {
   }
 }
 
-/**
- * Returns the tables that a step joins by key. They must have no cache: the join computes the row to retract from the
- * other table, and would read values there that it has not joined yet.
- */
-function listJoinedTables(step: Step): Step[] {
-  return step.kind === 'join' && step.foreignKey === undefined && isTableStep(step)
-    ? [step.left, step.right].map(skipRowSteps)
-    : []
+/** Returns the steps before a join whose stores must have no cache. */
+function listUncachedInputs(step: Step): Step[] {
+  if (step.kind !== 'join' || step.foreignKey !== undefined) return []
+  // The join computes the row to retract from the other table, and would read values there that it has not joined yet.
+  if (isTableStep(step)) return [step.left, step.right].map(skipRowSteps)
+  // A lookup sees the cache of the store that it reads, but not the updates that wait in the cache of an earlier store.
+  return isTableStep(step.right) ? listSteps(skipRowSteps(step.right)).slice(1) : []
 }
 
 function endsWithFilter(step: Step): boolean {

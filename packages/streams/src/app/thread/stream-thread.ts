@@ -67,6 +67,11 @@ export class StreamThread {
     return this.tasks.areAllRunning ? 'RUNNING' : 'PARTITIONS_ASSIGNED'
   }
 
+  /** True if other members may own the active tasks, which the thread cannot close while it waits for a broker. */
+  get hasLostTasks(): boolean {
+    return this.#parts.group.change?.kind === 'lost'
+  }
+
   /** Runs until `stop` or a failure, then closes the tasks. The thread stays in the group until `leave`. */
   async run(): Promise<void> {
     try {

@@ -3,7 +3,7 @@ import { type Logger, rateLimited } from '@ottla/platform'
 import type { LocalTask, ThreadParts } from '../tasks/local-task.ts'
 import { sampleProgress } from './progress-sample.ts'
 import { findTimePaths } from './time-graph.ts'
-import { type Watermark, WatermarkTracker } from './watermark-tracker.ts'
+import { type TaskWatermark, WatermarkTracker } from './watermark-tracker.ts'
 
 /** The time between samples while a watermark holds a task back, and between the advances of such a task. */
 const INTERVAL_MS = 500
@@ -50,10 +50,11 @@ export class ThreadWatermarks {
     this.#sampleIfDue(tasks)
     for (const local of tasks) {
       const { task } = local
-      const { time, heldBy } = this.#watermarkOf(local)
+      const { time, heldBy, steps } = this.#watermarkOf(local)
       local.heldBy = heldBy
-      while (time > task.time.watermark && (isDue || !task.time.isHeldBack)) {
-        await task.advanceWatermark(time)
+      if (isDue) task.time.aimSteps(new Map(steps))
+      while ((time > task.time.watermark || task.time.hasClockBehind) && (isDue || !task.time.isHeldBack)) {
+        await task.advanceWatermark(Math.max(time, task.time.watermark))
         if (isDue && clock.monotonicMs() - startMs >= SLICE_MS) return true
       }
       if (isDue && task.time.mayHaveDueResults) await task.emitDue()
@@ -66,7 +67,7 @@ export class ThreadWatermarks {
     this.#closing.abort()
   }
 
-  #watermarkOf({ assigned, input }: LocalTask): Watermark {
+  #watermarkOf({ assigned, input }: LocalTask): TaskWatermark {
     const { client, settings } = this.#parts.instance
     const tracked = this.#trackers.get(assigned.plan.subtopology.id)?.watermarkAt(
       input!.partitions.map(({ topic, partition, processedOffset }) => ({
@@ -76,7 +77,8 @@ export class ThreadWatermarks {
       })),
     )
     const latest = settings.task.maxTimestampAheadMs === undefined ? Number.MAX_SAFE_INTEGER : client.clock.now()
-    return tracked !== undefined && tracked.time <= latest ? tracked : { time: latest }
+    if (tracked === undefined || tracked.time > latest) return { time: latest }
+    return { ...tracked, steps: tracked.steps?.map(([step, time]) => [step, Math.min(time, latest)]) ?? [] }
   }
 
   #sampleIfDue(tasks: readonly LocalTask[]): void {

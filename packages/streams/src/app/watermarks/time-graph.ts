@@ -9,6 +9,8 @@ export type Lineage = readonly TopologyNode[]
 export interface TimePaths {
   /** The lineage of the nodes that keep state by time. */
   readonly own: Lineage
+  /** For each of these nodes, by its name, the lineage of all nodes with which it shares such a store. */
+  readonly steps: ReadonlyMap<string, Lineage>
   /** The lineage of the sinks of each repartition topic on the paths. A topic comes after those that feed it. */
   readonly writers: ReadonlyMap<string, Lineage>
   /** True if results of these nodes reach other such nodes through a repartition topic, or from an outer join. */
@@ -25,11 +27,10 @@ export interface TimePaths {
 /** Returns the paths of the subtopologies that keep state by time, by their ids. */
 export function findTimePaths(topology: Topology, { subtopologies, sources }: TopicPlanner): Map<number, TimePaths> {
   const nodes = [...topology.nodes.values()]
-  const timed = new Set(
-    [...topology.stores.values()]
-      .filter(({ builder }) => builder.queryable !== undefined && builder.queryable.kind !== 'keyValue')
-      .flatMap(({ users }) => [...users]),
-  )
+  const storeUsers = [...topology.stores.values()]
+    .filter(({ builder }) => builder.queryable !== undefined && builder.queryable.kind !== 'keyValue')
+    .map(({ users }) => [...users])
+  const timed = new Set(storeUsers.flat())
   const lineageOf = (last: readonly TopologyNode[]): Lineage => {
     // Iterating over a set also visits the entries that the loop adds.
     const found = new Set(last)
@@ -38,7 +39,14 @@ export function findTimePaths(topology: Topology, { subtopologies, sources }: To
     return [...found]
   }
   const paths = subtopologies.flatMap(({ id, nodes: members }) => {
-    const own = lineageOf(members.filter(({ name }) => timed.has(name)))
+    const keepers = members.filter(({ name }) => timed.has(name))
+    const own = lineageOf(keepers)
+    const steps = new Map(
+      keepers.map(({ name }) => {
+        const sharing = storeUsers.filter((users) => users.includes(name)).flat()
+        return [name, lineageOf(keepers.filter((node) => sharing.includes(node.name)))]
+      }),
+    )
     const writers = new Map<string, Lineage>()
     const visited = new Set<string>()
     const visit = (lineage: Lineage) => {
@@ -53,7 +61,7 @@ export function findTimePaths(topology: Topology, { subtopologies, sources }: To
       }
     }
     visit(own)
-    return own.length === 0 ? [] : [{ id, own, writers }]
+    return own.length === 0 ? [] : [{ id, own, steps, writers }]
   })
   const isOrigin = (node: TopologyNode) =>
     node.kind === 'source' && !sources.of([node], new Map()).some((topic) => sources.isRepartition(topic))

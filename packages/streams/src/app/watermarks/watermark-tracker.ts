@@ -11,6 +11,11 @@ export interface Watermark {
   readonly heldBy?: TopicPartition | undefined
 }
 
+export interface TaskWatermark extends Watermark {
+  /** The times of single steps, which can be ahead because only some inputs of the task reach them. */
+  readonly steps?: readonly (readonly [step: string, time: number])[]
+}
+
 /** A watermark of a repartition topic, which holds for the records from the given offset of each partition. */
 interface Mark extends Watermark {
   readonly offsets: readonly number[]
@@ -32,6 +37,7 @@ export class WatermarkTracker {
   /** The marks of each repartition topic, oldest first. */
   readonly #marks = new Map<string, Mark[]>()
   #ownTopics: ReadonlySet<string> | undefined
+  #stepTopics: (readonly [step: string, topics: ReadonlySet<string>])[] = []
   #isOrdered = false
   #sampledMs = 0
 
@@ -41,7 +47,7 @@ export class WatermarkTracker {
   }
 
   update(sample: ProgressSample): void {
-    const { own, writers, origins } = this.paths
+    const { own, steps, writers, origins, isAwaited } = this.paths
     const inputs = sample.inputsOf([own, ...writers.values()].flat())
     this.#updateSources(sample.inputsOf(origins), sample.atMs)
     for (const [topic, lineage] of writers) {
@@ -49,18 +55,24 @@ export class WatermarkTracker {
       const partitions = inputs.filter((input) => input.topic === topic)
       this.#addMark(topic, { ...slowestOf(feeders), offsets: partitions.map(({ endOffset }) => endOffset) }, partitions)
     }
-    this.#ownTopics = new Set(sample.inputsOf(own).map(({ topic }) => topic))
+    const topicsOf = (lineage: Lineage) => new Set(sample.inputsOf(lineage).map(({ topic }) => topic))
+    this.#ownTopics = topicsOf(own)
+    // The results that a step holds can return to its task through a repartition topic. It must not wait for that topic.
+    if (isAwaited) this.#stepTopics = [...steps].map(([name, lineage]) => [name, topicsOf(lineage)])
     this.#isOrdered =
       !this.paths.hasTimedWriters && [...writers.values()].every((lineage) => sample.inputsOf(lineage).length === 1)
   }
 
   /** Returns the watermark of a task that has processed its inputs up to these offsets. */
-  watermarkAt(inputs: readonly (TopicPartition & { readonly offset: number })[]): Watermark {
+  watermarkAt(inputs: readonly (TopicPartition & { readonly offset: number })[]): TaskWatermark {
     const own = inputs.filter(({ topic }) => this.#ownTopics?.has(topic))
     if (own.length === 0) return UNKNOWN
     // Records that come from one partition on one path keep their order.
     if (own.length === 1 && this.#isOrdered && !this.paths.isAwaited) return { time: Number.POSITIVE_INFINITY }
-    return slowestOf(own.map((input) => this.#inputAt(input, input.offset)))
+    const watermarks = own.map((input) => this.#inputAt(input, input.offset))
+    const timeOf = (topics: ReadonlySet<string>) =>
+      slowestOf(watermarks.filter((_, index) => topics.has(own[index]!.topic))).time
+    return { ...slowestOf(watermarks), steps: this.#stepTopics.map(([name, topics]) => [name, timeOf(topics)]) }
   }
 
   #updateSources(sources: readonly PartitionSample[], atMs: number): void {
