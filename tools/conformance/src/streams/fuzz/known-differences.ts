@@ -29,6 +29,13 @@ function isTable(step: Step, program: readonly Step[]): boolean {
   return step.on !== undefined && step.op !== 'toStream' && isTable(program.find(({ as }) => as === step.on)!, program)
 }
 
+/** Returns whether a later table step uses the old values in the updates of a step. */
+function hasOldValueReader(step: Step, program: readonly Step[]): boolean {
+  return program
+    .filter(({ on, op }) => on === step.as && op !== 'toStream' && op !== 'emitStrategy')
+    .some((child) => /^(suppress|filter|filterNot|groupBy)$/.test(child.op) || hasOldValueReader(child, program))
+}
+
 export const knownDifferences: readonly KnownDifference[] = [
   {
     reason: 'Kafka loses final results that an in-memory store has expired',
@@ -95,5 +102,13 @@ export const knownDifferences: readonly KnownDifference[] = [
   {
     reason: 'Kafka leaves a stale result after a foreign-key join has dropped a deletion',
     avoid: changeSteps((step) => (step.foreignKey === undefined ? undefined : { ...step, op: 'leftJoin' })),
+  },
+  {
+    reason: 'Kafka reports no old value when it updates an uncached session of one instant',
+    avoid: changeSteps((step, _parent, { program }) =>
+      step.type === 'session' && hasOldValueReader(step, program)
+        ? { ...step, type: 'tumbling', sizeMs: step.gapMs }
+        : undefined,
+    ),
   },
 ]

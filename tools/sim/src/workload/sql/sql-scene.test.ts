@@ -21,8 +21,8 @@ const SOURCES = [
 )
 
 /** Runs a test against a service with exactly-once processing, in simulated time. */
-async function play(test: (service: Service) => Promise<void>, serverCount = 1): Promise<void> {
-  const settings = { 'processing.guarantee': 'exactly_once_v2', 'auto.offset.reset': 'earliest' }
+async function play(test: (service: Service) => Promise<void>, serverCount = 1, overrides = {}): Promise<void> {
+  const settings = { 'processing.guarantee': 'exactly_once_v2', 'auto.offset.reset': 'earliest', ...overrides }
   await runSqlScene({
     name: 'sql-scene',
     seed: 1,
@@ -117,6 +117,16 @@ describe('event time', () => {
     }),
   )
 
+  it('emits the rows of an outer join that return to its task through a repartition topic', () =>
+    play(async ({ run, write, rows, world }) => {
+      await run(`CREATE STREAM r AS SELECT a.id id, a.n n
+        FROM (SELECT a.id id, a.n n FROM a LEFT JOIN b WITHIN 1 SECOND GRACE PERIOD 0 SECONDS ON a.id = b.id) j
+        JOIN a WITHIN 1 SECOND GRACE PERIOD 0 SECONDS ON CAST(j.n AS STRING) = a.id;`)
+      await write('a', ['x', 1, 0], ['1', 7, 0], ['x', 2, 200], ['2', 8, 200], ['z', 0, 400])
+      await world.sleep(30_000)
+      expect(await rows('SELECT n FROM r;')).toEqual([[7], [8]])
+    }))
+
   const join = (within: string) =>
     `CREATE STREAM r AS SELECT a.id, b.n n FROM a LEFT JOIN b WITHIN ${within} ON a.id = b.id;`
 
@@ -144,6 +154,54 @@ it('counts a row once if both of its joined tables change in one commit', () =>
     await run('CREATE TABLE r AS SELECT t.n, COUNT(*) total FROM t JOIN u ON t.id = u.id GROUP BY t.n;')
     expect(await rows('SELECT total FROM r;')).toEqual([[1]])
   }))
+
+it.each([
+  'SELECT * FROM t',
+  'SELECT * FROM (SELECT * FROM t WHERE n > 0)',
+  'SELECT t.id id, v.n n FROM t JOIN (SELECT * FROM u) v ON t.id = v.id',
+  'SELECT id, SUM(n) n FROM b GROUP BY id',
+  'SELECT id, n FROM b QUALIFY ROW_NUMBER() OVER (PARTITION BY id ORDER BY n DESC) = 1',
+  'SELECT id, SUM(n) n FROM t GROUP BY id',
+])('joins a stream with a row of (%s) that has changed in the same commit', (select) =>
+  play(async ({ run, write, rows, world }) => {
+    for (const topic of ['t', 'u', 'b']) await write(topic, ['x', 7, 0])
+    await write('a', ['x', 1, 1])
+    // The window turns on time alignment, without which the stream can overtake rows in a repartition topic.
+    await run(`CREATE TABLE r AS SELECT a.id, MAX(j.n) n FROM a LEFT JOIN (${select}) j ON a.id = j.id
+      WINDOW TUMBLING (SIZE 1 HOUR) GROUP BY a.id;`)
+    await world.sleep(10_000)
+    expect(await rows('SELECT n FROM r;')).toEqual([[7]])
+  }),
+)
+
+it('deletes a session of one instant when it stops passing HAVING', () =>
+  play(async ({ run, write, client }) => {
+    await run(`SET 'statestore.cache.max.bytes'='0';
+      CREATE TABLE r AS SELECT id, COLLECT_LIST(n) n FROM a WINDOW SESSION (1 SECOND) GROUP BY id HAVING COUNT(*) = 1;`)
+    await write('a', ['x', 1, 0], ['x', 2, 0], ['x', 3, 0])
+    const values = []
+    for await (const { value } of client.read({ topic: 'R', partition: 0, from: 'earliest', until: 'end' }))
+      values.push(value && Buffer.from(value).toString())
+    expect(values).toEqual(['{"N":[1]}', null])
+  }))
+
+it('does not read the state of tasks that a server has lost during a commit', () =>
+  play(
+    async ({ run, rows, client, world, broker, servers }) => {
+      await run('CREATE TABLE r AS SELECT id, SUM(n) n FROM a GROUP BY id;')
+      await client.produce('a', [{ key: 'x', value: '{"n":5}' }])
+      await world.sleep(100)
+      world.network.cut(servers[0]!.node.name, broker.node.name)
+      expect(await rows('SELECT n FROM r;')).toEqual([[5]])
+      await world.sleep(7_000)
+      await expect(rows('SELECT n FROM r;')).rejects.toThrow('cannot be read now')
+      world.network.mend(servers[0]!.node.name, broker.node.name)
+      await world.sleep(60_000)
+      expect(await rows('SELECT n FROM r;')).toEqual([[5]])
+    },
+    1,
+    { 'commit.interval.ms': 3_000, 'session.timeout.ms': 6_000, 'heartbeat.interval.ms': 1_000 },
+  ))
 
 it('lets a failed join skip a rejected row after its error setting has changed', () =>
   play(async ({ run, write, rows, client }) => {
