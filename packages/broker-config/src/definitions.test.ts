@@ -13,10 +13,10 @@ const definitions = { brokerDefinition, topicDefinition, groupDefinition, client
 const all = Object.values(definitions).flatMap(({ settings }) => [...settings])
 
 describe('the settings tables', () => {
-  it('contain the settings of Kafka 4.3.1, those only in 3.9.1, some of 4.4, and those added by Ottla', () => {
-    expect(brokerDefinition.settings.size).toBe(425 + 19 + 25 + 6)
-    expect(topicDefinition.settings.size).toBe(44 + 3)
-    expect(groupDefinition.settings.size).toBe(17 + 5 + 1)
+  it('contain the settings of Kafka 4.4.0, those only in 3.9.1, and those added by Ottla', () => {
+    expect(brokerDefinition.settings.size).toBe(487)
+    expect(topicDefinition.settings.size).toBe(47)
+    expect(groupDefinition.settings.size).toBe(30)
   })
 
   it('list each broker setting under exactly one subject', () => {

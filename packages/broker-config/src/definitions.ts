@@ -4,7 +4,7 @@ import { authorizationSettings } from './settings/authorization.ts'
 import { balancerSettings } from './settings/balancer.ts'
 import { clientMetricsSettings } from './settings/client-metrics.ts'
 import { groupSettings } from './settings/group.ts'
-import { groupKindsSettings, warmupSettings } from './settings/group-kinds.ts'
+import { groupKindsSettings } from './settings/group-kinds.ts'
 import { groupsSettings } from './settings/groups.ts'
 import { logSettings } from './settings/log.ts'
 import { logCleanerSettings } from './settings/log-cleaner.ts'
@@ -34,7 +34,7 @@ export const brokerSubjects = {
   'topic-policy': topicPolicySettings,
   quorum: quorumSettings,
   groups: groupsSettings,
-  'group-kinds': { ...groupKindsSettings, ...warmupSettings },
+  'group-kinds': groupKindsSettings,
   transactions: transactionsSettings,
   security: securitySettings,
   sasl: saslSettings,
@@ -58,7 +58,6 @@ const brokerTable = {
   ...quorumSettings,
   ...groupsSettings,
   ...groupKindsSettings,
-  ...warmupSettings,
   ...transactionsSettings,
   ...securitySettings,
   ...saslSettings,

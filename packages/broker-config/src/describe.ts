@@ -11,7 +11,6 @@ import {
 import { UNLIMITED } from './limits.ts'
 import { auditSettings } from './settings/audit.ts'
 import { balancerSettings } from './settings/balancer.ts'
-import { warmupSettings } from './settings/group-kinds.ts'
 import { topicPolicySettings } from './settings/topic-policy.ts'
 
 /** The source of a config value, numbered as in DescribeConfigs. */
@@ -173,7 +172,7 @@ const UNLISTED: readonly string[] = [
   ...Object.keys(auditSettings),
   ...Object.keys(balancerSettings),
   ...Object.keys(topicPolicySettings),
-  ...Object.keys(warmupSettings),
+  'group.streams.topology.description.enable',
   'super.users',
   'allow.everyone.if.no.acl.found',
   'leader.replication.throttled.rate',

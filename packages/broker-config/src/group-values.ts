@@ -67,7 +67,13 @@ const limits = {
     'groupStreamsMaxAssignmentIntervalMs',
   ],
   'streams.num.standby.replicas': ['groupStreamsNumStandbyReplicas', undefined, 'groupStreamsMaxStandbyReplicas'],
-} as const satisfies Record<string, readonly [standard: Field, lowest: Field | undefined, highest: Field]>
+  'streams.num.warmup.replicas': ['groupStreamsNumWarmupReplicas', undefined, 'groupStreamsMaxWarmupReplicas'],
+  'streams.task.offset.interval.ms': [
+    'groupStreamsTaskOffsetIntervalMs',
+    'groupStreamsMinTaskOffsetIntervalMs',
+    undefined,
+  ],
+} as const satisfies Record<string, readonly [standard: Field, lowest: Field | undefined, highest: Field | undefined]>
 
 export type LimitedName = keyof typeof limits
 export const limitedNames = Object.keys(limits) as readonly LimitedName[]
@@ -94,7 +100,10 @@ export function valueInForce(broker: BrokerConfig, own: SettingTexts | undefined
   const [standard, lowest, highest] = limits[name]
   const value = ownValue<number>(own, name)
   if (value === undefined) return broker[standard]
-  return Math.max(lowest === undefined ? 0 : broker[lowest], Math.min(broker[highest], value))
+  return Math.max(
+    lowest === undefined ? 0 : broker[lowest],
+    highest === undefined ? value : Math.min(broker[highest], value),
+  )
 }
 
 /** Lists the overrides of a group that are clamped to the broker's limits. */

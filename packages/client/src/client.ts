@@ -154,6 +154,7 @@ export class Client implements Router {
       pool,
       bootstrap: parseBootstrapServers((options.bootstrapServers ?? options['bootstrap.servers'])!),
       isRebootstrapping: config.metadataRecoveryStrategy === 'rebootstrap',
+      checksCluster: config.metadataClusterCheckEnable,
       rebootstrapAfterMs: config.metadataRecoveryRebootstrapTriggerMs,
       requestTimeoutMs: config.requestTimeoutMs,
       retryBackoffMs: config.retryBackoffMs,

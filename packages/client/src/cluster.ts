@@ -23,6 +23,8 @@ export interface ClusterOptions {
   readonly bootstrap: readonly { readonly host: string; readonly port: number }[]
   /** Whether to return to the bootstrap servers when no known broker can be reached. */
   readonly isRebootstrapping: boolean
+  /** Whether each new connection checks that it has reached the intended broker. Needs `isRebootstrapping`. */
+  readonly checksCluster?: boolean
   /** Also returns to the bootstrap servers if the known brokers have supplied no metadata for this long. */
   readonly rebootstrapAfterMs?: number
   readonly requestTimeoutMs?: number
@@ -261,7 +263,26 @@ export class Cluster {
     const broker = this.metadata.brokers.get(nodeId)
     if (broker === undefined)
       throw new ConnectionError('unreachable', `broker ${nodeId} is not in the cluster at the moment`)
-    return this.#pool.get(broker.host, broker.port, purpose)
+    return this.#connect(broker, purpose)
+  }
+
+  /** If another node has taken a broker's address, none of the known addresses can be trusted any more. */
+  async #connect(
+    { host, port, id }: { host: string; port: number; id?: number },
+    purpose: ConnectionPurpose,
+  ): Promise<Connection> {
+    const { clusterId } = this.metadata
+    const isChecked =
+      this.#options.checksCluster && this.#options.isRebootstrapping && id !== undefined && clusterId !== null
+    try {
+      return await this.#pool.get(host, port, purpose, isChecked ? { clusterId, nodeId: id } : undefined)
+    } catch (error) {
+      if (isMisrouted(error) && this.metadata.brokers.size > 0) {
+        this.logger?.warn({ error }, 'reached the wrong broker; returning to the bootstrap servers')
+        this.metadataHolder.replace(this.metadata.withoutBrokers())
+      }
+      throw error
+    }
   }
 
   /**
@@ -281,13 +302,15 @@ export class Cluster {
     const addresses = [...known, ...(isRebootstrapping || known.length === 0 ? bootstrap : [])]
     const failures: ConnectionError[] = []
     const tried = new Set<string>()
-    for (const { host, port } of addresses.sort((one, other) => rankOf(one) - rankOf(other))) {
+    for (const address of addresses.sort((one, other) => rankOf(one) - rankOf(other))) {
+      const { host, port } = address
       if (tried.has(`${host}:${port}`)) continue
       tried.add(`${host}:${port}`)
       try {
-        return await this.#pool.get(host, port, purpose)
+        return await this.#connect(address, purpose)
       } catch (error) {
         if (!(error instanceof ConnectionError)) throw error
+        if (isMisrouted(error) && known.length > 0) return this.#anyConnection(purpose)
         failures.push(error)
         this.#throwIfClosed()
       }
@@ -344,4 +367,12 @@ export class Cluster {
   #throwIfClosed(): void {
     if (this.#isClosed) throw new ConnectionError('closed', 'the client was closed')
   }
+}
+
+function isMisrouted(error: unknown): boolean {
+  return (
+    error instanceof ConnectionError &&
+    error.cause instanceof KafkaError &&
+    error.cause.errorName === 'REBOOTSTRAP_REQUIRED'
+  )
 }

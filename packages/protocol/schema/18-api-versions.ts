@@ -4,13 +4,15 @@ export const apiVersions = api({
   key: 18,
   name: 'ApiVersions',
   about: 'Returns the APIs and versions that the server supports, and the features of the cluster.',
-  versions: '0-4',
+  versions: '0-5',
   flexible: '3+',
   listeners: ['broker', 'controller'],
   request: {
     fields: [
       field('clientSoftwareName', 'string', '3+', { ignorable: true }),
       field('clientSoftwareVersion', 'string', '3+', { ignorable: true }),
+      field('clusterId', 'string', '5+', { nullable: '5+', default: null, ignorable: true }),
+      field('nodeId', 'int32', '5+', { default: -1, ignorable: true }),
     ],
   },
   response: {

@@ -4,7 +4,7 @@ export const txnOffsetCommit = api({
   key: 28,
   name: 'TxnOffsetCommit',
   about: 'Commits offsets of a group as part of a transaction.',
-  versions: '0-5',
+  versions: '0-6',
   flexible: '3+',
   listeners: ['broker'],
   request: {
@@ -17,7 +17,8 @@ export const txnOffsetCommit = api({
       field('memberId', 'string', '3+'),
       field('groupInstanceId', 'string', '3+', { nullable: '3+', default: null }),
       field('topics', '[]TxnOffsetCommitRequestTopic', '0+', [
-        field('name', 'string', '0+', { entity: 'topicName' }),
+        field('name', 'string', '0-5', { entity: 'topicName', ignorable: true }),
+        field('topicId', 'uuid', '6+', { ignorable: true }),
         field('partitions', '[]TxnOffsetCommitRequestPartition', '0+', [
           field('partitionIndex', 'int32', '0+'),
           field('committedOffset', 'int64', '0+'),
@@ -31,7 +32,8 @@ export const txnOffsetCommit = api({
     fields: [
       field('throttleTimeMs', 'int32', '0+'),
       field('topics', '[]TxnOffsetCommitResponseTopic', '0+', [
-        field('name', 'string', '0+', { entity: 'topicName' }),
+        field('name', 'string', '0-5', { entity: 'topicName', ignorable: true }),
+        field('topicId', 'uuid', '6+', { ignorable: true }),
         field('partitions', '[]TxnOffsetCommitResponsePartition', '0+', [
           field('partitionIndex', 'int32', '0+'),
           field('errorCode', 'int16', '0+'),

@@ -4,7 +4,7 @@ export const deleteGroups = api({
   key: 42,
   name: 'DeleteGroups',
   about: 'Deletes groups that have no members.',
-  versions: '0-2',
+  versions: '0-3',
   flexible: '2+',
   listeners: ['broker'],
   request: {
@@ -16,6 +16,7 @@ export const deleteGroups = api({
       field('results', '[]DeletableGroupResult', '0+', [
         field('groupId', 'string', '0+', { mapKey: true, entity: 'groupId' }),
         field('errorCode', 'int16', '0+'),
+        field('errorMessage', 'string', '3+', { nullable: '3+', default: null, ignorable: true }),
       ]),
     ],
   },

@@ -1,16 +1,18 @@
+import { streamsGroupTopologyDescriptionUpdate } from './93-streams-group-topology-description-update.ts'
 import { api, field } from './notation.ts'
 
 export const streamsGroupDescribe = api({
   key: 89,
   name: 'StreamsGroupDescribe',
   about: 'Describes the state, the topology and the members of Streams groups.',
-  versions: '0',
+  versions: '0-1',
   flexible: '0+',
   listeners: ['broker'],
   request: {
     fields: [
       field('groupIds', '[]string', '0+', { entity: 'groupId' }),
       field('includeAuthorizedOperations', 'bool', '0+'),
+      field('includeTopologyDescription', 'bool', '1+'),
     ],
   },
   response: {
@@ -51,9 +53,13 @@ export const streamsGroupDescribe = api({
           field('isClassic', 'bool', '0+'),
         ]),
         field('authorizedOperations', 'int32', '0+', { default: -2147483648 }),
+        field('topologyDescription', 'TopologyDescription', '1+', { nullable: '1+', default: null }),
+        field('topologyDescriptionStatus', 'int8', '1+'),
+        field('assignorName', 'string', '1+', { nullable: '1+', default: null, ignorable: true }),
       ]),
     ],
     structs: {
+      ...streamsGroupTopologyDescriptionUpdate.request.structs,
       Endpoint: [field('host', 'string', '0+'), field('port', 'uint16', '0+')],
       TaskOffset: [
         field('subtopologyId', 'string', '0+'),

@@ -1,4 +1,5 @@
-import { boolean, int16, int32, list, setting, string } from '@ottla/platform/config'
+import { boolean, className, int16, int32, int64, list, setting, string } from '@ottla/platform/config'
+import { tagKeys } from './group.ts'
 
 /** Broker settings for share groups, streams groups and the share coordinator. */
 export const groupKindsSettings = {
@@ -41,13 +42,11 @@ export const groupKindsSettings = {
     boolean().default('false'),
     'cluster-wide',
     'Whether a missing dead letter topic of a share group is created, if its name has the prefix.',
-    { isInternal: true },
   ),
   'errors.deadletterqueue.topic.name.prefix': setting(
     string().default('dlq.'),
     'cluster-wide',
     'The prefix of dead letter topics. Unless it is set explicitly, it applies only to topics that are created automatically.',
-    { isInternal: true },
   ),
   'group.share.assignors': setting(
     list().default('simple'),
@@ -272,7 +271,12 @@ export const groupKindsSettings = {
     list().default('sticky'),
     'read-only',
     'The assignors that streams groups can choose from.',
-    { isInternal: true, refusal: { when: (text) => text !== 'sticky', because: 'the only assignor is sticky' } },
+    {
+      refusal: {
+        when: (text) => !/^(sticky|[\w.]+\.StickyTaskAssignor)$/.test(text),
+        because: 'the only assignor is sticky',
+      },
+    },
   ),
   'group.streams.num.standby.replicas': setting(
     int32().min(0).default('0'),
@@ -304,21 +308,74 @@ export const groupKindsSettings = {
     'read-only',
     'The highest assignment interval that a streams group may set.',
   ),
-}
-
-/**
- * Settings for warm-up tasks, named as in KIP-1071. Kafka 4.3 does not have them, so DescribeConfigs lists these only
- * if they are set.
- */
-export const warmupSettings = {
   'group.streams.num.warmup.replicas': setting(
     int32().min(0).default('2'),
     'read-only',
     'The number of tasks of a streams group that may warm up on a new owner at the same time. With 0, tasks move without warming up.',
+    { isInternal: true },
   ),
   'group.streams.acceptable.recovery.lag': setting(
-    int32().min(0).default('10000'),
+    int64().min(0).default('10000'),
     'read-only',
     'The changelog lag, in records, at or below which a warm-up task is caught up and the active task moves.',
+    { isInternal: true },
+  ),
+  'group.streams.task.offset.interval.ms': setting(
+    int32().min(1).default('60000'),
+    'read-only',
+    'How often the members of a streams group are asked to report their task offsets.',
+    { isInternal: true },
+  ),
+  'group.streams.rack.aware.assignment.tags': setting(
+    tagKeys,
+    'read-only',
+    'The client tags, such as zone, in which the copies of a task should differ.',
+  ),
+  'group.streams.max.warmup.replicas': setting(
+    int32().min(0).default('20'),
+    'read-only',
+    'The highest number of warm-up tasks that a streams group may set.',
+    { isInternal: true },
+  ),
+  'group.streams.min.task.offset.interval.ms': setting(
+    int32().min(1).default('15000'),
+    'read-only',
+    'The lowest task offset interval that a streams group may set.',
+    { isInternal: true },
+  ),
+  'group.streams.topology.description.enable': setting(
+    boolean().default('true'),
+    'cluster-wide',
+    'Whether the coordinator stores and serves the topology descriptions of streams groups. Apache Kafka does not have this setting.',
+  ),
+  'group.streams.topology.description.plugin.class': setting(
+    className().unset(),
+    'read-only',
+    'The class with which Kafka stores topology descriptions. Ottla stores them with the group.',
+    { support: 'no-effect' },
+  ),
+  'group.share.dlq.manager.class.name': setting(
+    string().default('org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager'),
+    'read-only',
+    'The class with which Kafka writes dead letters.',
+    { isInternal: true, support: 'no-effect' },
+  ),
+  'group.consumer.assignor.offload.enable': setting(
+    boolean().default('true'),
+    'cluster-wide',
+    'Whether Kafka assigns consumer groups on a background thread.',
+    { isInternal: true, support: 'no-effect' },
+  ),
+  'group.share.assignor.offload.enable': setting(
+    boolean().default('true'),
+    'cluster-wide',
+    'Whether Kafka assigns share groups on a background thread.',
+    { isInternal: true, support: 'no-effect' },
+  ),
+  'group.streams.assignor.offload.enable': setting(
+    boolean().default('true'),
+    'cluster-wide',
+    'Whether Kafka assigns streams groups on a background thread.',
+    { isInternal: true, support: 'no-effect' },
   ),
 }

@@ -1,6 +1,10 @@
 import { boolean, int32, int64, list, setting, string } from '@ottla/platform/config'
 import { isOffsetReset } from '../limits.ts'
 
+export const tagKeys = list()
+  .refine('tag keys without duplicates', (keys) => new Set(keys).size === keys.length)
+  .default('')
+
 /** Per-group settings. If a group does not set one, it inherits the broker setting named in `synonym`. */
 export const groupSettings = {
   'consumer.session.timeout.ms': setting(
@@ -89,14 +93,12 @@ export const groupSettings = {
   'errors.deadletterqueue.topic.name': setting(
     string().default(''),
     'cluster-wide',
-    'The dead letter topic for records that are rejected or reach the delivery count limit. Apache Kafka has this setting from 4.4.',
-    { isInternal: true },
+    'The dead letter topic for records that are rejected or reach the delivery count limit.',
   ),
   'errors.deadletterqueue.copy.record.enable': setting(
     boolean().default('false'),
     'cluster-wide',
-    'Whether a dead letter includes the key, value and headers of the original record. Apache Kafka has this setting from 4.4.',
-    { isInternal: true },
+    'Whether a dead letter includes the key, value and headers of the original record.',
   ),
   'share.assignment.interval.ms': setting(
     int32().min(0).default('1000'),
@@ -120,7 +122,48 @@ export const groupSettings = {
     string().oneOf(['sticky']).default('sticky'),
     'cluster-wide',
     'The assignor of this streams group.',
-    { isInternal: true },
+  ),
+  'streams.num.warmup.replicas': setting(
+    int32().min(0).default('2'),
+    'cluster-wide',
+    'The number of tasks of this streams group that may warm up on a new owner at the same time. With 0, tasks move without warming up.',
+    { synonym: 'group.streams.num.warmup.replicas', isInternal: true },
+  ),
+  'streams.acceptable.recovery.lag': setting(
+    int64().min(0).default('10000'),
+    'cluster-wide',
+    'The changelog lag, in records, at or below which a warm-up task is caught up and the active task moves.',
+    { synonym: 'group.streams.acceptable.recovery.lag', isInternal: true },
+  ),
+  'streams.task.offset.interval.ms': setting(
+    int32().min(1).default('60000'),
+    'cluster-wide',
+    'How often the members of this streams group are asked to report their task offsets.',
+    { synonym: 'group.streams.task.offset.interval.ms', isInternal: true },
+  ),
+  'streams.rack.aware.assignment.tags': setting(
+    tagKeys,
+    'cluster-wide',
+    'The client tags, such as zone, in which the copies of a task should differ.',
+    { synonym: 'group.streams.rack.aware.assignment.tags' },
+  ),
+  'consumer.assignor.offload.enable': setting(
+    boolean().default('true'),
+    'cluster-wide',
+    'Whether Kafka assigns consumer groups on a background thread.',
+    { isInternal: true, support: 'no-effect' },
+  ),
+  'share.assignor.offload.enable': setting(
+    boolean().default('true'),
+    'cluster-wide',
+    'Whether Kafka assigns share groups on a background thread.',
+    { isInternal: true, support: 'no-effect' },
+  ),
+  'streams.assignor.offload.enable': setting(
+    boolean().default('true'),
+    'cluster-wide',
+    'Whether Kafka assigns streams groups on a background thread.',
+    { isInternal: true, support: 'no-effect' },
   ),
   'streams.num.standby.replicas': setting(
     int32().min(0).default('0'),

@@ -173,7 +173,6 @@ export const logSettings = {
     int32().min(1).max(2_147_483_639).default('2147483639'),
     'cluster-wide',
     'The maximum size of one record, after decompression, in a batch that arrives compressed.',
-    { isInternal: true },
   ),
   'message.max.bytes': setting(
     int32().min(0).default('1048588'),

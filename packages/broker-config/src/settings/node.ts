@@ -14,7 +14,7 @@ export const nodeSettings = {
   'broker.id': setting(
     int32().default('-1'),
     'read-only',
-    'The older name of node.id. If both are set, they must be equal.',
+    'The deprecated name of node.id. If both are set, they must be equal.',
     { importance: 'high' },
   ),
   'broker.rack': setting(

@@ -190,13 +190,11 @@ export const remoteStorageSettings = {
     int64().min(-1).default('0'),
     'cluster-wide',
     'The age at which a closed segment is copied to remote storage, unless the lag in bytes is reached first; -1 uses the local retention.',
-    { isInternal: true },
   ),
   'log.remote.copy.lag.bytes': setting(
     int64().min(-1).default('-1'),
     'cluster-wide',
     'The size of the newer local records at which a closed segment is copied to remote storage, unless the lag in time is reached first; -1 uses the local retention.',
-    { isInternal: true },
   ),
   'log.local.retention.bytes': setting(
     int64().min(-2).default('-2'),

@@ -199,6 +199,16 @@ export const saslSettings = {
     'The tolerated difference between the clocks of the token issuer and the broker.',
     { importance: 'low' },
   ),
+  'sasl.oauthbearer.allow.unverified.audience': setting(
+    boolean().default('false'),
+    'read-only',
+    'Whether tokens for any audience are accepted if no audience is expected. Otherwise only tokens without an audience are.',
+  ),
+  'sasl.oauthbearer.allow.unverified.issuer': setting(
+    boolean().default('false'),
+    'read-only',
+    'Confirms that the issuer is not checked if none is expected. Without it the broker logs a warning, and Kafka does not start.',
+  ),
   'sasl.oauthbearer.expected.audience': setting(
     list().default(''),
     'read-only',

@@ -66,7 +66,7 @@ export const topicSettings = {
     int32().min(1).max(2_147_483_639).default('2147483639'),
     'cluster-wide',
     'The maximum size of one record, after decompression, in a batch that arrives compressed.',
-    { synonym: 'max.decompressed.message.bytes', isInternal: true },
+    { synonym: 'max.decompressed.message.bytes' },
   ),
   'index.interval.bytes': setting(
     int32().min(0).default('4096'),
@@ -201,13 +201,13 @@ export const topicSettings = {
     int64().min(-1).default('0'),
     'cluster-wide',
     'The age at which a closed segment is copied to remote storage, unless the lag in bytes is reached first; -1 uses the local retention.',
-    { synonym: 'log.remote.copy.lag.ms', isInternal: true },
+    { synonym: 'log.remote.copy.lag.ms' },
   ),
   'remote.copy.lag.bytes': setting(
     int64().min(-1).default('-1'),
     'cluster-wide',
     'The size of the newer local records at which a closed segment is copied to remote storage, unless the lag in time is reached first; -1 uses the local retention.',
-    { synonym: 'log.remote.copy.lag.bytes', isInternal: true },
+    { synonym: 'log.remote.copy.lag.bytes' },
   ),
   'remote.log.copy.disable': setting(
     boolean().default('false'),
@@ -236,8 +236,7 @@ export const topicSettings = {
   'errors.deadletterqueue.group.enable': setting(
     boolean().default('false'),
     'cluster-wide',
-    'Whether share groups may use this topic as their dead letter topic. Apache Kafka has this setting from 4.4.',
-    { isInternal: true },
+    'Whether share groups may use this topic as their dead letter topic.',
   ),
   'confluent.value.schema.validation': setting(
     boolean().default('false'),

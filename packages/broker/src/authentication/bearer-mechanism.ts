@@ -48,13 +48,25 @@ export function requireAllowedUrl({ setting, url }: { setting: string; url: stri
 function signedTokens(url: string, { listener, settings, platform }: MechanismSetup): Acceptors {
   const { clock, disk, logger } = platform
   const issuer = settings.saslOauthbearerExpectedIssuer
-  if (issuer === undefined) {
-    logger.warn({ listener: listener.name }, 'sasl.oauthbearer.expected.issuer is not set: the issuer is not checked')
+  const audiences = settings.saslOauthbearerExpectedAudience
+  const isAnyAudience = audiences.length === 0 && settings.saslOauthbearerAllowUnverifiedAudience
+  // Kafka does not start in these two cases, but configurations that started on earlier releases must still start.
+  if (audiences.length === 0 && !isAnyAudience) {
+    logger.warn(
+      { listener: listener.name },
+      'sasl.oauthbearer.expected.audience is not set: only tokens without an audience are accepted. Set it, or set sasl.oauthbearer.allow.unverified.audience=true',
+    )
+  }
+  if (issuer === undefined && !settings.saslOauthbearerAllowUnverifiedIssuer) {
+    logger.warn(
+      { listener: listener.name },
+      'sasl.oauthbearer.expected.issuer is not set: the issuer is not checked. Set it, or set sasl.oauthbearer.allow.unverified.issuer=true',
+    )
   }
   const verifier = new TokenVerifier({
     keySet: () => readKeySet(url, { clock, disk, fetch }),
     issuer,
-    audiences: settings.saslOauthbearerExpectedAudience,
+    audiences: isAnyAudience ? 'any' : audiences,
     userClaim: settings.saslOauthbearerSubClaimName,
     skewMs: settings.saslOauthbearerClockSkewSeconds * 1000,
     clock,

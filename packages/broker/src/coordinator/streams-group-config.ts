@@ -14,7 +14,10 @@ export function resolveStreamsGroupConfig(broker: BrokerConfig, own: SettingText
     initialRebalanceDelayMs:
       ownValue(own, 'streams.initial.rebalance.delay.ms') ?? broker.groupStreamsInitialRebalanceDelayMs,
     standbyReplicas: valueInForce(broker, own, 'streams.num.standby.replicas'),
-    warmupReplicas: broker.groupStreamsNumWarmupReplicas,
-    acceptableRecoveryLag: broker.groupStreamsAcceptableRecoveryLag,
+    warmupReplicas: valueInForce(broker, own, 'streams.num.warmup.replicas'),
+    acceptableRecoveryLag: ownValue(own, 'streams.acceptable.recovery.lag') ?? broker.groupStreamsAcceptableRecoveryLag,
+    taskOffsetIntervalMs: valueInForce(broker, own, 'streams.task.offset.interval.ms'),
+    rackAwareTags: ownValue(own, 'streams.rack.aware.assignment.tags') ?? broker.groupStreamsRackAwareAssignmentTags,
+    storesDescription: broker.groupStreamsTopologyDescriptionEnable,
   }
 }

@@ -1,6 +1,7 @@
 import { KRAFT_VERSION, kraftVersionOf, supportedFeatures } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import { type ApiVersionsRequest, type ApiVersionsResponse, apiVersionsApi } from '@ottla/protocol/messages'
+import { ANONYMOUS } from '../server/authenticator.ts'
 import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 
@@ -19,6 +20,8 @@ export const handler = defineNodeHandler<ApiVersionsRequest, ApiVersionsResponse
       context.connection.clientSoftwareName = clientSoftwareName
       context.connection.clientSoftwareVersion = clientSoftwareVersion
     }
+    if ((request.clusterId === null) !== (request.nodeId === -1)) return { errorCode: errorCodes.INVALID_REQUEST }
+    if (isMisrouted(request, context)) return { errorCode: errorCodes.REBOOTSTRAP_REQUIRED }
     const apiKeys = context.broker.apis
       .all()
       .map(({ info, oldest, newest }) => ({ apiKey: info.key, minVersion: oldest, maxVersion: newest }))
@@ -40,6 +43,19 @@ export const handler = defineNodeHandler<ApiVersionsRequest, ApiVersionsResponse
 
   failed: (_request, errorCode) => ({ errorCode }),
 })
+
+/** Whether the client expected another node at this address. As in Kafka, a client learns that only after its login. */
+function isMisrouted(
+  { clusterId, nodeId }: ApiVersionsRequest,
+  { broker, connection, principal }: NodeContext,
+): boolean {
+  if (clusterId === null || (clusterId === broker.clusterId && nodeId === broker.brokerId)) return false
+  const isBeforeLogin = connection.securityProtocol.startsWith('SASL') && principal === ANONYMOUS
+  return (
+    !isBeforeLogin &&
+    !broker.config.controllerListenerNames?.some((name) => name.toUpperCase() === connection.listenerName)
+  )
+}
 
 function supportedFeaturesFor(context: NodeContext) {
   const features = [...supportedFeatures].map(([name, { min, max }]) => ({ name, minVersion: min, maxVersion: max }))

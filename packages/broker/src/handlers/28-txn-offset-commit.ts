@@ -16,6 +16,7 @@ const LOADING_FROM = 2
 const ABORTABLE_FROM = 4
 /** From this version, the request implicitly adds the group's partition to the transaction. */
 const ADDING_FROM = 5
+const TOPIC_IDS_FROM = 6
 
 /** Handles TxnOffsetCommit: stores group offsets that take effect when the transaction commits. */
 export const handler = defineHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse>({
@@ -28,9 +29,10 @@ export const handler = defineHandler<TxnOffsetCommitRequest, TxnOffsetCommitResp
     const known: TxnOffsetCommitRequestTopic[] = []
     const refused = []
     for (const topic of request.topics) {
-      const found = topics.named('READ', topic.name)
+      const hasId = context.apiVersion >= TOPIC_IDS_FROM
+      const found = hasId ? topics.withId('READ', topic.topicId) : topics.named('READ', topic.name)
       if (typeof found === 'string') refused.push(failedTopic(topic, errorCodes[found]))
-      else known.push(topic)
+      else known.push({ ...topic, name: found.name })
     }
     if (known.length === 0) return { topics: refused }
     const answer = await commit({ ...request, topics: known }, { group, transactions: own }, context)
@@ -55,16 +57,16 @@ async function commit(
   if (partition === undefined) throw new KafkaError('COORDINATOR_NOT_AVAILABLE')
   const admittance = apiVersion >= ADDING_FROM ? 'add' : 'verify'
   if (admittance === 'verify' && !broker.config.transactionPartitionVerificationEnable) {
-    return group.run((shard) => shard.commitTransactionalOffsets(request))
+    return group.run((shard) => shard.commitTransactionalOffsets(request, apiVersion))
   }
   const guard = group.beginVerification({ raisesEpoch: admittance === 'add' })
   const partitions = [{ topic: CONSUMER_OFFSETS, partitions: [partition] }]
   const outcomes = await transactions.admit({ producerId, producerEpoch, partitions, admittance })
   const errorName = outcomes?.[0]?.[0] ?? 'NONE'
   if (errorName !== 'NONE') throw new KafkaError(errorName)
-  return group.run((shard) => ({ ...shard.commitTransactionalOffsets(request), guard }))
+  return group.run((shard) => ({ ...shard.commitTransactionalOffsets(request, apiVersion), guard }))
 }
 
-function failedTopic({ name, partitions }: TxnOffsetCommitRequestTopic, errorCode: number) {
-  return { name, partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })) }
+function failedTopic({ name, topicId, partitions }: TxnOffsetCommitRequestTopic, errorCode: number) {
+  return { name, topicId, partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })) }
 }

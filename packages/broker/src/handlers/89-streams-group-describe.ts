@@ -16,10 +16,10 @@ type Group = MessageInput<StreamsGroupDescribeResponseDescribedGroup>
 export const handler = defineHandler<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>({
   api: streamsGroupDescribeApi,
 
-  async handle({ groupIds, includeAuthorizedOperations }, { access, broker }) {
+  async handle({ groupIds, includeAuthorizedOperations, includeTopologyDescription }, { access, broker }) {
     requireStreamsGroups(broker)
     const found = await access.groups.each<Group>('DESCRIBE', [...new Set(groupIds)], {
-      run: (shard, ids) => shard.describeStreamsGroups(ids),
+      run: (shard, ids) => shard.describeStreamsGroups(ids, includeTopologyDescription),
       failed: (groupId, { code }) => ({ groupId, errorCode: code }),
     })
     return { groups: found.map((group) => shownTo(access, group, includeAuthorizedOperations)) }

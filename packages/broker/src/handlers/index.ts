@@ -108,6 +108,7 @@ const brokerHandlers: readonly ListedHandler<RequestContext>[] = [
   { key: 90, effect: 'read', load: () => import('./90-describe-share-group-offsets.ts') },
   { key: 91, effect: 'admin', load: () => import('./91-alter-share-group-offsets.ts') },
   { key: 92, effect: 'admin', load: () => import('./92-delete-share-group-offsets.ts') },
+  { key: 93, effect: 'traffic', load: () => import('./93-streams-group-topology-description-update.ts') },
 ]
 
 /** All handlers for broker listeners. */

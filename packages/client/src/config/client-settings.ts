@@ -37,6 +37,10 @@ export const clientSettings = {
     { min: 0 },
     'Also return to the bootstrap servers if the known brokers have supplied no metadata for this long.',
   ),
+  'metadata.cluster.check.enable': flag(
+    true,
+    'Return to the bootstrap servers if the address of a broker leads to another node or cluster. Brokers detect this from Kafka 4.4 on, except on SASL listeners.',
+  ),
   'enable.metrics.push': flag(true, 'Push client metrics to brokers that request them.'),
 } as const
 
@@ -59,6 +63,9 @@ export const withoutEffect: ReadonlySet<string> = new Set([
   'client.dns.lookup',
   'socket.connection.setup.timeout.max.ms',
   'bootstrap.controllers',
+  'buffer.memory.allocation.strategy',
+  // Names are resolved at each connection attempt, so a name that does not exist yet is retried like a broker that is down.
+  'bootstrap.resolve.timeout.ms',
   // The store type is detected from the file, and Node chooses the TLS protocol.
   ...['ssl.truststore.type', 'ssl.keystore.type', 'ssl.protocol'],
   // Only the client uses the TLS store passwords, but a producer that is given the same properties file must not reject
@@ -76,6 +83,7 @@ export const withoutEffect: ReadonlySet<string> = new Set([
   // Only brokers validate tokens.
   ...['sasl.oauthbearer.jwt.validator.class', 'sasl.oauthbearer.clock.skew.seconds'],
   ...['sasl.oauthbearer.expected.audience', 'sasl.oauthbearer.expected.issuer'],
+  ...['sasl.oauthbearer.allow.unverified.audience', 'sasl.oauthbearer.allow.unverified.issuer'],
   ...['sasl.oauthbearer.scope.claim.name', 'sasl.oauthbearer.sub.claim.name', 'sasl.oauthbearer.jwks.endpoint.url'],
   ...['sasl.oauthbearer.jwks.endpoint.refresh.ms', 'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'],
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms',

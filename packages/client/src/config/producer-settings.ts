@@ -1,4 +1,4 @@
-import { choice, flag, optionalText, whole } from './setting.ts'
+import { choice, flag, optionalText, plainText, whole } from './setting.ts'
 
 /** The producer's settings. Names and defaults are Kafka's. */
 export const producerSettings = {
@@ -65,6 +65,11 @@ export const producerSettings = {
     'Avoid partitions whose broker has accepted nothing for this long; 0 disables the check.',
   ),
   'partitioner.ignore.keys': flag(false, 'Choose partitions as if no record had a key.'),
+  'partitioner.rack.aware': flag(
+    false,
+    'Send records without a key only to leaders in `client.rack`, if it has any. This saves traffic between zones.',
+  ),
+  'client.rack': plainText('', 'The rack of this producer, for `partitioner.rack.aware`.'),
   'transactional.id': optionalText('Make the producer transactional, and fence other producers with the same id.'),
   'transaction.timeout.ms': whole(
     60_000,

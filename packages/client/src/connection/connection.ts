@@ -41,6 +41,8 @@ export interface ConnectionOptions {
   readonly responseBytesMax?: number
   /** The pool that large responses are read into. The caller may return a response's buffer to it after use. */
   readonly responsePool?: MemoryPool | undefined
+  /** The node that should be at this address. Brokers from Kafka 4.4 on reject the connection if they are another. */
+  readonly expected?: { readonly clusterId: string; readonly nodeId: number } | undefined
   readonly softwareName?: string
   readonly softwareVersion?: string
   /** Supplies the TLS options. Called for each new connection, so that certificates can be rotated. */
@@ -290,6 +292,7 @@ export class Connection {
    */
   async #negotiate(options: ConnectionOptions): Promise<void> {
     const request = {
+      ...options.expected,
       clientSoftwareName: options.softwareName ?? 'ottla',
       clientSoftwareVersion: options.softwareVersion ?? '0.2.0',
     }
@@ -304,6 +307,10 @@ export class Connection {
         return
       }
       const error = KafkaError.fromCode(response.errorCode)
+      if (error?.errorName === 'REBOOTSTRAP_REQUIRED') {
+        const message = `${this.host}:${this.port} is not broker ${request.nodeId} of cluster ${request.clusterId}; check advertised.listeners and any proxy`
+        throw new ConnectionError('unreachable', message, { cause: error })
+      }
       const known = response.apiKeys.find(({ apiKey }) => apiKey === apiVersionsApi.key)?.maxVersion ?? 0
       if (error?.errorName !== 'UNSUPPORTED_VERSION' || version === 0) throw error
       version = Math.min(known, version - 1)

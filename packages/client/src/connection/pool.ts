@@ -64,7 +64,7 @@ export class ConnectionPool {
   }
 
   /** Returns an open connection, or rejects with a `ConnectionError`. Concurrent callers share one attempt. */
-  async get(host: string, port: number, purpose = ''): Promise<Connection> {
+  async get(host: string, port: number, purpose = '', expected?: ConnectionOptions['expected']): Promise<Connection> {
     const key = `${host}:${port} ${purpose}`
     const known = this.#connections.get(key)
     if (known !== undefined) {
@@ -72,9 +72,9 @@ export class ConnectionPool {
       if (connection.isOpen) return connection
       // Another caller may have replaced the connection during the await.
       if (this.#connections.get(key) === known) this.#forget(key)
-      return this.get(host, port, purpose)
+      return this.get(host, port, purpose, expected)
     }
-    const opening = this.#connect(host, port)
+    const opening = this.#connect(host, port, expected)
     this.#connections.set(key, opening)
     try {
       const connection = await opening
@@ -132,7 +132,7 @@ export class ConnectionPool {
     this.#open.clear()
   }
 
-  async #connect(host: string, port: number): Promise<Connection> {
+  async #connect(host: string, port: number, expected: ConnectionOptions['expected']): Promise<Connection> {
     const { clock, random, reconnectBackoffMs = 0, reconnectBackoffMaxMs = 1_000 } = this.#options
     const name = `${host}:${port}`
     const address = this.#addresses.get(name)
@@ -143,7 +143,7 @@ export class ConnectionPool {
       if (!this.#addresses.has(name)) this.#addresses.set(name, { failureCount: 0, retryAtMs: 0 })
     }
     try {
-      const connection = await Connection.open({ ...this.#options, host, port, onTimeout })
+      const connection = await Connection.open({ ...this.#options, host, port, onTimeout, expected })
       this.#addresses.delete(name)
       if (this.#warnedMs.delete(name)) this.#options.outageLogger?.info({ broker: name }, 'reconnected to a broker')
       this.connectedCount += 1

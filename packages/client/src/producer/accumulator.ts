@@ -303,6 +303,7 @@ export class Accumulator {
       const options: PartitionerOptions = {
         partitioner,
         ignoresKeys: config.partitionerIgnoreKeys,
+        rack: config.partitionerRackAware ? config.clientRack : undefined,
         isAdaptive: config.partitionerAdaptivePartitioningEnable,
         batchSize: config.batchSize,
         random: cluster.random,

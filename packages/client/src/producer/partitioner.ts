@@ -36,6 +36,8 @@ export interface PartitionerOptions {
   readonly ignoresKeys: boolean
   /** Whether partitions with fewer waiting batches get more records. */
   readonly isAdaptive: boolean
+  /** If set, records without a key prefer the leaders in this rack. */
+  readonly rack?: string | undefined
   readonly batchSize: number
   readonly random: Random
   /** Whether a partition's batches have waited too long for their broker, so that it should be avoided. */
@@ -50,6 +52,8 @@ export class TopicPartitioner {
   readonly #options: PartitionerOptions
   readonly #queues: readonly PartitionQueue[]
   #available: readonly number[] = []
+  /** The available partitions whose leader is in the preferred rack. */
+  #near: readonly number[] = []
   #turn: number
   #sticky = -1
   /** The bytes written to the sticky partition since it was chosen. */
@@ -62,8 +66,10 @@ export class TopicPartitioner {
   }
 
   /** Must be called whenever the partitions or their leaders change. */
-  setAvailable(available: readonly number[]): void {
+  setAvailable(available: readonly number[], rackOf?: (partition: number) => string | null | undefined): void {
+    const { rack } = this.#options
     this.#available = available
+    this.#near = rack === undefined ? [] : available.filter((partition) => rackOf?.(partition) === rack)
   }
 
   /** Returns a record's partition, or `ANY_PARTITION`. */
@@ -121,7 +127,8 @@ export class TopicPartitioner {
   #move(): void {
     const { random, isAdaptive, isStalled } = this.#options
     const all = this.#available.length > 0 ? this.#available : this.#queues.map(({ partition }) => partition)
-    const ready = all.filter((partition) => !isStalled(this.#queues[partition]!))
+    const isReady = (partition: number) => !isStalled(this.#queues[partition]!)
+    const ready = (this.#near.some(isReady) ? this.#near : all).filter(isReady)
     const among = ready.length > 0 ? ready : all
     this.#stickyBytes = 0
     if (!isAdaptive || among.length === 1) {

@@ -43,6 +43,15 @@ export function parseProducerOptions(options: ProducerSettingOptions): ProducerC
   if (isTransactional && !config.enableIdempotence) {
     throw new ClientError('invalid-config', 'a transactional producer cannot have enable.idempotence=false')
   }
+  if (config.partitionerRackAware && config.clientRack.trim() === '') {
+    throw new ClientError('invalid-config', 'partitioner.rack.aware needs client.rack')
+  }
+  if (config.partitionerRackAware && 'partitioner' in options && options.partitioner === 'round-robin') {
+    throw new ClientError(
+      'invalid-config',
+      'partitioner.rack.aware cannot be combined with the round-robin partitioner',
+    )
+  }
   const shortest = config.lingerMs + config.requestTimeoutMs
   const isTimeoutGiven = (options.deliveryTimeoutMs ?? options['delivery.timeout.ms']) !== undefined
   if (isTimeoutGiven && config.deliveryTimeoutMs < shortest) {

@@ -47,6 +47,9 @@ export class TopicQueues {
       this.queues.push(this.#formerQueues[partition] ?? new PartitionQueue(this.name, partition))
     }
     if (this.queues.length > 0) this.#formerQueues = []
-    this.partitioner.setAvailable(topic.partitions.flatMap(({ partition, leader }) => (leader < 0 ? [] : [partition])))
+    this.partitioner.setAvailable(
+      topic.partitions.flatMap(({ partition, leader }) => (leader < 0 ? [] : [partition])),
+      (partition) => metadata.brokers.get(topic.partitions[partition]!.leader)?.rack,
+    )
   }
 }

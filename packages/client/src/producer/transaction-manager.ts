@@ -251,7 +251,7 @@ export class TransactionManager implements SendGate {
   async #commitOffsets(offsets: readonly OffsetToSend[], group: TransactionGroup, signal: AbortSignal): Promise<void> {
     try {
       const commit = (connection: Connection) =>
-        commitOffsets(connection, this.#transactor, { group, offsets, isV2: this.#isV2 })
+        commitOffsets(connection, this.#transactor, { group, offsets, isV2: this.#isV2 }, this.#options.cluster)
       await this.#sendToCoordinator('group', group.groupId, commit, signal)
     } catch (error) {
       const isStale = error instanceof KafkaError && error.errorName === 'ILLEGAL_GENERATION'

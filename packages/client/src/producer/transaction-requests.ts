@@ -1,3 +1,4 @@
+import { errorCodes, ZERO_UUID } from '@ottla/protocol'
 import {
   addOffsetsToTxnApi,
   addPartitionsToTxnApi,
@@ -5,6 +6,7 @@ import {
   initProducerIdApi,
   txnOffsetCommitApi,
 } from '@ottla/protocol/messages'
+import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection/connection.ts'
 import { byTopic } from '../consumer/offsets/topic-partition.ts'
 import { describeCode } from '../errors.ts'
@@ -55,6 +57,10 @@ const OFFSET_COMMIT_MAX_1 = 4
 const END_MAX_1 = 4
 /** The first TxnOffsetCommit version that carries the member identity. */
 const MEMBERS_FROM = 3
+/** The last TxnOffsetCommit version with topic names. */
+const NAMES_MAX = 5
+/** Later versions split ILLEGAL_GENERATION into these. Applications see the same error from every broker. */
+const STALE_MEMBER_CODES: readonly number[] = [errorCodes.STALE_MEMBER_EPOCH, errorCodes.GROUP_ID_NOT_FOUND]
 /** The first InitProducerId version that carries the current epoch, so that a fenced producer cannot bump it. */
 const OWN_EPOCH_FROM = 3
 
@@ -117,6 +123,7 @@ export async function commitOffsets(
     offsets,
     isV2,
   }: { readonly group: TransactionGroup; readonly offsets: readonly OffsetToSend[]; readonly isV2: boolean },
+  cluster: Cluster,
 ): Promise<void> {
   const { groupId, memberId = '', generationId = -1, groupInstanceId = null } = group
   const topics = byTopic(offsets, ({ partition, offset, leaderEpoch = -1, metadata = '', timestampMs }) => ({
@@ -124,14 +131,22 @@ export async function commitOffsets(
     committedOffset: timestampMs === undefined ? offset : offset + 1,
     committedLeaderEpoch: leaderEpoch,
     committedMetadata: metadata,
-  }))
-  const options = isV2 ? {} : { versionMax: OFFSET_COMMIT_MAX_1 }
+  })).map((topic) => ({ ...topic, topicId: cluster.metadata.topic(topic.name)?.id ?? ZERO_UUID }))
+  const hasIds = topics.every(({ topicId }) => topicId !== ZERO_UUID)
+  const options = isV2 && hasIds ? {} : { versionMax: isV2 ? NAMES_MAX : OFFSET_COMMIT_MAX_1 }
   const hasMembers = connection.versionFor(txnOffsetCommitApi, options.versionMax) >= MEMBERS_FROM
   const request = { ...transactor, groupId, topics, ...(hasMembers && { memberId, generationId, groupInstanceId }) }
   const response = await connection.send(txnOffsetCommitApi, request, options)
-  for (const { name, partitions } of response.topics) {
-    for (const { partitionIndex, errorCode } of partitions) {
-      throwIfFailed(errorCode, `offset of group ${groupId} in ${name}-${partitionIndex}`)
+  for (const topic of response.topics) {
+    for (const { partitionIndex, errorCode } of topic.partitions) {
+      if (errorCode === 0) continue
+      const name = topic.name || topics.find(({ topicId }) => topicId === topic.topicId)?.name
+      // The retry needs the present ids, and nothing else may be refreshing them.
+      if (errorCode === errorCodes.UNKNOWN_TOPIC_ID) await cluster.refresh({ topics: topics.map(({ name }) => name) })
+      throwIfFailed(
+        STALE_MEMBER_CODES.includes(errorCode) ? errorCodes.ILLEGAL_GENERATION : errorCode,
+        `offset of group ${groupId} in ${name}-${partitionIndex}`,
+      )
     }
   }
 }

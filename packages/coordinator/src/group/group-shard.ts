@@ -67,6 +67,7 @@ import { StreamsGroup } from './streams/streams-group.ts'
 import { StreamsOffsetRules } from './streams/streams-offset-rules.ts'
 import { type StreamsHeartbeatResult, StreamsProtocol } from './streams/streams-protocol.ts'
 import { isStreamsRecord, replayStreams } from './streams/streams-replay.ts'
+import type { DescriptionOutcome, DescriptionUpdate } from './streams/topology-description.ts'
 import type { TopicView } from './topic-view.ts'
 import { Waiters } from './waiters.ts'
 
@@ -236,6 +237,10 @@ export class GroupShard implements Shard {
     return this.#streams.heartbeat(request, context)
   }
 
+  updateTopologyDescription(request: DescriptionUpdate): DescriptionOutcome {
+    return this.#streams.updateDescription(request)
+  }
+
   /** Notes that topics have changed. Nothing is written now: the members' next heartbeats pick up the change. */
   topicsChanged(names: readonly string[], hasNew: boolean): void {
     const groups = [...this.#groups.values()].filter((group) => group instanceof ConsumerGroup)
@@ -261,8 +266,11 @@ export class GroupShard implements Shard {
     return outcome
   }
 
-  commitTransactionalOffsets(request: TxnOffsetCommitRequest): Outcome<MessageInput<TxnOffsetCommitResponse>> {
-    const outcome = this.#offsets.commitTransactional(request)
+  commitTransactionalOffsets(
+    request: TxnOffsetCommitRequest,
+    apiVersion = 0,
+  ): Outcome<MessageInput<TxnOffsetCommitResponse>> {
+    const outcome = this.#offsets.commitTransactional(request, apiVersion)
     this.#meter.offsetCommits.add(outcome.records.length)
     return outcome
   }
@@ -342,8 +350,8 @@ export class GroupShard implements Shard {
     return { records: [], response }
   }
 
-  describeStreamsGroups(groupIds: readonly string[]): Outcome<DescribedStreamsGroup[]> {
-    return { records: [], response: groupIds.map((groupId) => this.#streams.describe(groupId)) }
+  describeStreamsGroups(groupIds: readonly string[], withDescription = false): Outcome<DescribedStreamsGroup[]> {
+    return { records: [], response: groupIds.map((groupId) => this.#streams.describe(groupId, withDescription)) }
   }
 
   listGroups({ statesFilter, typesFilter }: ListGroupsRequest): Outcome<MessageInput<ListGroupsResponseListedGroup>[]> {

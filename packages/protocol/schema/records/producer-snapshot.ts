@@ -21,3 +21,17 @@ export const producerSnapshot = record({
     ]),
   ],
 })
+
+export const abortedTxn = record({
+  name: 'AbortedTxn',
+  about: 'An entry of a transaction index, after its version.',
+  kind: 'data',
+  versions: '0',
+  flexible: 'none',
+  fields: [
+    field('producerId', 'int64', '0+'),
+    field('firstOffset', 'int64', '0+'),
+    field('lastOffset', 'int64', '0+'),
+    field('lastStableOffset', 'int64', '0+'),
+  ],
+})

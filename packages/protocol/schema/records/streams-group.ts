@@ -23,6 +23,8 @@ export const streamsGroupMetadataValue = record({
     field('metadataHash', 'int64', '0+'),
     field('validatedTopologyEpoch', 'int32', '0+', { default: -1, tag: 0 }),
     field('lastAssignmentConfigs', '[]LastAssignmentConfig', '0+', { nullable: '0+', tag: 1 }),
+    field('storedDescriptionTopologyEpoch', 'int32', '0+', { default: -1, tag: 2 }),
+    field('failedDescriptionTopologyEpoch', 'int32', '0+', { default: -1, tag: 3 }),
   ],
   structs: {
     LastAssignmentConfig: [field('key', 'string', '0+'), field('value', 'string', '0+')],

@@ -163,6 +163,10 @@ import type {
   DeleteShareGroupOffsetsRequest,
   DeleteShareGroupOffsetsResponse,
 } from './messages/92-delete-share-group-offsets.ts'
+import type {
+  StreamsGroupTopologyDescriptionUpdateRequest,
+  StreamsGroupTopologyDescriptionUpdateResponse,
+} from './messages/93-streams-group-topology-description-update.ts'
 import type { UnregisterControllerRequest, UnregisterControllerResponse } from './messages/94-unregister-controller.ts'
 
 /** The type of each API, by key. */
@@ -260,6 +264,7 @@ export interface ApiSpecs {
   90: ApiSpec<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>
   91: ApiSpec<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>
   92: ApiSpec<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>
+  93: ApiSpec<StreamsGroupTopologyDescriptionUpdateRequest, StreamsGroupTopologyDescriptionUpdateResponse>
   94: ApiSpec<UnregisterControllerRequest, UnregisterControllerResponse>
 }
 
@@ -359,6 +364,8 @@ const loaders: { readonly [Key in ApiKey]: () => Promise<ApiSpecs[Key]> } = {
   90: async () => (await import('./messages/90-describe-share-group-offsets.ts')).describeShareGroupOffsetsApi,
   91: async () => (await import('./messages/91-alter-share-group-offsets.ts')).alterShareGroupOffsetsApi,
   92: async () => (await import('./messages/92-delete-share-group-offsets.ts')).deleteShareGroupOffsetsApi,
+  93:
+    async () => (await import('./messages/93-streams-group-topology-description-update.ts')).streamsGroupTopologyDescriptionUpdateApi,
   94: async () => (await import('./messages/94-unregister-controller.ts')).unregisterControllerApi,
 }
 

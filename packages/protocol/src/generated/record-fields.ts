@@ -508,6 +508,12 @@ const groupMetadataValueFields: StructFields = [
   { name: 'currentStateTimestamp', from: 2, to: 4 },
   { name: 'members', from: 0, to: 4, fields: groupMetadataValueMemberMetadataFields },
 ]
+const abortedTxnFields: StructFields = [
+  { name: 'producerId', from: 0, to: 0 },
+  { name: 'firstOffset', from: 0, to: 0 },
+  { name: 'lastOffset', from: 0, to: 0 },
+  { name: 'lastStableOffset', from: 0, to: 0 },
+]
 const producerSnapshotProducerEntryFields: StructFields = [
   { name: 'producerId', from: 1, to: 1 },
   { name: 'epoch', from: 1, to: 1 },
@@ -740,6 +746,8 @@ const streamsGroupMetadataValueFields: StructFields = [
   { name: 'metadataHash', from: 0, to: 0 },
   { name: 'validatedTopologyEpoch', from: 0, to: 0, unless: -1 },
   { name: 'lastAssignmentConfigs', from: 0, to: 0, fields: streamsGroupMetadataValueLastAssignmentConfigFields, unless: 'empty' },
+  { name: 'storedDescriptionTopologyEpoch', from: 0, to: 0, unless: -1 },
+  { name: 'failedDescriptionTopologyEpoch', from: 0, to: 0, unless: -1 },
 ]
 const streamsGroupMemberMetadataKeyFields: StructFields = [
   { name: 'groupId', from: 0, to: 0 },
@@ -966,6 +974,7 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   OffsetCommitValue: offsetCommitValueFields,
   GroupMetadataKey: groupMetadataKeyFields,
   GroupMetadataValue: groupMetadataValueFields,
+  AbortedTxn: abortedTxnFields,
   ProducerSnapshot: producerSnapshotFields,
   QuorumStateData: quorumStateDataFields,
   RemoteLogSegmentMetadataRecord: remoteLogSegmentMetadataRecordFields,

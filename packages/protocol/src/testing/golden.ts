@@ -39,13 +39,15 @@ const otherNames: Readonly<Record<string, string>> = {
   ListClientMetricsResourcesResponse: 'ListConfigResourcesResponse',
 }
 
-/** The fields that had different names in Kafka 3.9, by message. */
+/** The fields that have another name in some release of Kafka, by message or by message and version. */
 const otherFields: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   VoteRequest: {
     candidateEpoch: 'replicaEpoch',
     candidateId: 'replicaId',
     candidateDirectoryId: 'replicaDirectoryId',
   },
+  TxnOffsetCommitRequest: { generationIdOrMemberEpoch: 'generationId' },
+  'StreamsGroupHeartbeatResponse 0': { acceptableRecoveryLag: 'acceptableRecoveryLagLegacy' },
   ListConfigResourcesResponse: { clientMetricsResources: 'configResources', name: 'resourceName' },
 }
 
@@ -75,7 +77,8 @@ function checkWith(codec: MessageCodec<unknown>, line: GoldenLine): GoldenResult
     const reader = new Reader(Buffer.from(line.hex, 'hex'))
     const value = codec.read(reader, version)
     if (reader.remaining > 0) return { decoded, encoded: false, failure: `${reader.remaining} bytes are left over` }
-    const fromJson = line.json === undefined ? value : codec.create(inputOf(line.json, value, codec.name) as object)
+    const fromJson =
+      line.json === undefined ? value : codec.create(inputOf(line.json, value, `${codec.name} ${version}`) as object)
     const difference = differenceOf(value, fromJson, codec.name)
     if (difference !== undefined) return { decoded, encoded: false, failure: difference }
     decoded = true
@@ -106,7 +109,7 @@ function inputOf(json: unknown, decoded: unknown, path: string): unknown {
     return json.map((element, index) => inputOf(element, elements[index], `${path}[${index}]`))
   }
   if (json === null || typeof json !== 'object') return json
-  const names = otherFields[path.replace(/[.[].*/, '')] ?? {}
+  const names = otherFields[path.replace(/[.[].*/, '')] ?? otherFields[path.replace(/ .*/, '')] ?? {}
   const entries = Object.entries(json).map(([printed, element]): [string, unknown] => {
     const name = names[printed] ?? printed
     const fields = (decoded ?? {}) as Record<string, unknown>

@@ -11,9 +11,9 @@ export interface TokenRules {
   readonly issuer: string | undefined
   /**
    * The `aud` claim must contain one of these, because the provider also issues tokens for other services. If empty,
-   * tokens must have no `aud`.
+   * tokens must have no `aud`. With `any`, the claim is not checked.
    */
-  readonly audiences: readonly string[]
+  readonly audiences: readonly string[] | 'any'
   /** The claim that names the user; `sub` by default. */
   readonly userClaim?: string
   /** How far the provider's clock may differ; 30 seconds by default. */
@@ -114,7 +114,11 @@ export class TokenVerifier {
     const now = clock.now()
     if (issuer !== undefined && iss !== issuer) throw new InvalidTokenError('another issuer has made it')
     const hasAudience = aud !== undefined || audiences.length > 0
-    if (hasAudience && ![aud].flat().some((one) => audiences.some((audience) => audience === one))) {
+    if (
+      audiences !== 'any' &&
+      hasAudience &&
+      ![aud].flat().some((one) => audiences.some((audience) => audience === one))
+    ) {
       throw new InvalidTokenError('it is meant for another audience')
     }
     if (typeof exp !== 'number' || exp * 1000 + skewMs <= now) throw new InvalidTokenError('it has expired')

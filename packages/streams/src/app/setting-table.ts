@@ -40,6 +40,10 @@ export const settingTable = {
     { min: -1 },
     'How long a task waits for producers when one of its inputs is empty. With -1 it does not even wait for records that the broker already has.',
   ),
+  'topology.description.push.enabled': flag(
+    true,
+    'With `group.protocol=streams`, sends the names of processors, stores and topics to the broker, for tools to show.',
+  ),
   'task.time.alignment': flag(
     false,
     'Closes windows only when all upstream partitions have passed them, on any thread or instance, and keeps the records of a thread in timestamp order across repartition topics.',

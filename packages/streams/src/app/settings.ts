@@ -158,7 +158,7 @@ function validate(settings: AppSettings): void {
     problems.push('consumer.groupProtocol: set group.protocol of the application to classic or streams instead')
   }
   if (settings.groupProtocol === 'streams' && settings.consumer.groupInstanceId !== undefined) {
-    problems.push('group.instance.id: streams groups have no static members')
+    problems.push('group.instance.id: this library has no static members in streams groups')
   }
   const { transactionTimeoutMs, transactionalId } = parseProducerOptions(settings.producer)
   if (transactionalId !== undefined && !settings.isExactlyOnce) {

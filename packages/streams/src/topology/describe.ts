@@ -27,6 +27,38 @@ export function describeTopology(topology: TopologyParts): string {
   return text
 }
 
+/** Builds the description that a member of a streams group sends to its coordinator. */
+export function describeForGroup(topology: TopologyParts, fullName: (topic: string) => string) {
+  const nodesOf = (subtopology: Subtopology) =>
+    connectedNodes(subtopology)
+      .sort(compareNodes)
+      .map(({ node, children }) => ({
+        name: node.name,
+        nodeType: { source: 1, processor: 2, sink: 3 }[node.kind],
+        sourceTopics: node.kind === 'source' && !(node.topics instanceof RegExp) ? node.topics.map(fullName) : [],
+        sinkTopic: node.kind === 'sink' && typeof node.topic === 'string' ? fullName(node.topic) : null,
+        stores: storesOf(node, topology),
+        successors: children.toArray().map((child) => child.node.name),
+      }))
+  const all = subtopologiesOf(topology)
+  return {
+    subtopologies: all
+      .filter(({ isGlobal }) => !isGlobal)
+      .map((one) => ({ subtopologyId: `${one.id}`, nodes: nodesOf(one) })),
+    globalStores: all
+      .filter(({ isGlobal }) => isGlobal)
+      .map(nodesOf)
+      .map(([source, processor]) => ({ source: source!, processor: processor! })),
+  }
+}
+
+function storesOf({ name }: TopologyNode, topology: TopologyParts): string[] {
+  const stores = [...topology.stores].filter(([, { users }]) => users.has(name)).map(([store]) => store)
+  // Store names that fall into the same bucket of Java's hash set are listed in the order in which the stores were
+  // connected.
+  return inHashOrder([...new Set([...(topology.connectedStores?.get(name) ?? []), ...stores])])
+}
+
 function describeNode({ node, parents, children }: DescribedNode, topology: TopologyParts): string {
   const names = (nodes: RedBlackTree<DescribedNode>) =>
     nodes
@@ -40,13 +72,8 @@ function describeNode({ node, parents, children }: DescribedNode, topology: Topo
       const topics = node.topics instanceof RegExp ? node.topics.source : `[${node.topics.join(', ')}]`
       return `    Source: ${node.name} (topics: ${topics})\n${behind}`
     }
-    case 'processor': {
-      const stores = [...topology.stores].filter(([, { users }]) => users.has(node.name)).map(([name]) => name)
-      // Store names that fall into the same bucket of Java's hash set are listed in the order in which the stores were
-      // connected.
-      const storeNames = inHashOrder([...new Set([...(topology.connectedStores?.get(node.name) ?? []), ...stores])])
-      return `    Processor: ${node.name} (stores: [${storeNames.join(', ')}])\n${behind}${before}`
-    }
+    case 'processor':
+      return `    Processor: ${node.name} (stores: [${storesOf(node, topology).join(', ')}])\n${behind}${before}`
     case 'sink': {
       const topic =
         typeof node.topic === 'string' ? `topic: ${node.topic}` : `extractor class: ${node.topic.name || 'function'}`

@@ -152,6 +152,13 @@ export const onGroups: readonly Need[] = [
     ],
   ),
   need(
+    'streamsgrouptopologydescriptionupdate/plain',
+    messages.streamsGroupTopologyDescriptionUpdateApi,
+    { groupId: 'app', memberId: 'm' },
+    [NO_GROUP],
+    [['READ GROUP app']],
+  ),
+  need(
     'streamsgroupdescribe/plain',
     messages.streamsGroupDescribeApi,
     { groupIds: ['app'] },

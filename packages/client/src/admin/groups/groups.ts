@@ -135,9 +135,12 @@ export class GroupAdmin {
     )
   }
 
-  /** Describes streams groups with their tasks and topology (KIP-1071). */
-  describeStreams(groupIds: readonly string[]): Promise<Outcome<{ groupId: string }, StreamsGroupDescription>[]> {
-    return describeStreamsGroups(this.#router, groupIds)
+  /** Describes streams groups with their tasks and topics (KIP-1071). `includeTopology` adds their processors. */
+  describeStreams(
+    groupIds: readonly string[],
+    { includeTopology = false }: { readonly includeTopology?: boolean } = {},
+  ): Promise<Outcome<{ groupId: string }, StreamsGroupDescription>[]> {
+    return describeStreamsGroups(this.#router, groupIds, includeTopology)
   }
 
   /** Returns all offsets that a group has committed. */
@@ -236,8 +239,11 @@ export class GroupAdmin {
       place: this.#atCoordinators,
       ask: async (connection, asked) => {
         const { results } = await connection.send(deleteGroupsApi, { groupsNames: [...asked] })
-        const found = new Map(results.map(({ groupId, errorCode }) => [groupId, errorCode]))
-        return asked.map((groupId) => describeCode(found.get(groupId) ?? -1, `group ${groupId}`) ?? {})
+        const found = new Map(results.map((result) => [result.groupId, result]))
+        return asked.map((groupId) => {
+          const { errorCode = -1, errorMessage } = found.get(groupId) ?? {}
+          return describeCode(errorCode, `group ${groupId}`, errorMessage) ?? {}
+        })
       },
     })
     return outcomesOf(

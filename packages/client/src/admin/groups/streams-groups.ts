@@ -14,7 +14,19 @@ export interface StreamsGroupDescription {
   readonly coordinatorId: number
   readonly subtopologies: readonly Subtopology[]
   readonly members: readonly StreamsGroupMember[]
+  /** Brokers before Kafka 4.4 do not report the assignor. */
+  readonly assignor?: string | undefined
+  /**
+   * With `includeTopology`, the application's processors. It is `none` if the broker has no description, `error` if it
+   * cannot read it, and `unsupported` before Kafka 4.4.
+   */
+  readonly topology?: TopologyDescription | 'none' | 'error' | 'unsupported'
 }
+
+/** The nodes of each subtopology and global store. `nodeType` is 1 for a source, 2 for a processor and 3 for a sink. */
+export type TopologyDescription = NonNullable<Group['topologyDescription']>
+
+const DESCRIPTION_UNREADABLE = 2
 
 /** The topics of one subtopology of a Streams application. */
 export interface Subtopology {
@@ -62,17 +74,24 @@ type Member = Group['members'][number]
 export async function describeStreamsGroups(
   router: Router,
   groupIds: readonly string[],
+  includeTopology = false,
 ): Promise<Outcome<{ groupId: string }, StreamsGroupDescription>[]> {
   const described = await askEach<string, StreamsGroupDescription>(router, groupIds, {
     place: atCoordinators(router, 'group', (groupId) => groupId),
     ask: async (connection, asked, place) => {
-      const { groups } = await connection.send(streamsGroupDescribeApi, { groupIds: [...asked] })
+      const includeTopologyDescription = includeTopology && connection.versionFor(streamsGroupDescribeApi) >= 1
+      const { groups } = await connection.send(streamsGroupDescribeApi, {
+        groupIds: [...asked],
+        includeTopologyDescription,
+      })
       const byId = indexBy(groups, (group) => group.groupId)
       return asked.map((groupId) => {
         const group = byId.get(groupId)
         if (group === undefined) return undefined
         const error = describeCode(group.errorCode, `group ${groupId}`, group.errorMessage)
-        return error ?? descriptionOf(group, Number(place))
+        const missing = group.topologyDescriptionStatus === DESCRIPTION_UNREADABLE ? 'error' : 'none'
+        const topology = includeTopologyDescription ? (group.topologyDescription ?? missing) : 'unsupported'
+        return error ?? { ...descriptionOf(group, Number(place)), ...(includeTopology && { topology }) }
       })
     },
   })
@@ -91,6 +110,7 @@ function descriptionOf(group: Group, coordinatorId: number): StreamsGroupDescrip
     assignmentEpoch,
     topologyEpoch: topology?.epoch,
     coordinatorId,
+    assignor: group.assignorName ?? undefined,
     subtopologies: (topology?.subtopologies ?? []).map((one) => ({
       id: one.subtopologyId,
       sourceTopics: one.sourceTopics,

@@ -41,6 +41,8 @@ export interface OffsetOperationsOptions {
  * The first OffsetCommit version that returns GROUP_ID_NOT_FOUND for an unknown group, instead of ILLEGAL_GENERATION.
  */
 const GROUP_NOT_FOUND_VERSION = 9
+/** The first TxnOffsetCommit version that does not hide an unknown group or a stale epoch behind ILLEGAL_GENERATION. */
+const EXACT_ERRORS_VERSION = 6
 const NO_OFFSET = -1
 const NO_EPOCH = -1
 const DEFAULT_RETENTION = -1
@@ -97,20 +99,20 @@ export class OffsetOperations {
     return commitOutcome(records, topics)
   }
 
-  commitTransactional(request: TxnOffsetCommitRequest): Outcome<MessageInput<TxnOffsetCommitResponse>> {
+  commitTransactional(request: TxnOffsetCommitRequest, apiVersion = 0): Outcome<MessageInput<TxnOffsetCommitResponse>> {
     const { groupId, memberId, groupInstanceId: instanceId, generationId, producerId, producerEpoch } = request
     const committer = { memberId, instanceId, generation: generationId }
-    const partitions = request.topics.flatMap(({ name, partitions }) => {
-      const topicId = this.#idOf(name, ZERO_UUID)
+    const partitions = request.topics.flatMap(({ name, topicId: givenId, partitions }) => {
+      const topicId = this.#idOf(name, givenId)
       return partitions.map(({ partitionIndex }) => ({ topicId, partition: partitionIndex }))
     })
-    const attempt = { committer, isTransactional: true, apiVersion: 0, partitions }
+    const attempt = { committer, isTransactional: true, apiVersion, partitions }
     const refusal = this.#validateTransactionalCommit(groupId, attempt)
     const { writesKafka3Offsets } = this.#config()
     const nowMs = this.#clock.now()
     const records: CoordinatorRecord[] = []
-    const topics = request.topics.map(({ name: topic, partitions }) => {
-      const topicId = this.#idOf(topic, ZERO_UUID)
+    const topics = request.topics.map(({ name: topic, topicId: givenId, partitions }) => {
+      const topicId = this.#idOf(topic, givenId)
       const answers = partitions.map((asked) => {
         const place = { groupId, topic, partition: asked.partitionIndex }
         const errorName = this.#validatePartition(place) ?? refusal ?? this.#validateMetadata(asked.committedMetadata)
@@ -118,7 +120,7 @@ export class OffsetOperations {
         if (errorName === undefined) records.push(offsetRecord(place, committed, writesKafka3Offsets))
         return { partitionIndex: asked.partitionIndex, errorCode: errorCodes[errorName ?? 'NONE'] }
       })
-      return { name: topic, partitions: answers }
+      return { name: topic, topicId: givenId, partitions: answers }
     })
     return { ...commitOutcome(records, topics), transaction: { producerId, producerEpoch } }
   }
@@ -134,9 +136,11 @@ export class OffsetOperations {
   #validateTransactionalCommit(groupId: string, attempt: CommitAttempt): ErrorName | undefined {
     if (groupId === '') return 'INVALID_GROUP_ID'
     const rules = this.#rulesOf(groupId)
-    if (rules === undefined) return attempt.committer.generation < 0 ? undefined : 'ILLEGAL_GENERATION'
+    const isExact = attempt.apiVersion >= EXACT_ERRORS_VERSION
+    const notFound = isExact ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION'
+    if (rules === undefined) return attempt.committer.generation < 0 ? undefined : notFound
     const refusal = rules.validateCommit(attempt)
-    return refusal === 'STALE_MEMBER_EPOCH' ? 'ILLEGAL_GENERATION' : refusal
+    return refusal === 'STALE_MEMBER_EPOCH' && !isExact ? 'ILLEGAL_GENERATION' : refusal
   }
 
   #validateMetadata(metadata: string | null): ErrorName | undefined {

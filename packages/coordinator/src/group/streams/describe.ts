@@ -13,6 +13,7 @@ export function describeStreamsGroup(group: StreamsGroup, plan: TopicPlan | unde
   return {
     groupId: group.groupId,
     groupState: group.state,
+    assignorName: 'sticky',
     groupEpoch: group.basis.epoch,
     assignmentEpoch: group.assignmentEpoch,
     topology:

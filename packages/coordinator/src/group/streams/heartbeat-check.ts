@@ -1,6 +1,6 @@
 import { KafkaError } from '@ottla/protocol'
 import type { StreamsGroupHeartbeatRequest } from '@ottla/protocol/messages'
-import { JOIN_EPOCH, LEAVE_EPOCH } from '../consumer/consumer-member.ts'
+import { JOIN_EPOCH, STATIC_LEAVE_EPOCH } from '../consumer/consumer-member.ts'
 import { rejectIf } from '../reject-if.ts'
 import type { StreamsMember } from './streams-member.ts'
 import { ROLES, type Tasks, taskId } from './tasks.ts'
@@ -11,13 +11,14 @@ import { checkTopology } from './topology.ts'
 export function checkStreamsHeartbeat(request: StreamsGroupHeartbeatRequest): void {
   const { memberEpoch, topology } = request
   const lists = ROLES.map((role) => request[`${role}Tasks`])
-  rejectIf(request.instanceId !== null, 'Streams groups have no static members: unset group.instance.id.')
+  rejectIf(request.instanceId?.trim() === '', 'The instance id is empty.')
+  rejectIf(memberEpoch === STATIC_LEAVE_EPOCH && request.instanceId === null, 'Only a static member can leave for now.')
   const hasPattern = topology?.subtopologies.some(({ sourceTopicRegex }) => sourceTopicRegex.length > 0) ?? false
   rejectIf(hasPattern, 'Streams groups do not take patterns for source topics.')
   rejectIf(request.memberId.trim() === '', 'The member id is empty.')
   rejectIf(request.groupId.trim() === '', 'The group id is empty.')
   rejectIf(request.rackId?.trim() === '', 'The rack id is empty.')
-  rejectIf(memberEpoch < LEAVE_EPOCH, `${memberEpoch} is not a valid member epoch.`)
+  rejectIf(memberEpoch < STATIC_LEAVE_EPOCH, `${memberEpoch} is not a valid member epoch.`)
   if (memberEpoch !== JOIN_EPOCH) {
     rejectIf(new Set(lists.map((list) => list === null)).size > 1, 'A heartbeat lists tasks of all roles or of none.')
     rejectIf(topology !== null, 'Only a member that joins may send a topology.')

@@ -2,9 +2,8 @@ import type { StreamsGroupHeartbeatRequest } from '@ottla/protocol/messages'
 import { JOIN_EPOCH } from '../consumer/consumer-member.ts'
 import { partitionsByEndpoint } from './endpoints.ts'
 import type { Round } from './round.ts'
-import { type Status, status } from './status.ts'
+import { type Status, shortList, status } from './status.ts'
 import type { StreamsMember } from './streams-member.ts'
-import type { TaskOffsets } from './task-offsets.ts'
 import { areTasksEqual, type Tasks, taskLists } from './tasks.ts'
 
 interface Result {
@@ -12,7 +11,8 @@ interface Result {
   readonly after: StreamsMember
   readonly owned: Tasks | undefined
   readonly delay: Status | undefined
-  readonly report: TaskOffsets | undefined
+  readonly asksForDescription: boolean
+  readonly apiVersion: number
 }
 
 /**
@@ -20,7 +20,7 @@ interface Result {
  * endpoint information epoch if the endpoints change.
  */
 export function responseTo(request: StreamsGroupHeartbeatRequest, { group, plan, settings }: Round, result: Result) {
-  const { before, after, report } = result
+  const { before, after } = result
   const isJoining = request.memberEpoch === JOIN_EPOCH
   const hasOtherTasks = isJoining || !areTasksEqual(before.assigned, after.assigned)
   const hasMoved = JSON.stringify(before.userEndpoint) !== JSON.stringify(after.userEndpoint)
@@ -34,15 +34,27 @@ export function responseTo(request: StreamsGroupHeartbeatRequest, { group, plan,
     stopper === undefined
       ? undefined
       : status('SHUTDOWN_APPLICATION', `Member ${stopper.slice(0, 255)} has asked the application to shut down.`)
+  // Version 0 does not know this status.
+  const tags = result.apiVersion >= 1 ? missingTags(after, settings.rackAwareTags ?? []) : undefined
   return {
     ...(hasOtherTasks || isBehind ? taskLists(after.assigned) : undefined),
-    memberId: after.memberId,
+    memberId: request.memberId,
     memberEpoch: after.memberEpoch,
     heartbeatIntervalMs: settings.heartbeatIntervalMs,
-    acceptableRecoveryLag: report === undefined ? 0 : settings.acceptableRecoveryLag,
-    taskOffsetIntervalMs: report === undefined ? 0 : settings.heartbeatIntervalMs,
-    status: [result.delay, plan.obstacle, shutdown].filter((one) => one !== undefined),
+    acceptableRecoveryLag: settings.acceptableRecoveryLag,
+    taskOffsetIntervalMs: settings.taskOffsetIntervalMs ?? 0,
+    topologyDescriptionRequired: result.asksForDescription,
+    status: [result.delay, plan.obstacle, shutdown, tags].filter((one) => one !== undefined),
     endpointInformationEpoch: group.endpointsEpoch,
     partitionsByUserEndpoint: needsEndpoints ? partitionsByEndpoint(group.membersWith(after), plan) : null,
   }
+}
+
+function missingTags({ clientTags }: StreamsMember, required: readonly string[]): Status | undefined {
+  const missing = required.filter((tag) => !clientTags.some(({ key }) => key === tag))
+  if (missing.length === 0) return undefined
+  return status(
+    'MISSING_CLIENT_TAGS',
+    `The group spreads standby tasks by tags that this member lacks: ${shortList(missing)}. Set client.tag.KEY for each.`,
+  )
 }

@@ -50,8 +50,8 @@ export class SeatQueue<Member> {
   }
 
   /** Returns the least loaded member among the processes that do not have the task. */
-  without(task: TaskId): Seat<Member> | undefined {
-    const process = this.#processes.least(({ tasks }) => !tasks.has(task))
+  without(task: TaskId, accepts: (seat: Seat<Member>) => boolean = () => true): Seat<Member> | undefined {
+    const process = this.#processes.least(({ tasks, seats }) => !tasks.has(task) && accepts(seats[0]!))
     return process && this.inProcess(process)
   }
 }

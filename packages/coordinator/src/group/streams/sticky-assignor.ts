@@ -1,10 +1,13 @@
 import { leastLoaded, type Process as ProcessOf, type Seat as SeatOf, SeatQueue } from './seats.ts'
+import { TagSpread } from './tag-spread.ts'
 import { type Role, type TaskId, type Tasks, taskId } from './tasks.ts'
 import type { PlannedSubtopology } from './topic-plan.ts'
 
 export interface AssignorMember {
   readonly memberId: string
   readonly processId: string
+  /** The member's value for each of the group's rack-aware tags. */
+  readonly tags?: readonly (string | undefined)[]
   /** The member's previous target assignment. */
   readonly previous: Tasks
   /** The tasks for which the member reports local state, for example from before a restart. */
@@ -150,20 +153,29 @@ function placeStandbys(tasks: readonly Task[], seats: readonly Seat[], standbyRe
   const processCount = new Set(seats.map(({ process }) => process)).size
   const copies = Math.min(standbyReplicas, processCount - 1)
   const share = Math.ceil((totalLoad(seats) + copies * tasks.length) / seats.length)
+  const spread = new TagSpread(seats)
+  const place = (seat: Seat, id: TaskId) => {
+    give(seat, id, 'standby')
+    spread.add(id, seat)
+  }
   const choose = ({ id }: Task, among: readonly Seat[]) =>
-    leastLoaded(among.filter(({ process }) => !process.tasks.has(id)))
+    leastLoaded(among.filter((seat) => !seat.process.tasks.has(id) && spread.isApart(id, seat)))
   const unplaced: Task[] = []
   for (let copy = 0; copy < copies; copy++) {
     for (const task of tasks) {
       const before =
         choose(task, task.holders.standby) ?? choose(task, task.holders.active) ?? choose(task, task.holders.stored)
-      if (before !== undefined && before.tasks.size < share) give(before, task.id, 'standby')
+      if (before !== undefined && before.tasks.size < share) place(before, task.id)
       else unplaced.push(task)
     }
   }
   const queue = new SeatQueue(seats)
   for (const task of unplaced) {
-    const seat = queue.without(task.id)
-    if (seat !== undefined) give(seat, task.id, 'standby')
+    let seat: Seat | undefined
+    // If no process differs in all tags, the last tag is given up first.
+    for (let count = spread.tagCount; count >= 0 && seat === undefined; count--) {
+      seat = queue.without(task.id, (one) => spread.isApart(task.id, one, count))
+    }
+    if (seat !== undefined) place(seat, task.id)
   }
 }

@@ -17,8 +17,14 @@ export interface StreamsGroupConfig {
   readonly initialRebalanceDelayMs: number
   /** The group's `streams.num.standby.replicas`. */
   readonly standbyReplicas: number
-  /** The broker's `group.streams.num.warmup.replicas`. */
+  /** The group's `streams.num.warmup.replicas`. */
   readonly warmupReplicas: number
-  /** The broker's `group.streams.acceptable.recovery.lag`. */
+  /** The group's `streams.acceptable.recovery.lag`. */
   readonly acceptableRecoveryLag: number
+  /** The group's `streams.task.offset.interval.ms`. */
+  readonly taskOffsetIntervalMs?: number
+  /** The group's `streams.rack.aware.assignment.tags`. */
+  readonly rackAwareTags?: readonly string[]
+  /** The broker's `group.streams.topology.description.enable`. */
+  readonly storesDescription?: boolean
 }

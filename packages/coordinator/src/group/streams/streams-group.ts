@@ -1,4 +1,5 @@
 import type { CoordinatorRecord } from '../../shard.ts'
+import { STATIC_LEAVE_EPOCH } from '../consumer/consumer-member.ts'
 import { type CurrentAssignment, type MemberMetadata, newStreamsMember, type StreamsMember } from './streams-member.ts'
 import { type GroupEpoch, groupTombstones } from './streams-records.ts'
 import type { TaskOffsets } from './task-offsets.ts'
@@ -26,8 +27,10 @@ export class StreamsGroup {
   readonly target = new Map<string, Tasks>()
   /** Bumped whenever the partitions served at the members' endpoints change. Not persisted. */
   endpointsEpoch = 0
-  /** The member that asked the whole application to shut down. Cleared when the group is empty. Not persisted. */
+  /** The member that asked the whole application to shut down. Cleared when all have left. Not persisted. */
   shutdownRequestedBy: string | undefined
+  /** The monotonic time from which a running member may be asked for the topology description. Not persisted. */
+  descriptionDueMs = 0
   /** The task offsets that each member last reported for its stores. Not persisted. */
   readonly taskOffsets = new Map<string, TaskOffsets>()
   /** The ids of the members that hold each task in any role, including while they revoke it. */
@@ -75,6 +78,7 @@ export class StreamsGroup {
     this.#release(before)
     this.members.set(memberId, after)
     for (const task of heldBy(after)) this.#holders.set(task, (this.#holders.get(task) ?? new Set()).add(memberId))
+    this.#endShutdown()
   }
 
   remove(memberId: string): void {
@@ -84,7 +88,7 @@ export class StreamsGroup {
     this.members.delete(memberId)
     this.taskOffsets.delete(memberId)
     if (member.userEndpoint !== null) this.endpointsChanged()
-    if (this.isEmpty) this.shutdownRequestedBy = undefined
+    this.#endShutdown()
   }
 
   endpointsChanged(): void {
@@ -94,6 +98,13 @@ export class StreamsGroup {
   /** Returns the tombstones that delete an empty group, but not its offsets. */
   tombstones(): CoordinatorRecord[] {
     return groupTombstones(this.groupId)
+  }
+
+  /** Static members that have left count as stopped. Otherwise they would be told to stop again when they return. */
+  #endShutdown(): void {
+    if (this.shutdownRequestedBy === undefined) return
+    for (const { memberEpoch } of this.members.values()) if (memberEpoch !== STATIC_LEAVE_EPOCH) return
+    this.shutdownRequestedBy = undefined
   }
 
   #release(member: StreamsMember): void {

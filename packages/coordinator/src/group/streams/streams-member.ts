@@ -86,3 +86,11 @@ export function metadataOf(member: MemberMetadata): MemberMetadata {
 export function haveSameMetadata(one: MemberMetadata, other: MemberMetadata): boolean {
   return JSON.stringify(metadataOf(one)) === JSON.stringify(metadataOf(other))
 }
+
+/** Compares the metadata that an assignment depends on. A static member may change the rest without a rebalance. */
+export function haveSamePlacement(
+  one: MemberMetadata,
+  { processId, rackId, clientTags, topologyEpoch }: MemberMetadata,
+): boolean {
+  return haveSameMetadata(one, { ...one, processId, rackId, clientTags, topologyEpoch })
+}

@@ -8,17 +8,19 @@ import { Decision } from '../decision.ts'
 import type { GroupConfig } from '../group-config.ts'
 import type { GroupRequestContext } from '../group-request-context.ts'
 import type { GroupTimers } from '../group-timers.ts'
+import { rejectIf } from '../reject-if.ts'
 import type { TopicView } from '../topic-view.ts'
 import { type DescribedStreamsGroup, describeStreamsGroup } from './describe.ts'
 import { checkStreamsEpoch, checkStreamsHeartbeat, ownedTasks } from './heartbeat-check.ts'
 import { responseTo } from './heartbeat-response.ts'
 import { reconcile } from './reconciliation.ts'
 import type { HashedPlan, Round } from './round.ts'
+import { findSender, markAway, renameRecords } from './static-members.ts'
 import { type Status, status } from './status.ts'
 import { assignTasks } from './sticky-assignor.ts'
 import type { StreamsGroupConfig } from './streams-config.ts'
 import { StreamsGroup } from './streams-group.ts'
-import { haveSameMetadata, newStreamsMember, type StreamsMember } from './streams-member.ts'
+import { haveSameMetadata, haveSamePlacement, newStreamsMember, type StreamsMember } from './streams-member.ts'
 import {
   currentAssignmentRecord,
   epochRecord,
@@ -33,6 +35,13 @@ import { lagOf, reportedOffsets, type TaskOffsets } from './task-offsets.ts'
 import { areTasksEqual, NO_TASKS, type Tasks } from './tasks.ts'
 import { planTopics } from './topic-plan.ts'
 import { areTopologiesEqual, type InternalTopic, requiredTopicsOf, type Topology } from './topology.ts'
+import {
+  type DescriptionOutcome,
+  type DescriptionUpdate,
+  hasDescription,
+  readDescription,
+  storeDescription,
+} from './topology-description.ts'
 
 export interface StreamsHeartbeatResult {
   readonly response: MessageInput<StreamsGroupHeartbeatResponse>
@@ -65,6 +74,8 @@ interface Sender {
 
 const NOTHING: Outcome<void> = { records: [], response: undefined }
 const ENDPOINT_EPOCHS = 2 ** 30
+/** How long the coordinator waits before it asks a running member for a missing topology description again. */
+const DESCRIPTION_RETRY_MS = 600_000
 
 /**
  * Handles StreamsGroupHeartbeat. Each heartbeat runs up to three steps, as in `ConsumerProtocol`:
@@ -103,14 +114,30 @@ export class StreamsProtocol {
   heartbeat(request: StreamsGroupHeartbeatRequest, context: GroupRequestContext): Outcome<StreamsHeartbeatResult> {
     try {
       checkStreamsHeartbeat(request)
-      return request.memberEpoch === LEAVE_EPOCH ? this.#leave(request) : this.#regularHeartbeat(request, context)
+      return request.memberEpoch <= LEAVE_EPOCH ? this.#leave(request) : this.#regularHeartbeat(request, context)
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
       return errorOutcome(error)
     }
   }
 
-  describe(groupId: string): DescribedStreamsGroup {
+  updateDescription(request: DescriptionUpdate): DescriptionOutcome {
+    const { groupId, memberId } = request
+    try {
+      if (!this.#options.config().streams.ofGroup(groupId).storesDescription) {
+        throw new KafkaError('UNSUPPORTED_VERSION', 'group.streams.topology.description.enable is false.')
+      }
+      rejectIf(groupId === '' || memberId === '', 'The group id or the member id is empty.')
+      const group = this.#existing(groupId)
+      if (!group.members.has(memberId)) throw unknownMember(request)
+      return storeDescription(group.topology, request)
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+      return { records: [], response: { errorCode: error.code, errorMessage: error.message } }
+    }
+  }
+
+  describe(groupId: string, withDescription: boolean): DescribedStreamsGroup {
     if (groupId === '') return { groupId, errorCode: errorCodes.INVALID_GROUP_ID }
     const group = this.#find(groupId)
     if (group === undefined) {
@@ -119,7 +146,10 @@ export class StreamsProtocol {
     }
     const { topology, basis } = group
     const wasReady = topology !== undefined && basis.validatedTopologyEpoch === topology.epoch
-    return describeStreamsGroup(group, wasReady ? this.#planOf(topology) : undefined)
+    return {
+      ...describeStreamsGroup(group, wasReady ? this.#planOf(topology) : undefined),
+      ...(withDescription && readDescription(this.#settingsOf(group).storesDescription ? topology : undefined)),
+    }
   }
 
   #regularHeartbeat(
@@ -129,7 +159,8 @@ export class StreamsProtocol {
     const round = this.#begin(request)
     const { group, topology, plan, settings, decision } = round
     const { groupId, memberId } = request
-    const before = group.members.get(memberId) ?? newStreamsMember(memberId)
+    // A static member that returns goes through all steps under its old id, and is renamed at the end.
+    const before = findSender(group, request) ?? newStreamsMember(memberId)
     const owned = ownedTasks(request, before, plan)
     checkStreamsEpoch(before, request.memberEpoch, owned)
     const member = applyHeartbeat(before, request, context)
@@ -137,27 +168,46 @@ export class StreamsProtocol {
     const hasMemberChanged = !haveSameMetadata(before, member)
     if (hasMemberChanged) decision.records.push(memberRecord(groupId, member))
     if (topology !== group.topology) decision.records.push(topologyRecord(groupId, topology))
-    const epoch = this.#epochAfter(round, hasMemberChanged || topology !== group.topology || hasWarmedUp(round, sender))
+    const isEpochDue = before.instanceId === null ? hasMemberChanged : !haveSamePlacement(before, member)
+    const epoch = this.#epochAfter(round, isEpochDue || topology !== group.topology || hasWarmedUp(round, sender))
     const delay = this.#delayOf(round, epoch)
     const isDue = epoch > group.assignmentEpoch && delay === undefined
+    const target = (isDue ? this.#assign(round, epoch, sender) : group.target).get(before.memberId) ?? NO_TASKS
     const after = reconcile({
       member,
       targetEpoch: isDue ? epoch : group.assignmentEpoch,
-      target: (isDue ? this.#assign(round, epoch, sender) : group.target).get(memberId) ?? NO_TASKS,
+      target,
       owned: owned?.tasks,
       isFree: (task, role) => group.isFreeFor(member, task, role),
     })
     if (after !== member) decision.records.push(currentAssignmentRecord(groupId, after))
+    const renamed = { ...after, memberId }
+    if (before.memberId !== memberId) decision.records.push(...renameRecords(groupId, before.memberId, renamed, target))
     decision.afterCommit(() => {
       const isMember = this.#find(groupId)?.members.has(memberId) ?? false
-      if (isMember) this.#timers.resetSession(groupId, after, settings.sessionTimeoutMs, after !== member)
+      if (isMember) this.#timers.resetSession(groupId, renamed, settings.sessionTimeoutMs, after !== member)
     })
-    this.#remember(round, request, sender.report)
-    const response = responseTo(request, round, { before, after, owned: owned?.tasks, delay, report: sender.report })
+    const asksForDescription = context.apiVersion >= 1 && this.#needsDescription(round, request)
+    this.#remember(round, request, sender.report, asksForDescription)
+    const response = responseTo(request, round, {
+      before,
+      after,
+      owned: owned?.tasks,
+      delay,
+      asksForDescription,
+      apiVersion: context.apiVersion,
+    })
     return {
       ...decision.outcome({ response, topicsToCreate: plan.topicsToCreate }),
       insteadIfTooLarge: () => this.#tooLarge(groupId),
     }
+  }
+
+  /** The first member of an empty group is always asked, because processors can change while the topics stay the same. */
+  #needsDescription({ group, topology, settings }: Round, { memberEpoch }: StreamsGroupHeartbeatRequest): boolean {
+    if (!settings.storesDescription) return false
+    if (hasDescription(topology)) return group.isEmpty
+    return memberEpoch === JOIN_EPOCH || this.#options.clock.monotonicMs() >= group.descriptionDueMs
   }
 
   #begin(request: StreamsGroupHeartbeatRequest): Round {
@@ -168,37 +218,47 @@ export class StreamsProtocol {
   }
 
   /** Returns the group for a joining member. A new group is created when its first record is replayed. */
-  #toJoin({ groupId, memberId }: StreamsGroupHeartbeatRequest, decision: Decision): StreamsGroup {
+  #toJoin(request: StreamsGroupHeartbeatRequest, decision: Decision): StreamsGroup {
+    const { groupId, memberId } = request
     const { makeRoom, config, logger } = this.#options
     const group = this.#find(groupId) ?? (makeRoom(groupId, decision) ? new StreamsGroup(groupId) : undefined)
     if (group === undefined) throw this.#notFound(groupId)
     const { groupSizeMax } = config().streams
-    if (group.members.size >= groupSizeMax && !group.members.has(memberId)) {
+    if (group.members.size >= groupSizeMax && findSender(group, request) === undefined) {
       throw new KafkaError('GROUP_MAX_SIZE_REACHED', `The streams group is full with ${groupSizeMax} members.`)
     }
     decision.afterCommit(() => logger.info({ groupId, memberId }, 'member joins'))
     return group
   }
 
-  #groupOfMember({ groupId, memberId }: StreamsGroupHeartbeatRequest): StreamsGroup {
+  #groupOfMember(request: StreamsGroupHeartbeatRequest): StreamsGroup {
+    const group = this.#existing(request.groupId)
+    if (findSender(group, request) === undefined) throw unknownMember(request)
+    return group
+  }
+
+  #existing(groupId: string): StreamsGroup {
     const group = this.#find(groupId)
     if (group === undefined) throw this.#notFound(groupId)
-    if (group.members.has(memberId)) return group
-    throw new KafkaError('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of group ${groupId}.`)
+    return group
   }
 
   #epochAfter({ group, topology, plan, settings, decision }: Round, hasChanged: boolean): number {
     const { groupId, basis } = group
     const { metadataHash } = plan
     const { standbyReplicas } = settings
+    const rackAwareTags = settings.rackAwareTags?.join() || undefined
     const validatedTopologyEpoch = plan.obstacle === undefined ? topology.epoch : -1
     const isAsBefore =
       metadataHash === basis.metadataHash &&
       validatedTopologyEpoch === basis.validatedTopologyEpoch &&
-      standbyReplicas === basis.standbyReplicas
+      standbyReplicas === basis.standbyReplicas &&
+      rackAwareTags === basis.rackAwareTags
     if (isAsBefore && !hasChanged) return basis.epoch
     const epoch = basis.epoch + 1
-    decision.records.push(epochRecord(groupId, { epoch, metadataHash, validatedTopologyEpoch, standbyReplicas }))
+    decision.records.push(
+      epochRecord(groupId, { epoch, metadataHash, validatedTopologyEpoch, standbyReplicas, rackAwareTags }),
+    )
     this.#options.meter.streamsRebalances.add(1)
     this.#options.logger.info(
       { groupId, epoch, obstacle: plan.obstacle?.statusDetail ?? null },
@@ -252,7 +312,8 @@ export class StreamsProtocol {
         const needsWarmup = (task: string) =>
           (report !== undefined || previous.get(task) === 'warmup') &&
           lagOf(report, task) > settings.acceptableRecoveryLag
-        return { memberId, processId, previous, needsWarmup, stored: report?.offsets.keys() ?? [] }
+        const tags = settings.rackAwareTags?.map((tag) => member.clientTags.find(({ key }) => key === tag)?.value) ?? []
+        return { memberId, processId, tags, previous, needsWarmup, stored: report?.offsets.keys() ?? [] }
       },
     )
     const targets = assignTasks({ ...settings, members, subtopologies: plan.subtopologies })
@@ -270,11 +331,17 @@ export class StreamsProtocol {
    * Stores a heartbeat's task offsets and shutdown request, which are not persisted. For a new member they are stored
    * after the records are committed, because the member exists only once its records are replayed.
    */
-  #remember({ group, decision }: Round, request: StreamsGroupHeartbeatRequest, report: TaskOffsets | undefined): void {
+  #remember(
+    { group, decision }: Round,
+    request: StreamsGroupHeartbeatRequest,
+    report: TaskOffsets | undefined,
+    asksForDescription: boolean,
+  ): void {
     const { groupId, memberId, shutdownApplication } = request
     const note = (live: StreamsGroup | undefined) => {
       if (!live?.members.has(memberId)) return
       if (report !== undefined) live.taskOffsets.set(memberId, report)
+      if (asksForDescription) live.descriptionDueMs = this.#options.clock.monotonicMs() + DESCRIPTION_RETRY_MS
       if (shutdownApplication) live.shutdownRequestedBy ??= memberId
     }
     if (group.members.has(memberId)) note(group)
@@ -291,7 +358,11 @@ export class StreamsProtocol {
     const { memberId, memberEpoch } = request
     const group = this.#groupOfMember(request)
     if (request.shutdownApplication) group.shutdownRequestedBy ??= memberId
-    return this.#remove(group, memberId, 'it has left', { response: { memberId, memberEpoch }, topicsToCreate: [] })
+    const response = { response: { memberId, memberEpoch }, topicsToCreate: [] }
+    if (memberEpoch === LEAVE_EPOCH) return this.#remove(group, memberId, 'it has left', response)
+    const away = markAway(group.members.get(memberId)!)
+    this.#timers.resetSession(group.groupId, away, this.#settingsOf(group).sessionTimeoutMs, true)
+    return { records: [currentAssignmentRecord(group.groupId, away)], response }
   }
 
   /** Removes a member. The next heartbeat of another member computes a new assignment. */
@@ -329,6 +400,10 @@ export class StreamsProtocol {
   }
 }
 
+function unknownMember({ groupId, memberId }: { groupId: string; memberId: string }): KafkaError {
+  return new KafkaError('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of group ${groupId}.`)
+}
+
 function errorOutcome({ code, message }: KafkaError): Outcome<StreamsHeartbeatResult> {
   return { records: [], response: { response: { errorCode: code, errorMessage: message }, topicsToCreate: [] } }
 }
@@ -341,7 +416,8 @@ function topologyOf(group: StreamsGroup, { topology: sent }: StreamsGroupHeartbe
   const known = group.topology
   if (known !== undefined && (sent === null || areTopologiesEqual(known, sent))) return known
   if (sent === null) throw new KafkaError('FENCED_MEMBER_EPOCH', 'The group has no topology. The member must rejoin.')
-  if (known === undefined || group.isEmpty) return sent
+  // The member's tagged fields are dropped, because the stored ones hold the description.
+  if (known === undefined || group.isEmpty) return { epoch: sent.epoch, subtopologies: sent.subtopologies }
   throw new KafkaError(
     'INVALID_REQUEST',
     `The topology differs from the one that group ${group.groupId} runs. Stop all of its members before you change it.`,
@@ -362,6 +438,7 @@ function applyHeartbeat(
     ...before,
     clientId,
     clientHost,
+    instanceId: request.instanceId ?? before.instanceId,
     rackId: request.rackId ?? before.rackId,
     rebalanceTimeoutMs: rebalanceTimeoutMs === -1 ? before.rebalanceTimeoutMs : rebalanceTimeoutMs,
     topologyEpoch: request.topology?.epoch ?? before.topologyEpoch,

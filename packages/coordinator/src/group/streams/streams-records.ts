@@ -22,6 +22,7 @@ import type { Topology } from './topology.ts'
 /** The position of the hash in the record value, after the version and the epoch. */
 const HASH_AT = 6
 const STANDBY_SETTING = 'num.standby.replicas'
+const TAGS_SETTING = 'rack.aware.assignment.tags'
 
 const stateCodes: Readonly<Record<MemberState, number>> = {
   STABLE: 1,
@@ -38,6 +39,8 @@ export interface GroupEpoch {
   /** The topology epoch if its topics were valid, or else -1. */
   readonly validatedTopologyEpoch: number
   readonly standbyReplicas: number | undefined
+  /** The tag keys, separated by commas. */
+  readonly rackAwareTags?: string | undefined
 }
 
 /**
@@ -45,11 +48,12 @@ export interface GroupEpoch {
  * `number` and the hash needs all 64 bits.
  */
 export function epochRecord(groupId: string, given: GroupEpoch): CoordinatorRecord {
-  const { epoch, validatedTopologyEpoch, standbyReplicas } = given
+  const { epoch, validatedTopologyEpoch, standbyReplicas, rackAwareTags } = given
+  const configs = Object.entries({ [STANDBY_SETTING]: standbyReplicas, [TAGS_SETTING]: rackAwareTags })
   const { key, value } = codedRecord(streamsGroupMetadataKey, { groupId }, streamsGroupMetadataValue, {
     epoch,
     validatedTopologyEpoch,
-    lastAssignmentConfigs: standbyReplicas === undefined ? [] : [{ key: STANDBY_SETTING, value: `${standbyReplicas}` }],
+    lastAssignmentConfigs: configs.flatMap(([key, value]) => (value === undefined ? [] : [{ key, value: `${value}` }])),
   })
   new DataView(value.buffer, value.byteOffset).setBigUint64(HASH_AT, given.metadataHash)
   return { key, value }
@@ -62,7 +66,14 @@ export function readEpoch(value: Uint8Array): GroupEpoch {
   view.setBigUint64(HASH_AT, 0n)
   const { epoch, validatedTopologyEpoch, lastAssignmentConfigs } = readValue(streamsGroupMetadataValue, copy)
   const standbys = lastAssignmentConfigs?.find(({ key }) => key === STANDBY_SETTING)
-  return { epoch, metadataHash, validatedTopologyEpoch, standbyReplicas: standbys && Number(standbys.value) }
+  const rackAwareTags = lastAssignmentConfigs?.find(({ key }) => key === TAGS_SETTING)?.value || undefined
+  return {
+    epoch,
+    metadataHash,
+    validatedTopologyEpoch,
+    rackAwareTags,
+    standbyReplicas: standbys && Number(standbys.value),
+  }
 }
 
 export function readValue<Value>(codec: MessageCodec<Value>, value: Uint8Array): Value {

@@ -43,7 +43,8 @@ function replayEpoch(group: StreamsGroup, { value }: CoordinatorRecord): void {
 }
 
 function replayTopology(group: StreamsGroup, { value }: CoordinatorRecord): void {
-  group.topology = value === null ? undefined : readValue(streamsGroupTopologyValue, value)
+  // The description stays a view of the bytes, so copy them out of the buffer that the log was read into.
+  group.topology = value === null ? undefined : readValue(streamsGroupTopologyValue, new Uint8Array(value))
 }
 
 function replayMember(group: StreamsGroup, { key, value }: CoordinatorRecord): void {

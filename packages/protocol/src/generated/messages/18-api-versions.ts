@@ -13,6 +13,10 @@ export interface ApiVersionsRequest {
   clientSoftwareName: string
   /** Versions 3+. */
   clientSoftwareVersion: string
+  /** Versions 5. Default null. */
+  clusterId: string | null
+  /** Versions 5. Default -1. */
+  nodeId: number
   unknownTags?: UnknownTag[]
 }
 
@@ -20,7 +24,7 @@ export const apiVersionsRequest: MessageCodec<ApiVersionsRequest> = {
   name: 'ApiVersionsRequest',
   apiKey: 18,
   lowestVersion: 0,
-  highestVersion: 4,
+  highestVersion: 5,
   flexibleFrom: 3,
   read: readApiVersionsRequest,
   write: writeApiVersionsRequest,
@@ -28,29 +32,45 @@ export const apiVersionsRequest: MessageCodec<ApiVersionsRequest> = {
 }
 
 function readApiVersionsRequest(reader: Reader, version: number): ApiVersionsRequest {
-  checkVersion('ApiVersionsRequest', version, 0, 4)
+  checkVersion('ApiVersionsRequest', version, 0, 5)
   const flexible = version >= 3
   const clientSoftwareName = version >= 3 ? reader.compactString() : ''
   const clientSoftwareVersion = version >= 3 ? reader.compactString() : ''
+  const clusterId: string | null = version === 5 ? reader.compactNullableString() : null
+  const nodeId = version === 5 ? reader.int32() : -1
   const unknownTags = flexible ? reader.unknownTags() : undefined
-  const value: ApiVersionsRequest = { clientSoftwareName, clientSoftwareVersion }
+  const value: ApiVersionsRequest = { clientSoftwareName, clientSoftwareVersion, clusterId, nodeId }
   if (unknownTags !== undefined) value.unknownTags = unknownTags
   return value
 }
 
 function writeApiVersionsRequest(writer: Writer, value: MessageInput<ApiVersionsRequest>, version: number): void {
-  checkVersion('ApiVersionsRequest', version, 0, 4)
+  checkVersion('ApiVersionsRequest', version, 0, 5)
   const flexible = version >= 3
-  const { clientSoftwareName = '', clientSoftwareVersion = '', unknownTags } = value
+  const {
+    clientSoftwareName = '',
+    clientSoftwareVersion = '',
+    clusterId = null,
+    nodeId = -1,
+    unknownTags,
+  } = value
   if (version >= 3) writer.compactString(clientSoftwareName)
   if (version >= 3) writer.compactString(clientSoftwareVersion)
+  if (version === 5) writer.compactNullableString(clusterId)
+  if (version === 5) writer.int32(nodeId)
   if (flexible) writer.unknownTags(unknownTags)
   else refuseTags(unknownTags, 'ApiVersionsRequest', version)
 }
 
 function createApiVersionsRequest(value: MessageInput<ApiVersionsRequest> = {}): ApiVersionsRequest {
-  const { clientSoftwareName = '', clientSoftwareVersion = '', unknownTags } = value
-  const created: ApiVersionsRequest = { clientSoftwareName, clientSoftwareVersion }
+  const {
+    clientSoftwareName = '',
+    clientSoftwareVersion = '',
+    clusterId = null,
+    nodeId = -1,
+    unknownTags,
+  } = value
+  const created: ApiVersionsRequest = { clientSoftwareName, clientSoftwareVersion, clusterId, nodeId }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created
 }
@@ -105,7 +125,7 @@ export const apiVersionsResponse: MessageCodec<ApiVersionsResponse> = {
   name: 'ApiVersionsResponse',
   apiKey: 18,
   lowestVersion: 0,
-  highestVersion: 4,
+  highestVersion: 5,
   flexibleFrom: 3,
   read: readApiVersionsResponse,
   write: writeApiVersionsResponse,
@@ -113,7 +133,7 @@ export const apiVersionsResponse: MessageCodec<ApiVersionsResponse> = {
 }
 
 function readApiVersionsResponse(reader: Reader, version: number): ApiVersionsResponse {
-  checkVersion('ApiVersionsResponse', version, 0, 4)
+  checkVersion('ApiVersionsResponse', version, 0, 5)
   const flexible = version >= 3
   const errorCode = reader.int16()
   const apiKeys: ApiVersionsResponseApiVersion[] =
@@ -199,7 +219,7 @@ function readApiVersionsResponseApiVersion(reader: Reader, version: number): Api
 }
 
 function writeApiVersionsResponse(writer: Writer, value: MessageInput<ApiVersionsResponse>, version: number): void {
-  checkVersion('ApiVersionsResponse', version, 0, 4)
+  checkVersion('ApiVersionsResponse', version, 0, 5)
   const flexible = version >= 3
   const {
     errorCode = 0,

@@ -4,6 +4,7 @@ import type { ApiSpec } from '../../api.ts'
 import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
+import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { txnOffsetCommitInfo } from '../api-table.ts'
 
@@ -26,7 +27,10 @@ export interface TxnOffsetCommitRequest {
 }
 
 export interface TxnOffsetCommitRequestTopic {
+  /** Versions 0-5. */
   name: string
+  /** Versions 6. */
+  topicId: Uuid
   partitions: TxnOffsetCommitRequestPartition[]
   unknownTags?: UnknownTag[]
 }
@@ -45,7 +49,7 @@ export const txnOffsetCommitRequest: MessageCodec<TxnOffsetCommitRequest> = {
   name: 'TxnOffsetCommitRequest',
   apiKey: 28,
   lowestVersion: 0,
-  highestVersion: 5,
+  highestVersion: 6,
   flexibleFrom: 3,
   read: readTxnOffsetCommitRequest,
   write: writeTxnOffsetCommitRequest,
@@ -53,7 +57,7 @@ export const txnOffsetCommitRequest: MessageCodec<TxnOffsetCommitRequest> = {
 }
 
 function readTxnOffsetCommitRequest(reader: Reader, version: number): TxnOffsetCommitRequest {
-  checkVersion('TxnOffsetCommitRequest', version, 0, 5)
+  checkVersion('TxnOffsetCommitRequest', version, 0, 6)
   const flexible = version >= 3
   const transactionalId = (flexible ? reader.compactString() : reader.string())
   const groupId = (flexible ? reader.compactString() : reader.string())
@@ -63,7 +67,7 @@ function readTxnOffsetCommitRequest(reader: Reader, version: number): TxnOffsetC
   const memberId = version >= 3 ? reader.compactString() : ''
   const groupInstanceId: string | null = version >= 3 ? reader.compactNullableString() : null
   const topics: TxnOffsetCommitRequestTopic[] =
-    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+    new Array(flexible ? reader.compactArrayLength(2) : reader.arrayLength(6))
   for (let at = 0; at < topics.length; at++) {
     topics[at] = readTxnOffsetCommitRequestTopic(reader, version)
   }
@@ -84,14 +88,15 @@ function readTxnOffsetCommitRequest(reader: Reader, version: number): TxnOffsetC
 
 function readTxnOffsetCommitRequestTopic(reader: Reader, version: number): TxnOffsetCommitRequestTopic {
   const flexible = version >= 3
-  const name = (flexible ? reader.compactString() : reader.string())
+  const name = version <= 5 ? (flexible ? reader.compactString() : reader.string()) : ''
+  const topicId = version === 6 ? reader.uuid() : ZERO_UUID
   const partitions: TxnOffsetCommitRequestPartition[] =
     new Array(flexible ? reader.compactArrayLength(18) : reader.arrayLength(14))
   for (let at = 0; at < partitions.length; at++) {
     partitions[at] = readTxnOffsetCommitRequestPartition(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
-  const value: TxnOffsetCommitRequestTopic = { name, partitions }
+  const value: TxnOffsetCommitRequestTopic = { name, topicId, partitions }
   if (unknownTags !== undefined) value.unknownTags = unknownTags
   return value
 }
@@ -114,7 +119,7 @@ function writeTxnOffsetCommitRequest(
   value: MessageInput<TxnOffsetCommitRequest>,
   version: number,
 ): void {
-  checkVersion('TxnOffsetCommitRequest', version, 0, 5)
+  checkVersion('TxnOffsetCommitRequest', version, 0, 6)
   const flexible = version >= 3
   const {
     transactionalId = '',
@@ -150,8 +155,9 @@ function writeTxnOffsetCommitRequestTopic(
   version: number,
 ): void {
   const flexible = version >= 3
-  const { name = '', partitions = [], unknownTags } = value
-  flexible ? writer.compactString(name) : writer.string(name)
+  const { name = '', topicId = ZERO_UUID, partitions = [], unknownTags } = value
+  if (version <= 5) flexible ? writer.compactString(name) : writer.string(name)
+  if (version === 6) writer.uuid(topicId)
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeTxnOffsetCommitRequestPartition(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
@@ -208,9 +214,10 @@ function createTxnOffsetCommitRequest(value: MessageInput<TxnOffsetCommitRequest
 function createTxnOffsetCommitRequestTopic(
   value: MessageInput<TxnOffsetCommitRequestTopic> = {},
 ): TxnOffsetCommitRequestTopic {
-  const { name = '', partitions = [], unknownTags } = value
+  const { name = '', topicId = ZERO_UUID, partitions = [], unknownTags } = value
   const created: TxnOffsetCommitRequestTopic = {
     name,
+    topicId,
     partitions: partitions.map((item) => createTxnOffsetCommitRequestPartition(item)),
   }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
@@ -241,7 +248,10 @@ export interface TxnOffsetCommitResponse {
 }
 
 export interface TxnOffsetCommitResponseTopic {
+  /** Versions 0-5. */
   name: string
+  /** Versions 6. */
+  topicId: Uuid
   partitions: TxnOffsetCommitResponsePartition[]
   unknownTags?: UnknownTag[]
 }
@@ -257,7 +267,7 @@ export const txnOffsetCommitResponse: MessageCodec<TxnOffsetCommitResponse> = {
   name: 'TxnOffsetCommitResponse',
   apiKey: 28,
   lowestVersion: 0,
-  highestVersion: 5,
+  highestVersion: 6,
   flexibleFrom: 3,
   read: readTxnOffsetCommitResponse,
   write: writeTxnOffsetCommitResponse,
@@ -265,11 +275,11 @@ export const txnOffsetCommitResponse: MessageCodec<TxnOffsetCommitResponse> = {
 }
 
 function readTxnOffsetCommitResponse(reader: Reader, version: number): TxnOffsetCommitResponse {
-  checkVersion('TxnOffsetCommitResponse', version, 0, 5)
+  checkVersion('TxnOffsetCommitResponse', version, 0, 6)
   const flexible = version >= 3
   const throttleTimeMs = reader.int32()
   const topics: TxnOffsetCommitResponseTopic[] =
-    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+    new Array(flexible ? reader.compactArrayLength(2) : reader.arrayLength(6))
   for (let at = 0; at < topics.length; at++) {
     topics[at] = readTxnOffsetCommitResponseTopic(reader, version)
   }
@@ -281,14 +291,15 @@ function readTxnOffsetCommitResponse(reader: Reader, version: number): TxnOffset
 
 function readTxnOffsetCommitResponseTopic(reader: Reader, version: number): TxnOffsetCommitResponseTopic {
   const flexible = version >= 3
-  const name = (flexible ? reader.compactString() : reader.string())
+  const name = version <= 5 ? (flexible ? reader.compactString() : reader.string()) : ''
+  const topicId = version === 6 ? reader.uuid() : ZERO_UUID
   const partitions: TxnOffsetCommitResponsePartition[] =
     new Array(flexible ? reader.compactArrayLength(7) : reader.arrayLength(6))
   for (let at = 0; at < partitions.length; at++) {
     partitions[at] = readTxnOffsetCommitResponsePartition(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
-  const value: TxnOffsetCommitResponseTopic = { name, partitions }
+  const value: TxnOffsetCommitResponseTopic = { name, topicId, partitions }
   if (unknownTags !== undefined) value.unknownTags = unknownTags
   return value
 }
@@ -308,7 +319,7 @@ function writeTxnOffsetCommitResponse(
   value: MessageInput<TxnOffsetCommitResponse>,
   version: number,
 ): void {
-  checkVersion('TxnOffsetCommitResponse', version, 0, 5)
+  checkVersion('TxnOffsetCommitResponse', version, 0, 6)
   const flexible = version >= 3
   const { throttleTimeMs = 0, topics = [], unknownTags } = value
   writer.int32(throttleTimeMs)
@@ -324,8 +335,9 @@ function writeTxnOffsetCommitResponseTopic(
   version: number,
 ): void {
   const flexible = version >= 3
-  const { name = '', partitions = [], unknownTags } = value
-  flexible ? writer.compactString(name) : writer.string(name)
+  const { name = '', topicId = ZERO_UUID, partitions = [], unknownTags } = value
+  if (version <= 5) flexible ? writer.compactString(name) : writer.string(name)
+  if (version === 6) writer.uuid(topicId)
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeTxnOffsetCommitResponsePartition(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
@@ -358,9 +370,10 @@ function createTxnOffsetCommitResponse(value: MessageInput<TxnOffsetCommitRespon
 function createTxnOffsetCommitResponseTopic(
   value: MessageInput<TxnOffsetCommitResponseTopic> = {},
 ): TxnOffsetCommitResponseTopic {
-  const { name = '', partitions = [], unknownTags } = value
+  const { name = '', topicId = ZERO_UUID, partitions = [], unknownTags } = value
   const created: TxnOffsetCommitResponseTopic = {
     name,
+    topicId,
     partitions: partitions.map((item) => createTxnOffsetCommitResponsePartition(item)),
   }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()

@@ -17,7 +17,7 @@ export const deleteGroupsRequest: MessageCodec<DeleteGroupsRequest> = {
   name: 'DeleteGroupsRequest',
   apiKey: 42,
   lowestVersion: 0,
-  highestVersion: 2,
+  highestVersion: 3,
   flexibleFrom: 2,
   read: readDeleteGroupsRequest,
   write: writeDeleteGroupsRequest,
@@ -25,7 +25,7 @@ export const deleteGroupsRequest: MessageCodec<DeleteGroupsRequest> = {
 }
 
 function readDeleteGroupsRequest(reader: Reader, version: number): DeleteGroupsRequest {
-  checkVersion('DeleteGroupsRequest', version, 0, 2)
+  checkVersion('DeleteGroupsRequest', version, 0, 3)
   const flexible = version >= 2
   const groupsNames: string[] = new Array(flexible ? reader.compactArrayLength(1) : reader.arrayLength(2))
   for (let at = 0; at < groupsNames.length; at++) {
@@ -38,7 +38,7 @@ function readDeleteGroupsRequest(reader: Reader, version: number): DeleteGroupsR
 }
 
 function writeDeleteGroupsRequest(writer: Writer, value: MessageInput<DeleteGroupsRequest>, version: number): void {
-  checkVersion('DeleteGroupsRequest', version, 0, 2)
+  checkVersion('DeleteGroupsRequest', version, 0, 3)
   const flexible = version >= 2
   const { groupsNames = [], unknownTags } = value
   flexible ? writer.compactArrayLength(groupsNames.length) : writer.arrayLength(groupsNames.length)
@@ -65,6 +65,8 @@ export interface DeleteGroupsResponseDeletableGroupResult {
   groupId: string
   /** int16. */
   errorCode: number
+  /** Versions 3. Default null. */
+  errorMessage: string | null
   unknownTags?: UnknownTag[]
 }
 
@@ -72,7 +74,7 @@ export const deleteGroupsResponse: MessageCodec<DeleteGroupsResponse> = {
   name: 'DeleteGroupsResponse',
   apiKey: 42,
   lowestVersion: 0,
-  highestVersion: 2,
+  highestVersion: 3,
   flexibleFrom: 2,
   read: readDeleteGroupsResponse,
   write: writeDeleteGroupsResponse,
@@ -80,7 +82,7 @@ export const deleteGroupsResponse: MessageCodec<DeleteGroupsResponse> = {
 }
 
 function readDeleteGroupsResponse(reader: Reader, version: number): DeleteGroupsResponse {
-  checkVersion('DeleteGroupsResponse', version, 0, 2)
+  checkVersion('DeleteGroupsResponse', version, 0, 3)
   const flexible = version >= 2
   const throttleTimeMs = reader.int32()
   const results: DeleteGroupsResponseDeletableGroupResult[] =
@@ -101,14 +103,15 @@ function readDeleteGroupsResponseDeletableGroupResult(
   const flexible = version >= 2
   const groupId = (flexible ? reader.compactString() : reader.string())
   const errorCode = reader.int16()
+  const errorMessage: string | null = version === 3 ? reader.compactNullableString() : null
   const unknownTags = flexible ? reader.unknownTags() : undefined
-  const value: DeleteGroupsResponseDeletableGroupResult = { groupId, errorCode }
+  const value: DeleteGroupsResponseDeletableGroupResult = { groupId, errorCode, errorMessage }
   if (unknownTags !== undefined) value.unknownTags = unknownTags
   return value
 }
 
 function writeDeleteGroupsResponse(writer: Writer, value: MessageInput<DeleteGroupsResponse>, version: number): void {
-  checkVersion('DeleteGroupsResponse', version, 0, 2)
+  checkVersion('DeleteGroupsResponse', version, 0, 3)
   const flexible = version >= 2
   const { throttleTimeMs = 0, results = [], unknownTags } = value
   writer.int32(throttleTimeMs)
@@ -124,9 +127,10 @@ function writeDeleteGroupsResponseDeletableGroupResult(
   version: number,
 ): void {
   const flexible = version >= 2
-  const { groupId = '', errorCode = 0, unknownTags } = value
+  const { groupId = '', errorCode = 0, errorMessage = null, unknownTags } = value
   flexible ? writer.compactString(groupId) : writer.string(groupId)
   writer.int16(errorCode)
+  if (version === 3) writer.compactNullableString(errorMessage)
   if (flexible) writer.unknownTags(unknownTags)
   else refuseTags(unknownTags, 'DeleteGroupsResponse', version)
 }
@@ -144,8 +148,8 @@ function createDeleteGroupsResponse(value: MessageInput<DeleteGroupsResponse> = 
 function createDeleteGroupsResponseDeletableGroupResult(
   value: MessageInput<DeleteGroupsResponseDeletableGroupResult> = {},
 ): DeleteGroupsResponseDeletableGroupResult {
-  const { groupId = '', errorCode = 0, unknownTags } = value
-  const created: DeleteGroupsResponseDeletableGroupResult = { groupId, errorCode }
+  const { groupId = '', errorCode = 0, errorMessage = null, unknownTags } = value
+  const created: DeleteGroupsResponseDeletableGroupResult = { groupId, errorCode, errorMessage }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created
 }

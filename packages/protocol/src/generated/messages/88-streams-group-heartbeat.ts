@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/88-streams-group-heartbeat.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -108,7 +108,7 @@ export const streamsGroupHeartbeatRequest: MessageCodec<StreamsGroupHeartbeatReq
   name: 'StreamsGroupHeartbeatRequest',
   apiKey: 88,
   lowestVersion: 0,
-  highestVersion: 0,
+  highestVersion: 1,
   flexibleFrom: 0,
   read: readStreamsGroupHeartbeatRequest,
   write: writeStreamsGroupHeartbeatRequest,
@@ -116,7 +116,7 @@ export const streamsGroupHeartbeatRequest: MessageCodec<StreamsGroupHeartbeatReq
 }
 
 function readStreamsGroupHeartbeatRequest(reader: Reader, version: number): StreamsGroupHeartbeatRequest {
-  checkVersion('StreamsGroupHeartbeatRequest', version, 0, 0)
+  checkVersion('StreamsGroupHeartbeatRequest', version, 0, 1)
   const groupId = reader.compactString()
   const memberId = reader.compactString()
   const memberEpoch = reader.int32()
@@ -343,7 +343,7 @@ function writeStreamsGroupHeartbeatRequest(
   value: MessageInput<StreamsGroupHeartbeatRequest>,
   version: number,
 ): void {
-  checkVersion('StreamsGroupHeartbeatRequest', version, 0, 0)
+  checkVersion('StreamsGroupHeartbeatRequest', version, 0, 1)
   const {
     groupId = '',
     memberId = '',
@@ -667,8 +667,11 @@ export interface StreamsGroupHeartbeatResponse {
   memberId: string
   memberEpoch: number
   heartbeatIntervalMs: number
-  acceptableRecoveryLag: number
+  /** Versions 0. */
+  acceptableRecoveryLagLegacy: number
   taskOffsetIntervalMs: number
+  /** Versions 1. Default -1. int64. */
+  acceptableRecoveryLag: number
   status: StreamsGroupHeartbeatResponseStatus[] | null
   /** Default null. */
   activeTasks: StreamsGroupHeartbeatResponseTaskIds[] | null
@@ -676,6 +679,8 @@ export interface StreamsGroupHeartbeatResponse {
   standbyTasks: StreamsGroupHeartbeatResponseTaskIds[] | null
   /** Default null. */
   warmupTasks: StreamsGroupHeartbeatResponseTaskIds[] | null
+  /** Versions 1. */
+  topologyDescriptionRequired: boolean
   endpointInformationEpoch: number
   /** Default null. */
   partitionsByUserEndpoint: StreamsGroupHeartbeatResponseEndpointToPartitions[] | null
@@ -719,7 +724,7 @@ export const streamsGroupHeartbeatResponse: MessageCodec<StreamsGroupHeartbeatRe
   name: 'StreamsGroupHeartbeatResponse',
   apiKey: 88,
   lowestVersion: 0,
-  highestVersion: 0,
+  highestVersion: 1,
   flexibleFrom: 0,
   read: readStreamsGroupHeartbeatResponse,
   write: writeStreamsGroupHeartbeatResponse,
@@ -727,15 +732,16 @@ export const streamsGroupHeartbeatResponse: MessageCodec<StreamsGroupHeartbeatRe
 }
 
 function readStreamsGroupHeartbeatResponse(reader: Reader, version: number): StreamsGroupHeartbeatResponse {
-  checkVersion('StreamsGroupHeartbeatResponse', version, 0, 0)
+  checkVersion('StreamsGroupHeartbeatResponse', version, 0, 1)
   const throttleTimeMs = reader.int32()
   const errorCode = reader.int16()
   const errorMessage = reader.compactNullableString()
   const memberId = reader.compactString()
   const memberEpoch = reader.int32()
   const heartbeatIntervalMs = reader.int32()
-  const acceptableRecoveryLag = reader.int32()
+  const acceptableRecoveryLagLegacy = version === 0 ? reader.int32() : 0
   const taskOffsetIntervalMs = reader.int32()
+  const acceptableRecoveryLag = version === 1 ? reader.int64() : -1
   let status: StreamsGroupHeartbeatResponseStatus[] | null = []
   let statusCount = reader.compactNullableArrayLength(3)
   status = statusCount < 0 ? null : []
@@ -760,6 +766,7 @@ function readStreamsGroupHeartbeatResponse(reader: Reader, version: number): Str
   for (; warmupTasksCount > 0; warmupTasksCount--) {
     warmupTasks!.push(readStreamsGroupHeartbeatResponseTaskIds(reader, version))
   }
+  const topologyDescriptionRequired = version === 1 ? reader.bool() : false
   const endpointInformationEpoch = reader.int32()
   let partitionsByUserEndpoint: StreamsGroupHeartbeatResponseEndpointToPartitions[] | null = []
   let partitionsByUserEndpointCount = reader.compactNullableArrayLength(7)
@@ -775,12 +782,14 @@ function readStreamsGroupHeartbeatResponse(reader: Reader, version: number): Str
     memberId,
     memberEpoch,
     heartbeatIntervalMs,
-    acceptableRecoveryLag,
+    acceptableRecoveryLagLegacy,
     taskOffsetIntervalMs,
+    acceptableRecoveryLag,
     status,
     activeTasks,
     standbyTasks,
     warmupTasks,
+    topologyDescriptionRequired,
     endpointInformationEpoch,
     partitionsByUserEndpoint,
   }
@@ -866,7 +875,7 @@ function writeStreamsGroupHeartbeatResponse(
   value: MessageInput<StreamsGroupHeartbeatResponse>,
   version: number,
 ): void {
-  checkVersion('StreamsGroupHeartbeatResponse', version, 0, 0)
+  checkVersion('StreamsGroupHeartbeatResponse', version, 0, 1)
   const {
     throttleTimeMs = 0,
     errorCode = 0,
@@ -874,12 +883,14 @@ function writeStreamsGroupHeartbeatResponse(
     memberId = '',
     memberEpoch = 0,
     heartbeatIntervalMs = 0,
-    acceptableRecoveryLag = 0,
+    acceptableRecoveryLagLegacy = 0,
     taskOffsetIntervalMs = 0,
+    acceptableRecoveryLag = -1,
     status = [],
     activeTasks = null,
     standbyTasks = null,
     warmupTasks = null,
+    topologyDescriptionRequired = false,
     endpointInformationEpoch = 0,
     partitionsByUserEndpoint = null,
     unknownTags,
@@ -890,8 +901,11 @@ function writeStreamsGroupHeartbeatResponse(
   writer.compactString(memberId)
   writer.int32(memberEpoch)
   writer.int32(heartbeatIntervalMs)
-  writer.int32(acceptableRecoveryLag)
+  if (version === 0) writer.int32(acceptableRecoveryLagLegacy)
+  else if (acceptableRecoveryLagLegacy !== 0)
+    throw new UnsupportedFieldError('StreamsGroupHeartbeatResponse', 'acceptableRecoveryLagLegacy', version)
   writer.int32(taskOffsetIntervalMs)
+  if (version === 1) writer.int64(acceptableRecoveryLag)
   writer.compactArrayLength(status?.length ?? -1)
   for (const item of status ?? []) writeStreamsGroupHeartbeatResponseStatus(writer, item, version)
   writer.compactArrayLength(activeTasks?.length ?? -1)
@@ -900,6 +914,9 @@ function writeStreamsGroupHeartbeatResponse(
   for (const item of standbyTasks ?? []) writeStreamsGroupHeartbeatResponseTaskIds(writer, item, version)
   writer.compactArrayLength(warmupTasks?.length ?? -1)
   for (const item of warmupTasks ?? []) writeStreamsGroupHeartbeatResponseTaskIds(writer, item, version)
+  if (version === 1) writer.bool(topologyDescriptionRequired)
+  else if (topologyDescriptionRequired)
+    throw new UnsupportedFieldError('StreamsGroupHeartbeatResponse', 'topologyDescriptionRequired', version)
   writer.int32(endpointInformationEpoch)
   writer.compactArrayLength(partitionsByUserEndpoint?.length ?? -1)
   for (const item of partitionsByUserEndpoint ?? [])
@@ -977,12 +994,14 @@ function createStreamsGroupHeartbeatResponse(
     memberId = '',
     memberEpoch = 0,
     heartbeatIntervalMs = 0,
-    acceptableRecoveryLag = 0,
+    acceptableRecoveryLagLegacy = 0,
     taskOffsetIntervalMs = 0,
+    acceptableRecoveryLag = -1,
     status = [],
     activeTasks = null,
     standbyTasks = null,
     warmupTasks = null,
+    topologyDescriptionRequired = false,
     endpointInformationEpoch = 0,
     partitionsByUserEndpoint = null,
     unknownTags,
@@ -994,12 +1013,14 @@ function createStreamsGroupHeartbeatResponse(
     memberId,
     memberEpoch,
     heartbeatIntervalMs,
-    acceptableRecoveryLag,
+    acceptableRecoveryLagLegacy,
     taskOffsetIntervalMs,
+    acceptableRecoveryLag,
     status: status?.map((item) => createStreamsGroupHeartbeatResponseStatus(item)) ?? null,
     activeTasks: activeTasks?.map((item) => createStreamsGroupHeartbeatResponseTaskIds(item)) ?? null,
     standbyTasks: standbyTasks?.map((item) => createStreamsGroupHeartbeatResponseTaskIds(item)) ?? null,
     warmupTasks: warmupTasks?.map((item) => createStreamsGroupHeartbeatResponseTaskIds(item)) ?? null,
+    topologyDescriptionRequired,
     endpointInformationEpoch,
     partitionsByUserEndpoint:
       partitionsByUserEndpoint?.map((item) => createStreamsGroupHeartbeatResponseEndpointToPartitions(item)) ?? null,

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/89-streams-group-describe.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -11,6 +11,8 @@ import { streamsGroupDescribeInfo } from '../api-table.ts'
 export interface StreamsGroupDescribeRequest {
   groupIds: string[]
   includeAuthorizedOperations: boolean
+  /** Versions 1. */
+  includeTopologyDescription: boolean
   unknownTags?: UnknownTag[]
 }
 
@@ -18,7 +20,7 @@ export const streamsGroupDescribeRequest: MessageCodec<StreamsGroupDescribeReque
   name: 'StreamsGroupDescribeRequest',
   apiKey: 89,
   lowestVersion: 0,
-  highestVersion: 0,
+  highestVersion: 1,
   flexibleFrom: 0,
   read: readStreamsGroupDescribeRequest,
   write: writeStreamsGroupDescribeRequest,
@@ -26,14 +28,15 @@ export const streamsGroupDescribeRequest: MessageCodec<StreamsGroupDescribeReque
 }
 
 function readStreamsGroupDescribeRequest(reader: Reader, version: number): StreamsGroupDescribeRequest {
-  checkVersion('StreamsGroupDescribeRequest', version, 0, 0)
+  checkVersion('StreamsGroupDescribeRequest', version, 0, 1)
   const groupIds: string[] = new Array(reader.compactArrayLength(1))
   for (let at = 0; at < groupIds.length; at++) {
     groupIds[at] = reader.compactString()
   }
   const includeAuthorizedOperations = reader.bool()
+  const includeTopologyDescription = version === 1 ? reader.bool() : false
   const unknownTags = reader.unknownTags()
-  const value: StreamsGroupDescribeRequest = { groupIds, includeAuthorizedOperations }
+  const value: StreamsGroupDescribeRequest = { groupIds, includeAuthorizedOperations, includeTopologyDescription }
   if (unknownTags !== undefined) value.unknownTags = unknownTags
   return value
 }
@@ -43,19 +46,36 @@ function writeStreamsGroupDescribeRequest(
   value: MessageInput<StreamsGroupDescribeRequest>,
   version: number,
 ): void {
-  checkVersion('StreamsGroupDescribeRequest', version, 0, 0)
-  const { groupIds = [], includeAuthorizedOperations = false, unknownTags } = value
+  checkVersion('StreamsGroupDescribeRequest', version, 0, 1)
+  const {
+    groupIds = [],
+    includeAuthorizedOperations = false,
+    includeTopologyDescription = false,
+    unknownTags,
+  } = value
   writer.compactArrayLength(groupIds.length)
   for (const item of groupIds) writer.compactString(item)
   writer.bool(includeAuthorizedOperations)
+  if (version === 1) writer.bool(includeTopologyDescription)
+  else if (includeTopologyDescription)
+    throw new UnsupportedFieldError('StreamsGroupDescribeRequest', 'includeTopologyDescription', version)
   writer.unknownTags(unknownTags)
 }
 
 function createStreamsGroupDescribeRequest(
   value: MessageInput<StreamsGroupDescribeRequest> = {},
 ): StreamsGroupDescribeRequest {
-  const { groupIds = [], includeAuthorizedOperations = false, unknownTags } = value
-  const created: StreamsGroupDescribeRequest = { groupIds: groupIds.slice(), includeAuthorizedOperations }
+  const {
+    groupIds = [],
+    includeAuthorizedOperations = false,
+    includeTopologyDescription = false,
+    unknownTags,
+  } = value
+  const created: StreamsGroupDescribeRequest = {
+    groupIds: groupIds.slice(),
+    includeAuthorizedOperations,
+    includeTopologyDescription,
+  }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created
 }
@@ -81,6 +101,42 @@ export interface StreamsGroupDescribeResponseDescribedGroup {
   members: StreamsGroupDescribeResponseMember[]
   /** Default -2147483648. */
   authorizedOperations: number
+  /** Versions 1. Default null. */
+  topologyDescription: StreamsGroupDescribeResponseTopologyDescription | null
+  /** Versions 1. int8. */
+  topologyDescriptionStatus: number
+  /** Versions 1. Default null. */
+  assignorName: string | null
+  unknownTags?: UnknownTag[]
+}
+
+export interface StreamsGroupDescribeResponseTopologyDescription {
+  subtopologies: StreamsGroupDescribeResponseTopologyDescriptionSubtopology[]
+  globalStores: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore[]
+  unknownTags?: UnknownTag[]
+}
+
+export interface StreamsGroupDescribeResponseTopologyDescriptionGlobalStore {
+  source: StreamsGroupDescribeResponseTopologyDescriptionNode
+  processor: StreamsGroupDescribeResponseTopologyDescriptionNode
+  unknownTags?: UnknownTag[]
+}
+
+export interface StreamsGroupDescribeResponseTopologyDescriptionSubtopology {
+  subtopologyId: string
+  nodes: StreamsGroupDescribeResponseTopologyDescriptionNode[]
+  unknownTags?: UnknownTag[]
+}
+
+export interface StreamsGroupDescribeResponseTopologyDescriptionNode {
+  name: string
+  /** int8. */
+  nodeType: number
+  sourceTopics: string[]
+  /** Default null. */
+  sinkTopic: string | null
+  stores: string[]
+  successors: string[]
   unknownTags?: UnknownTag[]
 }
 
@@ -169,7 +225,7 @@ export const streamsGroupDescribeResponse: MessageCodec<StreamsGroupDescribeResp
   name: 'StreamsGroupDescribeResponse',
   apiKey: 89,
   lowestVersion: 0,
-  highestVersion: 0,
+  highestVersion: 1,
   flexibleFrom: 0,
   read: readStreamsGroupDescribeResponse,
   write: writeStreamsGroupDescribeResponse,
@@ -177,7 +233,7 @@ export const streamsGroupDescribeResponse: MessageCodec<StreamsGroupDescribeResp
 }
 
 function readStreamsGroupDescribeResponse(reader: Reader, version: number): StreamsGroupDescribeResponse {
-  checkVersion('StreamsGroupDescribeResponse', version, 0, 0)
+  checkVersion('StreamsGroupDescribeResponse', version, 0, 1)
   const throttleTimeMs = reader.int32()
   const groups: StreamsGroupDescribeResponseDescribedGroup[] = new Array(reader.compactArrayLength(20))
   for (let at = 0; at < groups.length; at++) {
@@ -205,6 +261,10 @@ function readStreamsGroupDescribeResponseDescribedGroup(
     members[at] = readStreamsGroupDescribeResponseMember(reader, version)
   }
   const authorizedOperations = reader.int32()
+  const topologyDescription: StreamsGroupDescribeResponseTopologyDescription | null =
+    version === 1 ? reader.int8() < 0 ? null : readStreamsGroupDescribeResponseTopologyDescription(reader, version) : null
+  const topologyDescriptionStatus = version === 1 ? reader.int8() : 0
+  const assignorName: string | null = version === 1 ? reader.compactNullableString() : null
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupDescribeResponseDescribedGroup = {
     errorCode,
@@ -216,7 +276,83 @@ function readStreamsGroupDescribeResponseDescribedGroup(
     topology,
     members,
     authorizedOperations,
+    topologyDescription,
+    topologyDescriptionStatus,
+    assignorName,
   }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function readStreamsGroupDescribeResponseTopologyDescription(
+  reader: Reader,
+  version: number,
+): StreamsGroupDescribeResponseTopologyDescription {
+  const subtopologies: StreamsGroupDescribeResponseTopologyDescriptionSubtopology[] =
+    new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < subtopologies.length; at++) {
+    subtopologies[at] = readStreamsGroupDescribeResponseTopologyDescriptionSubtopology(reader, version)
+  }
+  const globalStores: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore[] =
+    new Array(reader.compactArrayLength(15))
+  for (let at = 0; at < globalStores.length; at++) {
+    globalStores[at] = readStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(reader, version)
+  }
+  const unknownTags = reader.unknownTags()
+  const value: StreamsGroupDescribeResponseTopologyDescription = { subtopologies, globalStores }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function readStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(
+  reader: Reader,
+  version: number,
+): StreamsGroupDescribeResponseTopologyDescriptionGlobalStore {
+  const source = readStreamsGroupDescribeResponseTopologyDescriptionNode(reader, version)
+  const processor = readStreamsGroupDescribeResponseTopologyDescriptionNode(reader, version)
+  const unknownTags = reader.unknownTags()
+  const value: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore = { source, processor }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function readStreamsGroupDescribeResponseTopologyDescriptionSubtopology(
+  reader: Reader,
+  version: number,
+): StreamsGroupDescribeResponseTopologyDescriptionSubtopology {
+  const subtopologyId = reader.compactString()
+  const nodes: StreamsGroupDescribeResponseTopologyDescriptionNode[] = new Array(reader.compactArrayLength(7))
+  for (let at = 0; at < nodes.length; at++) {
+    nodes[at] = readStreamsGroupDescribeResponseTopologyDescriptionNode(reader, version)
+  }
+  const unknownTags = reader.unknownTags()
+  const value: StreamsGroupDescribeResponseTopologyDescriptionSubtopology = { subtopologyId, nodes }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function readStreamsGroupDescribeResponseTopologyDescriptionNode(
+  reader: Reader,
+  _version: number,
+): StreamsGroupDescribeResponseTopologyDescriptionNode {
+  const name = reader.compactString()
+  const nodeType = reader.int8()
+  const sourceTopics: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < sourceTopics.length; at++) {
+    sourceTopics[at] = reader.compactString()
+  }
+  const sinkTopic = reader.compactNullableString()
+  const stores: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < stores.length; at++) {
+    stores[at] = reader.compactString()
+  }
+  const successors: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < successors.length; at++) {
+    successors[at] = reader.compactString()
+  }
+  const unknownTags = reader.unknownTags()
+  const value: StreamsGroupDescribeResponseTopologyDescriptionNode =
+    { name, nodeType, sourceTopics, sinkTopic, stores, successors }
   if (unknownTags !== undefined) value.unknownTags = unknownTags
   return value
 }
@@ -414,7 +550,7 @@ function writeStreamsGroupDescribeResponse(
   value: MessageInput<StreamsGroupDescribeResponse>,
   version: number,
 ): void {
-  checkVersion('StreamsGroupDescribeResponse', version, 0, 0)
+  checkVersion('StreamsGroupDescribeResponse', version, 0, 1)
   const { throttleTimeMs = 0, groups = [], unknownTags } = value
   writer.int32(throttleTimeMs)
   writer.compactArrayLength(groups.length)
@@ -437,6 +573,9 @@ function writeStreamsGroupDescribeResponseDescribedGroup(
     topology = null,
     members = [],
     authorizedOperations = -2147483648,
+    topologyDescription = null,
+    topologyDescriptionStatus = 0,
+    assignorName = null,
     unknownTags,
   } = value
   writer.int16(errorCode)
@@ -450,6 +589,80 @@ function writeStreamsGroupDescribeResponseDescribedGroup(
   writer.compactArrayLength(members.length)
   for (const item of members) writeStreamsGroupDescribeResponseMember(writer, item, version)
   writer.int32(authorizedOperations)
+  if (version === 1) {
+    writer.int8(topologyDescription === null ? -1 : 1)
+    if (topologyDescription !== null)
+      writeStreamsGroupDescribeResponseTopologyDescription(writer, topologyDescription, version)
+  } else if (topologyDescription !== null)
+    throw new UnsupportedFieldError('StreamsGroupDescribeResponse', 'DescribedGroup.topologyDescription', version)
+  if (version === 1) writer.int8(topologyDescriptionStatus)
+  else if (topologyDescriptionStatus !== 0)
+    throw new UnsupportedFieldError('StreamsGroupDescribeResponse', 'DescribedGroup.topologyDescriptionStatus', version)
+  if (version === 1) writer.compactNullableString(assignorName)
+  writer.unknownTags(unknownTags)
+}
+
+function writeStreamsGroupDescribeResponseTopologyDescription(
+  writer: Writer,
+  value: MessageInput<StreamsGroupDescribeResponseTopologyDescription>,
+  version: number,
+): void {
+  const { subtopologies = [], globalStores = [], unknownTags } = value
+  writer.compactArrayLength(subtopologies.length)
+  for (const item of subtopologies)
+    writeStreamsGroupDescribeResponseTopologyDescriptionSubtopology(writer, item, version)
+  writer.compactArrayLength(globalStores.length)
+  for (const item of globalStores)
+    writeStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(writer, item, version)
+  writer.unknownTags(unknownTags)
+}
+
+function writeStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(
+  writer: Writer,
+  value: MessageInput<StreamsGroupDescribeResponseTopologyDescriptionGlobalStore>,
+  version: number,
+): void {
+  const { source = {}, processor = {}, unknownTags } = value
+  writeStreamsGroupDescribeResponseTopologyDescriptionNode(writer, source, version)
+  writeStreamsGroupDescribeResponseTopologyDescriptionNode(writer, processor, version)
+  writer.unknownTags(unknownTags)
+}
+
+function writeStreamsGroupDescribeResponseTopologyDescriptionSubtopology(
+  writer: Writer,
+  value: MessageInput<StreamsGroupDescribeResponseTopologyDescriptionSubtopology>,
+  version: number,
+): void {
+  const { subtopologyId = '', nodes = [], unknownTags } = value
+  writer.compactString(subtopologyId)
+  writer.compactArrayLength(nodes.length)
+  for (const item of nodes) writeStreamsGroupDescribeResponseTopologyDescriptionNode(writer, item, version)
+  writer.unknownTags(unknownTags)
+}
+
+function writeStreamsGroupDescribeResponseTopologyDescriptionNode(
+  writer: Writer,
+  value: MessageInput<StreamsGroupDescribeResponseTopologyDescriptionNode>,
+  _version: number,
+): void {
+  const {
+    name = '',
+    nodeType = 0,
+    sourceTopics = [],
+    sinkTopic = null,
+    stores = [],
+    successors = [],
+    unknownTags,
+  } = value
+  writer.compactString(name)
+  writer.int8(nodeType)
+  writer.compactArrayLength(sourceTopics.length)
+  for (const item of sourceTopics) writer.compactString(item)
+  writer.compactNullableString(sinkTopic)
+  writer.compactArrayLength(stores.length)
+  for (const item of stores) writer.compactString(item)
+  writer.compactArrayLength(successors.length)
+  for (const item of successors) writer.compactString(item)
   writer.unknownTags(unknownTags)
 }
 
@@ -635,6 +848,9 @@ function createStreamsGroupDescribeResponseDescribedGroup(
     topology = null,
     members = [],
     authorizedOperations = -2147483648,
+    topologyDescription = null,
+    topologyDescriptionStatus = 0,
+    assignorName = null,
     unknownTags,
   } = value
   const created: StreamsGroupDescribeResponseDescribedGroup = {
@@ -647,6 +863,70 @@ function createStreamsGroupDescribeResponseDescribedGroup(
     topology: topology === null ? null : createStreamsGroupDescribeResponseTopology(topology),
     members: members.map((item) => createStreamsGroupDescribeResponseMember(item)),
     authorizedOperations,
+    topologyDescription:
+      topologyDescription === null ? null : createStreamsGroupDescribeResponseTopologyDescription(topologyDescription),
+    topologyDescriptionStatus,
+    assignorName,
+  }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+function createStreamsGroupDescribeResponseTopologyDescription(
+  value: MessageInput<StreamsGroupDescribeResponseTopologyDescription> = {},
+): StreamsGroupDescribeResponseTopologyDescription {
+  const { subtopologies = [], globalStores = [], unknownTags } = value
+  const created: StreamsGroupDescribeResponseTopologyDescription = {
+    subtopologies: subtopologies.map((item) => createStreamsGroupDescribeResponseTopologyDescriptionSubtopology(item)),
+    globalStores: globalStores.map((item) => createStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(item)),
+  }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+function createStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(
+  value: MessageInput<StreamsGroupDescribeResponseTopologyDescriptionGlobalStore> = {},
+): StreamsGroupDescribeResponseTopologyDescriptionGlobalStore {
+  const { source = {}, processor = {}, unknownTags } = value
+  const created: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore = {
+    source: createStreamsGroupDescribeResponseTopologyDescriptionNode(source),
+    processor: createStreamsGroupDescribeResponseTopologyDescriptionNode(processor),
+  }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+function createStreamsGroupDescribeResponseTopologyDescriptionSubtopology(
+  value: MessageInput<StreamsGroupDescribeResponseTopologyDescriptionSubtopology> = {},
+): StreamsGroupDescribeResponseTopologyDescriptionSubtopology {
+  const { subtopologyId = '', nodes = [], unknownTags } = value
+  const created: StreamsGroupDescribeResponseTopologyDescriptionSubtopology = {
+    subtopologyId,
+    nodes: nodes.map((item) => createStreamsGroupDescribeResponseTopologyDescriptionNode(item)),
+  }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+function createStreamsGroupDescribeResponseTopologyDescriptionNode(
+  value: MessageInput<StreamsGroupDescribeResponseTopologyDescriptionNode> = {},
+): StreamsGroupDescribeResponseTopologyDescriptionNode {
+  const {
+    name = '',
+    nodeType = 0,
+    sourceTopics = [],
+    sinkTopic = null,
+    stores = [],
+    successors = [],
+    unknownTags,
+  } = value
+  const created: StreamsGroupDescribeResponseTopologyDescriptionNode = {
+    name,
+    nodeType,
+    sourceTopics: sourceTopics.slice(),
+    sinkTopic,
+    stores: stores.slice(),
+    successors: successors.slice(),
   }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created

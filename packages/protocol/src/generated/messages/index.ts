@@ -922,6 +922,10 @@ export {
   type StreamsGroupDescribeRequest,
   type StreamsGroupDescribeResponse,
   type StreamsGroupDescribeResponseDescribedGroup,
+  type StreamsGroupDescribeResponseTopologyDescription,
+  type StreamsGroupDescribeResponseTopologyDescriptionGlobalStore,
+  type StreamsGroupDescribeResponseTopologyDescriptionSubtopology,
+  type StreamsGroupDescribeResponseTopologyDescriptionNode,
   type StreamsGroupDescribeResponseMember,
   type StreamsGroupDescribeResponseAssignment,
   type StreamsGroupDescribeResponseTaskIds,
@@ -964,6 +968,17 @@ export {
   type DeleteShareGroupOffsetsResponse,
   type DeleteShareGroupOffsetsResponseTopic,
 } from './92-delete-share-group-offsets.ts'
+export {
+  streamsGroupTopologyDescriptionUpdateRequest,
+  streamsGroupTopologyDescriptionUpdateResponse,
+  streamsGroupTopologyDescriptionUpdateApi,
+  type StreamsGroupTopologyDescriptionUpdateRequest,
+  type StreamsGroupTopologyDescriptionUpdateRequestTopologyDescription,
+  type StreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionGlobalStore,
+  type StreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionSubtopology,
+  type StreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionNode,
+  type StreamsGroupTopologyDescriptionUpdateResponse,
+} from './93-streams-group-topology-description-update.ts'
 export {
   unregisterControllerRequest,
   unregisterControllerResponse,

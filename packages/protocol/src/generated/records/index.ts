@@ -204,7 +204,9 @@ export {
   type GroupMetadataValueMemberMetadata,
 } from './offset-commit.ts'
 export {
+  abortedTxn,
   producerSnapshot,
+  type AbortedTxn,
   type ProducerSnapshot,
   type ProducerSnapshotProducerEntry,
 } from './producer-snapshot.ts'

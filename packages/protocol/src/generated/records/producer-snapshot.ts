@@ -4,6 +4,51 @@ import { checkVersion, type MessageCodec, type MessageInput } from '../../messag
 import type { Reader } from '../../reader.ts'
 import type { Writer } from '../../writer.ts'
 
+/** An entry of a transaction index, after its version. */
+export interface AbortedTxn {
+  /** int64. */
+  producerId: number
+  /** int64. */
+  firstOffset: number
+  /** int64. */
+  lastOffset: number
+  /** int64. */
+  lastStableOffset: number
+}
+
+export const abortedTxn: MessageCodec<AbortedTxn> = {
+  name: 'AbortedTxn',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: Infinity,
+  read: readAbortedTxn,
+  write: writeAbortedTxn,
+  create: createAbortedTxn,
+}
+
+function readAbortedTxn(reader: Reader, version: number): AbortedTxn {
+  checkVersion('AbortedTxn', version, 0, 0)
+  const producerId = reader.int64()
+  const firstOffset = reader.int64()
+  const lastOffset = reader.int64()
+  const lastStableOffset = reader.int64()
+  return { producerId, firstOffset, lastOffset, lastStableOffset }
+}
+
+function writeAbortedTxn(writer: Writer, value: MessageInput<AbortedTxn>, version: number): void {
+  checkVersion('AbortedTxn', version, 0, 0)
+  const { producerId = 0, firstOffset = 0, lastOffset = 0, lastStableOffset = 0 } = value
+  writer.int64(producerId)
+  writer.int64(firstOffset)
+  writer.int64(lastOffset)
+  writer.int64(lastStableOffset)
+}
+
+function createAbortedTxn(value: MessageInput<AbortedTxn> = {}): AbortedTxn {
+  const { producerId = 0, firstOffset = 0, lastOffset = 0, lastStableOffset = 0 } = value
+  return { producerId, firstOffset, lastOffset, lastStableOffset }
+}
+
 /** The body of a `.snapshot` file, after its int16 version. The checksum covers what follows it. */
 export interface ProducerSnapshot {
   /** uint32. */

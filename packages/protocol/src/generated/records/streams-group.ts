@@ -51,6 +51,10 @@ export interface StreamsGroupMetadataValue {
   validatedTopologyEpoch: number
   /** Tag 1. */
   lastAssignmentConfigs: StreamsGroupMetadataValueLastAssignmentConfig[] | null
+  /** Tag 2. Default -1. */
+  storedDescriptionTopologyEpoch: number
+  /** Tag 3. Default -1. */
+  failedDescriptionTopologyEpoch: number
   unknownTags?: UnknownTag[]
 }
 
@@ -77,6 +81,8 @@ function readStreamsGroupMetadataValue(reader: Reader, version: number): Streams
   const metadataHash = reader.int64()
   let validatedTopologyEpoch: number = -1
   let lastAssignmentConfigs: StreamsGroupMetadataValueLastAssignmentConfig[] | null = []
+  let storedDescriptionTopologyEpoch: number = -1
+  let failedDescriptionTopologyEpoch: number = -1
   let unknownTags: UnknownTag[] | undefined
   for (let count = reader.tagCount(); count > 0; count--) {
     const tag = reader.tag()
@@ -89,9 +95,20 @@ function readStreamsGroupMetadataValue(reader: Reader, version: number): Streams
       for (; lastAssignmentConfigsCount > 0; lastAssignmentConfigsCount--) {
         lastAssignmentConfigs!.push(readStreamsGroupMetadataValueLastAssignmentConfig(reader, version))
       }
+    } else if (tag === 2) {
+      storedDescriptionTopologyEpoch = reader.int32()
+    } else if (tag === 3) {
+      failedDescriptionTopologyEpoch = reader.int32()
     } else (unknownTags ??= []).push({ tag, bytes: reader.view(size) })
   }
-  const value: StreamsGroupMetadataValue = { epoch, metadataHash, validatedTopologyEpoch, lastAssignmentConfigs }
+  const value: StreamsGroupMetadataValue = {
+    epoch,
+    metadataHash,
+    validatedTopologyEpoch,
+    lastAssignmentConfigs,
+    storedDescriptionTopologyEpoch,
+    failedDescriptionTopologyEpoch,
+  }
   if (unknownTags !== undefined) value.unknownTags = unknownTags
   return value
 }
@@ -119,6 +136,8 @@ function writeStreamsGroupMetadataValue(
     metadataHash = 0,
     validatedTopologyEpoch = -1,
     lastAssignmentConfigs = [],
+    storedDescriptionTopologyEpoch = -1,
+    failedDescriptionTopologyEpoch = -1,
     unknownTags,
   } = value
   writer.int32(epoch)
@@ -128,9 +147,15 @@ function writeStreamsGroupMetadataValue(
   if (hasValidatedTopologyEpoch) tagCount++
   const hasLastAssignmentConfigs = lastAssignmentConfigs === null || lastAssignmentConfigs.length > 0
   if (hasLastAssignmentConfigs) tagCount++
+  const hasStoredDescriptionTopologyEpoch = storedDescriptionTopologyEpoch !== -1
+  if (hasStoredDescriptionTopologyEpoch) tagCount++
+  const hasFailedDescriptionTopologyEpoch = failedDescriptionTopologyEpoch !== -1
+  if (hasFailedDescriptionTopologyEpoch) tagCount++
   if (unknownTags !== undefined) {
     refuseTag(unknownTags, 0, 'StreamsGroupMetadataValue', version)
     refuseTag(unknownTags, 1, 'StreamsGroupMetadataValue', version)
+    refuseTag(unknownTags, 2, 'StreamsGroupMetadataValue', version)
+    refuseTag(unknownTags, 3, 'StreamsGroupMetadataValue', version)
   }
   writer.unsignedVarint(tagCount)
   if (hasValidatedTopologyEpoch) {
@@ -145,7 +170,17 @@ function writeStreamsGroupMetadataValue(
       writeStreamsGroupMetadataValueLastAssignmentConfig(writer, item, version)
     writer.endTag(mark)
   }
-  if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 2, Infinity)
+  if (hasStoredDescriptionTopologyEpoch) {
+    const mark = writer.beginTag(2)
+    writer.int32(storedDescriptionTopologyEpoch)
+    writer.endTag(mark)
+  }
+  if (hasFailedDescriptionTopologyEpoch) {
+    const mark = writer.beginTag(3)
+    writer.int32(failedDescriptionTopologyEpoch)
+    writer.endTag(mark)
+  }
+  if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 4, Infinity)
 }
 
 function writeStreamsGroupMetadataValueLastAssignmentConfig(
@@ -167,6 +202,8 @@ function createStreamsGroupMetadataValue(
     metadataHash = 0,
     validatedTopologyEpoch = -1,
     lastAssignmentConfigs = [],
+    storedDescriptionTopologyEpoch = -1,
+    failedDescriptionTopologyEpoch = -1,
     unknownTags,
   } = value
   const created: StreamsGroupMetadataValue = {
@@ -175,6 +212,8 @@ function createStreamsGroupMetadataValue(
     validatedTopologyEpoch,
     lastAssignmentConfigs:
       lastAssignmentConfigs?.map((item) => createStreamsGroupMetadataValueLastAssignmentConfig(item)) ?? null,
+    storedDescriptionTopologyEpoch,
+    failedDescriptionTopologyEpoch,
   }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created

@@ -8,6 +8,7 @@ const MISSING_SOURCE_TOPICS = 1
 const INCORRECTLY_PARTITIONED_TOPICS = 2
 const MISSING_INTERNAL_TOPICS = 3
 const SHUTDOWN_APPLICATION = 4
+const MISSING_CLIENT_TAGS = 6
 
 /** Interprets the statuses in the heartbeat responses of a streams group. */
 export class GroupStatus {
@@ -16,6 +17,7 @@ export class GroupStatus {
   readonly #instance: Instance
   #missingSinceMs: number | undefined
   #logged = ''
+  #missingTags: string | undefined
 
   constructor(instance: Instance) {
     this.#instance = instance
@@ -28,7 +30,10 @@ export class GroupStatus {
   check(statuses: NonNullable<StreamsGroupHeartbeatResponse['status']>): void {
     const { client, settings, logger } = this.#instance
     const detailOf = (code: number) => statuses.find(({ statusCode }) => statusCode === code)?.statusDetail
-    this.isWaiting = statuses.length > 0
+    this.isWaiting = statuses.some(({ statusCode }) => statusCode !== MISSING_CLIENT_TAGS)
+    const tags = detailOf(MISSING_CLIENT_TAGS)
+    if (tags !== undefined && tags !== this.#missingTags) logger.warn({ detail: tags }, 'client tags are missing')
+    this.#missingTags = tags
     if (detailOf(SHUTDOWN_APPLICATION) !== undefined) throw new ShutdownRequested()
     const mismatch = detailOf(INCORRECTLY_PARTITIONED_TOPICS)
     if (mismatch !== undefined) throw new StreamsError('topology', mismatch)

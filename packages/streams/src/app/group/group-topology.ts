@@ -23,7 +23,10 @@ export function checkStreamsGroupUse({ planner, settings, logger }: Instance): v
     )
   }
   if (settings.rackAwareAssignmentTags.length > 0 || settings.rackAwareAssignmentStrategy !== 'none') {
-    logger.warn({}, 'rack.aware.assignment settings have no effect with group.protocol=streams')
+    logger.warn(
+      {},
+      "rack.aware.assignment settings have no effect with group.protocol=streams: set the group's streams.rack.aware.assignment.tags",
+    )
   }
 }
 

@@ -4,8 +4,10 @@ import {
   type StreamsGroupHeartbeatRequest,
   type StreamsGroupHeartbeatResponse,
   streamsGroupHeartbeatApi,
+  streamsGroupTopologyDescriptionUpdateApi,
 } from '@ottla/protocol/messages'
 import { StreamsError } from '../../errors.ts'
+import { describeForGroup } from '../../topology/describe.ts'
 import type { Instance } from '../instance.ts'
 import type { GroupLink } from './group-offsets.ts'
 import { type GroupTasks, NO_TASKS } from './group-tasks.ts'
@@ -41,6 +43,7 @@ export class StreamsMember {
   /** If true, heartbeats ask all instances to shut down. */
   isShuttingDown = false
   readonly #instance: Instance
+  readonly #link: GroupLink
   readonly #owner: MemberOwner
   readonly #heartbeats: HeartbeatLoop<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>
   #endpointsEpoch = -1
@@ -50,6 +53,7 @@ export class StreamsMember {
   constructor(instance: Instance, link: GroupLink, owner: MemberOwner) {
     this.memberId = uuidFromBytes(instance.client.cluster.random.bytes(16))
     this.#instance = instance
+    this.#link = link
     this.#owner = owner
     this.#heartbeats = new HeartbeatLoop({
       cluster: instance.client.cluster,
@@ -98,10 +102,31 @@ export class StreamsMember {
     if (response.errorCode !== 0) return this.#handleError(errorNameOf(response.errorCode), response.errorMessage)
     this.epoch = response.memberEpoch
     this.#endpointsEpoch = response.endpointInformationEpoch
+    if (response.topologyDescriptionRequired && this.#instance.settings.topologyDescriptionPushEnabled)
+      void this.#pushDescription()
     const { intervalMs } = this.#heartbeats
     const sessionMs = Math.max(this.#instance.settings.consumer.sessionTimeoutMs, SESSION_HEARTBEATS_MIN * intervalMs)
     this.#heartbeats.renewSession(sessionMs, () => this.#lose('REQUEST_TIMED_OUT'))
     return this.#owner.onResponse(response) ? Math.min(SOON_MS, intervalMs) : intervalMs
+  }
+
+  /** Only tools use the description, so a failure does not stop the thread. The coordinator asks again later. */
+  async #pushDescription(): Promise<void> {
+    const { topology, planner, settings, logger } = this.#instance
+    try {
+      const { errorCode, errorMessage } = await this.#link.send(
+        streamsGroupTopologyDescriptionUpdateApi,
+        () => ({
+          groupId: settings.applicationId,
+          memberId: this.memberId,
+          topologyDescription: describeForGroup(topology, (topic) => planner.sources.fullName(topic)),
+        }),
+        { isUrgent: true },
+      )
+      if (errorCode !== 0) throw new KafkaError(errorNameOf(errorCode), errorMessage ?? undefined)
+    } catch (error) {
+      logger.warn({ error }, 'could not send the topology description')
+    }
   }
 
   #mayBeat(): boolean {
