@@ -2196,6 +2196,9 @@ importers:
       '@ottla/broker':
         specifier: workspace:*
         version: link:../../packages/broker
+      '@ottla/broker-config':
+        specifier: workspace:*
+        version: link:../../packages/broker-config
       '@ottla/client':
         specifier: workspace:*
         version: link:../../packages/client

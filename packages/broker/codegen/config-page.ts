@@ -26,7 +26,7 @@ const SUBJECTS: Readonly<Record<keyof typeof brokerSubjects, string>> = {
 }
 
 const INTRODUCTION = `A broker reads its settings from \`server.properties\` and from \`--override name=value\`. The settings have the
-names, defaults and limits of Apache Kafka 4.3. Settings that exist only in Kafka 3.9 are accepted too.
+names, defaults and limits of Apache Kafka 4.4. Settings that exist only in Kafka 3.9 are accepted too.
 
 - An invalid value prevents the broker from starting. All invalid values are reported together.
 - An unknown name is ignored, with a warning that suggests the closest known name.

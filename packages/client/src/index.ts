@@ -41,6 +41,7 @@ export type {
   StreamsTask,
   StreamsTasks,
   Subtopology,
+  TopologyDescription,
 } from './admin/groups/streams-groups.ts'
 export type { BrokerStorage, LogDirectory, ReplicaPlace, StoredReplica, TopicTiering } from './admin/log-dirs.ts'
 export type { Outcome } from './admin/outcome.ts'

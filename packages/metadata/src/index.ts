@@ -80,7 +80,6 @@ export {
   type ChosenFeatures,
   changesMetadataBetween,
   chooseFeatures,
-  defaultRelease,
   FeatureError,
   type FeatureRequest,
   featuresOf,

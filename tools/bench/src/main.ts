@@ -69,7 +69,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     (options: ThroughputOptions) => report(options, throughputColumns, (onRound) => benchConsume(options, onRound)),
   )
   loadOptions(
-    command(program, 'duel', 'two brokers under the load of the franz-go client, in alternating rounds', 3, '4.3.1'),
+    command(program, 'duel', 'two brokers under the load of the franz-go client, in alternating rounds', 3, '4.4.0'),
     300e6,
   )
     .option('--scale <factor>', 'multiply the number of records in every row', Number, 1)
@@ -117,7 +117,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   command(program, 'growth', 'time, CPU and memory as partitions, connections, groups and messages grow')
     .option('--only <subject...>', "run only these subjects, such as partitions or '1,000 groups'")
     .action((options: GrowthOptions) => report(options, growthColumns, (onRound) => benchGrowth(options, onRound)))
-  command(program, 'requests', 'Heartbeat, OffsetCommit and waiting Fetch requests of many clients', 3, '4.3.1')
+  command(program, 'requests', 'Heartbeat, OffsetCommit and waiting Fetch requests of many clients', 3, '4.4.0')
     .option('--clients <count>', 'connections, each with one request in flight', Number, 100)
     .option('--requests <count>', 'requests per round', Number, 40_000)
     .option('--warm-ups <count>', 'unmeasured rounds before the measured ones', Number, 3)
@@ -125,7 +125,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action((options: SmallRequestsOptions) =>
       report(options, smallRequestsColumns, (onRound) => benchSmallRequests(options, onRound)),
     )
-  command(program, 'partitions', 'first writes to many partitions, their stop, new topics and log rolls', 3, '4.3.1')
+  command(program, 'partitions', 'first writes to many partitions, their stop, new topics and log rolls', 3, '4.4.0')
     .option('--partitions <count>', 'partitions to create, write and stop, rounded up to thousands', Number, 10_000)
     .option('--topics <count>', 'topics to create one by one', Number, 200)
     .option('--bytes <size>', 'data to produce per round of rolls', parseBytes, 200e6)
@@ -139,7 +139,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--commits <count>', 'offset commits per round', Number, 200_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: GroupsOptions) => report(options, groupsColumns, (onRound) => benchGroups(options, onRound)))
-  command(program, 'share', 'throughput of share group workers that drain a backlog', 3, '4.3.1')
+  command(program, 'share', 'throughput of share group workers that drain a backlog', 3, '4.4.0')
     .option('--records <count>', 'JSON events of about 300 bytes in the backlog', Number, 1_000_000)
     .option('--workers <count>', 'members of the share group', Number, 10)
     .option('--delayed <count>', 'number of delayed records', Number, 1_000_000)
@@ -203,7 +203,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--followed <count>', 'partitions that the restarted or idle broker follows', Number, 2_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: ClusterOptions) => report(options, clusterColumns, (onRound) => benchCluster(options, onRound)))
-  command(program, 'production', 'three brokers with TLS and ACLs: replication, transactions, many groups', 3, '4.3.1')
+  command(program, 'production', 'three brokers with TLS and ACLs: replication, transactions, many groups', 3, '4.4.0')
     .option('--seconds <seconds>', 'duration of a round', Number, 3)
     .option('--warm-up-seconds <seconds>', 'the longest warm-up of a cluster for each part', Number, 60)
     .option('--record-bytes <size>', 'average size of the JSON events', parseBytes, 1_000)

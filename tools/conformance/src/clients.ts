@@ -25,7 +25,7 @@ export const clientColumns: readonly ClientColumn[] = [
   { name: 'platformatic', isJava: false, start: startPlatformatic },
   { name: 'ottla client', isJava: false, start: async () => new OwnClient() },
   { name: 'java 3.9.1', isJava: true, start: () => startJava('3.9.1') },
-  { name: 'java 4.3.1', isJava: true, start: () => startJava('4.3.1') },
+  { name: 'java 4.4.0', isJava: true, start: () => startJava('4.4.0') },
 ]
 
 function driver(file: string): string {
@@ -45,7 +45,7 @@ function startKafkaJs(library: string): Promise<ForeignClient> {
   return DriverClient.start({ name: library, file: process.execPath, args: [driver('kafkajs.mjs'), library] })
 }
 
-const platformaticPackages = ['node@24', '@platformatic/kafka@2.12.1']
+const platformaticPackages = ['node@24', '@platformatic/kafka@2.15.0']
 
 let platformaticFolder: Promise<string> | undefined
 

@@ -33,6 +33,10 @@ import { judgeCombinedNodes } from './quorum/combined-nodes.ts'
 import { judgeQuorum } from './quorum/index.ts'
 import { judgeRegistry } from './registry/index.ts'
 import { replayRecorded } from './registry/replay.ts'
+import { replayDeadLetters } from './release/dead-letters.ts'
+import { listReleaseDifferences } from './release/differences.ts'
+import { replayRequests } from './release/requests.ts'
+import { replaySettings } from './release/settings.ts'
 import { renderCell, renderCount, renderTable } from './report.ts'
 import type { Scenario } from './scenario.ts'
 import { failoverScenarios } from './scenarios/failover.ts'
@@ -83,7 +87,7 @@ export async function main(argv: readonly string[]): Promise<number> {
       exitCode = await (options.failover ? judgeThroughFailover(options) : judgeClients(options))
     })
 
-  withBroker('client', '4.3.1')
+  withBroker('client', '4.4.0')
     .description('test the Ottla client alongside the Java, librdkafka and KafkaJS clients')
     .option('--only <scenario...>', 'only scenarios whose name contains one of these; skips the admin checks')
     .action(async (options: BrokerChoice & { only?: string[] }) => {
@@ -92,7 +96,7 @@ export async function main(argv: readonly string[]): Promise<number> {
       exitCode = (await judgeClients({ ...options, ...ownClientOnly }, rows)) || adminCode
     })
 
-  withBroker('share', '4.3.1')
+  withBroker('share', '4.4.0')
     .description('test Java, librdkafka and Ottla share consumers, alone and in one group; needs Maven and pip')
     .option('--only <scenario...>', 'only scenarios whose name contains one of these')
     .option('--client <name...>', 'only clients whose name contains one of these')
@@ -103,7 +107,7 @@ export async function main(argv: readonly string[]): Promise<number> {
       exitCode = await judgeSteps((onStep) => judgeShareGroups(options, onStep))
     })
 
-  withBroker('http', '4.3.1')
+  withBroker('http', '4.4.0')
     .description('test ottla rest with third-party REST, event stream and WebSocket clients; needs pip')
     .action(async ({ broker, kafkaVersion, bootstrap }: BrokerChoice) => {
       if (bootstrap !== undefined) throw new ToolError('this command starts its broker itself and takes no --bootstrap')
@@ -111,7 +115,7 @@ export async function main(argv: readonly string[]): Promise<number> {
       exitCode = (await judgeRestProxy(chosen, (line) => process.stdout.write(`${line}\n`))) ? 0 : 1
     })
 
-  withBroker('sql-clients', '4.3.1')
+  withBroker('sql-clients', '4.4.0')
     .description("test ottla-sql with ksqlDB's clients from npm and PyPI")
     .action(async ({ broker, kafkaVersion, bootstrap }: BrokerChoice) => {
       if (bootstrap !== undefined) throw new ToolError('this command starts its broker itself and takes no --bootstrap')
@@ -119,7 +123,7 @@ export async function main(argv: readonly string[]): Promise<number> {
       exitCode = (await judgeSqlServer(chosen, (line) => process.stdout.write(`${line}\n`))) ? 0 : 1
     })
 
-  withBroker('admin', '4.3.1')
+  withBroker('admin', '4.4.0')
     .description('run every admin client operation against a broker')
     .action(async (options: BrokerChoice) => {
       exitCode = await judgeAdminOf(options)
@@ -140,9 +144,33 @@ export async function main(argv: readonly string[]): Promise<number> {
     })
 
   program
+    .command('release')
+    .argument('<version>', 'a version of Apache Kafka 4')
+    .description(
+      'list the APIs, errors, records, feature levels and settings in which it differs; needs Java and Maven',
+    )
+    .action(async (version: string) => {
+      exitCode = (await listReleaseDifferences(version)) ? 0 : 1
+    })
+
+  for (const [name, replay] of Object.entries({
+    requests: replayRequests,
+    settings: replaySettings,
+    'dead-letters': replayDeadLetters,
+  })) {
+    program
+      .command(name)
+      .argument('<file>', 'the recording')
+      .description(`replay ${name}.jsonl, a recording of what is new in Kafka 4.4`)
+      .action(async (file: string) => {
+        exitCode = (await replay(fromHere(file))) ? 0 : 1
+      })
+  }
+
+  program
     .command('compare-deletes')
     .description('send the same DeleteRecords to a leader and a follower of Ottla and of Apache Kafka; needs Java')
-    .option('--kafka-version <version>', 'the Apache Kafka version', '4.3.1')
+    .option('--kafka-version <version>', 'the Apache Kafka version', '4.4.0')
     .action(async ({ kafkaVersion }: { kafkaVersion: string }) => {
       exitCode = await compareReplicatedDeletes(kafkaVersion, (line) => process.stdout.write(`${line}\n`))
     })
@@ -153,6 +181,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .argument('<expected>', 'the data that clients must see, as JSON lines, optionally gzipped')
     .description('open a data directory and compare what clients see with an expectation file')
     .option('--kafka <version>', 'open it with this version of Apache Kafka instead')
+    .option('--reopen <version>', 'afterwards, open what Ottla has written with this version of Apache Kafka')
     .option('--clock-now', 'use the real clock instead of the time of the newest record')
     .action(async (folder: string, expected: string, options: FolderOptions) => {
       const rounds = await judgeFolder(fromHere(folder), fromHere(expected), options)
@@ -169,6 +198,10 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--setup <name...>', 'only the runs that use these setups')
     .option('--kafka <version>', 'run against this Apache Kafka version instead of Ottla; needs Java and Maven')
     .option('--quick', 'skip the runs that wait for a client timeout or report at intervals')
+    .option(
+      '--record <pattern>',
+      'with --kafka: run its own tool for each "TOOL: NAME" that matches, and store the output',
+    )
     .option('--in-process', 'call the tools in this process if possible, which is much faster')
     .action(async (folder: string, options: ReplayOptions) => {
       exitCode = (await replayTools(fromHere(folder), options)) ? 0 : 1
@@ -202,7 +235,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('quorum')
     .description('run Ottla and Apache Kafka controllers and brokers in one cluster; needs Java and Maven')
-    .option('--only <scenario>', 'only scenarios whose name contains this, such as "2 kafka 4.3.1"')
+    .option('--only <scenario>', 'only scenarios whose name contains this, such as "2 kafka 4.4.0"')
     .action(async ({ only }: { only?: string }) => {
       exitCode = await judgeSteps((onStep) =>
         judgeQuorum({
@@ -215,7 +248,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('cluster')
     .description('replicate partitions between Ottla and Apache Kafka brokers; needs Java and Maven')
-    .option('--only <scenario>', 'only scenarios whose name contains this, such as "2 kafka 4.3.1"')
+    .option('--only <scenario>', 'only scenarios whose name contains this, such as "2 kafka 4.4.0"')
     .addOption(
       new Option('--broker <id>', 'fail over only this broker; Kafka has the lowest ids').choices(['1', '2', '3']),
     )
@@ -318,7 +351,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--seeds <range>', 'one seed, or a range', '1-1000')
     .option('--shrink <count>', 'reduce and print this many of the programs that differ', Number, 3)
     .option('--save <file>', "append the reduced programs with Kafka's results to this file", fromHere)
-    .option('--kafka-version <version>', "the version of Kafka's Streams library", '4.3.1')
+    .option('--kafka-version <version>', "the version of Kafka's Streams library", '4.4.0')
     .description("run random programs in Kafka's TopologyTestDriver and in Ottla's, and compare every record")
     .action(async (options: FuzzOptions) => {
       exitCode = (await fuzzStreams(options, (line) => process.stdout.write(`${line}\n`))) ? 0 : 1
@@ -326,7 +359,7 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   program
     .command('streams-mixed')
-    .option('--kafka-version <version>', "the version of Kafka's Streams library", '4.3.1')
+    .option('--kafka-version <version>', "the version of Kafka's Streams library", '4.4.0')
     .addOption(new Option('--protocol <name>', 'the group protocol').choices(['classic', 'streams']).default('classic'))
     .addOption(new Option('--broker <name>', 'which broker to start').choices(['ottla', 'kafka']).default('ottla'))
     .option('--watermarks', 'turn on task.time.alignment in the TypeScript instances')
@@ -393,7 +426,7 @@ interface ClientsOptions extends BrokerChoice {
 
 const ownClientOnly = {
   client: ['ottla client'],
-  witnesses: ['java 4.3.1', 'confluent-kafka'],
+  witnesses: ['java 4.4.0', 'confluent-kafka'],
   java: false,
   parallel: 1,
 }

@@ -53,6 +53,7 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
     ...toolCommands,
     'connect-rest connect/rest-shapes.jsonl',
     'acl-rules security/acl-rules.jsonl',
+    ...['requests', 'settings', 'dead-letters'].map((name) => `${name} protocol/4.4.0/${name}.jsonl`),
     'sasl security/sasl.jsonl',
     'tls security/tls.jsonl',
     'quotas security/quotas.jsonl --quick',

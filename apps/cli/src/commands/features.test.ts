@@ -33,7 +33,7 @@ describe('ottla features', () => {
     expect(out.split('\n')).toContainEqual(
       expect.stringContaining(
         `Feature: ${width('metadata.version', 42)}SupportedMinVersion: ${width('3.3-IV3', 17)}` +
-          `SupportedMaxVersion: ${width('4.4-IV2', 17)}FinalizedVersionLevel: ${width('4.3-IV0', 17)}Epoch: `,
+          `SupportedMaxVersion: ${width('4.4-IV2', 17)}FinalizedVersionLevel: ${width('4.4-IV2', 17)}Epoch: `,
       ),
     )
     const rows = JSON.parse((await change('describe', '-o', 'json', '--node-id', '1')).out)
@@ -61,7 +61,7 @@ describe('ottla features', () => {
     expect(await level()).toBe('1')
     expect((await change('disable', '-f', 'transaction.version')).out).toBe('transaction.version was disabled.\n')
     expect(await level()).toBe('0')
-    const all = JSON.parse((await change('upgrade', '--release-version', '4.3', '-o', 'json')).out)
+    const all = JSON.parse((await change('upgrade', '--release-version', '4.4', '-o', 'json')).out)
     expect(all).toEqual(
       [
         ['eligible.leader.replicas.version', 1],

@@ -46,7 +46,7 @@ export function featuresCommand(): Command {
     .action((options: ChangeOptions) => run(({ disable }) => disable(options)))
 
   add('version-mapping', 'List the default feature levels of a release.')
-    .option(RELEASE, 'the release; defaults to 4.3')
+    .option(RELEASE, 'the release; defaults to 4.4')
     .addOption(outputOption())
     .action((options: MappingOptions) => run(({ versionMapping }) => versionMapping(options)))
 

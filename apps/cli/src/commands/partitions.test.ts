@@ -189,7 +189,7 @@ describe('ottla partitions', () => {
       code: 1,
       err: expect.stringMatching('--throttle'),
     })
-    expect(await run(tool, '--version')).toMatchObject({ out: '4.3.1\n', code: 0 })
+    expect(await run(tool, '--version')).toMatchObject({ out: '4.4.0\n', code: 0 })
     expect(await reassign('--verify', '--cancel')).toMatchObject({ code: 2 })
   })
 })

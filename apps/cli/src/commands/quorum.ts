@@ -42,6 +42,7 @@ export function quorumCommand(): Command {
       '-d, --controller-directory-id <id>',
       "the id of the controller's metadata directory, as shown by describe",
     )
+    .option('--unregister', 'also remove its registration, which would otherwise limit feature upgrades')
     .addOption(outputOption())
     .action(async (_: unknown, command: Command) => {
       const options = command.optsWithGlobals<RemoveOptions & ConfirmOptions>()

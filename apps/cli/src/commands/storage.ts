@@ -16,7 +16,7 @@ export function storageCommand(): Command {
     .requiredOption(...CONFIG)
     .requiredOption('-t, --cluster-id <id>', 'the cluster id, which must be the same on all nodes')
     .option('-g, --ignore-formatted', 'skip directories that are already formatted')
-    .option('-r, --release-version <version>', 'start with the feature levels of this release; defaults to 4.3')
+    .option('-r, --release-version <version>', 'start with the feature levels of this release; defaults to 4.4')
     .option('-f, --feature <name=level>', 'the initial level of a feature; can be repeated', collectValues)
     .option('-S, --add-scram <credential>', 'an initial SCRAM credential; can be repeated', collectValues)
     .option('-s, --standalone', 'create a dynamic quorum with this node as the only voter')
@@ -50,7 +50,7 @@ Examples:
   storage
     .command('version-mapping')
     .description('List the default feature levels of a release.')
-    .option('-r, --release-version <version>', 'the release; defaults to 4.3')
+    .option('-r, --release-version <version>', 'the release; defaults to 4.4')
     .action((options: Printing & { releaseVersion?: string }) => run(({ versions }) => versions(options)))
   storage
     .command('feature-dependencies')

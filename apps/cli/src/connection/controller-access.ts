@@ -89,23 +89,13 @@ export async function controllersOf(addresses: string, access: ClusterAccess) {
  */
 async function connectToLeader(
   addresses: string,
-  { commandConfig }: ClusterAccess,
+  access: ClusterAccess,
 ): Promise<{ connection: Connection; clusterId: string }> {
-  const protection = await connectionProtection(commandConfig === undefined ? {} : connectionSettings(commandConfig))
-  const open = (host: string, port: number) =>
-    Connection.open({
-      network: new NodeNetwork(),
-      clock: new NodeClock(),
-      host,
-      port,
-      clientId: 'ottla-cli',
-      ...protection,
-    })
   let failure: ConnectionError | undefined
   for (const address of addresses.split(',')) {
     const { host, port } = parsed(address.trim())
     try {
-      const connection = await open(host, port)
+      const connection = await connectToController({ host, port }, access)
       const described = await connection.send(describeClusterApi, { endpointType: CONTROLLERS })
       const { clusterId, controllerId, brokers, errorCode, errorMessage } = described
       const leader = brokers.find(({ brokerId }) => brokerId === controllerId)
@@ -113,13 +103,28 @@ async function connectToLeader(
       connection.close()
       const refusal = KafkaError.fromCode(errorCode, errorMessage ?? address)
       if (leader === undefined) throw refusal ?? new InputError(`${address} knows of no active controller; try again`)
-      return { connection: await open(leader.host, leader.port), clusterId }
+      return { connection: await connectToController(leader, access), clusterId }
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
       failure = error
     }
   }
   throw failure!
+}
+
+export async function connectToController(
+  { host, port }: { host: string; port: number },
+  { commandConfig }: ClusterAccess,
+): Promise<Connection> {
+  const protection = await connectionProtection(commandConfig === undefined ? {} : connectionSettings(commandConfig))
+  return Connection.open({
+    network: new NodeNetwork(),
+    clock: new NodeClock(),
+    host,
+    port,
+    clientId: 'ottla-cli',
+    ...protection,
+  })
 }
 
 function parsed(address: string): { host: string; port: number } {

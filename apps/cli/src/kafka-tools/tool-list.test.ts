@@ -240,3 +240,26 @@ test('the share tools read, reject, measure, describe and delete', async () => {
   expect(JSON.parse(state.out)).toMatchObject({ key: { type: 0, data: { groupId: 'pickers', partition: 0 } } })
   expect((await tool('kafka-share-groups --delete --group pickers')).out).toContain("('pickers') was successful")
 })
+
+test('kafka-producer-perf-test writes keys in turn, or at random from a seed', async () => {
+  const keysOf = async (topic: string, flags: string) => {
+    await tool(
+      `kafka-producer-perf-test --topic ${topic} --num-records 12 --throughput -1 --record-size 5 --record-key-range 5 --key-distribution ${flags}`,
+    )
+    const { out } = await tool(
+      `kafka-console-consumer --topic ${topic} --partition 0 --offset 0 --max-messages 12 --formatter-property print.key=true`,
+    )
+    return out.replace(/\t.*\n/g, '')
+  }
+  expect(await keysOf('in-turn', 'range')).toBe('012340123401')
+  const drawn = await keysOf('drawn', 'random')
+  expect(await keysOf('drawn-again', 'random')).toBe(drawn)
+  expect(await keysOf('reseeded', 'random --random-seed 7')).not.toBe(drawn)
+})
+
+test('kafka-cluster api-versions lists the versions of each broker', async () => {
+  expect((await tool('kafka-broker-api-versions')).out).toContain('ApiVersions(18): 0 to 5 [usable: 5]')
+  expect(await captured(() => runTool(['kafka-cluster', 'api-versions', '-b', kafka.bootstrapServers]))).toEqual(
+    await tool('kafka-broker-api-versions'),
+  )
+})

@@ -15,6 +15,8 @@ export interface ProduceLoad {
   readonly topic: string
   readonly records: number
   readonly payloads: Payloads
+  /** Returns the next key. If absent, records have none. */
+  readonly keys?: (() => string) | undefined
   /** Records per second. Unlimited if absent. */
   readonly rate?: number | undefined
   /** The duration of each transaction, for a transactional producer. */
@@ -41,10 +43,7 @@ export async function produceLoad(producer: Producer, load: ProduceLoad): Promis
     const inFlight: Promise<void>[] = []
     const failures: unknown[] = []
     do {
-      const values = nextValues(
-        load.payloads,
-        Math.min(records - sent, pacer?.sliceSize ?? SLICE_RECORDS, SLICE_RECORDS),
-      )
+      const values = nextValues(load, Math.min(records - sent, pacer?.sliceSize ?? SLICE_RECORDS, SLICE_RECORDS))
       await (pacer?.wait(values.length, stop) ?? setImmediate())
       if (stop.aborted) break
       const sending = send(producer, load, values, sent).catch((error: unknown) => void failures.push(error))
@@ -60,11 +59,11 @@ export async function produceLoad(producer: Producer, load: ProduceLoad): Promis
   }
 }
 
-function nextValues(payloads: Payloads, countMax: number): { value: Uint8Array }[] {
+function nextValues({ payloads, keys }: ProduceLoad, countMax: number): { value: Uint8Array }[] {
   const values = []
   for (let bytes = 0; values.length < countMax && bytes < SLICE_BYTES; ) {
     const value = payloads()
-    values.push({ value })
+    values.push({ key: keys?.(), value })
     bytes += value.length
   }
   return values

@@ -1,7 +1,7 @@
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { readDirectoryId, StorageToolError } from '@ottla/log-tools/storage'
 import { NodeDisk } from '@ottla/platform/node'
-import { type QuorumAccess, withQuorum } from '../connection/controller-access.ts'
+import { type QuorumAccess, withAnyAdmin, withQuorum } from '../connection/controller-access.ts'
 import { fromController, impatient } from '../connection/partial-results.ts'
 import { InputError, UsageError } from '../errors/report.ts'
 import { type OutputFormat, printData, printOutcome } from '../output/format.ts'
@@ -24,6 +24,7 @@ export interface AddOptions extends QuorumAccess {
 export interface RemoveOptions extends QuorumAccess {
   readonly controllerId: number
   readonly controllerDirectoryId: string
+  readonly unregister?: boolean
   readonly dryRun?: boolean
   readonly output?: OutputFormat
 }
@@ -82,6 +83,7 @@ async function add({ config, dryRun = false, output, ...access }: AddOptions): P
 async function remove({
   controllerId,
   controllerDirectoryId,
+  unregister = false,
   dryRun = false,
   output,
   ...access
@@ -89,12 +91,27 @@ async function remove({
   if (!/^[A-Za-z0-9_-]{22}$/.test(controllerDirectoryId)) {
     throw new UsageError(`--controller-directory-id: '${controllerDirectoryId}' is not an id of 22 letters`)
   }
-  const what = `KRaft controller ${controllerId} with directory id ${controllerDirectoryId}`
-  const data = { action: 'remove', controller: controllerId, directoryId: controllerDirectoryId, dryRun }
-  // The two spaces match kafka-metadata-quorum.
-  if (dryRun) return printOutcome(`DRY RUN of removing  ${what}`, data, output)
+  // The second space is that of Kafka 4.3's tool, and stays for scripts that match the line.
+  const what = `${unregister ? '' : ' '}KRaft controller ${controllerId} with directory id ${controllerDirectoryId}`
+  const data = {
+    action: 'remove',
+    controller: controllerId,
+    directoryId: controllerDirectoryId,
+    dryRun,
+    ...(unregister && { unregister }),
+  }
+  const also = (verb: string) => (unregister ? `\n${verb} KRaft controller ${controllerId}` : '')
+  if (dryRun) return printOutcome(`DRY RUN of removing ${what}${also('DRY RUN of unregistering')}`, data, output)
   await withQuorum(access, ({ admin }) => admin.removeVoter({ id: controllerId, directoryId: controllerDirectoryId }))
-  printOutcome(`Removed  ${what}`, data, output)
+  if (unregister) {
+    await withAnyAdmin(access, (admin) => admin.cluster.unregisterController(controllerId)).catch((cause: Error) => {
+      throw new InputError(
+        `controller ${controllerId} is no longer a voter, but is still registered: ${cause.message}\nRun kafka-cluster unregister-controller --id ${controllerId}`,
+        { cause },
+      )
+    })
+  }
+  printOutcome(`Removed ${what}${also('Unregistered')}`, data, output)
 }
 
 async function controllerIn(file: string) {

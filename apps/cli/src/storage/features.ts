@@ -1,9 +1,9 @@
 import {
-  defaultRelease,
   FeatureError,
   featuresOf,
   METADATA_VERSION,
   neededRelease,
+  newestRelease,
   releaseByLevel,
   releaseByName,
 } from '@ottla/broker/format'
@@ -16,7 +16,7 @@ export async function printVersionMapping({
   releaseVersion,
   output,
 }: Printing & { readonly releaseVersion?: string }): Promise<void> {
-  const release = releaseVersion === undefined ? defaultRelease : releaseByName(releaseVersion)
+  const release = releaseVersion === undefined ? newestRelease : releaseByName(releaseVersion)
   const others = [...featuresOf(release)]
   const first = `${METADATA_VERSION}=${release.level} (${releaseVersion ?? release.name})`
   const levels = Object.fromEntries([[METADATA_VERSION, release.level], ...others])

@@ -229,3 +229,40 @@ it.each([
   const settings = { ...listenerSettings({ MAIN: 'SASL_PLAINTEXT' }), 'sasl.enabled.mechanisms': 'PLAIN', ...own }
   await expect(startDiskBroker({ settings, logger })).rejects.toThrow(message)
 })
+
+it.each([false, true])(
+  'starts without an expected audience and issuer, with allow.unverified=%s',
+  async (isAllowed) => {
+    const warnings: string[] = []
+    const listening = {
+      ...logger,
+      debug() {},
+      info() {},
+      error() {},
+      child: () => listening,
+      warn: (_fields: object, message: string) => void warnings.push(message),
+    }
+    const own = await startDiskBroker({
+      logger: Object.setPrototypeOf(listening, logger),
+      settings: {
+        ...listenerSettings({ SASL: 'SASL_PLAINTEXT' }),
+        'sasl.enabled.mechanisms': 'OAUTHBEARER',
+        'sasl.oauthbearer.jwks.endpoint.url': keySetUrl,
+        'org.apache.kafka.sasl.oauthbearer.allowed.urls': keySetUrl,
+        'sasl.oauthbearer.allow.unverified.audience': `${isAllowed}`,
+        'sasl.oauthbearer.allow.unverified.issuer': `${isAllowed}`,
+      },
+    })
+    onTestFinished(() => own.stop())
+    const { network, clock, random } = own.platform
+    const logIn = async (aud?: string) => {
+      const authenticate = saslLogin(saslMechanism(bearer({ aud }), { clock, random, fetch }), random)
+      ;(await Connection.open({ ...own.broker.listeners[0]!, network, clock, clientId: 'test', authenticate })).close()
+    }
+    await logIn()
+    expect((await Promise.allSettled([logIn('billing')]))[0].status).toBe(isAllowed ? 'fulfilled' : 'rejected')
+    expect(warnings.join().match(/unverified\.\w+/g)).toEqual(
+      isAllowed ? null : ['unverified.audience', 'unverified.issuer'],
+    )
+  },
+)

@@ -2,7 +2,6 @@ export { isUnderstood, refusedSettings } from '@ottla/broker-config'
 export {
   type ChosenFeatures,
   chooseFeatures,
-  defaultRelease,
   FeatureError,
   type FeatureRequest,
   featuresOf,

@@ -120,6 +120,7 @@ function newResponse(
   context: RequestContext,
 ): PartitionResponse {
   if (result === undefined) return { partitionIndex, errorCode: errorCodes[refusal ?? 'NONE'] }
+  if (result.isOverLimit) return { partitionIndex, errorCode: errorCodes.INVALID_RECORD }
   const { errorName, offset, timestampMs, leaderEpoch } = result
   // Clients before version 5 do not know OFFSET_NOT_AVAILABLE.
   const isUnknownToClient = errorName === 'OFFSET_NOT_AVAILABLE' && context.apiVersion < 5

@@ -6,6 +6,7 @@ import {
   type StreamsGroupHeartbeatRequest,
   streamsGroupDescribeApi,
   streamsGroupHeartbeatApi,
+  streamsGroupTopologyDescriptionUpdateApi,
 } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
 import { ScriptedAuthorizer } from '../testing/scripted-authorizer.ts'
@@ -87,5 +88,49 @@ describe('StreamsGroupHeartbeat', () => {
     expect((await join(reader)).error).toBe('UNSUPPORTED_VERSION')
     const { groups } = await served.send(streamsGroupDescribeApi, { groupIds: ['g'] })
     expect(errorNameOf(groups[0]!.errorCode)).toBe('UNSUPPORTED_VERSION')
+  })
+})
+
+describe('a topology description', () => {
+  const push = (served: ServedBroker, names: string[]) =>
+    served.send(streamsGroupTopologyDescriptionUpdateApi, {
+      groupId: 'g',
+      memberId: 'm',
+      topologyDescription: { subtopologies: [{ nodes: names.map((name) => ({ name, nodeType: 2 })) }] },
+    })
+  const stored = async (served: ServedBroker) => {
+    const { groups } = await served.send(streamsGroupDescribeApi, { groupIds: ['g'], includeTopologyDescription: true })
+    return groups[0]!.topologyDescription?.subtopologies[0]?.nodes[0]?.name ?? groups[0]!.topologyDescriptionStatus
+  }
+
+  it('is renewed when the application restarts, and is dropped with its topology', async () => {
+    const { served, beat, join } = await start()
+    for (const name of ['count', 'sum']) {
+      expect((await join(reader)).topologyDescriptionRequired).toBe(true)
+      await push(served, [name])
+      expect((await join(reader)).topologyDescriptionRequired).toBe(false)
+      await beat({ memberEpoch: -1 })
+      expect(await stored(served)).toBe(name)
+    }
+    await join({ ...reader, subtopologyId: '1' })
+    expect(await stored(served)).toBe(1)
+  })
+
+  it('is rejected if it is too large, without harm to the group', async () => {
+    const { served, beat, join } = await start()
+    const { memberEpoch } = await join(reader)
+    await push(served, ['count'])
+    expect(await push(served, Array(100).fill('n'.repeat(20_000)))).toMatchObject({
+      errorCode: 135,
+      errorMessage: expect.stringContaining('max.message.bytes'),
+    })
+    expect([await stored(served), (await beat({ memberEpoch })).error]).toEqual(['count', 'NONE'])
+  })
+
+  it('cannot be smuggled in with a join', async () => {
+    const { served, beat } = await start()
+    const topology = { subtopologies: [reader], unknownTags: [{ tag: 0x6f74, bytes: Uint8Array.of(255) }] }
+    await beat({ rebalanceTimeoutMs: 1_000, activeTasks: [], standbyTasks: [], warmupTasks: [], topology })
+    expect(await stored(served)).toBe(1)
   })
 })

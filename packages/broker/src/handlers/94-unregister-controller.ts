@@ -1,4 +1,4 @@
-import { errorNameOf, errorText } from '@ottla/protocol'
+import { errorCodes, errorNameOf, errorText } from '@ottla/protocol'
 import {
   type UnregisterControllerRequest,
   type UnregisterControllerResponse,
@@ -16,6 +16,9 @@ export const handler = defineNodeHandler<UnregisterControllerRequest, Unregister
 
   failed: (_request, errorCode, _context, detail) => ({
     errorCode,
-    errorMessage: detail ?? errorText(errorNameOf(errorCode)),
+    errorMessage:
+      errorCode === errorCodes.UNSUPPORTED_VERSION
+        ? 'Unregistering a controller needs metadata.version 4.4-IV2 or later.'
+        : (detail ?? errorText(errorNameOf(errorCode))),
   }),
 })

@@ -1,6 +1,6 @@
 import type { ErrorName, Uuid } from '@ottla/protocol'
 import type { TieringReport } from '@ottla/protocol/records'
-import type { FileRange, VerifiedProducer } from '@ottla/storage'
+import type { FileRange, TimestampedOffset, VerifiedProducer } from '@ottla/storage'
 import type { Reader } from './reader.ts'
 
 /**
@@ -135,11 +135,8 @@ export interface ListOffset extends PartitionId {
   readonly timeoutMs?: number
 }
 
-export interface ListOffsetResult {
+export interface ListOffsetResult extends TimestampedOffset {
   readonly errorName: ErrorName
-  readonly offset: number
-  readonly timestampMs: number
-  readonly leaderEpoch: number
 }
 
 export interface EndOffsetForEpoch extends PartitionId {

@@ -130,7 +130,7 @@ export function Group() {
               />
             )}
             {tab === 'settings' && <Settings type="group" name={id} />}
-            {tab === 'topology' && <Topology of={group.topology} />}
+            {tab === 'topology' && <Topology of={group.topology} processors={group.processors} />}
           </>
         )}
       </Loaded>

@@ -4,6 +4,8 @@ import { amount, rate } from '../parts/figures.ts'
 import { SCROLLABLE } from '../parts/layout.tsx'
 
 type Subtopologies = ResultOf<'group'>['topology']
+type Processors = ResultOf<'group'>['processors']
+type Node = NonNullable<Processors>['subtopologies'][number]['nodes'][number]
 
 interface Box {
   readonly title: string
@@ -15,6 +17,8 @@ interface Box {
 
 const [WIDTH, HEIGHT, ACROSS, DOWN] = [190, 48, 230, 64]
 const TITLE_MAX = 26
+const NOTE_MAX = 30
+const NODES_MAX = 500
 
 /**
  * Lays out a Streams topology as a graph. Topics and subtopologies are boxes, and each box is to the right of all the
@@ -47,8 +51,42 @@ function graphOf(subtopologies: Subtopologies): { boxes: Box[]; edges: [Box, Box
   return { boxes: [...boxes.values()], edges }
 }
 
-export function Topology({ of }: { of: Subtopologies }) {
-  const { boxes, edges } = graphOf(of)
+/** Lays out the sources, processors and sinks of one subtopology. */
+function processorGraphOf(nodes: readonly Node[]): ReturnType<typeof graphOf> {
+  const boxes = new Map<string, Box>()
+  for (const { name, nodeType, sourceTopics, sinkTopic, stores } of nodes) {
+    const notes = [`from ${sourceTopics.join(', ')}`, stores.map((store) => `store ${store}`).join(', '), `to ${sinkTopic ?? 'a computed topic'}`]
+    boxes.set(name, { title: name, note: notes[nodeType - 1] ?? '', look: nodeType === 2 ? 'step' : '', column: 0 })
+  }
+  const edges = nodes.flatMap(({ name, successors }) =>
+    successors.filter((next) => boxes.has(next)).map((next): [Box, Box] => [boxes.get(name)!, boxes.get(next)!]),
+  )
+  for (const _ of nodes) for (const [from, to] of edges) to.column = Math.min(nodes.length, Math.max(to.column, from.column + 1))
+  return { boxes: [...boxes.values()], edges }
+}
+
+export function Topology({ of, processors }: { of: Subtopologies; processors: Processors }) {
+  const { subtopologies = [], globalStores = [] } = processors ?? {}
+  const parts = [
+    ...subtopologies.map(({ subtopologyId, nodes }) => ({ name: `Subtopology ${subtopologyId}`, nodes })),
+    ...globalStores.map(({ source, processor }) => ({ name: `Global store ${processor.stores}`, nodes: [source, processor] })),
+  ]
+  return (
+    <>
+      <Graph name="Topology" {...graphOf(of)} />
+      {processors === undefined && <p>The broker has no description of this application's processors.</p>}
+      {parts.map(({ name, nodes }) => (
+        <section key={name}>
+          <h2>{name}</h2>
+          {nodes.length > NODES_MAX && <p>The first {NODES_MAX} of {nodes.length} nodes.</p>}
+          <Graph name={name} {...processorGraphOf(nodes.slice(0, NODES_MAX))} />
+        </section>
+      ))}
+    </>
+  )
+}
+
+function Graph({ name, boxes, edges }: { name: string } & ReturnType<typeof graphOf>) {
   const x = (box: Box) => 1 + box.column * ACROSS
   const y = (box: Box) => 1 + boxes.filter(({ column }) => column === box.column).indexOf(box) * DOWN
   const [width, height] = [Math.max(0, ...boxes.map(x)) + WIDTH + 1, Math.max(0, ...boxes.map(y)) + HEIGHT + 1]
@@ -59,7 +97,7 @@ export function Topology({ of }: { of: Subtopologies }) {
   return (
     <div class="topology" {...SCROLLABLE}>
       <svg viewBox={`0 0 ${width} ${height}`} style={{ minWidth: `${width * 0.8}px`, maxWidth: `${width}px` }}>
-        <title>Topology</title>
+        <title>{name}</title>
         <path d={edges.map(curve).join('')} />
         {boxes.map((box) => {
           const { title, note, topic, look } = box
@@ -73,7 +111,8 @@ export function Topology({ of }: { of: Subtopologies }) {
                 {topic === undefined ? text : <a href={topicHref(topic)}>{text}</a>}
               </text>
               <text x={WIDTH / 2} y={37} class="note">
-                {note}
+<title>{note}</title>
+{topic === undefined && note.length > NOTE_MAX ? `${note.slice(0, 8)}…${note.slice(9 - NOTE_MAX)}` : note}
               </text>
             </g>
           )

@@ -1,4 +1,4 @@
-import { type Client, type Subtopology, succeeded, type TopicPartition } from '@ottla/client'
+import { type Client, type Subtopology, succeeded, type TopicPartition, type TopologyDescription } from '@ottla/client'
 import type { GroupSample } from '../watch/sample.ts'
 
 export interface Member {
@@ -14,6 +14,8 @@ export interface DescribedGroup {
   readonly coordinatorId: number
   readonly members: readonly Member[]
   readonly subtopologies: readonly Subtopology[]
+  /** The processors of a streams group, if they were requested and the broker has them. */
+  readonly processors?: TopologyDescription | undefined
 }
 
 /** `consumer`, `share`, `streams`, `classic`, or the protocol of a classic group that does not consume, such as `connect`. */
@@ -23,7 +25,11 @@ export function kindOf({ type, protocolType }: GroupSample): string {
 }
 
 /** Describes a group of any type in one common form. */
-export async function describeGroup({ admin: { groups } }: Client, group: GroupSample): Promise<DescribedGroup> {
+export async function describeGroup(
+  { admin: { groups } }: Client,
+  group: GroupSample,
+  includeTopology = false,
+): Promise<DescribedGroup> {
   const memberOf = ({ memberId, clientId, host }: Omit<Member, 'assignment'>, assignment: Member['assignment']) => {
     return { memberId, clientId, host: host.replace(/^\//, ''), assignment }
   }
@@ -34,7 +40,14 @@ export async function describeGroup({ admin: { groups } }: Client, group: GroupS
     const shown = members.map((one) => memberOf(one, one.assignment))
     return { state, assignor, coordinatorId, members: shown, subtopologies: [] }
   }
-  const { state, coordinatorId, members, subtopologies } = succeeded(await groups.describeStreams([group.id]))[0]!
+  const {
+    state,
+    coordinatorId,
+    members,
+    subtopologies,
+    topology,
+    assignor = '',
+  } = succeeded(await groups.describeStreams([group.id], { includeTopology }))[0]!
   const sources = new Map(subtopologies.map((one) => [one.id, [...one.sourceTopics, ...one.repartitionSourceTopics]]))
   const shown = members.map((one) =>
     memberOf(
@@ -44,5 +57,12 @@ export async function describeGroup({ admin: { groups } }: Client, group: GroupS
       ),
     ),
   )
-  return { state, assignor: '', coordinatorId, members: shown, subtopologies }
+  return {
+    state,
+    assignor,
+    coordinatorId,
+    members: shown,
+    subtopologies,
+    processors: typeof topology === 'object' ? topology : undefined,
+  }
 }

@@ -52,7 +52,11 @@ export const groupReads = {
 
   group: call({ id: name, tab: z.string().default(''), ...listing }, async (context, query) => {
     const [group, sample] = await groupNamed(context, query.id)
-    const { members, subtopologies, ...described } = await describeGroup(context.client, group)
+    const { members, subtopologies, ...described } = await describeGroup(
+      context.client,
+      group,
+      query.tab === 'topology',
+    )
     const owners = new Map(members.flatMap((one) => one.assignment.map((place) => [keyOf(place), one] as const)))
     const lags = new Map(group.positions.map((one) => [keyOf(one), one.lag]))
     const positions = [...group.positions].sort(inOrder).map((one) => {

@@ -30,9 +30,10 @@ it('selects the record versions for each metadata version', () => {
   ])
 })
 
-it('bootstraps a cluster at the highest supported levels, except for those that Kafka 4.4 added', () => {
-  const lower = [...newestFeatures].filter(([name, level]) => supportedFeatures.get(name)!.max !== level)
-  expect(Object.fromEntries(lower)).toEqual({ 'metadata.version': 30, 'share.version': 1 })
+it('bootstraps a cluster at the highest supported levels', () => {
+  for (const [name, level] of newestFeatures) {
+    expect(supportedFeatures.get(name)!.max).toBe(level)
+  }
 })
 
 it('treats a feature without a record as level 0', () => {

@@ -59,12 +59,12 @@ export const supportedFeatures: ReadonlyMap<string, FeatureRange> = new Map([
   [STREAMS_VERSION, { min: 0, max: 1 }],
 ])
 
-/** The feature levels of a new cluster: those of Kafka 4.3. */
+/** The feature levels of a new cluster: those of the newest Kafka release. */
 export const newestFeatures: ReadonlyMap<string, number> = new Map([
-  [METADATA_VERSION, MetadataVersion.V4_3],
+  [METADATA_VERSION, MetadataVersion.V4_4],
   [ELR_VERSION, 1],
   [TRANSACTION_VERSION, 2],
-  [SHARE_VERSION, 1],
+  [SHARE_VERSION, 2],
   [GROUP_VERSION, 1],
   [STREAMS_VERSION, 1],
 ])

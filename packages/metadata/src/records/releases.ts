@@ -68,9 +68,6 @@ export const releases: readonly Release[] = releaseNames.map((name, index) => ({
 
 export const newestRelease: Release = releases.at(-1)!
 
-/** The release of a new cluster: the newest one whose requests Ottla serves completely. */
-export const defaultRelease: Release = releaseByName('4.3')
-
 interface FeatureFacts {
   readonly name: string
   readonly levels: readonly {
@@ -162,7 +159,7 @@ function isServed(name: string): boolean {
 }
 
 export interface FeatureRequest {
-  /** The value of `--release-version`. The default is `defaultRelease`. */
+  /** The value of `--release-version`. The default is the newest release. */
   readonly release: Release | undefined
   /** The levels given with `--feature name=level`. */
   readonly features: ReadonlyMap<string, number>
@@ -189,7 +186,7 @@ export function chooseFeatures({ release: asked, features: wanted }: FeatureRequ
   if (asked !== undefined && askedLevel !== undefined) {
     throw new FeatureError('Use --release-version instead of --feature metadata.version=X to avoid ambiguity.')
   }
-  const release = asked ?? (askedLevel === undefined ? defaultRelease : releaseByLevel(askedLevel))
+  const release = asked ?? (askedLevel === undefined ? newestRelease : releaseByLevel(askedLevel))
   const levels = new Map([...featuresOf(release)].map(([name, level]) => [name, isServed(name) ? level : 0]))
   for (const [name, level] of wanted) {
     if (name === METADATA_VERSION) continue

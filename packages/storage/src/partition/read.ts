@@ -97,4 +97,6 @@ export interface TimestampedOffset {
   readonly timestampMs: number
   /** The record's leader epoch, or -1 if it is unknown. */
   readonly leaderEpoch: number
+  /** Set if the search decompressed a record above `max.decompressed.message.bytes`. */
+  readonly isOverLimit?: true
 }

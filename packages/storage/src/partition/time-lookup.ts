@@ -1,4 +1,4 @@
-import { BatchView, highOf, lowOf, type RecordIterator } from '@ottla/protocol/record'
+import { BatchView, highOf, lowOf, RecordCursor, type RecordIterator, sizeOfVarint } from '@ottla/protocol/record'
 import { compareInt64 } from '../indexes/time-index.ts'
 import type { MaxTimestamp, Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
@@ -110,11 +110,21 @@ async function findInSegment(
       return 'stop'
     })
     if (candidate === undefined) return undefined
-    const records = await state.environment.codecs.decode(new BatchView(candidate), Number.MAX_SAFE_INTEGER)
+    const view = new BatchView(candidate)
+    const records = await state.environment.codecs.decode(view, Number.MAX_SAFE_INTEGER)
+    const limit = view.compression === 'none' ? undefined : state.config.maxDecompressedRecordBytes
+    let isOverLimit = false
     while (records.moveNext()) {
+      isOverLimit ||=
+        limit !== undefined && records instanceof RecordCursor && records.sizeBytes > limit + sizeOfVarint(limit)
       if (records.offset < state.logStartOffset || !isIt(records)) continue
       const { offset } = records
-      return { offset, timestampMs: records.timestamp, leaderEpoch: state.epochs.epochAt(offset) }
+      return {
+        offset,
+        timestampMs: records.timestamp,
+        leaderEpoch: state.epochs.epochAt(offset),
+        ...(isOverLimit && { isOverLimit }),
+      }
     }
     position = end
   }

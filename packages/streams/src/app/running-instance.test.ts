@@ -380,6 +380,27 @@ describe('a streams group', () => {
     ),
   )
 
+  test.each([true, false])(
+    'describes its processors to the broker if topology.description.push.enabled is %s',
+    (isEnabled) =>
+      Scene.run(async (scene) => {
+        await scene.start('one', concatenation(), { ...streams, topologyDescriptionPushEnabled: isEnabled })
+        await scene.write('in', 'a')
+        await scene.expectRecords('out', ['a'])
+        const nodes = [
+          { nodeType: 1, sourceTopics: ['in'] },
+          { nodeType: 2, stores: ['all'] },
+          { nodeType: 3, sinkTopic: 'out' },
+        ]
+        const topology = {
+          subtopologies: [{ nodes: expect.arrayContaining(nodes.map((node) => expect.objectContaining(node))) }],
+        }
+        expect(await scene.client.admin.groups.describeStreams(['app'], { includeTopology: true })).toMatchObject([
+          { topology: isEnabled ? topology : 'none' },
+        ])
+      }),
+  )
+
   test('moves a task to a new instance only after its state is warm', () =>
     Scene.run(
       async (scene) => {

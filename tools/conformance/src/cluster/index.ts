@@ -34,7 +34,7 @@ const moves: readonly { way: string; controller: Make; play: ClusterScenario['pl
 const makers: readonly Make[] = ['kafka', 'ottla']
 const allKafka: readonly Make[] = ['kafka', 'kafka', 'kafka']
 
-export const clusterScenarios: readonly ClusterScenario[] = ['4.3.1', '3.9.1'].flatMap((kafkaVersion) => [
+export const clusterScenarios: readonly ClusterScenario[] = ['4.4.0', '3.9.1'].flatMap((kafkaVersion) => [
   ...makers.flatMap((controller) =>
     mixtures.map((brokers) => {
       const kafkas = brokers.filter((make) => make === 'kafka').length

@@ -12,7 +12,7 @@ export interface CompareOptions {
 }
 
 /** Kafka versions, newest first. The first one that supports a request is the reference. */
-const PEER_VERSIONS = ['4.3.1', '3.9.1']
+const PEER_VERSIONS = ['4.4.0', '3.9.1']
 
 /** Sends the same requests to Ottla and its peers, prints the differences, and returns the exit code. */
 export async function compareBrokers(options: CompareOptions): Promise<number> {

@@ -32,7 +32,6 @@ export const knownDifferences: readonly KnownDifference[] = [
     values: /UNKNOWN_SERVER_ERROR|^null$/,
     paths: /^error(Code|Message)$/,
   },
-  { title: 'Warm-up tasks', cases: /^streams groups/, steps: /^task offsets$/ },
   { title: 'A new topology for a streams group', cases: /^streams groups/, steps: /brings another topology$/ },
   { title: 'Tasks in heartbeat responses', cases: /^streams groups/, steps: /^(a takes over|a has not revoked)/ },
   {

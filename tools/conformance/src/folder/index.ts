@@ -1,5 +1,7 @@
 import { connect } from '@ottla/client'
 import { apacheKafka, BrokerProcess, ottla } from '@ottla/rig'
+import { groupsLoaded } from '../handover/groups.ts'
+import { lineCount, viewDifferences, viewWhole, type WholeView } from '../handover/whole-view.ts'
 import { checkFolder } from './check.ts'
 import { endOpenTransactions } from './end-transactions.ts'
 import { newestCreateTime, readExpectation } from './expectation.ts'
@@ -12,6 +14,8 @@ import { programAtTime } from './program-at-time.ts'
 export interface FolderOptions {
   /** An Apache Kafka version that opens the data directory instead of Ottla. */
   readonly kafka?: string
+  /** An Apache Kafka version that opens the directory at the end, and must serve the same. */
+  readonly reopen?: string
   /** Uses the real clock, instead of shifting it to the time of the newest record. */
   readonly clockNow?: boolean
 }
@@ -46,7 +50,7 @@ export async function judgeFolder(
 ): Promise<FolderRound[]> {
   const expectation = readExpectation(expectationFile)
   const [original, copy] = [await FolderCopy.of(source), await FolderCopy.of(source)]
-  const isNow = options.clockNow === true || options.kafka !== undefined
+  const isNow = options.clockNow === true || (options.kafka ?? options.reopen) !== undefined
   const atMs = isNow ? Date.now() : newestCreateTime(expectation)
   const real = options.kafka === undefined ? ottla() : await apacheKafka(options.kafka)
   const program = isNow ? real : programAtTime(real, atMs)
@@ -76,11 +80,13 @@ export async function judgeFolder(
         }
         findings.push(...(await endOpenTransactions(client)))
       })
+      const view = options.reopen && (await withClient(broker.bootstrap, (client) => viewWhole(client, {})))
       await broker.stop()
       const [before, after] = [await silentMetadata(original.data), await silentMetadata(copy.data)]
       const differences = before.filter((line) => !after.includes(line)).map((line) => `${line} is gone`)
       findings.push({ subject: 'the cluster', aspect: 'kept', count: before.length, differences })
       rounds.push({ name: 'written to and stopped', findings })
+      if (view) rounds.push(await reopen(copy.folder, options.reopen!, view))
       return rounds
     } finally {
       await broker.dispose()
@@ -88,6 +94,24 @@ export async function judgeFolder(
   } finally {
     original.remove()
     copy.remove()
+  }
+}
+
+async function reopen(folder: string, version: string, before: WholeView): Promise<FolderRound> {
+  const kafka = await BrokerProcess.launch(await apacheKafka(version), {
+    folder,
+    settings: largestExpiry,
+    readyWithinMs: 180_000,
+  })
+  try {
+    await withClient(kafka.bootstrap, (client) => groupsLoaded(client, before))
+    const differences = viewDifferences(before, await withClient(kafka.bootstrap, (client) => viewWhole(client, {})))
+    return {
+      name: `opened by Kafka ${version}`,
+      findings: [{ subject: 'the cluster', aspect: 'kept', count: lineCount(before), differences }],
+    }
+  } finally {
+    await kafka.dispose()
   }
 }
 

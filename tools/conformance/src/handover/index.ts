@@ -24,8 +24,8 @@ const settings = { ...patientGroups, 'group.coordinator.rebalance.protocols': 'c
 
 /** Each `--release-version` for formatting a log directory, with the Kafka versions that must open that directory. */
 const handovers: readonly { readonly release: string | undefined; readonly kafkas: readonly string[] }[] = [
-  { release: '3.9', kafkas: ['3.9.1', '4.3.1'] },
-  { release: undefined, kafkas: ['4.3.1'] },
+  { release: '3.9', kafkas: ['3.9.1', '4.4.0'] },
+  { release: undefined, kafkas: ['4.4.0'] },
 ]
 
 export interface HandoverOptions {
@@ -162,11 +162,11 @@ function viewOf(release: string | undefined): GroupViewOptions {
 }
 
 /**
- * After a kill -9, Kafka 4.3.1 may complete a prepared transaction while its partitions have no leader and never write
+ * After a kill -9, Kafka 4 may complete a prepared transaction while its partitions have no leader and never write
  * the markers, even with its own data. Skip that check in this case.
  */
 function forgetsDecisions(name: string, ending: Ending): boolean {
-  return name === 'kafka 4.3.1' && ending === 'kill'
+  return name === 'kafka 4.4.0' && ending === 'kill'
 }
 
 async function hold<T>(program: BrokerProgram, folder: string, job: (broker: BrokerProcess) => Promise<T>): Promise<T> {

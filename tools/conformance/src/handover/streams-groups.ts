@@ -4,6 +4,7 @@ import {
   type StreamsGroupHeartbeatRequest,
   streamsGroupDescribeApi,
   streamsGroupHeartbeatApi,
+  streamsGroupTopologyDescriptionUpdateApi,
 } from '@ottla/protocol/messages'
 import { ask } from './requests.ts'
 
@@ -34,6 +35,14 @@ export async function fillStreamsGroup(client: Client, groupId: string, topic: s
     })
   const { memberEpoch } = await join('first', 1)
   await join('second', 2)
+  // Kafka must be able to load the record in which Ottla stores the description.
+  const topologyDescription = { subtopologies: [{ nodes: [{ name: 'read', nodeType: 1, sourceTopics: [topic] }] }] }
+  await ask(
+    client,
+    streamsGroupTopologyDescriptionUpdateApi,
+    { groupId, memberId: 'first', topologyDescription },
+    ({ errorCode }) => errorCode,
+  )
   await heartbeat(client, { groupId, memberId: 'first', memberEpoch })
 }
 

@@ -26,7 +26,7 @@ const makes: readonly (readonly Make[])[] = [
   ['kafka', 'kafka', 'kafka'],
 ]
 
-export const quorumScenarios: readonly QuorumScenario[] = ['3.9.1', '4.3.1'].flatMap((kafkaVersion) =>
+export const quorumScenarios: readonly QuorumScenario[] = ['3.9.1', '4.4.0'].flatMap((kafkaVersion) =>
   [false, true].flatMap((isDynamic) =>
     makes.map((controllers) => {
       const countOf = (make: Make) => controllers.filter((each) => each === make).length

@@ -47,7 +47,6 @@ export async function replayAclRules(file: string, only = ''): Promise<boolean> 
 /** Returns the row of docs/migrate/differences.md that explains a difference, if any. */
 function knownReason(seen: string, recorded: string): string | undefined {
   if (recorded === '"IllegalArgumentException"' && seen === '"denied"') return 'A user named *'
-  if (recorded.includes('from 10.0.0.0/8') && seen.includes('UNSUPPORTED_VERSION')) return 'An address range in an ACL'
   const isRefusedAlike = seen === recorded.replaceAll('UNKNOWN_SERVER_ERROR(-1)', 'INVALID_REQUEST(42)')
   return isRefusedAlike ? 'Malformed ACLs and filters' : undefined
 }

@@ -88,7 +88,7 @@ async function writeByJava(logins: readonly Login[], folder: string): Promise<st
   })
   const driver = join(workspaceFolder(), 'tools/conformance/drivers/SecureWrite.java')
   const realm = `-Djava.security.krb5.conf=${process.env.KRB5_CONFIG}`
-  const args = ['-cp', join(await kafkaJars('4.3.1'), '*'), realm, '-XX:TieredStopAtLevel=1', driver, ...files]
+  const args = ['-cp', join(await kafkaJars('4.4.0'), '*'), realm, '-XX:TieredStopAtLevel=1', driver, ...files]
   const { stdout, stderr } = await runProgram((await findJava()).java, args, { timeoutMs: 300_000 })
   const lines = stdout
     .toString()

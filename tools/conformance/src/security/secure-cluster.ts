@@ -29,7 +29,7 @@ export async function judgeSecureCluster(only = ''): Promise<boolean> {
     const authority = new TestAuthority()
     const { certificate: cert, key } = authority.issue({ name: 'admin' })
     const cluster = await BrokerCluster.launch({
-      kafkaVersion: '4.3.1',
+      kafkaVersion: '4.4.0',
       controller: mixture.controller,
       brokers: ['kafka', 'ottla'],
       tls: { ca: authority.certificate, cert, key },

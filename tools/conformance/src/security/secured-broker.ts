@@ -25,8 +25,10 @@ export const apisByKey = new Map(
 export function startSecured(
   settings: Readonly<Record<string, string>>,
   passwords: Readonly<Record<string, string>> = {},
+  directory?: string,
 ): Promise<DiskBroker> {
   return startDiskBroker({
+    ...(directory !== undefined && { directory }),
     settings: {
       'sasl.enabled.mechanisms': 'PLAIN',
       'delegation.token.secret.key': 'golden',

@@ -24,9 +24,9 @@ export const shareClients: Readonly<Record<string, () => Promise<Omit<DriverComm
     const file = await bringConfluentPython((line) => process.stderr.write(`${line}\n`))
     return { file, args: [driverFile('share-confluent-kafka.py')] }
   },
-  async 'java 4.3.1'() {
+  async 'java 4.4.0'() {
     const quickStart = ['-Xmx256M', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
-    const classPath = join(await kafkaJars('4.3.1'), '*')
+    const classPath = join(await kafkaJars('4.4.0'), '*')
     // Disable log4j, which by default writes errors to standard output, among the driver's responses.
     const args = [...quickStart, '-Dlog4j2.level=OFF', '-cp', classPath, driverFile('ShareDriver.java')]
     return { file: (await findJava()).java, args }

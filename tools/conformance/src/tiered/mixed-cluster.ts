@@ -12,7 +12,7 @@ import type { OnStep } from './recording.ts'
 export const LAYOUTS = ['aiven', 'aiven-zstd', 'local'] as const
 export type Layout = (typeof LAYOUTS)[number]
 
-const KAFKA_VERSION = '4.3.1'
+const KAFKA_VERSION = '4.4.0'
 const TOPIC = 'orders'
 const [EARLIEST_LOCAL, LATEST] = [-4, -1]
 const TOPIC_SETTINGS = {

@@ -6,6 +6,7 @@ const PATTERNS: Readonly<Record<string, string>> = {
   '<time>': '(?:\\d{13}|\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d[:,]\\d{3}|\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d)',
   '<uuid>': '(?:[0-9a-f-]{36}|[\\w-]{22})',
   '<hmac>': '\\S+',
+  '<version>': '4\\.\\d+\\.\\d+',
   ...Object.fromEntries(
     ['topic-id', 'member-id', 'directory-id', 'token-id', 'name'].map((name) => [`<${name}>`, '[\\w-]{22}']),
   ),
@@ -96,7 +97,7 @@ function linesDiffer(
   return left.length === 0 ? undefined : `printed more: ${JSON.stringify(left.join('\n').slice(0, 300))}`
 }
 
-function patternOf(line: string, isLoose: boolean): RegExp {
+export function patternOf(line: string, isLoose: boolean): RegExp {
   const literal = line.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
   const spaced = isLoose
     ? literal.replace(/ *(\t|$)| +/g, (_blanks, end?: string) => (end === undefined ? ' +' : ` *${end}`))

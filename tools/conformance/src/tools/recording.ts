@@ -50,18 +50,10 @@ const UNRECORDED: Readonly<Record<string, Partial<RecordedRun>>> = {
   },
 }
 
-/** The runs are from Kafka 4.3.1, and Ottla also supports the levels of 4.4. */
-function withSupportedLevels(output: string): string {
-  return output
-    .replace('SupportedMaxVersion: 4.3-IV0', 'SupportedMaxVersion: 4.4-IV2')
-    .replace(/(?<=share\.version .*SupportedMaxVersion: )1/, '2')
-}
-
 export function readRecording(folder: string): { runs: RecordedRun[]; setups: Record<string, Setup> } {
   return {
     runs: readLines<RecordedRun>(join(folder, 'tool-runs.jsonl')).map((run) => ({
       ...run,
-      stdout: withSupportedLevels(run.stdout),
       ...UNRECORDED[`${run.setup}: ${run.name}`],
     })),
     setups: JSON.parse(readFileSync(join(folder, 'setups.json'), 'utf8')),

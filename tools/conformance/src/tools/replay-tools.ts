@@ -1,10 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type BrokerProgram, ottla } from '@ottla/rig'
+import { type BrokerProgram, ottla, ToolError } from '@ottla/rig'
 import { Tally } from '../operating/recorded-lines.ts'
 import { differenceOf } from './compare-output.ts'
 import { isAcceptedFromKafka3, knownReason } from './known-differences.ts'
 import { apacheKafkaNode, ottlaByKafkaNames } from './node-programs.ts'
+import { runKafkaTool, storeRun } from './record-run.ts'
 import { type RecordedRun, readRecording } from './recording.ts'
 import { inOwnProcess, inThisProcess, type Printed } from './tool-runner.ts'
 import { ToolStage } from './tool-stage.ts'
@@ -14,6 +15,7 @@ export interface ReplayOptions {
   readonly kafka?: string
   readonly inProcess?: boolean
   readonly quick?: boolean
+  readonly record?: string
 }
 
 const CHANGING =
@@ -24,6 +26,7 @@ const CHANGING =
  * were no unexpected differences.
  */
 export async function replayTools(folder: string, options: ReplayOptions): Promise<boolean> {
+  if (options.record !== undefined && options.kafka === undefined) throw new ToolError('--record needs --kafka')
   const { runs, setups } = readRecording(folder)
   await ottla().prepare({ folder, ports: [], settings: {} })
   const program: BrokerProgram =
@@ -49,7 +52,8 @@ export async function replayTools(folder: string, options: ReplayOptions): Promi
           continue
         }
         const printed = await play(run, stage, options)
-        if (printed.stderr.startsWith(`ottla: ${run.tool} is not available`)) skip(run)
+        if (isToRecord(run, options)) storeRun(folder, run, printed, stage.places)
+        else if (printed.stderr.startsWith(`ottla: ${run.tool} is not available`)) skip(run)
         else
           tally.add(
             `${name}: ${run.tool}: ${run.name}`,
@@ -65,6 +69,10 @@ export async function replayTools(folder: string, options: ReplayOptions): Promi
   return tally.finish()
 }
 
+function isToRecord({ tool, name }: RecordedRun, { record }: ReplayOptions): boolean {
+  return record !== undefined && new RegExp(record).test(`${tool}: ${name}`)
+}
+
 /** Whether a run retries until a client timeout of up to a minute expires, or prints statistics at intervals. */
 function dependsOnTime({ name, args }: RecordedRun): boolean {
   return (
@@ -73,7 +81,7 @@ function dependsOnTime({ name, args }: RecordedRun): boolean {
   )
 }
 
-async function play(run: RecordedRun, stage: ToolStage, { inProcess }: ReplayOptions): Promise<Printed> {
+async function play(run: RecordedRun, stage: ToolStage, options: ReplayOptions): Promise<Printed> {
   for (const step of run.before ?? []) await stage.take(step)
   // Do not start a server on the recording's ports, which another program may be using.
   const ports = run.tool === 'kafka-server-start' ? ['<bootstrap>', '<controller>'] : undefined
@@ -95,7 +103,8 @@ async function play(run: RecordedRun, stage: ToolStage, { inProcess }: ReplayOpt
     env,
   }
   const needsProcess = run.signal !== undefined || /^connect-|^kafka-server-/.test(run.tool)
-  const printed = await (inProcess && !needsProcess ? inThisProcess(call) : inOwnProcess(call))
+  const runOwnTool = options.inProcess && !needsProcess ? inThisProcess : inOwnProcess
+  const printed = await (isToRecord(run, options) ? runKafkaTool(call, options.kafka!) : runOwnTool(call))
   remember(stage, printed.stdout)
   if (printed.code === 0 && run.args.some((word) => CHANGING.test(word))) await stage.settle()
   return printed

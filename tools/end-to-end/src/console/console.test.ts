@@ -2,7 +2,11 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSyn
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Client, connect } from '@ottla/client'
-import { produceApi, streamsGroupHeartbeatApi } from '@ottla/protocol/messages'
+import {
+  produceApi,
+  streamsGroupHeartbeatApi,
+  streamsGroupTopologyDescriptionUpdateApi,
+} from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import {
   apacheKafka,
@@ -372,10 +376,24 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       const member = { groupId: 'totals', memberId: 'm', processId: 'p', rebalanceTimeoutMs: 60_000 }
       const joining = { ...member, activeTasks: [], standbyTasks: [], warmupTasks: [], topology: { subtopologies } }
       await expect.poll(async () => (await client.send(streamsGroupHeartbeatApi, joining)).errorCode, WITHIN).toBe(0)
+      const nodes = [
+        {
+          name: 'KSTREAM-SOURCE-0000000000',
+          nodeType: 1,
+          sourceTopics: ['orders'],
+          successors: ['<b>sum</b>', 'unknown'],
+        },
+        { name: '<b>sum</b>', nodeType: 2, stores: ['sums'], successors: ['write'] },
+        { name: 'write', nodeType: 3, sinkTopic: 'totals-by-customer-repartition' },
+      ]
+      const topologyDescription = { subtopologies: [{ subtopologyId: '0', nodes }] }
+      // Apache Kafka stores descriptions only with a plug-in.
+      const pushed = await client.send(streamsGroupTopologyDescriptionUpdateApi, { ...member, topologyDescription })
       await open('/group?id=totals&tab=topology')
-      await page.locator('.topology').waitFor()
+      await page.locator('.topology').first().waitFor()
       expect(await inspectView(page, 'topology')).toEqual([])
       const boxes = await page.locator('.topology g > title').allTextContents()
+      expect(boxes.splice(5)).toEqual(pushed.errorCode === 35 ? [] : nodes.map(({ name }) => name))
       expect(boxes.sort()).toEqual([
         'Subtopology 0',
         'Subtopology 1',

@@ -1,6 +1,8 @@
+import { SimulatedBroker } from '@ottla/broker/testing'
 import type { Client, ClientOptions, ConsumerOptions, ProducerOptions } from '@ottla/client'
+import { World } from '@ottla/platform/simulated'
 import { describe, expect, it } from 'vitest'
-import { play, readAll, type SentRequest, type Stage } from './stage.ts'
+import { play, readAll, type SentRequest, Stage } from './stage.ts'
 
 const gapsOf = (requests: readonly SentRequest[]) =>
   requests.slice(1).map(({ atMs }, index) => atMs - requests[index]!.atMs)
@@ -389,3 +391,37 @@ describe('consumer settings', () => {
       for (const call of calls) await expect(call).rejects.toThrow('default.api.timeout.ms')
     }))
 })
+
+it.each([true, false])(
+  'metadata.cluster.check.enable=%s decides whether a node of another cluster is used',
+  async (isChecked) => {
+    const world = new World(1)
+    const other = await SimulatedBroker.prepare(world, { name: 'other' })
+    const broker = await SimulatedBroker.prepare(world, {
+      settings: { 'advertised.listeners': 'PLAINTEXT://other:9092' },
+    })
+    await world.run(async () => {
+      await Promise.all([other.start(), broker.start()])
+      const { cluster } = new Stage(world, broker).client({ metadataClusterCheckEnable: isChecked })
+      const { clusterId } = await cluster.refresh({ topics: [] })
+      if (isChecked)
+        await expect(cluster.connection(1, 'produce')).rejects.toThrow(
+          `other:9092 is not broker 1 of cluster ${clusterId}`,
+        )
+      await cluster.refresh({ topics: [] })
+      expect((await cluster.refresh({ topics: [] })).clusterId === clusterId).toBe(isChecked)
+    })
+  },
+)
+
+it('commits offsets in a transaction although the cached id of their topic is outdated', () =>
+  play(async (stage, { admin }) => {
+    const producer = (await warm(stage)).producer({ transactionalId: 'tx' })
+    await admin.topics.delete(['b'])
+    await admin.createTopic({ name: 'b' })
+    await producer.transaction((transaction) =>
+      transaction.sendOffsets([{ topic: 'b', partition: 0, offset: 7 }], { groupId: 'g' }),
+    )
+    await stage.until(async () => (await admin.groups.committed('g'))[0]?.offset === 7)
+    expect(new Set(stage.sent('TxnOffsetCommit').map(({ request }) => request.topics[0].topicId)).size).toBe(2)
+  }))

@@ -1,3 +1,4 @@
+import type { Broker, Client } from '@ottla/client'
 import type { Connection } from '@ottla/client/connection'
 import { type ApiInfo, apisByKey, negotiateVersion } from '@ottla/protocol'
 import { print } from '../../output/print-text.ts'
@@ -7,14 +8,19 @@ import { ACCESS_FLAGS, accessOf, withToolClient } from '../runner/tool-client.ts
 export const main = flagTool({
   about: 'Show the API versions that the brokers support.',
   flags: ACCESS_FLAGS,
-  run: (flags) =>
-    withToolClient(accessOf(flags), async (client) => {
-      for (const { id, host, port, rack } of [...client.metadata.brokers.values()].sort((a, b) => a.id - b.id)) {
-        const versions = await client.connectionTo(id).then(versionsText, (error) => `ERROR: ${failureText(error)}`)
-        print(`${host}:${port} (id: ${id} rack: ${rack ?? null} isFenced: false) -> ${versions}`)
-      }
-    }),
+  run: (flags) => withToolClient(accessOf(flags), printBrokerVersions),
 })
+
+export async function printBrokerVersions(client: Client): Promise<void> {
+  for (const broker of [...client.metadata.brokers.values()].sort((a, b) => a.id - b.id)) {
+    await printVersions(broker, client.connectionTo(broker.id))
+  }
+}
+
+export async function printVersions({ id, host, port, rack }: Broker, connection: Promise<Connection>): Promise<void> {
+  const versions = await connection.then(versionsText, (error) => `ERROR: ${failureText(error)}`)
+  print(`${host}:${port} (id: ${id} rack: ${rack ?? null} isFenced: false) -> ${versions}`)
+}
 
 function versionsText(connection: Connection): string {
   const lines = [...apisByKey.values()]

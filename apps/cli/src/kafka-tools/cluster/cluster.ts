@@ -1,11 +1,12 @@
 import type { Admin, DescribedBroker } from '@ottla/client'
 import { Command, Option } from 'commander'
-import { controllersOf, withAnyAdmin } from '../../connection/controller-access.ts'
+import { connectToController, controllersOf, withAnyAdmin } from '../../connection/controller-access.ts'
 import { UsageError } from '../../errors/report.ts'
 import { integerAtLeast } from '../../flags/value-parsers.ts'
 import { print } from '../../output/print-text.ts'
 import { commandTool } from '../runner/command-tool.ts'
 import { fileSettings, withToolClient } from '../runner/tool-client.ts'
+import { printBrokerVersions, printVersions } from './broker-api-versions.ts'
 
 interface Options {
   readonly bootstrapServer?: string
@@ -49,6 +50,7 @@ export const main = commandTool(() => {
         print(`Controller ${options.id} is no longer registered.`)
       }),
     )
+  add('api-versions', 'Show the API versions that the brokers, or the controllers, support.').action(apiVersions)
   add('list-endpoints', 'List the brokers, or the controllers.')
     .addOption(new Option('--include-fenced-brokers', 'include fenced brokers').conflicts('bootstrapController'))
     .action(listEndpoints)
@@ -80,6 +82,20 @@ async function clusterId(options: Options): Promise<void> {
   if (options.bootstrapController !== undefined)
     show(await controllersOf(options.bootstrapController, accessIn(options)))
   else await withAdmin(options, async (admin) => show(await admin.cluster.describe()))
+}
+
+async function apiVersions(options: Options): Promise<void> {
+  const access = accessIn(options)
+  const { bootstrapServer: servers, bootstrapController } = options
+  if (servers !== undefined)
+    return withToolClient({ servers, settings: fileSettings(access.commandConfig) }, printBrokerVersions)
+  for (const node of (await controllersOf(bootstrapController!, access)).controllers) {
+    const negotiated = connectToController(node, access).then((connection) => {
+      connection.close()
+      return connection
+    })
+    await printVersions(node, negotiated)
+  }
 }
 
 async function listEndpoints(options: Options): Promise<void> {

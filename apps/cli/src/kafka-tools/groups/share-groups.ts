@@ -11,9 +11,10 @@ import type { Flags } from '../runner/flags.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from '../runner/tool-client.ts'
 import { namedGroups, printGroups, viewOf } from './group-flags.ts'
 import { printDeletions } from './print-deletions.ts'
-import { planOptionsOf } from './reset-groups.ts'
+import { GOAL_FLAGS, planOptionsOf } from './reset-groups.ts'
 
 const STATES = ['Stable', 'Dead', 'Empty']
+const { 'shift-by <count>': _shift, 'by-duration <duration>': _duration, ...GOALS } = GOAL_FLAGS
 
 export const main = flagTool({
   about: 'List, describe and delete share groups, and reset and delete their offsets.',
@@ -32,9 +33,8 @@ export const main = flagTool({
     members: 'with --describe: the members',
     'state [states]': 'with --describe: the state; with --list: show each state, optionally filtered to these',
     verbose: 'with --describe: also epochs',
-    'to-earliest': 'reset to the earliest offset',
-    'to-latest': 'reset to the latest offset',
-    'to-datetime <time>': 'reset to the first record at or after YYYY-MM-DDThh:mm:ss.sss; UTC unless it has an offset',
+    ...GOALS,
+    export: 'print the offsets in the format of --from-file',
     'dry-run': 'only show the new offsets',
     execute: 'set the new offsets',
     'timeout <ms>': 'how long to wait for a broker; 30000 by default',
@@ -63,8 +63,8 @@ function checkFlags(flags: Flags, action: string): void {
   else if (action !== 'reset-offsets') flags.exclude(action, ['topic', 'all-topics'])
   else {
     flags.exactlyOne(['execute', 'dry-run'])
-    flags.exactlyOne(['all-topics', 'topic'])
-    flags.exactlyOne(['to-datetime', 'to-earliest', 'to-latest'])
+    if (!flags.has('from-file')) flags.exactlyOne(['all-topics', 'topic'])
+    flags.exactlyOne(['to-datetime', 'to-earliest', 'to-latest', 'to-offset', 'to-current', 'from-file'])
   }
 }
 
@@ -87,10 +87,21 @@ const actions = {
         process.exitCode = 1
         return
       }
-      plans.push(...(await planFor(client, groupId, { options, goal: goalOf(options), isOnlyGroup: true })))
+      plans.push(
+        ...(await planFor(client, groupId, {
+          options,
+          goal: goalOf(options),
+          isOnlyGroup: !flags.has('from-file') || groupIds.length === 1,
+        })),
+      )
     }
     if (flags.has('execute')) for (const groupId of groupIds) await applyOffsetReset(client, groupId, plans, options)
-    printPlans(plans, { isExport: false, hasManyGroups: false, output: 'table' })
+    printPlans(plans, {
+      isExport: flags.has('export'),
+      hasManyGroups: flags.all('group').length !== 1,
+      output: 'table',
+    })
+    if (flags.has('export')) print('')
   },
 
   async delete(client: Client, groupIds: readonly string[]) {

@@ -17,6 +17,7 @@ import { coordinatorText, kafkaTable } from '../../groups/group-table.ts'
 import { topicScope } from '../../groups/reset-arguments.ts'
 import { goalOf, planFor, printPlans } from '../../groups/reset-offsets.ts'
 import { streamsMemberTable } from '../../groups/streams-tables.ts'
+import { printTopology } from '../../groups/topology-text.ts'
 import { print } from '../../output/print-text.ts'
 import { failureText, flagTool, toBothStreams } from '../runner/flag-tool.ts'
 import type { Flags } from '../runner/flags.ts'
@@ -47,6 +48,7 @@ export const main = flagTool({
     offsets: 'with --describe: the lag of active tasks; the default',
     members: 'with --describe: the members and their tasks',
     'state [states]': 'with --describe: the state; with --list: show each state, optionally filtered to these',
+    topology: 'with --describe: the sources, processors and sinks',
     verbose: 'with --describe: also offsets, epochs and target assignments',
     ...GOAL_FLAGS,
     'dry-run': 'only show the new offsets',
@@ -68,8 +70,8 @@ export const main = flagTool({
 function checkFlags(flags: Flags, action: string): void {
   if (action === 'list') flags.exclude(action, ['group', 'all-groups'])
   else flags.exactlyOne(action === 'delete-offsets' ? ['group'] : ['group', 'all-groups'])
-  if (action === 'describe') flags.atMostOne(['members', 'offsets', 'state'])
-  else flags.exclude(action, ['members', 'offsets'])
+  if (action === 'describe') flags.atMostOne(['members', 'offsets', 'state', 'topology'])
+  else flags.exclude(action, ['members', 'offsets', 'topology'])
   if (action === 'delete-offsets' && flags.all('group').length > 1)
     throw new UsageError('--delete-offsets takes one --group')
   if (action === 'reset-offsets') {
@@ -112,6 +114,7 @@ const actions = {
     const isVerbose = flags.has('verbose')
     for (const group of await Promise.all(groupIds.map((groupId) => streamsGroup(client, groupId)))) {
       if (flags.has('state')) printState(client, group, isVerbose)
+      else if (flags.has('topology')) await printTopology(client, group.groupId)
       else if (group.members.length === 0) continue
       else if (flags.has('members'))
         process.stdout.write(streamsMemberTable(group, isVerbose).text().replace(/;$/gm, '; '))
@@ -198,8 +201,15 @@ function printState(client: Client, group: StreamsGroup, isVerbose: boolean): vo
   ] as const
   const epochs = isVerbose ? [group.epoch, group.assignmentEpoch] : []
   printTable(
-    [['GROUP', 15], ['COORDINATOR (ID)', 25], ['STATE', 25], ...(isVerbose ? epochTitles : []), ['#MEMBERS', 0]],
-    [[group.groupId, coordinator, group.state, ...epochs, group.members.length]],
+    [
+      ['GROUP', 15],
+      ['COORDINATOR (ID)', 25],
+      ['ASSIGNOR', 15],
+      ['STATE', 25],
+      ...(isVerbose ? epochTitles : []),
+      ['#MEMBERS', 0],
+    ],
+    [[group.groupId, coordinator, group.assignor, group.state, ...epochs, group.members.length]],
   )
 }
 

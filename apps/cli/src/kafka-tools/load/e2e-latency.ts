@@ -79,7 +79,7 @@ async function run(flags: Flags): Promise<void> {
 }
 
 function recordsOf(size: number, { recordKeySize, numHeaders, recordHeaderKeySize, recordHeaderSize }: Flags) {
-  const [values, names, headerValues] = [size, recordHeaderKeySize, recordHeaderSize].map(randomLetters)
+  const [values, names, headerValues] = [size, recordHeaderKeySize, recordHeaderSize].map((size) => randomLetters(size))
   const keys = recordKeySize ? randomLetters(recordKeySize) : () => null
   const header = () => ({ key: Buffer.from(names!()).toString(), value: headerValues!() })
   return () => ({ key: keys(), value: values!(), headers: Array.from({ length: numHeaders }, header) })

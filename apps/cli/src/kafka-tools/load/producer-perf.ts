@@ -7,7 +7,7 @@ import { InputError, UsageError } from '../../errors/user-errors.ts'
 import { integerAtLeast } from '../../flags/value-parsers.ts'
 import { print } from '../../output/print-text.ts'
 import { Latencies } from '../../perf/latencies.ts'
-import { type Payloads, randomLetters } from '../../perf/payloads.ts'
+import { type Payloads, randomLetters, seededIntegers } from '../../perf/payloads.ts'
 import { produceLoad, type WrittenSlice } from '../../perf/produce-load.ts'
 import { commandTool } from '../runner/command-tool.ts'
 import type { ToolMain } from '../runner/tool-main.ts'
@@ -29,6 +29,9 @@ interface Flags {
   readonly printMetrics?: boolean
   readonly transactionalId?: string
   readonly transactionDurationMs?: number
+  readonly keyDistribution: 'none' | 'range' | 'random'
+  readonly recordKeyRange?: number
+  readonly randomSeed: string
   readonly warmupRecords: number
   readonly reportingInterval: number
 }
@@ -76,6 +79,13 @@ function kafkaProducerPerfTest(): Command {
       ).default(0),
     )
     .addOption(count('--reporting-interval <ms>', 'the time between progress lines').default(5_000))
+    .addOption(
+      new Option('--key-distribution <kind>', 'no keys, each key of the range in turn, or random ones')
+        .choices(['none', 'range', 'random'])
+        .default('none'),
+    )
+    .addOption(count('--record-key-range <count>', 'use the keys from 0 to one below this'))
+    .option('--random-seed <seed>', 'the seed of random keys and payloads', '0')
     .action(run)
 }
 
@@ -90,6 +100,7 @@ async function run(flags: Flags): Promise<void> {
   if (warmupRecords >= records) throw new UsageError('--warmup-records has to be less than --num-records')
   if (flags.producerProps) print('--producer-props is an old name: use --command-property')
   if (flags['producer.config']) print('--producer.config is an old name: use --command-config')
+  const keys = keysOf(flags)
   const payloads = payloadsOf(flags)
   const settings = {
     bootstrapServer: flags.bootstrapServer,
@@ -108,7 +119,7 @@ async function run(flags: Flags): Promise<void> {
       print(`The first ${warmupRecords} records warm up; a summary without them follows the whole one.`)
     const transactionMs = 'transactional.id' in config ? (transactionDurationMs ?? TRANSACTION_MS) : undefined
     const report = new Report(flags)
-    const load = { topic, records, payloads, transactionMs, rate: throughput > 0 ? throughput : undefined }
+    const load = { topic, records, payloads, keys, transactionMs, rate: throughput > 0 ? throughput : undefined }
     await untilStopped((stop) =>
       produceLoad(client.producer(config), { ...load, stop, onWritten: (slice) => report.add(slice) }),
     )
@@ -117,8 +128,18 @@ async function run(flags: Flags): Promise<void> {
   })
 }
 
-function payloadsOf({ recordSize, payloadFile, payloadDelimiter, payloadMonotonic }: Flags): Payloads {
-  if (recordSize !== undefined) return randomLetters(recordSize)
+function keysOf({ keyDistribution, recordKeyRange, randomSeed }: Flags): (() => string) | undefined {
+  if ((keyDistribution === 'none') !== (recordKeyRange === undefined)) {
+    throw new UsageError('--key-distribution range or random and --record-key-range need each other')
+  }
+  if (recordKeyRange === undefined) return undefined
+  let count = 0
+  const draw = keyDistribution === 'range' ? () => count++ % recordKeyRange : seededIntegers(randomSeed, recordKeyRange)
+  return () => String(draw())
+}
+
+function payloadsOf({ recordSize, payloadFile, payloadDelimiter, payloadMonotonic, randomSeed }: Flags): Payloads {
+  if (recordSize !== undefined) return randomLetters(recordSize, randomSeed)
   let next = 0
   if (payloadMonotonic) return () => Buffer.from(String(next++))
   if (payloadFile === undefined)
@@ -130,7 +151,8 @@ function payloadsOf({ recordSize, payloadFile, payloadDelimiter, payloadMonotoni
   const values = (lines.at(-1) === '' ? lines.slice(0, -1) : lines).map((line) => Buffer.from(line))
   if (values.length === 0) throw new InputError(`${payloadFile} is empty`)
   print(`Number of records read: ${values.length}`)
-  return () => values[Math.floor(Math.random() * values.length)]!
+  const draw = seededIntegers(`payloads ${randomSeed}`, values.length)
+  return () => values[draw()]!
 }
 
 /** Statistics for the records sent since a point in time. */

@@ -1,7 +1,7 @@
 import { setImmediate, setTimeout } from 'node:timers/promises'
-import type { ConsumedRecord, Consumer, Producer, TopicPartition } from '@ottla/client'
+import type { Client, ConsumedRecord, Consumer, Producer, TopicPartition } from '@ottla/client'
 import { Command, Option } from 'commander'
-import { integer } from '../../flags/value-parsers.ts'
+import { integer, integerAtLeast } from '../../flags/value-parsers.ts'
 import { print } from '../../output/print-text.ts'
 import { commandTool } from '../runner/command-tool.ts'
 import { failureText } from '../runner/flag-tool.ts'
@@ -113,6 +113,7 @@ export const verifiableConsumer = verifiable('consumer', (tool) =>
     .option('--group-remote-assignor <name>', "the broker's assignor, with the consumer protocol")
     .option('--group-instance-id <id>', 'join as a static member')
     .option('--session-timeout <ms>', 'sets session.timeout.ms')
+    .option('--close-timeout <ms>', 'how long closing may take', integerAtLeast('--close-timeout'), 30_000)
     .option('--assignment-strategy <class>', 'sets partition.assignment.strategy')
     .option('--reset-policy <policy>', 'earliest, latest or none', 'earliest')
     .option('--enable-autocommit', 'commit in the background instead of after each poll')
@@ -137,13 +138,18 @@ export const verifiableConsumer = verifiable('consumer', (tool) =>
       }
       return untilSignal((stop) =>
         withToolClient(access, (client, sorted) =>
-          consume(client.consumer({ ...sorted.consumer, ...handlers, topics: [options.topic] }), options, stop),
+          consume(client, client.consumer({ ...sorted.consumer, ...handlers, topics: [options.topic] }), options, stop),
         ),
       )
     }),
 )
 
-async function consume(consumer: Consumer<ConsumedRecord>, options: Options, stop: AbortSignal): Promise<void> {
+async function consume(
+  client: Client,
+  consumer: Consumer<ConsumedRecord>,
+  options: Options,
+  stop: AbortSignal,
+): Promise<void> {
   const countMax = options.maxMessages < 0 ? Number.POSITIVE_INFINITY : options.maxMessages
   await emit('startup_complete')
   for (let count = 0; count < countMax && !stop.aborted; ) {
@@ -160,7 +166,7 @@ async function consume(consumer: Consumer<ConsumedRecord>, options: Options, sto
   }
   if (stop.aborted) await emit('shutdown_requested')
   if (options.enableAutocommit) await consumer.commit()
-  await consumer.close()
+  await client.close({ timeoutMs: Number(options.closeTimeout) })
   await emit('shutdown_complete')
   if (!stop.aborted) await emit('shutdown_requested')
 }

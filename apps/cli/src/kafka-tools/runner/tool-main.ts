@@ -5,4 +5,4 @@ export type ToolMain = (args: readonly string[]) => Promise<void>
  * The Kafka release whose flags and output the tools match. `--version` prints it, because scripts choose flags by
  * version.
  */
-export const KAFKA_VERSION = '4.3.1'
+export const KAFKA_VERSION = '4.4.0'

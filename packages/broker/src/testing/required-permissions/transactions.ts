@@ -55,7 +55,7 @@ export const onTransactions: readonly Need[] = [
     (ids) => ({
       ...transactional,
       groupId: 'team',
-      topics: offsetOf(ids, 'shop').map(({ topicId, ...topic }) => topic),
+      topics: offsetOf(ids, 'shop'),
     }),
     [NO_TRANSACTIONS],
     [['WRITE TRANSACTIONAL_ID till', 'READ GROUP team', 'READ TOPIC shop']],

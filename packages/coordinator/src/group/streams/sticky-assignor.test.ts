@@ -75,3 +75,27 @@ describe('assignTasks', () => {
     expect([...targets].filter(([, { size }]) => size > 0).map(([memberId]) => memberId)).toEqual(['a-1', 'b-1'])
   })
 })
+
+it('moves standby tasks to other zones, and places the rest once every zone has a copy', () => {
+  const ids = ['a1', 'a2', 'a3', 'a4', 'b1', 'c1']
+  for (const standbyReplicas of [1, 2, 3]) {
+    const before = assign(ids, [0, 12], new Map(), standbyReplicas)
+    const targets = assignTasks({
+      standbyReplicas,
+      warmupReplicas: 0,
+      subtopologies: new Map([['1', { taskCount: 12, isStateful: true }]]),
+      members: ids.map((id) => ({
+        memberId: id,
+        processId: id,
+        tags: [id[0]],
+        previous: before.get(id)!,
+        stored: [],
+        needsWarmup: () => false,
+      })),
+    })
+    for (let partition = 0; partition < 12; partition++) {
+      const zones = ids.filter((id) => targets.get(id)!.has(`1_${partition}`)).map((id) => id[0])
+      expect([zones.length, new Set(zones).size]).toEqual([standbyReplicas + 1, Math.min(3, standbyReplicas + 1)])
+    }
+  }
+})

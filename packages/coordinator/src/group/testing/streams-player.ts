@@ -45,6 +45,7 @@ export class StreamsPlayer {
     join: (command) => this.#each(command, (name) => this.#join(name, command.options)),
     beat: (command) => this.#each(command, (name) => this.#beat(name, command.options)),
     leave: (command) => this.#each(command, (name) => this.#send(name, { memberEpoch: -1 }, command.options)),
+    away: (command) => this.#each(command, (name) => this.#send(name, { memberEpoch: -2 }, command.options)),
     commit: (command) => this.#each(command, (name) => this.#commit(name, command.options)),
     describe: async () => [`group: ${await this.#describe()}`],
     delete: async () => {
@@ -138,6 +139,7 @@ export class StreamsPlayer {
       ...own,
       memberId,
       groupId: 'g',
+      instanceId: options.get('instance') ?? null,
       endpointInformationEpoch: client.endpointsEpoch,
       shutdownApplication: options.has('shutdown'),
       userEndpoint: options.has('port') ? { host: 'h', port: Number(options.get('port')) } : null,

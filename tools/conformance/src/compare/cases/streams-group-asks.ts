@@ -43,7 +43,7 @@ export class StreamsGroup {
 
   async beat(step: string, memberId: string, memberEpoch: number, more: Heartbeat = {}): Promise<void> {
     const request = { groupId: this.id, memberId, memberEpoch, ...more }
-    const answer = await this.#probe.ask(step, streamsGroupHeartbeatApi, 0, request)
+    const answer = await this.#probe.ask(step, streamsGroupHeartbeatApi, 1, request)
     if (answer === undefined || answer.errorCode !== 0) return
     const { activeTasks, standbyTasks, warmupTasks } =
       answer.activeTasks === null ? (this.#given.get(memberId) ?? NO_TASKS) : answer
@@ -69,7 +69,7 @@ export class StreamsGroup {
 
   async describe(step: string): Promise<void> {
     const request = { groupIds: [this.id], includeAuthorizedOperations: true }
-    await this.#probe.ask(step, streamsGroupDescribeApi, 0, request)
+    await this.#probe.ask(step, streamsGroupDescribeApi, 1, request)
   }
 
   async configure(name: string, value: string): Promise<void> {

@@ -25,6 +25,7 @@ import { addOffsets, commitOffsets, coordinators, end, producer, until } from '.
 
 /** Disable assignment delays, so that assignments depend only on the order of requests. */
 const settings = {
+  'group.streams.topology.description.enable': 'false',
   'group.streams.assignment.interval.ms': '0',
   'group.streams.initial.rebalance.delay.ms': '0',
   'group.streams.max.size': '3',
@@ -45,7 +46,6 @@ async function badHeartbeats(probe: Probe): Promise<void> {
   await join('no member', { memberId: '' })
   await join('blank member', { memberId: ' ' })
   await join('empty instance', { instanceId: '' })
-  await join('an instance', { instanceId: 'i' })
   await join('empty rack', { rackId: '' })
   await join('no rebalance timeout', { rebalanceTimeoutMs: -1 })
   await join('no topology', { topology: null })
@@ -355,6 +355,26 @@ async function otherProtocols(probe: Probe): Promise<void> {
   await probe.ask('an empty id', streamsGroupDescribeApi, 0, { groupIds: [''] })
 }
 
+async function staticMembers(probe: Probe): Promise<void> {
+  const topology = reading((await probe.createTopic('t', { partitions: 2 })).name)
+  const group = await StreamsGroup.of(probe, 'g')
+  const same = { instanceId: 'i', processId: 'p' }
+  await group.join('a joins', 'a', topology, same)
+  await group.join('the instance id is in use', 'b', topology, same)
+  await group.beat('another member id', 'b', 2, same)
+  await group.beat('another instance id', 'a', 2, { instanceId: 'j' })
+  await group.beat('a leaves for now', 'a', -2, same)
+  await group.describe('away')
+  await group.join('b replaces a', 'b', topology, { ...same, rebalanceTimeoutMs: 30_000 })
+  await group.describe('replaced')
+  await group.confirm('a is fenced', 'a', same)
+  await group.beat('b leaves for now', 'b', -2, same)
+  await group.join('c replaces b in another process', 'c', topology, { instanceId: 'i' })
+  await group.describe('in another process')
+  await group.beat('c leaves for good', 'c', -1, same)
+  await group.describe('empty')
+}
+
 async function restart(probe: Probe): Promise<void> {
   const topology = reading((await probe.createTopic('t', { partitions: 2 })).name)
   const group = await StreamsGroup.of(probe, 'g')
@@ -374,6 +394,7 @@ export const streamsGroupCases: readonly CompareCase[] = Object.entries({
   'bad heartbeats': badHeartbeats,
   topologies,
   members,
+  'static members': staticMembers,
   'standbys and endpoints': standbysAndEndpoints,
   'topics that change': changingTopics,
   delays,
