@@ -55,13 +55,18 @@ function graphOf(subtopologies: Subtopologies): { boxes: Box[]; edges: [Box, Box
 function processorGraphOf(nodes: readonly Node[]): ReturnType<typeof graphOf> {
   const boxes = new Map<string, Box>()
   for (const { name, nodeType, sourceTopics, sinkTopic, stores } of nodes) {
-    const notes = [`from ${sourceTopics.join(', ')}`, stores.map((store) => `store ${store}`).join(', '), `to ${sinkTopic ?? 'a computed topic'}`]
+    const notes = [
+      `from ${sourceTopics.join(', ')}`,
+      stores.map((store) => `store ${store}`).join(', '),
+      `to ${sinkTopic ?? 'a computed topic'}`,
+    ]
     boxes.set(name, { title: name, note: notes[nodeType - 1] ?? '', look: nodeType === 2 ? 'step' : '', column: 0 })
   }
   const edges = nodes.flatMap(({ name, successors }) =>
     successors.filter((next) => boxes.has(next)).map((next): [Box, Box] => [boxes.get(name)!, boxes.get(next)!]),
   )
-  for (const _ of nodes) for (const [from, to] of edges) to.column = Math.min(nodes.length, Math.max(to.column, from.column + 1))
+  for (const _ of nodes)
+    for (const [from, to] of edges) to.column = Math.min(nodes.length, Math.max(to.column, from.column + 1))
   return { boxes: [...boxes.values()], edges }
 }
 
@@ -69,7 +74,10 @@ export function Topology({ of, processors }: { of: Subtopologies; processors: Pr
   const { subtopologies = [], globalStores = [] } = processors ?? {}
   const parts = [
     ...subtopologies.map(({ subtopologyId, nodes }) => ({ name: `Subtopology ${subtopologyId}`, nodes })),
-    ...globalStores.map(({ source, processor }) => ({ name: `Global store ${processor.stores}`, nodes: [source, processor] })),
+    ...globalStores.map(({ source, processor }) => ({
+      name: `Global store ${processor.stores}`,
+      nodes: [source, processor],
+    })),
   ]
   return (
     <>
@@ -78,7 +86,11 @@ export function Topology({ of, processors }: { of: Subtopologies; processors: Pr
       {parts.map(({ name, nodes }) => (
         <section key={name}>
           <h2>{name}</h2>
-          {nodes.length > NODES_MAX && <p>The first {NODES_MAX} of {nodes.length} nodes.</p>}
+          {nodes.length > NODES_MAX && (
+            <p>
+              The first {NODES_MAX} of {nodes.length} nodes.
+            </p>
+          )}
           <Graph name={name} {...processorGraphOf(nodes.slice(0, NODES_MAX))} />
         </section>
       ))}
@@ -111,8 +123,10 @@ function Graph({ name, boxes, edges }: { name: string } & ReturnType<typeof grap
                 {topic === undefined ? text : <a href={topicHref(topic)}>{text}</a>}
               </text>
               <text x={WIDTH / 2} y={37} class="note">
-<title>{note}</title>
-{topic === undefined && note.length > NOTE_MAX ? `${note.slice(0, 8)}…${note.slice(9 - NOTE_MAX)}` : note}
+                <title>{note}</title>
+                {topic === undefined && note.length > NOTE_MAX
+                  ? `${note.slice(0, 8)}…${note.slice(9 - NOTE_MAX)}`
+                  : note}
               </text>
             </g>
           )
