@@ -164,8 +164,8 @@ describe('describeTopicConfig', () => {
     )
   })
 
-  it('lists 33 settings, as Kafka does, plus legacy and internal settings that are set', () => {
-    expect(describeTopicConfig(broker(), own)).toHaveLength(33)
+  it('lists 37 settings, as Kafka does, plus legacy and internal settings that are set', () => {
+    expect(describeTopicConfig(broker(), own)).toHaveLength(37)
     const names = describeTopicConfig(broker(), new Map([['internal.segment.bytes', '100']])).map(({ name }) => name)
     expect(names).toContain('internal.segment.bytes')
   })
@@ -174,7 +174,7 @@ describe('describeTopicConfig', () => {
 it('describes a group from its overrides, the broker settings and the defaults', () => {
   const own = new Map([['consumer.session.timeout.ms', '46000']])
   const lines = describeGroupConfig(broker(), own).map(lineOf)
-  expect(lines).toHaveLength(17)
+  expect(lines).toHaveLength(21)
   expect(lines).toContain(
     'consumer.session.timeout.ms=46000 source=8 type=3 [consumer.session.timeout.ms=46000@8,group.consumer.session.timeout.ms=45000@5]',
   )

@@ -37,7 +37,7 @@ beforeAll(async () => {
     'offsets.topic.num.partitions': '1',
     'transaction.state.log.num.partitions': '1',
   }
-  disk = await startDiskBroker({ settings, logger: createLogger({ level: 'silent' }) })
+  disk = await startDiskBroker({ settings, release: '4.3', logger: createLogger({ level: 'silent' }) })
   await run('topics create orders')
 })
 

@@ -11,7 +11,7 @@ it("lists the levels of a release like Kafka's tool", async () => {
     'metadata.version=25 (4.0)\nkraft.version=1\ntransaction.version=2\ngroup.version=1\n' +
       'eligible.leader.replicas.version=0\nshare.version=0\nstreams.version=0\n',
   )
-  expect(await versionMapping({})).toMatch(/^metadata\.version=30 \(4\.3-IV0\)\n/)
+  expect(await versionMapping({})).toMatch(/^metadata\.version=33 \(4\.4-IV2\)\n/)
 })
 
 it('shows the dependencies of feature levels', async () => {

@@ -46,8 +46,12 @@ function makeStore(protection: 'encrypted' | 'unencrypted' | 'none') {
 }
 
 /** Starts a broker with a registry. All clusters have the same id, as when a deployment is recreated. */
-async function startCluster(store: Record<string, string>) {
-  const disk = await startDiskBroker({ settings: { ...SETTINGS, ...store }, clusterId: 'dGhyZWUtbm9kZXMtb2YtMQ' })
+async function startCluster(store: Record<string, string>, format: { release?: string } = {}) {
+  const disk = await startDiskBroker({
+    ...format,
+    settings: { ...SETTINGS, ...store },
+    clusterId: 'dGhyZWUtbm9kZXMtb2YtMQ',
+  })
   const client = await connect({ bootstrapServers: disk.bootstrap })
   const listeners = [{ host: '127.0.0.1', port: 0 }]
   const registry = await SchemaRegistryServer.start({ ...disk.platform, client, listeners })
@@ -211,12 +215,11 @@ it('restores no ACL until the new cluster enforces address ranges', async () => 
   const store = makeStore('none')
   const run = (cluster: typeof old, line: string) => cluster.ottla(...line.split(' '))
   const old = await startCluster(store)
-  await run(old, 'features upgrade --release-version 4.4')
   await run(old, 'acls allow ann --operation read --topic orders')
   await run(old, 'acls deny ann --operation read --topic orders --host 10.0.0.0/8')
   await old.untilSaved()
   await old.stop()
-  const next = await startCluster(store)
+  const next = await startCluster(store, { release: '4.3' })
   expect(await next.restore()).toMatchObject({ code: 1, err: expect.stringContaining('ottla features upgrade') })
   expect(await next.admin.acls.list()).toEqual([])
   await run(next, 'features upgrade --release-version 4.4')

@@ -234,16 +234,8 @@ it.each([false, true])(
   'starts without an expected audience and issuer, with allow.unverified=%s',
   async (isAllowed) => {
     const warnings: string[] = []
-    const listening = {
-      ...logger,
-      debug() {},
-      info() {},
-      error() {},
-      child: () => listening,
-      warn: (_fields: object, message: string) => void warnings.push(message),
-    }
     const own = await startDiskBroker({
-      logger: Object.setPrototypeOf(listening, logger),
+      logger: createLogger({ level: 'warn', destination: { write: (line) => void warnings.push(line) } }),
       settings: {
         ...listenerSettings({ SASL: 'SASL_PLAINTEXT' }),
         'sasl.enabled.mechanisms': 'OAUTHBEARER',

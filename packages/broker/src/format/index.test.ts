@@ -107,8 +107,8 @@ it.each(Array.from({ length: 25 }, (_, index) => index))(
     await world.run(async () => {
       const broker = await simulated.start()
       expect(await finalizedFeatures(simulated)).toEqual({
-        'share.version': 1,
-        'metadata.version': 30,
+        'share.version': 2,
+        'metadata.version': 33,
         'eligible.leader.replicas.version': 1,
         'group.version': 1,
         'streams.version': 1,

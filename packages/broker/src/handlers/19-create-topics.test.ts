@@ -22,7 +22,7 @@ describe('CreateTopics', () => {
       const name = `topic-${version}`
       const { topics } = await create(name, version)
       expect(topics).toMatchObject([{ name, errorCode: 0, numPartitions: version >= 5 ? 1 : -1 }])
-      expect(topics[0]!.configs?.length).toBe(version >= 5 ? 33 : 0)
+      expect(topics[0]!.configs?.length).toBe(version >= 5 ? 37 : 0)
       const known = await served.send(metadataApi, { topics: [{ name }] })
       if (version >= 7) expect(known.topics[0]!.topicId).toBe(topics[0]!.topicId)
       expect(known.topics[0]!.partitions).toMatchObject([{ errorCode: 0, leaderId: 1 }])

@@ -43,8 +43,8 @@ describe('DescribeConfigs', () => {
   })
 
   it('returns all configs if the list of names is null or empty', async () => {
-    expect((await ask(TOPIC, 'orders')).configs).toHaveLength(33)
-    expect((await ask(TOPIC, 'orders', [])).configs).toHaveLength(33)
+    expect((await ask(TOPIC, 'orders')).configs).toHaveLength(37)
+    expect((await ask(TOPIC, 'orders', [])).configs).toHaveLength(37)
     expect((await ask(TOPIC, 'orders', ['nope'])).configs).toEqual([])
   })
 

@@ -40,10 +40,14 @@ it('applies a range until its last spelling is removed, and to the ranges within
 })
 
 it('rejects ranges below metadata.version 32, and then accepts the same hosts as Kafka', async () => {
-  const served = await ServedBroker.start('ranges', {
-    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'super.users': 'User:ANONYMOUS',
-  })
+  const served = await ServedBroker.start(
+    'ranges',
+    {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:ANONYMOUS',
+    },
+    { features: new Map([['metadata.version', 30]]) },
+  )
   const createAt = async (maxVersionLevel: number, hosts: string[]) => {
     const featureUpdates = [{ feature: 'metadata.version', maxVersionLevel, upgradeType: 1 }]
     await served.send(messages.updateFeaturesApi, { featureUpdates })

@@ -6,6 +6,7 @@ import { createLogger, nodePlatform } from '@ottla/platform/node'
 import { SpoilingPool } from '@ottla/platform/testing'
 import type { AuthenticationHooks } from '../authentication/authentication-hooks.ts'
 import { Broker } from '../broker.ts'
+import { chooseFeatures, formatCluster, releaseByName } from '../format/index.ts'
 import type { SchemaIds } from '../schemas/schema-ids.ts'
 import { testConfig } from './test-settings.ts'
 
@@ -18,6 +19,8 @@ export interface DiskBrokerOptions {
   readonly logger?: Logger
   /** The id of the cluster to join. By default, the broker creates a new cluster. */
   readonly clusterId?: string
+  /** The Kafka release whose feature levels a new cluster gets, such as `4.3`. By default, the newest. */
+  readonly release?: string
   readonly schemaIds?: SchemaIds
 }
 
@@ -39,7 +42,18 @@ export async function startDiskBroker(options: DiskBrokerOptions = {}): Promise<
   }
   try {
     const config = testConfig({ host: '127.0.0.1', port: 0, directory, settings: options.settings ?? {} })
-    const { clusterId, schemaIds } = options
+    const { clusterId, schemaIds, release } = options
+    if (release !== undefined) {
+      await formatCluster({
+        ...platform,
+        nowMs: platform.clock.now(),
+        directories: [directory],
+        nodeId: 1,
+        clusterId: clusterId ?? 'dGVzdC1jbHVzdGVyLTAwMQ',
+        formatted: 'refuse',
+        features: chooseFeatures({ release: releaseByName(release), features: new Map() }).levels,
+      })
+    }
     const broker = await Broker.start({
       platform,
       config,

@@ -15,7 +15,7 @@ export class ServedBroker {
   static async start(
     seed: string,
     settings: Readonly<Record<string, string>> = {},
-    options: Pick<SimulatedBrokerOptions, 'admission' | 'authorizer' | 'telemetry' | 'schemaIds'> = {},
+    options: Pick<SimulatedBrokerOptions, 'features' | 'admission' | 'authorizer' | 'telemetry' | 'schemaIds'> = {},
   ): Promise<ServedBroker> {
     const world = new World(seed)
     const served = new ServedBroker(world, await SimulatedBroker.prepare(world, { settings, ...options }))

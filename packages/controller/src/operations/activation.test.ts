@@ -13,10 +13,10 @@ describe('activate', () => {
     const facts = { hasOpenTransaction: false, bootstrap: firstRecords(undefined) }
     expect(summary(activate(state, facts).records)).toEqual([
       { kind: 'beginTransaction', name: 'Bootstrap records' },
-      { kind: 'featureLevel', name: 'metadata.version', featureLevel: 30 },
+      { kind: 'featureLevel', name: 'metadata.version', featureLevel: 33 },
       { kind: 'featureLevel', name: 'eligible.leader.replicas.version', featureLevel: 1 },
       { kind: 'featureLevel', name: 'transaction.version', featureLevel: 2 },
-      { kind: 'featureLevel', name: 'share.version', featureLevel: 1 },
+      { kind: 'featureLevel', name: 'share.version', featureLevel: 2 },
       { kind: 'featureLevel', name: 'group.version', featureLevel: 1 },
       { kind: 'featureLevel', name: 'streams.version', featureLevel: 1 },
       { kind: 'config', resourceType: 4, name: 'min.insync.replicas', value: '2' },

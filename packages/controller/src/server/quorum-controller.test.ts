@@ -121,10 +121,10 @@ describe('a controller', () => {
       const running = await start(platform)
       const { image } = running.metadata
       expect(Object.fromEntries(image.features)).toEqual({
-        'metadata.version': 30,
+        'metadata.version': 33,
         'eligible.leader.replicas.version': 1,
         'group.version': 1,
-        'share.version': 1,
+        'share.version': 2,
         'streams.version': 1,
         'transaction.version': 2,
       })

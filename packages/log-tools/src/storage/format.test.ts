@@ -73,8 +73,8 @@ describe('format', () => {
     return said.map((line) => line.replaceAll(folder, ''))
   }
 
-  it('writes the same files as Kafka 4.3.1 for the latest release with all features', async () => {
-    expect(await format({ features: ['share.version=1', 'streams.version=1'] })).toEqual([
+  it('writes the same files as Kafka 4.3.1 for its release with all features', async () => {
+    expect(await format({ releaseVersion: '4.3', features: ['share.version=1', 'streams.version=1'] })).toEqual([
       'Formatting metadata directory /a with metadata.version 4.3-IV0.',
       'Formatting data directory /b with metadata.version 4.3-IV0.',
     ])
@@ -101,7 +101,7 @@ describe('format', () => {
 
   it('writes the same initial voters as Kafka', async () => {
     const voters = '1@127.0.0.1:19393:JEXY6aqzQY-32P5TStzaFg'
-    const said = await format({ initialControllers: voters }, dynamic)
+    const said = await format({ releaseVersion: '4.3', initialControllers: voters }, dynamic)
     expect(said[0]).toBe('Formatting dynamic metadata voter directory /a with metadata.version 4.3-IV0.')
     const path = join(folder, 'a', '__cluster_metadata-0', '00000000000000000000-0000000000.checkpoint')
     expect(await contentOf(path)).toEqual(await contentOf(kafkas('voters')))

@@ -28,7 +28,7 @@ export async function goBackAndForward(say: (line: string) => void): Promise<voi
     'log.initial.task.delay.ms': '0',
   }
   // A new cluster would have feature levels that the releases do not know.
-  await (await BrokerProcess.launch(ottlaBuild(await oldBuild(RELEASES.at(-1)!, say)), { folder, settings })).stop()
+  await (await BrokerProcess.launch(ottlaBuild(await oldBuild('d4b09c04', say)), { folder, settings })).stop()
   const broker = await BrokerProcess.launch(ottla(), { folder, settings })
   const run = async (command: string, input = '') => {
     const args = [
