@@ -236,7 +236,9 @@ export class ShareProtocol {
     const others = [...group.members.values()].filter((member) => member.memberId !== memberId)
     const epochRecord = shareEpochRecord(groupId, group.epoch + 1, this.#options.hashOf(topicNamesOf(others)))
     this.#options.timers.cancel(sessionTimerOf(groupId, memberId))
-    return { records: [...shareMemberTombstones(groupId, memberId), epochRecord], response }
+    const records = [...shareMemberTombstones(groupId, memberId), epochRecord]
+    if (others.length === 0) records.push(shareTargetEpochRecord(groupId, group.epoch + 1, 0))
+    return { records, response }
   }
 
   #resetSession(groupId: string, memberId: string): void {

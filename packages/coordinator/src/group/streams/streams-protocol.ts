@@ -370,8 +370,11 @@ export class StreamsProtocol {
     const { groupId, basis } = group
     this.#options.logger.info({ groupId, memberId, reason }, 'member is removed')
     this.#timers.forget(groupId, memberId)
-    if (group.members.size === 1) this.#timers.cancelDelay(groupId)
     const records = [...memberTombstones(groupId, memberId), epochRecord(groupId, { ...basis, epoch: basis.epoch + 1 })]
+    if (group.members.size === 1) {
+      this.#timers.cancelDelay(groupId)
+      records.push(targetEpochRecord(groupId, basis.epoch + 1, 0))
+    }
     return { records, response }
   }
 
