@@ -218,11 +218,11 @@ describe('offsets in a transaction', () => {
     return { committedOffset, error: nameOf(errorCode) }
   }
 
-  const commit = async (producer: Producer, groupId: string, committedOffset: number, version: number) => {
+  const commit = async (producer: Producer, groupId: string, committedOffset: number, version?: number) => {
     const { transactionalId, producerId, producerEpoch } = producer
     const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }] }]
     const request = { transactionalId, producerId, producerEpoch, groupId, topics }
-    const answer = await served.send(txnOffsetCommitApi, request, { versionMax: version })
+    const answer = await served.send(txnOffsetCommitApi, request, version === undefined ? {} : { versionMax: version })
     return nameOf(answer.topics[0]!.partitions[0]!.errorCode)
   }
 
@@ -230,6 +230,10 @@ describe('offsets in a transaction', () => {
     const request = { transactionalId, producerId, producerEpoch, groupId }
     return nameOf((await served.send(addOffsetsToTxnApi, request)).errorCode)
   }
+
+  it('can name their topics if the caller leaves the version to the connection', async () => {
+    expect(await commit(await begin('by-name'), 'by-name', 5)).toBe('NONE')
+  })
 
   it('take effect on commit, and can be fetched once it is complete', async () => {
     const producer = await begin('offsets')

@@ -17,8 +17,9 @@ import {
   KafkaError,
   type MessageInput,
   responseCorrelationId,
+  ZERO_UUID,
 } from '@ottla/protocol'
-import { apiVersionsApi, fetchApi, shareFetchApi } from '@ottla/protocol/messages'
+import { apiVersionsApi, fetchApi, shareFetchApi, type TxnOffsetCommitRequest } from '@ottla/protocol/messages'
 import { closeFailure, connectFailure, httpReceived, tlsExpected } from './connect-failure.ts'
 import { ConnectionError } from './connection-error.ts'
 import { FrameLengthError } from './frame-assembler.ts'
@@ -220,7 +221,7 @@ export class Connection {
     options: SendOptions = {},
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
-      const version = this.versionFor(api, options.versionMax)
+      const version = this.versionFor(api, options.versionMax ?? findVersionLimit(api, request))
       this.#request(api, version, request, options.timeoutMs ?? this.#requestTimeoutMs, resolve, reject)
     })
   }
@@ -491,4 +492,11 @@ function scratchMemory(): Uint8Array {
 /** Checks for UNSUPPORTED_VERSION. In every ApiVersions version, the error code directly follows the correlation id. */
 function isUnsupported(frame: Uint8Array): boolean {
   return frame.length >= 6 && ((frame[4] as number) << 8) + (frame[5] as number) === 35
+}
+
+/** TxnOffsetCommit has only topic ids from version 6 on, so a request that lacks one is sent with the topics' names. */
+function findVersionLimit({ name }: ApiInfo, request: unknown): number | undefined {
+  if (name !== 'TxnOffsetCommit') return undefined
+  const { topics = [] } = request as MessageInput<TxnOffsetCommitRequest>
+  return topics.some(({ topicId = ZERO_UUID }) => topicId === ZERO_UUID) ? 5 : undefined
 }

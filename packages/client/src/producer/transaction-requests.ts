@@ -57,8 +57,6 @@ const OFFSET_COMMIT_MAX_1 = 4
 const END_MAX_1 = 4
 /** The first TxnOffsetCommit version that carries the member identity. */
 const MEMBERS_FROM = 3
-/** The last TxnOffsetCommit version with topic names. */
-const NAMES_MAX = 5
 /** Later versions split ILLEGAL_GENERATION into these. Applications see the same error from every broker. */
 const STALE_MEMBER_CODES: readonly number[] = [errorCodes.STALE_MEMBER_EPOCH, errorCodes.GROUP_ID_NOT_FOUND]
 /** The first InitProducerId version that carries the current epoch, so that a fenced producer cannot bump it. */
@@ -132,8 +130,7 @@ export async function commitOffsets(
     committedLeaderEpoch: leaderEpoch,
     committedMetadata: metadata,
   })).map((topic) => ({ ...topic, topicId: cluster.metadata.topic(topic.name)?.id ?? ZERO_UUID }))
-  const hasIds = topics.every(({ topicId }) => topicId !== ZERO_UUID)
-  const options = isV2 && hasIds ? {} : { versionMax: isV2 ? NAMES_MAX : OFFSET_COMMIT_MAX_1 }
+  const options = isV2 ? {} : { versionMax: OFFSET_COMMIT_MAX_1 }
   const hasMembers = connection.versionFor(txnOffsetCommitApi, options.versionMax) >= MEMBERS_FROM
   const request = { ...transactor, groupId, topics, ...(hasMembers && { memberId, generationId, groupInstanceId }) }
   const response = await connection.send(txnOffsetCommitApi, request, options)

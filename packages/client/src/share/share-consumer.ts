@@ -1,6 +1,7 @@
 import { endsWithin, type Timer } from '@ottla/platform'
 import { UUID_BYTES, uuidFromBytes } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
+import { warnOfCloseOptions } from '../config/unknown-options.ts'
 import { CloseWait, type ConsumerCloseOptions, SHORT_CLOSE_MS, STEP_CLOSE_MS } from '../consumer/close-wait.ts'
 import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import type { PollOptions } from '../consumer/consumer.ts'
@@ -223,6 +224,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
    * acknowledgements, releases all other records, and leaves the group.
    */
   close(options: ConsumerCloseOptions = {}): Promise<void> {
+    warnOfCloseOptions(this.#cluster.logger, options)
     const { timeoutMs = this.#reader?.closeMs ?? 0, waitMsMax = timeoutMs } = options
     this.#closing ??= this.#close(Math.min(timeoutMs, waitMsMax))
     return this.#reader === undefined ? this.#closing : this.#closeWait.join(this.#closing)
