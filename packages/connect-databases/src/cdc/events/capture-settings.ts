@@ -23,6 +23,9 @@ export function patternSetting() {
     .default('')
 }
 
+export const SKIPPED_TO_SNAPSHOT =
+  'snapshot.mode=always skips the changes since the stored offset, so the deletes in between are lost'
+
 /** The settings that the connector for MongoDB has too. */
 export const commonSettings = {
   'topic.prefix': topicPart.describe(

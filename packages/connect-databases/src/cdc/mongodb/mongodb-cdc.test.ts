@@ -265,6 +265,13 @@ describe.skipIf(findMongodb() === undefined)('MongoDB', { timeout: PATIENCE_MS }
     )
   })
 
+  it('warns of lost deletes when snapshot.mode=always discards an offset', async () => {
+    await insert(1)
+    stored = (await take(await start(), 1))[0]!.sourceOffset
+    expect(summaryOf(await take(await start({ 'snapshot.mode': 'always' }), 1))).toEqual(['r 1'])
+    expect(logger.warn).toHaveBeenCalledWith({}, expect.stringContaining('snapshot.mode=always skips'))
+  })
+
   it('fails if its token has left the oplog, or takes a new snapshot with when_needed', async () => {
     await insert(1)
     stored = (await take(await start(), 1))[0]!.sourceOffset

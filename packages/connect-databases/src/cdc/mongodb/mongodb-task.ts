@@ -11,6 +11,7 @@ import { classifyError, loadDriver } from '../../mongodb/driver.ts'
 import { pause } from '../../sql/pause.ts'
 import { nameFilter } from '../../sql/settings.ts'
 import { isTransient, SqlError } from '../../sql/sql-error.ts'
+import { SKIPPED_TO_SNAPSHOT } from '../events/capture-settings.ts'
 import type { ChangeEvent } from '../events/change-events.ts'
 import { retryOrFail } from '../events/retry.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
@@ -63,7 +64,11 @@ export class MongodbTask implements SourceTask {
     if (stored === null) return
     const { initsync, ...position } = stored
     // Debezium's offset has no position during a snapshot.
-    if (initsync ? !position.resume_token : settings['snapshot.mode'] === 'always') return
+    if (initsync && !position.resume_token) return
+    if (!initsync && settings['snapshot.mode'] === 'always') {
+      context.logger.warn({}, SKIPPED_TO_SNAPSHOT)
+      return
+    }
     checkOffset(stored)
     this.#offset = this.#reportedOffset = this.#takesSnapshots ? stored : position
   }

@@ -9,6 +9,7 @@ import {
 import { pause } from '../../sql/pause.ts'
 import type { RowValue } from '../../sql/row-struct.ts'
 import { explainFailure, isTransient, SqlError } from '../../sql/sql-error.ts'
+import { SKIPPED_TO_SNAPSHOT } from '../events/capture-settings.ts'
 import type { ChangeEvent } from '../events/change-events.ts'
 import { retryOrFail } from '../events/retry.ts'
 import { isSignalTable, nameOfTable, orderForSnapshot, type TableId } from '../events/table-selection.ts'
@@ -75,6 +76,7 @@ export class BinlogTask implements SourceTask {
       const stored = await context.offsetOf(task.#capture.events.partition)
       const isResuming = stored !== null && !parseBinlogOffset(stored).isInSnapshot
       if (isResuming && settings['snapshot.mode'] !== 'always') task.#offset = task.#reportedOffset = stored
+      else if (isResuming) context.logger.warn({}, SKIPPED_TO_SNAPSHOT)
       // Debezium's offsets do not qualify, because it can store one before its schema history is complete.
       if (!isResuming && stored?.history_complete === true) {
         const { snapshot: _snapshot, history_complete: _history, ...position } = stored
