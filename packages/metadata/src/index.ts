@@ -80,6 +80,7 @@ export {
   type ChosenFeatures,
   changesMetadataBetween,
   chooseFeatures,
+  defaultRelease,
   FeatureError,
   type FeatureRequest,
   featuresOf,

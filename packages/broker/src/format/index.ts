@@ -2,6 +2,7 @@ export { isUnderstood, refusedSettings } from '@ottla/broker-config'
 export {
   type ChosenFeatures,
   chooseFeatures,
+  defaultRelease,
   FeatureError,
   type FeatureRequest,
   featuresOf,

@@ -68,6 +68,9 @@ export const releases: readonly Release[] = releaseNames.map((name, index) => ({
 
 export const newestRelease: Release = releases.at(-1)!
 
+/** @deprecated A new cluster gets `newestRelease`. */
+export const defaultRelease: Release = releases.at(-1)!
+
 interface FeatureFacts {
   readonly name: string
   readonly levels: readonly {
