@@ -10,9 +10,9 @@ import { Tally } from '../operating/recorded-lines.ts'
 
 /** Settings of Java's libraries that Ottla's libraries reject, or take as code instead of text. */
 const JAVA_ONLY = [
-/serde|exception\.handler|dsl\.store|\.(class|extractor|supplier|setter)$/,
-/^(application\.id|topology\.optimization|upgrade\.from|window\.size\.ms|transaction\.two\.phase\.commit\.enable)$/,
-/^(ensure\.explicit|cache\.max|allow\.os|buffered\.records|built\.in|log\.summary|state\.cleanup\.dir)\./,
+  /serde|exception\.handler|dsl\.store|\.(class|extractor|supplier|setter)$/,
+  /^(application\.id|topology\.optimization|upgrade\.from|window\.size\.ms|transaction\.two\.phase\.commit\.enable)$/,
+  /^(ensure\.explicit|cache\.max|allow\.os|buffered\.records|built\.in|log\.summary|state\.cleanup\.dir)\./,
 ]
 
 const isClientSetting = (name: string) => settingsByOwner([[name, '']]).unknown.length === 0
@@ -41,8 +41,12 @@ export async function listReleaseDifferences(version: string): Promise<boolean> 
     const [kind, name, theirs] = line.split('\t') as [string, string, string]
     const ours = ownValues[kind]!(name)
     const difference = typeof ours === 'number' ? `Kafka has ${theirs}, Ottla ${ours}` : 'missing'
-const isJavaOnly = /^(client|Streams)/.test(kind) && JAVA_ONLY.some((pattern) => pattern.test(name))
-    tally.add(`${kind} ${name}`, String(ours) === theirs ? undefined : difference, isJavaOnly ? 'rejected, or an option in code' : undefined)
+    const isJavaOnly = /^(client|Streams)/.test(kind) && JAVA_ONLY.some((pattern) => pattern.test(name))
+    tally.add(
+      `${kind} ${name}`,
+      String(ours) === theirs ? undefined : difference,
+      isJavaOnly ? 'rejected, or an option in code' : undefined,
+    )
   }
   return tally.finish()
 }
