@@ -7,6 +7,7 @@ import { FORMATS } from '../formats/formats.ts'
 import { inferColumns } from '../formats/registry-schemas.ts'
 import {
   type Outcome,
+  planAlterQuery,
   planAlterSource,
   planControlQuery,
   planCreateType,
@@ -24,6 +25,7 @@ import { defineSource, type PartDefinition, readDeclaredFormat, readTopic } from
 import { formatName } from '../syntax/format-expression.ts'
 import type { Query } from '../syntax/query.ts'
 import type { Statement, StatementOf } from '../syntax/statement.ts'
+import type { Field } from '../types/sql-type.ts'
 import type { Cluster } from './cluster.ts'
 import type { Effect } from './effects.ts'
 import { checkSourceTopics, planTopic, requireTopic } from './topics.ts'
@@ -35,6 +37,7 @@ const COMMAND_KINDS = [
   'dropSource',
   'alterSource',
   'swapSources',
+  'alterQuery',
   'createType',
   'dropType',
   'controlQuery',
@@ -114,6 +117,8 @@ async function prepare(
       return planAlterSource(statement, context)
     case 'swapSources':
       return planSwapSources(statement, context)
+    case 'alterQuery':
+      return planAlterQuery(statement, context)
     case 'createType':
       return planCreateType(statement, context)
     case 'dropType':
@@ -239,9 +244,21 @@ async function prepareCreateAs(
   const query = oldQuery === undefined ? planned.query : continueQuery(oldQuery, planned.query)
   return {
     change: { kind: 'putSource', source: plan.target, query },
-    message: [`Created query with ID ${query.id}`, ...warnings].join('. Warning: '),
+    message: [`Created query with ID ${query.id}`, ...warnings, ...warnOfLostNulls(plan.target)].join('. Warning: '),
     effects,
   }
+}
+
+/** A schema uses Protobuf's wrapper types to tell null from 0 or '', which a result's plain fields cannot. */
+function warnOfLostNulls({ valueFormat: { name, nullableRepresentation, schemaId }, columns }: Source): string[] {
+  if (!name.startsWith('PROTOBUF') || (nullableRepresentation ?? schemaId) !== undefined) return []
+  const hasWrapper = ({ type }: Field): boolean =>
+    'isWrapper' in type || (type.kind === 'STRUCT' && type.fields.some(hasWrapper))
+  const names = columns.filter((one) => one.role === 'value' && hasWrapper(one)).map((one) => formatName(one.name))
+  if (names.length === 0) return []
+  return [
+    `A null in ${names.join(', ')} is written as 0, '' or false. VALUE_PROTOBUF_NULLABLE_REPRESENTATION='WRAPPER' keeps it.`,
+  ]
 }
 
 /**

@@ -67,7 +67,8 @@ export function compileAggregate(bound: BoundAggregate, environment: ExpressionE
   const definition = environment.functions.require(bound.name)
   if (definition.kind !== 'aggregate') throw functionChanged(bound.name, 'it is no longer an aggregate')
   const { overload, site, operands } = linkCall(definition, bound, environment)
-  const { init, add, remove, merge, result } = overload.create(site)
+  const report = (problem: string) => environment.onError(new Error(`${bound.name}: ${problem}`), [])
+  const { init, add, remove, merge, result } = overload.create({ ...site, report })
   const compileStep = (step: unknown): CompiledAggregate['add'] =>
     build(new Emitter(environment, 'log'), 'state, row', (emitter) => {
       const values = operands.map((operand) => emitter.emitGuarded(operand))

@@ -206,8 +206,10 @@ function inferLike(schema: LoadedSchema, given: RecordPart): Field[] {
   const { part, format } = given
   if (format.name !== 'PROTOBUF') return schema.inferColumns(part, format)
   const scalars = schema.inferColumns(part, { ...format, nullableRepresentation: 'WRAPPER' })
+  const differingCount = findDifferingColumns(given, scalars).length
+  if (differingCount === 0) return scalars
   const structs = schema.inferColumns(part, format)
-  return findDifferingColumns(given, structs).length < findDifferingColumns(given, scalars).length ? structs : scalars
+  return findDifferingColumns(given, structs).length < differingCount ? structs : scalars
 }
 
 function formatWithWrapping(part: RecordPart): Format {

@@ -34,6 +34,8 @@ export interface CallSite extends FunctionEnvironment {
   readonly resultType: SqlType
   /** The values of the parameters that are marked CONST. */
   readonly constants: readonly Value[]
+  /** Writes to the processing log. Only aggregates have it. */
+  readonly report?: (problem: string) => void
 }
 
 /** Computes a result. The parameter types depend on the signature, so each implementation declares its own. */

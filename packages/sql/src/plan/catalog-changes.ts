@@ -1,6 +1,7 @@
-import type { CatalogChange } from '../catalog/command.ts'
+import type { Catalog } from '../catalog/catalog.ts'
+import type { CatalogChange, PersistentQuery } from '../catalog/command.ts'
 import { recordPartOf, type Source } from '../catalog/source.ts'
-import { SqlError, suggestName } from '../errors.ts'
+import { type Position, SqlError, suggestName } from '../errors.ts'
 import { checkRecordPart, isUnwrapped } from '../formats/formats.ts'
 import { formatName } from '../syntax/format-expression.ts'
 import { PRIMITIVE_TYPES } from '../syntax/parse-type.ts'
@@ -133,18 +134,38 @@ export function planDropType({ name, ifExists, position }: StatementOf<'dropType
   throw new SqlError('unknown-type', message, { position, hint: suggestName(name, catalog.types.keys()) })
 }
 
+function requireQuery({ queries }: Catalog, id: string, position: Position): PersistentQuery {
+  const query = queries.get(id) ?? queries.get(id.toUpperCase())
+  if (query !== undefined) return query
+  throw new SqlError('unknown-query', `There is no persistent query ${id}.`, {
+    position,
+    hint: suggestName(id, queries.keys()) ?? 'SHOW QUERIES lists their ids.',
+  })
+}
+
+/** The settings that a query reads at each start. Another `auto.offset.reset` could skip records. */
+const ALTERABLE_SETTING = /^ksql\.(fail\.on|functions|timestamp|streams)\.(?!auto\.offset\.reset)/
+
+export function planAlterQuery(statement: StatementOf<'alterQuery'>, { catalog, checkOverride }: PlanContext): Outcome {
+  const old = requireQuery(catalog, statement.queryId, statement.position)
+  const settings = { ...old.settings }
+  for (const written of statement.settings) {
+    const { name, value } = checkOverride?.(written) ?? written
+    if (!ALTERABLE_SETTING.test(name))
+      throw new SqlError('invalid-property', `${written.name} cannot be changed in a running query.`)
+    if (value === undefined) delete settings[name]
+    else settings[name] = value
+  }
+  // A query restarts when it gets another plan object.
+  const query = { ...old, plan: { ...old.plan }, settings }
+  return { change: { kind: 'putQuery', query }, message: `Query ${old.id} altered.` }
+}
+
 export function planControlQuery(
   { action, queryId, position }: StatementOf<'controlQuery'>,
   { catalog }: PlanContext,
 ): Outcome {
-  const query =
-    queryId === undefined ? undefined : (catalog.queries.get(queryId) ?? catalog.queries.get(queryId.toUpperCase()))
-  if (queryId !== undefined && query === undefined) {
-    throw new SqlError('unknown-query', `There is no persistent query ${queryId}.`, {
-      position,
-      hint: suggestName(queryId, catalog.queries.keys()) ?? 'SHOW QUERIES lists their ids.',
-    })
-  }
+  const query = queryId === undefined ? undefined : requireQuery(catalog, queryId, position)
   if (action === 'TERMINATE' && query?.plan.writesTopic === false) {
     throw new SqlError('in-use', `The query ${query.id} belongs to a SOURCE TABLE.`, {
       position,

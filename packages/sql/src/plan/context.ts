@@ -1,6 +1,7 @@
 import type { Catalog } from '../catalog/catalog.ts'
 import { SqlError } from '../errors.ts'
 import type { FunctionCatalog } from '../functions/catalog.ts'
+import type { Override } from '../syntax/statement.ts'
 
 /** What a statement is planned against. */
 export interface PlanContext {
@@ -10,6 +11,8 @@ export interface PlanContext {
   readonly settings: Readonly<Record<string, string>>
   /** The request's overrides alone. A persistent query stores them. */
   readonly overrides?: Readonly<Record<string, string>> | undefined
+  /** Returns an override with its full name and in its normal spelling. A server throws if it does not allow it. */
+  readonly checkOverride?: ((written: Override) => Override) | undefined
   /** A number that no earlier command had. It ends the id of a new query. */
   readonly sequence?: number | undefined
   /** The current time, for expressions such as UNIX_TIMESTAMP() in STARTING AT. */

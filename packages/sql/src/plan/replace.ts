@@ -3,7 +3,8 @@ import { formatColumns, type Source } from '../catalog/source.ts'
 import { type Position, SqlError } from '../errors.ts'
 import { formatName } from '../syntax/format-expression.ts'
 
-const HINT = 'To make other changes, create it under another name, and then switch to that with ALTER ... SWAP WITH.'
+const HINT =
+  'ALTER QUERY changes settings. To make other changes, create it under another name, and then switch to that with ALTER ... SWAP WITH.'
 
 /** Checks that a source can replace another without changing the meaning of the records in their topic. */
 export function checkSourceReplacement(old: Source, next: Source, position: Position): void {

@@ -6,4 +6,6 @@ export interface RunEnvironment extends ExpressionEnvironment {
   readonly registry: RegistryClient | undefined
   /** A result whose TIMESTAMP column is further ahead of `now` is skipped, because its topic would reject it. */
   readonly maxTimestampAheadMs?: number | undefined
+  /** If it is set, an aggregate whose changelog record would be larger becomes null instead of failing the query. */
+  readonly maxStateBytes?: number | undefined
 }

@@ -329,6 +329,7 @@ it("lets a user read and write through SQL only what the broker's ACLs allow", {
     'DROP TABLE totals;',
     'DROP STREAM open DELETE TOPIC;',
     `TERMINATE ${queryId};`,
+    `ALTER QUERY ${queryId} SET 'commit.interval.ms' = '1';`,
   ]) {
     expect(await run('ann', denied), denied).toMatchObject({ error_code: 40301 })
   }

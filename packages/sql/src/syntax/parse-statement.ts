@@ -207,7 +207,16 @@ class StatementParser {
 
   #alter(): Body {
     const tokens = this.#tokens
-    const type = tokens.expectOne('STREAM', 'TABLE', 'SYSTEM')
+    const type = tokens.expectOne('STREAM', 'TABLE', 'QUERY', 'SYSTEM')
+    if (type === 'QUERY') {
+      const queryId = this.#queryId()
+      const hasValues = tokens.expectOne('SET', 'UNSET') === 'SET'
+      const settings = tokens.list(() => ({
+        name: tokens.string('the name of a setting'),
+        value: hasValues ? this.#assignedString() : undefined,
+      }))
+      return { kind: 'alterQuery', queryId, settings }
+    }
     if (type === 'SYSTEM')
       return { kind: 'alterSystem', name: tokens.string('the name of a setting'), value: this.#assignedString() }
     const name = tokens.name(`a ${type.toLowerCase()} name`)

@@ -58,6 +58,7 @@ export type Statement = { readonly position: Position } & (
       readonly columns: readonly ColumnDefinition[]
     }
   | { readonly kind: 'swapSources'; readonly type: SourceType; readonly name: string; readonly otherName: string }
+  | { readonly kind: 'alterQuery'; readonly queryId: string; readonly settings: readonly Override[] }
   | { readonly kind: 'createType'; readonly name: string; readonly type: SqlType; readonly ifNotExists: boolean }
   | { readonly kind: 'dropType'; readonly name: string; readonly ifExists: boolean }
   // A query id of undefined means ALL.
@@ -122,3 +123,9 @@ export type Statement = { readonly position: Position } & (
 
 /** The statements of one kind. */
 export type StatementOf<K extends Statement['kind']> = Extract<Statement, { readonly kind: K }>
+
+/** A change to a setting of a query. Without a value, the server's setting applies again. */
+export interface Override {
+  readonly name: string
+  readonly value: string | undefined
+}

@@ -66,7 +66,15 @@ export class StatementRunner {
     const overrides = Object.fromEntries(this.#overrides)
     const settings = { ...this.#settings, ...overrides }
     const { catalog } = this
-    return { catalog, functions: this.#functions, settings, overrides, sequence: this.#sequence, nowMs: this.#nowMs }
+    return {
+      catalog,
+      functions: this.#functions,
+      settings,
+      overrides,
+      sequence: this.#sequence,
+      nowMs: this.#nowMs,
+      checkOverride: ({ name, value }) => ({ name: toFullName(name), value }),
+    }
   }
 
   parse(source: StatementText): Statement {

@@ -29,14 +29,14 @@ export const NUMERIC_AGGREGATES = [
   ),
   aggregate(
     'SUM',
-    'Adds the values in their own type, so integers wrap around. In a running query, a DECIMAL sum is null and logged while it does not fit. The sum of no values is 0.',
-    onTables('value NUMBER', 'NUMBER', ({ resultType }) => createSum(resultType)),
+    'Adds the values in their own type, so integers wrap around, which is logged. In a running query, a DECIMAL sum is null and logged while it does not fit. The sum of no values is 0.',
+    onTables('value NUMBER', 'NUMBER', ({ resultType, report }) => createSum(resultType, report)),
   ),
   aggregate(
     'SUM_LIST',
     'Adds the elements of all arrays, like SUM.',
-    onTables('values ARRAY<NUMBER>', 'NUMBER', ({ resultType }) => {
-      const sum = createSum(resultType)
+    onTables('values ARRAY<NUMBER>', 'NUMBER', ({ resultType, report }) => {
+      const sum = createSum(resultType, report)
       const total = (values: Value[] | null) => (values ?? []).reduce((a, b) => sum.add(a, b), sum.init())
       return {
         ...sum,
@@ -47,8 +47,8 @@ export const NUMERIC_AGGREGATES = [
   ),
   aggregate(
     'AVG',
-    'Returns the mean of the values that are not null, or 0.0 if there are none.',
-    onTables('value BIGINT', 'DOUBLE', () => createAverage(BIGINT)),
+    'Returns the mean of the values that are not null, or 0.0 if there are none. It adds integers like a SUM of BIGINT.',
+    onTables('value BIGINT', 'DOUBLE', ({ report }) => createAverage(BIGINT, report)),
     onTables('value DOUBLE', 'DOUBLE', ({ resultType }) => createAverage(resultType)),
   ),
   aggregate('MIN', 'Returns the smallest value that is not null.', createExtreme(-1)),
@@ -75,16 +75,26 @@ interface Sum extends Accumulator {
   remove(state: Value, value: Value): Value
 }
 
-function createSum(type: SqlType): Sum {
+function createSum(type: SqlType, report: CallSite['report']): Sum {
+  /** A sum that has wrapped around is at least 2^32 away from its estimate, which no rounding explains. */
+  const checked = (sum: Int64, estimate: number) => {
+    if (Math.abs(Number(sum) - estimate) > 2 ** 31)
+      report?.(`a sum does not fit in ${type.kind} and has wrapped around. Cast the values to a wider type.`)
+    return sum
+  }
   switch (type.kind) {
     case 'INTEGER':
       return sumWith(
         0,
-        (a, b) => (a + b) | 0,
-        (a, b) => (a - b) | 0,
+        (a, b) => checked((a + b) | 0, a + b),
+        (a, b) => checked((a - b) | 0, a - b),
       )
     case 'BIGINT':
-      return sumWith<Int64>(0, addBigints, subtractBigints)
+      return sumWith<Int64>(
+        0,
+        (a, b) => checked(addBigints(a, b), Number(a) + Number(b)),
+        (a, b) => checked(subtractBigints(a, b), Number(a) - Number(b)),
+      )
     case 'DECIMAL':
       // The state stays exact, so the result is right again when it is back in range.
       return {
@@ -106,8 +116,8 @@ function sumWith<T extends Value>(zero: T, plus: (a: NoInfer<T>, b: NoInfer<T>) 
   return { init: () => zero, add, remove, merge: add, result: (sum) => sum }
 }
 
-function createAverage(type: SqlType): Accumulator<readonly [sum: Value, count: number]> {
-  const { add, remove } = createSum(type)
+function createAverage(type: SqlType, report?: CallSite['report']): Accumulator<readonly [sum: Value, count: number]> {
+  const { add, remove } = createSum(type, report)
   return {
     init: () => [0, 0],
     add: (state, value: Value) => (value === null ? state : [add(state[0], value), state[1] + 1]),

@@ -33,7 +33,12 @@ export function buildAggregate(
   const serdes = { key, value: rowSerde }
   const store = { key, value: stateSerde, store: aggregateStoreOf(step), isCached }
   const groupOf = compileGroupKey(step, environment)
-  const add = (_key: Row, row: Row, state: Row) => aggregator.add(state, row)
+  const { maxStateBytes } = environment
+  // A row is always added to merged sessions, so this limits those too.
+  const add = (group: Row, row: Row, state: Row) => {
+    const next = aggregator.add(state, row)
+    return maxStateBytes === undefined ? next : aggregator.fit(group, next, maxStateBytes)
+  }
   let states: KTable<RecordKey, Row>
   if (input instanceof KStream) {
     const guard = step.guard && compileProjection(step.guard, environment)
@@ -45,7 +50,7 @@ export function buildAggregate(
         ? rows.mapValues(aggregator.narrow)
         : rows.map((_key, row) => [groupOf(row), aggregator.narrow(row)])
     const grouped = (keyed as KStream<Row, Row>).groupByKey({ ...serdes, name: `${step.name}-GroupBy` })
-    states = aggregateStream(step, grouped, aggregator, store)
+    states = aggregateStream(step, grouped, aggregator, add, store)
   } else {
     const grouped = input.groupBy((_key, row) => [groupOf(row)!, aggregator.narrow(row)], {
       ...serdes,
@@ -90,9 +95,9 @@ function aggregateStream(
   { window, isFinal }: StepOf<'aggregate'>,
   grouped: KGroupedStream<Row, Row>,
   aggregator: RowAggregator,
+  add: (group: Row, row: Row, state: Row) => Row,
   store: { readonly key: Serde<Row>; readonly value: Serde<Row>; readonly store: string },
 ): KTable<RecordKey, Row> {
-  const add = (_key: Row, row: Row, state: Row) => aggregator.add(state, row)
   if (window === undefined) return grouped.aggregate(aggregator.init, add, store) as KTable<RecordKey, Row>
   const { sizeMs, advanceMs, graceMs, retentionMs: retention } = window
   const emit = isFinal ? 'onWindowCloseOrExpiry' : 'onWindowUpdate'

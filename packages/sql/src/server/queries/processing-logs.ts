@@ -1,4 +1,5 @@
 import type { Client, Producer } from '@ottla/client'
+import { parseProducerOptions } from '@ottla/client/parts'
 import { type Logger, rateLimited } from '@ottla/platform'
 import { type FailedRecord, StreamsError } from '@ottla/streams'
 import type { RunEnvironment } from '../../run/environment.ts'
@@ -166,6 +167,9 @@ export function toRunEnvironment(
     registry,
     settings: settings.forPlans,
     maxTimestampAheadMs: maxTimestampAheadOf(settings),
+    maxStateBytes: settings.get('ksql.fail.on.production.error')
+      ? undefined
+      : parseProducerOptions(settings.kafka.producer).maxRequestSize,
     now: () => client.clock.now(),
     random: () => client.random.float(),
     onError: (error, row) => log.processingError(error, row),

@@ -152,16 +152,26 @@ export class QueryRunner {
   }
 }
 
-/** Adds the remedies to the error for a result that is too large, because every restart fails at the same record. */
+/** Adds the remedies to the errors that every restart meets again. */
 function withRemedy(error: unknown): unknown {
-  if (!(error instanceof StreamsError && error.kind === 'production')) return error
+  if (!(error instanceof StreamsError)) return error
+  // The reset that Streams recommends would write to the same sink topic again, from an empty state.
+  const rebuild =
+    '. A source has gained partitions, so its keys have moved. Create the stream or table under another name, and switch to it with ALTER ... SWAP WITH.'
+  if (error.kind === 'topology')
+    return new StreamsError('topology', error.message.replace(/: reset the application.*/, rebuild), {
+      cause: error.cause,
+    })
+  if (error.kind !== 'production') return error
   const { cause } = error
   const isTooLarge =
     (cause instanceof ClientError && cause.kind === 'record-too-large') ||
     (cause instanceof KafkaError && ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'].includes(cause.errorName))
   if (!isTooLarge) return error
-  const remedy =
-    "Raise the server's ksql.streams.producer.max.request.size and the topic's max.message.bytes, or set ksql.fail.on.production.error=false to skip results that are too large."
+  const alternative = error.message.includes('-changelog')
+    ? '. State cannot be skipped, but with ksql.fail.on.production.error=false, an aggregate above max.request.size becomes null.'
+    : ', or set ksql.fail.on.production.error=false to skip results that are too large.'
+  const remedy = `Raise the server's ksql.streams.producer.max.request.size and the topic's max.message.bytes${alternative}`
   return new StreamsError('production', `${error.message.replace(/\.$/, '')}. ${remedy}`, { cause })
 }
 

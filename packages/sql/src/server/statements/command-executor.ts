@@ -195,10 +195,11 @@ export class CommandExecutor {
       if (!(await permissions[check](caller, 'write', topic))) await permissions.require(caller, 'read', topic, check)
     }
     const names = changedNamesOf(change)
-    const oldQueries =
-      change.kind === 'controlQueries'
-        ? change.ids.flatMap((id) => catalog.queries.get(id) ?? [])
-        : names.flatMap((name) => catalog.writersOf(name))
+    const ids = change.kind === 'controlQueries' ? change.ids : change.kind === 'putQuery' ? [change.query.id] : []
+    const oldQueries = [
+      ...ids.flatMap((id) => catalog.queries.get(id) ?? []),
+      ...names.flatMap((name) => catalog.writersOf(name)),
+    ]
     for (const { topic } of names.flatMap((name) => catalog.sources.get(name) ?? []))
       await requireTopic(topic, 'allowsOrIsMissing')
     for (const query of oldQueries) await requireQuery(query, 'allowsOrIsMissing')
@@ -232,6 +233,8 @@ function toCommandId(statement: CommandStatement): string {
     case 'createType':
     case 'dropType':
       return `type/${statement.name}/${statement.kind === 'dropType' ? 'drop' : 'create'}`
+    case 'alterQuery':
+      return `query/${statement.queryId}/alter`
     case 'controlQuery':
       return `${statement.action.toLowerCase()}/${statement.queryId ?? 'ALL'}/execute`
   }

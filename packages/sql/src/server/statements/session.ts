@@ -4,7 +4,7 @@ import type { PlanContext } from '../../plan/context.ts'
 import { substituteVariables } from '../../syntax/lexer.ts'
 import { parseStatement } from '../../syntax/parse-statement.ts'
 import type { StatementText } from '../../syntax/split.ts'
-import type { Statement } from '../../syntax/statement.ts'
+import type { Override, Statement } from '../../syntax/statement.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
 import type { ServiceContext } from '../service-context.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
@@ -64,6 +64,7 @@ export class Session {
       sequence,
       nowMs: client.clock.now(),
       tolerate: this.tolerate,
+      checkOverride: (written) => this.#checkOverride(written),
     }
   }
 
@@ -86,6 +87,13 @@ export class Session {
   #override(entries: Iterable<readonly [string, string]>): void {
     this.settings = this.#serverSettings.withOverrides(entries)
     for (const name of this.settings.ignored) this.ignored.add(name)
+  }
+
+  #checkOverride({ name: written, value }: Override): Override {
+    const name = this.#serverSettings.checkOverridable(written)
+    const { overrides, ignored } = this.#serverSettings.withOverrides(value === undefined ? [] : [[name, value]])
+    if (ignored.length > 0) throw new SqlError('invalid-property', `${written} has no effect in Ottla.`)
+    return { name, value: overrides[name] }
   }
 
   #unset(name: string): void {
