@@ -39,8 +39,10 @@ export type { Aggregator, Initializer, Reducer } from './operators/aggregate.ts'
 export type { Merger } from './operators/session-aggregate.ts'
 export type { KeyValueMapper, Pair, ValueMapper } from './operators/stateless.ts'
 export type { ValueJoiner } from './operators/stream-join.ts'
+export type { GlobalTableJoiner } from './operators/table-lookup.ts'
 export type { ValueTransformer } from './operators/table-transform.ts'
 export type * from './processor.ts'
+export * from './query/header-queries.ts'
 export type { StoreQueryOptions } from './query/local-store.ts'
 export * from './query/queries.ts'
 export * from './query/query-error.ts'
@@ -89,7 +91,7 @@ export { type RetainingSerde, retainingSerde } from './state/retaining-serde.ts'
 export type { ReadOnlySessionStore, SessionStore } from './state/session-store.ts'
 export type { ChangelogRecord, StateStore, StoreContext } from './state/state-store.ts'
 export type { StoreBuilder } from './state/store-builder.ts'
-export type { ValueAndTimestamp, ValueTimestampHeaders } from './state/value-form.ts'
+export type { AggregationWithHeaders, ValueAndTimestamp, ValueTimestampHeaders } from './state/value-form.ts'
 export type {
   VersionedKeyValueStore,
   VersionedRecord,
@@ -99,7 +101,13 @@ export type {
 export { versionedKeyValueStore } from './state/versioned-store.ts'
 export type { ReadOnlyWindowStore, WindowStore } from './state/window-store.ts'
 export type { SessionStoreOptions, WindowStoreOptions } from './state/window-stores.ts'
-export { sessionStore, timestampedWindowStore, windowStore } from './state/window-stores.ts'
+export {
+  sessionStore,
+  sessionStoreWithHeaders,
+  timestampedWindowStore,
+  timestampedWindowStoreWithHeaders,
+  windowStore,
+} from './state/window-stores.ts'
 export type {
   DefaultSerdes,
   GlobalStoreOptions,

@@ -1,5 +1,6 @@
 import { connect } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import { requireStore } from '../query/local-store.ts'
 import { QueryError } from '../query/query-error.ts'
 import { instanceView, Queryable } from '../query/queryable.ts'
@@ -230,7 +231,9 @@ export class KafkaStreams extends Queryable {
    * Commits, checkpoints the stores, leaves the group and closes the connections. An error during shutdown is stored in
    * `failure`.
    */
-  close({ leaveGroup = false }: CloseOptions = {}): Promise<void> {
+  close(options: CloseOptions = {}): Promise<void> {
+    rejectMisspelt('close', options, ['leaveGroup'])
+    const { leaveGroup = false } = options
     return this.#lifecycle.close({ leaveGroup })
   }
 

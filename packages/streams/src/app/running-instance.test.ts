@@ -132,6 +132,26 @@ const refusingBad = {
   },
 }
 
+test.each([
+  [true, 1000, 2],
+  [true, -1, 0],
+  [false, 1000, 0],
+])('with transactional stores %s and a limit of %i bytes, commits %i results early', (isEnabled, maxBytes, count) =>
+  Scene.run(async (scene) => {
+    await scene.start('a', concatenation(), {
+      ...exactlyOnce,
+      commitIntervalMs: 60_000,
+      enableTransactionalStatestores: isEnabled,
+      statestoreUncommittedMaxBytes: maxBytes,
+    })
+    for (const value of ['x'.repeat(600), 'y', 'z']) {
+      await scene.write('in', value)
+      await scene.world.sleep(2000)
+    }
+    expect(await scene.read('out')).toHaveLength(count)
+  }),
+)
+
 describe('regressions known from Kafka Streams', () => {
   test('KAFKA-9891: a standby never has the writes of a transaction that did not commit', { tags: 'slow' }, () =>
     Scene.run(async (scene) => {

@@ -84,6 +84,20 @@ export const settingTable = {
     { min: 0 },
     'The size of the record cache that all tasks of the instance share. Same as `cacheMaxBytes`; the default is 10 MiB.',
   ),
+  'enable.transactional.statestores': flag(
+    false,
+    'Turns on `statestore.uncommitted.max.bytes`. With or without it, stores return to a committed state after a failure, and are not rebuilt.',
+  ),
+  'statestore.uncommitted.max.bytes': whole(
+    64 * 1024 * 1024,
+    { min: -1 },
+    'With `enable.transactional.statestores`, a thread commits early when it has written its share of these bytes to changelogs. -1 means no limit.',
+  ),
+  'default.interactive.query.isolation.level': choice(
+    ['READ_UNCOMMITTED', 'READ_COMMITTED'],
+    'READ_UNCOMMITTED',
+    'Queries see uncommitted writes. `READ_COMMITTED` is rejected: use `whenCommitted`.',
+  ),
   'errors.dead.letter.queue.topic.name': optionalText(
     'The topic that receives input records that failed. Same as `deadLetterTopic`.',
   ),

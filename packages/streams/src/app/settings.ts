@@ -16,6 +16,7 @@ import {
 import type { Disk } from '@ottla/platform'
 import { parseEndpoint } from '../assignment/endpoint.ts'
 import { StreamsError } from '../errors.ts'
+import { NO_COMMITTED_READS } from '../query/state-query.ts'
 import type { HostInfo } from '../runtime/instance-view.ts'
 import { defaultTaskSettings, optionalTaskSettings, type TaskSettings } from '../runtime/settings.ts'
 import { listenerNames } from './listeners.ts'
@@ -150,6 +151,9 @@ function validate(settings: AppSettings): void {
   }
   for (const tag of settings.rackAwareAssignmentTags) {
     if (!settings.clientTags.has(tag)) problems.push(`rack.aware.assignment.tags: clientTags has no value for ${tag}`)
+  }
+  if (settings.defaultInteractiveQueryIsolationLevel === 'READ_COMMITTED') {
+    problems.push(`default.interactive.query.isolation.level: ${NO_COMMITTED_READS}`)
   }
   if (settings.taskTimeAlignment && settings.maxTaskIdleMs < 0) {
     problems.push('task.time.alignment: tasks must wait for their inputs, so set max.task.idle.ms to 0 or more')

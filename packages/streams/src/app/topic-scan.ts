@@ -1,6 +1,7 @@
 import { type Client, type ConsumedRecord, consumerSettings } from '@ottla/client'
 import { type PartitionFeed, PartitionFeeds, parseSettings } from '@ottla/client/parts'
 import { StreamsError } from '../errors.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import { Wakeup } from './wakeup.ts'
 
 /** The topic that a `TopicScan` reads, and its bounds. All bounds apply together. */
@@ -62,6 +63,17 @@ export class TopicScan implements AsyncIterable<readonly ConsumedRecord[]> {
 
   /** Looks up the start and end offsets. The scan holds no resources until it is iterated. */
   static async open(client: Client, options: TopicScanOptions): Promise<TopicScan> {
+    rejectMisspelt('TopicScan', options, [
+      'topic',
+      'partitions',
+      'from',
+      'fromOffset',
+      'fromTimestampMs',
+      'toOffset',
+      'follows',
+      'isolationLevel',
+      'signal',
+    ])
     const { topic, from, fromOffset = 0, fromTimestampMs, toOffset = Number.POSITIVE_INFINITY, follows } = options
     const existing = (await client.topic(topic, { fresh: true })).partitions.map(({ partition }) => partition)
     const missing = options.partitions?.find((partition) => !existing.includes(partition))

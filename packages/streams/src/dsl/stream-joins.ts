@@ -3,6 +3,7 @@ import { StreamsError } from '../errors.ts'
 import { GraphNode } from '../graph/graph-node.ts'
 import { passingOn } from '../operators/stateless.ts'
 import { joiningSelf, joiningStreams, keepingWindow, type ValueJoiner } from '../operators/stream-join.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 import { UnmatchedRecords } from '../state/unmatched-records.ts'
 import { joinWindowStore } from '../state/window-stores.ts'
@@ -38,6 +39,17 @@ export function joinStreams<K, L, R, J>(
   windows: JoinWindows,
   options: StreamJoined<K, L, R>,
 ): StreamPart<K, J> {
+  rejectMisspelt('this join', options, [
+    'name',
+    'key',
+    'value',
+    'otherValue',
+    'store',
+    'thisStore',
+    'otherStore',
+    'isInMemory',
+    'logging',
+  ])
   const { graph } = left
   const { name } = options
   const [isLeftOuter, isRightOuter] = [kind !== 'inner', kind === 'outer']

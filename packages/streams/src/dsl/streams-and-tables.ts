@@ -21,6 +21,7 @@ import {
   type ValueMapper,
 } from '../operators/stateless.ts'
 import type { ValueJoiner } from '../operators/stream-join.ts'
+import type { GlobalTableJoiner } from '../operators/table-lookup.ts'
 import { TableMap } from '../operators/table-map.ts'
 import { TableTransform, type ValueTransformer } from '../operators/table-transform.ts'
 import type { FixedKeyProcessor, Processor, ProcessorOptions } from '../processor.ts'
@@ -299,7 +300,7 @@ export class KStream<K, V> {
   join<KT, R, J>(
     table: GlobalKTable<KT, R>,
     keyOf: KeyValueMapper<K, V, KT | null>,
-    joiner: ValueJoiner<K, V, R, J>,
+    joiner: GlobalTableJoiner<K, KT, V, R, J>,
     named?: Named,
   ): KStream<K, J>
   join(...parts: never[]): never {
@@ -320,7 +321,7 @@ export class KStream<K, V> {
   leftJoin<KT, R, J>(
     table: GlobalKTable<KT, R>,
     keyOf: KeyValueMapper<K, V, KT | null>,
-    joiner: ValueJoiner<K, V, R | null, J>,
+    joiner: GlobalTableJoiner<K, KT | null, V, R | null, J>,
     named?: Named,
   ): KStream<K, J>
   leftJoin(...parts: never[]): never {

@@ -66,6 +66,8 @@ export class StreamsBuilder {
       'stores',
       'ensureExplicitInternalResourceNaming',
     ])
+    rejectMisspelt('defaults', options.defaults ?? {}, ['key', 'value'])
+    rejectMisspelt('stores', options.stores ?? {}, ['isInMemory', 'format'])
     this.#graph = new Graph(toOptimizations(options.optimization))
     this.#options = options
   }

@@ -3,6 +3,7 @@ import { type Duration, toMs } from '../duration.ts'
 import { StreamsError } from '../errors.ts'
 import { GraphNode } from '../graph/graph-node.ts'
 import { TableSuppress } from '../operators/table-suppress.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import { SuppressionBuffer } from '../state/suppression-buffer.ts'
 import type { Named } from './options.ts'
 import type { TablePart } from './table-part.ts'
@@ -26,6 +27,7 @@ export interface Suppressed extends Named {
 }
 
 export function suppressTable<K, V>(table: TablePart<K, V>, options: Suppressed): TablePart<K, V> {
+  rejectMisspelt('suppress', options, ['name', 'until', 'maxRecords', 'maxBytes', 'whenFull', 'logging'])
   const { graph, key, value, graceMs } = table
   const {
     until,

@@ -4,7 +4,8 @@ import { GraphNode } from '../graph/graph-node.ts'
 import type { KeyValueMapper } from '../operators/stateless.ts'
 import type { ValueJoiner } from '../operators/stream-join.ts'
 import { TableJoin, type TableJoinKind } from '../operators/table-join.ts'
-import { lookingUp } from '../operators/table-lookup.ts'
+import { type GlobalTableJoiner, lookingUp } from '../operators/table-lookup.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import { synchronousOrNull } from '../runtime/synchronous.ts'
 import { JoinBuffer } from '../state/join-buffer.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
@@ -38,6 +39,7 @@ export function joinWithTable<K, V, VT, J>(
   join: ValueJoiner<K, V, VT | null, J>,
   options: Joined<K, V>,
 ): StreamPart<K, J> {
+  rejectMisspelt('this join', options, ['name', 'key', 'value', 'grace'])
   const { graph } = stream
   const key = options.key ?? stream.key ?? table.key
   const value = options.value ?? stream.value
@@ -94,7 +96,7 @@ export function joinWithGlobalTable<K, V, KT, VT, J>(
   stream: StreamPart<K, V>,
   table: GlobalTablePart<KT, VT>,
   keyOf: KeyValueMapper<K, V, KT | null>,
-  join: ValueJoiner<K, V, VT | null, J>,
+  join: GlobalTableJoiner<K, KT | null, V, VT | null, J>,
   options: Named,
 ): StreamPart<K, J> {
   const { graph, key } = stream

@@ -3,14 +3,16 @@ import type { Processor } from '../processor.ts'
 import type { StreamRecord } from '../record.ts'
 import type { JoinBuffer } from '../state/join-buffer.ts'
 import { operator } from './operator.ts'
-import type { ValueJoiner } from './stream-join.ts'
 import type { TableView } from './table-view.ts'
+
+/** Joins a stream's value with a global table's. It also gets the stream's key, and the key that was looked up. */
+export type GlobalTableJoiner<K, KT, L, R, J> = (left: L, right: R, key: K, tableKey: KT) => MaybePromise<J>
 
 export interface TableLookupOptions<K, V, KT, VT, J> {
   readonly view: TableView<KT, VT>
   /** Returns the table key to look up for a record. */
   readonly keyOf: (key: K, value: V) => MaybePromise<KT | null>
-  readonly join: ValueJoiner<K, V, VT | null, J>
+  readonly join: GlobalTableJoiner<K, KT | null, V, VT | null, J>
   /** True if records without a match are joined with null. */
   readonly isLeft: boolean
   /** The store in which records wait for late table updates, and how long they wait. */
@@ -32,7 +34,9 @@ export function lookingUp<K, V, KT, VT, J>(options: TableLookupOptions<K, V, KT,
         const found =
           tableKey === null ? null : table.isVersioned ? table.readAt(tableKey, timestamp) : table.read(tableKey)
         if (found === null && !isLeft) return
-        return whenReady(join(value, found?.value ?? null, key), (result) => context.forward(record.withValue(result)))
+        return whenReady(join(value, found?.value ?? null, key, tableKey), (result) =>
+          context.forward(record.withValue(result)),
+        )
       })
     }
     if (waiting === undefined) return (record) => (record.value === null ? undefined : joined(record))

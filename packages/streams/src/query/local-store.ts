@@ -1,3 +1,4 @@
+import { rejectMisspelt } from '../option-names.ts'
 import type { InstanceView } from '../runtime/instance-view.ts'
 import type { StateStore } from '../state/state-store.ts'
 import type { StoreEntry } from '../topology/topology-parts.ts'
@@ -30,6 +31,7 @@ export function openStore<View>(
   type: QueryableStoreType<View>,
   options: StoreQueryOptions = {},
 ): View {
+  rejectMisspelt('store', options, ['partition', 'staleStores'])
   const { builder } = requireStore(view, name)
   if (!type.accepts(builder)) throw new QueryError('wrong-type', `${name} is not a ${type.name}`)
   return type.create(builder, () => readableStores(view, name, options))

@@ -1,6 +1,7 @@
 import { int64, string, topic } from '@ottla/client'
 import { beforeEach, expect, test } from 'vitest'
 import {
+  KafkaStreams,
   keyQuery,
   multiVersionedKeyQuery,
   type Query,
@@ -104,4 +105,11 @@ test('a scan throws when its store closes, instead of ending early', () => {
   expect(() => {
     for (const _entry of ask('counts', rangeQuery())) driver.close()
   }).toThrow('closed during the query')
+})
+
+test('a request for committed reads is rejected, and names the alternative', () => {
+  const request = { store: 'counts', query: keyQuery('a'), isolationLevel: 'READ_COMMITTED' }
+  expect(() => driver.query(request)).toThrow('whenCommitted')
+  const options = { applicationId: 'app', 'default.interactive.query.isolation.level': 'READ_COMMITTED' } as const
+  expect(() => new KafkaStreams(new StreamsBuilder().build(), options)).toThrow('whenCommitted')
 })

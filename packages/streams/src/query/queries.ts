@@ -1,3 +1,4 @@
+import { rejectMisspelt } from '../option-names.ts'
 import { SerdeKeyValueStore } from '../state/key-value-store.ts'
 import { SerdeSessionStore } from '../state/session-store.ts'
 import type { StateStore } from '../state/state-store.ts'
@@ -43,31 +44,34 @@ export interface TimeRange {
 
 /** Queries the value of a key in a key-value store. The result is null if the key is absent. */
 export function keyQuery<K, V>(key: K, options: KeyQueryOptions = {}): Query<V | null> {
+  checkOptions(options)
   return { type: 'KeyQuery', run: (store) => readKey<V>(store, key, options, false) }
 }
 
 /** Like `keyQuery`, but returns the value with its timestamp. */
 export function timestampedKeyQuery<K, V>(key: K, options: KeyQueryOptions = {}): Query<ValueAndTimestamp<V> | null> {
+  checkOptions(options)
   return { type: 'TimestampedKeyQuery', run: (store) => readKey<ValueAndTimestamp<V>>(store, key, options, true) }
 }
 
 /** Queries the entries of a key-value store in a range of keys. */
 export function rangeQuery<K, V>(range: KeyRange<K> = {}): Query<Entries<K, V>> {
+  checkOptions(range)
   return { type: 'RangeQuery', run: (store) => readRange(store, range, false) }
 }
 
 /** Like `rangeQuery`, but returns each value with its timestamp. */
 export function timestampedRangeQuery<K, V>(range: KeyRange<K> = {}): Query<Entries<K, ValueAndTimestamp<V>>> {
+  checkOptions(range)
   return { type: 'TimestampedRangeQuery', run: (store) => readRange(store, range, true) }
 }
 
 /**
  * Queries the windows of a key that start in a time range. In a store created by the DSL, `E` is a `ValueAndTimestamp`.
  */
-export function windowKeyQuery<K, E>(
-  key: K,
-  { fromMs = 0, toMs = LATEST, order }: TimeRange = {},
-): Query<Entries<number, E>> {
+export function windowKeyQuery<K, E>(key: K, options: TimeRange = {}): Query<Entries<number, E>> {
+  checkOptions(options)
+  const { fromMs = 0, toMs = LATEST, order } = options
   return {
     type: 'WindowKeyQuery',
     run(store) {
@@ -85,6 +89,7 @@ export function windowKeyQuery<K, E>(
 export function windowRangeQuery<K, E>(
   range: TimeRange & KeyRange<K> & { readonly key?: K } = {},
 ): Query<Entries<Windowed<K>, E>> {
+  checkOptions(range)
   const { key = null, lower = key, upper = key, fromMs = 0, toMs = LATEST, order } = range
   return {
     type: 'WindowRangeQuery',
@@ -99,8 +104,10 @@ export function windowRangeQuery<K, E>(
 /** Queries the latest version of a key in a versioned store, or the version that was valid at `asOf`. */
 export function versionedKeyQuery<K, V>(
   key: K,
-  { asOf }: { readonly asOf?: number | undefined } = {},
+  options: { readonly asOf?: number | undefined } = {},
 ): Query<VersionedRecord<V> | null> {
+  checkOptions(options)
+  const { asOf } = options
   return {
     type: 'VersionedKeyQuery',
     run: (store) => (store instanceof VersionedStore ? store.get(key, asOf) : undefined),
@@ -108,10 +115,9 @@ export function versionedKeyQuery<K, V>(
 }
 
 /** Queries all versions of a key that were valid at some time in a range. */
-export function multiVersionedKeyQuery<K, V>(
-  key: K,
-  { fromMs = 0, toMs = LATEST, order }: TimeRange = {},
-): Query<VersionedRecord<V>[]> {
+export function multiVersionedKeyQuery<K, V>(key: K, options: TimeRange = {}): Query<VersionedRecord<V>[]> {
+  checkOptions(options)
+  const { fromMs = 0, toMs = LATEST, order } = options
   if (fromMs > toMs) throw new RangeError(`fromMs (${fromMs}) is later than toMs (${toMs})`)
   return {
     type: 'MultiVersionedKeyQuery',
@@ -121,6 +127,10 @@ export function multiVersionedKeyQuery<K, V>(
       return order === 'descending' ? versions.reverse() : versions
     },
   }
+}
+
+function checkOptions(options: object): void {
+  rejectMisspelt('this query', options, ['skipCache', 'key', 'lower', 'upper', 'order', 'fromMs', 'toMs', 'asOf'])
 }
 
 function isKeyValueStore(store: StateStore, wantsTimestamps: boolean): store is SerdeKeyValueStore<unknown, unknown> {

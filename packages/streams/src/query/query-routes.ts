@@ -1,3 +1,4 @@
+import { rejectMisspelt } from '../option-names.ts'
 import type { HostInfo, InstanceView } from '../runtime/instance-view.ts'
 import { requireStore } from './local-store.ts'
 import { QueryError } from './query-error.ts'
@@ -62,6 +63,7 @@ export function routeQuery(
 
 /** Reads the instances one after the other, so that the caller's pace limits the memory that results take. */
 export async function* queryInstances<T>(view: InstanceView, query: DistributedQuery<T>): AsyncGenerator<T> {
+  rejectMisspelt('queryInstances', query, ['store', 'partitions', 'staleStores', 'read'])
   const failed: (HostInfo | undefined)[] = []
   const routes = routeQuery(view, query)
   for (let route = routes.shift(); route !== undefined; route = routes.shift()) {

@@ -1,9 +1,13 @@
 import { StreamsError } from '../errors.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import type { RecordMetadata } from '../record.ts'
 import type { InstanceView, LocalStore } from '../runtime/instance-view.ts'
 import { toQueryError } from './entries.ts'
 import { requireStore } from './local-store.ts'
 import type { Query } from './queries.ts'
+
+export const NO_COMMITTED_READS =
+  'stores keep no separate committed copy; to use only committed values, await whenCommitted(store, partition) after the read'
 
 /** The offsets of the last input records that a result reflects. It can be serialized as JSON. */
 export type Position = readonly RecordMetadata[]
@@ -83,6 +87,9 @@ export class StateQueryResult<R> {
 
 export function runQuery<R>(view: InstanceView, request: StateQueryRequest<R>): StateQueryResult<R> {
   const { store } = request
+  rejectMisspelt('query', request, ['store', 'query', 'partitions', 'positionBound', 'requireActive'])
+  if ('isolationLevel' in request && /^read.committed$/i.test(String(request.isolationLevel)))
+    throw new StreamsError('config', `isolationLevel: ${NO_COMMITTED_READS}`)
   const { isGlobal } = requireStore(view, store)
   const input = view.inputOf(store)
   const locals = new Map(view.localStores(store).map((local) => [local.partition, local]))

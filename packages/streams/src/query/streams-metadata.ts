@@ -1,6 +1,8 @@
 import type { Serde } from '@ottla/client'
 import { partitionForKey } from '@ottla/protocol'
+import type { RecordHeader } from '@ottla/protocol/record'
 import { StreamsError } from '../errors.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import type { HostInfo, HostPartitions, InstanceView } from '../runtime/instance-view.ts'
 import { serialize } from '../serde-calls.ts'
 import { requireStore } from './local-store.ts'
@@ -33,7 +35,9 @@ export interface KeyQueryMetadata {
 /** How the input topic of a store is partitioned. The default is murmur2 over the bytes from the store's key serde. */
 export interface KeyPartitioning<K> {
   readonly serde?: Serde<K> | undefined
-  readonly partitioner?: ((key: K, partitionCount: number) => number) | undefined
+  readonly partitioner?: ((key: K, partitionCount: number, headers: readonly RecordHeader[]) => number) | undefined
+  /** The headers of the key's records, if the serde or the partitioner reads them. */
+  readonly headers?: readonly RecordHeader[] | undefined
 }
 
 export function metadataForAllClients(view: InstanceView): StreamsMetadata[] {
@@ -66,14 +70,15 @@ export async function metadataForKey<K>(
   key: K,
   partitioning: KeyPartitioning<K> = {},
 ): Promise<KeyQueryMetadata> {
+  rejectMisspelt('queryMetadataForKey', partitioning, ['serde', 'partitioner', 'headers'])
   const { isGlobal, builder } = requireStore(view, store)
   if (isGlobal) return hostsOf(view, store, GLOBAL_PARTITION)
   const { topics, partitionCount } = requireInput(view, store)
-  const { partitioner, serde = builder.queryable?.key } = partitioning
-  if (partitioner !== undefined) return hostsOf(view, store, partitioner(key, partitionCount))
+  const { partitioner, headers = [], serde = builder.queryable?.key } = partitioning
+  if (partitioner !== undefined) return hostsOf(view, store, partitioner(key, partitionCount, headers))
   if (serde === undefined)
     throw new StreamsError('serde', `finding a key of the store ${store} needs a serde or a partitioner`)
-  const bytes = await serialize(serde, key, { topic: topics[0]!, part: 'key' }, [])
+  const bytes = await serialize(serde, key, { topic: topics[0]!, part: 'key' }, [...headers])
   if (bytes === null) throw new StreamsError('serde', `a null key has no partition in the store ${store}`)
   return hostsOf(view, store, partitionForKey(bytes, partitionCount))
 }

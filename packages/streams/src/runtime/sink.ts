@@ -92,7 +92,7 @@ export class Sink implements Processor<unknown, unknown> {
   #sendToChosen(record: AnyRecord, serialized: SinkRecord): MaybePromise<void> {
     const { topic } = serialized.target
     return whenReady(this.#task.host.partitionCount(topic), (count) => {
-      const chosen = this.#node.partitioner?.(record.key, record.value, count, topic)
+      const chosen = this.#node.partitioner?.(record.key, record.value, count, topic, record.headers)
       if (isPromise(chosen)) throw notSynchronous(`the partitioner of ${this.#node.name}`, chosen)
       return whenReady(chosen ?? this.#windowPartition(record, serialized.target as Target, count), (found) => {
         for (const partition of typeof found === 'object' ? found : [found]) this.#send({ ...serialized, partition })

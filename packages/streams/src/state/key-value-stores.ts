@@ -1,5 +1,6 @@
 import type { Serde } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import { type KeyValueStore, SerdeKeyValueStore } from './key-value-store.ts'
 import { LruRows } from './rows/lru-rows.ts'
 import { MemoryRows } from './rows/memory-rows.ts'
@@ -82,6 +83,7 @@ export function builderFor<K, V, E, Store extends SerdeKeyValueStore<K, E>>(
   form: ValueForm<E>,
   make: (parts: SerdeStoreParts<K, E>) => Store,
 ): StoreBuilder<Store> {
+  checkStoreOptions(name, options, 'maxEntries')
   const { key, maxEntries, isCached = false } = options
   if (maxEntries !== undefined && !(Number.isInteger(maxEntries) && maxEntries > 0)) {
     throw new StreamsError('topology', `${name}: maxEntries must be a positive integer, not ${maxEntries}`)
@@ -106,6 +108,10 @@ export function builderFor<K, V, E, Store extends SerdeKeyValueStore<K, E>>(
       return make({ name, isPersistent: !isInMemory, rows, key, form })
     },
   }
+}
+
+export function checkStoreOptions(name: string, options: object, ...own: string[]): void {
+  rejectMisspelt(`the store ${name}`, options, ['key', 'value', 'isInMemory', 'isCached', 'logging', ...own])
 }
 
 export function changelogOf(

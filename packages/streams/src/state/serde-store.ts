@@ -66,6 +66,11 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
     return this.#form.name !== 'plain'
   }
 
+  /** The headers that queries get, or undefined if the store's format has none. */
+  get headers(): 'stored' | 'empty' | undefined {
+    return this.#form.name === 'headers' ? 'stored' : this.#form.hasEmptyHeaders && 'empty'
+  }
+
   /** Reports each write when it leaves the cache. Returns a function that removes the watcher. */
   watch(watcher: StoreWatcher): () => void {
     const onRow = (key: RowKey, row: Uint8Array | null) =>

@@ -18,6 +18,12 @@ export interface ValueTimestampHeaders<V> extends ValueAndTimestamp<V> {
   readonly headers: readonly RecordHeader[]
 }
 
+/** The value of a session with its headers. */
+export interface AggregationWithHeaders<V> {
+  readonly aggregation: V
+  readonly headers: readonly RecordHeader[]
+}
+
 /**
  * Converts between the three forms of a store entry: the deserialized entry, the stored bytes and the changelog record.
  */
@@ -28,6 +34,8 @@ export interface ValueForm<E> {
    */
   readonly name: 'plain' | 'timestamped' | 'headers'
   readonly serde: Serde<unknown>
+  /** True if queries may ask for headers, although the entries have none. */
+  readonly hasEmptyHeaders?: true
   /** Returns whether the record cache may keep the entry in place of its bytes. */
   readonly canRetain?: ((entry: E) => boolean) | undefined
   toRow(entry: E, topic: string): Uint8Array | null
@@ -109,6 +117,22 @@ export function headersForm<V>(serde: Serde<V>): ValueForm<ValueTimestampHeaders
   }
 }
 
+/** Like `headersForm`, for sessions, which have no timestamp of their own. */
+export function sessionHeadersForm<V>(serde: Serde<V>): ValueForm<AggregationWithHeaders<V>> {
+  const form = headersForm(serde)
+  return {
+    name: form.name,
+    serde,
+    toRow: ({ aggregation, headers }, topic) => form.toRow({ value: aggregation, timestamp: 0, headers }, topic),
+    fromRow: (row, topic) => {
+      const { value, headers } = form.fromRow(row, topic)
+      return { aggregation: value, headers }
+    },
+    toLogged: (row, record) => ({ ...form.toLogged(row, record), timestamp: record.timestamp }),
+    fromLogged: form.fromLogged,
+  }
+}
+
 /** Kafka's `dsl.store.format`. */
 export type StoreFormat = 'default' | 'headers'
 
@@ -120,6 +144,7 @@ export function inFormat<E>(format: StoreFormat | undefined, form: ValueForm<E>)
   if (format !== 'headers') return form
   return {
     ...form,
+    hasEmptyHeaders: true,
     toLogged: (row, record) =>
       row === null ? { value: null, timestamp: record.timestamp, headers: record.headers } : form.toLogged(row, record),
   }

@@ -2,7 +2,7 @@ import type { Serde } from '@ottla/client'
 import { type Duration, toMs } from '../duration.ts'
 import type { MaybePromise } from '../maybe-promise.ts'
 import { deserializeNow, prepareSerdes, serializeNow } from '../serde-calls.ts'
-import { changelogOf, type StoreOptions } from './key-value-stores.ts'
+import { changelogOf, checkStoreOptions, type StoreOptions } from './key-value-stores.ts'
 import { MemoryRows } from './rows/memory-rows.ts'
 import { toRowKey } from './rows/rows.ts'
 import { rowKeyOf } from './serde-store.ts'
@@ -41,6 +41,7 @@ export function versionedKeyValueStore<K, V>(
   name: string,
   options: VersionedStoreOptions<K, V>,
 ): StoreBuilder<VersionedStore<K, V>> {
+  checkStoreOptions(name, options, 'history')
   const historyMs = toMs(options.history, `${name}: its history`)
   const changelog = changelogOf(options.logging, { cleanupPolicy: 'compact', historyMs })
   return {

@@ -1,5 +1,5 @@
 import { type Duration, toMs } from '../duration.ts'
-import { changelogOf, type StoreOptions } from './key-value-stores.ts'
+import { changelogOf, checkStoreOptions, type StoreOptions } from './key-value-stores.ts'
 import { ExpiringRows } from './rows/expiring-rows.ts'
 import { MemoryRows } from './rows/memory-rows.ts'
 import type { RowKey } from './rows/rows.ts'
@@ -7,7 +7,16 @@ import { StoredRows } from './rows/stored-rows.ts'
 import { SerdeSessionStore, type SessionStore } from './session-store.ts'
 import type { ChangelogSpec, StoreBuilder, StoreHost } from './store-builder.ts'
 import { sessionEndOf, windowStartOf } from './time-key.ts'
-import { plainForm, timestampedForm, type ValueAndTimestamp, type ValueForm } from './value-form.ts'
+import {
+  type AggregationWithHeaders,
+  headersForm,
+  plainForm,
+  sessionHeadersForm,
+  timestampedForm,
+  type ValueAndTimestamp,
+  type ValueForm,
+  type ValueTimestampHeaders,
+} from './value-form.ts'
 import { SerdeWindowStore, type WindowStore } from './window-store.ts'
 
 /** Options of a session store. */
@@ -38,6 +47,14 @@ export function timestampedWindowStore<K, V>(
   return windowBuilder(name, options, timestampedForm(options.value))
 }
 
+/** Creates the builder of a window store that keeps a timestamp and headers with each value. */
+export function timestampedWindowStoreWithHeaders<K, V>(
+  name: string,
+  options: WindowStoreOptions<K, V>,
+): StoreBuilder<WindowStore<K, ValueTimestampHeaders<V>>> {
+  return windowBuilder(name, options, headersForm(options.value))
+}
+
 /**
  * Creates the window store for one side of a stream join. Unlike other stores, it writes record headers to its
  * changelog.
@@ -55,11 +72,20 @@ export function sessionStore<K, V>(name: string, options: SessionStoreOptions<K,
   return sessionBuilder(name, options, plainForm(options.value))
 }
 
+/** Creates the builder of a session store that keeps headers with each value. */
+export function sessionStoreWithHeaders<K, V>(
+  name: string,
+  options: SessionStoreOptions<K, V>,
+): StoreBuilder<SessionStore<K, AggregationWithHeaders<V>>> {
+  return sessionBuilder(name, options, sessionHeadersForm(options.value))
+}
+
 export function windowBuilder<K, V, E>(
   name: string,
   options: WindowStoreOptions<K, V>,
   form: ValueForm<E>,
 ): StoreBuilder<SerdeWindowStore<K, E>> {
+  checkStoreOptions(name, options, 'retention', 'size', 'hasDuplicates')
   const { key, isInMemory = false, hasDuplicates = false, size } = options
   const cleanupPolicy = hasDuplicates ? 'delete' : 'compact,delete'
   const { changelog, openRows } = expiring(name, options, windowStartOf, cleanupPolicy, form)
@@ -87,6 +113,7 @@ export function sessionBuilder<K, V, E>(
   options: SessionStoreOptions<K, V>,
   form: ValueForm<E>,
 ): StoreBuilder<SerdeSessionStore<K, E>> {
+  checkStoreOptions(name, options, 'retention')
   const { key, isInMemory = false } = options
   const { changelog, openRows } = expiring(name, options, sessionEndOf, 'compact,delete', form)
   return {

@@ -1,4 +1,5 @@
 import type { Serde } from '@ottla/client'
+import type { RecordHeader } from '@ottla/protocol/record'
 import type { Processor } from '../processor.ts'
 import type { RecordMetadata } from '../record.ts'
 
@@ -34,6 +35,7 @@ export type StreamPartitioner<K, V> = (
   value: V,
   partitionCount: number,
   topic: string,
+  headers: readonly RecordHeader[],
 ) => number | readonly number[] | undefined
 
 /** Chooses the output topic for each record. */

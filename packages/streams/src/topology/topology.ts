@@ -1,5 +1,6 @@
 import type { Serde } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import type { Processor } from '../processor.ts'
 import type { StateStore } from '../state/state-store.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
@@ -97,7 +98,9 @@ export class Topology implements TopologyParts {
   }
 
   /** Adds a source node. Throws if another source already reads one of its topics. */
-  addSource<K, V>(name: string, { topics, key, value, reset, timestamps, tombstones }: SourceOptions<K, V>): this {
+  addSource<K, V>(name: string, options: SourceOptions<K, V>): this {
+    const { topics, key, value, reset, timestamps, tombstones } = options
+    rejectMisspelt(name, options, ['topics', 'key', 'value', 'reset', 'timestamps', 'tombstones'])
     if (tombstones !== undefined && tombstones !== 'keep' && tombstones !== 'skip') {
       throw new StreamsError('topology', `${name}: tombstones must be 'keep' or 'skip', not ${String(tombstones)}`)
     }
@@ -137,6 +140,7 @@ export class Topology implements TopologyParts {
 
   /** Adds a sink node. `topic` is a name, or a function that chooses an existing topic for each record. */
   addSink<K, V>(name: string, topic: string | TopicNameExtractor<K, V>, options: SinkOptions<K, V>): this {
+    rejectMisspelt(name, options, ['parents', 'key', 'value', 'partitioner'])
     return this.#add({
       kind: 'sink',
       name,

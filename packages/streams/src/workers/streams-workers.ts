@@ -5,6 +5,7 @@ import type { StreamsMetric } from '../app/monitoring/metrics.ts'
 import type { ApplicationReport } from '../app/monitoring/report.ts'
 import type { StreamsOptions } from '../app/settings.ts'
 import { StreamsError } from '../errors.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import type { WorkerRequest } from './messages.ts'
 import { WorkerLink, type WorkerModule } from './worker-link.ts'
 
@@ -107,7 +108,9 @@ export class StreamsWorkers {
   }
 
   /** Closes every instance and ends its thread. An error during shutdown is stored in `failure`. */
-  close({ leaveGroup = false }: CloseOptions = {}): Promise<void> {
+  close(options: CloseOptions = {}): Promise<void> {
+    rejectMisspelt('close', options, ['leaveGroup'])
+    const { leaveGroup = false } = options
     return this.#lifecycle.close({ leaveGroup })
   }
 

@@ -52,6 +52,7 @@ export class Output {
   readonly #onProgress: () => void
   readonly #unacknowledgedBytesMax: number
   readonly #safeRecordBytes: number
+  readonly #uncommittedBytesMax: number
   readonly #sendOptions: Parameters<Producer['sendInBatches']>[2]
   readonly #chunks = new Map<string, Chunk>()
   readonly #sending = new Map<Promise<void>, { readonly topic: string; readonly oldestTimestamp: number }>()
@@ -61,6 +62,8 @@ export class Output {
   /** True if a task may be waiting for the next acknowledgement. */
   #isAwaited = false
   #unacknowledgedBytes = 0
+  /** The size of the changelog records and dead letters since the last commit. */
+  #uncommittedBytes = 0
   #failure: { readonly error: unknown } | undefined
 
   constructor({ client, settings, processId }: Instance, threadIndex: number, onProgress: () => void) {
@@ -77,6 +80,8 @@ export class Output {
     this.#onProgress = onProgress
     this.#unacknowledgedBytesMax = bufferMemory / ENCODING_FACTOR
     this.#safeRecordBytes = Math.min(maxRequestSize, bufferMemory) / ENCODING_FACTOR
+    const maxBytes = settings.enableTransactionalStatestores ? settings.statestoreUncommittedMaxBytes : -1
+    this.#uncommittedBytesMax = maxBytes < 0 ? Number.POSITIVE_INFINITY : maxBytes / settings.numStreamThreads
   }
 
   /** True if so many bytes are unacknowledged that tasks have to pause. */
@@ -84,7 +89,13 @@ export class Output {
     return this.#unacknowledgedBytes > this.#unacknowledgedBytesMax
   }
 
+  /** True if the thread has exceeded its share of `statestore.uncommitted.max.bytes`. */
+  get needsCommit(): boolean {
+    return this.#uncommittedBytes > this.#uncommittedBytesMax
+  }
+
   send({ topic, partition, key, value, timestamp, headers }: RecordToWrite): void {
+    this.#uncommittedBytes += (key?.length ?? 0) + (value?.length ?? 0)
     this.#add(topic, { key, value, headers, partition, timestampMs: timestamp })
   }
 
@@ -118,6 +129,7 @@ export class Output {
    */
   async begin(): Promise<void> {
     this.hasUncommitted = false
+    this.#uncommittedBytes = 0
     this.#writtenEnds.clear()
     if (this.#isExactlyOnce) await this.producer.begin()
   }

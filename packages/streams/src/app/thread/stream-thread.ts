@@ -147,7 +147,7 @@ export class StreamThread {
     const mayProcess = !this.#instance.isPaused() && !output.isFull && group.change === undefined
     const processedCount = mayProcess ? await this.#process() : 0
     output.push()
-    const isRequested = this.tasks.running.some(({ task }) => task.isCommitRequested)
+    const isRequested = output.needsCommit || this.tasks.running.some(({ task }) => task.isCommitRequested)
     if (isRequested || client.clock.monotonicMs() >= this.#committer.dueMs) await this.#commit()
     const restMs = client.clock.monotonicMs()
     const untilCommitMs = settings.commitIntervalMs === 0 ? settings.pollMs : Math.ceil(this.#committer.dueMs - restMs)
