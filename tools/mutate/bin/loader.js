@@ -1,18 +1,17 @@
 /** Module hooks that load changed code in place of compiled files. Node runs them on a thread of their own. */
-const LIMIT_BYTES = 2 * 1024 ** 3
+import { readFileSync } from 'node:fs'
+
+const LIMIT_BYTES = 3 * 1024 ** 3
 let modules
 
-export function initialize(run) {
-  modules = run.modules
-  // A mutation may cause an infinite loop that vitest cannot interrupt.
-  const endMs = performance.now() + run.limitMs
+export function initialize(file) {
+  modules = JSON.parse(readFileSync(file, 'utf8'))
+  // A mutation may cause an infinite loop, which must neither exhaust the memory nor outlive the command. This process
+  // leads its own group, which includes the servers that the tests have started.
+  const parent = process.ppid
   setInterval(() => {
-    if (performance.now() > endMs || process.memoryUsage.rss() > LIMIT_BYTES) process.kill(process.pid, 'SIGKILL')
+    if (process.ppid !== parent || process.memoryUsage.rss() > LIMIT_BYTES) process.kill(-process.pid, 'SIGKILL')
   }, 100)
-}
-
-export function resolve(specifier, context, next) {
-  return next(context.parentURL in modules ? specifier.replace(/\.ts$/, '.js') : specifier, context)
 }
 
 export function load(url, context, next) {

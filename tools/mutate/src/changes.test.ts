@@ -1,7 +1,8 @@
 import { createVirtualFileSystem } from 'typescript/unstable/fs'
 import { API } from 'typescript/unstable/sync'
 import { afterAll, describe, expect, it } from 'vitest'
-import { changesOf } from './changes.ts'
+import { applyEdit, type Change, changesOf } from './changes.ts'
+import { addSwitches } from './switches.ts'
 
 let text = ''
 const files = createVirtualFileSystem({ '/tsconfig.json': '{"files":["a.ts"]}', '/a.ts': '' })
@@ -11,13 +12,16 @@ const api = new API({
 })
 afterAll(() => api.close())
 
-/** Returns each mutation as its old and new text. */
-function changesIn(source: string): string[] {
+function findChanges(source: string): Change[] {
   text = source
   const snapshot = api.updateSnapshot({ openProjects: ['/tsconfig.json'], fileChanges: { changed: ['/a.ts'] } })
   const tree = snapshot.getProjects()[0]!.program.getSourceFile('/a.ts')!
-  const changes = changesOf(tree, (node) => (node.text === 'up' ? 'down' : undefined))
-  return changes.map(({ start, end, shown }) => `${text.slice(start, end)} -> ${shown}`)
+  return changesOf(tree, (node) => (node.text === 'up' ? 'down' : undefined))
+}
+
+/** Returns each mutation as its old and new text. */
+function changesIn(source: string): string[] {
+  return findChanges(source).map(({ start, end, shown }) => `${text.slice(start, end)} -> ${shown}`)
 }
 
 describe('mutations of a source file', () => {
@@ -54,4 +58,31 @@ describe('mutations of a source file', () => {
       [],
     )
   })
+})
+
+it('makes each switch behave like its mutation of the text', () => {
+  const source = `
+    const list = [3, -1], found = [], nothing = null;
+    let sum = 2 * 3 - 4 - 1;
+    list.slice(1).forEach((one) => found.push({ one, next: one + 1 }));
+    for (const one of list) { if (one > 0 && !nothing) sum += one; else continue; found.push(one) }
+    return [sum, found, nothing?.trim().length ?? 7, Math.min(sum, 2)]`
+  const evaluate = (code: string, mutations?: object) => {
+    try {
+      return new Function('globalThis', code)({ mutations })
+    } catch (error) {
+      return (error as Error).name
+    }
+  }
+  const changes = findChanges(source)
+  const switched = addSwitches(source, [...changes.entries()])
+  expect(changes.length).toBeGreaterThan(30)
+  for (const [applied, change] of [...changes, undefined].entries()) {
+    const mutations = {
+      isOn: (index: number) => index === applied,
+      pass: (value: unknown) => value,
+      hold: (index: number, held: boolean, value: unknown) => (index === applied ? held : value),
+    }
+    expect(evaluate(switched, mutations), change?.shown).toEqual(evaluate(change ? applyEdit(source, change) : source))
+  }
 })

@@ -24,6 +24,7 @@ import {
   isTypeNode,
   isWhileStatement,
   type Node,
+  NodeFlags,
   type SourceFile,
   type StringLiteral,
   SyntaxKind,
@@ -36,10 +37,12 @@ export interface Edit {
   readonly text: string
 }
 
+type UnitKind = 'statement' | 'property' | 'condition' | 'expression'
+
 /** A mutation. */
 export interface Change extends Edit {
-  /** The start of the enclosing statement or arrow function body. A test that never gets there cannot detect it. */
-  readonly entry: { readonly position: number; readonly isStatement: boolean }
+  /** The smallest enclosing code that can be chosen at run time. A test that never runs it cannot detect the mutation. */
+  readonly unit: { readonly start: number; readonly end: number; readonly kind: UnitKind }
   /** The replacement as shown in the report. */
   readonly shown: string
 }
@@ -54,11 +57,8 @@ export function changesOf(source: SourceFile, otherOf: (node: StringLiteral) => 
   return finder.changes.sort((left, right) => left.start - right.start || right.end - left.end)
 }
 
-/** Applies edits that do not overlap. */
-export function applyEdits(source: string, edits: readonly Edit[]): string {
-  return edits
-    .toSorted((left, right) => right.start - left.start)
-    .reduce((text, edit) => text.slice(0, edit.start) + edit.text + text.slice(edit.end), source)
+export function applyEdit(source: string, { start, end, text }: Edit): string {
+  return source.slice(0, start) + text + source.slice(end)
 }
 
 class ChangeFinder {
@@ -82,13 +82,14 @@ class ChangeFinder {
     else if (isForStatement(node) && node.condition !== undefined) this.#condition(node.condition, [false])
     else if (isCondition(node) && !this.#conditions.has(node)) this.#condition(node as Expression, [true, false])
 
-    if (REMOVED.has(node.kind) && !isWholeBranch(node) && !isIdleReturn(node)) this.#add(node, ';', 'removed')
+    if (REMOVED.has(node.kind) && !isWholeBranch(node) && !isIdleReturn(node))
+      this.#add(node, ';', 'removed', 'statement')
     if (isBinaryExpression(node)) this.#operator(node.operatorToken, node)
     else if (isCallExpression(node)) this.#call(node)
     else if (isObjectLiteralExpression(node)) {
       for (const property of node.properties) {
         const isPlain = isPropertyAssignment(property) || isShorthandPropertyAssignment(property)
-        if (isPlain) this.#add(property, '...{}', 'removed')
+        if (isPlain) this.#add(property, '...{}', 'removed', 'property')
       }
     } else this.#literal(node)
 
@@ -130,7 +131,7 @@ class ChangeFinder {
   #hold(node: Expression, value: boolean): void {
     if (node.kind === SyntaxKind.TrueKeyword || node.kind === SyntaxKind.FalseKeyword) return
     const held = value ? '|| Boolean(1)' : '&& Boolean(0)'
-    this.#add(node, `((${this.#textOf(node)}) ${held})`, String(value))
+    this.#add(node, `((${this.#textOf(node)}) ${held})`, String(value), 'condition')
   }
 
   #operator(token: Node, { left, right }: { left: Expression; right: Expression }): void {
@@ -167,16 +168,12 @@ class ChangeFinder {
     }
   }
 
-  #add(node: Node, text: string, shown = text): void {
-    this.changes.push({ start: node.getStart(this.#source), end: node.end, text, shown, entry: this.#entryOf(node) })
-  }
-
-  #entryOf(node: Node): Change['entry'] {
-    const { parent } = node
-    const isStatement =
-      'statements' in parent && (parent.statements as readonly Node[] | undefined)?.includes(node) === true
-    const isBody = isArrowFunction(parent) && parent.body === node
-    return isStatement || isBody ? { position: node.getStart(this.#source), isStatement } : this.#entryOf(parent)
+  #add(node: Node, text: string, shown = text, kind: UnitKind = 'expression'): void {
+    const rangeOf = (one: Node) => ({ start: one.getStart(this.#source), end: one.end })
+    let unit = OTHER_OPERATORS.has(node.kind) ? node.parent : node
+    // An optional chain must stay whole, to skip all of its links.
+    while (unit.parent.flags & NodeFlags.OptionalChain && unit.parent.pos === unit.pos) unit = unit.parent
+    this.changes.push({ ...rangeOf(node), text, shown, unit: { ...rangeOf(unit), kind } })
   }
 
   #textOf(node: Node): string {

@@ -3,16 +3,19 @@ import { detect } from './detection.ts'
 import type { Test } from './test-run.ts'
 import type { Mutation } from './typed-source.ts'
 
-const mutations = Array.from({ length: 8 }, (_, start) => ({ path: 'a.ts', start, end: start + 1 }) as Mutation)
+const mutations = Array.from(
+  { length: 8 },
+  (_, start) => ({ path: 'a.ts', start, unit: { start, end: start + 1 } }) as Mutation,
+)
 const tests = ['a', 'b', 'c'].map((id) => ({ id, durationMs: 1, reached: new Set(mutations) }))
-const file = { path: 'a.test.ts', tests, shared: new Set<Mutation>(), overheadMs: 1 }
+const file = { path: 'a.test.ts', tests, overheadMs: 1 }
 
 async function detectWith(fails: (id: string, applied: number[], isFirst: boolean) => boolean) {
   const findFailed = async (_: unknown, chosen: readonly Test[], applied: readonly Mutation[]) => {
     const starts = applied.map(({ start }) => start)
     return chosen.filter(({ id }, index) => fails(id, starts, index === 0)).slice(0, 1)
   }
-  return (await detect({ findFailed }, file, [mutations])).map(({ start }) => start)
+  return (await detect({ findFailed, hasHung: false }, file, mutations)).map(({ start }) => start)
 }
 
 it('finds the mutations of a group that make a test fail alone', async () => {

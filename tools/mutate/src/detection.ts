@@ -3,13 +3,14 @@ import type { Test, TestFile, TestRun } from './test-run.ts'
 import type { Mutation } from './typed-source.ts'
 
 /**
- * Returns the mutations that a file's tests detect. A run costs seconds, so mutations that will probably survive are
+ * Returns the mutations that a file's tests detect. Mutations that will probably survive are
  * applied together, and a group is split only if a test fails. A mutation counts only if it makes a test fail alone.
  */
 export async function detect(
-  run: Pick<TestRun, 'findFailed'>,
+  run: Pick<TestRun, 'findFailed' | 'hasHung'>,
   file: TestFile,
-  groups: readonly (readonly Mutation[])[],
+  mutations: readonly Mutation[],
+  firstReached: readonly Mutation[] = [],
 ): Promise<Mutation[]> {
   const detected = new Map<Mutation, readonly Test[]>()
   const search = async (candidates: readonly Mutation[], among: readonly Test[]): Promise<void> => {
@@ -17,15 +18,27 @@ export async function detect(
     const [first] = group
     if (first === undefined) return
     const tests = among.filter(({ reached }) => group.some((one) => reached.has(one)))
-    const failed = hasOverlap(group) ? tests : await run.findFailed(file, tests, group)
+    const nested = group.filter((one, index) => group.slice(0, index).some((other) => overlaps(one, other)))
+    if (nested.length > 0) {
+      await search(
+        group.filter((one) => !nested.includes(one)),
+        tests,
+      )
+      return search(nested, tests)
+    }
+    const failed = await run.findFailed(file, tests, group)
     if (failed.length === 0) return
     if (group.length === 1) return void detected.set(first, failed)
     const suspects = group.filter((one) => failed.some(({ reached }) => reached.has(one)))
-    await search(suspects.slice(0, suspects.length / 2), failed)
-    await search(suspects.slice(suspects.length / 2), failed)
+    // Bisection would wait for the same hang at every level.
+    const size = run.hasHung ? 1 : Math.ceil(suspects.length / 2)
+    for (let start = 0; start < suspects.length; start += size)
+      await search(suspects.slice(start, start + size), failed)
     await search(group, tests.slice(tests.findLastIndex((test) => failed.includes(test)) + 1))
   }
-  for (const group of groups) await search(group, file.tests)
+  // The first tests that call a piece of code are the most likely to detect its mutation.
+  for (const one of firstReached) await search([one], file.tests.filter(({ reached }) => reached.has(one)).slice(0, 2))
+  await search(mutations, file.tests)
 
   // A test that needs an earlier test also fails without a mutation. Then only runs of the whole file are evidence.
   const witnesses = [...new Set([...detected.values()].flat())]
@@ -38,8 +51,6 @@ export async function detect(
   return [...detected.keys()]
 }
 
-function hasOverlap(group: readonly Mutation[]): boolean {
-  return group.some((one, index) =>
-    group.slice(0, index).some(({ path, start, end }) => path === one.path && start < one.end && one.start < end),
-  )
+function overlaps(one: Mutation, other: Mutation): boolean {
+  return one.path === other.path && one.unit.start < other.unit.end && other.unit.start < one.unit.end
 }

@@ -5,7 +5,7 @@ import { SeededRandom } from '@ottla/platform/simulated'
 import { ToolError, workspaceFolder } from '@ottla/rig'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { detect } from './detection.ts'
-import { TestRun } from './test-run.ts'
+import { type TestFile, TestRun } from './test-run.ts'
 import { isTest, type Mutation, projectOf, TypedSources } from './typed-source.ts'
 
 interface MutateOptions {
@@ -15,6 +15,7 @@ interface MutateOptions {
   readonly minutes: number
   readonly tests?: readonly string[]
   readonly steps?: number
+  readonly coverage?: boolean
   readonly verbose?: boolean
 }
 
@@ -31,6 +32,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--minutes <n>', 'start no test file after this time', parseCount, 60)
     .option('--tests <path...>', "run these tests in this order, instead of those of the files' packages")
     .addOption(new Option('--steps <n>').argParser(parseCount).hideHelp())
+    .option('--coverage', 'only print the mutations that no test reaches, which takes one run of the tests')
     .option('--verbose', 'also print the mutations that a test detected')
     .action((paths: string[], options: MutateOptions) => mutate([...new Set(paths.flatMap(sourcesAt))], options))
   await program.parseAsync(argv, { from: 'user' })
@@ -41,37 +43,53 @@ async function mutate(paths: readonly string[], options: MutateOptions): Promise
   if (options.steps !== undefined) print('--steps is not needed: tests are chosen by the code that they run')
   const deadlineMs = performance.now() + options.minutes * 60_000
   const root = workspaceFolder()
-  const compiled = spawnSync(join(root, 'node_modules/.bin/tsc'), ['-b'], { cwd: root, stdio: 'inherit' })
+  const compiled = spawnSync(join(root, 'node_modules/.bin/tsc'), ['-b', '--checkers', '1'], {
+    cwd: root,
+    stdio: 'inherit',
+  })
   if (compiled.status !== 0) throw new ToolError('the workspace does not compile')
   const mutations = draw(paths, options)
+  const outcome = options.coverage ? 'reached' : 'detected'
   const alive = new Set(mutations)
   const reached = new Set<Mutation>()
-  const run = await TestRun.open(root)
+  const run = await TestRun.open(root, mutations)
+  const tryGroup = async (file: TestFile, group: readonly Mutation[]) => {
+    const firstReached = group.filter((one) => !reached.has(one))
+    for (const mutation of options.coverage ? group : await detect(run, file, group, firstReached)) {
+      alive.delete(mutation)
+      if (options.verbose) print(`${outcome.padEnd(10)}  ${describe(mutation)}`)
+    }
+    process.stderr.write(`${relative(root, file.path)}: ${alive.size} left\n`)
+  }
+  const isOver = (fileCount: number) => {
+    const isLate = alive.size > 0 && performance.now() > deadlineMs
+    if (isLate) print(`${fileCount} test files were not run within the time limit`)
+    return isLate || alive.size === 0
+  }
   try {
-    const files = await listTests(run, paths, options.tests)
-    for (const [index, path] of files.entries()) {
-      if (alive.size === 0) break
-      if (performance.now() > deadlineMs) {
-        print(`${files.length - index} test files were not run within the time limit`)
-        break
-      }
-      const file = await run.survey(path, [...alive])
-      const here = new Set(file.tests.flatMap((test) => [...test.reached]))
-      // The first test that calls a piece of code is the most likely to detect its mutation.
-      const likely = [...here].filter((one) => !reached.has(one) && !file.shared.has(one))
-      const unlikely = [...here].filter((one) => !likely.includes(one))
-      for (const mutation of here) reached.add(mutation)
-      for (const mutation of await detect(run, file, [...likely.map((one) => [one]), unlikely])) {
-        alive.delete(mutation)
-        if (options.verbose) print(`detected    ${describe(mutation)}`)
-      }
-      process.stderr.write(`${index + 1}/${files.length} ${relative(root, path)}: ${alive.size} left\n`)
+    const testPaths = await listTests(run, paths, options.tests)
+    const files: TestFile[] = []
+    for (const [index, path] of testPaths.entries()) {
+      if (isOver(testPaths.length - index)) break
+      const file = await run.survey(path)
+      files.push(file)
+      const here = [...alive].filter(
+        (one) => !run.atImport.has(one) && file.tests.some((test) => test.reached.has(one)),
+      )
+      await tryGroup(file, here)
+      for (const mutation of [...here, ...run.atImport]) reached.add(mutation)
+    }
+    // Any test may depend on a value that an import has computed.
+    for (const [index, file] of files.entries()) {
+      const group = [...alive].filter((one) => run.atImport.has(one))
+      if (group.length === 0 || isOver(files.length - index)) break
+      await tryGroup({ ...file, tests: file.tests.map((test) => ({ ...test, reached: run.atImport })) }, group)
     }
   } finally {
     await run.close()
   }
   for (const mutation of alive) print(`${reached.has(mutation) ? 'undetected' : 'never run '}  ${describe(mutation)}`)
-  print(`${mutations.length - alive.size} of ${mutations.length} mutations detected`)
+  print(`${mutations.length - alive.size} of ${mutations.length} mutations ${outcome}`)
 }
 
 /** By default, the tests beside the files come first, and then the other tests of their packages. */
@@ -87,15 +105,17 @@ async function listTests(run: TestRun, paths: readonly string[], filters?: reado
 }
 
 /** Samples mutations that type-check. */
-function draw(paths: readonly string[], { sample, total, seed }: MutateOptions): Mutation[] {
+function draw(paths: readonly string[], { sample, total, seed, coverage }: MutateOptions): Mutation[] {
   const sources = new TypedSources(paths)
   try {
     const all = sources.mutationsByFile.flat()
+    if (coverage && (total ?? sample) === undefined) return all
     const taken = new Set<Mutation>()
     for (const pool of total === undefined ? sources.mutationsByFile : [all]) {
       const wanted = taken.size + (total ?? sample ?? pool.length)
-      for (const mutation of new SeededRandom(`mutate ${seed}`).shuffled(pool)) {
-        if (taken.size < wanted && sources.accepts(mutation)) taken.add(mutation)
+      const rest = new SeededRandom(`mutate ${seed}`).shuffled(pool)
+      while (taken.size < wanted && rest.length > 0) {
+        for (const mutation of sources.selectValid(rest.splice(0, wanted - taken.size))) taken.add(mutation)
       }
     }
     return all.filter((mutation) => taken.has(mutation))

@@ -10,23 +10,27 @@ const source = readFileSync(path, 'utf8')
 
 function replace(old: string, text: string): Mutation {
   const start = source.indexOf(old)
-  const entry = { position: source.indexOf('let committed'), isStatement: true }
-  return { path, source, start, end: start + old.length, text, shown: text, entry }
+  const range = { start, end: start + old.length }
+  return { path, source, ...range, text, shown: text, unit: { ...range, kind: 'expression' } }
 }
 
 it('reports which mutations the tests detect, including infinite loops, without modifying the file', async () => {
-  const run = await TestRun.open(workspaceFolder(), { slackMs: 500 })
+  const loop = replace('Math.min', '() => { for (;;); }')
+  const wrong = replace('Math.min', 'Math.max')
+  const same = replace('Math.min', ' Math.min')
+  const rejecting = replace('Math.min', 'Promise.reject(), Math.min')
+  const run = await TestRun.open(workspaceFolder(), [loop, wrong, same, rejecting])
   try {
-    const loop = replace('let committed', 'for (;;);\n    let committed')
     const paths = await run.findFiles(['replica/leader-state.test.ts'])
     expect(paths).toHaveLength(1)
-    const file = await run.survey(paths[0]!, [loop])
+    const file = await run.survey(paths[0]!)
     const reaching = file.tests.filter(({ reached }) => reached.has(loop))
-    expect(reaching.length).toBeGreaterThan(0)
-    expect(await run.findFailed(file, reaching, [loop])).toEqual(reaching)
+    expect(reaching.length).toBeGreaterThan(1)
+    expect([await run.findFailed(file, reaching, [loop]), run.hasHung]).toEqual([[reaching[0]], true])
     const patient = { ...file, overheadMs: 60_000 }
-    expect(await run.findFailed(patient, file.tests, [replace('Math.min', 'Math.max')])).toHaveLength(1)
-    expect(await run.findFailed(patient, file.tests, [replace('Math.min', ' Math.min')])).toEqual([])
+    expect(await run.findFailed(patient, file.tests, [wrong])).toHaveLength(1)
+    expect([await run.findFailed(patient, file.tests, [rejecting]), run.hasHung]).toEqual([[reaching[0]], false])
+    expect(await run.findFailed(patient, file.tests, [same])).toEqual([])
     expect(await run.findFailed(patient, file.tests, [])).toEqual([])
     expect(readFileSync(path, 'utf8')).toBe(source)
   } finally {

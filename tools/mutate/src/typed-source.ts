@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path'
 import { ToolError } from '@ottla/rig'
 import type { StringLiteral } from 'typescript/unstable/ast'
 import { API, type Project, type Snapshot, TypeFlags, type UnionType } from 'typescript/unstable/sync'
-import { applyEdits, type Change, changesOf } from './changes.ts'
+import { applyEdit, type Change, changesOf } from './changes.ts'
 
 export interface Mutation extends Change {
   readonly path: string
@@ -15,12 +15,14 @@ export interface Mutation extends Change {
 export class TypedSources {
   readonly mutationsByFile: readonly Mutation[][]
   readonly #api: API
-  #applied: Mutation | undefined
+  #applied = new Map<string, Mutation>()
   #snapshot: Snapshot
 
   constructor(paths: readonly string[]) {
-    const readFile = (path: string) =>
-      path === this.#applied?.path ? applyEdits(this.#applied.source, [this.#applied]) : undefined
+    const readFile = (path: string) => {
+      const mutation = this.#applied.get(path)
+      return mutation && applyEdit(mutation.source, mutation)
+    }
     this.#api = new API({ cwd: process.cwd(), fs: { readFile } })
     try {
       this.#snapshot = this.#api.updateSnapshot({ openProjects: [...new Set(paths.map(projectOf))] })
@@ -37,17 +39,21 @@ export class TypedSources {
     }
   }
 
-  /** Whether the mutated file type-checks. */
-  accepts(mutation: Mutation): boolean {
-    const { path } = mutation
-    const changed = [...new Set([path, this.#applied?.path ?? path])]
+  /** Returns the mutations whose files still type-check. Each snapshot is costly, so it has one mutation of every file. */
+  selectValid(mutations: readonly Mutation[]): Mutation[] {
+    if (mutations.length === 0) return []
+    const reverted = [...this.#applied.keys()]
+    this.#applied = new Map(mutations.map((mutation) => [mutation.path, mutation]))
+    const changed = [...new Set([...reverted, ...this.#applied.keys()])]
     const previous = this.#snapshot
-    this.#applied = mutation
     this.#snapshot = this.#api.updateSnapshot({ fileChanges: { changed } })
     previous.dispose()
-    const { program } = this.#projectOf(path)
-    const errors = [...program.getSyntacticDiagnostics(path), ...program.getSemanticDiagnostics(path)]
-    return errors.every(({ code }) => UNUSED.has(code))
+    const valid = [...this.#applied.values()].filter(({ path }) => {
+      const { program } = this.#projectOf(path)
+      const errors = [...program.getSyntacticDiagnostics(path), ...program.getSemanticDiagnostics(path)]
+      return errors.every(({ code }) => UNUSED.has(code))
+    })
+    return [...valid, ...this.selectValid(mutations.filter((one) => this.#applied.get(one.path) !== one))]
   }
 
   close(): void {
