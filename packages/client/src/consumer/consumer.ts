@@ -15,7 +15,7 @@ import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import type { MaybeTaken, Taken } from './fetch/record-source.ts'
 import { measuredConsumer } from './measured-consumer.ts'
 import { type Committer, fetchGroupOffsets } from './offsets/group-offsets.ts'
-import { EARLIEST, LATEST, listOffsets } from './offsets/list-offsets.ts'
+import { listOffsets, timestampOfPosition } from './offsets/list-offsets.ts'
 import { findNextOffset, findOffsetByKey } from './offsets/next-offset.ts'
 import { placeOf, type TopicPartition } from './offsets/topic-partition.ts'
 import type { StartPosition } from './partition-reader.ts'
@@ -704,7 +704,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
 
   async #offsetAt(partition: TopicPartition, position: Exclude<StartPosition, number>): Promise<number> {
     const { config } = this.#parts
-    const timestamp = position === 'earliest' ? EARLIEST : position === 'latest' ? LATEST : position.timestampMs
+    const timestamp = timestampOfPosition(position)
     const { topic, partition: number } = partition
     const found = await listOffsets(this.#cluster, [{ topic, partition: number, timestamp }], {
       timeoutMs: config.defaultApiTimeoutMs,

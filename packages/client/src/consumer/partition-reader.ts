@@ -7,6 +7,7 @@ import { retryingAtLeader } from '../retry.ts'
 import type { Router } from '../routing.ts'
 import { AbortedTransactions } from './aborted-transactions.ts'
 import type { ConsumedRecord, RecordOrigin } from './consumed-record.ts'
+import { LATEST, timestampOfPosition } from './offsets/list-offsets.ts'
 
 /** Where to start reading: an offset, `earliest`, `latest`, or the first record at or after a time. */
 export type StartPosition = number | 'earliest' | 'latest' | { readonly timestampMs: number }
@@ -56,8 +57,6 @@ interface LogEnd {
   readonly leaderEpoch: number
 }
 
-const timestampLatest = -1
-const timestampEarliest = -2
 /** The limit on a batch's decompressed size. It is above what any batch within a broker's default limits needs. */
 const batchBytesMax = 256 * 1024 * 1024
 
@@ -127,7 +126,7 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
     return this.#atLeader(async () => {
       const leader = await this.#router.leaderOf(topic, partition, 'fetch')
       const known = this.#router.metadata.topic(topic)
-      const offset = await this.#listOffset(leader, timestampLatest)
+      const offset = await this.#listOffset(leader, LATEST)
       return { offset, topicId: known?.id, leaderEpoch: known?.partitions[partition]?.leaderEpoch ?? -1 }
     })
   }
@@ -144,8 +143,7 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
 
   async #offsetOf(position: StartPosition): Promise<number> {
     if (typeof position === 'number') return position
-    const timestamp =
-      position === 'earliest' ? timestampEarliest : position === 'latest' ? timestampLatest : position.timestampMs
+    const timestamp = timestampOfPosition(position)
     const { topic, partition } = this.#options
     const offset = await this.#atLeader(async () =>
       this.#listOffset(await this.#router.leaderOf(topic, partition, 'fetch'), timestamp),

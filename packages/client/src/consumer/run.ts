@@ -360,5 +360,9 @@ class Run<Item> {
 function orderingKeyOfRecord({ key }: ConsumedRecord<unknown, unknown>): string | undefined {
   if (key === null) return undefined
   if (key instanceof Uint8Array) return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1')
-  return typeof key === 'object' ? JSON.stringify(key) : String(key)
+  return typeof key === 'object' ? JSON.stringify(key, replaceBigint) : String(key)
+}
+
+function replaceBigint(_name: string, value: unknown): unknown {
+  return typeof value === 'bigint' ? String(value) : value
 }

@@ -1,12 +1,23 @@
 import { KafkaError } from '@ottla/protocol'
 import { listOffsetsApi } from '@ottla/protocol/messages'
 import type { Cluster, PersistOptions } from '../../cluster.ts'
-import { describeCode, isRetriableError } from '../../errors.ts'
+import { ClientError, describeCode, isRetriableError } from '../../errors.ts'
 import { byTopic, placeOf, type TopicPartition } from './topic-partition.ts'
 
 /** The special ListOffsets timestamps for the end and the start of the log. */
 export const LATEST = -1
 export const EARLIEST = -2
+
+/** Returns the timestamp with which ListOffsets finds a position. */
+export function timestampOfPosition(position: 'earliest' | 'latest' | { readonly timestampMs: number }): number {
+  if (position === 'earliest') return EARLIEST
+  if (position === 'latest') return LATEST
+  // A missing timestamp would be sent as 0, which finds the start of the log.
+  if (!Number.isNaN(Number(position?.timestampMs))) return position.timestampMs
+  const given = typeof position === 'object' ? 'an object without a timestampMs' : `the ${typeof position} ${position}`
+  const expected = "an offset as a number, 'earliest', 'latest' or { timestampMs }"
+  throw new ClientError('invalid-argument', `${given} is not a position: expected ${expected}`)
+}
 
 export interface WantedOffset extends TopicPartition {
   /** A time in milliseconds, `EARLIEST` or `LATEST`. */
