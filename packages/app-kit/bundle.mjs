@@ -5,6 +5,7 @@
  * esbuild and the bundled packages, not an installed workspace, so that npm can build a clone of the repository.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { totalmem } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
@@ -14,7 +15,9 @@ const PAGE_BUNDLER = new URL('../console-page/bundle.mjs', import.meta.url)
 
 // esbuild is a Go program, which by default spends a quarter of a build on garbage collection.
 process.env.GOGC ??= '400'
-process.env.GOMEMLIMIT ??= '1200MiB'
+// Near this limit it collects all the time, so only a small machine should reach it. Three apps are bundled at once.
+const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY)
+process.env.GOMEMLIMIT ??= `${Math.max(1200, Math.floor(memoryBytes / 4 / 2 ** 20))}MiB`
 
 // Bundled CommonJS code calls `require`, which an ES module must create itself.
 const banner =

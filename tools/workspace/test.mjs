@@ -4,10 +4,10 @@
  *
  * With other arguments, `npm test` builds the CLI and passes them to vitest.
  */
-import { dirname } from 'node:path'
+import { dirname, join } from 'node:path'
 import * as workspace from './workspace.mjs'
 
-const { bin, bundleProgram, install, memberFiles, requireNode, run, runQuietly } = workspace
+const { bin, bundleProgram, install, memberFiles, requireNode, run, runQuietly, showProgress } = workspace
 
 requireNode()
 process.env.TURBO_TELEMETRY_DISABLED = '1'
@@ -22,12 +22,21 @@ if (args.length > 0 && !['--second-tier', '--all'].includes(args[0])) {
   process.exit(await run(bin('vitest'), ['run', ...args]))
 }
 
+// A wrong suite name and --help must not wait for the compiler, which takes a minute on a fresh clone.
+const { build } = await import('esbuild')
+const entryPoints = [join(import.meta.dirname, 'src/tiers/options.ts')]
+const { outputFiles } = await build({ entryPoints, bundle: true, platform: 'node', format: 'esm', write: false })
+const { readOptions } = await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`)
+const options = readOptions(args)
+if (typeof options === 'number') process.exit(options)
+
 // Further checkers would each resolve the same types again. tsc already builds several packages at once. GOGC
 // makes it collect garbage less often.
 const compiling = runQuietly(bin('tsc'), ['-b', '--checkers', '1'], { env: { GOGC: '400', ...process.env } })
-const [typesCode] = await Promise.all([compiling, bundleProgram()])
+await bundleProgram()
+const typesCode = await showProgress('Compiling the workspace', () => compiling)
 console.log(`${typesCode === 0 ? 'ok' : 'FAILED'}  types`)
 // tsc writes its output even if there are type errors, so one run reports all problems.
 const { main } = await import('./dist/tiers/main.js')
 const members = memberFiles('package.json').map(dirname)
-process.exitCode = await main(args, { ...workspace, members, failedSteps: typesCode === 0 ? [] : ['types'] })
+process.exitCode = await main(options, { ...workspace, members, failedSteps: typesCode === 0 ? [] : ['types'] })

@@ -13,12 +13,13 @@ import {
   openSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs'
 import { constants } from 'node:os'
-import { dirname, join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
@@ -40,9 +41,20 @@ export function requireNode() {
 /** Returns the command for the pinned pnpm version: from the PATH if the version matches, otherwise through npm. */
 export function pnpmCommand() {
   const version = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).packageManager.split('@')[1]
-  const onPath = spawnSync('pnpm', ['--version'], { cwd: root, encoding: 'utf8' })
-  if (onPath.status === 0 && onPath.stdout.trim() === version) return ['pnpm']
+  if (findPnpmVersion() === version) return ['pnpm']
   return ['npm', 'exec', '--yes', '--prefer-offline', '--loglevel=error', `--package=pnpm@${version}`, '--', 'pnpm']
+}
+
+/** Returns the version of the pnpm on the PATH. Asking pnpm takes a second, so its manifest is read if it has one. */
+function findPnpmVersion() {
+  const link = (process.env.PATH ?? '')
+    .split(delimiter)
+    .map((folder) => join(folder, 'pnpm'))
+    .find(existsSync)
+  if (link === undefined) return undefined
+  const manifest = join(realpathSync(link), '..', '..', 'package.json')
+  const { name, version } = existsSync(manifest) ? JSON.parse(readFileSync(manifest, 'utf8')) : {}
+  return name === 'pnpm' ? version : spawnSync('pnpm', ['--version'], { cwd: root, encoding: 'utf8' }).stdout?.trim()
 }
 
 /**
@@ -133,7 +145,7 @@ export async function bundleProgram() {
 }
 
 /** Prints the activity, and then a dot each second until it has finished. */
-async function showProgress(activity, start) {
+export async function showProgress(activity, start) {
   const startedMs = performance.now()
   process.stderr.write(`${activity} `)
   const timer = setInterval(() => process.stderr.write('.'), 1000)

@@ -41,4 +41,8 @@ test('the first npm start installs only what the CLI needs, and npm run setup ad
     { timeoutMs: WITHIN_MS },
   )
   expect(example.stdout.toString(), example.stderr).toContain('grace')
+
+  const typo = await runProgram('npm', ['--prefix', clone, 'run', 'test:all', '--', 'simm'], { timeoutMs: WITHIN_MS })
+  expect(typo).toMatchObject({ code: 2, stderr: expect.stringContaining('There is no suite named simm.') })
+  expect(existsSync(join(clone, 'tools/sim/dist')), 'compiled before the arguments were checked').toBe(false)
 })

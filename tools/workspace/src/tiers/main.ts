@@ -1,37 +1,12 @@
-import { existsSync } from 'node:fs'
-import { resolve } from 'node:path'
-import { parseArgs } from 'node:util'
 import { runFirstTier } from './first-tier.ts'
+import type { Options } from './options.ts'
 import { formatSummary, type Outcome } from './results.ts'
-import { suites } from './suites.ts'
 import { runTests } from './test-runner.ts'
 import type { Workspace } from './workspace.ts'
 
-const USAGE = `usage: npm run test:all -- [SUITE...] [--outside DIR]
-
-${suites.map(({ name, description }) => `  ${name.padEnd(12)} ${description}`).join('\n')}`
-
-const FLAGS = {
-  'second-tier': { type: 'boolean' },
-  all: { type: 'boolean' },
-  outside: { type: 'string' },
-  help: { type: 'boolean' },
-} as const
-
-/** Runs the tiers that the arguments and the environment ask for, and returns the exit code. */
-export async function main(args: string[], workspace: Workspace): Promise<number> {
+/** Runs the tiers that the options and the environment ask for, and returns the exit code. */
+export async function main(options: Options, workspace: Workspace): Promise<number> {
   const { env } = process
-  let options: ReturnType<typeof parseOptions>
-  try {
-    options = parseOptions(args)
-  } catch (error) {
-    console.error(`${(error as Error).message}\n\n${USAGE}`)
-    return 2
-  }
-  if (options.help) {
-    console.log(USAGE)
-    return 0
-  }
   env.OTTLA_TEST_COMPILED = '1'
   if (options.outside !== undefined) env.OTTLA_TEST_OUTSIDE = options.outside
   // Many tests need Linux, so only a run on Linux can be complete.
@@ -50,23 +25,6 @@ export async function main(args: string[], workspace: Workspace): Promise<number
   }
   console.log(formatSummary(outcomes, workspace.failedSteps))
   return workspace.failedSteps.length > 0 || outcomes.some(({ failures }) => failures.length > 0) ? 1 : 0
-}
-
-function parseOptions(args: string[]) {
-  const { values, positionals } = parseArgs({ args, options: FLAGS, allowPositionals: true })
-  const known = suites.map(({ name }) => name)
-  const unknown = positionals.find((name) => !known.includes(name))
-  if (unknown !== undefined) throw new Error(`There is no suite named ${unknown}.`)
-  if (positionals.length > 0 && !values['second-tier'])
-    throw new Error('Only npm run test:all takes the names of suites.')
-  // npm runs scripts in the root, and names the user's directory in INIT_CWD.
-  const outside = values.outside === undefined ? undefined : resolve(process.env.INIT_CWD ?? '', values.outside)
-  if (outside !== undefined && !existsSync(outside)) throw new Error(`${outside} does not exist.`)
-  if (outside === undefined && positionals.includes('outside'))
-    throw new Error('The suite outside needs --outside DIR.')
-  const hasNames = positionals.length > 0
-  const names = known.filter((name) => (hasNames ? positionals.includes(name) : name !== 'outside' || outside))
-  return { ...values, outside, names, hasNames }
 }
 
 function isOn(value: string | undefined): boolean {

@@ -39,7 +39,7 @@ export const suites: readonly Suite[] = [
   },
   {
     name: 'databases',
-    description: 'Connectors and tiered storage with PostgreSQL, MySQL, MariaDB, Redis and MinIO',
+    description: 'Connectors and tiered storage with PostgreSQL, MySQL, MariaDB, MongoDB, Redis and MinIO',
     files: /^packages\/connect-databases\/src\/(index\.|cdc\/\w+\/\w+-cdc\.|.*\.slow\.test\.ts$)/,
   },
   { name: 'sim', description: 'The simulator, with every seed', files: /^tools\/sim\// },
