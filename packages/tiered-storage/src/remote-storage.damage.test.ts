@@ -3,8 +3,10 @@
 import { expect, it, vi } from 'vitest'
 import { RemoteStorageError } from './errors.ts'
 import { parseChunkIndex, variableChunkIndex } from './layouts/aiven/chunk-index.ts'
+import { encodeCustomMetadata } from './layouts/aiven/custom-metadata.ts'
 import { withContentSize } from './layouts/aiven/zstd-chunk.ts'
 import { RemoteMetadata } from './metadata/remote-metadata.ts'
+import { BORROWED_BROKER_ID } from './metadata/remote-segment.ts'
 import { findIndexDamage } from './reading/index-search.ts'
 import { ClusterSnapshot } from './recovery/cluster-snapshot.ts'
 import { planRestore, readPartitionInfo } from './recovery/restore-plan.ts'
@@ -322,4 +324,30 @@ it.each([
   ]).toMatchObject([{ content: [] }, undefined, []])
   await change('offsets-0', (bytes) => String(bytes).replace(old, text))
   await expect(snapshot.read('offsets-0')).rejects.toMatchObject(error)
+})
+
+it.each(['.indexes', '.log'])('verifies the size of %s', async (suffix) => {
+  const { storage, segment, change } = await setUp()
+  await change(suffix, (bytes) => bytes.subarray(1))
+  expect((await verify(storage, [segment], {}, {})).findings).toMatchObject([{ problem: 'corrupt' }])
+})
+
+it('follows the name in the custom metadata', async () => {
+  const { storage, segment } = await setUp({ 'key.prefix': 'p/' })
+  const customMetadata = encodeCustomMetadata(['OBJECT_KEY'], { name: 'other' })
+  expect(storage.layout.keysOf({ ...segment, customMetadata })).toContain('p/other.log')
+})
+
+it('names a compressed chunk that is damaged', async () => {
+  const { storage, segment, change } = await setUp({ 'compression.enabled': 'true' })
+  await change('.log', (bytes) => bytes.fill(0, 0, 4))
+  await expect(readToEnd(storage, segment)).rejects.toMatchObject(corrupt('chunk 0 cannot be decoded'))
+})
+
+it('reports neither the expired segments nor the unknown objects of a store that it only borrows', async () => {
+  const { storage } = await setUp()
+  const borrowed = { ...testSegment(0, 9).segment, brokerId: BORROWED_BROKER_ID }
+  for (const range of [{ localStartOffset: 10 }, { partition: 0, localStartOffset: 10 }]) {
+    expect(await verify(storage, [borrowed], range)).toMatchObject({ segmentCount: 0, findings: [] })
+  }
 })

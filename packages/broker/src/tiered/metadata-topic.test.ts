@@ -220,3 +220,11 @@ it("creates a topic that loses no records, with the operator's sizes", () => {
   for (const text of ['0', '1e3', '9'.repeat(20)])
     expect(() => describeWith(3, { 'num.partitions': text })).toThrow('expected an integer of at least 1')
 })
+
+it('reads past a last record that is no event', () =>
+  playTiering(async (scene) => {
+    const { leader, open } = setUp(scene)
+    leader.values.push(null)
+    const reader = open()
+    expect([await reader.catchUp(), reader.stateAt(0).nextOffset]).toEqual([new Map(), 1])
+  }))

@@ -152,6 +152,7 @@ it('takes over the oldest segment last, so that an interrupted takeover is resum
     ]) {
       Object.assign(log, { logStartOffset, config: { tiering: { isCopying } } })
       await restorer.takeOver(remote)
+      expect(logged).toHaveLength(Number(isCopying))
     }
     expect(logged.splice(0)).toMatchObject([
       { topic: 'orders', partition: 0, error: { errorName: 'POLICY_VIOLATION' } },

@@ -383,3 +383,38 @@ it.each([
       expect(storage.fetchIndex).toHaveBeenCalledTimes(offset === 8 ? 1 : 2)
     }),
 )
+
+it('loads the metadata before it reads, and reports that it is unavailable if that takes too long', () =>
+  playTiering(async (scene) => {
+    const { fetch } = setUp(scene)
+    const { metadata, storage, world, sleep } = scene
+    Object.assign(metadata, { isLoaded: () => world.nowMs > 600, refresh: () => sleep(700) })
+    expect([await fetch([0]), storage.readBatches.mock.calls.length]).toEqual([['REPLICA_NOT_AVAILABLE'], 0])
+    expect(await fetch([0])).toEqual([[0, 1]])
+  }))
+
+it('does not retry an outage, and shares its error', () =>
+  playTiering(async (scene) => {
+    const { fetch } = setUp(scene)
+    scene.storage.readBatches.mockRejectedValueOnce(new RemoteStorageError('unavailable', 'away'))
+    scene.context.checks.isLeader = async () => false
+    expect(await Promise.all([fetch([0]), fetch([0])])).toEqual(Array(2).fill(['UNKNOWN_SERVER_ERROR']))
+  }))
+
+it('collects the aborts of later segments, but not those after a divergence, and rejects a damaged index', () =>
+  playTiering(async (scene) => {
+    const { storage, remote, log, add } = scene
+    setUp(scene)
+    add(10, { isTxnIndexEmpty: false })
+    add(15, { epoch: 3, endOffset: 29 })
+    log.epochs.push({ epoch: 3, startOffset: 15 })
+    log.abortedIn = async () => [{ producerId: 9 }]
+    const abortAt = (offset) => Buffer.alloc(34).fill(offset, 9, 10).fill(offset, 25, 26)
+    const indexes = { transaction: Buffer.concat([abortAt(12), abortAt(17)]), producerSnapshot: new Uint8Array(3) }
+    storage.fetchIndex = async (_, kind) => indexes[kind]
+    const read = () =>
+      readRemote({ storage }, remote, { offset: 9, maxBytes: 100, minOneBatch: true, upTo: 'last-stable' })
+    expect((await read()).abortedTransactions).toMatchObject([{ producerId: 12 }, { producerId: 9 }])
+    indexes.transaction = Buffer.alloc(34, 1)
+    await expect(read()).rejects.toMatchObject({ kind: 'corrupt' })
+  }))

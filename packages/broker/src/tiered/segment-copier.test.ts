@@ -1,8 +1,10 @@
 // @ts-nocheck
+
 import { AssertionError } from '@ottla/platform'
 import { changeState, RemoteStorageError } from '@ottla/tiered-storage'
 import { expect, it, vi } from 'vitest'
 import { ORDERS, playTiering } from '../testing/tiering-scene.ts'
+import { RemoteLog } from './remote-log.ts'
 import { SegmentCopier } from './segment-copier.ts'
 import { SegmentDeleter } from './segment-deleter.ts'
 import { logFailure } from './tiering-context.ts'
@@ -185,4 +187,26 @@ it('logs lasting failures as errors and nothing during a stop, and lets a bug en
     logFailure(context, ORDERS, outage, 'cannot')
     expect(logged).toMatchObject([{ level: 'warn' }, { level: 'error' }])
     expect(() => logFailure(context, {}, new AssertionError('bug'), 'cannot')).toThrow('bug')
+  }))
+
+it('shares one probe between the partitions that wait for the store', () =>
+  playTiering(async (scene) => {
+    const { copier } = setUp(scene)
+    const { storage, remote, context, sleep } = scene
+    const remotes = [remote, new RemoteLog(remote.partition, context, new Set())]
+    storage.copySegment.mockRejectedValue(outage)
+    storage.probe.mockImplementation(() => sleep(10))
+    for (const _ of [1, 2]) await Promise.all(remotes.map((one) => copier.copy(one)))
+    expect(storage.probe.mock.calls).toEqual([[1]])
+  }))
+
+it('notices a raised quota within a second', () =>
+  playTiering(async (scene) => {
+    const { copier } = setUp(scene)
+    scene.config.remoteLogManagerCopyMaxBytesPerSecond = 1
+    const copying = copier.copy(scene.remote)
+    await scene.sleep(500)
+    scene.config.remoteLogManagerCopyMaxBytesPerSecond = 1e9
+    await copying
+    expect([Math.round(scene.world.nowMs), scene.counts.copyRequests]).toEqual([1_000, 2])
   }))

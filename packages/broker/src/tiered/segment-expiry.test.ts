@@ -223,3 +223,35 @@ it.each([({ stop }) => stop.abort(), ({ remote }) => Object.assign(remote.partit
       expect(recorded()).toEqual(['0 copy-finished'])
     }),
 )
+
+it('deletes the segments of a disabled topic only if that is still wanted and its leadership is confirmed', () =>
+  playTiering(async (scene) => {
+    const { expiry } = setUp(scene)
+    const { config, context, log, remote, storage, add, recorded, sleep } = scene
+    add(10)
+    log.config.tiering = undefined
+    const expireWith = (remoteLogDeleteOnDisable, remoteStorageEnable) => {
+      config.topicDefaults = { remoteLogDeleteOnDisable, remoteStorageEnable }
+      return expiry.expire(remote)
+    }
+    await expireWith(false, false)
+    await expireWith(true, true)
+    vi.spyOn(context.checks, 'isLeader').mockResolvedValueOnce(false)
+    await expireWith(true, false)
+    log.checkpointLogStart.mockImplementationOnce(() => Object.assign(log.config, { tiering: {} }))
+    await expireWith(true, false)
+    expect([recorded(), log.servedStartOffset]).toEqual([['10 copy-finished'], 0])
+    log.config.tiering = undefined
+    for (const [delayMs, leaderEpoch, count] of [
+      [0, 5, 1],
+      [59_000, 5, 1],
+      [2_000, 5, 2],
+      [99_000, 5, 2],
+      [0, 6, 3],
+    ]) {
+      remote.partition.leaderEpoch = leaderEpoch
+      await sleep(delayMs)
+      await expireWith(true, false)
+      expect([recorded(), storage.deletePartition.mock.calls.length]).toEqual([[], count])
+    }
+  }))

@@ -5,7 +5,7 @@ import { planRestore } from '../recovery/restore-plan.ts'
 import { findStoredSegments } from '../recovery/stored-topics.ts'
 import { FIRST_TIMESTAMP_MS, openTestStorage, orders, testSegment } from '../testing/test-segments.ts'
 import { changeState, decodeRemoteMetadata, encodeRemoteMetadata } from './events.ts'
-import { isInLineage } from './lineage.ts'
+import { cutEpochs, isInLineage } from './lineage.ts'
 import { RemoteMetadata } from './remote-metadata.ts'
 import { RemotePartition } from './remote-partition.ts'
 import { SEGMENT_STATES } from './remote-segment.ts'
@@ -150,4 +150,32 @@ it('plans a restore with the epochs of a gap, and a single record at either end'
       { endOffset: 30 },
     ],
   })
+})
+
+it('cuts epochs to a range, without those that end at its start', () => {
+  expect(cutEpochs(epochsOf({ 1: 0, 2: 10, 3: 19, 4: 20 }), 10, 19)).toEqual(epochsOf({ 2: 10, 3: 19 }))
+})
+
+it('grows and shrinks its memory in few steps, and keeps it in proportion to the segments', () => {
+  const partition = new RemotePartition(orders)
+  const all = Array.from({ length: 200 }, (_, offset) =>
+    segmentOf(offset, offset, { state: 'delete-started', customMetadata: Uint8Array.of(offset) }),
+  )
+  const buffers = new Set()
+  const check = () => {
+    for (const { buffer } of [partition.content.rows, partition.content.extras]) {
+      buffers.add(buffer)
+      expect(buffer.byteLength).toBeLessThanOrEqual(300 * partition.segmentCount + 74)
+    }
+  }
+  for (const segment of all) {
+    partition.add(segment)
+    check()
+  }
+  for (const segment of all) {
+    expect(partition.get(segment.id)).toEqual(segment)
+    partition.update(changeState(segment, 'delete-finished', by))
+    check()
+  }
+  expect(buffers.size).toBeLessThan(60)
 })

@@ -54,9 +54,9 @@ export class AzureObjectStore implements ObjectStore {
   readonly #container: Container
   readonly #uploads: PartUploads
 
-  constructor(clock: Clock, container: string, config: AzureConfig) {
+  constructor(clock: Clock, container: string, config: AzureConfig, load = loadPeer) {
     this.#clock = clock
-    this.#container = connect(config).getContainerClient(container)
+    this.#container = connect(config, load).getContainerClient(container)
     this.#uploads = new PartUploads(config.storageAzureUploadBlockSize)
     this.location = `azure://${container} (${new URL(this.#container.url).origin})`
   }
@@ -135,14 +135,14 @@ export class AzureObjectStore implements ObjectStore {
   }
 }
 
-function connect(config: AzureConfig): BlobService {
-  const { BlobServiceClient, StorageSharedKeyCredential } = loadPeer<BlobSdk>('@azure/storage-blob')
+function connect(config: AzureConfig, load: typeof loadPeer): BlobService {
+  const { BlobServiceClient, StorageSharedKeyCredential } = load<BlobSdk>('@azure/storage-blob')
   const { storageAzureAccountName: account = '', storageAzureAccountKey: key, storageAzureSasToken: token } = config
   const url = config.storageAzureEndpointUrl ?? `https://${account}.blob.core.windows.net`
   if (key !== undefined) return new BlobServiceClient(url, new StorageSharedKeyCredential(account, key.reveal()))
   if (token !== undefined) return new BlobServiceClient(`${url}?${token.reveal().replace(/^\?/, '')}`)
   if (config.storageAzureConnectionString === undefined) {
-    const identity = loadPeer<{ DefaultAzureCredential: new () => object }>('@azure/identity')
+    const identity = load<{ DefaultAzureCredential: new () => object }>('@azure/identity')
     return new BlobServiceClient(url, new identity.DefaultAzureCredential())
   }
   try {

@@ -1,7 +1,7 @@
 // @ts-nocheck
 
 import { World } from '@ottla/platform/simulated'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { encodeCustomMetadata } from '../layouts/aiven/custom-metadata.ts'
 import { findStoredTopics } from '../recovery/stored-topics.ts'
 import { FIRST_TIMESTAMP_MS, openTestStorage, readToEnd, testSegment } from '../testing/test-segments.ts'
@@ -90,6 +90,7 @@ it('reads a compressed segment of several blocks, from any offset and by time', 
   expect(custom).toEqual(
     encodeCustomMetadata(['REMOTE_SIZE'], { remoteBytes: (await findStoredTopics(storage))[0].storedBytes }),
   )
+  const get = vi.spyOn(storage.objects, 'get')
   const batchBytes = log.length / 30
   for (const [offset, count] of [
     [45, 2],
@@ -110,6 +111,10 @@ it('reads a compressed segment of several blocks, from any offset and by time', 
     leaderEpoch: 0,
   })
   expect(await readToEnd(storage, segment)).toEqual(Buffer.from(log))
+  const reads = get.mock.calls.filter(([key]) => key.endsWith('.log'))
+  expect(reads.reduce((sum, [, { sizeBytes }]) => sum + sizeBytes, 0)).toBe(
+    (await storage.objects.get(reads[0][0])).length,
+  )
 })
 
 it('starts a search at the nearest index entry', () => {
@@ -127,4 +132,15 @@ it('starts a search at the nearest index entry', () => {
       [525, 1_225],
     ].map((range) => hasBatchWithin(data.offsetIndex, ...range)),
   ).toEqual([false, true, false])
+})
+
+it('reuses the memory of a block that has left the cache', async () => {
+  const { reader, log } = setUp()
+  const read = vi.spyOn(log, 'read')
+  const given = new Promise((resolve) => vi.spyOn(reader.pool, 'give').mockImplementation(resolve))
+  reader.prefetch(log, 4 * MIB)
+  const [[{ target }]] = read.mock.calls
+  expect(target).toHaveLength(MIB)
+  reader.forget('k')
+  expect((await given).buffer).toBe(target.buffer)
 })
