@@ -10,7 +10,7 @@ export async function detect(
   run: Pick<TestRun, 'findFailed' | 'hasHung'>,
   file: TestFile,
   mutations: readonly Mutation[],
-  firstReached: readonly Mutation[] = [],
+  triedAlone: readonly Mutation[] = [],
 ): Promise<Mutation[]> {
   const detected = new Map<Mutation, readonly Test[]>()
   const search = async (candidates: readonly Mutation[], among: readonly Test[]): Promise<void> => {
@@ -37,7 +37,7 @@ export async function detect(
     await search(group, tests.slice(tests.findLastIndex((test) => failed.includes(test)) + 1))
   }
   // The first tests that call a piece of code are the most likely to detect its mutation.
-  for (const one of firstReached) await search([one], file.tests.filter(({ reached }) => reached.has(one)).slice(0, 2))
+  for (const one of triedAlone) await search([one], file.tests.filter(({ reached }) => reached.has(one)).slice(0, 2))
   await search(mutations, file.tests)
 
   // A test that needs an earlier test also fails without a mutation. Then only runs of the whole file are evidence.

@@ -54,8 +54,8 @@ async function mutate(paths: readonly string[], options: MutateOptions): Promise
   const reached = new Set<Mutation>()
   const run = await TestRun.open(root, mutations)
   const tryGroup = async (file: TestFile, group: readonly Mutation[]) => {
-    const firstReached = group.filter((one) => !reached.has(one))
-    for (const mutation of options.coverage ? group : await detect(run, file, group, firstReached)) {
+    const alone = group.filter((one) => !run.atImport.has(one) && (!reached.has(one) || isCheapAlone(file, one)))
+    for (const mutation of options.coverage ? group : await detect(run, file, group, alone)) {
       alive.delete(mutation)
       if (options.verbose) print(`${outcome.padEnd(10)}  ${describe(mutation)}`)
     }
@@ -90,6 +90,12 @@ async function mutate(paths: readonly string[], options: MutateOptions): Promise
   }
   for (const mutation of alive) print(`${reached.has(mutation) ? 'undetected' : 'never run '}  ${describe(mutation)}`)
   print(`${mutations.length - alive.size} of ${mutations.length} mutations ${outcome}`)
+}
+
+/** In a group, one mutation can hide another from the only test that would detect it. */
+function isCheapAlone({ tests }: TestFile, mutation: Mutation): boolean {
+  const reaching = tests.filter(({ reached }) => reached.has(mutation))
+  return reaching.length <= 2 && reaching.every(({ durationMs }) => durationMs < 50)
 }
 
 /** By default, the tests beside the files come first, and then the other tests of their packages. */
