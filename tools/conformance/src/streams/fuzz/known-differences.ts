@@ -107,7 +107,7 @@ export const knownDifferences: readonly KnownDifference[] = [
     reason: 'Kafka reports no old value when it updates an uncached session of one instant',
     avoid: changeSteps((step, _parent, { program }) =>
       step.type === 'session' && hasOldValueReader(step, program)
-        ? { ...step, type: 'tumbling', sizeMs: step.gapMs }
+        ? { ...step, type: 'tumbling', sizeMs: step.gapMs, gapMs: undefined }
         : undefined,
     ),
   },
