@@ -1,5 +1,6 @@
 import { type Client, succeeded, type TopologyDescription } from '@ottla/client'
 import { print } from '../output/print-text.ts'
+import { printable } from '../output/printable.ts'
 
 type Node = TopologyDescription['subtopologies'][number]['nodes'][number]
 
@@ -21,16 +22,17 @@ export async function printTopology(client: Client, groupId: string): Promise<vo
   const { subtopologies, globalStores } = topology
   const lines = [
     ...subtopologies.flatMap(({ subtopologyId, nodes }) => [
-      `  Sub-topology: ${subtopologyId}`,
+      `   Sub-topology: ${subtopologyId}`,
       ...nodeLines(nodes),
       '',
     ]),
     ...globalStores.flatMap(({ source, processor }, index) => [
-      `  Sub-topology: ${subtopologies.length + index} for global store (will not generate tasks)`,
+      `   Sub-topology: ${subtopologies.length + index} for global store (will not generate tasks)`,
       ...nodeLines([source, processor]),
+      '',
     ]),
   ]
-  print(`Topologies:\n ${lines.join('\n')}`)
+  print('Topologies:', lines.map(printable).join('\n'), '')
 }
 
 function nodeLines(nodes: readonly Node[]): string[] {

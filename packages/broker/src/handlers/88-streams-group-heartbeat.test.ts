@@ -116,6 +116,19 @@ describe('a topology description', () => {
     expect(await stored(served)).toBe(1)
   })
 
+  it('is renewed when static members return after all had left', async () => {
+    const { served, beat } = await start()
+    const tasks = { activeTasks: [], standbyTasks: [], warmupTasks: [] }
+    const joining = { ...tasks, instanceId: 'one', rebalanceTimeoutMs: 1_000, topology: { subtopologies: [reader] } }
+    await beat(joining)
+    await push(served, ['count'])
+    await beat({ instanceId: 'one', memberEpoch: -2 })
+    expect(await beat({ ...joining, memberId: 'n' })).toMatchObject({
+      error: 'NONE',
+      topologyDescriptionRequired: true,
+    })
+  })
+
   it('is rejected if it is too large, without harm to the group', async () => {
     const { served, beat, join } = await start()
     const { memberEpoch } = await join(reader)

@@ -400,6 +400,30 @@ describe('a streams group', () => {
     ),
   )
 
+  test(
+    'keeps the tasks of a static member during its restart, unless it closes with leaveGroup',
+    { tags: 'slow' },
+    () =>
+      Scene.run(async (scene) => {
+        const start = (name: string) =>
+          scene.start(name, concatenation(), { ...streams, consumer: { groupInstanceId: name } })
+        const epochs = () => scene.world.log.lines().filter(({ message }) => message === 'group has a new epoch').length
+        const [other, first] = [await start('one'), await start('two')]
+        await scene.until(() => first.taskIds.length === 1)
+        await scene.write('in', 'a')
+        await scene.expectRecords('out', ['a'])
+        const before = { epochs: epochs(), taskIds: first.taskIds }
+        await first.close()
+        const second = await start('two')
+        expect({ epochs: epochs(), taskIds: second.taskIds }).toEqual(before)
+        await scene.write('in', 'b')
+        await scene.expectRecords('out', ['a', 'ab'])
+        await second.close({ leaveGroup: true })
+        expect(await scene.client.admin.groups.describeStreams(['app'])).toMatchObject([{ members: [{}] }])
+        await scene.until(() => other.taskIds.length === 2)
+      }, 2),
+  )
+
   test.each([true, false])(
     'describes its processors to the broker if topology.description.push.enabled is %s',
     (isEnabled) =>

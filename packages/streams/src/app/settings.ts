@@ -161,9 +161,6 @@ function validate(settings: AppSettings): void {
   if (settings.consumer.groupProtocol !== 'classic') {
     problems.push('consumer.groupProtocol: set group.protocol of the application to classic or streams instead')
   }
-  if (settings.groupProtocol === 'streams' && settings.consumer.groupInstanceId !== undefined) {
-    problems.push('group.instance.id: this library has no static members in streams groups')
-  }
   const { transactionTimeoutMs, transactionalId } = parseProducerOptions(settings.producer)
   if (transactionalId !== undefined && !settings.isExactlyOnce) {
     problems.push('transactional.id: set processing.guarantee to exactly_once_v2 instead')

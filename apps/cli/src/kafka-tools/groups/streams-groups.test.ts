@@ -1,6 +1,6 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect } from '@ottla/client'
-import { streamsGroupHeartbeatApi } from '@ottla/protocol/messages'
+import { streamsGroupHeartbeatApi, streamsGroupTopologyDescriptionUpdateApi } from '@ottla/protocol/messages'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { program } from '../../program/all-commands.ts'
 import { captured } from '../../testing/run-ottla.ts'
@@ -68,6 +68,41 @@ test('ottla groups shows the partitions and the tasks of a streams group', async
     { topic: 'shown-wide', partition: 1, consumerId: 'm', lag: 0 },
   ])
   expect((await ottla('groups describe shown --members')).out).toMatch(/shown +m +p +\S+ +ACTIVE: 0:\[0,1\];/)
+})
+
+test("prints a topology and the state of an empty group in the layout of Kafka 4.4's tool", async () => {
+  const leave = await start('drawn')
+  const source = { name: 'in', nodeType: 1, sourceTopics: ['t'], successors: ['out'] }
+  const nodes = [source, { name: 'out', nodeType: 3, sinkTopic: 'u' }]
+  const topologyDescription = {
+    subtopologies: ['0', '1'].map((subtopologyId) => ({ subtopologyId, nodes })),
+    globalStores: [{ source, processor: { name: 'out', nodeType: 2, stores: ['\x1b[2J'] } }],
+  }
+  await client.send(streamsGroupTopologyDescriptionUpdateApi, { groupId: 'drawn', memberId: 'm', topologyDescription })
+  await leave()
+  const read = '    Source: in (topics: [t])\n      --> out'
+  expect((await tool('kafka-streams-groups --describe --group drawn --topology')).out).toBe(`Topologies:
+   Sub-topology: 0
+${read}
+    Sink: out (topic: u)
+      <-- in
+
+   Sub-topology: 1
+${read}
+    Sink: out (topic: u)
+      <-- in
+
+   Sub-topology: 2 for global store (will not generate tasks)
+${read}
+    Processor: out (stores: [\\x1b[2J])
+      --> none
+      <-- in
+
+
+`)
+  expect((await tool('kafka-streams-groups --describe --group drawn --state')).out).toMatch(
+    /^\nError: Streams group 'drawn' has no active members.\nGROUP/,
+  )
 })
 
 test('no tool deletes or resets anything while the application is running', async () => {

@@ -19,6 +19,7 @@ import { goalOf, planFor, printPlans } from '../../groups/reset-offsets.ts'
 import { streamsMemberTable } from '../../groups/streams-tables.ts'
 import { printTopology } from '../../groups/topology-text.ts'
 import { print } from '../../output/print-text.ts'
+import { printable } from '../../output/printable.ts'
 import { failureText, flagTool, toBothStreams } from '../runner/flag-tool.ts'
 import type { Flags } from '../runner/flags.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from '../runner/tool-client.ts'
@@ -194,6 +195,7 @@ function notAGroup(groupId: string): string {
 }
 
 function printState(client: Client, group: StreamsGroup, isVerbose: boolean): void {
+  if (group.state === 'Empty') print('', `Error: Streams group '${printable(group.groupId)}' has no active members.`)
   const coordinator = coordinatorText(client, group.coordinatorId).replace('  ', ' ')
   const epochTitles = [
     ['GROUP-EPOCH', 15],

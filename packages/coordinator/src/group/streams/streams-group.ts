@@ -100,11 +100,15 @@ export class StreamsGroup {
     return groupTombstones(this.groupId)
   }
 
-  /** Static members that have left count as stopped. Otherwise they would be told to stop again when they return. */
+  /** Whether no member is running. Static members that have left count as stopped. */
+  get isStopped(): boolean {
+    for (const { memberEpoch } of this.members.values()) if (memberEpoch !== STATIC_LEAVE_EPOCH) return false
+    return true
+  }
+
+  /** Static members that return must not be told to stop again. */
   #endShutdown(): void {
-    if (this.shutdownRequestedBy === undefined) return
-    for (const { memberEpoch } of this.members.values()) if (memberEpoch !== STATIC_LEAVE_EPOCH) return
-    this.shutdownRequestedBy = undefined
+    if (this.shutdownRequestedBy !== undefined && this.isStopped) this.shutdownRequestedBy = undefined
   }
 
   #release(member: StreamsMember): void {

@@ -203,10 +203,10 @@ export class StreamsProtocol {
     }
   }
 
-  /** The first member of an empty group is always asked, because processors can change while the topics stay the same. */
+  /** The first member of a stopped group is always asked, because processors can change while the topics stay the same. */
   #needsDescription({ group, topology, settings }: Round, { memberEpoch }: StreamsGroupHeartbeatRequest): boolean {
     if (!settings.storesDescription) return false
-    if (hasDescription(topology)) return group.isEmpty
+    if (hasDescription(topology)) return group.isStopped
     return memberEpoch === JOIN_EPOCH || this.#options.clock.monotonicMs() >= group.descriptionDueMs
   }
 

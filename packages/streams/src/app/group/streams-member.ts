@@ -30,6 +30,7 @@ export interface MemberOwner {
 
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
+const STATIC_LEAVE_EPOCH = -2
 const SOON_MS = 250
 /** The member does not know the group's session timeout, so it assumes at least this many heartbeat intervals. */
 const SESSION_HEARTBEATS_MIN = 3
@@ -38,6 +39,7 @@ const fenced: ReadonlySet<ErrorName> = new Set(['UNKNOWN_MEMBER_ID', 'FENCED_MEM
 /** Sends the heartbeats of one stream thread to its streams group (KIP-1071), one at a time. */
 export class StreamsMember {
   readonly memberId: string
+  readonly instanceId: string | null
   /** The member epoch, or 0 while the member is not in the group. */
   epoch = JOIN_EPOCH
   /** If true, heartbeats ask all instances to shut down. */
@@ -50,7 +52,9 @@ export class StreamsMember {
   /** Whether heartbeats include task offsets. Kafka 4.3 has no warm-up tasks and rejects such heartbeats. */
   #reportsOffsets: boolean
 
-  constructor(instance: Instance, link: GroupLink, owner: MemberOwner) {
+  constructor(instance: Instance, link: GroupLink, threadIndex: number, owner: MemberOwner) {
+    const { groupInstanceId } = instance.settings.consumer
+    this.instanceId = groupInstanceId === undefined ? null : `${groupInstanceId}-${threadIndex}`
     this.memberId = uuidFromBytes(instance.client.cluster.random.bytes(16))
     this.#instance = instance
     this.#link = link
@@ -79,9 +83,11 @@ export class StreamsMember {
     return this.#heartbeats.settled()
   }
 
-  leave(): Promise<void> {
+  /** A static member keeps its tasks for one session timeout, unless it leaves for good. */
+  leave({ isForGood }: { readonly isForGood: boolean }): Promise<void> {
     this.epoch = JOIN_EPOCH
-    return this.#heartbeats.leave({ ...this.#identity(), memberEpoch: LEAVE_EPOCH })
+    const memberEpoch = isForGood || this.instanceId === null ? LEAVE_EPOCH : STATIC_LEAVE_EPOCH
+    return this.#heartbeats.leave({ ...this.#identity(), memberEpoch })
   }
 
   /** Sends one heartbeat and returns the delay until the next. */
@@ -135,7 +141,7 @@ export class StreamsMember {
 
   #identity(): Request {
     const groupId = this.#instance.settings.applicationId
-    return { groupId, memberId: this.memberId, shutdownApplication: this.isShuttingDown }
+    return { groupId, memberId: this.memberId, instanceId: this.instanceId, shutdownApplication: this.isShuttingDown }
   }
 
   #joinRequest(): Request {

@@ -45,7 +45,7 @@ export class StreamsTaskGroup implements TaskGroup {
     this.#link = coordinatorLink(client.cluster, settings.applicationId, parts.name)
     this.#offsets = new GroupOffsets(instance, this.#link)
     this.#status = new GroupStatus(instance)
-    this.#member = new StreamsMember(instance, this.#link, {
+    this.#member = new StreamsMember(instance, this.#link, parts.threadIndex, {
       tasks: () => unionOf([this.#applied, this.#pending?.tasks ?? NO_TASKS]),
       offsets: async () => ({
         taskOffsets: listedOffsets(await parts.offsetSums()),
@@ -81,7 +81,7 @@ export class StreamsTaskGroup implements TaskGroup {
   }
 
   resign(): Promise<void> {
-    const leaving = this.#member.leave()
+    const leaving = this.#member.leave({ isForGood: false })
     this.#lose()
     return leaving
   }
@@ -118,9 +118,9 @@ export class StreamsTaskGroup implements TaskGroup {
     await this.#shutdown.rest(settings.consumer.sessionTimeoutMs)
   }
 
-  async close(): Promise<void> {
+  async close(options: { readonly isForGood: boolean }): Promise<void> {
     for (const stop of this.#stopWatching) stop()
-    await this.#member.leave()
+    await this.#member.leave(options)
     this.#link.close()
   }
 
@@ -185,9 +185,9 @@ export class StreamsTaskGroup implements TaskGroup {
 
   /** Returns the identity for offset commits, or undefined if the thread may have lost its running tasks. */
   #committer() {
-    const { memberId, epoch } = this.#member
+    const { memberId, epoch, instanceId } = this.#member
     return epoch > 0 && this.change?.kind !== 'lost'
-      ? { memberId, generationId: epoch, groupInstanceId: null }
+      ? { memberId, generationId: epoch, groupInstanceId: instanceId }
       : undefined
   }
 
