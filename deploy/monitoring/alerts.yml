@@ -94,7 +94,7 @@ groups:
           summary: "The cluster snapshot cannot be saved. A restore would bring back older state."
           runbook: docs/operate/runbooks.md#ottlaclustersnapshotfails
       - alert: OttlaTieredCopyBehind
-        expr: "min_over_time(kafka_server_remote_copy_lag_segments[30m]) > 0 and deriv(kafka_server_remote_copy_lag_bytes[30m]) > 0"
+        expr: "min_over_time(kafka_server_remote_copy_due_segments[30m]) > 0 and deriv(kafka_server_remote_copy_lag_bytes[30m]) > 0"
         for: 30m
         labels: { severity: warning }
         annotations:

@@ -141,7 +141,7 @@ const alerts: Readonly<Record<string, Alert>> = {
   },
   OttlaTieredCopyBehind: {
     query:
-      'min_over_time(kafka_server_remote_copy_lag_segments[30m]) > 0 and deriv(kafka_server_remote_copy_lag_bytes[30m]) > 0',
+      'min_over_time(kafka_server_remote_copy_due_segments[30m]) > 0 and deriv(kafka_server_remote_copy_lag_bytes[30m]) > 0',
     during: '30m',
     severity: 'warning',
     summary: 'Segments close faster than they are copied to remote storage.',

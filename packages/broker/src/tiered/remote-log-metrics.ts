@@ -12,6 +12,7 @@ export function measureLevels(remote: RemoteLog, clock: Clock): TieringLevels {
   return {
     copyLagBytes: sum(uncopied),
     copyLagSegments: uncopied.length,
+    copyDueSegments: remote.isCopyDelayed ? 0 : uncopied.length,
     deleteLagBytes: sum(deleting),
     deleteLagSegments: deleting.length,
     sizeBytes: segments?.finishedBytes ?? 0,

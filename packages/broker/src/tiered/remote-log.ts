@@ -33,6 +33,8 @@ export class RemoteLog {
    * leader has deleted in between, and it must not delete local segments because of those.
    */
   isTrusted = true
+  /** Whether `remote.copy.lag.*` held back the next segment when the copier last checked it. */
+  isCopyDelayed = false
   readonly #metadata: MetadataTopic
   readonly #condemned: Pick<ReadonlySet<Uuid>, 'has'>
   #lastCopiedOffset = -1

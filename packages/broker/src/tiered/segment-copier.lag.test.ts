@@ -32,6 +32,19 @@ it.for([
     }),
 )
 
+it('counts delayed segments as due only once their delay has ended', () =>
+  TieredStage.play({ topic: { ...topic, [MS]: HOUR } }, async (stage) => {
+    const counts = () =>
+      ['lag', 'due'].map((kind) => stage.cluster.node(1).node.metric(`kafka_server_remote_copy_${kind}_segments`))
+    await stage.write(4, { sizeBytes: 1_000, timestampMs: stage.nowMs })
+    await stage.settle()
+    expect(counts()).toEqual([3, 0])
+    stage.bucket.fault = () => ({ outcome: 'fail' })
+    await stage.alter({ [MS]: '1' })
+    await stage.settle()
+    expect(counts()).toEqual([3, 3])
+  }))
+
 it('rejects a lag above the local retention', () =>
   TieredStage.play({ topic }, async (stage) => {
     await expect(stage.alter({ [MS]: '2000', 'retention.ms': '1000' })).rejects.toThrow('local.retention.ms (1000)')

@@ -56,7 +56,9 @@ export class SegmentCopier {
     try {
       // Each segment queues again, so that a partition with a large backlog does not keep the others waiting.
       for (let next = this.#nextOf(remote); next !== undefined; next = this.#nextOf(remote)) {
-        if (remote.log.config.tiering?.copyLag !== undefined && (await remote.log.isWithinCopyLag(next))) return
+        remote.isCopyDelayed =
+          remote.log.config.tiering?.copyLag !== undefined && (await remote.log.isWithinCopyLag(next))
+        if (remote.isCopyDelayed) return
         await this.#pool.run(() => this.#copyNext(remote, upload.signal))
       }
     } catch (error) {

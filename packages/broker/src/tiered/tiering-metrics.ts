@@ -44,6 +44,11 @@ export const tieringGauges = defineMetrics({
     'Closed segments that are not copied yet.',
     'RemoteCopyLagSegments',
   ),
+  copyDueSegments: gauge(
+    'kafka_server_remote_copy_due_segments',
+    ['topic'],
+    'Closed segments that are not copied yet, except in partitions that only wait for remote.copy.lag.ms or .bytes.',
+  ),
   deleteLagBytes: level(
     'remote_delete_lag_bytes',
     'Size of the remote segments whose deletion has not finished.',
