@@ -135,7 +135,10 @@ export function withDynamicConfigs(
   for (const layer of [dynamic.allBrokers, dynamic.thisBroker]) {
     for (const [name, text] of layer) {
       const setting = brokerSettingOf(name)?.setting
-      if (setting !== undefined && setting.updateMode !== 'read-only') texts.set(name, text.trim())
+      if (setting === undefined || setting.updateMode === 'read-only') continue
+      // A choice from a later Kafka, such as a new codec, is skipped as in `resolveTopicConfig`.
+      const value = setting.type.read(text)
+      if (typeof value !== 'string' || setting.type.isAmongChoices(value)) texts.set(name, text.trim())
     }
   }
   const { config: settings, problems } = brokerDefinition.read(texts)

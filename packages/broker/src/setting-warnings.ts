@@ -32,18 +32,23 @@ export function warnOfSettings(
 }
 
 function warningsOf(resourceType: number, texts: ReadonlyMap<string, string>) {
-  if (resourceType === ConfigResourceType.BROKER) return brokerNameWarnings(texts)
   const scope = scopes.get(resourceType)
   if (scope === undefined) return []
-  const settings = [...texts].flatMap(([name, text]) => (isUnderstood(scope, name, text) ? [] : name))
+  const isBroker = scope === 'broker'
+  // An unknown name of a broker setting may belong to a plug-in, and has its own warning.
+  const checked = [...texts].filter(([name]) => !isBroker || settingOf(scope, name) !== undefined)
+  const settings = checked.flatMap(([name, text]) => (isUnderstood(scope, name, text) ? [] : name))
   const message = 'these stored settings or their values are unknown and have no effect; upgrade Ottla, or delete them'
   return [
-    ...supportWarnings([...texts.keys()], (name) => settingOf(scope, name)?.support),
+    ...(isBroker
+      ? brokerNameWarnings(texts)
+      : supportWarnings([...texts.keys()], (name) => settingOf(scope, name)?.support)),
     ...(settings.length > 0 ? [{ message, settings }] : []),
   ]
 }
 
 const scopes = new Map<number, ConfigScope>([
+  [ConfigResourceType.BROKER, 'broker'],
   [ConfigResourceType.TOPIC, 'topic'],
   [ConfigResourceType.GROUP, 'group'],
   [ConfigResourceType.CLIENT_METRICS, 'client-metrics'],

@@ -1,4 +1,5 @@
 import type { Admin } from '@ottla/client'
+import { KafkaError } from '@ottla/protocol'
 import { describe, expect, it } from 'vitest'
 import { type AskedAdmin, obstaclesOf } from './obstacles.ts'
 
@@ -48,6 +49,8 @@ function cluster({
               : settings(broker),
         })),
     },
+    acls: { list: () => Promise.reject(new KafkaError('SECURITY_DISABLED')) },
+    quotas: { list: async () => [] },
     cluster: { describe: async () => ({ brokers: [{ id: 4 }] }) as never },
   }
 }
@@ -58,6 +61,38 @@ const found = async (options: Parameters<typeof cluster>[0]) =>
 describe('migration obstacles', () => {
   it('finds none if the cluster uses only supported features', async () => {
     expect(await found({ features: [['share.version', 1]], broker: { listeners: 'PLAINTEXT://:9092' } })).toEqual([])
+  })
+
+  it('reports the ACLs and quotas of a later Kafka', async () => {
+    const acl = {
+      principal: 'User:ann',
+      host: '*',
+      permission: 'deny',
+      operation: 'read',
+      resourceType: 'topic',
+      resourceName: 'unknown',
+      patternType: 'literal',
+    } as const
+    const admin: AskedAdmin = {
+      ...cluster({}),
+      acls: { list: async () => [acl, { ...acl, resourceName: 'a.*', patternType: 'unknown' }] },
+      quotas: { list: async () => [{ entity: { user: 'ann' }, values: { producer_byte_rate: 1, warp_rate: 5 } }] },
+    }
+    expect(await obstaclesOf(admin, levels)).toMatchObject([
+      { what: 'ACL', name: 'a.*' },
+      { what: 'quota', name: 'warp_rate' },
+    ])
+  })
+
+  it('names a resource whose settings it may not read', async () => {
+    const admin = cluster({})
+    const resource = { type: 'group', name: 'payroll' } as const
+    const error = new KafkaError('GROUP_AUTHORIZATION_FAILED')
+    const configs: AskedAdmin['configs'] = {
+      resources: async () => [resource],
+      describe: async (asked) => (asked[0] === resource ? [{ resource, error }] : admin.configs.describe(asked)),
+    }
+    expect(await obstaclesOf({ ...admin, configs }, levels)).toMatchObject([{ what: 'group', name: 'payroll' }])
   })
 
   it('points to the other command for a cluster with ZooKeeper', async () => {

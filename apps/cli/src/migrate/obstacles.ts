@@ -1,9 +1,17 @@
 import { isUnderstood, refusedSettings } from '@ottla/broker/format'
 import { type Admin, type ConfigResource, ConnectionError, succeeded } from '@ottla/client'
 import { findTieredTopics } from '@ottla/operations'
+import { KafkaError } from '@ottla/protocol'
 import { AIVEN_CLASS, LOCAL_CLASS } from '@ottla/tiered-storage'
 
 const METADATA_MANAGER = 'org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager'
+const QUOTAS = [
+  'producer_byte_rate',
+  'consumer_byte_rate',
+  'request_percentage',
+  'controller_mutation_rate',
+  'connection_creation_rate',
+]
 
 /**
  * A reason not to migrate a broker: a feature in use that Ottla does not support, or a partition that cannot currently
@@ -20,6 +28,8 @@ export interface AskedAdmin {
   readonly features: Pick<Admin['features'], 'describe'>
   readonly topics: Pick<Admin['topics'], 'list' | 'describe'>
   readonly configs: Pick<Admin['configs'], 'describe' | 'resources'>
+  readonly acls: Pick<Admin['acls'], 'list'>
+  readonly quotas: Pick<Admin['quotas'], 'list'>
   readonly cluster: Pick<Admin['cluster'], 'describe'>
 }
 
@@ -37,6 +47,8 @@ export async function obstaclesOf(admin: AskedAdmin, levels: ReadonlyMap<string,
     ...(await tooNewFeatures(admin, levels)),
     ...(await tieredTopics(admin)),
     ...(await laterSettings(admin)),
+    ...(await laterAcls(admin)),
+    ...(await laterQuotas(admin)),
     ...(await refusedByBrokers(admin)),
     ...(await missingReplicas(admin)),
   ]
@@ -75,15 +87,40 @@ async function laterSettings(admin: AskedAdmin): Promise<Obstacle[]> {
       if (error instanceof ConnectionError && error.kind === 'unsupported-version') return []
       throw error
     })
-  return succeeded(await admin.configs.describe(resources)).flatMap(({ resource: { type, name: owner }, settings }) =>
-    settings.flatMap(({ name, value, source }) => {
+  return (await admin.configs.describe(resources)).flatMap((described): Obstacle[] => {
+    const { type, name: owner } = described.resource
+    if (described.error !== undefined)
+      return [{ what: type, name: owner, why: `its settings cannot be checked: ${described.error.message}` }]
+    return described.settings.flatMap(({ name, value, source }) => {
       // Kafka hides the values of the settings that it does not know either, such as those of plug-ins.
       const isSet = type === 'broker' ? source !== 'default' && value !== null : source === type
       if (!isSet || type === 'broker-logger' || isUnderstood(type, name, value)) return []
       const why = `${type} ${owner} has ${name}=${value}, which Ottla would keep but not apply; delete it, or upgrade Ottla`
       return [{ what: 'setting', name, why }]
-    }),
-  )
+    })
+  })
+}
+
+async function laterAcls(admin: AskedAdmin): Promise<Obstacle[]> {
+  const acls = await admin.acls.list().catch((error: unknown) => {
+    const errorName = error instanceof KafkaError ? error.errorName : undefined
+    if (errorName === 'CLUSTER_AUTHORIZATION_FAILED')
+      process.stderr.write('ottla: ACLs are not checked, because that needs Describe on the cluster\n')
+    else if (errorName !== 'SECURITY_DISABLED') throw error
+    return []
+  })
+  return acls.flatMap(({ resourceName, principal, resourceType, patternType, operation, permission }) => {
+    const parts = { 'resource type': resourceType, 'pattern type': patternType, operation, permission }
+    const [part] = Object.entries(parts).find(([, word]) => word === 'unknown') ?? []
+    const why = `Ottla does not know the ${part} of an ACL for ${principal}; delete the ACL, or upgrade Ottla`
+    return part === undefined ? [] : [{ what: 'ACL', name: resourceName, why }]
+  })
+}
+
+async function laterQuotas(admin: AskedAdmin): Promise<Obstacle[]> {
+  const names = new Set((await admin.quotas.list()).flatMap(({ values }) => Object.keys(values)))
+  const why = 'Ottla would keep this quota but not apply it; delete it, or upgrade Ottla'
+  return [...names].filter((name) => !QUOTAS.includes(name)).map((name) => ({ what: 'quota', name, why }))
 }
 
 /** Finds the tiered topics whose remote records an Ottla broker with the same settings could not read. */

@@ -178,3 +178,19 @@ it.each([
     expect(outcomes).toEqual(expected)
   },
 )
+
+it('says why the active controller cannot be unregistered', async () => {
+  const { world, simulated } = await format(33, [])
+  await world.run(async () => {
+    await simulated.start()
+    const response = await (await simulated.connect()).send(messages.unregisterControllerApi, { controllerId: 1 })
+    expect(response.errorMessage).toContain('Controller 1 is active')
+  })
+})
+
+it('warns of a later value of a broker setting', async () => {
+  const setting = { resourceType: 4, resourceName: '', name: 'log.cleanup.policy', value: 'archive' }
+  const { world, simulated, warnings } = await format(33, [metadataRecord('config', 0, setting)])
+  await world.run(() => simulated.start())
+  expect(warnings()).toContainEqual(expect.objectContaining({ settings: [setting.name] }))
+})

@@ -221,15 +221,11 @@ export function unregisterBroker(
   { isRunning }: { readonly isRunning: (broker: BrokerImage) => boolean },
 ): Outcome<UnregisterBrokerResponse> {
   const broker = state.image.brokers.get(brokerId)
-  const refusal = (errorCode: number, errorMessage: string) => ({
-    records: [],
-    response: { throttleTimeMs: 0, errorCode, errorMessage },
-  })
   if (broker === undefined) {
-    return refusal(errorCodes.BROKER_ID_NOT_REGISTERED, `broker ${brokerId} is not registered`)
+    return notUnregistered(errorCodes.BROKER_ID_NOT_REGISTERED, `broker ${brokerId} is not registered`)
   }
   if (isRunning(broker)) {
-    return refusal(errorCodes.INVALID_REQUEST, `broker ${brokerId} is running and must be stopped first`)
+    return notUnregistered(errorCodes.INVALID_REQUEST, `broker ${brokerId} is running and must be stopped first`)
   }
   return {
     records: [
@@ -355,14 +351,27 @@ export function unregisterController(
   { registration }: { readonly registration: ControllerRegistration },
 ): Outcome<UnregisterControllerResponse> {
   if (controllerId === registration.controllerId)
-    throw new KafkaError('INVALID_REQUEST', `Controller ${controllerId} is active, and cannot be unregistered.`)
-  if (metadataVersionOf(image.features) < MetadataVersion.V4_4) {
-    throw new KafkaError('UNSUPPORTED_VERSION', 'Unregistering a controller needs metadata.version 4.4-IV2 or later.')
-  }
+    return notUnregistered(
+      errorCodes.INVALID_REQUEST,
+      `Controller ${controllerId} is active, and cannot be unregistered.`,
+    )
+  if (metadataVersionOf(image.features) < MetadataVersion.V4_4)
+    return notUnregistered(
+      errorCodes.UNSUPPORTED_VERSION,
+      'Unregistering a controller needs metadata.version 4.4-IV2 or later.',
+    )
   if (!image.controllers.has(controllerId))
-    throw new KafkaError('CONTROLLER_ID_NOT_REGISTERED', `Controller ID ${controllerId} is not currently registered.`)
+    return notUnregistered(
+      errorCodes.CONTROLLER_ID_NOT_REGISTERED,
+      `Controller ID ${controllerId} is not currently registered.`,
+    )
   const response = { throttleTimeMs: 0, errorCode: 0, errorMessage: '' }
   return { records: [metadataRecord('unregisterController', 0, { controllerId })], response }
+}
+
+/** The error is returned, because the message of a thrown one does not reach the client. */
+function notUnregistered(errorCode: number, errorMessage: string) {
+  return { records: [], response: { throttleTimeMs: 0, errorCode, errorMessage } }
 }
 
 /** Builds the request with which a controller registers with the active controller. */
