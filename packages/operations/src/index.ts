@@ -74,6 +74,7 @@ export {
   throttledTopics,
   throttleLogDirs,
 } from './reassignment/throttles.ts'
+export { parseAclHost, requireEnforcedRanges } from './security/acl-hosts.ts'
 export {
   type AclResource,
   type AclResourceNames,

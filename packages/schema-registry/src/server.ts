@@ -4,7 +4,7 @@ import { HttpServer, WebGuard } from '@ottla/http-server'
 import type { Clock, Endpoint, Logger, TlsIdentity } from '@ottla/platform'
 import { machineName, NodeRandom } from '@ottla/platform/node'
 import { type TokenRules, TokenVerifier } from '@ottla/security'
-import { enforcesAddressRanges, isAddressRange } from '@ottla/security/acl'
+import { isAddressRange } from '@ottla/security/acl'
 import { Access, BrokerAclsError } from './access/access.ts'
 import { type Authenticate, accessByKafka, BrokerRights } from './access/broker-rights.ts'
 import { type KeyServices, SharedKeys } from './keys/shared-keys.ts'
@@ -162,10 +162,7 @@ async function accessOf(options: SchemaRegistryServerOptions): Promise<Access | 
   }
   const listAcls = async () => {
     const acls = await client.admin.acls.list()
-    const plain = acls.filter(({ host }) => !isAddressRange(host))
-    return plain.length === acls.length || enforcesAddressRanges((await client.admin.features.describe()).features)
-      ? acls
-      : plain
+    return (await client.admin.acls.enforcesRanges(acls)) ? acls : acls.filter(({ host }) => !isAddressRange(host))
   }
   // List the ACLs at startup, so that the operator finds a missing permission before the first client does.
   if (brokerAcls) {

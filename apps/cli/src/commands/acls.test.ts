@@ -217,6 +217,7 @@ it.each([
   ['acls deny ann --operation read --topic prod*', /^2 .*--prefixed/],
   ['acls deny ann --operation read --topic a --host 10.0.0.0/33', /^2 .*not a valid IP address/],
   ['acls deny ann --operation read --topic a --host 10.0.0.0/8', /^1 .*ranges need metadata.version 4.4-IV1/],
+  ['acls deny ann --operation read --topic a --host ::/0 --dry-run', /^1 .*ranges need metadata.version 4.4-IV1/],
   ['acls remove', /^2 .*name a principal or a resource/],
   ['acls remove zoe', /^1 .*no rule matches/],
   ['users set gil --generate --iterations 10', /^2 .*not from 4096/],
@@ -224,6 +225,16 @@ it.each([
   ['tokens renew abc', /^1 .*does not exist/],
 ])('rejects %s', async (line, expected) => {
   expect(await run(line)).toMatch(expected)
+})
+
+it('adds no ACL if the cluster would not enforce one of the ranges', async () => {
+  expect(await run('acls deny half --operation read --topic a --host ::/0 --host 10.0.0.1')).toMatch(/^1 /)
+  expect(await run('acls list half')).not.toContain('10.0.0.1')
+})
+
+it.each(['::1', 'db.example'])('removes an ACL that another tool has stored for the host %s', async (host) => {
+  await run(`kafka-acls --add --deny-principal User:odd --operation read --topic a --deny-host ${host}`)
+  expect(await run(`acls deny odd --operation read --topic a --host ${host} --remove`)).toMatch(/^removed: /)
 })
 
 /** Runs a command as if on a terminal where the user types `answer`. */

@@ -9,6 +9,7 @@ import {
   describeAcl,
   parsePrincipals,
   type ResourceType,
+  rangeContains,
   WILDCARD,
   WILDCARD_PRINCIPAL,
 } from '@ottla/security/acl'
@@ -77,7 +78,7 @@ export function explainRights(question: Question, acls: readonly Acl[], options:
   const principals = question.principal ? [question.principal] : [...(options.superUsers ?? []), ...named, OTHERS]
   const type = aclConstant(resourceType) as ResourceType
   return [...new Set(principals)].flatMap((principal) =>
-    (question.hosts ?? hostsOf(principal, acls)).flatMap((host) =>
+    hostsOf(principal, acls, question.hosts).flatMap((host) =>
       operations.flatMap((operation) => {
         const caller = { principal, clientHost: host }
         const verdict = policy.decide(caller, aclConstant(operation) as AclOperation, type, resourceName)
@@ -89,9 +90,11 @@ export function explainRights(question: Question, acls: readonly Acl[], options:
   )
 }
 
-function hostsOf(principal: string, acls: readonly Acl[]): string[] {
+/** The decision for a range holds only where no narrower ACL applies, so those get their own rows. */
+function hostsOf(principal: string, acls: readonly Acl[], asked: Question['hosts']): string[] {
   const own = acls.filter((acl) => acl.principal === principal || acl.principal === WILDCARD_PRINCIPAL)
-  return [...new Set([WILDCARD, ...own.map(({ host }) => host)])]
+  const within = own.filter(({ host }) => asked?.some((range) => rangeContains(range, host)) ?? true)
+  return [...new Set([...(asked ?? [WILDCARD]), ...within.map(({ host }) => host)])]
 }
 
 function reasonOf(verdict: AclVerdict): string {

@@ -1,5 +1,4 @@
-import { isIP } from 'node:net'
-import { type Acl, type AclFilter, type Admin, succeeded } from '@ottla/client'
+import { type Acl, type AclFilter, succeeded } from '@ottla/client'
 import {
   type AclResourceNames,
   aclResources,
@@ -9,21 +8,15 @@ import {
   findRules,
   listStreamsNeeds,
   type Needs,
+  parseAclHost,
   parseOperations,
   parsePrincipal,
   type RuleResource,
+  requireEnforcedRanges,
   roleOperations,
   rulesOn,
 } from '@ottla/operations'
-import {
-  aclHostOf,
-  bindingOf,
-  describeAcl,
-  enforcesAddressRanges,
-  findRangeProblem,
-  isAddressRange,
-  WILDCARD,
-} from '@ottla/security/acl'
+import { aclHostOf, bindingOf, describeAcl, isAddressRange, WILDCARD } from '@ottla/security/acl'
 import { type QuorumAccess, withAnyAdmin } from '../connection/controller-access.ts'
 import { InputError, UsageError } from '../errors/report.ts'
 import { counted } from '../output/amounts.ts'
@@ -31,6 +24,7 @@ import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
 import { type ConfirmOptions, isConfirmed, willAsk } from '../prompts/confirm.ts'
 import { explainRights, type PolicyFlags, policyOptionsOf } from './explain-rights.ts'
+import { checkRanges } from './range-warnings.ts'
 import { requireResources } from './required-resources.ts'
 
 /** The actions of `ottla acls`. */
@@ -111,18 +105,6 @@ export function why(principal: string | undefined, options: AclsOptions): Promis
   })
 }
 
-/** Warns of the ACLs whose ranges have no effect, and returns whether the cluster enforces valid ranges. */
-async function checkRanges(admin: Admin, acls: readonly Acl[]): Promise<boolean> {
-  if (!acls.some(({ host }) => isAddressRange(host))) return true
-  const matchesRanges = enforcesAddressRanges((await admin.features.describe()).features)
-  for (const acl of acls) {
-    const problem = findRangeProblem(acl.host, matchesRanges)
-    if (problem !== undefined)
-      process.stderr.write(`ottla: ${ruleText(acl)} matches no client: ${printable(problem)}\n`)
-  }
-  return matchesRanges
-}
-
 function patternsOf(options: AclsOptions): RuleResource[] {
   const resources = aclResources(options, options.prefixed ? 'prefixed' : 'literal')
   // Kafka would store a pattern that contains `*`, but it would never match.
@@ -148,26 +130,28 @@ function filtersOf(principal: string | undefined, resources: readonly AclFilter[
   return resources.length === 0 ? [whose] : resources.map((resource) => ({ ...resource, ...whose }))
 }
 
-/**
- * Validates and normalizes an ACL host. Brokers compare hosts as strings, so a name or a short IPv6 address
- * would never match.
- */
 function hostOf(text: string): string {
-  if (text === WILDCARD || isIP(text) !== 0) return aclHostOf(text)
-  if (isAddressRange(text) && findRangeProblem(text, true) === undefined) return text
-  throw new UsageError(`--host: '${text}' is not a valid IP address or range, such as 10.0.0.7 or 10.0.0.0/8`)
+  return parseAclHost(text, '--host')
 }
 
 async function write(
   { permission, principal, needs }: { permission: 'allow' | 'deny'; principal: string; needs: Needs },
   options: AclsOptions,
 ): Promise<void> {
-  const grantees = { permission, principals: [parsePrincipal(principal)], hosts: options.host?.map(hostOf) }
+  // Other tools store a host as it was typed, even an invalid one.
+  const spellings = (text: string) => (isAddressRange(text) ? text : [text, aclHostOf(text)])
+  const hosts = options.remove ? options.host?.flatMap(spellings) : options.host?.map(hostOf)
+  const grantees = { permission, principals: [parsePrincipal(principal)], hosts }
   const rules = distinctAcls(
     needs.flatMap(([resources, operations]) => resources.flatMap((each) => rulesOn(each, operations, grantees))),
   )
   if (options.remove) return removeMatches(rules, options)
-  if (!options.dryRun) await withAnyAdmin(options, async (admin) => void succeeded(await admin.acls.create(rules)))
+  if (!options.dryRun || hosts?.some(isAddressRange)) {
+    await withAnyAdmin(options, async (admin) => {
+      await requireEnforcedRanges(admin, rules)
+      if (!options.dryRun) succeeded(await admin.acls.create(rules))
+    })
+  }
   printRules('add', rules, options)
 }
 

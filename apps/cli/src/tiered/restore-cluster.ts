@@ -4,7 +4,6 @@ import { findTopic } from '@ottla/operations'
 import { asExtension, KafkaError } from '@ottla/protocol'
 import { alterUserScramCredentialsApi, createAclsApi } from '@ottla/protocol/messages'
 import { scramKeys } from '@ottla/protocol/records'
-import { enforcesAddressRanges, isAddressRange } from '@ottla/security/acl'
 import { REMOTE_METADATA_TOPIC } from '@ottla/tiered-storage'
 import type { SavedRecord } from '@ottla/tiered-storage/recovery'
 import { withClient } from '../connection/cluster-access.ts'
@@ -212,10 +211,7 @@ async function restoreUser(
 
 async function restoreAcls(client: Client, acls: ClusterPlan['acls']): Promise<void> {
   // The cluster would reject a denial for a range, but create the permissions that it limits.
-  if (
-    acls.some(({ host }) => isAddressRange(host)) &&
-    !enforcesAddressRanges((await client.admin.features.describe()).features)
-  ) {
+  if (!(await client.admin.acls.enforcesRanges(acls))) {
     throw new InputError('some have address ranges; run ottla features upgrade --release-version 4.4 first')
   }
   // Denials (2) go before permissions (3), so that an interrupted run never allows more than the old cluster did.

@@ -1,9 +1,11 @@
 import { KafkaError } from '@ottla/protocol'
 import { createAclsApi, deleteAclsApi, describeAclsApi } from '@ottla/protocol/messages'
+import { enforcesAddressRanges, isAddressRange } from '@ottla/security/acl'
 import type { Router } from '../routing.ts'
 import { askEach, atAny, atController } from './ask-each.ts'
 import { type Operation, operations } from './authorized-operations.ts'
 import { Codes, type WordOf } from './codes.ts'
+import { FeatureAdmin } from './features.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 
 const resourceTypes = new Codes({
@@ -80,6 +82,15 @@ export class AclAdmin {
 
   constructor(router: Router) {
     this.#router = router
+  }
+
+  /**
+   * Returns false if one of these ACLs has an address range and the cluster's `metadata.version` is too low for it.
+   * Brokers before Kafka 4.4 accept such an ACL, but it matches no client.
+   */
+  async enforcesRanges(acls: readonly { readonly host?: string | undefined }[]): Promise<boolean> {
+    if (!acls.some(({ host = '*' }) => isAddressRange(host))) return true
+    return enforcesAddressRanges((await new FeatureAdmin(this.#router).describe()).features)
   }
 
   /** Lists the ACLs that match the filter, or all ACLs. */

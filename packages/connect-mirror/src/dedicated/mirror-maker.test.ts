@@ -2,6 +2,7 @@ import { SimulatedBroker } from '@ottla/broker/testing'
 import { type Client, type ConsumedRecord, connect, succeeded } from '@ottla/client'
 import type { Properties } from '@ottla/connect'
 import { World } from '@ottla/platform/simulated'
+import { updateFeaturesApi } from '@ottla/protocol/messages'
 import { expect, test } from 'vitest'
 import { translatedOffsets } from '../checkpoint/translated-offsets.ts'
 import { decodeHeartbeat } from '../records.ts'
@@ -36,6 +37,7 @@ const file = {
 async function twoClusters(
   scenario: (clusters: Clusters) => Promise<void>,
   more: Record<string, string> = {},
+  target: { features?: ReadonlyMap<string, number> } = {},
 ): Promise<void> {
   const world = new World(1)
   const settings = {
@@ -43,7 +45,9 @@ async function twoClusters(
     ...each(['offsets.topic', 'transaction.state.log'], '.num.partitions', '1'),
     ...more,
   }
-  const brokers = await Promise.all(['a', 'b'].map((name) => SimulatedBroker.prepare(world, { name, settings })))
+  const brokers = await Promise.all(
+    ['a', 'b'].map((name) => SimulatedBroker.prepare(world, { name, settings, ...(name === 'b' && target) })),
+  )
   const start: Clusters['start'] = (name, given) => {
     const node = world.node(name)
     return startMirrorMaker({
@@ -286,35 +290,58 @@ test(
     }),
 )
 
+const withAuthorizer = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+}
+
 test('replicates ACLs except write permissions', () =>
+  twoClusters(async ({ a, b, start, eventually }) => {
+    const rule = (
+      principal: string,
+      permission: 'allow' | 'deny',
+      operation: 'all' | 'read' | 'write',
+      resourceName = 't',
+    ) => ({ resourceType: 'topic', resourceName, principal: `User:${principal}`, permission, operation }) as const
+    succeeded(
+      await a.admin.acls.create([
+        rule('1', 'allow', 'all'),
+        rule('2', 'allow', 'write'),
+        rule('3', 'deny', 'all'),
+        rule('4', 'allow', 'read', '__t'),
+      ]),
+    )
+    await start('one')
+    await eventually(async () =>
+      expect(await b.admin.acls.list()).toMatchObject([
+        rule('1', 'allow', 'read', 'a.t'),
+        rule('3', 'deny', 'all', 'a.t'),
+      ]),
+    )
+  }, withAuthorizer))
+
+test('allows nothing on a topic until the target enforces the address range that its ACLs deny', () =>
   twoClusters(
     async ({ a, b, start, eventually }) => {
-      const rule = (
-        principal: string,
-        permission: 'allow' | 'deny',
-        operation: 'all' | 'read' | 'write',
-        resourceName = 't',
-      ) => ({ resourceType: 'topic', resourceName, principal: `User:${principal}`, permission, operation }) as const
+      const rule = { resourceType: 'topic', principal: 'User:ann', operation: 'read', permission: 'allow' } as const
       succeeded(
         await a.admin.acls.create([
-          rule('1', 'allow', 'all'),
-          rule('2', 'allow', 'write'),
-          rule('3', 'deny', 'all'),
-          rule('4', 'allow', 'read', '__t'),
+          { ...rule, resourceName: 'open' },
+          { ...rule, resourceName: 'limited' },
+          { ...rule, resourceName: 'limited', permission: 'deny', host: '10.0.0.0/8' },
         ]),
       )
+      const copied = async () => (await b.admin.acls.list()).map(({ resourceName }) => resourceName)
       await start('one')
-      await eventually(async () =>
-        expect(await b.admin.acls.list()).toMatchObject([
-          rule('1', 'allow', 'read', 'a.t'),
-          rule('3', 'deny', 'all', 'a.t'),
-        ]),
-      )
+      await eventually(async () => expect(await copied()).toContain('a.open'))
+      expect(await copied()).toEqual(['a.open'])
+      await b.send(updateFeaturesApi, {
+        featureUpdates: [{ feature: 'metadata.version', maxVersionLevel: 32, upgradeType: 1 }],
+      })
+      await eventually(async () => expect(await copied()).toHaveLength(3))
     },
-    {
-      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-      'super.users': 'User:ANONYMOUS',
-    },
+    withAuthorizer,
+    { features: new Map([['metadata.version', 31]]) },
   ))
 
 test('a topic that the target rejects blocks no other topic, and the status explains why none is copied', () =>

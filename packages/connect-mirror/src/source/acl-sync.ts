@@ -26,10 +26,32 @@ export async function syncAcls(flow: Flow<SourceConfig>): Promise<void> {
   if (present === undefined) return logger.warn({}, 'ACLs are not copied, because the target has no authorizer')
   const known = new Set(present.map(idOf))
   const missing = new Map(wanted.filter((acl) => !known.has(idOf(acl))).map((acl) => [idOf(acl), acl]))
-  for (const { acl, error } of await target.admin.acls.create([...missing.values()])) {
+  for (const { acl, error } of await target.admin.acls.create(
+    await withoutUnsafe(flow, [...missing.values()], wanted),
+  )) {
     if (error !== undefined) logger.warn({ ...acl, reason: error.message }, 'could not copy an ACL')
     else logger.info({ ...acl }, 'copied an ACL')
   }
+}
+
+/**
+ * Holds back the permissions that the source limits by denying an address range, if the target would reject or ignore
+ * that denial. They would allow more on the target than on the source.
+ */
+async function withoutUnsafe(flow: Flow<SourceConfig>, missing: Acl[], wanted: readonly Acl[]): Promise<Acl[]> {
+  const denials = wanted.filter(({ permission, host }) => permission === 'deny' && host.includes('/'))
+  const enforces = (side: 'source' | 'target') => flow.client(side).admin.acls.enforcesRanges(denials)
+  if ((await enforces('target')) || !(await enforces('source'))) return missing
+  const overlap = (one: string, other: string, all: string) => one === other || one === all || other === all
+  const isLimited = ({ resourceName, principal }: Acl) =>
+    denials.some(
+      (denial) => overlap(denial.resourceName, resourceName, '*') && overlap(denial.principal, principal, 'User:*'),
+    )
+  flow.logger.warn(
+    { topics: [...new Set(denials.map(({ resourceName }) => resourceName))] },
+    'the target needs metadata.version 4.4-IV1 to deny address ranges; the permissions that they limit are not copied',
+  )
+  return missing.filter((acl) => acl.permission === 'deny' || !isLimited(acl))
 }
 
 /** Lists literal topic ACLs. Returns undefined if the cluster has no authorizer. */

@@ -51,7 +51,20 @@ const aclColumns: readonly Column<ResultOf<'acls'>['rows'][number]>[] = [
       </>
     ),
   },
-  { title: 'Host', look: 'wide', cell: ({ host }) => host },
+  {
+    title: 'Host',
+    look: 'wide',
+    cell: ({ host, problem }) => (
+      <>
+        {host}{' '}
+        {problem && (
+          <span class="tag warn" title={problem}>
+            no effect
+          </span>
+        )}
+      </>
+    ),
+  },
   {
     title: '',
     cell: (acl) => (

@@ -134,6 +134,15 @@ it('creates ACLs, and deletes only the one that is named', async () => {
   await expect.poll(() => client.admin.acls.list(), WITHIN).toEqual([one])
 })
 
+it('stores the host of an ACL in the form that brokers compare, and rejects a name', async () => {
+  const who = { principal: 'User:six', permission: 'deny', operation: 'read' }
+  const acl = { ...who, resourceType: 'topic', resourceName: 'read', patternType: 'literal' }
+  for (const host of ['::1', '2001:db8::/32']) await change('create-acl', { ...acl, host })
+  const hosts = async () => (await client.admin.acls.list({ principal: 'User:six' })).map(({ host }) => host).sort()
+  expect(await served.ask('/api/create-acl', { ...acl, host: 'db.example' })).toMatchObject({ status: 400 })
+  await expect.poll(hosts, WITHIN).toEqual(['0:0:0:0:0:0:0:1', '2001:db8::/32'])
+})
+
 it.each([
   ['producer', ['describe topic orders', 'write topic orders', 'write transactional-id shop'], 4],
   ['consumer', ['describe topic orders', 'read topic orders', 'read group shop'], 3],

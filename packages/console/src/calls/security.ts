@@ -6,10 +6,13 @@ import {
   expandUnits,
   listStreamsNeeds,
   type Needs,
+  parseAclHost,
   parsePrincipal,
+  requireEnforcedRanges,
   roleOperations,
   rulesOn,
 } from '@ottla/operations'
+import { findRangeProblem } from '@ottla/security/acl'
 import { z } from 'zod'
 import { call, listing, name, pageOf } from './call.ts'
 
@@ -62,11 +65,12 @@ const entityText = (of: QuotaEntity) =>
     .join(', ')
 
 export const securityReads = {
-  acls: call(listing, async ({ client }, query) =>
-    pageOf(await client.admin.acls.list(), { ...query, sort: query.sort || 'principal' }, (row) =>
-      Object.values(row).join(' '),
-    ),
-  ),
+  acls: call(listing, async ({ client }, query) => {
+    const acls = await client.admin.acls.list()
+    const isEnforced = await client.admin.acls.enforcesRanges(acls)
+    const rows = acls.map((one) => ({ ...one, problem: findRangeProblem(one.host, isEnforced) }))
+    return pageOf(rows, { ...query, sort: query.sort || 'principal' }, (row) => Object.values(row).join(' '))
+  }),
 
   users: call(listing, async ({ client }, query) => {
     const users = succeeded(await client.admin.scramUsers.describe())
@@ -84,7 +88,9 @@ export const securityReads = {
 
 export const securityChanges = {
   'create-acl': call(acl, async ({ client }, rule) => {
-    succeeded(await client.admin.acls.create([rule]))
+    const rules = [{ ...rule, host: parseAclHost(rule.host.trim(), 'Host') }]
+    await requireEnforcedRanges(client.admin, rules)
+    succeeded(await client.admin.acls.create(rules))
   }),
 
   /** Creates the same ACLs as `ottla acls producer`, `consumer` or `streams`. */

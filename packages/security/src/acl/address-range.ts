@@ -34,6 +34,12 @@ export function toAddressBits(clientHost: string): string {
   return host !== '0.0.0.0' && /^\d+(\.\d+){3}$|:/.test(host) ? toBits(host) : ''
 }
 
+/** Whether `range` is a valid range that contains an address, or all of another range. */
+export function rangeContains(range: string, host: string): boolean {
+  const bits = parseAddressRange(range)
+  return bits !== undefined && toAddressBits(host).startsWith(bits)
+}
+
 function toBits(host: string): string {
   const [family, separator, radix, width] = host.includes(':') ? ['6', ':', 16, 16] : ['4', '.', 10, 8]
   return host

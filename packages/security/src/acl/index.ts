@@ -19,6 +19,12 @@ export { ANY, MATCH, matchesFilter } from './acl-filter.ts'
 export { aclHostOf } from './acl-host.ts'
 export type { AclPolicyOptions, AclVerdict } from './acl-policy.ts'
 export { AclPolicy } from './acl-policy.ts'
-export { ADDRESS_RANGES_LEVEL, enforcesAddressRanges, findRangeProblem, isAddressRange } from './address-range.ts'
+export {
+  ADDRESS_RANGES_LEVEL,
+  enforcesAddressRanges,
+  findRangeProblem,
+  isAddressRange,
+  rangeContains,
+} from './address-range.ts'
 export { ipAddress } from './ip-address.ts'
 export type { AclCaller } from './pattern-rules.ts'

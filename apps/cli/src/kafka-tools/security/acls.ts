@@ -23,6 +23,7 @@ import { collectValues } from '../../flags/value-parsers.ts'
 import { print } from '../../output/print-text.ts'
 import { printable } from '../../output/printable.ts'
 import { askTerminal } from '../../prompts/ask-terminal.ts'
+import { checkRanges } from '../../security/range-warnings.ts'
 import { requireResources } from '../../security/required-resources.ts'
 import { commandTool } from '../runner/command-tool.ts'
 import { KAFKA_VERSION } from '../runner/tool-main.ts'
@@ -131,6 +132,7 @@ function rulesOf(resource: AclResource, options: KafkaAclsOptions): AclFilter[] 
 
 async function list(admin: Admin, resources: readonly AclResource[], principals?: readonly string[]): Promise<void> {
   const acls = await findRules(admin, resources.length === 0 ? [{}] : resources)
+  await checkRanges(admin, acls)
   for (const principal of principals?.map(parseTypedPrincipal) ?? [undefined]) {
     if (principal !== undefined) print(`ACLs for principal \`${printable(principal)}\``)
     const byResource = new Map<string, string>()
@@ -151,7 +153,8 @@ async function add(admin: Admin, { resource, rules }: ResourceRules): Promise<vo
   const missing = rules.filter((rule) => !existing.has(aclKey(rule)))
   if (missing.length === 0) return
   print(`Adding ACLs for resource \`${pattern}\`: \n ${entriesText(missing)}\n`)
-  succeeded(await admin.acls.create(missing as NewAcl[]))
+  const added = succeeded(await admin.acls.create(missing as NewAcl[])).map(({ acl }) => acl)
+  await checkRanges(admin, added)
 }
 
 async function remove(admin: Admin, { resource, rules }: ResourceRules, { force }: KafkaAclsOptions): Promise<void> {
