@@ -61,11 +61,13 @@ export class GroupAnswers {
   /** Checks a classic-protocol member of a consumer group, whose generation ID is its member epoch. */
   #isOwn({ groupId, memberId, generationId }: SyncGroupRequest, assignment: Uint8Array): boolean {
     const told = assignedPartitions(assignment).map(({ topic, partition }) => {
-      return partitionKey(this.#log.topicIdOf(topic) ?? '', partition)
+      // The topic may have been deleted or replaced while the response waited for the log.
+      return this.#log.topicIdsOf(topic).map((id) => partitionKey(id, partition))
     })
     const history = this.#log.consumers.history(groupId, memberId)
     return history.some(
-      ({ memberEpoch, assigned }) => memberEpoch === generationId && told.every((partition) => assigned.has(partition)),
+      ({ memberEpoch, assigned }) =>
+        memberEpoch === generationId && told.every((keys) => keys.some((key) => assigned.has(key))),
     )
   }
 

@@ -22,6 +22,8 @@ export interface LoggedMember {
 /** A committed offset in the log. `by` identifies the committer and comes from the commit's metadata. */
 export interface LoggedOffset {
   readonly offset: number
+  /** The topic at the time of the commit. It may have been deleted before the record was written. */
+  readonly topicId: Uuid
   readonly by: Committer
   readonly commitTimestampMs: number
 }
@@ -47,8 +49,8 @@ export interface Orders {
   mayDeleteOffset(groupId: string, topic: string): boolean
   /** Whether the topic was ever deleted, so that commits may refer to a new topic of the same name. */
   wasTopicDeleted(topic: string): boolean
-  /** Returns the ID of the topic that currently has this name. */
-  topicIdOf(topic: string): Uuid | undefined
+  /** Returns the IDs of all topics that have had this name. */
+  topicIdsOf(topic: string): readonly Uuid[]
 }
 
 export interface GroupLogOptions {
@@ -110,8 +112,8 @@ export class GroupLog {
     return this.#offsets.get(placeOf(groupId, topic, partition)) ?? []
   }
 
-  topicIdOf(topic: string): Uuid | undefined {
-    return this.#options.orders.topicIdOf(topic)
+  topicIdsOf(topic: string): readonly Uuid[] {
+    return this.#options.orders.topicIdsOf(topic)
   }
 
   /**
@@ -232,11 +234,10 @@ export class GroupLog {
   /** A member may commit with an older epoch only for partitions that it has owned since that epoch. */
   #demandConsumer(
     at: { groupId: string; topic: string; partition: number; place: string },
-    { by, offset }: LoggedOffset,
+    { by, offset, topicId }: LoggedOffset,
   ) {
     const current = this.consumers.group(at.groupId)?.current.get(by.memberId)
-    const topicId = this.#options.orders.topicIdOf(at.topic)
-    const key = topicId === undefined ? '' : partitionKey(topicId, at.partition)
+    const key = partitionKey(topicId, at.partition)
     const sinceEpoch = current?.assigned.get(key) ?? current?.revoking.get(key) ?? Number.POSITIVE_INFINITY
     const isAllowed =
       current !== undefined &&
@@ -298,8 +299,8 @@ function readGroup(value: Uint8Array): LoggedGroup {
 }
 
 function readOffset(value: Uint8Array): LoggedOffset {
-  const { offset, metadata, commitTimestamp } = decodeCoordinatorValue(offsetCommitValue, value).value
-  return { offset, by: readCommitter(metadata), commitTimestampMs: commitTimestamp }
+  const { offset, topicId, metadata, commitTimestamp } = decodeCoordinatorValue(offsetCommitValue, value).value
+  return { offset, topicId, by: readCommitter(metadata), commitTimestampMs: commitTimestamp }
 }
 
 function placeOf(groupId: string, topic: string, partition: number): string {

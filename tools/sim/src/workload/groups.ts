@@ -58,7 +58,7 @@ function makeStage(world: World, plan: GroupStage['plan'], fail: (error: unknown
       mayDeleteGroup: (groupId) => stage.operator.mayDeleteGroup(groupId),
       mayDeleteOffset: (groupId, topic) => stage.operator.mayDeleteOffset(groupId, topic),
       wasTopicDeleted: (topic) => topics.wasDeleted(topic),
-      topicIdOf: (topic) => topics.byName(topic)?.id,
+      topicIdsOf: (topic) => topics.everIdsOf(topic),
     },
     offsetsRetentionMs: plan.config.offsetsRetentionMs,
   })

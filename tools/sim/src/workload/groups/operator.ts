@@ -34,8 +34,8 @@ export class Operator implements Orders {
     return this.#stage.topics.wasDeleted(topic)
   }
 
-  topicIdOf(topic: string): Uuid | undefined {
-    return this.#stage.topics.byName(topic)?.id
+  topicIdsOf(topic: string): readonly Uuid[] {
+    return this.#stage.topics.everIdsOf(topic)
   }
 
   async act(): Promise<void> {

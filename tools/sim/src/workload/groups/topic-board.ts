@@ -59,6 +59,10 @@ export class TopicBoard implements TopicView {
     return this.#namesById.get(id)!
   }
 
+  everIdsOf(name: string): Uuid[] {
+    return [...this.#namesById.keys()].filter((id) => this.everNameOf(id) === name)
+  }
+
   names(): string[] {
     return [...this.#topics.keys()]
   }
