@@ -29,6 +29,19 @@ export class QuorumHistory {
     this.#leaders.set(epoch, nodeId)
   }
 
+  /**
+   * Checks that a leader has received all commits up to its own epoch before it may append. A leader that was frozen or
+   * cut off cannot know that a successor has committed more.
+   */
+  mayAppend(nodeId: number, epoch: number, heardOffset: number): void {
+    const missed = this.#committed.get(heardOffset)
+    demand(
+      missed === undefined ? heardOffset === this.#committedOffset : missed.epoch > epoch,
+      () =>
+        `node ${nodeId} may append in epoch ${epoch}, but has received commits only up to ${heardOffset} of ${this.#committedOffset}`,
+    )
+  }
+
   /** Checks that a node votes for only one candidate per epoch, even across crashes. */
   votes(nodeId: number, epoch: number, candidateId: number): void {
     const key = `${nodeId} ${epoch}`

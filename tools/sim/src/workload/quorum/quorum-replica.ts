@@ -247,10 +247,7 @@ export class QuorumReplica implements QuorumPeer {
 
   #becameLeader(epoch: number): void {
     demand(this.#leadingEpoch === undefined, () => `node ${this.id} leads twice`)
-    const { committedOffset } = this.#around.history
-    demand(this.heardOffset === committedOffset, () => {
-      return `node ${this.id} may append, but has received commits only up to ${this.heardOffset} of ${committedOffset}`
-    })
+    this.#around.history.mayAppend(this.id, epoch, this.heardOffset)
     this.#leadingEpoch = epoch
     this.#appendOn(epoch)
   }
