@@ -351,3 +351,34 @@ it('reports neither the expired segments nor the unknown objects of a store that
     expect(await verify(storage, [borrowed], range)).toMatchObject({ segmentCount: 0, findings: [] })
   }
 })
+
+it('accepts a segment with empty indexes, and reports only the description of a deleted topic', async () => {
+  const storage = await openTestStorage(LOCAL)
+  const { segment, data } = testSegment(10, 11)
+  await storage.copySegment(segment, { ...data, producerSnapshot: new Uint8Array(0) })
+  expect(await storage.layout.describe(segment)).toMatchObject({
+    endOffset: 11,
+    maxTimestampMs: segment.maxTimestampMs,
+  })
+  for (const topicId of [orders.topicId, segment.id])
+    await storage.savePartition({ ...info, partition: { ...orders, topicId } })
+  expect((await verify(storage, [segment], { localStartOffset: 12 })).findings).toMatchObject([
+    { problem: 'orphan', detail: expect.stringContaining(`${segment.id}/3.json`) },
+  ])
+})
+
+it('restores a segment only up to an epoch that the latest leader does not know', async () => {
+  const { storage, segment } = await setUp()
+  const latest = testSegment(20, 23, {
+    epochs: [
+      { epoch: 1, startOffset: 0 },
+      { epoch: 3, startOffset: 20 },
+    ],
+  })
+  await storage.copySegment(latest.segment, latest.data)
+  expect(await planRestore(storage, orders, [segment, latest.segment])).toMatchObject({
+    startOffset: 10,
+    endOffset: 24,
+    gaps: [],
+  })
+})

@@ -418,3 +418,15 @@ it('collects the aborts of later segments, but not those after a divergence, and
     indexes.transaction = Buffer.alloc(34, 1)
     await expect(read()).rejects.toMatchObject({ kind: 'corrupt' })
   }))
+
+it('does not use a late read that exceeds the limit of its partition, or a shared one that is empty', () =>
+  playTiering(async (scene) => {
+    const { fetch } = setUp(scene, 700)
+    const refresh = vi.spyOn(scene.metadata, 'refresh')
+    await fetch([10])
+    await scene.sleep(1_000)
+    expect(await fetch([0, 1, 10], { maxBytes: 200, partitionBytes: 100 })).toEqual([[], [], []])
+    scene.config.remoteFetchMaxWaitMs = 2_000
+    expect(await Promise.all([fetch([30, 20], { partitionBytes: 50 }), fetch([20])])).toEqual([[[30], []], [[20, 21]]])
+    expect(refresh).not.toHaveBeenCalled()
+  }))

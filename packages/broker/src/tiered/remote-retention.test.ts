@@ -135,3 +135,11 @@ it('measures lags, sizes and the used part of the retention', () =>
     expect(percents()).toMatchObject([{ value: 66 }, { value: 150 }])
     expect(measureLevels(remote, context.clock).copyLagBytes).toBe(0)
   }))
+
+it('keeps a segment of another lineage while the log has an older epoch', () =>
+  playTiering(async ({ remote, log, add }) => {
+    log.servedStartOffset = 10
+    add(5, { epoch: 4 })
+    add(11, { epoch: 2 })
+    expect(findObsolete(remote, 100)).toEqual([])
+  }))
