@@ -113,3 +113,33 @@ it('adds origins and transaction markers to the records of read only if it is as
       { isControl: true, origin: { ...marks, leaderEpoch: 3, producerId: 9, producerEpoch: 2, isTransactional: true } },
     ])
   }))
+
+it('starts at the end by default, and looks up the topics of a new subscription', () =>
+  play(async ({ stub, consume }) => {
+    stub.append('t', 0, ['a'])
+    const consumer = consume({ autoOffsetReset: undefined })
+    expect([await consumer.poll(), await consumer.position(t0)]).toEqual([[], 1])
+    const refresh = vi.spyOn(stub, 'refresh')
+    consumer.subscribe('new')
+    expect(refresh).toHaveBeenCalledWith({ topics: ['new'], allowAutoTopicCreation: true })
+  }))
+
+it('waits a second for the records of a poll when it is closed, and then for a slow commit', () =>
+  play(async ({ world, stub, sleep, consume, respond }) => {
+    stub.append('t', 0, ['a'])
+    const consumer = consume()
+    await consumer.poll()
+    respond(offsetCommitApi, () => sleep(5_000).then(() => ({})))
+    await consumer.close()
+    expect(Math.round(world.nowMs)).toBe(6_000)
+  }))
+
+it('commits its position again after an explicit commit of an earlier offset', () =>
+  play(async ({ stub, consume }) => {
+    stub.append('t', 0, ['a', 'b'])
+    const consumer = consume()
+    for (const _ of [1, 2]) await consumer.poll()
+    await consumer.commit({ ...t0, offset: 1 })
+    await consumer.commit()
+    expect(stub.committed.get('0 t')).toBe(2)
+  }))
