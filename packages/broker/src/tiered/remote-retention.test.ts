@@ -119,6 +119,7 @@ it('measures lags, sizes and the used part of the retention', () =>
     expect(measureLevels(remote, context.clock)).toEqual({
       copyLagBytes: 100,
       copyLagSegments: 1,
+      copyDueSegments: 1,
       deleteLagBytes: 7,
       deleteLagSegments: 1,
       sizeBytes: 200,
