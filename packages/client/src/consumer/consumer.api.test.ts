@@ -79,7 +79,7 @@ it.each([
   }),
 )
 
-it('accepts the smallest values that Kafka accepts', () =>
+it('accepts the smallest value of each setting', () =>
   play(async ({ warnings, consume }) => {
     const ones = { sessionTimeoutMs: 1, heartbeatIntervalMs: 1, maxPollIntervalMs: 1, maxPollRecords: 1 }
     consume({

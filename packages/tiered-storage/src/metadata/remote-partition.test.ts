@@ -56,7 +56,7 @@ it.each([
   ['copy-started', [false, true, true, false]],
   ['copy-finished', [false, false, true, false]],
   ['delete-started', [false, false, true, true]],
-])("allows only Kafka's transitions from %s", (state, allowed) => {
+])('allows only forward transitions from %s', (state, allowed) => {
   const segment = segmentOf(0, 9, { state, customMetadata: Uint8Array.of(1) })
   for (const [index, next] of SEGMENT_STATES.entries()) {
     const metadata = new RemoteMetadata()

@@ -16,7 +16,11 @@ const FLAGS = {
 
 export type Options = ReturnType<typeof parseOptions>
 
-/** Returns the options, or prints the usage and returns the exit code. */
+/**
+ * Returns the options, or prints the usage and returns the exit code.
+ *
+ * @public `test.mjs` imports it from a bundle, which knip does not follow.
+ */
 export function readOptions(args: string[]): Options | number {
   try {
     const options = parseOptions(args)
