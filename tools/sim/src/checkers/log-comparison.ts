@@ -154,6 +154,7 @@ function demandStable(model: LogModel, log: PartitionLog): void {
   const first = Math.min(unstable, ...open.values())
   // Skip the check if the log may have lost the start of a transaction, or a whole transaction and its producer state.
   if (first < log.logStartOffset || model.hasForgotten) return
+  if (log.lastStableOffset === log.logStartOffset && model.mayHaveUnreadTransactionBelow(log.logStartOffset)) return
   const expected = Math.min(log.highWatermark, first)
   // After a kill, the high watermark may move back to before the marker of a transaction whose first records were
   // compacted away. The last stable offset is then higher than the model expects.

@@ -121,6 +121,8 @@ export class LogModel {
   /** The number of the first batch that was sent after the last truncation, which also reloads the producers. */
   firstAfterCut = 0
   #nextNumber = 0
+  /** Appends with an unknown outcome that recovery did not find. They may be below the log start offset. */
+  readonly #unread: ModelBatch[] = []
 
   constructor(identity: { topic: string; topicId: string; partition: number; config: LogConfig }) {
     this.topic = identity.topic
@@ -256,6 +258,7 @@ export class LogModel {
 
   /** Ends recovery after the whole log has been read. */
   endRecovery(end: number, wasSettled: boolean): void {
+    this.#unread.push(...this.pending)
     this.pending = []
     noteSituation(
       'power-loss-after-interrupted-truncation',
@@ -264,6 +267,14 @@ export class LogModel {
     if (wasSettled) this.ghosts = []
     this.truncatedTo = undefined
     this.end = end
+  }
+
+  /** Whether a transactional append with an unknown outcome fits into offsets that were deleted before any read. */
+  mayHaveUnreadTransactionBelow(startOffset: number): boolean {
+    return [...this.pending, ...this.doubtful, ...this.#unread].some((batch) => {
+      const offset = (this.batches.findLast(({ number }) => number < batch.number)?.lastOffset ?? -1) + 1
+      return batch.isTransactional && !isControl(batch) && offset < startOffset && this.at(offset) === undefined
+    })
   }
 
   /** Records a truncation to the offset. */
