@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.ResourceBundle;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -36,13 +37,13 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.utils.AppInfoParser;
 
 /**
  * Driver for Kafka's own Java clients, run as a source file. It reads JSON request lines from standard input and writes
  * JSON response lines to standard output. The protocol is described in ../README.md.
  */
 public class Driver {
+    static final String VERSION = ResourceBundle.getBundle("kafka.kafka-version").getString("version");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private String bootstrap;
@@ -57,7 +58,7 @@ public class Driver {
         // Standard output is reserved for responses, so library output goes to standard error.
         PrintStream answers = System.out;
         System.setOut(System.err);
-        answers.println(JSON.writeValueAsString(Map.of("version", AppInfoParser.getVersion(), "cannot", limits())));
+        answers.println(JSON.writeValueAsString(Map.of("version", VERSION, "cannot", limits())));
         Driver driver = new Driver();
         BufferedReader requests = new BufferedReader(new InputStreamReader(System.in));
         for (String line = requests.readLine(); line != null; line = requests.readLine()) {
@@ -68,7 +69,7 @@ public class Driver {
 
     private static Map<String, String> limits() {
         // In 3.9 the consumer group protocol is a preview that brokers disable by default.
-        return AppInfoParser.getVersion().startsWith("3.")
+        return VERSION.startsWith("3.")
             ? Map.of("consumer protocol", "what this client speaks of it is a preview")
             : Map.of();
     }

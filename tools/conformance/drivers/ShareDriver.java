@@ -7,7 +7,6 @@ import java.util.*;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.utils.AppInfoParser;
 
 /** Driver for Kafka's own share consumer. The protocol is described in ../README.md. */
 public class ShareDriver {
@@ -18,7 +17,7 @@ public class ShareDriver {
   public static void main(String[] ignored) throws Exception {
     var driver = new ShareDriver();
     var input = new BufferedReader(new InputStreamReader(System.in));
-    print(Map.of("version", AppInfoParser.getVersion(), "cannot", Map.of()));
+    print(Map.of("version", ResourceBundle.getBundle("kafka.kafka-version").getString("version"), "cannot", Map.of()));
     for (String line = input.readLine(); line != null; line = input.readLine()) {
       JsonNode request = JSON.readTree(line);
       try {
