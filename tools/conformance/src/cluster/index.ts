@@ -97,7 +97,7 @@ async function judge(scenario: ClusterScenario, note: Note, brokerId: number | u
     await scenario.play(stage, brokerId)
   } catch (error) {
     const words = cluster.nodes.map(({ name, output }) => `${name}: ${output}`)
-    note('broke off', [String(error), ...words])
+    note('broke off', [String(error), ...workers.flatMap((worker) => worker.takeComplaints()), ...words])
   } finally {
     await Promise.allSettled(workers.map((worker) => worker.end()))
     await cluster.dispose()

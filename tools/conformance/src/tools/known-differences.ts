@@ -47,6 +47,7 @@ const KNOWN: readonly (readonly [RegExp, string])[] = [
   [/^kafka-streams-application-reset: internal topics not internal$/, 'the flag is checked before anything is changed'],
   [/^kafka-streams-application-reset: from file$/, 'a file may leave out partitions; Kafka fails with a null pointer'],
   [/^kafka-streams-groups: describe offsets verbose$/, '@ottla/streams, which runs here, commits no leader epoch'],
+  [/^kafka-streams-groups: describe topology without a description$/, 'Ottla stores descriptions without a plug-in'],
   [/^kafka-streams-groups: reset by duration$/, 'warnings go to standard error'],
   [/^kafka-features: .* metadata/, 'there is no notice that --metadata is deprecated'],
   [/: server after command$/, 'the address may also follow the command'],
