@@ -122,6 +122,7 @@ export const groupSettings = {
     string().oneOf(['sticky']).default('sticky'),
     'cluster-wide',
     'The assignor of this streams group.',
+    { synonym: 'group.streams.assignors' },
   ),
   'streams.num.warmup.replicas': setting(
     int32().min(0).default('2'),

@@ -99,6 +99,11 @@ describe('ListOffsets', () => {
     ['a future epoch', { target: { currentLeaderEpoch: 5 } }, 'UNKNOWN_LEADER_EPOCH'],
     ['an unknown topic', { topic: 'nobody' }, 'UNKNOWN_TOPIC_OR_PARTITION'],
     ['an unknown partition', { target: { partitionIndex: 4 } }, 'UNKNOWN_TOPIC_OR_PARTITION'],
+    [
+      'an unknown isolation level of a replica',
+      { request: { isolationLevel: 2, replicaId: 0 } },
+      'UNKNOWN_SERVER_ERROR',
+    ],
     ['an unknown isolation level', { request: { isolationLevel: 2 } }, 'UNKNOWN_SERVER_ERROR'],
   ] as const)('rejects %s', async (_what, options, errorName) => {
     expect(await list(LATEST, options)).toMatchObject({ errorCode: errorCodes[errorName], offset: -1 })

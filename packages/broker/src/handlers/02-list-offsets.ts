@@ -79,10 +79,9 @@ function refusalOf(
 }
 
 function isolationOf({ replicaId, isolationLevel: level }: ListOffsetsRequest): ListOffset['isolation'] {
+  if (level !== 0 && level !== 1) throw new KafkaError('UNKNOWN_SERVER_ERROR', `isolation level ${level}`)
   if (replicaId >= 0 || replicaId === DEBUGGING_REPLICA_ID) return 'log-end'
-  if (level === 0) return 'read-uncommitted'
-  if (level === 1) return 'read-committed'
-  throw new KafkaError('UNKNOWN_SERVER_ERROR', `isolation level ${level}`)
+  return level === 0 ? 'read-uncommitted' : 'read-committed'
 }
 
 /** Merges duplicate topics and partitions. A duplicate partition is flagged, and gets a single error response. */

@@ -94,8 +94,9 @@ export const knownDifferences: readonly KnownDifference[] = [
     cases: /^describe configs: topics/,
     steps: /^v0 /,
     paths:
-      /(isDefault|message\.(downconversion\.enable|format\.version|timestamp\.difference\.max\.ms|timestamp\.after\.max\.ms\.value))$/,
+      /(isDefault|group\.enable|decompressed\.message\.bytes|copy\.lag\.\w+|message\.(downconversion\.enable|format\.version|timestamp\.difference\.max\.ms|timestamp\.after\.max\.ms\.value))$/,
   },
+  { title: "Ottla's own settings", cases: /^describe configs: a whole broker/, values: /^undefined$/ },
   {
     title: 'Levels of the log',
     cases: /^describe configs: brokers/,
