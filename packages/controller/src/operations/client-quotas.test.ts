@@ -68,6 +68,8 @@ describe('alterClientQuotas', () => {
     ['an address beside a user', { ip: '10.0.0.1', user: 'al' }, { connection_creation_rate: 1 }],
     ['what is not an address', { ip: '10.0.0.0/8' }, { connection_creation_rate: 1 }],
     ['zero', { user: 'al' }, { request_percentage: 0 }],
+    ['NaN', { user: 'al' }, { producer_byte_rate: Number.NaN }],
+    ['infinity', { user: 'al' }, { request_percentage: Number.POSITIVE_INFINITY }],
     ['half a byte', { user: 'al' }, { producer_byte_rate: 0.5 }],
     ['too many connections', { ip: null }, { connection_creation_rate: 2 ** 31 }],
   ])('rejects %s, and still applies the valid entries', (_words, entity, quotas) => {

@@ -128,7 +128,8 @@ function checkValue(key: string, value: number, isIp: boolean): void {
       `the quota ${key} does not apply to this entity type: expected one of ${names}`,
     )
   }
-  if (value <= 0) throw new KafkaError('INVALID_REQUEST', `the quota ${key} is ${value} and must be above 0`)
+  if (!Number.isFinite(value) || value <= 0)
+    throw new KafkaError('INVALID_REQUEST', `the quota ${key} is ${value} and must be finite and above 0`)
   const { integerMax } = kind
   if (integerMax === undefined) return
   if (value - Math.min(Math.trunc(value), integerMax) > ROUNDING) {
