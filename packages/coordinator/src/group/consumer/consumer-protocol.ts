@@ -290,7 +290,11 @@ export class ConsumerProtocol {
     if (hasChanged) decision.records.push(memberRecord(groupId, updated))
     const hasOtherNames = hasChanged && !haveSameTopicNames(before, updated)
     const regexChange = this.regexes.update(group, { before, after: updated, context: change.context }, decision)
-    const isEpochDue = hasOtherNames || regexChange === 'changed to one that is resolved'
+    const hasOtherAssignor =
+      hasChanged &&
+      updated.classic === undefined &&
+      this.#assignorFor(group, before, updated) !== this.#assignorFor(group, before, before)
+    const isEpochDue = hasOtherNames || hasOtherAssignor || regexChange === 'changed to one that is resolved'
     let { epoch } = group
     let subscriptionType: SubscriptionType | undefined
     if (isEpochDue || group.areTopicsDue(this.#clock.now())) {
