@@ -41,7 +41,8 @@ describe('the settings tables', () => {
     for (const [name, { synonym, type }] of [...topicDefinition.settings, ...groupDefinition.settings]) {
       if (synonym === undefined) continue
       const broker = brokerDefinition.settings.get(synonym)
-      expect(broker?.type.type, name).toBe(type.type)
+      // As in Kafka, a group chooses one of the broker's assignors.
+      expect(broker?.type.type, name).toBe(name === 'streams.assignor.name' ? 'list' : type.type)
       if (broker?.type.defaultText !== null) expect(broker?.type.defaultText, name).toBe(type.defaultText)
     }
   })

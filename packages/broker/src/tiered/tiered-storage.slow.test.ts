@@ -1,3 +1,4 @@
+import { countSituations } from '@ottla/platform'
 import { fetchApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
 import { range, TieredStage, TOPIC } from '../testing/tiered-stage.ts'
@@ -50,10 +51,13 @@ it('a follower adopts the start of a leader whose records are all deleted, altho
     await stage.settle()
     // After its restart, the leader no longer knows that it has copied anything.
     await stage.restart(2)
-    await stage.cluster.start([3])
-    await stage.settle()
-    expect(stage.world.log.lines().some(({ message }) => message.includes('no sign of tiered storage'))).toBe(true)
-    await stage.deleteRecords(8)
+    const [, situations] = await countSituations(async () => {
+      await stage.cluster.start([3])
+      await stage.settle()
+      expect(stage.world.log.lines().some(({ message }) => message.includes('no sign of tiered storage'))).toBe(true)
+      await stage.deleteRecords(8)
+    })
+    expect(situations).toHaveProperty(['follower-adopts-ignored-log-start'])
     expect(stage.stored).toContain(0)
   }))
 
