@@ -96,6 +96,13 @@ export const knownDifferences: readonly KnownDifference[] = [
     paths:
       /(isDefault|group\.enable|decompressed\.message\.bytes|copy\.lag\.\w+|message\.(downconversion\.enable|format\.version|timestamp\.difference\.max\.ms|timestamp\.after\.max\.ms\.value))$/,
   },
+  {
+    title: "A denied change of a broker's settings",
+    cases: /^rights: settings/,
+    steps: /AlterConfigs broker /,
+    paths: /errorMessage$/,
+    values: /^null$/,
+  },
   { title: "Ottla's own settings", cases: /^describe configs: a whole broker/, values: /^undefined$/ },
   {
     title: 'Levels of the log',
