@@ -3,7 +3,7 @@ import { ConnectionError } from '@ottla/client/connection'
 import { NetworkError, type NetworkErrorKind } from '@ottla/platform'
 import { type ErrorName, errorText, KafkaError } from '@ottla/protocol'
 import { exitCode } from './exit-code.ts'
-import { TextFileError } from './text-file.ts'
+import { TextFileError } from './settings/text-file.ts'
 import { InputError, UsageError } from './user-errors.ts'
 
 /** Next steps for the user, by Kafka error, by network error, or for a failed TLS handshake or login. */

@@ -4,9 +4,9 @@ import { HttpServer } from '@ottla/http-server'
 import { type Logger, NetworkError } from '@ottla/platform'
 import { NodeClock } from '@ottla/platform/node'
 import prometheus from 'prom-client'
-import { METRICS_SETTING } from './given-settings.ts'
-import { listenFailureOf, parseListenSetting } from './listen-address.ts'
 import { addProbeRoutes, type Probed } from './probe-routes.ts'
+import { METRICS_SETTING } from './settings/given-settings.ts'
+import { listenFailureOf, parseListenSetting } from './settings/listen-address.ts'
 import { InputError } from './user-errors.ts'
 
 /**

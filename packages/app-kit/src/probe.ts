@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import { get, type IncomingMessage } from 'node:http'
 import { text } from 'node:stream/consumers'
-import { METRICS_SETTING } from './given-settings.ts'
-import { parseListenSetting, reachableAddressOf } from './listen-address.ts'
+import { METRICS_SETTING } from './settings/given-settings.ts'
+import { parseListenSetting, reachableAddressOf } from './settings/listen-address.ts'
 import { InputError } from './user-errors.ts'
 
 const TIMEOUT_MS = 10_000

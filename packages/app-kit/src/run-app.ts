@@ -1,9 +1,9 @@
 import { maskUrlPasswords } from '@ottla/platform'
-import type { Environment } from './environment.ts'
 import { exitCode } from './exit-code.ts'
-import { type GivenSettings, METRICS_SETTING } from './given-settings.ts'
-import { translateJvmVariables } from './jvm-variables.ts'
 import { parseServerArguments, type ServerArguments } from './server-arguments.ts'
+import type { Environment } from './settings/environment.ts'
+import { type GivenSettings, METRICS_SETTING } from './settings/given-settings.ts'
+import { translateJvmVariables } from './settings/jvm-variables.ts'
 import { version } from './version.ts'
 
 export interface App {

@@ -2,7 +2,6 @@ import { maskUrlPasswords } from '@ottla/platform'
 import type { Setting, SettingTexts } from '@ottla/platform/config'
 import type { ErrorName } from '@ottla/protocol'
 import type { BrokerConfig } from './broker-config.ts'
-import { findConfigRulesProblem } from './config-rules.ts'
 import {
   brokerDefinition,
   brokerSettingOf,
@@ -18,6 +17,7 @@ import { hasReference } from './references.ts'
 import { groupRuleProblem, topicRuleProblem } from './resource-rules.ts'
 import { cordonProblems } from './rules.ts'
 import { localRetentionProblem, tieringChangeProblem } from './tiering-rules.ts'
+import { findConfigRulesProblem } from './values/config-rules.ts'
 
 /** The kind of resource whose settings change. `all-brokers` is the broker resource with the empty name. */
 export type ConfigScope = 'topic' | 'broker' | 'all-brokers' | 'group' | 'client-metrics'

@@ -11,9 +11,7 @@ export {
   newTopicConfigProblem,
   settingOf,
 } from './alter.ts'
-export { type AuditFacts, type AuditRules, parseAuditRules } from './audit-rules.ts'
 export type { BrokerConfig, ConfigLayers, ConfigWarning } from './broker-config.ts'
-export { type ConfigRule, parseConfigRule } from './config-rules.ts'
 export {
   type BrokerSettings,
   brokerDefinition,
@@ -60,15 +58,17 @@ export {
   parseBrokerConfig,
   withDynamicConfigs,
 } from './parse-broker-config.ts'
-export { parseRestoreSource, RESTORE_SETTING, type RestoreSource } from './restore-source.ts'
-export { UNSECURED_VALIDATOR } from './security-classes.ts'
 export { STANDARD_AUTHORIZER } from './settings/authorization.ts'
 export { RACK_AWARE_SELECTOR } from './settings/replication.ts'
 export { singleNodeSettings } from './single-node.ts'
 export { isUnderstood } from './stored-settings.ts'
-export { type SubjectStrategy, subjectStrategies } from './subject-strategies.ts'
 export { SAME_AS_TOTAL } from './tiering-rules.ts'
 export { resolveTopicConfig } from './topic-config.ts'
-export { matchesTopicPattern } from './topic-patterns.ts'
 export { refusedSettings } from './unsupported-settings.ts'
+export { type AuditFacts, type AuditRules, parseAuditRules } from './values/audit-rules.ts'
+export { type ConfigRule, parseConfigRule } from './values/config-rules.ts'
+export { parseRestoreSource, RESTORE_SETTING, type RestoreSource } from './values/restore-source.ts'
+export { UNSECURED_VALIDATOR } from './values/security-classes.ts'
+export { type SubjectStrategy, subjectStrategies } from './values/subject-strategies.ts'
+export { matchesTopicPattern } from './values/topic-patterns.ts'
 export { withoutZooKeeper } from './without-zookeeper.ts'

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { applyIncremental } from './alter.ts'
 import { parseBrokerConfig } from './parse-broker-config.ts'
-import { UNSECURED_VALIDATOR } from './security-classes.ts'
 import { singleNodeSettings } from './single-node.ts'
+import { UNSECURED_VALIDATOR } from './values/security-classes.ts'
 
 function parse(host: string, protocol: string, settings: Record<string, string> = {}) {
   const overrides = {

@@ -1,7 +1,7 @@
 import { isLoopback } from '@ottla/platform'
 import type { SettingTexts } from '@ottla/platform/config'
 import { formatListener, hasSasl, type ListenerAddress } from './listeners.ts'
-import { UNSECURED_VALIDATOR } from './security-classes.ts'
+import { UNSECURED_VALIDATOR } from './values/security-classes.ts'
 
 const REMEDY = 'require SASL or client certificates there, or bind them to 127.0.0.1'
 

@@ -1,6 +1,5 @@
 import { camelCase, type SettingTexts } from '@ottla/platform/config'
 import type { ResolvedSettings } from './broker-config.ts'
-import { findConfigRulesProblem } from './config-rules.ts'
 import type { BrokerSettings } from './definitions.ts'
 import {
   formatListener,
@@ -15,6 +14,7 @@ import {
   type ServerAddress,
 } from './listeners.ts'
 import { checkTiering } from './tiering-rules.ts'
+import { findConfigRulesProblem } from './values/config-rules.ts'
 
 /** The value of `cordoned.log.dirs` that means all log directories. */
 const ALL = '*'

@@ -4,7 +4,7 @@ import loadWabt from 'wabt'
 
 const modules = [
   { source: 'block-decoders.wat', target: 'src/compression/block-decoders-code.ts', constant: 'BLOCK_DECODERS_WASM' },
-  { source: 'crc32c-fold.wat', target: 'src/crc32c-fold-code.ts', constant: 'CRC32C_FOLD_WASM' },
+  { source: 'crc32c-fold.wat', target: 'src/hashes/crc32c-fold-code.ts', constant: 'CRC32C_FOLD_WASM' },
 ]
 
 /** Writes the files, or only compares them. Returns whether they are current. */

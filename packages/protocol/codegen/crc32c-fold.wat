@@ -1,4 +1,4 @@
-;; The inner loop of `src/crc32c-fold.ts`, which explains the method. A word is 16 bytes.
+;; The inner loop of `src/hashes/crc32c-fold.ts`, which explains the method. A word is 16 bytes.
 (module
   (memory (export "memory") 1 1)
 

@@ -8,8 +8,6 @@ export {
   encodeCoordinatorKey,
   encodeCoordinatorValue,
 } from './coordinator-record.ts'
-export { crc32 } from './crc32.ts'
-export { crc32c } from './crc32c.ts'
 export { DecodeError, type DecodeErrorKind } from './decode-error.ts'
 export { type ErrorName, errorCodes, errorNameOf, errorText, KafkaError } from './errors.ts'
 export { asExtension, extensionIn } from './extension.ts'
@@ -23,14 +21,16 @@ export {
   responseCorrelationId,
 } from './frame.ts'
 export { apis, apisByKey } from './generated/api-table.ts'
-export { coordinatorPartition, javaHashCode } from './java-hash.ts'
+export { crc32 } from './hashes/crc32.ts'
+export { crc32c } from './hashes/crc32c.ts'
+export { coordinatorPartition, javaHashCode } from './hashes/java-hash.ts'
+export { murmur2, partitionForKey } from './hashes/murmur2.ts'
 export {
   type MessageCodec,
   type MessageInput,
   UnsupportedFieldError,
   UnsupportedVersionError,
 } from './message.ts'
-export { murmur2, partitionForKey } from './murmur2.ts'
 export { Reader } from './reader.ts'
 export { isOverlongString, isShortenedString, STRING_BYTES_MAX, shortenString } from './string-limit.ts'
 export type { UnknownTag } from './unknown-tag.ts'

@@ -1,4 +1,4 @@
-import { crc32c } from './crc32c.ts'
+import { crc32c } from './hashes/crc32c.ts'
 
 /** The longest string that Kafka reads or writes, in bytes of UTF-8. Compact strings could encode more. */
 export const STRING_BYTES_MAX = 0x7fff

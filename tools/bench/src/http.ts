@@ -4,7 +4,7 @@ import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { type Client, connect } from '@ottla/client'
 import { BrokerProcess, cpuSecondsOf, memoryOf, type RestProcess, startRestProcess } from '@ottla/rig'
-import { runHttpLoad } from './http-load.ts'
+import { runHttpLoad } from './load/http-load.ts'
 import { brokersOf, type CommonOptions, parentFolderOf, programsOf, settingsOf } from './options.ts'
 import type { Column, Round } from './report.ts'
 

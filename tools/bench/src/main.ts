@@ -2,15 +2,32 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { workspaceFolder } from '@ottla/rig'
 import { Command, Option } from 'commander'
-import { benchCdc, type CdcOptions, cdcColumns } from './cdc.ts'
-import { cdcDatabases, cdcParts } from './cdc-databases.ts'
+import { benchDelays, type DelaysOptions, delaysColumns } from './broker/delays.ts'
+import { benchGroups, type GroupsOptions, groupsColumns } from './broker/groups.ts'
+import { benchLatency, type LatencyOptions, latencyColumns } from './broker/latency.ts'
+import { benchMemory, memoryColumns } from './broker/memory.ts'
+import { benchNative, nativeColumns } from './broker/native.ts'
+import { benchPartitions, type PartitionsOptions, partitionsColumns, partitionsParts } from './broker/partitions.ts'
+import { benchSecurity, type SecurityOptions, securityColumns, securityParts } from './broker/security.ts'
+import { benchShare, type ShareOptions, shareColumns } from './broker/share.ts'
+import {
+  benchSmallRequests,
+  type SmallRequestsOptions,
+  smallRequestsColumns,
+  smallRequestsRows,
+} from './broker/small-requests.ts'
+import { benchStartup, type StartupOptions, startupColumns } from './broker/startup.ts'
+import { benchConsume, benchDuel, benchProduce, duelColumns, throughputColumns } from './broker/throughput.ts'
+import { benchTransactions, type TransactionsOptions, transactionsColumns } from './broker/transactions.ts'
 import { benchClient, type ClientOptions, clientColumns } from './client.ts'
 import { benchCluster, type ClusterOptions, clusterColumns } from './cluster/index.ts'
-import { benchConnect, type ConnectOptions, connectColumns } from './connect-worker.ts'
-import { benchConnectors, connectorColumns } from './connectors.ts'
+import { benchCdc, type CdcOptions, cdcColumns } from './connect/cdc.ts'
+import { cdcDatabases, cdcParts } from './connect/cdc-databases.ts'
+import { benchConnect, type ConnectOptions, connectColumns } from './connect/connect-worker.ts'
+import { benchConnectors, connectorColumns } from './connect/connectors.ts'
+import { benchDatabases, type DatabasesOptions, databasesColumns } from './connect/databases.ts'
+import { benchMirror, type MirrorOptions, mirrorColumns } from './connect/mirror-maker.ts'
 import { benchConsole, type ConsoleOptions, consoleColumns } from './console.ts'
-import { benchDatabases, type DatabasesOptions, databasesColumns } from './databases.ts'
-import { benchDelays, type DelaysOptions, delaysColumns } from './delays.ts'
 import {
   benchClientDuel,
   clientDuelColumns,
@@ -19,38 +36,21 @@ import {
   selectsReplayedBatches,
 } from './duel/index.ts'
 import { benchFirstByte, firstByteColumns } from './first-byte.ts'
-import { benchGroups, type GroupsOptions, groupsColumns } from './groups.ts'
 import { benchGrowth, type GrowthOptions } from './growth/index.ts'
 import { growthColumns } from './growth/meter.ts'
 import { benchHttp, type HttpOptions, httpColumns } from './http.ts'
-import { benchLatency, type LatencyOptions, latencyColumns } from './latency.ts'
-import { benchMemory, memoryColumns } from './memory.ts'
-import { benchMirror, type MirrorOptions, mirrorColumns } from './mirror-maker.ts'
-import { benchNative, nativeColumns } from './native.ts'
 import { brokersOf, type CommonOptions, parseBytes, type ThroughputOptions } from './options.ts'
-import { benchPartitions, type PartitionsOptions, partitionsColumns, partitionsParts } from './partitions.ts'
 import { benchProduction, prepareProduction, productionParts } from './production/index.ts'
 import { type ProductionOptions, productionColumns } from './production/stage.ts'
 import { benchQuorum, type QuorumOptions, quorumColumns } from './quorum/index.ts'
 import { benchRegistry, type RegistryOptions, registryColumns } from './registry.ts'
 import { type Column, compareFirstWithEach, type Round, renderSummaries, summarize } from './report.ts'
 import { rerunWithReno } from './same-network.ts'
-import { benchSecurity, type SecurityOptions, securityColumns, securityParts } from './security.ts'
-import { benchShare, type ShareOptions, shareColumns } from './share.ts'
-import {
-  benchSmallRequests,
-  type SmallRequestsOptions,
-  smallRequestsColumns,
-  smallRequestsRows,
-} from './small-requests.ts'
 import { benchSql, type SqlOptions, sqlColumns } from './sql/index.ts'
-import { benchStartup, type StartupOptions, startupColumns } from './startup.ts'
 import { benchStoreEngines, type StoreEnginesOptions } from './store-engines.ts'
 import { benchStreams, type StreamsOptions, streamsColumns } from './streams.ts'
 import { benchTestBroker, type TestBrokerOptions, testBrokerColumns } from './test-broker.ts'
-import { benchConsume, benchDuel, benchProduce, duelColumns, throughputColumns } from './throughput.ts'
 import { benchTiered, type TieredOptions, tieredColumns, tieredParts } from './tiered/index.ts'
-import { benchTransactions, type TransactionsOptions, transactionsColumns } from './transactions.ts'
 
 const TLS = ['--tls', 'use TLS 1.3 for the load'] as const
 

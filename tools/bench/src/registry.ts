@@ -1,6 +1,6 @@
 import { connect } from '@ottla/client'
 import { BrokerProcess, cpuSecondsOf, freePort, memoryOf, RegistryProcess } from '@ottla/rig'
-import { runHttpLoad } from './http-load.ts'
+import { runHttpLoad } from './load/http-load.ts'
 import { brokersOf, type CommonOptions, parentFolderOf, programsOf, settingsOf } from './options.ts'
 import type { Column, Round } from './report.ts'
 import { benchSerdes } from './serdes.ts'

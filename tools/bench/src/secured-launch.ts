@@ -1,7 +1,7 @@
 import { plainSettings, tlsSettings } from '@ottla/broker/testing'
 import { TestAuthority } from '@ottla/platform/testing'
 import { BrokerProcess, type BrokerProgram, freePorts, type LaunchOptions } from '@ottla/rig'
-import type { ReplayTarget } from './replay-connection.ts'
+import type { ReplayTarget } from './load/replay-connection.ts'
 
 export interface SecuredBroker {
   /** The broker, whose main port is PLAINTEXT. */

@@ -1,10 +1,4 @@
-export { AppProcess, compile } from './app-process.ts'
-export { BrokerProcess, externalBroker, type LaunchOptions } from './broker-process.ts'
-export type { BrokerCommand, BrokerProgram } from './broker-program.ts'
-export type { BrokerTarget } from './broker-target.ts'
-export { type Browser, chromiumPath, launchBrowser, type Page } from './browser.ts'
-export { adopt, lastLines, type ProgramResult, runProgram } from './child-program.ts'
-export { type ClusterNodeOptions, kafkaNode, ottlaNode } from './cluster-node.ts'
+export { AppProcess, compile } from './apps/app-process.ts'
 export {
   ConnectProcess,
   type ConnectProgram,
@@ -12,9 +6,19 @@ export {
   kafkaConnect,
   ottlaConnect,
   type TaskState,
-} from './connect-process.ts'
-export { ConsoleProcess } from './console-process.ts'
-export { FilePipe } from './file-pipe.ts'
+} from './apps/connect-process.ts'
+export { ConsoleProcess } from './apps/console-process.ts'
+export { FilePipe } from './apps/file-pipe.ts'
+export { kafkaMirror, MirrorProcess, ottlaMirror } from './apps/mirror-process.ts'
+export { RegistryProcess } from './apps/registry-process.ts'
+export { type RestProcess, startRestProcess } from './apps/rest-process.ts'
+export { SqlProcess } from './apps/sql-process.ts'
+export { BrokerProcess, externalBroker, type LaunchOptions } from './broker-process.ts'
+export type { BrokerCommand, BrokerProgram } from './broker-program.ts'
+export type { BrokerTarget } from './broker-target.ts'
+export { type Browser, chromiumPath, launchBrowser, type Page } from './browser.ts'
+export { adopt, lastLines, type ProgramResult, runProgram } from './child-program.ts'
+export { type ClusterNodeOptions, kafkaNode, ottlaNode } from './cluster-node.ts'
 export { FrameSplitter } from './frame-splitter.ts'
 export { freePort, freePortRange, freePorts } from './free-port.ts'
 export {
@@ -28,13 +32,9 @@ export {
   kafkaTieringJars,
 } from './java.ts'
 export { apacheKafka } from './kafka-program.ts'
-export { kafkaMirror, MirrorProcess, ottlaMirror } from './mirror-process.ts'
 export { ottla, ottlaBuild, ottlaFile } from './ottla-program.ts'
 export { cpuSecondsOf, type MemoryUse, memoryOf } from './process-use.ts'
 export { apiVersionsGreeting, RawConnection } from './raw-connection.ts'
-export { RegistryProcess } from './registry-process.ts'
-export { type RestProcess, startRestProcess } from './rest-process.ts'
-export { SqlProcess } from './sql-process.ts'
 export { NODE_IDS, ThreeNodes, type ThreeNodesOptions } from './three-nodes.ts'
 export { ToolError } from './tool-error.ts'
 export { cacheFolder, workspaceFolder } from './workspace.ts'

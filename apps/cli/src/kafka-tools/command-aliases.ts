@@ -21,16 +21,18 @@ function checkAddress(command: Command): void {
 }
 
 export async function storage(): Promise<ToolMain> {
-  return commandTool(named('kafka-storage', (await import('../commands/storage.ts')).storageCommand), { helpCode: 0 })
+  return commandTool(named('kafka-storage', (await import('../commands/offline/storage.ts')).storageCommand), {
+    helpCode: 0,
+  })
 }
 
 export async function metadataShell(): Promise<ToolMain> {
-  const { metadataShellCommand } = await import('../commands/metadata-shell.ts')
+  const { metadataShellCommand } = await import('../commands/offline/metadata-shell.ts')
   return commandTool(metadataShellCommand)
 }
 
 export async function dumpLog(): Promise<ToolMain> {
-  const { dumpLogCommand } = await import('../commands/dump-log.ts')
+  const { dumpLogCommand } = await import('../commands/offline/dump-log.ts')
   const build = () =>
     dumpLogCommand(WITHOUT_UNITS)
       .version(KAFKA_VERSION)
@@ -40,7 +42,7 @@ export async function dumpLog(): Promise<ToolMain> {
 }
 
 export async function metadataQuorum(): Promise<ToolMain> {
-  const { quorumCommand } = await import('../commands/quorum.ts')
+  const { quorumCommand } = await import('../commands/operate/quorum.ts')
   const build = () =>
     quorumCommand().hook('preAction', (_tool, action) => {
       checkAddress(action)
@@ -54,7 +56,7 @@ export async function metadataQuorum(): Promise<ToolMain> {
 }
 
 export async function features(): Promise<ToolMain> {
-  const { featuresCommand } = await import('../commands/features.ts')
+  const { featuresCommand } = await import('../commands/operate/features.ts')
   const build = () => {
     const tool = featuresCommand()
     for (const command of tool.commands.filter(({ options }) =>

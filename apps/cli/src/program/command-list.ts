@@ -20,7 +20,7 @@ export const commandList: readonly ListedCommand[] = [
   {
     name: 'node',
     summary: 'Run several brokers on one multi-core machine.',
-    load: async () => (await import('../commands/node.ts')).nodeCommand,
+    load: async () => (await import('../commands/operate/node.ts')).nodeCommand,
   },
   {
     name: 'dev',
@@ -40,7 +40,7 @@ export const commandList: readonly ListedCommand[] = [
   {
     name: 'partitions',
     summary: 'Reassign partitions and elect leaders.',
-    load: async () => (await import('../commands/partitions.ts')).partitionsCommand,
+    load: async () => (await import('../commands/operate/partitions.ts')).partitionsCommand,
   },
   {
     name: 'groups',
@@ -60,7 +60,7 @@ export const commandList: readonly ListedCommand[] = [
   {
     name: 'top',
     summary: 'Watch write rates and consumer lag.',
-    load: async () => (await import('../commands/top.ts')).topCommand,
+    load: async () => (await import('../commands/operate/top.ts')).topCommand,
   },
   {
     name: 'console',
@@ -75,27 +75,27 @@ export const commandList: readonly ListedCommand[] = [
   {
     name: 'cluster',
     summary: "Show a cluster's brokers and health; balance, drain and remove brokers.",
-    load: async () => (await import('../commands/cluster.ts')).clusterCommand,
+    load: async () => (await import('../commands/operate/cluster.ts')).clusterCommand,
   },
   {
     name: 'log-dirs',
     summary: 'Show the disk usage of brokers and topics.',
-    load: async () => (await import('../commands/log-dirs.ts')).logDirsCommand,
+    load: async () => (await import('../commands/operate/log-dirs.ts')).logDirsCommand,
   },
   {
     name: 'tiered',
     summary: 'Inspect tiered storage, and restore topics from it.',
-    load: async () => (await import('../commands/tiered.ts')).tieredCommand,
+    load: async () => (await import('../commands/operate/tiered.ts')).tieredCommand,
   },
   {
     name: 'api-versions',
     summary: 'Show the API versions that the brokers support.',
-    load: async () => (await import('../commands/api-versions.ts')).apiVersionsCommand,
+    load: async () => (await import('../commands/operate/api-versions.ts')).apiVersionsCommand,
   },
   {
     name: 'features',
     summary: 'Show and change the feature levels of a cluster.',
-    load: async () => (await import('../commands/features.ts')).featuresCommand,
+    load: async () => (await import('../commands/operate/features.ts')).featuresCommand,
   },
   {
     name: 'configs',
@@ -110,57 +110,57 @@ export const commandList: readonly ListedCommand[] = [
   {
     name: 'acls',
     summary: 'Manage ACLs and explain authorization decisions.',
-    load: async () => (await import('../commands/acls.ts')).aclsCommand,
+    load: async () => (await import('../commands/security/acls.ts')).aclsCommand,
   },
   {
     name: 'users',
     summary: 'Manage SCRAM users.',
-    load: async () => (await import('../commands/users.ts')).usersCommand,
+    load: async () => (await import('../commands/security/users.ts')).usersCommand,
   },
   {
     name: 'tokens',
     summary: 'Manage delegation tokens.',
-    load: async () => (await import('../commands/tokens.ts')).tokensCommand,
+    load: async () => (await import('../commands/security/tokens.ts')).tokensCommand,
   },
   {
     name: 'quorum',
     summary: 'Show the controller quorum, and change its voters.',
-    load: async () => (await import('../commands/quorum.ts')).quorumCommand,
+    load: async () => (await import('../commands/operate/quorum.ts')).quorumCommand,
   },
   {
     name: 'migrate',
     summary: 'Migrate an Apache Kafka cluster to Ottla.',
-    load: async () => (await import('../commands/migrate.ts')).migrateCommand,
+    load: async () => (await import('../commands/operate/migrate.ts')).migrateCommand,
   },
   {
     name: 'produce',
     summary: 'Write records to a topic.',
-    load: async () => (await import('../commands/produce.ts')).produceCommand,
+    load: async () => (await import('../commands/records/produce.ts')).produceCommand,
   },
   {
     name: 'consume',
     summary: 'Read records from topics.',
-    load: async () => (await import('../commands/consume.ts')).consumeCommand,
+    load: async () => (await import('../commands/records/consume.ts')).consumeCommand,
   },
   {
     name: 'copy',
     summary: 'Copy a topic within a cluster or to another one.',
-    load: async () => (await import('../commands/copy.ts')).copyCommand,
+    load: async () => (await import('../commands/records/copy.ts')).copyCommand,
   },
   {
     name: 'dead-letters',
     summary: 'Inspect dead letters and replay them to their source topics.',
-    load: async () => (await import('../commands/dead-letters.ts')).deadLettersCommand,
+    load: async () => (await import('../commands/records/dead-letters.ts')).deadLettersCommand,
   },
   {
     name: 'export',
     summary: 'Save records as JSON lines, CSV or Parquet.',
-    load: async () => (await import('../commands/export.ts')).exportCommand,
+    load: async () => (await import('../commands/records/export.ts')).exportCommand,
   },
   {
     name: 'import',
     summary: 'Write records from JSON lines, CSV or Parquet.',
-    load: async () => (await import('../commands/import.ts')).importCommand,
+    load: async () => (await import('../commands/records/import.ts')).importCommand,
   },
   {
     name: 'transactions',
@@ -170,7 +170,7 @@ export const commandList: readonly ListedCommand[] = [
   {
     name: 'perf',
     summary: 'Measure throughput and latency.',
-    load: async () => (await import('../commands/perf.ts')).perfCommand,
+    load: async () => (await import('../commands/records/perf.ts')).perfCommand,
   },
   {
     name: 'completion',
@@ -185,23 +185,23 @@ export const commandList: readonly ListedCommand[] = [
   {
     name: 'dump-log',
     summary: 'Print and verify log, index and snapshot files.',
-    load: async () => (await import('../commands/dump-log.ts')).dumpLogCommand,
+    load: async () => (await import('../commands/offline/dump-log.ts')).dumpLogCommand,
   },
   {
     name: 'metadata-shell',
     alias: 'kafka-metadata-shell',
     summary: "Browse a cluster's metadata.",
-    load: async () => (await import('../commands/metadata-shell.ts')).metadataShellCommand,
+    load: async () => (await import('../commands/offline/metadata-shell.ts')).metadataShellCommand,
   },
   {
     name: 'storage',
     summary: "Format and inspect a node's log directories.",
-    load: async () => (await import('../commands/storage.ts')).storageCommand,
+    load: async () => (await import('../commands/offline/storage.ts')).storageCommand,
   },
   {
     name: 'backup',
     summary: 'Check and read a backup of log directories.',
-    load: async () => (await import('../commands/backup.ts')).backupCommand,
+    load: async () => (await import('../commands/operate/backup.ts')).backupCommand,
   },
   {
     name: 'schema',

@@ -1,5 +1,5 @@
 import { int32, int64, setting, string } from '@ottla/platform/config'
-import { parseAuditRules, RULE_SYNTAX } from '../audit-rules.ts'
+import { parseAuditRules, RULE_SYNTAX } from '../values/audit-rules.ts'
 
 /** Audit log settings. Kafka has no audit log, so DescribeConfigs lists these only if they are set. */
 export const auditSettings = {

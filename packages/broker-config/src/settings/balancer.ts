@@ -1,5 +1,5 @@
 import { boolean, int32, int64, list, setting } from '@ottla/platform/config'
-import { areTopicPatterns, TOPIC_PATTERNS } from '../topic-patterns.ts'
+import { areTopicPatterns, TOPIC_PATTERNS } from '../values/topic-patterns.ts'
 
 const isBrokerId = (text: string) => /^(0|[1-9]\d*)$/.test(text) && Number(text) < 2 ** 31
 

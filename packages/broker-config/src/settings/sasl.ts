@@ -10,7 +10,7 @@ import {
   setting,
   string,
 } from '@ottla/platform/config'
-import { securityClasses } from '../security-classes.ts'
+import { securityClasses } from '../values/security-classes.ts'
 
 /** SASL authentication settings. */
 export const saslSettings = {

@@ -1,5 +1,5 @@
 import { boolean, className, int32, int64, list, password, setting, string } from '@ottla/platform/config'
-import { securityClasses } from '../security-classes.ts'
+import { securityClasses } from '../values/security-classes.ts'
 
 /** Settings for TLS, principals and delegation tokens. */
 export const securitySettings = {

@@ -1,5 +1,5 @@
 import { int16, list, setting } from '@ottla/platform/config'
-import { areTopicPatterns, TOPIC_PATTERNS } from '../topic-patterns.ts'
+import { areTopicPatterns, TOPIC_PATTERNS } from '../values/topic-patterns.ts'
 
 /** Declarative topic policies, which replace Kafka's policy classes. Apache Kafka does not have these settings. */
 export const topicPolicySettings = {

@@ -1,7 +1,7 @@
 import { boolean, double, int32, int64, list, setting, string } from '@ottla/platform/config'
 import { areThrottledReplicas, isGzipLevel, THROTTLED_REPLICAS } from '../limits.ts'
-import { parseRestoreSource } from '../restore-source.ts'
-import { subjectStrategies } from '../subject-strategies.ts'
+import { parseRestoreSource } from '../values/restore-source.ts'
+import { subjectStrategies } from '../values/subject-strategies.ts'
 
 const TOPIC_NAME_STRATEGY = 'io.confluent.kafka.serializers.subject.TopicNameStrategy'
 const strategies = Object.keys(subjectStrategies) as (keyof typeof subjectStrategies)[]

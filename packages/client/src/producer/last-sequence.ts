@@ -2,8 +2,8 @@ import { KafkaError } from '@ottla/protocol'
 import { describeProducersApi } from '@ottla/protocol/messages'
 import type { Connection } from '../connection/connection.ts'
 import { describeCode } from '../errors.ts'
+import type { PartitionQueue } from './batching/partition-queue.ts'
 import type { Identity } from './identity.ts'
-import type { PartitionQueue } from './partition-queue.ts'
 
 /**
  * Returns the last sequence number that the leader has from a producer, or `undefined` if it has none. A restarted

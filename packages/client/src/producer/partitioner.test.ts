@@ -1,7 +1,7 @@
 import { SeededRandom } from '@ottla/platform/simulated'
 import { partitionForKey } from '@ottla/protocol'
 import { describe, expect, it } from 'vitest'
-import { PartitionQueue } from './partition-queue.ts'
+import { PartitionQueue } from './batching/partition-queue.ts'
 import { ANY_PARTITION, type Partitioner, TopicPartitioner } from './partitioner.ts'
 
 const isStalled = ({ retryAtMs }: PartitionQueue) => retryAtMs > 0

@@ -2,8 +2,8 @@ import type { Random } from '@ottla/platform'
 import { crc32, murmur2 } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { ClientError } from '../errors.ts'
-import type { FieldBytes } from './batch-writer.ts'
-import type { PartitionQueue } from './partition-queue.ts'
+import type { FieldBytes } from './batching/batch-writer.ts'
+import type { PartitionQueue } from './batching/partition-queue.ts'
 
 /** The input of a custom partitioner. The key and value are already serialized. */
 export interface RecordToPlace {

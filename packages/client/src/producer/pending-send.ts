@@ -1,6 +1,6 @@
+import type { ProducerBatch } from './batching/producer-batch.ts'
 import { PartialSendError } from './partial-send-error.ts'
 import type { ProducedBatch, ProducedRecord, RecordOutcome } from './produced-record.ts'
-import type { ProducerBatch } from './producer-batch.ts'
 
 /** An empty array that is shared and never changed. */
 const NONE: never[] = []

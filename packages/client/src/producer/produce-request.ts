@@ -5,7 +5,7 @@ import {
   produceApi,
 } from '@ottla/protocol/messages'
 import type { MetadataSnapshot } from '../metadata-snapshot.ts'
-import type { QueuedBatch } from './partition-queue.ts'
+import type { QueuedBatch } from './batching/partition-queue.ts'
 
 interface TopicData {
   readonly name: string

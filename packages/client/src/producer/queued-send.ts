@@ -4,7 +4,7 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import { ClientError } from '../errors.ts'
 import type { SerdeContext, Serializer } from '../serde/serde.ts'
 import type { Topic } from '../serde/topic.ts'
-import type { FieldBytes } from './batch-writer.ts'
+import type { FieldBytes } from './batching/batch-writer.ts'
 import type { PendingSend } from './pending-send.ts'
 
 /** The value of a header. Strings are written as UTF-8. */

@@ -10,14 +10,14 @@ import type { Connection } from '../connection/connection.ts'
 import { ConnectionError } from '../connection/connection-error.ts'
 import { ClientError, isRetriableError } from '../errors.ts'
 import type { Broker, LeaderHint } from '../metadata-snapshot.ts'
-import type { Accumulator } from './accumulator.ts'
-import { stampBatch } from './batch-writer.ts'
+import type { Accumulator } from './batching/accumulator.ts'
+import { stampBatch } from './batching/batch-writer.ts'
+import type { PartitionQueue, QueuedBatch } from './batching/partition-queue.ts'
+import { splitBatch } from './batching/split-batch.ts'
 import type { ProducerIdentity } from './identity.ts'
 import { lastSequenceOf } from './last-sequence.ts'
-import type { PartitionQueue, QueuedBatch } from './partition-queue.ts'
 import { errorOfResult, errorsOfRecords, ProduceRequestBuilder } from './produce-request.ts'
 import type { ProducerConfig } from './producer-config.ts'
-import { splitBatch } from './split-batch.ts'
 
 /**
  * Lets the open transaction decide which batches the `Sender` may send. Only transactional producers have a `SendGate`.

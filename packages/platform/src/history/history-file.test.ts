@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import { DiskError } from '../disk.ts'
+import { DiskError } from '../disk/disk.ts'
 import { World } from '../simulated/index.ts'
 import { History } from './history.ts'
 import { HistoryFile } from './history-file.ts'

@@ -1,6 +1,6 @@
-import { type Disk, DiskError } from '../disk.ts'
+import { type Disk, DiskError } from '../disk/disk.ts'
+import { replaceContent } from '../disk/replace-content.ts'
 import type { Logger } from '../logger.ts'
-import { replaceContent } from '../replace-content.ts'
 import type { History } from './history.ts'
 
 /** Persists a history across restarts. A read or write failure is only logged: the charts lose their past data. */

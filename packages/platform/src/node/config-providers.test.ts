@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import type { SettingsOrigin } from '../config-providers.ts'
+import type { SettingsOrigin } from '../settings/config-providers.ts'
 import { nodeConfigProviders } from './config-providers.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'ottla-providers-'))

@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { resolve, sep } from 'node:path'
-import { ConfigProviders, type ProviderSources } from '../config-providers.ts'
-import { decodeText } from '../decode-text.ts'
+import { ConfigProviders, type ProviderSources } from '../settings/config-providers.ts'
+import { decodeText } from '../text/decode-text.ts'
 
 /** The size limit for a file that a provider reads, well above that of a certificate bundle. */
 const FILE_BYTES_MAX = 16 * 1024 * 1024

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { MetricRegistry } from '../metric-registry.ts'
-import { defineMetrics } from '../metrics.ts'
+import { MetricRegistry } from '../metrics/metric-registry.ts'
+import { defineMetrics } from '../metrics/metrics.ts'
 import { exposeMetrics } from './exposition.ts'
 
 const metrics = defineMetrics({

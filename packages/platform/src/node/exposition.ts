@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
-import type { MetricFamily, MetricRegistry } from '../metric-registry.ts'
+import type { MetricFamily, MetricRegistry } from '../metrics/metric-registry.ts'
 
 export interface Exposition {
   readonly contentType: string

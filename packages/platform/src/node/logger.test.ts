@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { Secret } from '../config.ts'
+import { Secret } from '../settings/config.ts'
 import { createLogger, type LogOptions } from './logger.ts'
 
 function written(options: LogOptions, use: (logger: ReturnType<typeof createLogger>) => void): string[] {

@@ -1,5 +1,5 @@
 import type { LogFields, Logger, LogLevel } from '../logger.ts'
-import { maskUrlPasswords } from '../url-passwords.ts'
+import { maskUrlPasswords } from '../text/url-passwords.ts'
 import { type LineWriter, openLineWriter } from './line-writer.ts'
 import { formatFields } from './log-fields.ts'
 

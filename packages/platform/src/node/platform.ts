@@ -1,9 +1,9 @@
 import type { Logger } from '../logger.ts'
-import type { Metrics } from '../metrics.ts'
+import type { Metrics } from '../metrics/metrics.ts'
 import type { Platform } from '../platform.ts'
 import { NodeClock } from './clock.ts'
-import { NodeDisk, type NodeDiskOptions } from './disk.ts'
-import { NodeNetwork } from './network.ts'
+import { NodeDisk, type NodeDiskOptions } from './disk/disk.ts'
+import { NodeNetwork } from './network/network.ts'
 import { NodeRandom } from './random.ts'
 import { NodeWorkers, type NodeWorkersOptions } from './workers.ts'
 

@@ -1,4 +1,4 @@
-import type { DiskErrorKind } from '../disk.ts'
+import type { DiskErrorKind } from '../disk/disk.ts'
 import type { SeededRandom } from './random.ts'
 
 export type DiskOperation =

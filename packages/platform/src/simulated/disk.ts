@@ -7,7 +7,7 @@ import {
   type DiskFile,
   type FileStatus,
   type OpenMode,
-} from '../disk.ts'
+} from '../disk/disk.ts'
 import { type DiskDevice, firstOf, type PendingWrite } from './disk-device.ts'
 import type { DiskOperation } from './disk-faults.ts'
 import type { Incarnation } from './incarnation.ts'

@@ -1,5 +1,5 @@
 import { assert } from '../assert.ts'
-import { MetricRegistry } from '../metric-registry.ts'
+import { MetricRegistry } from '../metrics/metric-registry.ts'
 import type { Platform } from '../platform.ts'
 import { SimulatedClock, SimulatedTime } from './clock.ts'
 import { SimulatedDisk } from './disk.ts'

@@ -1,4 +1,4 @@
-import { DiskError, type DiskErrorKind } from '../disk.ts'
+import { DiskError, type DiskErrorKind } from '../disk/disk.ts'
 import type { SeededRandom } from './random.ts'
 import { type Stored, StoredDirectory } from './stored-directory.ts'
 import { StoredFile } from './stored-file.ts'

@@ -1,4 +1,4 @@
-import { type Disk, DiskError } from '../disk.ts'
+import { type Disk, DiskError } from '../disk/disk.ts'
 import { failureKindOf, failureOf, kindOf, type TestApi } from './test-api.ts'
 
 export interface DiskSubject {

@@ -1,9 +1,9 @@
 import type { AddressInfo } from 'node:net'
 import { createServer, type TlsOptions } from 'node:tls'
 import type { ListenOptions, Network, NetworkListener } from '../network.ts'
-import { NodeNetwork } from '../node/network.ts'
-import { networkError } from '../node/network-error.ts'
-import { NodeSocket } from '../node/socket.ts'
+import { NodeNetwork } from '../node/network/network.ts'
+import { networkError } from '../node/network/network-error.ts'
+import { NodeSocket } from '../node/network/socket.ts'
 import type { TestCertificate } from './certificates.ts'
 
 /** Returns the real network, with listeners that use TLS. */

@@ -1,4 +1,4 @@
-import type { Disk } from '../disk.ts'
+import type { Disk } from '../disk/disk.ts'
 
 /**
  * Kinds of file damage: a power loss or bit rot leaves a file empty, zeroed or truncated, and an operator may delete

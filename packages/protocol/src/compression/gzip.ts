@@ -1,5 +1,5 @@
 import { constants, createInflateRaw, gunzip, gunzipSync, gzip as gzipAsync, gzipSync, inflateRawSync } from 'node:zlib'
-import { crc32 } from '../crc32.ts'
+import { crc32 } from '../hashes/crc32.ts'
 import { type Codec, type CompressOptions, type DecompressOptions, SPARE_TIME_BYTES_MAX } from './codec.ts'
 import { DecompressionError } from './decompression-error.ts'
 import { reusedGunzip } from './gzip-context.ts'

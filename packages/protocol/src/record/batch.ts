@@ -2,8 +2,8 @@ import type { DecodeMode, DecompressOptions, MaybePromise, Room } from '../compr
 import { decompress, decompressParts, decompressSync } from '../compression/codecs.ts'
 import { hasLinkedBlocks } from '../compression/common-form.ts'
 import { type CompressionType, compressionIds } from '../compression/compression-type.ts'
-import { crc32 } from '../crc32.ts'
-import { crc32c } from '../crc32c.ts'
+import { crc32 } from '../hashes/crc32.ts'
+import { crc32c } from '../hashes/crc32c.ts'
 import {
   ATTRIBUTES_AT,
   BASE_SEQUENCE_AT,

@@ -1,7 +1,7 @@
 import type { MaybePromise } from '../compression/codec.ts'
 import { compress, compressSync } from '../compression/codecs.ts'
 import { type CompressionType, compressionIds } from '../compression/compression-type.ts'
-import { crc32 } from '../crc32.ts'
+import { crc32 } from '../hashes/crc32.ts'
 import {
   LEGACY_ATTRIBUTES_AT,
   LEGACY_CRC_AT,

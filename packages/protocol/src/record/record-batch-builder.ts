@@ -1,7 +1,7 @@
 import type { MaybePromise } from '../compression/codec.ts'
 import { compress, compressSync } from '../compression/codecs.ts'
 import { type CompressionType, compressionIds } from '../compression/compression-type.ts'
-import { crc32c } from '../crc32c.ts'
+import { crc32c } from '../hashes/crc32c.ts'
 import {
   ATTRIBUTES_AT,
   BASE_SEQUENCE_AT,

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { metadataApi } from '@ottla/protocol/messages'
 import type { BrokerProcess } from '@ottla/rig'
-import { Lane } from '../lane.ts'
+import { Lane } from '../load/lane.ts'
 
 const METADATA_VERSION = 9
 

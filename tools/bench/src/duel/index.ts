@@ -6,10 +6,10 @@ import { succeeded } from '@ottla/client'
 import { memoryOf, ToolError } from '@ottla/rig'
 import { type Contestant, makeTopic, measured, settleDisk, warmMemory, withContestants } from '../contest.ts'
 import { buildFranz, type FranzFlags, runFranz } from '../franz.ts'
+import { workloads } from '../load/workload.ts'
 import { brokersOf, inTurn, settingsOf, type ThroughputOptions } from '../options.ts'
 import type { Column, Measures, Round } from '../report.ts'
 import { describeCongestionControl, KERNEL_TUNED_BUFFERS } from '../same-network.ts'
-import { workloads } from '../workload.ts'
 import { type DuelRow, duelRows, findRows } from './rows.ts'
 
 export interface DuelOptions extends ThroughputOptions {

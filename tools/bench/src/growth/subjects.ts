@@ -10,10 +10,10 @@ import {
   produceApi,
 } from '@ottla/protocol/messages'
 import type { BrokerProcess, BrokerTarget } from '@ottla/rig'
-import { runConsumeLoad } from '../consume-load.ts'
-import { Lane, throwIfFailed, untilServed } from '../lane.ts'
-import { runProduceLoad } from '../produce-load.ts'
-import { buildBatches } from '../workload.ts'
+import { runConsumeLoad } from '../load/consume-load.ts'
+import { Lane, throwIfFailed, untilServed } from '../load/lane.ts'
+import { runProduceLoad } from '../load/produce-load.ts'
+import { buildBatches } from '../load/workload.ts'
 import type { Meter } from './meter.ts'
 
 const PARTITIONS_PER_TOPIC = 1_000

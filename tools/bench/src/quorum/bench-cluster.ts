@@ -1,6 +1,6 @@
 import { describeClusterApi } from '@ottla/protocol/messages'
 import { BrokerProcess, type ClusterNodeOptions, freePorts, kafkaNode, ottlaNode } from '@ottla/rig'
-import { Lane } from '../lane.ts'
+import { Lane } from '../load/lane.ts'
 
 export interface BenchClusterOptions {
   /** The Apache Kafka version, or undefined for Ottla. */

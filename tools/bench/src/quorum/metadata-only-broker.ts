@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { errorCodes } from '@ottla/protocol'
 import { apiVersionsApi, brokerHeartbeatApi, brokerRegistrationApi, createTopicsApi } from '@ottla/protocol/messages'
 import type { BrokerTarget } from '@ottla/rig'
-import { Lane, throwIfFailed, untilServed } from '../lane.ts'
+import { Lane, throwIfFailed, untilServed } from '../load/lane.ts'
 
 const BROKER_ID = 101
 const DIRECTORY = 'bWV0YWRhdGEtb25seS1kMQ'

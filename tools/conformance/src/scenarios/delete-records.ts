@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { someRecords } from '../records.ts'
-import { assertRefused } from '../refused.ts'
+import { assertRefused } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 
 export const deleteRecords: Scenario = {

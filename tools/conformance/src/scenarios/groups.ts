@@ -8,7 +8,7 @@ import {
 } from '../foreign-client.ts'
 import { GroupOnStage } from '../group-on-stage.ts'
 import { describe, sameRecord, someRecords } from '../records.ts'
-import { assertRefused } from '../refused.ts'
+import { assertRefused } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 import { isAble, type Stage } from '../stage.ts'
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { assertRefused } from '../refused.ts'
+import { assertRefused } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 import { until } from '../stage.ts'
 

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { type Isolation, NotHere, type OutgoingRecord, type Place } from '../foreign-client.ts'
 import { GroupOnStage } from '../group-on-stage.ts'
 import { assertSameRecords, someRecords } from '../records.ts'
-import { assertRefused } from '../refused.ts'
+import { assertRefused } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 import type { Stage } from '../stage.ts'
 

@@ -1,5 +1,5 @@
 import { someRecords } from '../records.ts'
-import { assertRefused } from '../refused.ts'
+import { assertRefused } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 
 export const unknownTopic: Scenario = {

@@ -1,7 +1,7 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
 import { type BatchView, batches, controlRecordType } from '@ottla/protocol/record'
 import type { PartitionLog, ReadResult } from '@ottla/storage'
-import { type LogModel, textOf } from './log-model.ts'
+import { type LogModel, textOf } from './log/log-model.ts'
 import { tableOf } from './table.ts'
 import { fatesOf } from './transaction-fates.ts'
 import { demand } from './violation.ts'

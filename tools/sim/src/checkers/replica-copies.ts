@@ -1,6 +1,6 @@
 import type { SimulatedNode } from '@ottla/platform/simulated'
 import { type BatchView, batches, type RecordView } from '@ottla/protocol/record'
-import { logDirectoriesOn } from './log-directories.ts'
+import { logDirectoriesOn } from './log/log-directories.ts'
 import { tableOf } from './table.ts'
 import { demand } from './violation.ts'
 

@@ -1,4 +1,4 @@
-import { isControl, type KnownBatch } from './log-model.ts'
+import { isControl, type KnownBatch } from './log/log-model.ts'
 
 /**
  * The outcome of a batch's transaction, and the marker that ended it. `plain` means a non-transactional batch or a

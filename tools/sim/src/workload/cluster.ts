@@ -1,6 +1,6 @@
 import { FaultyBucket, SimulatedCluster } from '@ottla/broker/testing'
 import type { SeededRandom } from '@ottla/platform/simulated'
-import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../checkers/log-directories.ts'
+import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../checkers/log/log-directories.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { type ClusterPlan, drawClusterPlan, rackOf } from './cluster/cluster-plan.ts'
 import { ClusterStage } from './cluster/cluster-stage.ts'

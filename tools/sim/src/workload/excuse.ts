@@ -1,6 +1,6 @@
 import type { ErrorName } from '@ottla/protocol'
 import { Violation } from '../checkers/violation.ts'
-import type { Session } from './client-machine.ts'
+import type { Session } from './actors/client-machine.ts'
 import { hasDiskFaults } from './produce-plan.ts'
 import type { Scene } from './scene.ts'
 

@@ -15,7 +15,7 @@ import {
   rulesOn,
 } from '@ottla/operations'
 import { Command, Option } from 'commander'
-import { OPERATION, resourceOptions } from '../../commands/acls.ts'
+import { OPERATION, resourceOptions } from '../../commands/security/acls.ts'
 import { accessOptions, BY_CONTROLLER } from '../../connection/cluster-access.ts'
 import { type QuorumAccess, withAnyAdmin } from '../../connection/controller-access.ts'
 import { UsageError } from '../../errors/report.ts'

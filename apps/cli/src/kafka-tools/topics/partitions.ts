@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { electOptions, reassignOptions } from '../../commands/partitions.ts'
+import { electOptions, reassignOptions } from '../../commands/operate/partitions.ts'
 import { accessOptions } from '../../connection/cluster-access.ts'
 import { UsageError } from '../../errors/user-errors.ts'
 import { WITHOUT_UNITS } from '../../flags/value-parsers.ts'

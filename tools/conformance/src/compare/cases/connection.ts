@@ -2,7 +2,7 @@ import { apiVersionsApi, metadataApi } from '@ottla/protocol/messages'
 import type { CompareCase } from '../comparison.ts'
 import { batchOf } from '../crafted-batch.ts'
 import type { Probe } from '../probe.ts'
-import { produce } from './produce-asks.ts'
+import { produce } from './produce-requests.ts'
 
 function frame(hex: string): Buffer {
   const body = Buffer.from(hex.replace(/\s/g, ''), 'hex')

@@ -3,7 +3,7 @@ import { deleteTopicsApi, type FetchRequest, fetchApi } from '@ottla/protocol/me
 import type { CompareCase } from '../comparison.ts'
 import { batchOf, batchWith, changed } from '../crafted-batch.ts'
 import { madeUpId, type Probe, type Topic, versionsOf } from '../probe.ts'
-import { fetch } from './produce-asks.ts'
+import { fetch } from './produce-requests.ts'
 
 /**
  * Creates a topic with three 3-record batches in partition 0, one 5-record batch in partition 1, and an empty partition

@@ -2,7 +2,7 @@ import { apiVersionsApi, fetchApi, listOffsetsApi } from '@ottla/protocol/messag
 import { apiVersionsGreeting } from '@ottla/rig'
 import type { CompareCase } from '../comparison.ts'
 import { batchOf, batchWith, RECORD_MS } from '../crafted-batch.ts'
-import { fetch, produce } from './produce-asks.ts'
+import { fetch, produce } from './produce-requests.ts'
 
 const SESSION_SLOTS = 8
 const CONNECTIONS_MAX = 6

@@ -4,7 +4,7 @@ import type { CompareCase } from '../comparison.ts'
 import { batchOf, batchWith, damaged, messageSetOf } from '../crafted-batch.ts'
 import { madeUpId, type Probe, type Topic, versionsOf } from '../probe.ts'
 import { AT, oddBatches } from './odd-batches.ts'
-import { fetch, produce } from './produce-asks.ts'
+import { fetch, produce } from './produce-requests.ts'
 
 /** Produces each unusual batch to its own partition, and then fetches the partition. */
 function oddBatchCase(name: string, configs: Record<string, string>, version: number): CompareCase {

@@ -2,7 +2,7 @@ import { describeProducersApi } from '@ottla/protocol/messages'
 import type { CompareCase } from '../comparison.ts'
 import { batchWith } from '../crafted-batch.ts'
 import type { Probe } from '../probe.ts'
-import { fetch, produce } from './produce-asks.ts'
+import { fetch, produce } from './produce-requests.ts'
 
 function describe(probe: Probe, step: string, name: string, partitionIndexes: number[]) {
   return probe.ask(step, describeProducersApi, 0, { topics: [{ name, partitionIndexes }] })

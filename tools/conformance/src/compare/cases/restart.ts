@@ -13,7 +13,7 @@ import {
 import type { CompareCase } from '../comparison.ts'
 import { batchOf, batchWith, RECORD_MS } from '../crafted-batch.ts'
 import type { Probe, Topic } from '../probe.ts'
-import { fetch, produce } from './produce-asks.ts'
+import { fetch, produce } from './produce-requests.ts'
 
 /** Compares a broker's topic metadata and its responses for past leader epochs. */
 async function look(probe: Probe, when: string, topic: Topic): Promise<void> {

@@ -1,7 +1,7 @@
 import { endTxnApi, listTransactionsApi, writeTxnMarkersApi } from '@ottla/protocol/messages'
 import type { CompareCase } from '../comparison.ts'
 import type { Probe, Topic } from '../probe.ts'
-import { fetch } from './produce-asks.ts'
+import { fetch } from './produce-requests.ts'
 import {
   type AskedTopic,
   add,
@@ -16,7 +16,7 @@ import {
   producer,
   settled,
   write,
-} from './transaction-asks.ts'
+} from './transaction-requests.ts'
 
 const CONSUMER_OFFSETS = '__consumer_offsets'
 const INTERNAL_TOPICS = [CONSUMER_OFFSETS, '__transaction_state', '__share_group_state', '__cluster_metadata']

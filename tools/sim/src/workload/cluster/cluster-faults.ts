@@ -6,7 +6,7 @@ import {
   electLeadersApi,
   incrementalAlterConfigsApi,
 } from '@ottla/protocol/messages'
-import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../../checkers/log-directories.ts'
+import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../../checkers/log/log-directories.ts'
 import { demand } from '../../checkers/violation.ts'
 import { ClusterClient } from './cluster-client.ts'
 import type { ClusterFault, ClusterLoss, ClusterTurn } from './cluster-plan.ts'

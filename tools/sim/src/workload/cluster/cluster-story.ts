@@ -1,5 +1,5 @@
 import { deleteTopicsApi } from '@ottla/protocol/messages'
-import { logDirectoriesOn } from '../../checkers/log-directories.ts'
+import { logDirectoriesOn } from '../../checkers/log/log-directories.ts'
 import { checkCompactedCopies, checkReplicaCopies, checkStrays, type KeptRange } from '../../checkers/replica-copies.ts'
 import { demand } from '../../checkers/violation.ts'
 import { ClusterClient } from './cluster-client.ts'

@@ -1,7 +1,7 @@
 import type { DiskDevice, SeededRandom } from '@ottla/platform/simulated'
 import { batches, CorruptBatchError } from '@ottla/protocol/record'
-import { logDirectoriesOn } from '../../checkers/log-directories.ts'
-import { recoveryPointsOn } from '../../checkers/recovery-points.ts'
+import { logDirectoriesOn } from '../../checkers/log/log-directories.ts'
+import { recoveryPointsOn } from '../../checkers/log/recovery-points.ts'
 
 /** The position of the CRC in a batch. It covers all bytes after it. */
 const CRC_AT = 17

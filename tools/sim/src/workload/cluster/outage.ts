@@ -1,5 +1,5 @@
 import type { SimulatedNode, World } from '@ottla/platform/simulated'
-import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../../checkers/log-directories.ts'
+import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../../checkers/log/log-directories.ts'
 import type { ClusterLoss, OutageKind } from './cluster-plan.ts'
 
 /** A fault of one node that persists while other faults come and go. */

@@ -6,7 +6,7 @@ import {
   leaveGroupApi,
   syncGroupApi,
 } from '@ottla/protocol/messages'
-import { COORDINATOR_ERRORS, expectedError } from '../../checkers/group-answers.ts'
+import { COORDINATOR_ERRORS, expectedError } from '../../checkers/groups/group-answers.ts'
 import { demand } from '../../checkers/violation.ts'
 import { BrokenError } from '../coordinator/wire.ts'
 import { assign, type PartitionName, type Subscriber, topicOf } from './assignors.ts'

@@ -4,7 +4,7 @@ import {
   type ConsumerGroupHeartbeatResponseAssignment,
   consumerGroupHeartbeatApi,
 } from '@ottla/protocol/messages'
-import { COORDINATOR_ERRORS, expectedError } from '../../checkers/group-answers.ts'
+import { COORDINATOR_ERRORS, expectedError } from '../../checkers/groups/group-answers.ts'
 import { demand } from '../../checkers/violation.ts'
 import { BrokenError } from '../coordinator/wire.ts'
 import { indexOf, type PartitionName } from './assignors.ts'

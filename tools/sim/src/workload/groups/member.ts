@@ -1,5 +1,5 @@
-import type { GroupLog } from '../../checkers/group-log.ts'
-import type { Owner } from '../../checkers/ownership.ts'
+import type { GroupLog } from '../../checkers/groups/group-log.ts'
+import type { Owner } from '../../checkers/groups/ownership.ts'
 import type { PartitionName } from './assignors.ts'
 import type { Held } from './work.ts'
 

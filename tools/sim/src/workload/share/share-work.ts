@@ -1,5 +1,5 @@
 import { type Client, recoveryOf, succeeded } from '@ottla/client'
-import { ShareLedger } from '../../checkers/share-ledger.ts'
+import { ShareLedger } from '../../checkers/groups/share-ledger.ts'
 import type { ClusterStage } from '../cluster/cluster-stage.ts'
 import { type ClusterWork, clientOn, isOfCluster, readCommitted } from '../cluster/cluster-work.ts'
 import { GROUP, LOCK_MS, QUEUE, ShareWorker } from './share-worker.ts'

@@ -9,7 +9,7 @@ import {
   shareGroupHeartbeatApi,
 } from '@ottla/protocol/messages'
 import { batches } from '@ottla/protocol/record'
-import type { Delivery, ShareLedger, Stay } from '../../checkers/share-ledger.ts'
+import type { Delivery, ShareLedger, Stay } from '../../checkers/groups/share-ledger.ts'
 import { demand } from '../../checkers/violation.ts'
 import type { ClusterStage } from '../cluster/cluster-stage.ts'
 import { isOfCluster } from '../cluster/cluster-work.ts'

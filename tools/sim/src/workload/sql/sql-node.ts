@@ -3,7 +3,7 @@ import type { SimulatedNode, World } from '@ottla/platform/simulated'
 import type { Row } from '@ottla/sql'
 import { type Entity, type Peers, type SqlRequest, SqlService, SqlSettings } from '@ottla/sql/server'
 import { QueryError } from '@ottla/streams'
-import type { Instance } from '../instance-faults.ts'
+import type { Instance } from '../actors/instance-faults.ts'
 import type { SqlPlan } from './sql-plan.ts'
 
 const STATE_DIR = '/state'

@@ -1,5 +1,5 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
-import { type Fault, type InstanceFault, instanceInjections } from '../instance-faults.ts'
+import { type Fault, type InstanceFault, instanceInjections } from '../actors/instance-faults.ts'
 import { VIEW_KINDS, type ViewKind } from './sql-statements.ts'
 
 /** The parameters that a seed determines before the run starts. */

@@ -1,8 +1,8 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
 import type { CompressionType } from '@ottla/protocol/compression'
 import { endTransactionBatch, MessageSetBuilder, RecordBatchBuilder } from '@ottla/protocol/record'
-import type { LogModel, ModelBatch, ModelRecord } from '../../checkers/log-model.ts'
-import { type ProducerView, producerIn, takenBy } from '../../checkers/producer-model.ts'
+import type { LogModel, ModelBatch, ModelRecord } from '../../checkers/log/log-model.ts'
+import { type ProducerView, producerIn, takenBy } from '../../checkers/log/producer-model.ts'
 
 export interface MadeBatch {
   readonly batch: ModelBatch

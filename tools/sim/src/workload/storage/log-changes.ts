@@ -1,7 +1,7 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
 import { type PartitionLog, StorageError } from '@ottla/storage'
-import type { LogModel } from '../../checkers/log-model.ts'
-import { overdueFile } from '../../checkers/retention-checker.ts'
+import type { LogModel } from '../../checkers/log/log-model.ts'
+import { overdueFile } from '../../checkers/log/retention-checker.ts'
 import { demand } from '../../checkers/violation.ts'
 import { hasExcuse, type Stage, type StorageRun, tell } from './stage.ts'
 

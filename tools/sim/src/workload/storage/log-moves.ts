@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
 import type { PartitionLog } from '@ottla/storage'
-import type { LogModel } from '../../checkers/log-model.ts'
+import type { LogModel } from '../../checkers/log/log-model.ts'
 import { demand } from '../../checkers/violation.ts'
 import { hasExcuse, logOf, type Stage, type StorageRun, tell } from './stage.ts'
 

@@ -1,8 +1,8 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
 import { batches } from '@ottla/protocol/record'
 import { type PartitionLog, type ReadLimit, StorageError } from '@ottla/storage'
-import { compareLog } from '../../checkers/log-comparison.ts'
-import type { LogModel } from '../../checkers/log-model.ts'
+import { compareLog } from '../../checkers/log/log-comparison.ts'
+import type { LogModel } from '../../checkers/log/log-model.ts'
 import { demand } from '../../checkers/violation.ts'
 import { hasExcuse, type Stage, type StorageRun } from './stage.ts'
 

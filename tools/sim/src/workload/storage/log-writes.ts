@@ -1,7 +1,7 @@
 import { noteSituation } from '@ottla/platform'
 import type { SeededRandom } from '@ottla/platform/simulated'
 import type { AppendResult, PartitionLog } from '@ottla/storage'
-import type { KnownBatch, LogModel } from '../../checkers/log-model.ts'
+import type { KnownBatch, LogModel } from '../../checkers/log/log-model.ts'
 import {
   idleSinceMs,
   type ProducerView,
@@ -9,7 +9,7 @@ import {
   takenBy,
   type Verdict,
   verdictsFor,
-} from '../../checkers/producer-model.ts'
+} from '../../checkers/log/producer-model.ts'
 import { demand, Violation } from '../../checkers/violation.ts'
 import { BatchMaker, type MadeBatch } from './batch-maker.ts'
 import { hasExcuse, type Stage, type StorageRun, tell } from './stage.ts'

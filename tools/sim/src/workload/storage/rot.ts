@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
-import { recoveryPointIn, segmentFilesOf } from '../../checkers/log-files.ts'
-import type { LogModel } from '../../checkers/log-model.ts'
+import { recoveryPointIn, segmentFilesOf } from '../../checkers/log/log-files.ts'
+import type { LogModel } from '../../checkers/log/log-model.ts'
 import type { Stage } from './stage.ts'
 
 /** The position of the CRC in a batch. It covers all bytes after it. */

@@ -1,6 +1,6 @@
 import type { SimulatedNode, World } from '@ottla/platform/simulated'
 import type { LogManager, PartitionLog } from '@ottla/storage'
-import type { LogModel } from '../../checkers/log-model.ts'
+import type { LogModel } from '../../checkers/log/log-model.ts'
 import type { StoragePlan } from './plan.ts'
 import type { WatchedPool } from './watched-pool.ts'
 

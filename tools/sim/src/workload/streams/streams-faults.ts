@@ -1,4 +1,4 @@
-import { type Injection, instanceInjections, restarting } from '../instance-faults.ts'
+import { type Injection, instanceInjections, restarting } from '../actors/instance-faults.ts'
 import type { StreamsInstance } from './streams-instance.ts'
 import type { FaultKind } from './streams-plan.ts'
 

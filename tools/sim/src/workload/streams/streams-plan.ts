@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
 import type { KafkaStreamsOptions } from '@ottla/streams'
-import type { Fault } from '../instance-faults.ts'
+import type { Fault } from '../actors/instance-faults.ts'
 
 const instanceFaults = ['close', 'kill', 'crash', 'lose disk', 'rot', 'throw', 'add thread', 'remove thread'] as const
 const quietFaults = ['pause processing', 'reset connections', 'kill broker', 'stop broker'] as const

@@ -1,0 +1,66 @@
+import { Command } from 'commander'
+import { holdBalancer, showBalancer, switchBalancer } from '../../cluster/run-balancer.ts'
+import { describeCluster, showHealth, unregisterBroker } from '../../cluster/run-cluster.ts'
+import { decommissionBroker, drainBroker } from '../../cluster/run-drain.ts'
+import { accessOptions } from '../../connection/cluster-access.ts'
+import { integerAtLeast } from '../../flags/value-parsers.ts'
+import { outputOption } from '../../output/format.ts'
+import { confirmOptions } from '../../prompts/confirm.ts'
+
+/** `ottla cluster describe|health|balancer|drain|decommission|unregister` */
+export function clusterCommand(): Command {
+  const cluster = new Command('cluster').description(
+    "Show a cluster's brokers and health; balance, drain and remove brokers.",
+  )
+  const add = (name: string, description: string, isDefault = false) =>
+    accessOptions(cluster.command(name, { isDefault }).description(description)).addOption(outputOption())
+
+  add('describe', 'Show the cluster id and the brokers with their partition counts.', true).action(describeCluster)
+  add(
+    'health',
+    'Check the controllers, brokers, disks and partitions; exits with 1 unless all are known to be healthy.',
+  ).action(showHealth)
+  rejectUnknownCommands(cluster)
+  addBalancer(cluster)
+  confirmOptions(add('drain', 'Move all replicas away from a broker, and show the progress. Repeat it to resume.'))
+    .argument('<broker>', 'the broker id', integerAtLeast('the broker'))
+    .option('--no-wait', 'start the drain and exit')
+    .option('--cancel', 'end the drain, so that the broker may receive replicas again')
+    .action(drainBroker)
+  confirmOptions(add('decommission', 'Drain a broker, wait until you stop it, and unregister it. Repeat it to resume.'))
+    .argument('<broker>', 'the broker id', integerAtLeast('the broker'))
+    .action(decommissionBroker)
+  confirmOptions(add('unregister', 'Permanently remove a stopped broker from the cluster.'))
+    .argument('<broker>', 'the broker id', integerAtLeast('the broker'))
+    .action(unregisterBroker)
+  return cluster
+}
+
+function addBalancer(cluster: Command): void {
+  const balancer = cluster.command('balancer').description("Show and control the controller's balancer.")
+  const add = (name: string, description: string, isDefault = false) =>
+    accessOptions(balancer.command(name, { isDefault }).description(description)).addOption(outputOption())
+
+  rejectUnknownCommands(balancer)
+  add('status', 'Show the moves in flight, the drains, and what the balancer waits for.', true).action(showBalancer)
+  add('enable', 'Keep the cluster balanced, and replace dead brokers.').action((options) =>
+    switchBalancer(true, options),
+  )
+  add('disable', 'Stop balancing. Moves in flight and drains continue.').action((options) =>
+    switchBalancer(false, options),
+  )
+  add('pause', "Cancel the balancer's moves in flight, and start none until resume.")
+    .alias('cancel')
+    .action((options) => holdBalancer(true, options))
+  add('resume', 'Continue after a pause.').action((options) => holdBalancer(false, options))
+}
+
+/** Commander would pass a mistyped command to the default command as an argument, and report too many arguments. */
+function rejectUnknownCommands(parent: Command): void {
+  parent.hook('preSubcommand', (_, chosen) => {
+    const [word] = parent.args
+    if (word === undefined || word.startsWith('-') || [chosen.name(), ...chosen.aliases()].includes(word)) return
+    const names = parent.commands.map((command) => command.name()).join(', ')
+    parent.error(`error: unknown command '${word}'; the commands are ${names}`)
+  })
+}

@@ -1,0 +1,109 @@
+import { checkReplay, type DeadLetterSummary, replayDeadLetters, summarizeDeadLetters } from '@ottla/operations'
+import { Command } from 'commander'
+import { accessOptions, type ClusterAccess, withClient } from '../../connection/cluster-access.ts'
+import { InputError } from '../../errors/user-errors.ts'
+import { collectValues } from '../../flags/value-parsers.ts'
+import { type OutputFormat, outputOption, printOutcome, printRows } from '../../output/format.ts'
+import { printable } from '../../output/printable.ts'
+import { type ConfirmOptions, confirmIfInteractive, confirmOptions } from '../../prompts/confirm.ts'
+
+interface ListOptions extends ClusterAccess {
+  readonly output: OutputFormat
+}
+
+interface ReplayOptions extends ListOptions, ConfirmOptions {
+  readonly source?: readonly string[]
+  readonly to?: string
+  readonly again?: boolean
+  readonly skipRejected?: boolean
+}
+
+/** The source that `list` prints for the dead letters whose headers name none. */
+const UNNAMED = '-'
+
+/** `ottla dead-letters list|replay` */
+export function deadLettersCommand(): Command {
+  const deadLetters = new Command('dead-letters').description(
+    'Inspect and replay the dead letters of Connect, Streams, SQL, share groups and consumers.',
+  )
+  const add = (name: string, description: string) =>
+    accessOptions(deadLetters.command(name).description(description).argument('<topic>', 'the dead letter topic'))
+
+  add('list', 'Count the dead letters of a topic by their source topic.').addOption(outputOption()).action(list)
+
+  confirmOptions(add('replay', 'Write dead letters back to their source topics, without the failure headers.'))
+    .option(
+      '--source <topic>',
+      'only the dead letters from this topic, or - for those that name none; may be repeated',
+      collectValues,
+    )
+    .option(
+      '--to <topic>',
+      'write all chosen dead letters to this topic; required for dead letters that name no source',
+    )
+    .option('--again', 'include the dead letters that were replayed before')
+    .option('--skip-rejected', 'report and skip the dead letters that the target rejects, instead of stopping')
+    .addOption(outputOption())
+    .addHelpText(
+      'after',
+      `
+Progress is stored in the group ottla-replay:TOPIC:SOURCE, so the next run replays only newer dead letters.
+Every consumer of the source topic receives the replayed records.
+
+Examples:
+  ottla dead-letters replay orders.dead --dry-run
+  ottla dead-letters replay shop.dead --source orders
+  ottla dead-letters replay sink.dead --to orders.retry`,
+    )
+    .action(replay)
+  return deadLetters
+}
+
+async function list(topic: string, options: ListOptions): Promise<void> {
+  await withClient(options, async (client) => {
+    const { sources } = await summarizeDeadLetters(client, topic)
+    const rows = sources.map((row) => ({ ...row, lastError: row.lastError ?? null }))
+    printRows(rows, ['source', 'pending', 'replayed', 'withoutRecord', 'lastError'], options.output)
+  })
+}
+
+async function replay(topic: string, options: ReplayOptions): Promise<void> {
+  const { to, again: isRepeat = false, dryRun = false, output } = options
+  await withClient(options, async (client) => {
+    const summary = await summarizeDeadLetters(client, topic)
+    const chosen = chooseSources(summary, options.source)
+    const targets = chosen
+      .map(({ source, pending, replayed }) => ({
+        source,
+        to: to ?? source,
+        count: pending + (isRepeat ? replayed : 0),
+      }))
+      .filter(({ count }) => count > 0)
+    const skipped = chosen.reduce((sum, { withoutRecord }) => sum + withoutRecord, 0)
+    if (skipped > 0) process.stderr.write(`skipping ${skipped} dead letters that have no copy of the failed record\n`)
+    const plan = { topic, ends: summary.ends, sources: targets.map(({ source }) => source), to, isRepeat }
+    await checkReplay(client, plan)
+    const data = { topic, dryRun, targets, skipped, replayed: 0, rejected: 0 }
+    if (targets.length === 0) {
+      const hint = chosen.some(({ replayed }) => replayed > 0) ? '; --again includes those that were replayed' : ''
+      return printOutcome(`${topic} has no dead letters to replay${hint}`, data, output)
+    }
+    const what = `dead letters of ${topic}: ${targets.map((one) => `${one.count} to ${one.to}`).join(', ')}`
+    if (dryRun) return printOutcome(`would replay ${what}`, data, output)
+    await confirmIfInteractive(options, `replay ${what}`)
+    const skip = (description: string) => {
+      data.rejected += 1
+      process.stderr.write(`skipped: ${printable(description)}\n`)
+    }
+    data.replayed = await replayDeadLetters(client, { ...plan, onRejected: options.skipRejected ? skip : undefined })
+    printOutcome(`replayed ${what}${data.rejected > 0 ? `, except ${data.rejected} rejected` : ''}`, data, output)
+  })
+}
+
+function chooseSources({ topic, sources }: DeadLetterSummary, names: readonly string[] | undefined) {
+  const missing = names?.find((name) => !sources.some(({ source }) => (source ?? UNNAMED) === name))
+  if (missing !== undefined) {
+    throw new InputError(`${topic} has no dead letters from ${missing}; ottla dead-letters list shows their sources`)
+  }
+  return sources.filter(({ source }) => names === undefined || names.includes(source ?? UNNAMED))
+}

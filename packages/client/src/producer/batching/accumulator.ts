@@ -1,0 +1,714 @@
+import type { Clock, Timer } from '@ottla/platform'
+import { type CompressionType, compress } from '@ottla/protocol/compression'
+import type { Cluster } from '../../cluster.ts'
+import { abortReason, ClientError } from '../../errors.ts'
+import type { Topic } from '../../serde/topic.ts'
+import type { Identity } from '../identity.ts'
+import { ANY_PARTITION, type Partitioner, type PartitionerOptions } from '../partitioner.ts'
+import { PendingSend } from '../pending-send.ts'
+import type { ProducedBatch, ProducedRecord } from '../produced-record.ts'
+import type { ProducerConfig } from '../producer-config.ts'
+import { QueuedSend, type RecordToSend, type SerializedRecord } from '../queued-send.ts'
+import { BatchList } from './batch-list.ts'
+import { BatchWriter, batchBytesFor } from './batch-writer.ts'
+import { BufferMemory } from './buffer-memory.ts'
+import type { PartitionQueue, QueuedBatch } from './partition-queue.ts'
+import { ProducerBatch } from './producer-batch.ts'
+import { TopicQueues } from './topic-queues.ts'
+
+export interface AccumulatorOptions {
+  readonly cluster: Cluster
+  readonly config: ProducerConfig
+  readonly partitioner: Partitioner
+  /** Called when a partition has a batch that is ready to send. */
+  readonly onDue: (queue: PartitionQueue) => void
+  /** Called when a batch cannot be prepared for sending. */
+  readonly onUnsendable: (batch: QueuedBatch, error: unknown) => void
+  /** Called when a batch has expired or the application has given it up. */
+  readonly onGivenUp: (error: unknown) => void
+}
+
+interface QueueOptions {
+  readonly signal?: AbortSignal | undefined
+  readonly compression?: CompressionType | undefined
+  readonly backlogBatchBytes?: number | undefined
+}
+
+interface NewBatch {
+  /** The number of records that the current send is expected to add to the batch. */
+  readonly leftCount: number
+  readonly compression: CompressionType
+  /** The minimum size that results from the partition's backlog. */
+  readonly grownBytes: number
+}
+
+/** Keeps the process alive while a send is pending, even if no socket is open. */
+const KEEPS_PROCESS = { holdsProcess: true }
+/**
+ * The size up to which a batch is filled, which is the brokers' default batch size limit. A higher `max.request.size`
+ * only allows single records that are larger.
+ */
+const FILLED_BYTES_MAX = 1_048_576
+/** A compressed batch holds at most this multiple of `batch.size` in uncompressed records. */
+const COMPRESSED_FILL_MAX = 16
+/** The weight of the newest batch in the moving average of the compression ratio. */
+const RATIO_WEIGHT = 0.2
+
+/**
+ * Appends records to batches, writing each record once into its final buffer. If metadata and memory are available,
+ * `send` appends synchronously. Otherwise the sends to a topic are queued in order.
+ */
+export class Accumulator {
+  readonly #options: AccumulatorOptions
+  readonly #clock: Clock
+  readonly #memory: BufferMemory
+  readonly #topics = new Map<string, TopicQueues>()
+  /**
+   * The empty queues of forgotten topics, which hold the next sequence numbers. If a sequence restarted at 0 in the same
+   * epoch, the broker could mistake a new batch for a retry, and acknowledge it without writing it.
+   */
+  readonly #retiredQueues = new Map<string, readonly PartitionQueue[]>()
+  /** Topics whose first blocked send waits for memory. */
+  readonly #starved = new Set<TopicQueues>()
+  /** The open batches that have a `linger.ms` timer. */
+  readonly #lingering = new Set<QueuedBatch>()
+  /** The unsettled batches in creation order, which is also the order of their deadlines. */
+  readonly #unsettled = new BatchList()
+  #hasWarnedOfTimestamp = false
+  #expiry: Timer | undefined
+  #flushCount = 0
+  /** Callbacks to run when the next send or batch settles. */
+  #waiters: (() => void)[] = []
+
+  constructor(options: AccumulatorOptions) {
+    this.#options = options
+    this.#clock = options.cluster.clock
+    this.#memory = new BufferMemory(options.config.bufferMemory)
+  }
+
+  get topicNames(): Iterable<string> {
+    return this.#topics.keys()
+  }
+
+  get hasBlockedSends(): boolean {
+    for (const { blocked } of this.#topics.values()) if (blocked.length > 0) return true
+    return false
+  }
+
+  send(
+    topic: Topic<unknown, unknown>,
+    records: readonly RecordToSend<unknown, unknown>[],
+    options: { readonly isMany: boolean } & QueueOptions,
+  ): Promise<ProducedRecord | ProducedRecord[]> {
+    return new Promise((resolve, reject) => {
+      const onWritten = (written: PendingSend) => resolve(options.isMany ? written.records : written.firstRecord)
+      this.#queue(topic, records, new PendingSend(onWritten, reject), options)
+    })
+  }
+
+  sendInBatches(
+    topic: Topic<unknown, unknown>,
+    records: readonly RecordToSend<unknown, unknown>[],
+    options: QueueOptions & { readonly isLastOnly?: boolean | undefined },
+  ): Promise<ProducedBatch[]> {
+    return new Promise((resolve, reject) => {
+      this.#queue(topic, records, sendForBatches(resolve, reject, options.isLastOnly === true), options)
+    })
+  }
+
+  /** Resolves when all earlier sends have succeeded or failed. */
+  async flush(signal?: AbortSignal): Promise<void> {
+    this.#flushCount += 1
+    try {
+      for (const batch of this.#lingering) this.#makeDue(batch)
+      const blocked = [...this.#topics.values()].flatMap((topic) => topic.blocked)
+      await this.#settling(blocked, ({ send }) => send.isWhole || send.isDone, signal)
+      await this.#settling(this.#unsettled.toArray(), (batch) => batch.isSettled, signal)
+    } finally {
+      this.#flushCount -= 1
+    }
+  }
+
+  /** Applies new leaders and partition counts from the metadata. */
+  learnMetadata(): void {
+    for (const queues of this.#topics.values()) this.#learn(queues)
+  }
+
+  /** Forgets topics that have been idle since `beforeMs`, so that their metadata is no longer refreshed. */
+  forgetIdle(beforeMs: number): void {
+    for (const [name, topic] of this.#topics) {
+      const isIdle = topic.lastUsedMs < beforeMs && topic.blocked.length === 0
+      if (!isIdle || topic.queues.some((queue) => queue.queuedCount + queue.failed.length > 0)) continue
+      this.#topics.delete(name)
+      const queues = topic.retire()
+      if (this.#options.config.enableIdempotence && queues.length > 0) this.#retiredQueues.set(name, queues)
+    }
+  }
+
+  /** Drops the forgotten topics whose sequences belong to an earlier epoch. Returns the number of partitions that remain. */
+  pruneRetired(current: Identity): number {
+    let count = 0
+    for (const [name, queues] of this.#retiredQueues) {
+      if (queues.some(({ identity }) => identity === current)) count += queues.length
+      else this.#retiredQueues.delete(name)
+    }
+    return count
+  }
+
+  /**
+   * Closes a batch and returns its encoded bytes. Returns `undefined` during asynchronous compression, and calls
+   * `onDue` when that is done.
+   */
+  finish(batch: QueuedBatch): Uint8Array | undefined {
+    if (batch.bytes !== undefined || batch.isCompressing) return batch.bytes
+    this.#close(batch)
+    const writer = batch.writer!
+    const codec = batch.compression
+    if (codec === 'none') {
+      batch.bytes = writer.finish()
+      return batch.bytes
+    }
+    const level = levelOf(this.#options.config, codec)
+    const compressed = this.#compress(codec, writer.records, level)
+    if (!(compressed instanceof Promise)) {
+      this.#takeCompressed(batch, writer, compressed)
+      return batch.bytes
+    }
+    batch.isCompressing = true
+    compressed
+      .then(
+        (bytes) => this.#takeCompressed(batch, writer, bytes),
+        (error: unknown) => {
+          const reason = error instanceof Error ? error.message : String(error)
+          const text = `cannot compress records for ${batch.queue.name} with ${codec}: ${reason}`
+          this.#options.onUnsendable(batch, new ClientError('serialization', text, { cause: error }))
+        },
+      )
+      .finally(() => {
+        batch.isCompressing = false
+        if (batch.isSettled) this.release(batch, false)
+        this.#options.onDue(batch.queue)
+      })
+    return undefined
+  }
+
+  /**
+   * Frees the memory of a settled batch. `isReusable` means that no socket or codec still reads the buffer. A batch in
+   * flight keeps its memory until its request completes.
+   */
+  release(batch: QueuedBatch, isReusable: boolean): void {
+    const { heldBytes, writer } = batch
+    if (heldBytes === 0) return
+    batch.heldBytes = 0
+    batch.writer = undefined
+    batch.bytes = undefined
+    this.#memory.release(heldBytes, isReusable ? writer?.memory : undefined)
+    if (this.#starved.size === 0) return
+    const starved = [...this.#starved]
+    this.#starved.clear()
+    for (const topic of starved) this.#pump(topic)
+  }
+
+  /** Creates one of the smaller batches that replace a rejected batch. */
+  partOf(batch: QueuedBatch, writer: BatchWriter): QueuedBatch {
+    const part: QueuedBatch = new ProducerBatch<PartitionQueue>(batch.queue, {
+      writer,
+      deadlineMs: batch.deadlineMs,
+      heldBytes: 0,
+      compression: batch.compression,
+      onSettled: () => {
+        this.#onSettled(part)
+        batch.onPartSettled()
+      },
+    })
+    part.recordCount = writer.recordCount
+    part.hasUnknownOutcome = batch.hasUnknownOutcome
+    part.close()
+    this.#unsettled.add(part)
+    return part
+  }
+
+  /** Rejects all pending sends as if they had timed out. Later sends are not affected. */
+  giveUp(error: unknown): void {
+    for (const topic of this.#topics.values()) {
+      for (const queued of topic.blocked.splice(0)) this.#fail(queued, error)
+    }
+    for (const batch of this.#unsettled.toArray()) if (batch.parts === undefined) this.#giveUp(batch, error)
+  }
+
+  /** Rejects all blocked sends and all batches that are not in flight. */
+  abandon(error: unknown): void {
+    for (const topic of this.#topics.values()) {
+      for (const queued of topic.blocked.splice(0)) this.#fail(queued, error)
+      for (const queue of topic.queues) {
+        for (const batch of queue.clear()) {
+          batch.fail(error)
+          this.release(batch, batch.attemptCount === 0 && !batch.isCompressing)
+        }
+      }
+    }
+  }
+
+  /** Cancels the expiry timer. */
+  close(): void {
+    this.#expiry?.cancel()
+  }
+
+  /** Never throws: the caller may be a timer, where an exception would end the process. */
+  #compress(codec: CompressionType, bytes: Uint8Array, level: number | undefined): Uint8Array | Promise<Uint8Array> {
+    try {
+      return (
+        this.#options.cluster.codecs?.compress(codec, bytes) ??
+        compress(codec, bytes, level === undefined ? {} : { level })
+      )
+    } catch (error) {
+      return Promise.reject(error)
+    }
+  }
+
+  get #pieceBytes(): number {
+    return Math.max(this.#options.config.batchSize, 256)
+  }
+
+  #queue(
+    topic: Topic<unknown, unknown>,
+    records: readonly RecordToSend<unknown, unknown>[],
+    send: PendingSend,
+    { signal, compression = this.#options.config.compressionType, backlogBatchBytes = 0 }: QueueOptions,
+  ): void {
+    this.#warnOfTimestampField(topic.name, records[0])
+    const queued = new QueuedSend(topic, records, { send, compression, backlogBatchBytes })
+    const queues = this.#queuesOf(topic.name)
+    if (queues.blocked.length === 0 && this.#advance(queues, queued)) return
+    this.#block(queues, queued, signal)
+  }
+
+  /** Other clients name the field `timestamp`. Only the first record of a call is checked, to keep records cheap. */
+  #warnOfTimestampField(
+    topic: string,
+    record: (RecordToSend<unknown, unknown> & { timestamp?: unknown }) | undefined,
+  ): void {
+    if (this.#hasWarnedOfTimestamp || record?.timestamp === undefined || record.timestampMs !== undefined) return
+    this.#hasWarnedOfTimestamp = true
+    this.#options.cluster.logger?.warn(
+      { topic },
+      "ignoring a record's field timestamp and using the current time; name the field timestampMs",
+    )
+  }
+
+  #queuesOf(name: string): TopicQueues {
+    let queues = this.#topics.get(name)
+    if (queues === undefined) {
+      const { config, cluster, partitioner } = this.#options
+      const options: PartitionerOptions = {
+        partitioner,
+        ignoresKeys: config.partitionerIgnoreKeys,
+        rack: config.partitionerRackAware ? config.clientRack : undefined,
+        isAdaptive: config.partitionerAdaptivePartitioningEnable,
+        batchSize: config.batchSize,
+        random: cluster.random,
+        isStalled: (queue) => this.#isStalled(queue),
+      }
+      queues = new TopicQueues(name, options, this.#retiredQueues.get(name))
+      this.#retiredQueues.delete(name)
+      this.#learn(queues)
+      queues.lastUsedMs = this.#clock.monotonicMs()
+      this.#topics.set(name, queues)
+    }
+    return queues
+  }
+
+  /** A new or forgotten topic waits for fresh metadata, because an old partition count would send keys elsewhere. */
+  #learn(topic: TopicQueues): void {
+    const { cluster } = this.#options
+    if (topic.queues.length > 0 || !cluster.isOutdated(topic.name)) topic.learn(cluster.metadata)
+  }
+
+  /** Whether a partition's oldest batch has waited for longer than `partitioner.availability.timeout.ms`. */
+  #isStalled({ waiting: [oldest] }: PartitionQueue): boolean {
+    const { partitionerAvailabilityTimeoutMs: limitMs, deliveryTimeoutMs, lingerMs } = this.#options.config
+    if (limitMs === 0 || oldest === undefined) return false
+    const begunAtMs = oldest.deadlineMs - deliveryTimeoutMs
+    return this.#clock.monotonicMs() - begunAtMs > lingerMs + limitMs
+  }
+
+  /** Appends the remaining records of a send. Returns false if it must wait for metadata, memory or a serializer. */
+  #advance(topic: TopicQueues, queued: QueuedSend): boolean {
+    const { records, send } = queued
+    if (send.isDone) return true
+    if (queued.isSuspended) return false
+    if (topic.queues.length === 0) {
+      this.#refreshMetadata(topic)
+      return false
+    }
+    try {
+      const nowMs = this.#clock.now()
+      let batch: QueuedBatch | undefined
+      for (; queued.index < records.length; queued.index += 1) {
+        const serialized = queued.ready ?? queued.serialize()
+        if (serialized instanceof Promise) {
+          this.#suspend(topic, queued, serialized)
+          return false
+        }
+        // Fast path: most records go into the same batch as the previous record, so no partition has to be chosen.
+        if (batch !== undefined && appendToSameBatch(batch, queued, serialized, nowMs)) {
+          topic.partitioner.addStickyBytes(serialized.value?.length ?? 0)
+          continue
+        }
+        if ((records[queued.index]!.partition ?? 0) >= topic.queues.length && !queued.hasFreshMetadata) {
+          this.#suspend(topic, queued, this.#findNewPartitions(topic, queued, serialized))
+          return false
+        }
+        batch = this.#place(topic, queued, serialized, nowMs)
+        if (batch === undefined) {
+          queued.ready = serialized
+          this.#starved.add(topic)
+          for (const batch of this.#lingering) this.#makeDue(batch)
+          return false
+        }
+        queued.ready = undefined
+        if (!topic.partitioner.isChoice(batch.queue.partition)) batch = undefined
+      }
+      queued.stopWaiting?.()
+      send.complete()
+    } catch (error) {
+      this.#fail(queued, error)
+    }
+    return true
+  }
+
+  /** Appends one record and returns its batch, or `undefined` if there is no memory for a new batch. */
+  #place(topic: TopicQueues, queued: QueuedSend, record: SerializedRecord, nowMs: number): QueuedBatch | undefined {
+    const { records, index, send, compression } = queued
+    const { key, value, headers } = record
+    const timestampMs = queued.getTimestamp(nowMs)
+    const partition = records[index]!.partition ?? topic.partitioner.choose(topic.name, key, value, headers)
+    const isSticky = partition === ANY_PARTITION
+    let queue = topic.queues[isSticky ? topic.partitioner.sticky() : partition]
+    if (queue === undefined) {
+      const text = `${topic.name} has partitions 0 to ${topic.queues.length - 1}, not ${partition}`
+      throw new ClientError('invalid-argument', text)
+    }
+    let batch = queue.openBatch
+    if (batch?.compression !== compression || !append(batch, record, timestampMs)) {
+      const isFull = batch !== undefined
+      if (batch !== undefined) {
+        // Finish the full batch now, so that compression overlaps with the requests in flight.
+        this.finish(batch)
+        this.#options.onDue(queue)
+      }
+      if (isSticky) {
+        queue = topic.queues[topic.partitioner.nextSticky(isFull)]!
+        batch = queue.openBatch
+      }
+      if (!isSticky || batch?.compression !== compression || !append(batch, record, timestampMs)) {
+        // Size the new batch for the remaining records of this send, so that they share one batch if possible.
+        const leftCount = (records.length - index) / (isSticky ? 1 : topic.queues.length)
+        const grownBytes = Math.min(2 * (queue.waiting.at(-1)?.heldBytes ?? 0), queued.backlogBatchBytes)
+        batch = this.#begin(topic, queue, record, { leftCount, compression, grownBytes })
+        if (batch === undefined) return undefined
+        append(batch, record, timestampMs)
+      }
+    }
+    if (isSticky) topic.partitioner.addStickyBytes((key?.length ?? 0) + (value?.length ?? 0))
+    send.place(batch!, batch!.recordCount)
+    batch!.recordCount += 1
+    return batch
+  }
+
+  #begin(
+    topic: TopicQueues,
+    queue: PartitionQueue,
+    { key, value, headers }: SerializedRecord,
+    { leftCount, compression, grownBytes }: NewBatch,
+  ): QueuedBatch | undefined {
+    const { config, onDue } = this.#options
+    const needed = batchBytesFor(key, value, headers)
+    const limit = Math.min(config.maxRequestSize, config.bufferMemory)
+    if (needed > limit) {
+      const name = needed > config.maxRequestSize ? 'max.request.size' : 'buffer.memory'
+      throw new ClientError(
+        'record-too-large',
+        `a record of about ${needed} bytes for ${queue.name} is over ${name} (${limit})`,
+      )
+    }
+    const fill =
+      compression === 'none'
+        ? 1
+        : Math.min(Math.max(1 / Math.max(topic.compressionRatio, 0.01), 1), COMPRESSED_FILL_MAX)
+    const wanted = Math.max(this.#pieceBytes * fill, config.batchSize === 0 ? 0 : needed * leftCount, grownBytes)
+    const sizeBytes = Math.max(Math.min(Math.ceil(wanted), limit, Math.max(config.batchSize, FILLED_BYTES_MAX)), needed)
+    const memory = this.#memory.take(sizeBytes) ?? this.#memory.take(needed)
+    if (memory === undefined) return undefined
+    const open = queue.openBatch
+    if (open !== undefined) this.#close(open)
+    const nowMs = this.#clock.monotonicMs()
+    topic.lastUsedMs = nowMs
+    const batch: QueuedBatch = new ProducerBatch<PartitionQueue>(queue, {
+      writer: new BatchWriter(memory),
+      deadlineMs: nowMs + config.deliveryTimeoutMs,
+      heldBytes: memory.length,
+      compression,
+      onSettled: () => this.#onSettled(batch),
+    })
+    queue.waiting.push(batch)
+    this.#unsettled.add(batch)
+    this.#expireLater()
+    if (config.lingerMs === 0 || this.#flushCount > 0) {
+      batch.isDue = true
+      onDue(queue)
+    } else {
+      this.#lingering.add(batch)
+      batch.linger = this.#clock.setTimer(config.lingerMs, () => this.#makeDue(batch))
+    }
+    return batch
+  }
+
+  /** Replaces a batch's records with their compressed form, and frees the memory that compression saved. */
+  #takeCompressed(batch: QueuedBatch, writer: BatchWriter, compressed: Uint8Array): void {
+    const topic = this.#topics.get(batch.queue.topic)
+    if (topic !== undefined) {
+      const ratio = compressed.length / Math.max(writer.records.length, 1)
+      topic.compressionRatio += RATIO_WEIGHT * (ratio - topic.compressionRatio)
+    }
+    // The batch was given up during compression, and its memory is already released.
+    if (batch.isSettled) return
+    batch.bytes = writer.finish(batch.compression, compressed)
+    batch.writer = undefined
+    const { heldBytes } = batch
+    // The parts of a split batch have their own buffers, outside of `buffer.memory`.
+    if (heldBytes === 0) return
+    batch.heldBytes = Math.min(batch.bytes.length, heldBytes)
+    this.#memory.release(heldBytes - batch.heldBytes, writer.memory)
+  }
+
+  #close(batch: QueuedBatch): void {
+    if (this.#lingering.size > 0) this.#lingering.delete(batch)
+    batch.close()
+  }
+
+  #makeDue(batch: QueuedBatch): void {
+    batch.isDue = true
+    this.#options.onDue(batch.queue)
+  }
+
+  /** Resumes a topic's blocked sends in order. */
+  #pump(topic: TopicQueues): void {
+    while (topic.blocked.length > 0) {
+      if (!this.#advance(topic, topic.blocked[0]!)) return
+      topic.blocked.shift()
+    }
+    this.#notifySettled()
+  }
+
+  #block(topic: TopicQueues, queued: QueuedSend, signal: AbortSignal | undefined): void {
+    topic.blocked.push(queued)
+    topic.lastUsedMs = this.#clock.monotonicMs()
+    const { maxBlockMs } = this.#options.config
+    const giveUp = (error: unknown) => {
+      const index = topic.blocked.indexOf(queued)
+      if (index >= 0) topic.blocked.splice(index, 1)
+      this.#fail(queued, error)
+      if (index === 0) this.#pump(topic)
+    }
+    const timer = this.#clock.setTimer(maxBlockMs, () => giveUp(this.#blockedError(topic, queued)), KEEPS_PROCESS)
+    const onAbort = () => giveUp(abortReason(signal!))
+    if (signal?.aborted) onAbort()
+    else signal?.addEventListener('abort', onAbort, { once: true })
+    queued.stopWaiting = () => {
+      timer.cancel()
+      signal?.removeEventListener('abort', onAbort)
+    }
+  }
+
+  #fail(queued: QueuedSend, error: unknown): void {
+    queued.stopWaiting?.()
+    queued.send.fail(error)
+    this.#notifySettled()
+  }
+
+  #blockedError(topic: TopicQueues, queued: QueuedSend): ClientError {
+    const { bufferMemory, maxBlockMs } = this.#options.config
+    if (topic.queues.length === 0) {
+      const cause = this.#options.cluster.metadata.errors.get(topic.name)
+      const reason = cause === undefined ? 'no broker has returned it' : cause.message
+      return new ClientError('timeout', `no metadata of topic ${topic.name} within ${maxBlockMs} ms: ${reason}`, {
+        cause,
+      })
+    }
+    if (queued.ready === undefined || queued.isSuspended) {
+      return new ClientError(
+        'timeout',
+        `a metadata request, a serializer or a send before it took longer than ${maxBlockMs} ms (max.block.ms)`,
+      )
+    }
+    return new ClientError(
+      'timeout',
+      `the send buffer stayed full for ${maxBlockMs} ms: ${bufferMemory} bytes (buffer.memory) are unacknowledged. ` +
+        'Await earlier sends, or raise buffer.memory or max.block.ms',
+    )
+  }
+
+  /** Fetches a topic's metadata with retries. The blocked sends have their own deadlines. */
+  #refreshMetadata(topic: TopicQueues): void {
+    if (topic.isLearning) return
+    topic.isLearning = true
+    const { cluster, config } = this.#options
+    cluster
+      .topic(topic.name, { allowAutoTopicCreation: true, mustBeFresh: true, timeoutMs: config.maxBlockMs })
+      .then(
+        () => topic.learn(cluster.metadata),
+        (error: unknown) => {
+          for (const queued of topic.blocked.splice(0)) this.#fail(queued, error)
+        },
+      )
+      .finally(() => {
+        topic.isLearning = false
+        this.#pump(topic)
+      })
+  }
+
+  /** Fetches the partition count once for all waiting sends, and then returns `record`. */
+  async #findNewPartitions(topic: TopicQueues, queued: QueuedSend, record: SerializedRecord) {
+    const waiting = [queued, ...topic.blocked]
+    const { cluster, config } = this.#options
+    await cluster.retrying(() => cluster.refresh({ topics: [topic.name] }), { timeoutMs: config.maxBlockMs })
+    for (const send of waiting) send.hasFreshMetadata = true
+    return record
+  }
+
+  /** Resumes a send when its next record is ready. */
+  #suspend(topic: TopicQueues, queued: QueuedSend, record: Promise<SerializedRecord>): void {
+    queued.isSuspended = true
+    record.then(
+      (ready) => {
+        queued.isSuspended = false
+        queued.ready = ready
+        if (topic.blocked[0] === queued) this.#pump(topic)
+      },
+      (error: unknown) => {
+        this.#fail(queued, error)
+        if (topic.blocked[0] === queued) this.#pump(topic)
+      },
+    )
+  }
+
+  #onSettled(batch: QueuedBatch): void {
+    this.#unsettled.delete(batch)
+    if (this.#lingering.size > 0) this.#lingering.delete(batch)
+    this.#notifySettled()
+  }
+
+  #expireLater(): void {
+    if (this.#expiry !== undefined) return
+    const { oldest } = this.#unsettled
+    if (oldest === undefined) return
+    const delayMs = Math.max(oldest.deadlineMs - this.#clock.monotonicMs(), 0)
+    this.#expiry = this.#clock.setTimer(
+      delayMs,
+      () => {
+        this.#expiry = undefined
+        this.#expire()
+        if (this.#unsettled.oldest === undefined) this.#memory.trim()
+        else this.#expireLater()
+      },
+      KEEPS_PROCESS,
+    )
+  }
+
+  #expire(): void {
+    const nowMs = this.#clock.monotonicMs()
+    for (const batch of this.#unsettled.toArray()) {
+      if (batch.deadlineMs > nowMs) return
+      if (batch.parts === undefined) this.#giveUp(batch, this.#expiredError(batch))
+    }
+  }
+
+  /** Fails a batch. If it is in flight, the sender releases it when its request completes. */
+  #giveUp(batch: QueuedBatch, error: unknown): void {
+    if (batch.isSettled) return
+    batch.fail(error)
+    if (batch.queue.expire(batch)) {
+      this.release(batch, batch.attemptCount === 0 && !batch.isCompressing)
+      this.#options.onDue(batch.queue)
+    }
+    this.#options.onGivenUp(error)
+  }
+
+  #expiredError({ queue, recordCount, lastError: batchError, hasUnknownOutcome }: QueuedBatch): ClientError {
+    const lastError = queue.obstacle ?? batchError
+    const { deliveryTimeoutMs } = this.#options.config
+    const last = lastError instanceof Error ? `: ${lastError.message}` : ''
+    const fate = hasUnknownOutcome ? '; the broker may have written them anyway' : ''
+    const text = `${recordCount} records for ${queue.name} were not acknowledged within ${deliveryTimeoutMs} ms${last}${fate}`
+    return new ClientError('timeout', text, { cause: lastError })
+  }
+
+  async #settling<Item>(items: Item[], isSettled: (item: Item) => boolean, signal: AbortSignal | undefined) {
+    while (items.length > 0) {
+      if (isSettled(items[items.length - 1]!)) items.pop()
+      else await this.#nextSettled(signal)
+    }
+  }
+
+  #nextSettled(signal: AbortSignal | undefined): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const onAbort = () => reject(abortReason(signal!))
+      if (signal?.aborted) onAbort()
+      signal?.addEventListener('abort', onAbort, { once: true })
+      this.#waiters.push(() => {
+        signal?.removeEventListener('abort', onAbort)
+        resolve()
+      })
+    })
+  }
+
+  #notifySettled(): void {
+    if (this.#waiters.length === 0) return
+    for (const notify of this.#waiters.splice(0)) notify()
+  }
+}
+
+/**
+ * Appends a record to the batch that took the previous record, in the sticky partition. Returns false if the record has
+ * a key or an explicit partition, or if the batch is full. Also returns false if a serializer called `send` itself and
+ * that call closed the batch.
+ */
+function appendToSameBatch(batch: QueuedBatch, queued: QueuedSend, record: SerializedRecord, nowMs: number): boolean {
+  const { partition } = queued.records[queued.index]!
+  if (record.key !== null || (partition ?? ANY_PARTITION) !== ANY_PARTITION || !batch.isOpen) return false
+  if (!append(batch, record, queued.getTimestamp(nowMs))) return false
+  queued.send.place(batch, batch.recordCount)
+  batch.recordCount += 1
+  return true
+}
+
+/** Appends a record to a batch. Returns false if there is no batch or no room in it. */
+function append(batch: QueuedBatch | undefined, record: SerializedRecord, timestampMs: number): boolean {
+  return batch?.writer?.append(timestampMs, record.key, record.value, record.headers) === true
+}
+
+function levelOf(config: ProducerConfig, codec: CompressionType): number | undefined {
+  switch (codec) {
+    case 'gzip':
+      return config.compressionGzipLevel < 0 ? undefined : config.compressionGzipLevel
+    case 'lz4':
+      return config.compressionLz4Level
+    case 'zstd':
+      return config.compressionZstdLevel
+    default:
+      return undefined
+  }
+}
+
+/**
+ * Creates the `PendingSend` for `sendInBatches`. It is a separate function because a closure inside `sendInBatches`
+ * would keep all records in memory until the brokers respond.
+ */
+function sendForBatches(
+  resolve: (batches: ProducedBatch[]) => void,
+  reject: (error: unknown) => void,
+  isLastOnly: boolean,
+): PendingSend {
+  return new PendingSend((written) => resolve(isLastOnly ? written.lastBatches : written.batches), reject)
+}

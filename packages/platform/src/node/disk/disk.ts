@@ -1,0 +1,162 @@
+import fs from 'node:fs'
+import type { DirectoryEntry, Disk, DiskFile, FileStatus, OpenMode } from '../../disk/disk.ts'
+import { codeOf } from '../system-error.ts'
+import { DirectWrites } from './direct-writes.ts'
+import { diskError } from './disk-error.ts'
+import { NodeFile } from './file.ts'
+import { openFilesLimit } from './open-files-limit.ts'
+import { SyncThreads } from './sync-threads.ts'
+
+export interface NodeDiskOptions {
+  /**
+   * The number of concurrent fsyncs, which is exceeded only under a large backlog. Each runs on its own lazily started
+   * thread.
+   */
+  syncThreadsMax?: number
+}
+
+const { O_CREAT, O_RDONLY, O_RDWR } = fs.constants
+
+/** Logs hold users' data, and the metadata log holds passwords: only the owner may read a new file. */
+const FILE_MODE = 0o600
+
+const flagsByMode: Record<OpenMode, number> = {
+  read: O_RDONLY,
+  'read-write': O_RDWR,
+  create: O_RDWR | O_CREAT,
+}
+
+/**
+ * All disks share these by default, because a disk is never closed and its threads would stay. There are two, so that a
+ * short sync of the metadata log does not wait for the sync of a full segment.
+ */
+const sharedSyncThreads = new SyncThreads(2)
+
+/** The real file system. */
+export class NodeDisk implements Disk {
+  readonly openFilesMax = openFilesLimit()
+  readonly #syncThreads: SyncThreads
+  readonly #directWrites = new DirectWrites()
+
+  constructor({ syncThreadsMax }: NodeDiskOptions = {}) {
+    this.#syncThreads = syncThreadsMax === undefined ? sharedSyncThreads : new SyncThreads(syncThreadsMax)
+  }
+
+  open(path: string, mode: OpenMode): Promise<DiskFile> {
+    return new Promise((resolve, reject) => {
+      fs.open(path, flagsByMode[mode], FILE_MODE, (error, fd) => {
+        if (error === null) resolve(new NodeFile(path, fd, this.#syncThreads, this.#directWrites))
+        else reject(diskError('open', path, error))
+      })
+    })
+  }
+
+  readFile(path: string): Promise<Uint8Array> {
+    return new Promise((resolve, reject) => {
+      fs.readFile(path, (error, content) => {
+        if (error === null) resolve(content)
+        else reject(diskError('read', path, error))
+      })
+    })
+  }
+
+  async list(path: string): Promise<DirectoryEntry[]> {
+    const found = await new Promise<fs.Dirent[]>((resolve, reject) => {
+      fs.readdir(path, { withFileTypes: true }, (error, entries) => {
+        if (error === null) resolve(entries)
+        else reject(diskError('list', path, error))
+      })
+    })
+    const entries: DirectoryEntry[] = []
+    for (const { name, isDirectory } of await Promise.all(found.map((entry) => this.#resolveEntry(path, entry)))) {
+      entries.push({ name, kind: isDirectory ? 'directory' : 'file' })
+    }
+    return entries.sort((left, right) => (left.name < right.name ? -1 : 1))
+  }
+
+  makeDirectory(path: string): Promise<void> {
+    return new Promise((resolve, reject) => {
+      fs.mkdir(path, { recursive: true }, (error) => {
+        if (error === null) resolve()
+        else reject(diskError('make directory', path, error))
+      })
+    })
+  }
+
+  rename(from: string, to: string): Promise<void> {
+    return new Promise((resolve, reject) => {
+      fs.rename(from, to, (error) => {
+        if (error === null) resolve()
+        else reject(diskError('rename', from, error))
+      })
+    })
+  }
+
+  remove(path: string): Promise<void> {
+    return new Promise((resolve, reject) => {
+      fs.rm(path, { recursive: true, force: true }, (error) => {
+        if (error === null) resolve()
+        else reject(diskError('remove', path, error))
+      })
+    })
+  }
+
+  removeEmptyDirectory(path: string): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      fs.rmdir(path, (error) => {
+        if (error === null) resolve(true)
+        else if (['ENOTEMPTY', 'EEXIST', 'ENOENT', 'ENOTDIR', 'EBUSY'].includes(codeOf(error) ?? '')) resolve(false)
+        else reject(diskError('remove', path, error))
+      })
+    })
+  }
+
+  stat(path: string): Promise<FileStatus | undefined> {
+    return new Promise((resolve, reject) => {
+      fs.stat(path, (error, status) => {
+        if (error === null) {
+          resolve({
+            kind: status.isDirectory() ? 'directory' : 'file',
+            sizeBytes: status.size,
+            modifiedMs: Math.trunc(status.mtimeMs),
+          })
+        } else if (codeOf(error) === 'ENOENT' || codeOf(error) === 'ENOTDIR') {
+          resolve(undefined)
+        } else {
+          reject(diskError('stat', path, error))
+        }
+      })
+    })
+  }
+
+  syncDirectory(path: string): Promise<void> {
+    return this.#syncThreads.syncDirectory(path)
+  }
+
+  replace(path: string, bytes: Uint8Array): Promise<void> {
+    return this.#syncThreads.replaceFile(path, bytes)
+  }
+
+  overwrite(path: string, bytes: Uint8Array): Promise<void> {
+    return this.#syncThreads.overwriteFile(path, bytes)
+  }
+
+  space(path: string): Promise<{ totalBytes: number; usableBytes: number }> {
+    return new Promise((resolve, reject) => {
+      fs.statfs(path, (error, status) => {
+        if (error === null) {
+          resolve({ totalBytes: status.blocks * status.bsize, usableBytes: status.bavail * status.bsize })
+        } else {
+          reject(diskError('space', path, error))
+        }
+      })
+    })
+  }
+
+  /** A symbolic link has the kind of its target. A dangling link counts as a file. */
+  async #resolveEntry(directory: string, entry: fs.Dirent): Promise<{ name: string; isDirectory: boolean }> {
+    if (!entry.isSymbolicLink()) return { name: entry.name, isDirectory: entry.isDirectory() }
+    const status = await this.stat(`${directory}/${entry.name}`)
+    return { name: entry.name, isDirectory: status?.kind === 'directory' }
+  }
+}
