@@ -6,7 +6,7 @@ import { OPEN_LISTENERS_WARNING, openListeners, openListenersProblem } from './o
 import { type ProvidersOf, resolveReferences, withoutSecrets } from './references.ts'
 import { checkRules, resolveBrokerSettings } from './rules.ts'
 import { topicDefaultsOf } from './topic-config.ts'
-import { refusedSettings } from './unsupported-settings.ts'
+import { rejectedSettings } from './unsupported-settings.ts'
 
 export type ParsedBrokerConfig =
   | { readonly config: BrokerConfig; readonly problems: readonly []; readonly warnings: readonly ConfigWarning[] }
@@ -63,7 +63,7 @@ function parseTexts(texts: Map<string, string>, options: ParseOptions): ParsedBr
   // Rules that span several settings can only be checked if the node's id and roles are valid.
   if (isIdentified) lines.push(...checkRules(settings, resolved, texts))
   lines.push(
-    ...refusedSettings(texts).map(({ name, text, because }) => `${name}=${text} cannot be honoured: ${because}`),
+    ...rejectedSettings(texts).map(({ name, text, because }) => `${name}=${text} cannot be honoured: ${because}`),
   )
   const open = known.allowInsecureListeners ? [] : openListeners(resolved.listeners, texts)
   if (open.length > 0 && known.allowInsecureListeners === false) lines.push(openListenersProblem(open))

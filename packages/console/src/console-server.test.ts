@@ -62,8 +62,8 @@ describe('without sign-in', () => {
     expect(await statusOf('/%61pi/session', undefined, { 'sec-fetch-site': 'same-site' })).toBe(403)
     expect(await statusOf('/api/delete-topic', { name: 'people' }, { 'x-csrf-token': 'guess' })).toBe(403)
     await expect(served.openSocket({}, { origin: 'https://other.example' })).rejects.toThrow('403')
-    const [refusal] = await once(await served.openSocket({ token: 'guess' }), 'message')
-    expect(String(refusal)).toContain('CSRF')
+    const [rejection] = await once(await served.openSocket({ token: 'guess' }), 'message')
+    expect(String(rejection)).toContain('CSRF')
     const linked = await served.ask('/topics', undefined, { 'sec-fetch-site': 'cross-site' })
     expect(linked).toMatchObject({
       text: 'page',

@@ -30,23 +30,23 @@ function describeRejection({ errorName, message }: KafkaError): string {
 
 /** Converts an error to the HTTP error that the user sees, or returns `undefined` for a bug, which is only logged. */
 export function toHttpError(error: unknown): HttpError | undefined {
-  const refusal = (status: number, message: string) => new HttpError(status, message, { cause: error })
+  const rejection = (status: number, message: string) => new HttpError(status, message, { cause: error })
   if (error instanceof HttpError) return error
-  if (error instanceof UsageError || error instanceof InputError) return refusal(400, error.message)
+  if (error instanceof UsageError || error instanceof InputError) return rejection(400, error.message)
   if (error instanceof KafkaError) {
     const { errorName } = error
     const status = /AUTH/.test(errorName) ? 403 : /^UNKNOWN_TOPIC|NOT_FOUND$/.test(errorName) ? 404 : 400
-    return refusal(status, describeRejection(error))
+    return rejection(status, describeRejection(error))
   }
   if (error instanceof ClientError) {
     // A timeout is the end of retries, and the broker's last error says why they failed.
     const cause = error.cause instanceof KafkaError ? ` (${describeRejection(error.cause)})` : ''
-    return refusal(error.kind === 'timeout' ? 504 : 400, error.message + cause)
+    return rejection(error.kind === 'timeout' ? 504 : 400, error.message + cause)
   }
-  if (error instanceof ConnectionError) return refusal(502, `The cluster did not answer: ${error.message}`)
+  if (error instanceof ConnectionError) return rejection(502, `The cluster did not answer: ${error.message}`)
   if (error instanceof RegistryClientError) {
     const { status = 502 } = error
-    return refusal(status === 401 ? 403 : status, `The schema registry: ${registryReason(error.message)}`)
+    return rejection(status === 401 ? 403 : status, `The schema registry: ${registryReason(error.message)}`)
   }
   return explainSchemaError(error)
 }

@@ -278,14 +278,14 @@ describe('records of a transaction', () => {
       await runtime.run(put('a', 'one', { transaction: { producerId: 7, producerEpoch: 4 } }))
       await runtime.endTransaction({ ...end, producerEpoch: 5 })
       const late = { transaction: { producerId: 7, producerEpoch: 4 } }
-      const [stale, refused, fenced, plain] = await Promise.allSettled([
+      const [stale, rejected, fenced, plain] = await Promise.allSettled([
         runtime.run(put('a', 'late', late)),
         runtime.endTransaction({ ...end, producerEpoch: 4 }),
         runtime.endTransaction({ ...end, producerEpoch: 6, coordinatorEpoch: 2 }),
         runtime.run(put('b', 'plain')),
       ])
       expect(stale).toMatchObject({ reason: { errorName: 'INVALID_PRODUCER_EPOCH' } })
-      expect(refused).toMatchObject({ reason: { errorName: 'INVALID_PRODUCER_EPOCH' } })
+      expect(rejected).toMatchObject({ reason: { errorName: 'INVALID_PRODUCER_EPOCH' } })
       expect(fenced).toMatchObject({ reason: { errorName: 'TRANSACTION_COORDINATOR_FENCED' } })
       expect(plain).toMatchObject({ value: 'plain' })
       expect(shards).toHaveLength(1)

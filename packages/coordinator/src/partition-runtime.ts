@@ -191,8 +191,8 @@ export class PartitionRuntime<State extends Shard> {
   endTransaction(end: TransactionEnd): Promise<void> {
     return new Promise((resolve, reject) => {
       const shard = this.#activeShard()
-      const refusal = this.#producers.validateMarker(end)
-      if (refusal !== undefined) throw new KafkaError(refusal)
+      const rejection = this.#producers.validateMarker(end)
+      if (rejection !== undefined) throw new KafkaError(rejection)
       const { producerId, producerEpoch, coordinatorEpoch, result } = end
       const write = this.#gather()
       this.#seal(write)
@@ -225,8 +225,8 @@ export class PartitionRuntime<State extends Shard> {
     const outcome = operation(this.#activeShard())
     const { records, isDivisible, insteadIfTooLarge, transaction, guard } = outcome
     if (records.length === 0) return outcome
-    const refusal = transaction && this.#producers.validateRecords(transaction, guard)
-    if (refusal !== undefined) throw new KafkaError(refusal)
+    const rejection = transaction && this.#producers.validateRecords(transaction, guard)
+    if (rejection !== undefined) throw new KafkaError(rejection)
     const roomBytes = this.#options.log.batchBytesMax() - BATCH_HEADER_BYTES
     if (sizeBoundOf(records) <= roomBytes) return outcome
     const parts = isDivisible === true ? records.map((record) => [record]) : [records]

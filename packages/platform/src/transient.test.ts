@@ -1,18 +1,18 @@
 import { expect, it } from 'vitest'
 import { isTransientFailure, TransientError } from './transient.ts'
 
-const refused = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' })
+const rejected = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' })
 const cyclic = new Error('cyclic')
 cyclic.cause = cyclic
 
 it.each([
   ['a TransientError', new TransientError('down'), true],
   ['a wrapped TransientError', new Error('rule failed', { cause: new TransientError('down') }), true],
-  ['a failed fetch', new TypeError('fetch failed', { cause: refused }), true],
+  ['a failed fetch', new TypeError('fetch failed', { cause: rejected }), true],
   ['a timed-out signal', new DOMException('timed out', 'TimeoutError'), true],
   [
     'an error that overrules its cause',
-    Object.assign(new Error('no', { cause: refused }), { isTransient: false }),
+    Object.assign(new Error('no', { cause: rejected }), { isTransient: false }),
     false,
   ],
   ['invalid JSON', new SyntaxError('Unexpected token'), false],

@@ -68,7 +68,7 @@ const IMPORTS: readonly { from: string; values: readonly string[]; types: readon
   { from: 'bytes-input.ts', values: ['joinBytes', 'NO_BYTES', 'sizeOfBytes'], types: [] },
   {
     from: 'message.ts',
-    values: ['checkVersion', 'refuseTag', 'refuseTags', 'UnsupportedFieldError'],
+    values: ['checkVersion', 'rejectTag', 'rejectTags', 'UnsupportedFieldError'],
     types: ['MessageCodec', 'MessageInput'],
   },
   { from: 'reader.ts', values: [], types: ['Reader'] },

@@ -109,7 +109,7 @@ function readTaggedValue(field: FieldModel, struct: StructModel): string[] {
 }
 
 function lengthExpression(field: FieldModel, struct: StructModel): string {
-  return refusingNull(field, (nullable) => {
+  return rejectingNull(field, (nullable) => {
     const name = nullable ? 'nullableArrayLength' : 'arrayLength'
     const compact = `reader.${compactName(name)}(${leastBytes(field.element, true)})`
     return byFlexibility(field, struct, compact, `reader.${name}(${leastBytes(field.element, false)})`)
@@ -132,11 +132,11 @@ function readExpression(field: FieldModel, struct: StructModel): string {
       ? `reader.int8() < 0 ? null : ${read}`
       : `reader.unsignedVarint() <= 0 ? null : ${read}`
   }
-  return refusingNull(field, (nullable) => primitiveExpression(field, struct, element.primitive, nullable))
+  return rejectingNull(field, (nullable) => primitiveExpression(field, struct, element.primitive, nullable))
 }
 
 /** Chooses the nullable or non-nullable reader, by version if the field is nullable only in some versions. */
-function refusingNull(field: FieldModel, expression: (nullable: boolean) => string): string {
+function rejectingNull(field: FieldModel, expression: (nullable: boolean) => string): string {
   if (field.nullable === undefined) return expression(false)
   const condition = conditionOf(field.nullable, field.versions)
   if (condition === undefined) return expression(true)

@@ -21,7 +21,7 @@ export function emitWrite(struct: StructModel, isRoot: boolean): string {
   else if (flexible === 'always') lines.push('  writer.unknownTags(unknownTags)')
   else if (flexible === 'sometimes') {
     lines.push('  if (flexible) writer.unknownTags(unknownTags)')
-    lines.push(`  else refuseTags(unknownTags, '${struct.messageName}', version)`)
+    lines.push(`  else rejectTags(unknownTags, '${struct.messageName}', version)`)
   }
   const text = lines.join('\n')
   const parameters = [
@@ -55,13 +55,13 @@ function inputDefaultOf(field: FieldModel): string {
 
 function writeField(field: FieldModel, struct: StructModel): string[] {
   const condition = conditionOf(field.versions, struct.versions)
-  const lines = [...refuseNull(field, struct), ...writeValue(field, struct)]
+  const lines = [...rejectNull(field, struct), ...writeValue(field, struct)]
   if (condition === undefined) return lines.map((line) => `  ${line}`)
-  const refusal = field.ignorable ? undefined : refuseLoss(field, struct)
-  if (lines.length === 1 && refusal === undefined) return [`  if (${condition}) ${lines[0]}`]
-  if (lines.length === 1) return [`  if (${condition}) ${lines[0]}`, `  else ${refusal}`]
+  const rejection = field.ignorable ? undefined : rejectLoss(field, struct)
+  if (lines.length === 1 && rejection === undefined) return [`  if (${condition}) ${lines[0]}`]
+  if (lines.length === 1) return [`  if (${condition}) ${lines[0]}`, `  else ${rejection}`]
   const block = [`  if (${condition}) {`, ...lines.map((line) => `    ${line}`)]
-  return refusal === undefined ? [...block, '  }'] : [...block, `  } else ${refusal}`]
+  return rejection === undefined ? [...block, '  }'] : [...block, `  } else ${rejection}`]
 }
 
 function writeTags(tagged: readonly FieldModel[], struct: StructModel): string[] {
@@ -69,26 +69,26 @@ function writeTags(tagged: readonly FieldModel[], struct: StructModel): string[]
   const within = { lowest: Math.max(struct.versions.lowest, struct.flexibleFrom), highest: struct.versions.highest }
   const body: string[] = ['let tagCount = unknownTags === undefined ? 0 : unknownTags.length']
   for (const field of tagged) body.push(...presence(field, within, struct))
-  body.push(...refuseKnownTags(tagged, within, struct))
+  body.push(...rejectKnownTags(tagged, within, struct))
   body.push('writer.unsignedVarint(tagCount)')
   let from = 0
   for (const field of tagged) {
     if (field.tag! > from) body.push(unknownBetween(from, String(field.tag)))
     body.push(`if (${presenceName(field)}) {`)
     body.push(`  const mark = writer.beginTag(${field.tag})`)
-    body.push(...[...refuseNull(field, struct), ...writeValue(field, struct)].map((line) => `  ${line}`))
+    body.push(...[...rejectNull(field, struct), ...writeValue(field, struct)].map((line) => `  ${line}`))
     body.push('  writer.endTag(mark)', '}')
     // In versions without this field, its tag number may belong to an unknown tag.
     from = covers(field.versions, within) ? field.tag! + 1 : field.tag!
   }
   body.push(unknownBetween(from, 'Infinity'))
   if (!sometimes) return body.map((line) => `  ${line}`)
-  const refusals = tagged.filter(({ ignorable }) => !ignorable).map((field) => `  ${refuseLoss(field, struct)}`)
+  const rejections = tagged.filter(({ ignorable }) => !ignorable).map((field) => `  ${rejectLoss(field, struct)}`)
   return [
     '  if (flexible) {',
     ...body.map((line) => `    ${line}`),
     '  } else {',
-    ...[...refusals, `  refuseTags(unknownTags, '${struct.messageName}', version)`].map((line) => `  ${line}`),
+    ...[...rejections, `  rejectTags(unknownTags, '${struct.messageName}', version)`].map((line) => `  ${line}`),
     '  }',
   ]
 }
@@ -107,7 +107,7 @@ function presence(field: FieldModel, within: VersionRange, struct: StructModel):
     `if (${name}) tagCount++`,
   ]
   if (condition !== undefined && !field.ignorable) {
-    lines.push(`else ${refuseLoss(field, struct, `${negationOf(condition)} && ${parenthesized(test)}`)}`)
+    lines.push(`else ${rejectLoss(field, struct, `${negationOf(condition)} && ${parenthesized(test)}`)}`)
   }
   return lines
 }
@@ -116,22 +116,23 @@ function presenceName(field: FieldModel): string {
   return `has${field.name[0]!.toUpperCase()}${field.name.slice(1)}`
 }
 
-function refuseKnownTags(tagged: readonly FieldModel[], within: VersionRange, struct: StructModel): string[] {
-  const refusals = tagged.map((field) => {
+function rejectKnownTags(tagged: readonly FieldModel[], within: VersionRange, struct: StructModel): string[] {
+  const rejections = tagged.map((field) => {
     const condition = conditionOf(field.versions, within)
-    const refusal = `refuseTag(unknownTags, ${field.tag}, '${struct.messageName}', version)`
-    return condition === undefined ? refusal : `if (${condition}) ${refusal}`
+    const rejection = `rejectTag(unknownTags, ${field.tag}, '${struct.messageName}', version)`
+    return condition === undefined ? rejection : `if (${condition}) ${rejection}`
   })
-  if (refusals.length === 1 && !refusals[0]!.startsWith('if')) return [`if (unknownTags !== undefined) ${refusals[0]}`]
-  return ['if (unknownTags !== undefined) {', ...refusals.map((line) => `  ${line}`), '}']
+  if (rejections.length === 1 && !rejections[0]!.startsWith('if'))
+    return [`if (unknownTags !== undefined) ${rejections[0]}`]
+  return ['if (unknownTags !== undefined) {', ...rejections.map((line) => `  ${line}`), '}']
 }
 
-function refuseLoss(field: FieldModel, struct: StructModel, condition = differs(field)): string {
+function rejectLoss(field: FieldModel, struct: StructModel, condition = differs(field)): string {
   return `if (${condition}) throw new UnsupportedFieldError('${struct.messageName}', '${pathOf(field, struct)}', version)`
 }
 
 /** Throws for null in a version of the field that does not allow it. */
-function refuseNull(field: FieldModel, struct: StructModel): string[] {
+function rejectNull(field: FieldModel, struct: StructModel): string[] {
   if (field.nullable === undefined) return []
   const condition = conditionOf(field.nullable, field.versions)
   if (condition === undefined) return []

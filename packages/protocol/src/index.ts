@@ -1,5 +1,6 @@
 export { type ApiInfo, type ApiSpec, type Listener, negotiateVersion } from './api.ts'
 export { type BytesInput, joinBytes, sizeOfBytes } from './bytes-input.ts'
+export type { MaybePromise } from './compression/codec.ts'
 export { consumerLag } from './consumer-lag.ts'
 export {
   coordinatorRecordType,

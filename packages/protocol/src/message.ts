@@ -69,13 +69,13 @@ export function checkVersion(messageName: string, version: number, lowest: numbe
 }
 
 /** For generated code: checks that no field in `unknownTags` uses a tag number that this message version defines. */
-export function refuseTag(tags: readonly UnknownTag[], known: number, messageName: string, version: number): void {
+export function rejectTag(tags: readonly UnknownTag[], known: number, messageName: string, version: number): void {
   for (const { tag } of tags) {
     if (tag === known) throw new UnsupportedFieldError(messageName, `unknownTags (tag ${tag} is a known one)`, version)
   }
 }
 
 /** For generated code: throws if unknown tags are given for a non-flexible version. */
-export function refuseTags(tags: readonly UnknownTag[] | undefined, messageName: string, version: number): void {
+export function rejectTags(tags: readonly UnknownTag[] | undefined, messageName: string, version: number): void {
   if (tags !== undefined && tags.length > 0) throw new UnsupportedFieldError(messageName, 'unknownTags', version)
 }

@@ -98,10 +98,10 @@ export class CommittedFeed {
   }
 
   /** Fails the pending appends that end after `offset`, because their records could not be written. */
-  refuse(offset: number, error: KafkaError): void {
-    const refused = this.#appends.filter(({ endOffset }) => endOffset > offset)
+  reject(offset: number, error: KafkaError): void {
+    const rejected = this.#appends.filter(({ endOffset }) => endOffset > offset)
     this.#appends = this.#appends.filter(({ endOffset }) => endOffset <= offset)
-    for (const { resolve } of refused) resolve({ kind: 'refused', error })
+    for (const { resolve } of rejected) resolve({ kind: 'refused', error })
   }
 
   /** Delivers the queued events. Runs synchronously unless a disk read is needed. */

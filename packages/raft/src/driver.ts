@@ -59,7 +59,7 @@ export interface QuorumNodeState {
 
 interface WaitingRequest {
   answer(response: Response, records: readonly Uint8Array[]): void
-  refuse(error: ErrorName): void
+  reject(error: ErrorName): void
 }
 
 const USING_OLDER_SNAPSHOT = 'a snapshot of the metadata is damaged; recovering from an older snapshot and the log'
@@ -219,13 +219,13 @@ export class QuorumDriver {
     message: RequestMessage,
   ): Promise<MessageInput<ResponseMessage>> {
     const wire = wireFor(api) as Wire<Request, Response, RequestMessage, ResponseMessage>
-    const refusal = this.#refusal(message as { readonly clusterId?: string | null })
-    const request = refusal === undefined ? wire.decodeRequest(message, this.#wireContext) : undefined
-    if (request === undefined) return Promise.resolve(wire.refuse(refusal ?? 'INVALID_REQUEST'))
+    const rejection = this.#rejection(message as { readonly clusterId?: string | null })
+    const request = rejection === undefined ? wire.decodeRequest(message, this.#wireContext) : undefined
+    if (request === undefined) return Promise.resolve(wire.reject(rejection ?? 'INVALID_REQUEST'))
     return new Promise((resolve) => {
       this.#ask(request, {
         answer: (response, records) => resolve(wire.encodeResponse(response, this.#wireContext, records)),
-        refuse: (error) => resolve(wire.refuse(error)),
+        reject: (error) => resolve(wire.reject(error)),
       })
     })
   }
@@ -252,7 +252,7 @@ export class QuorumDriver {
   async upgrade(kraftVersion: number, options: { readonly isDryRun?: boolean } = {}): Promise<void> {
     const request = { kind: 'upgrade', kraftVersion, isDryRun: options.isDryRun === true } as const
     const response = await new Promise<Response>((answer, reject) => {
-      this.#ask(request, { answer, refuse: (error) => reject(new KafkaError(error)) })
+      this.#ask(request, { answer, reject: (error) => reject(new KafkaError(error)) })
     })
     if (response.error !== 'NONE')
       throw new KafkaError(response.error, 'detail' in response ? response.detail : undefined)
@@ -292,7 +292,7 @@ export class QuorumDriver {
     this.#take({ kind: 'request', id: this.#requestCount, request })
   }
 
-  #refusal({ clusterId }: { readonly clusterId?: string | null }): ErrorName | undefined {
+  #rejection({ clusterId }: { readonly clusterId?: string | null }): ErrorName | undefined {
     if (!this.#isStarted || this.#performer.waitingCount > WAITING_EFFECTS_MAX) return 'BROKER_NOT_AVAILABLE'
     if (this.#closed !== undefined) return this.#closed.errorName
     // The cluster ID is optional in requests.
@@ -338,7 +338,7 @@ export class QuorumDriver {
     this.#timer?.cancel()
     this.#performer.close()
     this.#feed.push({ kind: 'resign', reason })
-    for (const { refuse } of this.#replies.values()) refuse(reason.errorName)
+    for (const { reject } of this.#replies.values()) reject(reason.errorName)
     this.#replies.clear()
   }
 }

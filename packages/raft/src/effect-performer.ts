@@ -211,7 +211,7 @@ export class EffectPerformer {
     this.#rateLimitedLogger.error({ error: cause, offset: baseOffset }, 'the metadata log cannot be written')
     this.#noteFailure('log', cause)
     const cuts = this.#queue.filter((effect) => effect.kind === 'cut').map(({ offset }) => offset)
-    feed.refuse(log.endOffset, new KafkaError('KAFKA_STORAGE_ERROR', 'the metadata log cannot be written', { cause }))
+    feed.reject(log.endOffset, new KafkaError('KAFKA_STORAGE_ERROR', 'the metadata log cannot be written', { cause }))
     take({ kind: 'write-failed', offset: Math.min(log.endOffset, ...cuts) })
     this.#skipsUntilCut = this.#queue.findLast((effect) => effect.kind === 'cut')?.cutCount
   }

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { bufferOf } from './shown-record.ts'
+import { bufferOf } from '@ottla/platform'
 import { UsageError } from './user-errors.ts'
 
 export const CSV_COLUMNS = [

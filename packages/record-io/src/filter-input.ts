@@ -1,4 +1,5 @@
-import { bufferOf, type ShownRecord } from './shown-record.ts'
+import { bufferOf } from '@ottla/platform'
+import type { ShownRecord } from './shown-record.ts'
 
 const textOf = (bytes: Uint8Array | null) => (bytes === null ? null : bufferOf(bytes).toString())
 const hexOf = (bytes: Uint8Array | null) => (bytes === null ? null : bufferOf(bytes).toString('hex'))

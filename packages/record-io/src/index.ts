@@ -1,4 +1,5 @@
 export { compactOf, elementsOf, endOfString, type JsonMember, membersOf } from '@ottla/java-compat/raw-json'
+export { bufferOf } from '@ottla/platform'
 export { type BuiltInDecoder, createBuiltInDecoder } from './built-in-decoder.ts'
 export { ByteOrderMark } from './byte-order-mark.ts'
 export { CSV_COLUMNS, cellOf as csvCellOf, csvLine } from './csv-cells.ts'
@@ -9,7 +10,6 @@ export { encodePrimitive, matchPrimitive } from './primitive-types.ts'
 export { controlTypeOf, exportLine, exportRow, headersJson, jsonLine, shownBytes } from './record-lines.ts'
 export { atLine, type Entry, isExport, type RowOptions, rowRecords } from './row-records.ts'
 export {
-  bufferOf,
   type JsonTexts,
   type PrimitiveType,
   primitiveTypes,

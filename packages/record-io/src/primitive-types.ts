@@ -1,5 +1,6 @@
 import { shortestFloat } from '@ottla/java-compat/numbers'
-import { bufferOf, type PrimitiveType } from './shown-record.ts'
+import { bufferOf } from '@ottla/platform'
+import type { PrimitiveType } from './shown-record.ts'
 import { UsageError } from './user-errors.ts'
 
 const sizes: Readonly<Record<PrimitiveType, number>> = { int: 4, long: 8, float: 4, double: 8, uuid: 16 }

@@ -1,8 +1,9 @@
 import { isUtf8 } from 'node:buffer'
 import type { ConsumedRecord } from '@ottla/client'
+import { bufferOf } from '@ottla/platform'
 import { controlRecordType } from '@ottla/protocol/record'
 import { cellOf, csvLine } from './csv-cells.ts'
-import { bufferOf, type JsonTexts, type ShownRecord } from './shown-record.ts'
+import type { JsonTexts, ShownRecord } from './shown-record.ts'
 import { isoTime } from './utc-time.ts'
 
 /**

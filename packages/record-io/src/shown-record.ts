@@ -31,11 +31,6 @@ export interface BuiltInFormats {
 
 export type ShownRecord = ConsumedRecord & JsonTexts & BuiltInFormats
 
-/** Returns a `Buffer` view of the bytes, without copying. */
-export function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-}
-
 /**
  * Tests the decoded JSON of a key or value. Avro is tested in both its readable and standard forms, so that a search
  * matches either.

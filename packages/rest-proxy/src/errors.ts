@@ -28,7 +28,7 @@ export const errorCodes = {
   brokerNotAvailable: 50302,
 } as const
 
-export function refusal(kind: keyof typeof errorCodes, message: string, cause?: unknown): HttpError {
+export function rejection(kind: keyof typeof errorCodes, message: string, cause?: unknown): HttpError {
   const errorCode = errorCodes[kind]
   return new HttpError(Math.floor(errorCode / 100), message, { errorCode, cause })
 }
@@ -57,7 +57,7 @@ export function toHttpError(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error
   if (error instanceof KafkaError) return ofKafka(error)
   if (error instanceof ClientError) return ofClient(error)
-  if (error instanceof ConnectionError) return refusal('brokerNotAvailable', error.message, error)
+  if (error instanceof ConnectionError) return rejection('brokerNotAvailable', error.message, error)
   if (error instanceof UsageError || error instanceof InputError) return new HttpError(400, error.message)
   if (error instanceof RegistryClientError) return new HttpError(502, `the schema registry failed: ${error.message}`)
   return undefined
@@ -72,22 +72,22 @@ function ofKafka(error: KafkaError): HttpError {
   const { errorName: name, message } = error
   // Some error messages name only a resource, so append the error's description.
   const text = message.includes(' ') && name !== 'INVALID_TOPIC_EXCEPTION' ? message : `${message}: ${errorText(name)}`
-  if (name === 'SASL_AUTHENTICATION_FAILED') return refusal('authentication', text, error)
-  if (name.endsWith('_AUTHORIZATION_FAILED')) return refusal('authorization', text, error)
-  if (name === 'UNKNOWN_TOPIC_OR_PARTITION') return refusal('unknownTopicOrPartition', text, error)
+  if (name === 'SASL_AUTHENTICATION_FAILED') return rejection('authentication', text, error)
+  if (name.endsWith('_AUTHORIZATION_FAILED')) return rejection('authorization', text, error)
+  if (name === 'UNKNOWN_TOPIC_OR_PARTITION') return rejection('unknownTopicOrPartition', text, error)
   if (name === 'GROUP_ID_NOT_FOUND') return new HttpError(404, text)
   if (name === 'MESSAGE_TOO_LARGE' || name === 'RECORD_LIST_TOO_LARGE') return new HttpError(413, text)
   if (name === 'THROTTLING_QUOTA_EXCEEDED') return new HttpError(429, text)
-  if (name === 'BROKER_NOT_AVAILABLE') return refusal('brokerNotAvailable', text, error)
-  if (callersMistakes.has(name)) return refusal('badKafkaRequest', text, error)
-  return refusal(error.retriable ? 'retriableKafka' : 'kafka', text, error)
+  if (name === 'BROKER_NOT_AVAILABLE') return rejection('brokerNotAvailable', text, error)
+  if (callersMistakes.has(name)) return rejection('badKafkaRequest', text, error)
+  return rejection(error.retriable ? 'retriableKafka' : 'kafka', text, error)
 }
 
 function ofClient(error: ClientError): HttpError {
   const { kind, message, cause } = error
-  if (kind === 'invalid-state') return refusal('illegalState', message, error)
-  if (kind === 'invalid-argument') return refusal('badKafkaRequest', message, error)
+  if (kind === 'invalid-state') return rejection('illegalState', message, error)
+  if (kind === 'invalid-argument') return rejection('badKafkaRequest', message, error)
   if (kind === 'record-too-large') return new HttpError(413, message)
   if (cause instanceof KafkaError && !cause.retriable) return ofKafka(cause)
-  return refusal(recoveryOf(error) === 'retriable' ? 'retriableKafka' : 'kafka', message, error)
+  return rejection(recoveryOf(error) === 'retriable' ? 'retriableKafka' : 'kafka', message, error)
 }

@@ -1,6 +1,6 @@
 import { type Client, type Operation, succeeded, type TopicDescription } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
-import { isKafkaError, refusal } from './errors.ts'
+import { isKafkaError, rejection } from './errors.ts'
 
 /** Describes a topic, including the caller's authorized operations. */
 export async function describeTopic(client: Client, topic: string): Promise<TopicDescription> {
@@ -16,7 +16,7 @@ export function existingTopic(client: Client, topic: string): Promise<TopicDescr
 }
 
 export function topicNotFound(topic: string): HttpError {
-  return refusal('topicNotFound', `there is no topic ${topic}`)
+  return rejection('topicNotFound', `there is no topic ${topic}`)
 }
 
 export function partitionIn<P extends { readonly partition: number }>(
@@ -26,7 +26,7 @@ export function partitionIn<P extends { readonly partition: number }>(
 ): P {
   const found = partitions.find(({ partition }) => String(partition) === String(id))
   if (found !== undefined) return found
-  throw refusal('partitionNotFound', `topic ${topic} has the partitions 0 to ${partitions.length - 1}, not ${id}`)
+  throw rejection('partitionNotFound', `topic ${topic} has the partitions 0 to ${partitions.length - 1}, not ${id}`)
 }
 
 /** Rejects a request early if the caller lacks a permission. The brokers still authorize each read and write. */
@@ -36,7 +36,7 @@ export function requirePermission(
   topic: string,
 ): void {
   if (authorizedOperations?.includes(operation) === false) {
-    throw refusal('authorization', `the caller may not ${operation} the topic ${topic}`)
+    throw rejection('authorization', `the caller may not ${operation} the topic ${topic}`)
   }
 }
 

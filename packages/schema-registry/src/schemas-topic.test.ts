@@ -20,9 +20,9 @@ afterAll(async () => {
 
 /** Returns a client whose principal may only read and write topics. */
 function withFewRights(): Client {
-  const refuse = async () => [{ error: new KafkaError('TOPIC_AUTHORIZATION_FAILED') }]
+  const reject = async () => [{ error: new KafkaError('TOPIC_AUTHORIZATION_FAILED') }]
   const { cluster, partitions } = client.admin
-  const admin = { cluster, partitions, topics: { create: refuse }, configs: { describe: refuse } }
+  const admin = { cluster, partitions, topics: { create: reject }, configs: { describe: reject } }
   return new Proxy(client, {
     get(target, name) {
       const value: unknown = name === 'admin' ? admin : Reflect.get(target, name, target)

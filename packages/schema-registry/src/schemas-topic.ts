@@ -121,7 +121,7 @@ async function prepareTopic(options: SchemasTopicOptions): Promise<Uuid | undefi
   // Look the topic up first, because a principal that may use it need not have permission to create topics.
   const known = await client.topic(topic, { fresh: true }).catch((error: unknown) => {
     if (isNamed(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return undefined
-    throw refusal(error, `The topic ${topic} cannot be read, for which this login needs Read and Write on it`)
+    throw rejection(error, `The topic ${topic} cannot be read, for which this login needs Read and Write on it`)
   })
   // `find` retries, because a broker may learn of a new topic later than the controller.
   if (known === undefined && (await createTopic(options))) return (await find()).id
@@ -142,7 +142,7 @@ async function createTopic(options: SchemasTopicOptions): Promise<boolean> {
   if (isNamed(created.error, 'TOPIC_ALREADY_EXISTS')) return false
   const advice =
     'grant this login the Create permission on it, or create it with one partition and cleanup.policy=compact'
-  throw refusal(created.error, `There is no topic ${topic}, and it cannot be created; ${advice}`)
+  throw rejection(created.error, `There is no topic ${topic}, and it cannot be created; ${advice}`)
 }
 
 /**
@@ -191,7 +191,7 @@ function isNamed(error: unknown, name: KafkaError['errorName']): boolean {
   return error instanceof KafkaError && error.errorName === name
 }
 
-function refusal(cause: unknown, text: string): unknown {
+function rejection(cause: unknown, text: string): unknown {
   if (!(cause instanceof KafkaError)) return cause
   return new RegistryError('storeFailed', `${text}: ${cause.errorName}`, { cause })
 }

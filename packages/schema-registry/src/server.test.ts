@@ -44,9 +44,9 @@ it('registers schemas, rejects incompatible ones, deletes, and keeps its state a
   // The same schema has the same ID under every subject.
   const { ts: _written, ...content } = first.answer as { ts: number }
   expect(await ask('POST', '/subjects/copies-value/versions', order(id))).toMatchObject({ answer: content })
-  const refused = await ask('POST', '/subjects/orders-value/versions', order(id, note))
-  expect(refused).toMatchObject({ status: 409, answer: { error_code: 40901 } })
-  expect(JSON.stringify(refused.answer)).toContain("errorType:'READER_FIELD_MISSING_DEFAULT_VALUE'")
+  const rejected = await ask('POST', '/subjects/orders-value/versions', order(id, note))
+  expect(rejected).toMatchObject({ status: 409, answer: { error_code: 40901 } })
+  expect(JSON.stringify(rejected.answer)).toContain("errorType:'READER_FIELD_MISSING_DEFAULT_VALUE'")
   for (const path of [
     '/compatibility/subjects/orders-value/versions',
     '/compatibility/subjects/orders-value/versions/1',
@@ -154,8 +154,8 @@ it('uses the older response format with profile 7', async () => {
     'id',
     'schema',
   ])
-  const refused = await ask('POST', '/subjects/older/versions', order(id, note))
-  expect(refused).toMatchObject({ status: 409, answer: { error_code: 409 } })
+  const rejected = await ask('POST', '/subjects/older/versions', order(id, note))
+  expect(rejected).toMatchObject({ status: 409, answer: { error_code: 409 } })
   await registry.stop()
   registry = newest
 })

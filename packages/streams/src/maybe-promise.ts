@@ -1,8 +1,7 @@
-/**
- * A value or a promise of it. User functions may be asynchronous, but plain results are used without a promise, which
- * would cost more than processing most records.
- */
-export type MaybePromise<T> = T | Promise<T>
+// Plain results of users' functions are used without a promise, which would cost more than processing most records.
+import type { MaybePromise } from '@ottla/protocol'
+
+export type { MaybePromise }
 
 export function isPromise<T>(value: MaybePromise<T>): value is Promise<T> {
   return typeof value === 'object' && value !== null && typeof (value as { then?: unknown }).then === 'function'

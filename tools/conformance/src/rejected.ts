@@ -6,7 +6,7 @@ import { ClientError } from './client-error.ts'
  * Asserts that the request fails with one of the expected Kafka errors. `orTimeout` also accepts a timeout, for clients
  * that retry and never report the code.
  */
-export async function assertRefused(
+export async function assertRejected(
   expected: ErrorName | readonly ErrorName[],
   request: Promise<unknown>,
   options: { orTimeout?: boolean } = {},

@@ -10,7 +10,7 @@ export interface RegistrySchemaIdsOptions {
 }
 
 /** Negative results expire quickly, because the schema may be registered under the subject a moment later. */
-const REFUSAL_TTL_MS = 1_000
+const REJECTION_TTL_MS = 1_000
 /** Bounds the cache, since producers can send arbitrary ids. */
 const ANSWERS_MAX = 10_000
 const REQUESTS_MAX = 16
@@ -55,7 +55,7 @@ export class RegistrySchemaIds implements SchemaIds {
     this.#requestCount += 1
     try {
       const belongs = await this.#isOf(id, place)
-      const untilMs = belongs ? Number.POSITIVE_INFINITY : this.#options.clock.monotonicMs() + REFUSAL_TTL_MS
+      const untilMs = belongs ? Number.POSITIVE_INFINITY : this.#options.clock.monotonicMs() + REJECTION_TTL_MS
       answers.set(id, { belongs, untilMs })
       return belongs
     } catch (error) {

@@ -108,9 +108,9 @@ it('reports what an incompatible schema breaks, for whom, and how to fix it, and
   await run('register', 'checked-value', first)
   const total = { name: 'total', type: 'double' }
   const next = save('2/orders.avsc', record('Order', id, total))
-  const refused = await run('check', 'checked-value', next)
-  expect(refused).toMatchObject({ code: 1, err: '' })
-  expect(refused.out).toBe(
+  const rejected = await run('check', 'checked-value', next)
+  expect(rejected).toMatchObject({ code: 1, err: '' })
+  expect(rejected.out).toBe(
     `checked-value: ${next} breaks what BACKWARD promises
   consumers with the new schema cannot read the records of version 1:
     /fields/1 (total): data of record shop.Order have no field total, and it has no default; give it one (READER_FIELD_MISSING_DEFAULT_VALUE)
@@ -255,8 +255,8 @@ it('reports the line that does not match its schema, and prints values without a
   const topic = ['-b', kafka.bootstrap, 'mixed']
   const order = save('m/order.avsc', record('Order', id))
   const lines = save('lines', '{"id":1}\n\n{"id":"x"}\n')
-  const refused = await ottla('produce', ...topic, '-f', lines, '--value-schema', order)
-  expect(refused).toMatchObject({
+  const rejected = await ottla('produce', ...topic, '-f', lines, '--value-schema', order)
+  expect(rejected).toMatchObject({
     code: 2,
     err: 'line 3: the value does not fit its schema: /id: "x" is not a value of type long',
   })

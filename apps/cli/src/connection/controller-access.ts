@@ -101,8 +101,8 @@ async function connectToLeader(
       const leader = brokers.find(({ brokerId }) => brokerId === controllerId)
       if (leader?.host === host && leader.port === port) return { connection, clusterId }
       connection.close()
-      const refusal = KafkaError.fromCode(errorCode, errorMessage ?? address)
-      if (leader === undefined) throw refusal ?? new InputError(`${address} knows of no active controller; try again`)
+      const rejection = KafkaError.fromCode(errorCode, errorMessage ?? address)
+      if (leader === undefined) throw rejection ?? new InputError(`${address} knows of no active controller; try again`)
       return { connection: await connectToController(leader, access), clusterId }
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error

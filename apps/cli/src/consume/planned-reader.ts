@@ -10,7 +10,7 @@ import { readPartition } from './read-partition.ts'
 import { fractionRead, type PlannedRead, planReads, type RangeOptions } from './read-plan.ts'
 
 /** How long to retry a failing read. A reader without an end offset retries connection errors forever. */
-const REFUSED_MS_MAX = 30_000
+const REJECTED_MS_MAX = 30_000
 /**
  * The sum of the fetch wait times of all partitions; each partition gets an equal share. It bounds how long fetches on
  * idle partitions can delay a new record in another partition.
@@ -57,7 +57,7 @@ export class PlannedReader {
     this.#options = options
     this.#signal = AbortSignal.any([options.stop, this.#ended.signal])
     const limitMs = (error: unknown) =>
-      error instanceof ConnectionError && !options.isBounded ? Number.POSITIVE_INFINITY : REFUSED_MS_MAX
+      error instanceof ConnectionError && !options.isBounded ? Number.POSITIVE_INFINITY : REJECTED_MS_MAX
     this.#outage = new Outage({ limitMs, stop: this.#signal })
   }
 

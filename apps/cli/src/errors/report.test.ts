@@ -9,8 +9,8 @@ describe('explain', () => {
     expect(explain(new UsageError('bad option'))).toEqual({ code: 2, text: 'bad option' })
     const unreachable = new ConnectionError('unreachable', 'cannot connect', { cause: new Error('refused') })
     expect(explain(unreachable)).toEqual({ code: 3, text: 'cannot connect (refused)' })
-    const refused = new NetworkError('refused', { operation: 'connect', host: 'h', port: 1 })
-    expect(explain(new ConnectionError('unreachable', 'cannot connect to h:1', { cause: refused })).text).toMatch(
+    const rejected = new NetworkError('refused', { operation: 'connect', host: 'h', port: 1 })
+    expect(explain(new ConnectionError('unreachable', 'cannot connect to h:1', { cause: rejected })).text).toMatch(
       /^cannot connect to h:1: refused; no broker listens there/,
     )
     expect(explain(new KafkaError('TOPIC_ALREADY_EXISTS', 'topic t exists'))).toEqual({

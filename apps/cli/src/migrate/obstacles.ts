@@ -1,4 +1,4 @@
-import { isUnderstood, refusedSettings } from '@ottla/broker/format'
+import { isUnderstood, rejectedSettings } from '@ottla/broker/format'
 import { type Admin, type ConfigResource, ConnectionError, succeeded } from '@ottla/client'
 import { findTieredTopics } from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
@@ -49,7 +49,7 @@ export async function obstaclesOf(admin: AskedAdmin, levels: ReadonlyMap<string,
     ...(await laterSettings(admin)),
     ...(await laterAcls(admin)),
     ...(await laterQuotas(admin)),
-    ...(await refusedByBrokers(admin)),
+    ...(await rejectedByBrokers(admin)),
     ...(await missingReplicas(admin)),
   ]
 }
@@ -163,10 +163,10 @@ async function describeBrokers(admin: AskedAdmin) {
 type BrokerSettings = Awaited<ReturnType<typeof describeBrokers>>[number]
 
 /** Finds settings that would prevent an Ottla broker from starting, such as a Java authorizer or login class. */
-async function refusedByBrokers(admin: AskedAdmin): Promise<Obstacle[]> {
+async function rejectedByBrokers(admin: AskedAdmin): Promise<Obstacle[]> {
   return (await describeBrokers(admin)).flatMap(({ resource, settings }) => {
     const texts = new Map(settings.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])))
-    return refusedSettings(texts).map(({ name, text, because }) => ({
+    return rejectedSettings(texts).map(({ name, text, because }) => ({
       what: 'setting',
       name,
       why: `broker ${resource.name} has ${text}: ${because}`,

@@ -55,19 +55,19 @@ describe('divideNode', () => {
   })
 
   it('rejects settings that cannot be divided, with the reason', () => {
-    const refused = (settings: Readonly<Record<string, string>>, text: string) =>
+    const rejected = (settings: Readonly<Record<string, string>>, text: string) =>
       expect(() => share(settings)).toThrow(new ShareError(text))
     const listeners = 'CONTROLLER://:9093,PLAINTEXT://:9092,OTHER://:9192'
     const map = { 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,OTHER:PLAINTEXT' }
-    refused(
+    rejected(
       { listeners, ...map },
       'OTHER of broker 1 and PLAINTEXT of broker 1001 would both have port 9192: brokers of a node are 100 ports apart',
     )
-    refused(
+    rejected(
       { 'node.id': '1001' },
       'node.id=1001: a node with several brokers needs an id below 1000, because higher ids are used for its other brokers',
     )
-    refused(
+    rejected(
       { listeners: 'PLAINTEXT://:65500,CONTROLLER://:9093' },
       'PLAINTEXT of broker 1001 would have port 65600: choose a lower one for the first broker',
     )

@@ -38,9 +38,9 @@ export async function cancelMoves(
     inFlight.map(({ topic, partition }) => ({ topic, partition, replicas: undefined })),
   )
   // A reassignment that has completed in the meantime is not an error.
-  const refused = ended.filter(({ error }) => error !== undefined && error.errorName !== 'NO_REASSIGNMENT_IN_PROGRESS')
-  if (refused.length > 0) {
-    const lines = refused.map((one) => `${partitionName(one)}: ${explain(one.error).text}`)
+  const rejected = ended.filter(({ error }) => error !== undefined && error.errorName !== 'NO_REASSIGNMENT_IN_PROGRESS')
+  if (rejected.length > 0) {
+    const lines = rejected.map((one) => `${partitionName(one)}: ${explain(one.error).text}`)
     throw new InputError(`moves that cannot be cancelled:\n${lines.join('\n')}`)
   }
   const names = ended.filter(({ error }) => error === undefined).map(partitionName)

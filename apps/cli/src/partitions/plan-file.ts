@@ -41,17 +41,17 @@ function versioned(path: string): unknown {
 function plannedIn(path: string, item: Record<string, unknown>): PlannedPartition {
   const name = partitionIn(path, item)
   const { replicas, log_dirs: logDirs } = item
-  const refuse = (why: string) => new InputError(`${path}: ${name.topic}-${name.partition} ${why}`)
-  if (!Array.isArray(replicas) || !replicas.every(isWholeNumber)) throw refuse('needs "replicas", a list of broker ids')
-  if (replicas.length === 0) throw refuse('has an empty list of replicas')
+  const reject = (why: string) => new InputError(`${path}: ${name.topic}-${name.partition} ${why}`)
+  if (!Array.isArray(replicas) || !replicas.every(isWholeNumber)) throw reject('needs "replicas", a list of broker ids')
+  if (replicas.length === 0) throw reject('has an empty list of replicas')
   const repeated = replicas.find((id, index) => replicas.indexOf(id) !== index)
-  if (repeated !== undefined) throw refuse(`has broker ${repeated} twice among its replicas`)
+  if (repeated !== undefined) throw reject(`has broker ${repeated} twice among its replicas`)
   if (logDirs === undefined) return { ...name, replicas }
   if (!Array.isArray(logDirs) || !logDirs.every((folder) => typeof folder === 'string')) {
-    throw refuse('has "log_dirs" that are not a list of folders')
+    throw reject('has "log_dirs" that are not a list of folders')
   }
   if (logDirs.length !== replicas.length) {
-    throw refuse(`has ${replicas.length} replicas and ${logDirs.length} log_dirs: each replica needs one`)
+    throw reject(`has ${replicas.length} replicas and ${logDirs.length} log_dirs: each replica needs one`)
   }
   return { ...name, replicas, logDirs }
 }

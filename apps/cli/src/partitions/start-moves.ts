@@ -45,10 +45,10 @@ export async function startMoves(client: Client, given: readonly PlannedPartitio
   const begun = await client.admin.partitions.move(plan, {
     allowReplicationFactorChange: !disallowReplicationFactorChange,
   })
-  const refused = begun.filter(({ error }) => error !== undefined)
-  if (refused.length > 0) {
-    const others = begun.length === refused.length ? '' : `; the other ${begun.length - refused.length} have begun`
-    const lines = refused.map((one) => `${partitionName(one)}: ${explain(one.error).text}`)
+  const rejected = begun.filter(({ error }) => error !== undefined)
+  if (rejected.length > 0) {
+    const others = begun.length === rejected.length ? '' : `; the other ${begun.length - rejected.length} have begun`
+    const lines = rejected.map((one) => `${partitionName(one)}: ${explain(one.error).text}`)
     throw new InputError(`partitions that cannot be moved${others}:\n${lines.join('\n')}`)
   }
   process.stdout.write(

@@ -6,11 +6,11 @@ import { Outage } from '../connection/outage.ts'
 import { RecordWriter } from './record-writer.ts'
 
 /** Returns a writer to a fake two-partition topic that rejects some values, and the batches that it accepted. */
-function writerTo({ refused = [], batchSize = 1_000 }: { refused?: string[]; batchSize?: number }) {
+function writerTo({ rejected = [], batchSize = 1_000 }: { rejected?: string[]; batchSize?: number }) {
   const taken: string[][] = []
   const send = async (_topic: string, records: readonly RecordToProduce[]) => {
     const values = records.map(({ value }) => String(value))
-    const good = values.filter((value) => !refused.includes(value))
+    const good = values.filter((value) => !rejected.includes(value))
     if (good.length > 0) taken.push(good)
     const error = new KafkaError('MESSAGE_TOO_LARGE')
     const partition = 0
@@ -43,7 +43,7 @@ it('sends records in order, in groups of up to the batch size', async () => {
 })
 
 it('reports the rejected line, tracks which others were written, and sends no more', async () => {
-  const { writer, taken } = writerTo({ refused: ['much'] })
+  const { writer, taken } = writerTo({ rejected: ['much'] })
   await writer.write(entries(['a', 'much', 'b']))
   await expect(writer.flush()).rejects.toThrow('line 2 has 4 bytes, more than max.message.bytes of t allows')
   await writer.write(entries(['c', 'd'], 4))

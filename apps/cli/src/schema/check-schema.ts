@@ -128,16 +128,16 @@ class Check {
     }
     const found: (Breakage | { readonly text: string })[] = []
     for (const version of versions) found.push(...(await compare(registry, version, { file, parsed, policy })))
-    const isRefused = (one: Breakage | { readonly text: string }) =>
+    const isRejected = (one: Breakage | { readonly text: string }) =>
       level !== 'NONE' && (!('breaks' in one) || !level.startsWith(mayBreak[one.breaks]))
-    const problems = found.filter(isRefused)
+    const problems = found.filter(isRejected)
     // If the local comparison found no problem, ask the registry too, because it may reject the schema for other
     // reasons.
     const others =
       problems.length === 0 && references
         ? await fetchRejections(registry, subject, { body, options: this.#options })
         : []
-    const allowed = found.filter((one): one is Breakage => !isRefused(one) && 'breaks' in one)
+    const allowed = found.filter((one): one is Breakage => !isRejected(one) && 'breaks' in one)
     const all = [...problems, ...others]
     return { ...result, sameAs: null, isCompatible: all.length === 0, problems: all, allowed }
   }

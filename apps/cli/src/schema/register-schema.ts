@@ -78,11 +78,11 @@ export class Registration {
     const { schemaType, text } = file
     const body: SchemaText = { schema: text, schemaType, references }
     const normalize = this.#options.normalize === true ? '?normalize=true' : ''
-    const refuse = (error: unknown) => throwRefusal(error, { subject, path: file.path })
-    const before = await lookUp(this.#registry, subject, { body, normalize }).catch(refuse)
+    const reject = (error: unknown) => throwRejection(error, { subject, path: file.path })
+    const before = await lookUp(this.#registry, subject, { body, normalize }).catch(reject)
     const isNew = before === undefined
     if (isNew) {
-      await this.#registry.request('POST', `${pathOf(subject)}/versions${normalize}`, body).catch(refuse)
+      await this.#registry.request('POST', `${pathOf(subject)}/versions${normalize}`, body).catch(reject)
     }
     const after = before ?? (await lookUp(this.#registry, subject, { body, normalize }))
     if (after === undefined) throw new InputError(`${file.path} is registered, and the registry does not find it`)
@@ -106,7 +106,7 @@ export async function lookUp(
   }
 }
 
-function throwRefusal(error: unknown, { subject, path }: { readonly subject: string; readonly path: string }): never {
+function throwRejection(error: unknown, { subject, path }: { readonly subject: string; readonly path: string }): never {
   if (isRegistryError(error, 422, 42201)) throw new InputError(`${path}: ${(error as Error).message}`, { cause: error })
   if (!isRegistryError(error, 409, 40901)) throw error
   const problem = `${path} was rejected for ${subject}, because it is incompatible`

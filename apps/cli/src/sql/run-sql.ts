@@ -31,8 +31,8 @@ export async function runSql(flags: SqlFlags): Promise<void> {
     else await runBatch(session, [decodeScript(await buffer(process.stdin), 'standard input')], [])
   } catch (error) {
     if (!(error instanceof SqlConnectionError || error instanceof SqlServerError)) throw error
-    const isRefused = (error.cause as NodeJS.ErrnoException | undefined)?.code === 'ECONNREFUSED'
-    const advice = isRefused ? ' (use --url for another address, or run ottla broker start --with sql)' : ''
+    const isRejected = (error.cause as NodeJS.ErrnoException | undefined)?.code === 'ECONNREFUSED'
+    const advice = isRejected ? ' (use --url for another address, or run ottla broker start --with sql)' : ''
     tell(`ottla: ${error.message}${advice}`)
     process.exitCode = error instanceof SqlConnectionError ? exitCode.unreachable : exitCode.failed
   }

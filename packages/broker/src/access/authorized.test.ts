@@ -27,8 +27,8 @@ it('gives handlers no way to bypass authorization', () => {
 })
 
 it('separates denied entries from allowed ones', () => {
-  const { allowed, refused } = partitionByAuthorization(['a', 'b', 'c'], (name) =>
+  const { allowed, rejected } = partitionByAuthorization(['a', 'b', 'c'], (name) =>
     name === 'b' ? 'TOPIC_AUTHORIZATION_FAILED' : undefined,
   )
-  expect({ allowed, refused }).toEqual({ allowed: ['a', 'c'], refused: ['b'] })
+  expect({ allowed, rejected }).toEqual({ allowed: ['a', 'c'], rejected: ['b'] })
 })

@@ -57,18 +57,18 @@ type WithAuthorizedEntries<Request, List extends keyof Request> = Omit<Request, 
 }
 
 /**
- * Splits the entries of a request into authorized and denied entries. An entry is denied if `refusalOf` returns an
+ * Splits the entries of a request into authorized and denied entries. An entry is denied if `rejectionOf` returns an
  * error for it.
  */
 export function partitionByAuthorization<Entry>(
   entries: readonly Entry[],
-  refusalOf: (entry: Entry) => ErrorName | undefined,
-): { readonly allowed: Authorized<Entry>[]; readonly refused: Entry[] } {
+  rejectionOf: (entry: Entry) => ErrorName | undefined,
+): { readonly allowed: Authorized<Entry>[]; readonly rejected: Entry[] } {
   const allowed: Authorized<Entry>[] = []
-  const refused: Entry[] = []
+  const rejected: Entry[] = []
   for (const entry of entries) {
-    if (refusalOf(entry) === undefined) allowed.push(entry as Authorized<Entry>)
-    else refused.push(entry)
+    if (rejectionOf(entry) === undefined) allowed.push(entry as Authorized<Entry>)
+    else rejected.push(entry)
   }
-  return { allowed, refused }
+  return { allowed, rejected }
 }

@@ -16,7 +16,7 @@ import type { FetchSessions } from '../replica/fetch-sessions.ts'
 import type { Replicas } from '../replica/replicas.ts'
 import type { TopicMeter } from '../replica/topic-meter.ts'
 import type { SchemaIds } from '../schemas/schema-ids.ts'
-import type { SchemaTopics } from '../schemas/topic-schemas.ts'
+import type { ValidatedTopics } from '../schemas/validated-topics.ts'
 import type { Authorizer } from '../security/authorizer.ts'
 import type { SettingTimes } from '../setting-times.ts'
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
@@ -80,7 +80,7 @@ export interface BrokerServices extends NodeServices, OpenServices {
   /** Checks partitions with the transaction coordinator, which may be on another broker. */
   readonly admission: TransactionAdmission
   readonly coordinatorTopics: InternalTopics
-  readonly schemaTopics: SchemaTopics
+  readonly schemaTopics: ValidatedTopics
 }
 
 /** The APIs and versions that ApiVersions advertises. */

@@ -44,8 +44,8 @@ export class GroupAccess {
       run,
       failed,
     )
-    const refused = groupIds.filter((_groupId, index) => !may[index])
-    return [...answers, ...refused.map((groupId) => failed(groupId, new KafkaError('GROUP_AUTHORIZATION_FAILED')))]
+    const rejected = groupIds.filter((_groupId, index) => !may[index])
+    return [...answers, ...rejected.map((groupId) => failed(groupId, new KafkaError('GROUP_AUTHORIZATION_FAILED')))]
   }
 
   /** Runs an operation on all groups of this broker, and omits the groups that the caller may not describe. */

@@ -2,7 +2,7 @@ import type { TopicConfig } from '@ottla/broker-config'
 import type { TopicImage } from '@ottla/metadata'
 import type { Uuid } from '@ottla/protocol'
 import { topicConfigIn } from '../replica/log-config.ts'
-import type { TopicSchemas } from '../schemas/topic-schemas.ts'
+import type { SchemaRequirements } from '../schemas/validated-topics.ts'
 import { type AclOperation, CLUSTER_NAME } from '../security/authorizer.ts'
 import type { Rights } from '../security/rights.ts'
 import type { AuthorizedReplicas, AuthorizedTopic } from './authorized.ts'
@@ -23,7 +23,7 @@ export class TopicAccess {
   }
 
   /** The topics that require schema validation, by topic name. */
-  get withSchemas(): ReadonlyMap<string, TopicSchemas> {
+  get withSchemas(): ReadonlyMap<string, SchemaRequirements> {
     return this.#broker.schemaTopics.of(this.#broker.metadata.image, this.#broker.config)
   }
 
@@ -31,14 +31,14 @@ export class TopicAccess {
    * Looks up a topic by name. Authorization comes first, so an unauthorized caller does not learn whether the topic
    * exists.
    */
-  named(operation: AclOperation, name: string): AuthorizedTopic | TopicRefusal | 'UNKNOWN_TOPIC_OR_PARTITION' {
+  named(operation: AclOperation, name: string): AuthorizedTopic | TopicRejection | 'UNKNOWN_TOPIC_OR_PARTITION' {
     if (!this.#rights.may(operation, 'TOPIC', name)) return 'TOPIC_AUTHORIZATION_FAILED'
     const topic = this.#broker.metadata.image.topicsByName.get(name)
     return topic === undefined ? 'UNKNOWN_TOPIC_OR_PARTITION' : authorized(topic)
   }
 
   /** Looks up a topic by id. An unknown id is reported to any caller, since topic ids cannot be guessed. */
-  withId(operation: AclOperation, id: Uuid): AuthorizedTopic | TopicRefusal | 'UNKNOWN_TOPIC_ID' {
+  withId(operation: AclOperation, id: Uuid): AuthorizedTopic | TopicRejection | 'UNKNOWN_TOPIC_ID' {
     const topic = this.#broker.metadata.image.topicsById.get(id)
     if (topic === undefined) return 'UNKNOWN_TOPIC_ID'
     return this.#rights.may(operation, 'TOPIC', topic.name) ? authorized(topic) : 'TOPIC_AUTHORIZATION_FAILED'
@@ -54,7 +54,10 @@ export class TopicAccess {
    * Returns the error if the caller may not create, delete or add partitions to a topic. CREATE and DELETE on the
    * cluster cover every topic. An unknown topic id is passed on, so that the controller reports it.
    */
-  refusalOf(change: 'CREATE' | 'DELETE' | 'ALTER', topic: string | { readonly id: Uuid }): TopicRefusal | undefined {
+  rejectionOf(
+    change: 'CREATE' | 'DELETE' | 'ALTER',
+    topic: string | { readonly id: Uuid },
+  ): TopicRejection | undefined {
     const name = typeof topic === 'string' ? topic : this.#broker.metadata.image.topicsById.get(topic.id)?.name
     if (name === undefined) return undefined
     const mayWithAll = change !== 'ALTER' && this.#rights.sees(change, 'CLUSTER', CLUSTER_NAME)
@@ -72,7 +75,7 @@ export class TopicAccess {
   }
 }
 
-type TopicRefusal = 'TOPIC_AUTHORIZATION_FAILED'
+type TopicRejection = 'TOPIC_AUTHORIZATION_FAILED'
 
 function authorized(topic: TopicImage): AuthorizedTopic {
   return topic as AuthorizedTopic

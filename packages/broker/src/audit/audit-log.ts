@@ -117,15 +117,15 @@ export class AuditLog implements DecisionLog, RequestAudit {
     }
     // A full audit queue never denies CLUSTER_ACTION: replication needs it, and without replication the queue could not
     // be written to the audit topic.
-    const isRefused = outcome === 'allowed' && operation !== 'CLUSTER_ACTION' && this.#refuses(request)
-    if (isRefused) this.#add({ ...event, outcome: 'denied', reason: FULL }, false)
+    const isRejected = outcome === 'allowed' && operation !== 'CLUSTER_ACTION' && this.#rejects(request)
+    if (isRejected) this.#add({ ...event, outcome: 'denied', reason: FULL }, false)
     else this.#add({ ...event, reason: reason() }, false)
-    return !isRefused
+    return !isRejected
   }
 
-  refusalOf(request: Request): KafkaError | undefined {
-    const isRefused = adminApis.has(request.apiKey) && this.#refuses(request)
-    return isRefused ? new KafkaError('POLICY_VIOLATION', FULL) : undefined
+  rejectionOf(request: Request): KafkaError | undefined {
+    const isRejected = adminApis.has(request.apiKey) && this.#rejects(request)
+    return isRejected ? new KafkaError('POLICY_VIOLATION', FULL) : undefined
   }
 
   onResponse(request: Request, body: unknown, response: unknown): void {
@@ -185,7 +185,7 @@ export class AuditLog implements DecisionLog, RequestAudit {
   /**
    * Whether to deny a request because the audit log is full. Super users are exempt, so that they can fix the cause.
    */
-  #refuses({ principal }: AuthorizableRequest): boolean {
+  #rejects({ principal }: AuthorizableRequest): boolean {
     return this.#config.auditLogWhenFull === 'refuse' && this.#isFull && !this.#superUsers.has(principal)
   }
 

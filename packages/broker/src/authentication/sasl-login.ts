@@ -157,16 +157,16 @@ export class SaslLogin {
       this.isRenewable = request.apiVersion >= 1
       void this.#verify(request, authBytes)
     } else {
-      this.#refuseMisplaced(request, frame)
+      this.#rejectMisplaced(request, frame)
     }
   }
 
-  #refuseMisplaced(request: Request, frame: Uint8Array): void {
+  #rejectMisplaced(request: Request, frame: Uint8Array): void {
     const error = new KafkaError('ILLEGAL_SASL_STATE', 'expected SaslAuthenticate after the SASL handshake')
     const apiKey = apiKeyOf(frame)
     const isServed = request.broker.apis.all().some(({ info }) => info.key === apiKey)
     if (!isServed || frame.length > MISPLACED_BYTES_MAX) throw error
-    request.refusal = error
+    request.rejection = error
     this.#owner.fail(error, () => request.connection.route(request, frame))
   }
 

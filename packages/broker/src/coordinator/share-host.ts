@@ -8,7 +8,7 @@ import type { BatchView, RecordIterator } from '@ottla/protocol/record'
 import type { LocalReplicas } from '../replica/local-replicas.ts'
 import type { Replicas } from '../replica/replicas.ts'
 import type { SchemaIds } from '../schemas/schema-ids.ts'
-import type { SchemaTopics } from '../schemas/topic-schemas.ts'
+import type { ValidatedTopics } from '../schemas/validated-topics.ts'
 import { CoordinatorHost } from './coordinator-host.ts'
 import { runtimeMeter } from './coordinator-metrics.ts'
 import type { InternalTopics } from './internal-topics.ts'
@@ -29,7 +29,7 @@ export interface ShareParts {
   readonly others: OtherBrokers
   /** Records written to a dead letter topic count against produce quotas and are validated, like produced records. */
   readonly quotas: Pick<ClientQuotas, 'chargeProduce'>
-  readonly schemaTopics: SchemaTopics
+  readonly schemaTopics: ValidatedTopics
   readonly schemaIds: SchemaIds | undefined
 }
 

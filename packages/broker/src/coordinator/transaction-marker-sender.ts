@@ -29,7 +29,7 @@ export interface TransactionMarkerSenderOptions {
  */
 export class TransactionMarkerSender implements TransactionEffects {
   readonly #options: TransactionMarkerSenderOptions
-  readonly #refusalTimers = new Set<Timer>()
+  readonly #rejectionTimers = new Set<Timer>()
   #isAbandoned = false
 
   constructor(options: TransactionMarkerSenderOptions) {
@@ -49,7 +49,7 @@ export class TransactionMarkerSender implements TransactionEffects {
 
   abandon(): void {
     this.#isAbandoned = true
-    for (const timer of this.#refusalTimers) timer.cancel()
+    for (const timer of this.#rejectionTimers) timer.cancel()
   }
 
   async #send(end: DecidedEnd): Promise<void> {
@@ -62,7 +62,7 @@ export class TransactionMarkerSender implements TransactionEffects {
       if (this.#isAbandoned) return
       const fencing = outcomes.flat().find(isFencing)
       if (fencing !== undefined) {
-        this.#reportRefusal(end, fencing)
+        this.#reportRejection(end, fencing)
         return
       }
       left = this.#withoutDone(left, outcomes)
@@ -79,18 +79,18 @@ export class TransactionMarkerSender implements TransactionEffects {
    * coordinator has completed the transaction after a failover. If this coordinator is not replaced in time, an error
    * is logged too: the transactional id then cannot begin another transaction, and an operator must step in.
    */
-  #reportRefusal({ transactionalId, producerId, producerEpoch }: DecidedEnd, errorName: ErrorName): void {
+  #reportRejection({ transactionalId, producerId, producerEpoch }: DecidedEnd, errorName: ErrorName): void {
     const { clock, logger, coordinatorEpoch } = this.#options
     const facts = { transactionalId, producerId, producerEpoch, coordinatorEpoch, errorName }
     logger.info(facts, 'transaction markers were rejected: the partition has seen a newer epoch')
     const timer = clock.setTimer(REPLACED_WITHIN_MS, () => {
-      this.#refusalTimers.delete(timer)
+      this.#rejectionTimers.delete(timer)
       logger.error(
         facts,
         'a transaction cannot end: its markers were rejected, and no other coordinator has taken over',
       )
     })
-    this.#refusalTimers.add(timer)
+    this.#rejectionTimers.add(timer)
   }
 
   #withoutDone(topics: readonly TopicPartitions[], outcomes: readonly (readonly ErrorName[])[]): TopicPartitions[] {

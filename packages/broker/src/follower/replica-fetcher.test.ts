@@ -73,7 +73,7 @@ class ScriptedLeader {
 
 const batch = (baseOffset: number, epoch: number, count = 1) => batchOf(baseOffset, baseOffset + count - 1, epoch)
 
-const refusal = (errorName: ErrorName): Answer => ({ errorCode: errorCodes[errorName], highWatermark: -1 })
+const rejection = (errorName: ErrorName): Answer => ({ errorCode: errorCodes[errorName], highWatermark: -1 })
 
 interface Bench {
   readonly world: World
@@ -231,7 +231,7 @@ it('ignores the high watermark in a response with a diverging epoch (KAFKA-14704
 it("restarts its log at the leader's log start offset, even within a batch", () =>
   withFetcher(async ({ world, leader, log, followed, fetcher }) => {
     leader.offsets = { [-1]: 20, [-2]: 12 }
-    leader.answers.push(refusal('OFFSET_OUT_OF_RANGE'), {
+    leader.answers.push(rejection('OFFSET_OUT_OF_RANGE'), {
       highWatermark: 15,
       logStartOffset: 12,
       records: batch(10, 1, 5),
@@ -249,7 +249,7 @@ it("restarts its log at the leader's log start offset, even within a batch", () 
 it('truncates to the log end offset of an uncleanly elected leader', () =>
   withFetcher(async ({ world, leader, log, followed, fetcher }) => {
     leader.offsets = { [-1]: 2, [-2]: 0 }
-    leader.answers.push(refusal('OFFSET_OUT_OF_RANGE'))
+    leader.answers.push(rejection('OFFSET_OUT_OF_RANGE'))
     fetcher.add(followed)
     await world.sleep(1_000)
     expect([log.logEndOffset, leader.asked.at(-1)]).toEqual([2, [2, 0]])
@@ -257,11 +257,11 @@ it('truncates to the log end offset of an uncleanly elected leader', () =>
 
 it('retries quickly if the leader has not seen its election yet, and backs off after other errors', () =>
   withFetcher(async ({ world, leader, followed, fetcher }) => {
-    leader.answers.push(refusal('UNKNOWN_LEADER_EPOCH'), refusal('UNKNOWN_LEADER_EPOCH'))
+    leader.answers.push(rejection('UNKNOWN_LEADER_EPOCH'), rejection('UNKNOWN_LEADER_EPOCH'))
     fetcher.add(followed)
     await world.sleep(100)
     expect(leader.asked).toHaveLength(3)
-    leader.answers.push(refusal('KAFKA_STORAGE_ERROR'))
+    leader.answers.push(rejection('KAFKA_STORAGE_ERROR'))
     await fetcher.remove(followed)
     const again = new FollowedPartition(followed.partition)
     fetcher.add(again)
@@ -273,7 +273,7 @@ it('retries quickly if the leader has not seen its election yet, and backs off a
 
 it('does not block a role change on an unresponsive leader', () =>
   withFetcher(async ({ world, leader, log, followed, fetcher }) => {
-    leader.answers.push(refusal('OFFSET_OUT_OF_RANGE'))
+    leader.answers.push(rejection('OFFSET_OUT_OF_RANGE'))
     fetcher.add(followed)
     await world.sleep(100)
     expect(leader.asked).toHaveLength(1)
@@ -306,7 +306,7 @@ it('keeps the remote part when it restarts at the local start of a leader withou
   withFetcher(async ({ world, leader, log, followed, fetcher }) => {
     log.setConfig({ ...DEFAULT_LOG_CONFIG, isTiered: true })
     leader.offsets = withoutTiering(20)
-    leader.answers.push(refusal('OFFSET_OUT_OF_RANGE'), {
+    leader.answers.push(rejection('OFFSET_OUT_OF_RANGE'), {
       highWatermark: 21,
       logStartOffset: 20,
       records: batch(20, 1),

@@ -1,4 +1,4 @@
-export { isUnderstood, refusedSettings } from '@ottla/broker-config'
+export { isUnderstood, refusedSettings, rejectedSettings } from '@ottla/broker-config'
 export {
   type ChosenFeatures,
   chooseFeatures,

@@ -16,7 +16,7 @@ import type { Rights } from '../security/rights.ts'
 import type { RequestContext } from '../server/context.ts'
 import { CloseConnection, defineHandler, NO_RESPONSE } from '../server/handler.ts'
 import { LeaderHints } from './partitions/current-leader.ts'
-import { isTransactional, refusalOfFirstBatch, refusalOfRecords } from './partitions/produced-records.ts'
+import { isTransactional, rejectionOfFirstBatch, rejectionOfRecords } from './partitions/produced-records.ts'
 import { checkSchemas } from './partitions/produced-schemas.ts'
 import { admitTransaction, reportEndedTransaction } from './partitions/produced-transaction.ts'
 import type { RequestedPartition } from './partitions/requested-partition.ts'
@@ -53,11 +53,11 @@ type Outcome = MessageInput<ProduceResponse> | typeof NO_RESPONSE
 /** Fails the whole request if any partition's records do not start with a valid batch header. */
 function validateBatchHeaders(asked: readonly RequestedPartition[], { acks }: ProduceRequest): void {
   for (const { name, index, records } of asked) {
-    const refusal = records === null ? undefined : refusalOfFirstBatch(records)
-    if (refusal === undefined) continue
+    const rejection = records === null ? undefined : rejectionOfFirstBatch(records)
+    if (rejection === undefined) continue
     const detail = `the records for ${name}-${index} do not start with a valid batch`
     if (acks === 0) throw new CloseConnection(detail)
-    throw new KafkaError(refusal, detail)
+    throw new KafkaError(rejection, detail)
   }
 }
 
@@ -103,10 +103,10 @@ function append(
   request: ProduceRequest,
   context: RequestContext,
 ): Promise<Outcome> {
-  const wholeRefusal = refusalOfRequest(asked, request, context.access.rights)
+  const wholeRejection = rejectionOfRequest(asked, request, context.access.rights)
   for (const partition of asked) {
-    const refusal = wholeRefusal ?? refusalOf(partition, context)
-    if (refusal !== undefined) partition.result = failedProduce(refusal)
+    const rejection = wholeRejection ?? rejectionOf(partition, context)
+    if (rejection !== undefined) partition.result = failedProduce(rejection)
   }
   const checked = checkSchemas(asked, context)
   if (checked !== undefined) return checked.then(() => admitAndAppend(asked, request, context))
@@ -167,7 +167,7 @@ function outcomeWithoutAcks(asked: readonly RequestedPartition[]): typeof NO_RES
   throw new CloseConnection(`Produce with acks=0 to ${name}-${index} failed: ${result!.errorName}`)
 }
 
-function refusalOfRequest(
+function rejectionOfRequest(
   asked: readonly RequestedPartition[],
   { acks, transactionalId }: ProduceRequest,
   rights: Rights,
@@ -179,13 +179,13 @@ function refusalOfRequest(
   return acks === 0 || acks === 1 || acks === -1 ? undefined : 'INVALID_REQUIRED_ACKS'
 }
 
-function refusalOf(
+function rejectionOf(
   { topic, absence, index, records }: RequestedPartition,
   context: RequestContext,
 ): ErrorName | undefined {
   if (topic === undefined) return absence
   if (topic.partitions[index] === undefined) return 'UNKNOWN_TOPIC_OR_PARTITION'
-  const badRecords = refusalOfRecords(records, context.apiVersion)
+  const badRecords = rejectionOfRecords(records, context.apiVersion)
   if (badRecords !== undefined) return badRecords
   if (isInternalTopic(topic.name) && context.clientId !== ADMIN_CLIENT_ID) return 'INVALID_TOPIC_EXCEPTION'
   return undefined
@@ -211,7 +211,7 @@ function responseOf(asked: readonly RequestedPartition[], context: RequestContex
 }
 
 function partitionResponseOf(
-  { topic, index, result, refusalText }: RequestedPartition,
+  { topic, index, result, rejectionText }: RequestedPartition,
   hints: LeaderHints,
   apiVersion: number,
 ) {
@@ -223,7 +223,8 @@ function partitionResponseOf(
     ...response,
     // As in Kafka, only record errors and transaction errors have a message. Ottla adds one for storage errors, because
     // they have many causes and clients show users nothing else.
-    errorMessage: recordErrors.length > 0 || errorName === 'KAFKA_STORAGE_ERROR' ? errorMessage : (refusalText ?? null),
+    errorMessage:
+      recordErrors.length > 0 || errorName === 'KAFKA_STORAGE_ERROR' ? errorMessage : (rejectionText ?? null),
     recordErrors: recordErrors.map(({ batchIndex, message }) => ({ batchIndex, batchIndexErrorMessage: message })),
     ...(currentLeader === undefined ? {} : { currentLeader }),
   }

@@ -83,8 +83,8 @@ describe('ListOffsets', () => {
     expect(await old(RECORD_MS + 60, 5)).toEqual([3, 0])
     expect(await old(RECORD_MS - 5, 5)).toEqual([])
     expect(await old(EARLIEST, 0)).toEqual([])
-    const refused = await list(LATEST, { version: 0, target: { maxNumOffsets: -1 } })
-    expect(refused.errorCode).toBe(errorCodes.UNKNOWN_SERVER_ERROR)
+    const rejected = await list(LATEST, { version: 0, target: { maxNumOffsets: -1 } })
+    expect(rejected.errorCode).toBe(errorCodes.UNKNOWN_SERVER_ERROR)
     expect((await list(-3, { version: 0 })).errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
   })
 

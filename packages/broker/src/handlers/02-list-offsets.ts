@@ -26,13 +26,13 @@ export const handler = defineHandler<ListOffsetsRequest, ListOffsetsResponse>({
         name,
         partitions: partitions.map((partition): AskedOffset => {
           const { partitionIndex, maxNumOffsets, currentLeaderEpoch, timestamp } = partition
-          const refusal = typeof topic === 'string' ? topic : refusalOf(partition, topic, context.apiVersion)
-          if (typeof topic === 'string' || refusal !== undefined) {
-            return { partitionIndex, maxNumOffsets, refusal, toReplica: undefined }
+          const rejection = typeof topic === 'string' ? topic : rejectionOf(partition, topic, context.apiVersion)
+          if (typeof topic === 'string' || rejection !== undefined) {
+            return { partitionIndex, maxNumOffsets, rejection, toReplica: undefined }
           }
           const wanted = { currentLeaderEpoch, timestampMs: timestamp, isolation, mayUseFollower, timeoutMs }
           const toReplica = { topicId: topic.id, partition: partitionIndex, ...wanted }
-          return { partitionIndex, maxNumOffsets, refusal, toReplica }
+          return { partitionIndex, maxNumOffsets, rejection, toReplica }
         }),
       }
     })
@@ -63,12 +63,12 @@ export const handler = defineHandler<ListOffsetsRequest, ListOffsetsResponse>({
 interface AskedOffset {
   readonly partitionIndex: number
   readonly maxNumOffsets: number
-  readonly refusal: ErrorName | undefined
+  readonly rejection: ErrorName | undefined
   /** The offset lookup to run on the replica. Undefined if the partition already has an error. */
   readonly toReplica: WithAuthorizedIds<ListOffset> | undefined
 }
 
-function refusalOf(
+function rejectionOf(
   { partitionIndex, timestamp, isRepeated }: { partitionIndex: number; timestamp: number; isRepeated: boolean },
   topic: TopicImage,
   apiVersion: number,
@@ -114,11 +114,11 @@ function isKnownTimestamp(timestamp: number, apiVersion: number): boolean {
 }
 
 function newResponse(
-  { partitionIndex, refusal }: AskedOffset,
+  { partitionIndex, rejection }: AskedOffset,
   result: ListOffsetResult | undefined,
   context: RequestContext,
 ): PartitionResponse {
-  if (result === undefined) return { partitionIndex, errorCode: errorCodes[refusal ?? 'NONE'] }
+  if (result === undefined) return { partitionIndex, errorCode: errorCodes[rejection ?? 'NONE'] }
   if (result.isOverLimit) return { partitionIndex, errorCode: errorCodes.INVALID_RECORD }
   const { errorName, offset, timestampMs, leaderEpoch } = result
   // Clients before version 5 do not know OFFSET_NOT_AVAILABLE.
@@ -143,9 +143,9 @@ async function oldResponse(
   result: ListOffsetResult | undefined,
   context: RequestContext,
 ): Promise<PartitionResponse> {
-  const { partitionIndex, refusal, maxNumOffsets, toReplica } = asked
+  const { partitionIndex, rejection, maxNumOffsets, toReplica } = asked
   if (result === undefined || toReplica === undefined) {
-    return { partitionIndex, errorCode: errorCodes[refusal ?? 'NONE'] }
+    return { partitionIndex, errorCode: errorCodes[rejection ?? 'NONE'] }
   }
   if (result.errorName !== 'NONE') return { partitionIndex, errorCode: errorCodes[result.errorName] }
   if (maxNumOffsets < 0) return { partitionIndex, errorCode: errorCodes.UNKNOWN_SERVER_ERROR }

@@ -77,7 +77,7 @@ function describeTopics(request: MetadataRequest, context: RequestContext): Topi
   if (isAll) return topics.all('DESCRIBE').map(described)
   const wanted = request.topics!
   const byId = wanted.filter(({ topicId }) => topicId !== ZERO_UUID)
-  refuseMalformed(wanted, byId, context)
+  rejectMalformed(wanted, byId, context)
   // If any topic is requested by id, all names are ignored.
   if (byId.length > 0) {
     const ids = new Set(byId.map(({ topicId }) => topicId))
@@ -94,8 +94,8 @@ function describeTopics(request: MetadataRequest, context: RequestContext): Topi
     if (typeof topic !== 'string') return described(topic)
     let errorName: ErrorName = topic
     if (topic === 'UNKNOWN_TOPIC_OR_PARTITION') {
-      const refusal = creates ? topics.refusalOf('CREATE', name) : undefined
-      if (refusal !== undefined) errorName = refusal
+      const rejection = creates ? topics.rejectionOf('CREATE', name) : undefined
+      if (rejection !== undefined) errorName = rejection
       else if (topicNameProblem(name) === undefined) unknown.push(name)
       else errorName = 'INVALID_TOPIC_EXCEPTION'
     }
@@ -105,7 +105,7 @@ function describeTopics(request: MetadataRequest, context: RequestContext): Topi
   return responses
 }
 
-function refuseMalformed(topics: readonly WantedTopic[], byId: readonly WantedTopic[], context: RequestContext): void {
+function rejectMalformed(topics: readonly WantedTopic[], byId: readonly WantedTopic[], context: RequestContext): void {
   const hasNamelessTopic = topics.some(({ name, topicId }) => name === null && topicId === ZERO_UUID)
   if (hasNamelessTopic) throw new KafkaError('INVALID_REQUEST', 'a topic has neither name nor id')
   if (byId.length > 0 && context.apiVersion < 12) {
@@ -142,14 +142,14 @@ interface MissingTopic {
 
 /** Builds the response for a topic that cannot be described. An unauthorized topic reveals nothing but the error. */
 function missing({ name, topicId, errorName }: MissingTopic, operations: number): TopicResponse {
-  const isRefused = errorName === 'TOPIC_AUTHORIZATION_FAILED'
+  const isRejected = errorName === 'TOPIC_AUTHORIZATION_FAILED'
   return {
     errorCode: errorCodes[errorName],
     name,
     topicId,
-    isInternal: !isRefused && name !== null && isInternalTopic(name),
+    isInternal: !isRejected && name !== null && isInternalTopic(name),
     partitions: [],
-    topicAuthorizedOperations: isRefused ? OPERATIONS_NOT_ASKED : operations,
+    topicAuthorizedOperations: isRejected ? OPERATIONS_NOT_ASKED : operations,
   }
 }
 
@@ -163,7 +163,7 @@ function autoCreate(names: readonly string[], context: RequestContext): void {
     .map((name) => ({ name, numPartitions: -1, replicationFactor: -1 }))
   const request = createTopicsRequest.create({ topics: wanted, timeoutMs: AUTO_CREATE_TIMEOUT_MS })
   const { access, broker } = context
-  const { allowed } = partitionByAuthorization(request.topics, ({ name }) => access.topics.refusalOf('CREATE', name))
+  const { allowed } = partitionByAuthorization(request.topics, ({ name }) => access.topics.rejectionOf('CREATE', name))
   if (allowed.length === 0) return
   const { logger } = broker
   // The context's version is that of the Metadata request, so replace it with a CreateTopics version.

@@ -18,16 +18,16 @@ export const handler = defineHandler<OffsetCommitRequest, OffsetCommitResponse>(
     const { groups, topics } = context.access
     const group = groups.withId('READ', request.groupId)
     const known: OffsetCommitRequestTopic[] = []
-    const refused = []
+    const rejected = []
     for (const topic of request.topics) {
       const hasId = context.apiVersion >= TOPIC_IDS_FROM
       const found = hasId ? topics.withId('READ', topic.topicId) : topics.named('READ', topic.name)
-      if (typeof found === 'string') refused.push(failedTopic(topic, errorCodes[found]))
+      if (typeof found === 'string') rejected.push(failedTopic(topic, errorCodes[found]))
       else known.push({ ...topic, name: found.name, topicId: found.id })
     }
-    if (known.length === 0) return { topics: refused }
+    if (known.length === 0) return { topics: rejected }
     const answer = await group.run((shard) => shard.commitOffsets({ ...request, topics: known }, groupContext(context)))
-    return refused.length === 0 ? answer : { ...answer, topics: [...(answer.topics ?? []), ...refused] }
+    return rejected.length === 0 ? answer : { ...answer, topics: [...(answer.topics ?? []), ...rejected] }
   },
 
   failed: ({ topics }, errorCode) => ({ topics: topics.map((topic) => failedTopic(topic, errorCode)) }),

@@ -55,7 +55,7 @@ async function fetchGroup(
   const { groups, topics, rights } = access
   const hasIds = apiVersion >= TOPIC_IDS_FROM
   const known: OffsetFetchRequestTopics[] = []
-  const refused: GroupTopic[] = []
+  const rejected: GroupTopic[] = []
   try {
     const authorized = groups.withId('DESCRIBE', group.groupId)
     for (const topic of group.topics ?? []) {
@@ -63,7 +63,7 @@ async function fetchGroup(
       if (typeof found !== 'string') known.push({ ...topic, name: found.name })
       // Offsets of a deleted topic can still be fetched by name.
       else if (found === 'UNKNOWN_TOPIC_OR_PARTITION') known.push(topic)
-      else refused.push(refusedTopic(topic, errorCodes[found]))
+      else rejected.push(rejectedTopic(topic, errorCodes[found]))
     }
     const wanted = { group: { ...group, topics: group.topics === null ? null : known }, requireStable }
     const answer = await authorized.run<Group>((shard) => {
@@ -78,7 +78,7 @@ async function fetchGroup(
     const visible = (answer.topics ?? []).filter(({ name }) => rights.sees('DESCRIBE', 'TOPIC', name ?? ''))
     return {
       ...answer,
-      topics: [...(hasIds ? visible.flatMap((topic) => withId(topic, topics)) : visible), ...refused],
+      topics: [...(hasIds ? visible.flatMap((topic) => withId(topic, topics)) : visible), ...rejected],
     }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
@@ -92,7 +92,7 @@ function withId(topic: GroupTopic, topics: TopicAccess): GroupTopic[] {
   return typeof found === 'string' ? [] : [{ ...topic, topicId: found.id }]
 }
 
-function refusedTopic({ name, topicId, partitionIndexes }: OffsetFetchRequestTopics, errorCode: number): GroupTopic {
+function rejectedTopic({ name, topicId, partitionIndexes }: OffsetFetchRequestTopics, errorCode: number): GroupTopic {
   return { name, topicId, partitions: partitionIndexes.map((partitionIndex) => noOffset(partitionIndex, errorCode)) }
 }
 

@@ -19,15 +19,15 @@ export const handler = defineNodeHandler<CreateTopicsRequest, CreateTopicsRespon
     if (request.topics.some(({ configs }) => configs.some(({ name }) => name === RESTORE_SETTING)))
       access.cluster('ALTER')
     const repeated = duplicateNames(request.topics.map(({ name }) => name))
-    const { allowed, refused } = partitionByAuthorization(request.topics, ({ name }) =>
-      repeated.has(name) ? undefined : access.topics.refusalOf('CREATE', name),
+    const { allowed, rejected } = partitionByAuthorization(request.topics, ({ name }) =>
+      repeated.has(name) ? undefined : access.topics.rejectionOf('CREATE', name),
     )
     const answer = await access.controller.createTopics(
       { ...request, topics: allowed },
       controllerContext(context, request.timeoutMs),
     )
     const created = answer.topics.map((topic) => withoutHiddenConfigs(topic, access.rights))
-    return { ...answer, topics: [...created, ...refused.map(({ name }) => refusedTopic(name))] }
+    return { ...answer, topics: [...created, ...rejected.map(({ name }) => rejectedTopic(name))] }
   },
 
   failed(request, errorCode, _context, errorMessage) {
@@ -36,7 +36,7 @@ export const handler = defineNodeHandler<CreateTopicsRequest, CreateTopicsRespon
   },
 })
 
-function refusedTopic(name: string): CreatedTopic {
+function rejectedTopic(name: string): CreatedTopic {
   return {
     name,
     topicId: ZERO_UUID,

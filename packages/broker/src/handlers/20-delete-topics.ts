@@ -19,17 +19,17 @@ export const handler = defineNodeHandler<DeleteTopicsRequest, DeleteTopicsRespon
       ...request.topicNames,
       ...request.topics.map(({ name, topicId }) => name ?? topicId),
     ])
-    const refusalOf = (topic: Wanted) =>
-      repeated.has(topic.name ?? topic.topicId) ? undefined : refusalToDelete(topic, topics)
+    const rejectionOf = (topic: Wanted) =>
+      repeated.has(topic.name ?? topic.topicId) ? undefined : rejectionToDelete(topic, topics)
     // Versions before 6 identify topics only by name.
-    const wanted = partitionByAuthorization(request.topics, refusalOf)
-    const named = partitionByAuthorization(request.topicNames, (name) => refusalOf(onlyNamed(name)))
+    const wanted = partitionByAuthorization(request.topics, rejectionOf)
+    const named = partitionByAuthorization(request.topicNames, (name) => rejectionOf(onlyNamed(name)))
     const answer = await controller.deleteTopics(
       { ...request, topics: wanted.allowed, topicNames: named.allowed },
       controllerContext(context, request.timeoutMs),
     )
-    const refused = [...wanted.refused, ...named.refused.map(onlyNamed)].map((topic) => refusedTopic(topic, topics))
-    return { ...answer, responses: [...answer.responses, ...refused] }
+    const rejected = [...wanted.rejected, ...named.rejected.map(onlyNamed)].map((topic) => rejectedTopic(topic, topics))
+    return { ...answer, responses: [...answer.responses, ...rejected] }
   },
 
   failed(request, errorCode, { apiVersion }, errorMessage) {
@@ -45,19 +45,19 @@ function onlyNamed(name: string): Wanted {
   return { name, topicId: ZERO_UUID }
 }
 
-function refusalToDelete({ name, topicId }: Wanted, topics: NodeAccess['topics']) {
-  const refusal = topics.refusalOf('DELETE', name ?? { id: topicId })
+function rejectionToDelete({ name, topicId }: Wanted, topics: NodeAccess['topics']) {
+  const rejection = topics.rejectionOf('DELETE', name ?? { id: topicId })
   // If the topic does not exist and the caller may describe it, pass it on to the controller, which reports that it is
   // unknown.
   const isKnownToBeGone = name !== null && topics.named('DESCRIBE', name) === 'UNKNOWN_TOPIC_OR_PARTITION'
-  return refusal === undefined || isKnownToBeGone ? undefined : refusal
+  return rejection === undefined || isKnownToBeGone ? undefined : rejection
 }
 
 /**
  * Builds the response for an unauthorized topic. If the request used the topic id, the name is revealed only to a
  * caller that may describe it.
  */
-function refusedTopic({ name, topicId }: Wanted, topics: NodeAccess['topics']): DeletedTopic {
+function rejectedTopic({ name, topicId }: Wanted, topics: NodeAccess['topics']): DeletedTopic {
   const seen = name === null ? topics.withId('DESCRIBE', topicId) : { name }
   return {
     name: typeof seen === 'string' ? null : seen.name,

@@ -15,16 +15,16 @@ export const handler = defineHandler<DeleteRecordsRequest, DeleteRecordsResponse
     const readable: WithAuthorizedIds<DeleteRecords>[] = []
     const topics = partitionsByTopic(request).map(({ name, partitions }) => {
       const topic = known.named('DELETE', name)
-      const refusal = typeof topic === 'string' ? topic : refusalOf(topic, known)
+      const rejection = typeof topic === 'string' ? topic : rejectionOf(topic, known)
       return {
         name,
         partitions: partitions.map(({ partitionIndex, offset }) => {
-          if (typeof topic === 'string' || refusal !== undefined) return { partitionIndex, refusal, position: -1 }
+          if (typeof topic === 'string' || rejection !== undefined) return { partitionIndex, rejection, position: -1 }
           if (topic.partitions[partitionIndex] === undefined) {
-            return { partitionIndex, refusal: 'UNKNOWN_TOPIC_OR_PARTITION' as const, position: -1 }
+            return { partitionIndex, rejection: 'UNKNOWN_TOPIC_OR_PARTITION' as const, position: -1 }
           }
           readable.push({ topicId: topic.id, partition: partitionIndex, offset })
-          return { partitionIndex, refusal, position: readable.length - 1 }
+          return { partitionIndex, rejection, position: readable.length - 1 }
         }),
       }
     })
@@ -32,8 +32,8 @@ export const handler = defineHandler<DeleteRecordsRequest, DeleteRecordsResponse
     return {
       topics: topics.map(({ name, partitions }) => ({
         name,
-        partitions: partitions.map(({ partitionIndex, refusal, position }) => {
-          const { errorName, lowWatermark } = results[position] ?? { errorName: refusal ?? 'NONE', lowWatermark: -1 }
+        partitions: partitions.map(({ partitionIndex, rejection, position }) => {
+          const { errorName, lowWatermark } = results[position] ?? { errorName: rejection ?? 'NONE', lowWatermark: -1 }
           return { partitionIndex, errorCode: errorCodes[errorName], lowWatermark }
         }),
       })),
@@ -62,7 +62,7 @@ function partitionsByTopic({ topics }: DeleteRecordsRequest) {
   return [...byTopic].map(([name, partitions]) => ({ name, partitions: [...partitions.values()] }))
 }
 
-function refusalOf(topic: AuthorizedTopic, topics: TopicAccess): ErrorName | undefined {
+function rejectionOf(topic: AuthorizedTopic, topics: TopicAccess): ErrorName | undefined {
   if (isInternalTopic(topic.name)) return 'INVALID_TOPIC_EXCEPTION'
   // A compact-only topic must keep the latest value of every key, however old it is.
   return topics.configOf(topic).cleanupPolicy.join() === 'compact' ? 'POLICY_VIOLATION' : undefined

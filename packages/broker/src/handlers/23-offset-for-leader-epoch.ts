@@ -22,18 +22,18 @@ export const handler = defineHandler<OffsetForLeaderEpochRequest, OffsetForLeade
     const known: WithAuthorizedIds<EndOffsetForEpoch>[] = []
     const asked = request.topics.map(({ topic: name, partitions }) => {
       const topic = topics.named(operation, name)
-      if (typeof topic === 'string') return { name, partitions, refusal: topic }
+      if (typeof topic === 'string') return { name, partitions, rejection: topic }
       for (const { partition, currentLeaderEpoch, leaderEpoch } of partitions) {
         known.push({ topicId: topic.id, partition, currentLeaderEpoch, leaderEpoch })
       }
-      return { name, partitions, refusal: undefined }
+      return { name, partitions, rejection: undefined }
     })
     const results = (await topics.replicas.endOffsetsForEpochs(known))[Symbol.iterator]()
     return {
-      topics: asked.map(({ name, partitions, refusal }) => ({
+      topics: asked.map(({ name, partitions, rejection }) => ({
         topic: name,
         partitions: partitions.map(({ partition }) => {
-          if (refusal !== undefined) return { partition, errorCode: errorCodes[refusal] }
+          if (rejection !== undefined) return { partition, errorCode: errorCodes[rejection] }
           const { errorName, leaderEpoch, endOffset } = results.next().value!
           return { partition, errorCode: errorCodes[errorName], leaderEpoch, endOffset }
         }),

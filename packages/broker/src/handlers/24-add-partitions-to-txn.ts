@@ -66,10 +66,10 @@ async function resultsOf(transaction: Transaction, { access, apiVersion }: Reque
   const { transactionalId, producerId, producerEpoch, verifyOnly, topics } = transaction
   const operation = apiVersion < MANY_FROM ? 'WRITE' : 'CLUSTER_ACTION'
   const transactions = access.transactions.withId(operation, transactionalId)
-  const refusals = topics.map((topic) => refusalsOf(topic, operation, access.topics))
+  const rejections = topics.map((topic) => rejectionsOf(topic, operation, access.topics))
   // If any partition cannot be added, none is.
-  if (refusals.flat().some((refusal) => refusal !== undefined)) {
-    return answerTopics(topics, (topic, place) => errorCodes[refusals[topic]![place] ?? 'OPERATION_NOT_ATTEMPTED'])
+  if (rejections.flat().some((rejection) => rejection !== undefined)) {
+    return answerTopics(topics, (topic, place) => errorCodes[rejections[topic]![place] ?? 'OPERATION_NOT_ATTEMPTED'])
   }
   const partitions: TopicPartitions[] = topics.map(({ name, partitions: asked }) => ({
     topic: name,
@@ -91,7 +91,7 @@ async function resultsOf(transaction: Transaction, { access, apiVersion }: Reque
   }
 }
 
-function refusalsOf(
+function rejectionsOf(
   { name, partitions }: Topic,
   operation: 'WRITE' | 'CLUSTER_ACTION',
   topics: TopicAccess,

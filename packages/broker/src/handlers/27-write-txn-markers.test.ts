@@ -137,12 +137,12 @@ describe('markers', () => {
 
   it('without a producer, or without partitions, are not written', async () => {
     const topics = [{ name: 'orders', partitionIndexes: [0] }]
-    const refused = ['orders-0 UNKNOWN_SERVER_ERROR']
+    const rejected = ['orders-0 UNKNOWN_SERVER_ERROR']
     expect(await write(marker({ producerId: -1, producerEpoch: 0, topics }))).toEqual([
-      { producerId: -1, errors: refused },
+      { producerId: -1, errors: rejected },
     ])
     expect(await write(marker({ producerId: 8, producerEpoch: -1, topics }))).toEqual([
-      { producerId: 8, errors: refused },
+      { producerId: 8, errors: rejected },
     ])
     expect(await write(marker({ producerId: 9, producerEpoch: 0, topics: [] }))).toEqual([])
     const absent = [{ name: CONSUMER_OFFSETS, partitionIndexes: [1] }]

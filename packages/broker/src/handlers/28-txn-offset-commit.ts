@@ -27,16 +27,16 @@ export const handler = defineHandler<TxnOffsetCommitRequest, TxnOffsetCommitResp
     const own = transactions.withId('WRITE', request.transactionalId)
     const group = groups.withId('READ', request.groupId)
     const known: TxnOffsetCommitRequestTopic[] = []
-    const refused = []
+    const rejected = []
     for (const topic of request.topics) {
       const hasId = context.apiVersion >= TOPIC_IDS_FROM
       const found = hasId ? topics.withId('READ', topic.topicId) : topics.named('READ', topic.name)
-      if (typeof found === 'string') refused.push(failedTopic(topic, errorCodes[found]))
+      if (typeof found === 'string') rejected.push(failedTopic(topic, errorCodes[found]))
       else known.push({ ...topic, name: found.name })
     }
-    if (known.length === 0) return { topics: refused }
+    if (known.length === 0) return { topics: rejected }
     const answer = await commit({ ...request, topics: known }, { group, transactions: own }, context)
-    return { ...answer, topics: [...(answer.topics ?? []), ...refused] }
+    return { ...answer, topics: [...(answer.topics ?? []), ...rejected] }
   },
 
   failed: ({ topics }, errorCode, { apiVersion }) => {

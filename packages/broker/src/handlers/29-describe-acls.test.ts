@@ -9,10 +9,10 @@ const rule = { resourceType: 2, resourceName: 'a', principal: 'User:a', host: '*
 
 it('rejects ACL requests on a broker without an authorizer', async () => {
   const served = await ServedBroker.start('acls')
-  const refused = { errorCode: errorCodes.SECURITY_DISABLED, errorMessage: 'the broker has no authorizer' }
-  expect(await served.send(describeAclsApi, any)).toMatchObject({ ...refused, resources: [] })
-  expect((await served.send(createAclsApi, { creations: [rule, rule] })).results).toMatchObject([refused, refused])
-  expect((await served.send(deleteAclsApi, { filters: [any] })).filterResults).toMatchObject([refused])
+  const rejected = { errorCode: errorCodes.SECURITY_DISABLED, errorMessage: 'the broker has no authorizer' }
+  expect(await served.send(describeAclsApi, any)).toMatchObject({ ...rejected, resources: [] })
+  expect((await served.send(createAclsApi, { creations: [rule, rule] })).results).toMatchObject([rejected, rejected])
+  expect((await served.send(deleteAclsApi, { filters: [any] })).filterResults).toMatchObject([rejected])
 })
 
 it('closes the connection if an ACL field is UNKNOWN', async () => {

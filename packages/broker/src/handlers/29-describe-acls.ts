@@ -1,14 +1,14 @@
 import { type DescribeAclsRequest, type DescribeAclsResponse, describeAclsApi } from '@ottla/protocol/messages'
 import { matchesFilter } from '@ottla/security/acl'
 import { defineNodeHandler } from '../server/handler.ts'
-import { enforcesAcls, noAuthorizer, refuseUnknownFilter } from './admin/acl-requests.ts'
+import { enforcesAcls, noAuthorizer, rejectUnknownFilter } from './admin/acl-requests.ts'
 
 /** Handles DescribeAcls: returns the ACLs that match a filter, grouped by resource pattern. */
 export const handler = defineNodeHandler<DescribeAclsRequest, DescribeAclsResponse>({
   api: describeAclsApi,
 
   handle(filter, { access }) {
-    refuseUnknownFilter(filter)
+    rejectUnknownFilter(filter)
     const { config, metadata } = access.cluster('DESCRIBE')
     if (!enforcesAcls(config)) return { ...noAuthorizer }
     const resources = new Map<string, DescribeAclsResponse['resources'][number]>()

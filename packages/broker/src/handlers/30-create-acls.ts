@@ -1,6 +1,6 @@
 import { type CreateAclsRequest, type CreateAclsResponse, createAclsApi } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { enforcesAcls, noAuthorizer, refuseUnknownKinds } from './admin/acl-requests.ts'
+import { enforcesAcls, noAuthorizer, rejectUnknownKinds } from './admin/acl-requests.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
 /** Handles CreateAcls. The controller validates each ACL and writes it to the metadata log. */
@@ -9,7 +9,7 @@ export const handler = defineNodeHandler<CreateAclsRequest, CreateAclsResponse>(
 
   handle({ creations }, context) {
     for (const { resourceType, resourcePatternType: patternType, operation, permissionType } of creations) {
-      refuseUnknownKinds({ resourceType, patternType, operation, permissionType })
+      rejectUnknownKinds({ resourceType, patternType, operation, permissionType })
     }
     const { config, controller } = context.access.cluster('ALTER')
     if (!enforcesAcls(config)) return { results: creations.map(() => ({ ...noAuthorizer })) }

@@ -1,6 +1,6 @@
 import { type DeleteAclsRequest, type DeleteAclsResponse, deleteAclsApi } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { enforcesAcls, noAuthorizer, refuseUnknownFilter } from './admin/acl-requests.ts'
+import { enforcesAcls, noAuthorizer, rejectUnknownFilter } from './admin/acl-requests.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
 /** Handles DeleteAcls. The controller removes the ACLs that match the filters, and returns them. */
@@ -8,7 +8,7 @@ export const handler = defineNodeHandler<DeleteAclsRequest, DeleteAclsResponse>(
   api: deleteAclsApi,
 
   handle({ filters }, context) {
-    for (const filter of filters) refuseUnknownFilter(filter)
+    for (const filter of filters) rejectUnknownFilter(filter)
     const { config, controller } = context.access.cluster('ALTER')
     if (!enforcesAcls(config)) return { filterResults: filters.map(() => ({ ...noAuthorizer })) }
     return controller.deleteAcls({ filters }, controllerContext(context))

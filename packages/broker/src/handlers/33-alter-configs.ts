@@ -1,7 +1,7 @@
 import { applyReplacing, type ConfigTarget } from '@ottla/broker-config'
 import { type AlterConfigsRequest, type AlterConfigsResponse, alterConfigsApi } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { alterResources, failedResources, refuseBrokenListeners, refuseOtherBroker } from './admin/altered-resources.ts'
+import { alterResources, failedResources, rejectBrokenListeners, rejectOtherBroker } from './admin/altered-resources.ts'
 import { authorizeDeadLetters, recheckingDeadLetters } from './admin/dead-letter-settings.ts'
 
 /** Handles AlterConfigs: replaces all configs of a resource. */
@@ -15,9 +15,9 @@ export const handler = defineNodeHandler<AlterConfigsRequest, AlterConfigsRespon
       access,
       (resource, own) => {
         const change = { own, apply: (target: ConfigTarget) => applyReplacing(target, resource.configs) }
-        refuseOtherBroker(resource, context)
+        rejectOtherBroker(resource, context)
         authorizeDeadLetters(resource, context, change)
-        return refuseBrokenListeners(resource, context, change)
+        return rejectBrokenListeners(resource, context, change)
       },
       async (resources) =>
         (await access.controller.alterConfigs({ ...request, resources }, recheckingDeadLetters(context))).responses,

@@ -16,15 +16,15 @@ export const handler = defineNodeHandler<CreatePartitionsRequest, CreatePartitio
   async handle(request, context) {
     const { topics, controller } = context.access
     const repeated = duplicateNames(request.topics.map(({ name }) => name))
-    const { allowed, refused } = partitionByAuthorization(request.topics, ({ name }) =>
-      repeated.has(name) ? undefined : topics.refusalOf('ALTER', name),
+    const { allowed, rejected } = partitionByAuthorization(request.topics, ({ name }) =>
+      repeated.has(name) ? undefined : topics.rejectionOf('ALTER', name),
     )
     const answer = await controller.createPartitions(
       { ...request, topics: allowed },
       controllerContext(context, request.timeoutMs),
     )
     const errorCode = errorCodes.TOPIC_AUTHORIZATION_FAILED
-    return { ...answer, results: [...answer.results, ...refused.map(({ name }) => ({ name, errorCode }))] }
+    return { ...answer, results: [...answer.results, ...rejected.map(({ name }) => ({ name, errorCode }))] }
   },
 
   failed(request, errorCode, _context, errorMessage) {

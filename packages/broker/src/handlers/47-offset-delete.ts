@@ -9,7 +9,7 @@ export const handler = defineHandler<OffsetDeleteRequest, OffsetDeleteResponse>(
   async handle(request, { access }) {
     const group = access.groups.withId('DELETE', request.groupId)
     const known: OffsetDeleteRequest['topics'] = []
-    const refused: OffsetDeleteResponse['topics'] = []
+    const rejected: OffsetDeleteResponse['topics'] = []
     for (const topic of request.topics) {
       const found = access.topics.named('READ', topic.name)
       if (typeof found !== 'string') {
@@ -18,11 +18,11 @@ export const handler = defineHandler<OffsetDeleteRequest, OffsetDeleteResponse>(
       }
       const errorCode = errorCodes[found]
       const partitions = topic.partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode }))
-      refused.push({ name: topic.name, partitions })
+      rejected.push({ name: topic.name, partitions })
     }
     const answer = await group.run((shard) => shard.deleteOffsets({ ...request, topics: known }))
     if (answer.errorCode) return answer
-    return { ...answer, topics: [...(answer.topics ?? []), ...refused] }
+    return { ...answer, topics: [...(answer.topics ?? []), ...rejected] }
   },
 
   failed: (_request, errorCode) => ({ errorCode }),

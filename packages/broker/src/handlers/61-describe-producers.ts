@@ -53,8 +53,8 @@ export const handler = defineHandler<DescribeProducersRequest, DescribeProducers
 })
 
 /** Returns the error for every partition of a topic that is unknown, invalid or unauthorized. */
-function faultOf(topic: string, refusal: ErrorName) {
-  const problem = refusal === 'UNKNOWN_TOPIC_OR_PARTITION' ? topicNameProblem(topic) : undefined
+function faultOf(topic: string, rejection: ErrorName) {
+  const problem = rejection === 'UNKNOWN_TOPIC_OR_PARTITION' ? topicNameProblem(topic) : undefined
   if (problem !== undefined) return { errorCode: errorCodes.INVALID_TOPIC_EXCEPTION, errorMessage: problem }
-  return { errorCode: errorCodes[refusal], errorMessage: errorText(refusal) }
+  return { errorCode: errorCodes[rejection], errorMessage: errorText(rejection) }
 }

@@ -60,15 +60,15 @@ export const handler = defineHandler<ShareFetchRequest, ShareFetchResponse>({
 
 function checkRequest(request: ShareFetchRequest): void {
   const { isRenewAck, maxBytes, minBytes, maxRecords, maxWaitMs, shareAcquireMode, shareSessionEpoch, topics } = request
-  const refuse = (detail: string) => new KafkaError('INVALID_REQUEST', detail)
+  const reject = (detail: string) => new KafkaError('INVALID_REQUEST', detail)
   if (isRenewAck && [maxBytes, minBytes, maxRecords, maxWaitMs].some((value) => value !== 0)) {
-    throw refuse('MaxBytes, MinBytes, MaxRecords and MaxWaitMs must be 0 if IsRenewAck is true.')
+    throw reject('MaxBytes, MinBytes, MaxRecords and MaxWaitMs must be 0 if IsRenewAck is true.')
   }
   if (shareAcquireMode < 0 || shareAcquireMode > RECORD_LIMIT)
-    throw refuse(`${shareAcquireMode} is not a valid acquire mode.`)
+    throw reject(`${shareAcquireMode} is not a valid acquire mode.`)
   if (shareSessionEpoch !== OPEN_EPOCH) return
   if (topics.some(({ partitions }) => partitions.some((each) => each.acknowledgementBatches.length > 0))) {
-    throw refuse('The request that opens a share session cannot acknowledge records.')
+    throw reject('The request that opens a share session cannot acknowledge records.')
   }
 }
 

@@ -62,7 +62,7 @@ describe('StreamsGroupHeartbeat', () => {
 
   it('explains why a topology is invalid', async () => {
     const { join } = await start()
-    const refusals: [string, ...Subtopology[]][] = [
+    const rejections: [string, ...Subtopology[]][] = [
       ['__consumer_offsets', { ...reader, repartitionSinkTopics: ['__consumer_offsets'] }],
       ['"a b" is not a valid topic name', { ...reader, sourceTopics: ['a b'] }],
       ['Two subtopologies have the id 0', reader, reader],
@@ -70,7 +70,7 @@ describe('StreamsGroupHeartbeat', () => {
       ['copartition group', { ...reader, copartitionGroups: [{ sourceTopics: [1] }] }],
       ['No source topic leads to repartition topics r', { ...reader, repartitionSourceTopics: [{ name: 'r' }] }],
     ]
-    for (const [text, ...subtopologies] of refusals) {
+    for (const [text, ...subtopologies] of rejections) {
       const errorMessage = expect.stringContaining(text)
       expect(await join(...subtopologies)).toMatchObject({ error: 'STREAMS_INVALID_TOPOLOGY', errorMessage })
     }

@@ -30,7 +30,7 @@ export const handler = defineHandler<AlterShareGroupOffsetsRequest, AlterShareGr
           topicId,
           partition: each.partitionIndex,
           startOffset: each.startOffset,
-          error: typeof topic === 'string' ? new KafkaError(topic) : refusalOf(topic, each),
+          error: typeof topic === 'string' ? new KafkaError(topic) : rejectionOf(topic, each),
         }))
         return { topicName, topicId, checked }
       })
@@ -47,7 +47,7 @@ export const handler = defineHandler<AlterShareGroupOffsetsRequest, AlterShareGr
   failed: (_request, errorCode) => errorFields(errorCode),
 })
 
-function refusalOf(
+function rejectionOf(
   topic: AuthorizedTopic,
   { partitionIndex, startOffset }: RequestedPartition,
 ): KafkaError | undefined {

@@ -61,21 +61,21 @@ const NAMES = [...TOPICS, 'readers', 'team', 'crew', 'till', 'open']
 /**
  * Extracts from a response its authorization errors, the resource names that it reveals, and its authorized operations.
  */
-function inspectResponse(answer: unknown): { refusals: string[]; names: string[]; operations: number[] } {
-  const refusals: string[] = []
+function inspectResponse(answer: unknown): { rejections: string[]; names: string[]; operations: number[] } {
+  const rejections: string[] = []
   const operations: number[] = []
   const names = new Set<string>()
   const look = (value: unknown, field: string) => {
     if (typeof value === 'string' && NAMES.includes(value)) names.add(value)
     if (typeof value === 'number' && /errorCode$/i.test(field) && errorNameOf(value).endsWith('AUTHORIZATION_FAILED')) {
-      refusals.push(errorNameOf(value))
+      rejections.push(errorNameOf(value))
     }
     if (typeof value === 'number' && /authorizedOperations$/i.test(field) && value >= 0) operations.push(value)
     if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return
     for (const [name, part] of Object.entries(value)) look(part, name)
   }
   look(answer, '')
-  return { refusals, names: [...names].sort(), operations }
+  return { rejections, names: [...names].sort(), operations }
 }
 
 type Ask = (need: Need, rights?: readonly string[]) => Promise<ReturnType<typeof inspectResponse>>
@@ -95,8 +95,8 @@ function askOn(connectionOf: () => Connection): Ask {
 
 async function expectNeeded(need: Need, ask: Ask): Promise<void> {
   const all = await ask(need)
-  expect(all.refusals).toEqual([])
-  expect((await ask(need, [])).refusals).toEqual(need.refusals)
+  expect(all.rejections).toEqual([])
+  expect((await ask(need, [])).rejections).toEqual(need.rejections)
   for (const rights of need.enough) {
     expect(await ask(need, rights), `with ${rights}`).toEqual(all)
     for (const right of rights) {

@@ -37,7 +37,7 @@ const AS_CONSUMER = -1
  * How long a topic is skipped after its leader denied this broker access. The backoff is long because the leader logs
  * each denial.
  */
-const REFUSED_PAUSE_MS = 300_000
+const REJECTED_PAUSE_MS = 300_000
 
 /**
  * Reads offsets and records from partition leaders, local or remote. A result is undefined if the leader cannot provide
@@ -46,8 +46,8 @@ const REFUSED_PAUSE_MS = 300_000
 export class LeaderReads {
   readonly #options: LeaderReadsOptions
   /** Topics that other brokers did not authorize this broker to describe. All are retried at the same time. */
-  readonly #refused = new Set<string>()
-  #refusedUntilMs = 0
+  readonly #rejected = new Set<string>()
+  #rejectedUntilMs = 0
 
   constructor(options: LeaderReadsOptions) {
     this.#options = options
@@ -64,9 +64,9 @@ export class LeaderReads {
       return partitions.map((partition) => this.#ledHere(partition)?.log[field])
     }
     const topics = new Map<string, { name: string; partitions: { partitionIndex: number; timestamp: number }[] }>()
-    if (this.#options.clock.monotonicMs() >= this.#refusedUntilMs) this.#refused.clear()
+    if (this.#options.clock.monotonicMs() >= this.#rejectedUntilMs) this.#rejected.clear()
     for (const { topic: name, partition } of partitions) {
-      if (this.#refused.has(name)) continue
+      if (this.#rejected.has(name)) continue
       const topic = topics.get(name) ?? { name, partitions: [] }
       topics.set(name, topic)
       topic.partitions.push({ partitionIndex: partition, timestamp: ListOffsetsTimestamp[at] })
@@ -78,7 +78,7 @@ export class LeaderReads {
     for (const topic of response?.topics ?? []) {
       for (const { partitionIndex, errorCode, offset } of topic.partitions) {
         if (errorCode === 0) found.set(`${topic.name}-${partitionIndex}`, offset)
-        else if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED) this.#noteRefused(topic.name)
+        else if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED) this.#noteRejected(topic.name)
       }
     }
     return partitions.map(({ topic, partition }) => found.get(`${topic}-${partition}`))
@@ -90,18 +90,18 @@ export class LeaderReads {
       : this.#readElsewhere(partition, offset)
   }
 
-  #noteRefused(topic: string): void {
+  #noteRejected(topic: string): void {
     const { clock, logger } = this.#options
-    if (this.#refused.size === 0) {
-      this.#refusedUntilMs = clock.monotonicMs() + REFUSED_PAUSE_MS
+    if (this.#rejected.size === 0) {
+      this.#rejectedUntilMs = clock.monotonicMs() + REJECTED_PAUSE_MS
       logger.warn({ topic }, 'lag is not measured in topics of other brokers that this broker may not describe')
     }
-    this.#refused.add(topic)
+    this.#rejected.add(topic)
   }
 
   #ledHere({ topicId, partition }: PartitionId) {
     const replica = this.#options.replicas.get(topicId, partition)
-    return replica?.refusalOf(-1) === undefined && !replica?.isBehindLastLeader ? replica : undefined
+    return replica?.rejectionOf(-1) === undefined && !replica?.isBehindLastLeader ? replica : undefined
   }
 
   async #readHere(partition: LedPartition, offset: number): Promise<NextRecord | undefined> {

@@ -29,7 +29,7 @@ import { logConfigOf, storageConfigOf, topicConfigIn } from '../replica/log-conf
 import { ReplicaMetadata, topicIdOfReplica } from '../replica/replica-metadata.ts'
 import { replicationCounters } from '../replica/replication-metrics.ts'
 import { ReplicationQuota } from '../replica/replication-quota.ts'
-import { SchemaTopics } from '../schemas/topic-schemas.ts'
+import { ValidatedTopics } from '../schemas/validated-topics.ts'
 import { RequestMemory } from '../server/request-memory.ts'
 import { ResponseMemory } from '../server/response-memory.ts'
 import { ServedApis } from '../server/served-apis.ts'
@@ -53,7 +53,7 @@ export class BrokerRole {
   readonly #replicas: LocalReplicas
   readonly #fetchers: ReplicaFetchers
   readonly #isrChanges: IsrChanges
-  readonly #schemaTopics = new SchemaTopics()
+  readonly #schemaTopics = new ValidatedTopics()
   #config: BrokerConfig
   #monitored!: ReturnType<NodeParts['monitor']['brokerServices']>
   #coordinators!: Coordinators

@@ -98,7 +98,7 @@ it('responds to the request that removes its own listener', async () => {
 it('rejects a change that would not work, and keeps its listeners', async () => {
   const advertised = 'MAIN://127.0.0.1:0,OLD://127.0.0.1:0'
   const disk = await start({ 'advertised.listeners': advertised, 'allow.insecure.listeners': 'false' })
-  const refusals: [Record<string, string>, string][] = [
+  const rejections: [Record<string, string>, string][] = [
     [without('MAIN'), 'inter.broker.listener.name names it'],
     [without('OLD'), 'advertised.listeners names it'],
     [without('CONTROLLER'), 'controller.listener.names names it'],
@@ -112,7 +112,7 @@ it('rejects a change that would not work, and keeps its listeners', async () => 
     [withListener('NEW://127.0.0.1:0', 'SSL'), 'listener NEW:'],
     [withListener(`NEW://127.0.0.1:${portOf(disk, 'MAIN')}`, 'PLAINTEXT'), 'listener NEW cannot listen'],
   ]
-  for (const [values, message] of refusals) expect(await alter(disk, values)).toContain(message)
+  for (const [values, message] of rejections) expect(await alter(disk, values)).toContain(message)
   expect(namesOf(disk)).toEqual(['MAIN', 'OLD'])
 })
 

@@ -153,9 +153,9 @@ export class IsrChanges implements InSyncReplicas {
     // The partition has changed since this ISR change was proposed. The newer metadata will clear the pending change
     // when it arrives.
     if (OUTDATED.includes(errorName)) return true
-    if (REFUSED.includes(errorName)) {
-      const refused = formatProposal(partition, proposal)
-      this.#options.logger.debug({ refused, errorName }, 'the controller rejected an ISR change')
+    if (REJECTED.includes(errorName)) {
+      const rejected = formatProposal(partition, proposal)
+      this.#options.logger.debug({ refused: rejected, errorName }, 'the controller rejected an ISR change')
       partition.onProposalRejected(proposal)
       return true
     }
@@ -194,7 +194,7 @@ const OUTDATED: readonly ErrorName[] = [
   'UNKNOWN_TOPIC_ID',
   'UNKNOWN_TOPIC_OR_PARTITION',
 ]
-const REFUSED: readonly ErrorName[] = ['INELIGIBLE_REPLICA', 'OPERATION_NOT_ATTEMPTED', 'INVALID_REQUEST']
+const REJECTED: readonly ErrorName[] = ['INELIGIBLE_REPLICA', 'OPERATION_NOT_ATTEMPTED', 'INVALID_REQUEST']
 const RESIGNATION = [{ tag: RESIGNATION_TAG, bytes: new Uint8Array(0) }]
 const RECOVERED = 0
 const EXAMPLES_MAX = 10

@@ -227,7 +227,7 @@ export class LocalReplicas implements Replicas {
       requests.map(({ topicId, partition, currentLeaderEpoch, leaderEpoch }) => {
         const found = this.get(topicId, partition)
         const errorName =
-          found === undefined ? this.#absenceOf(topicId, partition) : found.refusalOf(currentLeaderEpoch)
+          found === undefined ? this.#absenceOf(topicId, partition) : found.rejectionOf(currentLeaderEpoch)
         if (found === undefined || errorName !== undefined) {
           return { errorName: errorName ?? 'NONE', leaderEpoch: -1, endOffset: -1 }
         }
@@ -252,8 +252,9 @@ export class LocalReplicas implements Replicas {
     return Promise.resolve(
       requests.map(({ topicId, partition }) => {
         const found = this.get(topicId, partition)
-        const refusal = found === undefined ? this.#absenceOf(topicId, partition) : found.refusalOf(-1, mayUseFollower)
-        if (found === undefined || refusal !== undefined) return { errorName: refusal ?? 'NONE', producers: [] }
+        const rejection =
+          found === undefined ? this.#absenceOf(topicId, partition) : found.rejectionOf(-1, mayUseFollower)
+        if (found === undefined || rejection !== undefined) return { errorName: rejection ?? 'NONE', producers: [] }
         const producers = found.log.producers().map((entry) => ({
           producerId: entry.producerId,
           producerEpoch: entry.producerEpoch,
@@ -367,11 +368,11 @@ export class LocalReplicas implements Replicas {
 
   async #listOffset(request: ListOffset): Promise<ListOffsetResult> {
     const partition = this.get(request.topicId, request.partition)
-    const refusal =
+    const rejection =
       partition === undefined
         ? this.#absenceOf(request.topicId, request.partition)
-        : partition.refusalOf(request.currentLeaderEpoch, request.mayUseFollower)
-    if (partition === undefined || refusal !== undefined) return noOffset(refusal)
+        : partition.rejectionOf(request.currentLeaderEpoch, request.mayUseFollower)
+    if (partition === undefined || rejection !== undefined) return noOffset(rejection)
     const { log } = partition
     const endOffset = endOffsetFor(log, LIMITS[request.isolation])
     const isEndUnknown = request.isolation !== 'log-end' && partition.isBehindLastLeader

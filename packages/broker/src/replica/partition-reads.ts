@@ -252,8 +252,8 @@ function withoutRecords(read: ReadResult): ReadResult {
 function beforeRead(partition: Partition, asked: AskedPartition, reader: Reader): FetchResult | undefined {
   const rack = reader.kind === 'consumer' ? reader.rack : undefined
   const mayUseFollower = reader.kind === 'consumer' && reader.mayUseFollower === true
-  const refusal = partition.refusalOf(asked.currentLeaderEpoch, rack !== undefined || mayUseFollower)
-  if (refusal !== undefined) return failedFetch(refusal)
+  const rejection = partition.rejectionOf(asked.currentLeaderEpoch, rack !== undefined || mayUseFollower)
+  if (rejection !== undefined) return failedFetch(rejection)
   if (reader.kind === 'follower' && !partition.hasFollower(reader.brokerId, reader.brokerEpoch)) {
     return failedFetch('NOT_LEADER_OR_FOLLOWER')
   }

@@ -156,22 +156,22 @@ describe('Partition', () => {
       expect((await waiting).errorName).toBe('NOT_LEADER_OR_FOLLOWER')
       expect((await beingWritten).errorName).toBe('NOT_LEADER_OR_FOLLOWER')
       expect(told).toEqual(['changed'])
-      const refusal = partition.refusalOf(-1)
-      expect(refusal).toBeDefined()
-      expect((await partition.append(batch(), all)).errorName).toBe(refusal)
+      const rejection = partition.rejectionOf(-1)
+      expect(rejection).toBeDefined()
+      expect((await partition.append(batch(), all)).errorName).toBe(rejection)
     }),
   )
 
   it("validates the client's leader epoch, if there is one", () =>
     withPartition(image(), async (partition) => {
-      expect(partition.refusalOf(-1)).toBeUndefined()
-      expect(partition.refusalOf(3)).toBeUndefined()
-      expect(partition.refusalOf(2)).toBe('FENCED_LEADER_EPOCH')
-      expect(partition.refusalOf(4)).toBe('UNKNOWN_LEADER_EPOCH')
+      expect(partition.rejectionOf(-1)).toBeUndefined()
+      expect(partition.rejectionOf(3)).toBeUndefined()
+      expect(partition.rejectionOf(2)).toBe('FENCED_LEADER_EPOCH')
+      expect(partition.rejectionOf(4)).toBe('UNKNOWN_LEADER_EPOCH')
       partition.update(image({ leader: OTHER, leaderEpoch: 4 }))
-      expect(partition.refusalOf(4)).toBe('NOT_LEADER_OR_FOLLOWER')
+      expect(partition.rejectionOf(4)).toBe('NOT_LEADER_OR_FOLLOWER')
       partition.leave()
-      expect(partition.refusalOf(-1)).toBe('UNKNOWN_TOPIC_OR_PARTITION')
+      expect(partition.rejectionOf(-1)).toBe('UNKNOWN_TOPIC_OR_PARTITION')
     }))
 
   it('commits records that followers fetch, and notifies consumers of commits and followers of appends', () =>
@@ -324,7 +324,7 @@ describe('Partition', () => {
       await partition.append(batch(), once)
       world.node('broker').disk.faults.add({ operations: ['write'], kind: 'io' })
       expect((await partition.append(batch(), once)).errorName).toBe('KAFKA_STORAGE_ERROR')
-      expect(partition.refusalOf(-1)).toBe('KAFKA_STORAGE_ERROR')
+      expect(partition.rejectionOf(-1)).toBe('KAFKA_STORAGE_ERROR')
       partition.update(image({ leader: OTHER, leaderEpoch: 4 }))
       expect((await waiting).errorName).toBe('KAFKA_STORAGE_ERROR')
     }))
@@ -435,9 +435,9 @@ describe('Partition', () => {
         expect(await partition.deleteRecords(1, 500)).toEqual({ errorName: 'REQUEST_TIMED_OUT', lowWatermark: 0 })
         const deleted = partition.deleteRecords(2, 500)
         partition.update(image({ leader: OTHER, leaderEpoch: 4 }))
-        const refused = { errorName: 'NOT_LEADER_OR_FOLLOWER', lowWatermark: -1 }
-        expect(await deleted).toEqual(refused)
-        expect(partition.deleteRecords(2, 500)).toEqual(refused)
+        const rejected = { errorName: 'NOT_LEADER_OR_FOLLOWER', lowWatermark: -1 }
+        expect(await deleted).toEqual(rejected)
+        expect(partition.deleteRecords(2, 500)).toEqual(rejected)
       }))
   })
 })

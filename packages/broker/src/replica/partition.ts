@@ -202,7 +202,7 @@ export class Partition {
    * Returns the error if this replica cannot serve a request with `currentLeaderEpoch`, where -1 skips the epoch check.
    * With `isFollowerEnough`, a follower may serve it too.
    */
-  refusalOf(currentLeaderEpoch: number, isFollowerEnough = false): ErrorName | undefined {
+  rejectionOf(currentLeaderEpoch: number, isFollowerEnough = false): ErrorName | undefined {
     if (this.#isGone) return 'UNKNOWN_TOPIC_OR_PARTITION'
     if (this.log.failure !== undefined) return 'KAFKA_STORAGE_ERROR'
     const { leaderEpoch } = this.#image
@@ -228,9 +228,9 @@ export class Partition {
   ): Promise<ProduceResult> {
     const { acks, timeoutMs, memory, guard, origin = 'client', raisesEpoch } = options
     const { leaderEpoch: expectedEpoch = -1 } = options
-    const refusal =
-      this.refusalOf(expectedEpoch) ?? (acks === -1 && !this.#hasEnoughReplicas ? 'NOT_ENOUGH_REPLICAS' : undefined)
-    if (refusal !== undefined) return Promise.resolve(failedProduce(refusal, this.log.failure?.told))
+    const rejection =
+      this.rejectionOf(expectedEpoch) ?? (acks === -1 && !this.#hasEnoughReplicas ? 'NOT_ENOUGH_REPLICAS' : undefined)
+    if (rejection !== undefined) return Promise.resolve(failedProduce(rejection, this.log.failure?.told))
     const { leaderEpoch } = this.#image
     const sizeBytes = records.length
     return this.log.append(records, { leaderEpoch, origin, memory, raisesEpoch, guard }).then((result) => {
@@ -247,10 +247,10 @@ export class Partition {
 
   /** Deletes the records before an offset, and waits until the replicas on live brokers have done the same. */
   deleteRecords(offset: number, timeoutMs: number): DeleteRecordsResult | Promise<DeleteRecordsResult> {
-    const refusal = this.refusalOf(-1)
+    const rejection = this.rejectionOf(-1)
     const leading = this.#leading
-    if (refusal !== undefined || leading === undefined) {
-      return { errorName: refusal ?? 'NOT_LEADER_OR_FOLLOWER', lowWatermark: -1 }
+    if (rejection !== undefined || leading === undefined) {
+      return { errorName: rejection ?? 'NOT_LEADER_OR_FOLLOWER', lowWatermark: -1 }
     }
     const { log } = this
     const before = log.servedStartOffset

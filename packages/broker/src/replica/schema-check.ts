@@ -2,7 +2,7 @@ import { DECOMPRESSED_BYTES_MAX, type MaybePromise } from '@ottla/protocol/compr
 import { BatchView, CorruptBatchError, type RecordCursor, type RecordIterator } from '@ottla/protocol/record'
 import { withinLimit } from '@ottla/storage'
 import type { SchemaIds, SchemaPlace } from '../schemas/schema-ids.ts'
-import type { TopicSchemas } from '../schemas/topic-schemas.ts'
+import type { SchemaRequirements } from '../schemas/validated-topics.ts'
 import { failedProduce } from './failed-produce.ts'
 import type { ProduceResult } from './replicas.ts'
 
@@ -12,17 +12,17 @@ import type { ProduceResult } from './replicas.ts'
  */
 export function checkBatchSchemas(
   records: Uint8Array,
-  schemas: TopicSchemas,
+  schemas: SchemaRequirements,
   ids: SchemaIds | undefined,
 ): MaybePromise<ProduceResult | undefined> {
-  if (ids === undefined) return refused(0, 'this broker has no schema registry to ask: confluent.schema.registry.url')
+  if (ids === undefined) return rejected(0, 'this broker has no schema registry to ask: confluent.schema.registry.url')
   const batch = new BatchView(records)
-  if (batch.magic < 2) return refused(0, 'a topic with schema validation does not accept old message formats')
+  if (batch.magic < 2) return rejected(0, 'a topic with schema validation does not accept old message formats')
   const failed = (error: unknown): ProduceResult | undefined => {
     // Leave a batch with a bad CRC to the log, which reports the right error.
     if (!batch.isCrcValid()) return undefined
     if (error instanceof CorruptBatchError || (error as Error).name === 'DecompressionError') {
-      return refused(0, `the records cannot be read: ${(error as Error).message}`)
+      return rejected(0, `the records cannot be read: ${(error as Error).message}`)
     }
     throw error
   }
@@ -48,7 +48,7 @@ const UNKNOWN_IDS_MAX = 1000
  * Validates the schema ids of a batch. It reads only the id prefix or header of each key and value, never the payload.
  */
 class RecordCheck {
-  readonly #schemas: TopicSchemas
+  readonly #schemas: SchemaRequirements
   readonly #ids: SchemaIds
   /** The first error of each record, by its index in the batch. */
   readonly #errors = new Map<number, string>()
@@ -59,7 +59,7 @@ class RecordCheck {
   >()
   readonly #lastKnown: { key: number | string; value: number | string } = { key: -1, value: -1 }
 
-  constructor(schemas: TopicSchemas, ids: SchemaIds) {
+  constructor(schemas: SchemaRequirements, ids: SchemaIds) {
     this.#schemas = schemas
     this.#ids = ids
   }
@@ -80,7 +80,7 @@ class RecordCheck {
     const id = schemaIdIn(records, part)
     if (id === this.#lastKnown[part]) return
     if (id === undefined) {
-      this.#refuse(index, `the ${part} does not begin with the id of a schema`)
+      this.#reject(index, `the ${part} does not begin with the id of a schema`)
       return
     }
     const known = `${part} ${id}`
@@ -90,13 +90,13 @@ class RecordCheck {
       return
     }
     if (this.#unknown.size >= UNKNOWN_IDS_MAX) {
-      this.#refuse(index, `the records have more than ${UNKNOWN_IDS_MAX} schemas that are not known yet`)
+      this.#reject(index, `the records have more than ${UNKNOWN_IDS_MAX} schemas that are not known yet`)
       return
     }
     const message = `schema ${id} of the ${part} does not belong to a subject of ${place.topic}`
     const answer = this.#ids.belongs(id, place)
     if (answer === true) this.#lastKnown[part] = id
-    else if (answer === false) this.#refuse(index, message)
+    else if (answer === false) this.#reject(index, message)
     else this.#unknown.set(known, { answer, message, records: [index] })
   }
 
@@ -109,12 +109,12 @@ class RecordCheck {
         // Return a retriable error, because the records themselves may be valid.
         return failedProduce('REQUEST_TIMED_OUT', `the schema registry does not respond: ${answer.reason?.message}`)
       }
-      if (!answer.value) for (const index of records) this.#refuse(index, message)
+      if (!answer.value) for (const index of records) this.#reject(index, message)
     }
     return this.#result()
   }
 
-  #refuse(batchIndex: number, message: string): void {
+  #reject(batchIndex: number, message: string): void {
     if (!this.#errors.has(batchIndex)) this.#errors.set(batchIndex, message)
   }
 
@@ -128,7 +128,7 @@ class RecordCheck {
   }
 }
 
-function refused(batchIndex: number, message: string): ProduceResult {
+function rejected(batchIndex: number, message: string): ProduceResult {
   return { ...failedProduce('INVALID_RECORD', 'the records were rejected'), recordErrors: [{ batchIndex, message }] }
 }
 

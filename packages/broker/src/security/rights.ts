@@ -42,7 +42,7 @@ export class Rights {
   /** Throws the resource type's authorization error unless the caller has the permission. */
   require(operation: AclOperation, resourceType: ResourceType, name: string): void {
     if (this.may(operation, resourceType, name)) return
-    throw new KafkaError(refusals[operation === 'CLUSTER_ACTION' ? 'CLUSTER' : resourceType])
+    throw new KafkaError(rejections[operation === 'CLUSTER_ACTION' ? 'CLUSTER' : resourceType])
   }
 
   /** Whether the caller may perform the operation on at least one resource of the type. */
@@ -80,7 +80,7 @@ export class Rights {
   }
 }
 
-const refusals = {
+const rejections = {
   TOPIC: 'TOPIC_AUTHORIZATION_FAILED',
   GROUP: 'GROUP_AUTHORIZATION_FAILED',
   CLUSTER: 'CLUSTER_AUTHORIZATION_FAILED',

@@ -407,8 +407,8 @@ describe('Connection', () => {
     const { world, connect, server } = await setUp({ totalMax: 2 })
     await connect()
     await connect()
-    const refused = await connect()
-    await world.until(() => refused.isClosed)
+    const rejected = await connect()
+    await world.until(() => rejected.isClosed)
     expect(server.connectionCount).toBe(2)
   })
 

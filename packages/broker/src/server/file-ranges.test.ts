@@ -32,7 +32,7 @@ async function produce(admin: Connection, value: Uint8Array): Promise<void> {
 async function filledBroker(settings: Record<string, string> = {}) {
   const { platform, broker, stop } = await startDiskBroker({ settings })
   onTestFinished(stop)
-  const sent = { bytes: 0, refusals: 0 }
+  const sent = { bytes: 0, rejections: 0 }
   const open = platform.disk.open.bind(platform.disk)
   platform.disk.open = async (path, mode) => {
     const file = await open(path, mode)
@@ -40,7 +40,7 @@ async function filledBroker(settings: Record<string, string> = {}) {
     file.sendNow = (socket, position, sizeBytes) => {
       const count = sendNow(socket, position, sizeBytes)
       sent.bytes += count
-      if (count < sizeBytes) sent.refusals += 1
+      if (count < sizeBytes) sent.rejections += 1
       return count
     }
     return file
@@ -103,7 +103,7 @@ const onLinux = it.skipIf(process.platform !== 'linux')
 onLinux('sends records from the page cache, whole and in order, to a consumer that reads late', async () => {
   const { port, values, sent } = await filledBroker()
   const socket = await fetchWithoutReading(port, 3)
-  await vi.waitUntil(() => sent.refusals > 0, patiently)
+  await vi.waitUntil(() => sent.rejections > 0, patiently)
   const { frames } = await readToEnd(socket)
   expect(frames.map((frame) => frame.readInt32BE(0))).toEqual([0, 1, 2])
   for (const frame of frames) expectFirstValues(frame, values)
@@ -113,7 +113,7 @@ onLinux('sends records from the page cache, whole and in order, to a consumer th
 onLinux('closes the connection whose response lost its records, and serves the others', async () => {
   const { port, admin, sent } = await filledBroker()
   const socket = await fetchWithoutReading(port, 3)
-  await vi.waitUntil(() => sent.refusals > 0, patiently)
+  await vi.waitUntil(() => sent.rejections > 0, patiently)
   await admin.send(deleteTopicsApi, { topics: [{ name: 't' }], timeoutMs: 30_000 })
   // The old log is closed before a new log with the same name accepts records.
   const again = { topics: [{ name: 't', numPartitions: 2, replicationFactor: 1 }], timeoutMs: 30_000 }

@@ -17,7 +17,7 @@ export interface RequestAccountingOptions {
 /** The audit log's hooks for requests. */
 export interface RequestAudit {
   /** Returns the error if the request must not run. */
-  refusalOf(request: Request): KafkaError | undefined
+  rejectionOf(request: Request): KafkaError | undefined
   onResponse(request: Request, body: unknown, response: unknown): void
   /** Called when the broker has sent a CreateTopics on behalf of the request. */
   onTopicsCreated(request: Request, body: unknown, response: unknown): void
@@ -49,9 +49,9 @@ export class RequestAccounting {
   begin(request: Request): void {
     // Do not charge a request that is already rejected: an unauthenticated client must not use up another client's
     // quota.
-    if (request.refusal !== undefined) return
+    if (request.rejection !== undefined) return
     request.audit = this.audit
-    request.refusal = this.audit?.refusalOf(request)
+    request.rejection = this.audit?.rejectionOf(request)
     const quotas = this.#quotas
     if (this.#meter.wantsDetails || quotas?.has('Request')) request.details = new RequestDetails(this.#clock)
     // Charge now rather than at the response, because a producer's next requests start before this one completes.

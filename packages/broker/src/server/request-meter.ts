@@ -44,7 +44,7 @@ export class RequestMeter {
     this.#phases?.onRequestEnded(request, instruments.name, totalMs)
     this.#log?.report(request, instruments.name, totalMs)
     if (outcome?.kind === 'close') {
-      instruments.refused.add(1)
+      instruments.rejected.add(1)
       return
     }
     if (outcome?.kind === 'response') instruments.responseBytes.record(outcome.sizeBytes)
@@ -68,7 +68,7 @@ export class RequestMeter {
         name,
         latestVersion: apisByKey.get(apiKey)?.latest ?? UNKNOWN_VERSION,
         versions: new Map(),
-        refused: this.#metrics.counter(requestMetrics.requestsRefused, labels),
+        rejected: this.#metrics.counter(requestMetrics.requestsRefused, labels),
         bytes: this.#metrics.histogram(requestMetrics.requestBytes, labels),
         responseBytes: this.#metrics.histogram(requestMetrics.responseBytes, labels),
         timeMs: this.#metrics.histogram(requestMetrics.requestTimeMs, labels),
@@ -83,7 +83,7 @@ interface ApiInstruments {
   readonly name: string
   readonly latestVersion: number
   readonly versions: Map<number, Counter>
-  readonly refused: Counter
+  readonly rejected: Counter
   readonly bytes: Histogram
   readonly responseBytes: Histogram
   readonly timeMs: Histogram

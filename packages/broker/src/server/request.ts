@@ -45,7 +45,7 @@ export class Request implements RequestContext {
   /** The frame, if it could not be decoded. Nothing references it then, so its memory can be reused. */
   unread: Uint8Array | undefined
   /** If set, the router responds with this error and does not run the handler. */
-  refusal: KafkaError | undefined
+  rejection: KafkaError | undefined
   audit: { onTopicsCreated(request: Request, body: unknown, response: unknown): void } | undefined
   /** Whether an interceptor may inspect or change the response. */
   isIntercepted = false

@@ -117,11 +117,11 @@ describe('Router', () => {
       // Version 1: brokers, controller id, topics, and the error code of the first topic.
       return frame.readInt16BE(4 + 4 + 4 + 4)
     }
-    const refuse = () => {
+    const reject = () => {
       throw new KafkaError('POLICY_VIOLATION')
     }
-    expect(await codeOf(refuse)).toBe(errorCodes.POLICY_VIOLATION)
-    expect(await codeOf(async () => refuse())).toBe(errorCodes.POLICY_VIOLATION)
+    expect(await codeOf(reject)).toBe(errorCodes.POLICY_VIOLATION)
+    expect(await codeOf(async () => reject())).toBe(errorCodes.POLICY_VIOLATION)
     logged.length = 0
     const surprise = () => {
       throw new TypeError('surprise')

@@ -46,7 +46,7 @@ export class Router {
     const api = this.#apis.get(request.apiKey)
     const isServed = api !== undefined && request.apiVersion >= api.oldest && request.apiVersion <= api.newest
     if (!isServed && request.apiKey !== API_VERSIONS_KEY) {
-      this.#refuseVersion(request, api)
+      this.#rejectVersion(request, api)
       return
     }
     try {
@@ -57,14 +57,14 @@ export class Router {
       return
     }
     if (!isServed) {
-      this.#refuseVersion(request, api)
+      this.#rejectVersion(request, api)
       return
     }
     if (api.handler !== undefined) this.#run(request, api.handler, reader)
     else this.#withHandler(request, api, (handler) => this.#run(request, handler, reader))
   }
 
-  #refuseVersion(request: Request, api: ServedApi | undefined): void {
+  #rejectVersion(request: Request, api: ServedApi | undefined): void {
     if (api === undefined) {
       request.closeConnection(`API key ${request.apiKey} (version ${request.apiVersion}) is not served`)
       return
@@ -105,7 +105,7 @@ export class Router {
     }
     request.details?.noteRequest(request.apiKey, body)
     try {
-      if (request.refusal !== undefined) throw request.refusal
+      if (request.rejection !== undefined) throw request.rejection
       request.isIntercepted = this.#intercept !== undefined
       const outcome: unknown =
         this.#intercept === undefined

@@ -180,13 +180,13 @@ export class SocketServer {
 
   #onConnection(listenerName: string, socket: Socket, security: ListenerSecurity | undefined): void {
     const { host, port } = socket.remote
-    const refusedBy = this.#isStopping
+    const rejectedBy = this.#isStopping
       ? 'the broker is stopping'
       : (this.#suspendedBecause ?? security?.limitReachedBy(host) ?? this.limits.enter(listenerName, host))
-    if (refusedBy !== undefined) {
+    if (rejectedBy !== undefined) {
       socket.setHandlers({ onData: () => {}, onClose: () => {} })
       socket.destroy()
-      const fields = { listener: listenerName, remoteHost: host, remotePort: port, reason: refusedBy }
+      const fields = { listener: listenerName, remoteHost: host, remotePort: port, reason: rejectedBy }
       if (!this.#isStopping) this.#environment.logger.warn(fields, 'refused a connection')
       return
     }

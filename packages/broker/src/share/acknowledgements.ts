@@ -27,18 +27,18 @@ export function acknowledgementsOf(batches: readonly AcknowledgementBatch[], may
   const ranges: Acknowledgement[] = []
   for (const batch of batches) {
     const { firstOffset, lastOffset, acknowledgeTypes: types } = batch
-    const refuse = (problem: string) =>
+    const reject = (problem: string) =>
       new KafkaError('INVALID_REQUEST', `The acknowledgement of offsets ${firstOffset} to ${lastOffset} ${problem}.`)
-    if (firstOffset > lastOffset || !Number.isSafeInteger(lastOffset)) throw refuse('is not a valid range')
-    if (firstOffset <= (ranges.at(-1)?.last ?? -1)) throw refuse('is out of order')
-    if (types.length !== 1 && types.length !== lastOffset - firstOffset + 1) throw refuse(`has ${types.length} types`)
-    const failure = readFailure(batch, refuse)
+    if (firstOffset > lastOffset || !Number.isSafeInteger(lastOffset)) throw reject('is not a valid range')
+    if (firstOffset <= (ranges.at(-1)?.last ?? -1)) throw reject('is out of order')
+    if (types.length !== 1 && types.length !== lastOffset - firstOffset + 1) throw reject(`has ${types.length} types`)
+    const failure = readFailure(batch, reject)
     let first = firstOffset
     for (let index = 0; index < types.length; index += 1) {
       const type = types[index]!
       if (types[index + 1] === type) continue
-      if (type < AcknowledgeType.GAP || type > AcknowledgeType.RENEW) throw refuse(`has the unknown type ${type}`)
-      if (type === AcknowledgeType.RENEW && !mayRenew) throw refuse('renews records, but IsRenewAck is not set')
+      if (type < AcknowledgeType.GAP || type > AcknowledgeType.RENEW) throw reject(`has the unknown type ${type}`)
+      if (type === AcknowledgeType.RENEW && !mayRenew) throw reject('renews records, but IsRenewAck is not set')
       const last = index === types.length - 1 ? lastOffset : firstOffset + index
       ranges.push(failure === undefined ? { first, last, type } : { first, last, type, failure })
       first = last + 1
@@ -47,12 +47,12 @@ export function acknowledgementsOf(batches: readonly AcknowledgementBatch[], may
   return ranges
 }
 
-function readFailure(batch: AcknowledgementBatch, refuse: (problem: string) => KafkaError): string | undefined {
+function readFailure(batch: AcknowledgementBatch, reject: (problem: string) => KafkaError): string | undefined {
   try {
     const message = extensionIn(deliveryFailure, batch, FAILURE_TAGS_MAX)?.message
     // Copy the string, because a slice would keep the whole original in memory until the dead letter is written.
     return message && Buffer.from(message.slice(0, FAILURE_LENGTH_MAX)).toString()
   } catch (error) {
-    throw error instanceof DecodeError ? refuse('has an error text that cannot be read') : error
+    throw error instanceof DecodeError ? reject('has an error text that cannot be read') : error
   }
 }

@@ -2,7 +2,7 @@ import type { QuotaCaller } from '@ottla/metadata/quota'
 import type { ShareGroupConfig } from '../coordinator/share-group-config.ts'
 import { type DeadLetterSource, sendDeadLetters } from './dead-letters.ts'
 import type { DeadRun, Deliveries } from './deliveries.ts'
-import { retrying } from './retrying.ts'
+import { retryWhile } from './retry-while.ts'
 import type { ShareContext } from './share-context.ts'
 
 export interface DeadLetterQueueOptions extends Omit<DeadLetterSource, 'config'> {
@@ -53,7 +53,7 @@ export class DeadLetterQueue {
   async #writeAndArchive(run: DeadRun, payer: QuotaCaller | undefined): Promise<void> {
     const { context, deliveries, groupId, topic, partition } = this.#options
     for (let first = Math.max(run.first, deliveries.startOffset); first <= run.last && !this.#isClosed; ) {
-      const last = await retrying(
+      const last = await retryWhile(
         context.parts.clock,
         () => this.#send({ ...run, first }, payer),
         (error) => {

@@ -132,7 +132,7 @@ async function createIfMissing({ image, config, topics }: ShareParts, name: stri
 function targetOf({ image, config }: ShareParts, source: DeadLetterSource) {
   const name = source.config.deadLetterTopic
   const topic = image().topicsByName.get(name)
-  const refuse = (problem: string) => new KafkaError('INVALID_CONFIG', `The dead letter topic ${name} ${problem}.`)
+  const reject = (problem: string) => new KafkaError('INVALID_CONFIG', `The dead letter topic ${name} ${problem}.`)
   // Earlier releases had no prefix, so its default applies only to topics that would be created.
   const {
     layers,
@@ -141,14 +141,14 @@ function targetOf({ image, config }: ShareParts, source: DeadLetterSource) {
   } = config()
   const needsPrefix =
     (mayCreate && topic === undefined) || Object.values(layers).some((texts) => texts.has(PREFIX_SETTING))
-  if (needsPrefix && !name.startsWith(prefix)) throw refuse(`does not start with ${PREFIX_SETTING} (${prefix})`)
-  if (topic === undefined) throw refuse('does not exist')
-  if (name === source.topic) throw refuse('is read by the group itself')
+  if (needsPrefix && !name.startsWith(prefix)) throw reject(`does not start with ${PREFIX_SETTING} (${prefix})`)
+  if (topic === undefined) throw reject('does not exist')
+  if (name === source.topic) throw reject('is read by the group itself')
   // Reject internal topics here too, because the group's config may have been stored without this check.
-  if (isReservedTopic(name, config())) throw refuse('is an internal topic')
+  if (isReservedTopic(name, config())) throw reject('is an internal topic')
   const settings = topicConfigIn(image(), config(), name)
   if (!settings.errorsDeadletterqueueGroupEnable) {
-    throw refuse('does not have errors.deadletterqueue.group.enable=true')
+    throw reject('does not have errors.deadletterqueue.group.enable=true')
   }
   return { topic, bytesMax: settings.maxMessageBytes }
 }

@@ -172,8 +172,8 @@ export class Queues implements ShareService {
 
   #led({ topicId, partition: number }: PartitionId) {
     const partition = this.#isStopped ? undefined : this.#context.parts.replicas.get(topicId, number)
-    const refusal = partition?.refusalOf(-1)
-    if (partition === undefined || refusal !== undefined) throw new KafkaError(refusal ?? 'NOT_LEADER_OR_FOLLOWER')
+    const rejection = partition?.rejectionOf(-1)
+    if (partition === undefined || rejection !== undefined) throw new KafkaError(rejection ?? 'NOT_LEADER_OR_FOLLOWER')
     return partition
   }
 

@@ -9,7 +9,7 @@ import { Deliveries } from './deliveries.ts'
 import { type DispenseOptions, Dispenser, type Portion } from './dispenser.ts'
 import { firstOffsetOf } from './first-offset.ts'
 import { PartitionReader } from './partition-reader.ts'
-import { retrying } from './retrying.ts'
+import { retryWhile } from './retry-while.ts'
 import type { ShareContext } from './share-context.ts'
 import { StateWriter } from './state-writer.ts'
 
@@ -193,7 +193,7 @@ export class SharePartition implements PartitionWatcher {
   #firstOffset(): Promise<number> {
     const { clock, replicas } = this.#options.context.parts
     const partition = { ...this.id, currentLeaderEpoch: this.#leaderEpoch }
-    return retrying(
+    return retryWhile(
       clock,
       () => firstOffsetOf(replicas, partition, { reset: this.#options.config().autoOffsetReset, nowMs: clock.now() }),
       ({ errorName }) => errorName === 'OFFSET_NOT_AVAILABLE' && this.#failure === undefined,

@@ -18,7 +18,7 @@ import {
   writeShareGroupStateApi,
 } from '@ottla/protocol/messages'
 import type { ShareHost } from '../coordinator/share-host.ts'
-import { retrying } from './retrying.ts'
+import { retryWhile } from './retry-while.ts'
 
 /** Returns whether a failed call should still be retried. */
 export type ShouldRetry = () => boolean
@@ -115,7 +115,7 @@ export class ShareStates {
       if (result?.errorCode === 0) return result
       throw new KafkaError(errorNameOf(result?.errorCode ?? -1), result?.errorMessage ?? undefined)
     }
-    return retrying(clock, attempt, (error, failureCount) => {
+    return retryWhile(clock, attempt, (error, failureCount) => {
       if (this.#isStopped || FINAL.includes(error.errorName) || !shouldRetry()) return false
       if (failureCount > QUIET_FAILURES) {
         this.#logger.warn({ ...id, api: api.name, error }, 'the share coordinator is not available; retrying')

@@ -35,8 +35,8 @@ function createScene(world: World) {
       log.servedStartOffset = Math.max(log.servedStartOffset, offset)
     },
   }
-  const refusalOf = (): string | undefined => (partition.isLeader ? undefined : 'NOT_LEADER_OR_FOLLOWER')
-  const partition = { ...ORDERS, log, leaderEpoch: 5, isLeader: true, refusalOf }
+  const rejectionOf = (): string | undefined => (partition.isLeader ? undefined : 'NOT_LEADER_OR_FOLLOWER')
+  const partition = { ...ORDERS, log, leaderEpoch: 5, isLeader: true, rejectionOf }
   const metadata = {
     isLoaded: () => true,
     mayLackRecords: () => false,

@@ -276,15 +276,15 @@ export class RemoteRequests {
           if (remote.isLeader) remote.log.incrementLogStartOffset(findFirstStoredOffset(remote))
           continue
         }
-        const refusal = remote.partition.refusalOf(-1)
+        const rejection = remote.partition.rejectionOf(-1)
         if (
           isMissing &&
-          refusal !== undefined &&
-          (error instanceof MissingSegment || refusal !== 'NOT_LEADER_OR_FOLLOWER')
+          rejection !== undefined &&
+          (error instanceof MissingSegment || rejection !== 'NOT_LEADER_OR_FOLLOWER')
         ) {
-          throw new KafkaError(refusal)
+          throw new KafkaError(rejection)
         }
-        if (isMissing && refusal === undefined) await this.#confirmLeadership(remote)
+        if (isMissing && rejection === undefined) await this.#confirmLeadership(remote)
         const { topic, partition } = remote.id
         logFailure(this.#context, { topic, partition }, error, 'cannot read from remote storage')
         throw new KafkaError('UNKNOWN_SERVER_ERROR', undefined, { cause: error })

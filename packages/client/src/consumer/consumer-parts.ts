@@ -190,7 +190,7 @@ export function consumerParts<K, V>(
     cluster,
     topics: () => [...subscribedNames(), ...assignment.partitions.map(({ topic }) => topic)],
     allowAutoTopicCreation: config.allowAutoCreateTopics,
-    onRefused: onFailed,
+    onRejected: onFailed,
   })
 
   const join = (): Membership => {

@@ -114,10 +114,10 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
   /**
    * Looks up the start offset again if the first fetch finds it out of range, because of retention or a deleted topic.
    */
-  async #startAfter(error: unknown, refusedOffset: number): Promise<number> {
+  async #startAfter(error: unknown, rejectedOffset: number): Promise<number> {
     if (!(error instanceof KafkaError && error.errorName === 'OFFSET_OUT_OF_RANGE')) throw error
     const offset = await this.#offsetOf(this.#options.from)
-    if (offset === refusedOffset) throw error
+    if (offset === rejectedOffset) throw error
     return offset
   }
 

@@ -101,13 +101,13 @@ export class RecordDecoder<K, V> {
       return Promise.all([key, value]).then(
         ([key, value]) => ({ topic, partition, offset, timestampMs, timestampType, key, value, headers }),
         (error: unknown) =>
-          this.#refuse(
+          this.#reject(
             { topic, partition, offset, timestampMs, timestampType, key: keyBytes, value: valueBytes, headers },
             error,
           ),
       )
     } catch (error) {
-      return this.#refuse(
+      return this.#reject(
         { topic, partition, offset, timestampMs, timestampType, key: keyBytes, value: valueBytes, headers },
         error,
       )
@@ -123,7 +123,7 @@ export class RecordDecoder<K, V> {
     return new Promise((resolve) => resolve(this.#value.deserialize(bytes, this.#valueContext, headers)))
   }
 
-  #refuse(record: ConsumedRecord, cause: unknown): undefined | Promise<undefined> {
+  #reject(record: ConsumedRecord, cause: unknown): undefined | Promise<undefined> {
     if (isTransientFailure(cause)) throw new DeserializerUnavailableError(record, cause)
     if (this.#undecodable === 'skip') return undefined
     const error = new DeserializationError(record, cause)

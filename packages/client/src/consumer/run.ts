@@ -1,4 +1,4 @@
-import type { Clock, LogFields, Logger, Timer } from '@ottla/platform'
+import { bufferOf, type Clock, type LogFields, type Logger, type Timer } from '@ottla/platform'
 import { rejectUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
@@ -359,7 +359,7 @@ class Run<Item> {
 
 function orderingKeyOfRecord({ key }: ConsumedRecord<unknown, unknown>): string | undefined {
   if (key === null) return undefined
-  if (key instanceof Uint8Array) return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1')
+  if (key instanceof Uint8Array) return bufferOf(key).toString('latin1')
   return typeof key === 'object' ? JSON.stringify(key, replaceBigint) : String(key)
 }
 

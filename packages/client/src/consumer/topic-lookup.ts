@@ -10,11 +10,11 @@ export interface TopicLookupOptions {
    */
   readonly topics: () => Iterable<string>
   readonly allowAutoTopicCreation: boolean
-  readonly onRefused: (error: unknown) => void
+  readonly onRejected: (error: unknown) => void
 }
 
 /** Metadata errors that waiting does not resolve, unlike a topic that does not exist yet. */
-const refusals: ReadonlySet<ErrorName> = new Set(['TOPIC_AUTHORIZATION_FAILED', 'INVALID_TOPIC_EXCEPTION'])
+const rejections: ReadonlySet<ErrorName> = new Set(['TOPIC_AUTHORIZATION_FAILED', 'INVALID_TOPIC_EXCEPTION'])
 
 /** Requests metadata for a consumer's topics, and reports authorization errors and invalid topic names. */
 export class TopicLookup {
@@ -55,12 +55,12 @@ export class TopicLookup {
     if (now.errors.size === 0 || this.#isConfirming) return
     // Consider only errors that are new in this snapshot. An unchanged error object comes from an old response, and the
     // permission may have been granted since.
-    const refused = [...this.#options.topics()].filter(
-      (topic) => isRefusal(now.errors.get(topic)) && now.errors.get(topic) !== before.errors.get(topic),
+    const rejected = [...this.#options.topics()].filter(
+      (topic) => isRejection(now.errors.get(topic)) && now.errors.get(topic) !== before.errors.get(topic),
     )
-    if (refused.length === 0) return
-    if (this.#options.allowAutoTopicCreation) this.#options.onRefused(now.errors.get(refused[0]!))
-    else void this.#confirm([...new Set(refused)])
+    if (rejected.length === 0) return
+    if (this.#options.allowAutoTopicCreation) this.#options.onRejected(now.errors.get(rejected[0]!))
+    else void this.#confirm([...new Set(rejected)])
   }
 
   /**
@@ -73,17 +73,17 @@ export class TopicLookup {
     this.#isConfirming = false
     if (!isAnswered || this.#stopListening === undefined) return
     const { errors } = this.#options.cluster.metadata
-    const refusal = [...this.#options.topics()].map((topic) => errors.get(topic)).find(isRefusal)
-    if (refusal !== undefined) this.#options.onRefused(refusal)
+    const rejection = [...this.#options.topics()].map((topic) => errors.get(topic)).find(isRejection)
+    if (rejection !== undefined) this.#options.onRejected(rejection)
   }
 }
 
-function isRefusal(error: KafkaError | undefined): boolean {
-  return error !== undefined && refusals.has(error.errorName)
+function isRejection(error: KafkaError | undefined): boolean {
+  return error !== undefined && rejections.has(error.errorName)
 }
 
 /** The error for a heartbeat whose subscription is not authorized. The coordinator does not say which topic it was. */
-export function refusedSubscription(topics: readonly string[]): KafkaError {
+export function rejectedSubscription(topics: readonly string[]): KafkaError {
   const subject = `${topics.length === 1 ? 'topic' : 'one of the topics'} ${topics.join(', ')}`
   return new KafkaError('TOPIC_AUTHORIZATION_FAILED', `${subject}: ${errorText('TOPIC_AUTHORIZATION_FAILED')}`)
 }

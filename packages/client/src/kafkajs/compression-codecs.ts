@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import {
   type CompressionType,
   compress,
@@ -47,10 +48,6 @@ export const setCodecs: OwnCodecs = {
 function setCodec(type: CompressionType): Codec | undefined {
   const id = compressionIds[type] as keyof typeof own
   return CompressionCodecs[id] === own[id] ? undefined : (CompressionCodecs[id]() as Codec)
-}
-
-function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
 function codecOf(id: number): () => Codec {

@@ -8,7 +8,7 @@ import { loadOpenTelemetry } from '../tracing/open-telemetry.ts'
 import { setCodecs } from './compression-codecs.ts'
 import { KafkaJSConnectionError, KafkaJSError, KafkaJSNonRetriableError } from './errors.ts'
 import { coreLogger } from './logger.ts'
-import { type RetrySettings, retrying, TIMER_MS_MAX, totalBackoffMs } from './retry.ts'
+import { type RetrySettings, retryLikeKafkaJS, TIMER_MS_MAX, totalBackoffMs } from './retry.ts'
 import { loginError, saslOptions } from './security.ts'
 import { clampSetting } from './setting-ranges.ts'
 import { SilenceWatch } from './silence-watch.ts'
@@ -63,7 +63,7 @@ export class CoreLink {
   retrying<T>(attempt: (client: Client) => Promise<T>, isTransient?: (error: Error) => boolean): Promise<T> {
     const { retry, platform } = this.#options
     const world = { clock: platform.clock, random: platform.random, isTransient }
-    return retrying(retry, world, async () => attempt(await this.connect()))
+    return retryLikeKafkaJS(retry, world, async () => attempt(await this.connect()))
   }
 
   /** Creates a `SilenceWatch`. Once started, it calls `onSilent` if no broker responds within the total retry time. */
@@ -120,7 +120,7 @@ export class CoreLink {
 
   async #connect(): Promise<Client> {
     const { retry, platform } = this.#options
-    return retrying(retry, platform, async () => {
+    return retryLikeKafkaJS(retry, platform, async () => {
       const client = await this.#make()
       try {
         await client.metadata.refresh(await client.anyConnection(), [])

@@ -1,7 +1,7 @@
 import { World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
 import { KafkaJSNonRetriableError } from './errors.ts'
-import { retrying, retrySettings, totalBackoffMs } from './retry.ts'
+import { retryLikeKafkaJS, retrySettings, totalBackoffMs } from './retry.ts'
 
 const settings = retrySettings({ initialRetryTime: 100, factor: 0 }, { retries: 3 })
 
@@ -10,7 +10,7 @@ it('retries the configured number of times with growing backoff', async () => {
   await world.run(async () => {
     const { platform } = world.node('program')
     const times: number[] = []
-    const failing = retrying(settings, platform, async () => {
+    const failing = retryLikeKafkaJS(settings, platform, async () => {
       times.push(platform.clock.monotonicMs())
       throw new Error('not yet')
     })
@@ -26,7 +26,7 @@ it('does not retry a non-retriable error', async () => {
   await world.run(async () => {
     for (const error of [new KafkaJSNonRetriableError('never'), new TypeError('a mistake')]) {
       let count = 0
-      const failing = retrying(settings, world.node('program').platform, async () => {
+      const failing = retryLikeKafkaJS(settings, world.node('program').platform, async () => {
         count += 1
         throw error
       })

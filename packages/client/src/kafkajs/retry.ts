@@ -83,7 +83,7 @@ export interface RetryingWorld {
 }
 
 /** Runs `attempt` until it succeeds, fails with a non-retriable error, or exhausts the retries. */
-export async function retrying<T>(
+export async function retryLikeKafkaJS<T>(
   settings: RetrySettings,
   { clock, random, isTransient = mayRetry }: RetryingWorld,
   attempt: () => Promise<T>,

@@ -7,7 +7,7 @@ import { kafkaJSErrorOf } from './translate-error.ts'
 
 it("converts errors to KafkaJS's classes, names and codes", () => {
   const notLeader = new KafkaError('NOT_LEADER_OR_FOLLOWER')
-  const refused = Object.assign(new Error('no'), { host: 'h', port: 1, cause: { code: 'ECONNREFUSED' } })
+  const rejected = Object.assign(new Error('no'), { host: 'h', port: 1, cause: { code: 'ECONNREFUSED' } })
   expect(kafkaJSErrorOf(notLeader)).toMatchObject({
     name: 'KafkaJSProtocolError',
     type: 'NOT_LEADER_FOR_PARTITION',
@@ -15,7 +15,7 @@ it("converts errors to KafkaJS's classes, names and codes", () => {
     retriable: true,
     cause: undefined,
   })
-  expect(kafkaJSErrorOf(new ConnectionError('unreachable', 'no way', { cause: refused }))).toMatchObject({
+  expect(kafkaJSErrorOf(new ConnectionError('unreachable', 'no way', { cause: rejected }))).toMatchObject({
     name: 'KafkaJSConnectionError',
     broker: 'h:1',
     retriable: true,

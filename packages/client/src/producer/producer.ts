@@ -313,8 +313,8 @@ export class Producer {
         await this.#abortOwn()
       } catch (cause) {
         // An epoch error on a record is the first sign of fencing, so report the abort's more specific error.
-        const isEpochRefused = error instanceof KafkaError && error.errorName === 'INVALID_PRODUCER_EPOCH'
-        if (isEpochRefused && cause instanceof ClientError && cause.kind === 'fenced') throw cause
+        const isEpochRejected = error instanceof KafkaError && error.errorName === 'INVALID_PRODUCER_EPOCH'
+        if (isEpochRejected && cause instanceof ClientError && cause.kind === 'fenced') throw cause
         this.#cluster.logger?.warn({ error: cause }, 'could not abort a transaction')
       }
       throw error

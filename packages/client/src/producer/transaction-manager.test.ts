@@ -105,7 +105,7 @@ describe('a transaction', () => {
 
   it('fails permanently when another producer fences it', () =>
     play(async (broker, producer) => {
-      broker.refusal = (name) => (name === 'EndTxn' ? 'PRODUCER_FENCED' : undefined)
+      broker.rejection = (name) => (name === 'EndTxn' ? 'PRODUCER_FENCED' : undefined)
       const error = await producer
         .transaction((transaction) => transaction.send('orders', { value: 'a' }))
         .catch((reason: unknown) => reason)

@@ -8,7 +8,7 @@ import {
 import type { Cluster } from '../cluster.ts'
 import type { CoordinatorLink } from '../consumer/group/group-protocol.ts'
 import { HeartbeatLoop, isUnsupportedGroupError } from '../consumer/group/heartbeat-loop.ts'
-import { refusedSubscription } from '../consumer/topic-lookup.ts'
+import { rejectedSubscription } from '../consumer/topic-lookup.ts'
 import { ClientError } from '../errors.ts'
 import type { AssignedTopics } from './share-fetcher.ts'
 import { responseError } from './share-requests.ts'
@@ -102,7 +102,7 @@ export class ShareMember {
       onAssigned([])
       return backoffAfter(1, cluster.backoff)
     }
-    if (errorName === 'TOPIC_AUTHORIZATION_FAILED') throw refusedSubscription(topics)
+    if (errorName === 'TOPIC_AUTHORIZATION_FAILED') throw rejectedSubscription(topics)
     if (response.errorCode !== 0) throw responseError(`group ${groupId}`, response.errorCode, response.errorMessage)
     return this.#accept(response, topics)
   }

@@ -171,7 +171,7 @@ export class ShareSession {
     try {
       if (!isOpen) throw new KafkaError('SHARE_SESSION_NOT_FOUND', `the session with broker ${this.#nodeId} has ended`)
       if (aim === 'renew' && connection.versionFor(shareAcknowledgeApi) < RENEW_FROM) {
-        this.#refuseRenewals(requested)
+        this.#rejectRenewals(requested)
         return
       }
       const response = await connection.send(shareAcknowledgeApi, {
@@ -197,7 +197,7 @@ export class ShareSession {
     }
   }
 
-  #refuseRenewals(requested: RequestedPartitions): void {
+  #rejectRenewals(requested: RequestedPartitions): void {
     const text = `broker ${this.#nodeId} cannot renew locks, which needs Kafka 4.2 or later`
     for (const [key, { deliveries }] of requested) {
       for (const delivery of deliveries) delivery.isRenewable = false

@@ -130,7 +130,7 @@ describe('Telemetry', () => {
   it('stops if a broker lacks telemetry or rejects it', async () => {
     expect((await play([], [], ({ world }) => world.sleep(1e6))).asked).toEqual([])
     const invalidRequest = 42
-    const refused = await play([{ errorCode: invalidRequest }], [], ({ world }) => world.sleep(1e6))
-    expect(refused.asked).toHaveLength(1)
+    const rejected = await play([{ errorCode: invalidRequest }], [], ({ world }) => world.sleep(1e6))
+    expect(rejected.asked).toHaveLength(1)
   })
 })

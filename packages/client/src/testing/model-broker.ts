@@ -65,7 +65,7 @@ export class ModelBroker {
   metadataCount = 0
   fault: (batch: ArrivedBatch) => Fault | undefined = () => undefined
   /** Chooses an error for requests other than Produce and Metadata. */
-  refusal: (name: string) => ErrorName | undefined = () => undefined
+  rejection: (name: string) => ErrorName | undefined = () => undefined
   /** The node id that FindCoordinator returns. */
   coordinatorId = 1
   /** The epoch that the next InitProducerId returns. */
@@ -138,8 +138,8 @@ export class ModelBroker {
     }
     const name = request.header.api?.name ?? String(apiKey)
     this.requests.push(name)
-    const refused = this.refusal(name)
-    const errorCode = refused === undefined ? 0 : errorCodes[refused]
+    const rejected = this.rejection(name)
+    const errorCode = rejected === undefined ? 0 : errorCodes[rejected]
     const answer = <Response>(
       api: ApiSpec<unknown, Response> | ApiSpec<never, Response>,
       response: MessageInput<Response>,

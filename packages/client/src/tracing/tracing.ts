@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import type { ProducedRecord } from '../producer/produced-record.ts'
@@ -166,8 +167,7 @@ export class Tracing {
   #contextOf(headers: readonly RecordHeader[], base: unknown): unknown {
     const carrier: Record<string, string> = {}
     for (const { key, value } of headers) {
-      if (value !== null)
-        carrier[key.toLowerCase()] = Buffer.from(value.buffer, value.byteOffset, value.length).toString()
+      if (value !== null) carrier[key.toLowerCase()] = bufferOf(value).toString()
     }
     return this.#api.propagation.extract(base, carrier)
   }

@@ -25,8 +25,8 @@ export class PostgresClient {
     try {
       return await PostgresClient.#connect({ ...config, ssl }, options)
     } catch (error) {
-      const isTlsRefused = error instanceof SqlError && (error.code === '28000' || /support SSL/.test(error.message))
-      if (mode !== 'prefer' || !isTlsRefused) throw error
+      const isTlsRejected = error instanceof SqlError && (error.code === '28000' || /support SSL/.test(error.message))
+      if (mode !== 'prefer' || !isTlsRejected) throw error
       return PostgresClient.#connect({ ...config, ssl: false }, options)
     }
   }

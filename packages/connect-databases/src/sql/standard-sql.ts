@@ -1,3 +1,5 @@
+import { bufferOf } from '@ottla/platform'
+
 /** SQL syntax that PostgreSQL and SQLite have in common. */
 
 export function doubleQuoted(name: string): string {
@@ -9,7 +11,7 @@ export function singleQuoted(text: string): string {
 }
 
 export function hexOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex')
+  return bufferOf(bytes).toString('hex')
 }
 
 export function onConflictUpdate(keys: readonly string[], others: readonly string[]): string {

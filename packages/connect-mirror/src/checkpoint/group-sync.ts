@@ -26,8 +26,8 @@ export async function syncGroupOffsets(
     }
     const offsets = advanced(checkpoints.get(groupId)!, outcome.error === undefined ? outcome.offsets : [])
     if (offsets.length === 0) continue
-    const refusals = (await groups.setOffsets(groupId, offsets)).flatMap(({ error }) => error ?? [])
-    const problem = refusals.find(({ errorName }) => !GROUP_IS_ACTIVE.includes(errorName))
+    const rejections = (await groups.setOffsets(groupId, offsets)).flatMap(({ error }) => error ?? [])
+    const problem = rejections.find(({ errorName }) => !GROUP_IS_ACTIVE.includes(errorName))
     if (problem !== undefined) warn(groupId, problem)
   }
 }

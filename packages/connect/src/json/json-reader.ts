@@ -1,11 +1,12 @@
 import { isUtf8 } from 'node:buffer'
+import { bufferOf } from '@ottla/platform'
 import { DataError } from '../errors.ts'
 import type { JsonNode } from './json-node.ts'
 import { JsonParser } from './json-parser.ts'
 
 /** Decodes JSON bytes as UTF-8, or as UTF-16 if the first two bytes indicate it. */
 export function jsonText(bytes: Uint8Array): string {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const buffer = bufferOf(bytes)
   if (buffer.length >= 2 && buffer[0] !== 0x7b) {
     const first = buffer.readUInt16BE(0)
     const isBigEndian = first === 0xfeff || (first & 0xff00) === 0

@@ -1,9 +1,10 @@
+import { bufferOf } from '@ottla/platform'
 import type { ConnectValue } from './value.ts'
 
 /** Returns a Buffer view of a bytes value, or undefined for any other value. */
 export function bytesOf(value: ConnectValue): Buffer | undefined {
   if (value instanceof Buffer) return value
-  if (value instanceof Uint8Array) return Buffer.from(value.buffer, value.byteOffset, value.length)
-  if (value instanceof DataView) return Buffer.from(value.buffer, value.byteOffset, value.byteLength)
+  if (value instanceof Uint8Array) return bufferOf(value)
+  if (value instanceof DataView) return bufferOf(value)
   return undefined
 }

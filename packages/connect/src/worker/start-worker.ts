@@ -68,8 +68,8 @@ export async function startWorker(options: WorkerOptions): Promise<RunningWorker
   })
   void failed.then(stop)
   try {
-    const refused = failed.then((error) => Promise.reject(error))
-    const { herder, url } = await Promise.race([start(base, { ...options, shutdown, onFailed }), refused])
+    const rejected = failed.then((error) => Promise.reject(error))
+    const { herder, url } = await Promise.race([start(base, { ...options, shutdown, onFailed }), rejected])
     return { herder, url, failed, metrics: () => collectMetrics(herder), stop, [Symbol.asyncDispose]: stop }
   } catch (error) {
     await stop()

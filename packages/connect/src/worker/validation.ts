@@ -189,11 +189,11 @@ class Validation {
       )
     }
     if (!is('exactly.once.support', 'required')) return
-    const refuse = (reason: string) =>
+    const reject = (reason: string) =>
       this.#add('exactly.once.support', `exactly.once.support is required, but ${reason}`)
-    if (!isExactlyOnce(this.#parts)) refuse('exactly.once.source.support is not enabled on this worker')
+    if (!isExactlyOnce(this.#parts)) reject('exactly.once.source.support is not enabled on this worker')
     else if (!plugin.supportsExactlyOnce?.(this.#properties))
-      refuse('the connector does not support it with these settings')
+      reject('the connector does not support it with these settings')
   }
 
   #answer(): ValidationAnswer {

@@ -71,7 +71,7 @@ class ElasticsearchTask implements SinkTask {
       const retryAt = items.findIndex(({ status }) => isRetriable(status) || (isUpsert && status === 409))
       for (const [index, item] of (retryAt < 0 ? items : items.slice(0, retryAt)).entries()) {
         const { record } = rest[index]!
-        if (isRefused(item, record)) await this.#refused(record, item)
+        if (isRejected(item, record)) await this.#rejected(record, item)
         else if (item.status === 409 && conflictBehavior !== 'IGNORE')
           await this.#handle(record, new DataError(reasonOf(item)), conflictBehavior)
       }
@@ -87,7 +87,7 @@ class ElasticsearchTask implements SinkTask {
     await (mayDrop ? this.#skip(record, error, 'warn') : reportBadRecord(this.#context, record, error))
   }
 
-  async #refused(record: SinkRecord, item: BulkItem): Promise<void> {
+  async #rejected(record: SinkRecord, item: BulkItem): Promise<void> {
     const error = new DataError(reasonOf(item))
     // A closed or blocked index rejects every document, so fail the task instead of skipping them all.
     if (item.status !== 400 || /index_closed|invalid_index_name/.test(item.error!.type))
@@ -113,7 +113,7 @@ class ElasticsearchTask implements SinkTask {
  * Whether a bulk item failed. A version conflict only means that the record is a duplicate, and a delete in a missing
  * index has nothing to do.
  */
-function isRefused({ status, error }: BulkItem, record: SinkRecord): boolean {
+function isRejected({ status, error }: BulkItem, record: SinkRecord): boolean {
   return error !== undefined && status !== 409 && !(status === 404 && record.value === null)
 }
 

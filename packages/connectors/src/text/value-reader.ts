@@ -43,21 +43,21 @@ function typedReader(schema: ConnectSchema, { dates, decimalSeparator }: Spellin
   const { type } = schema
   if (logical === 'decimal') {
     const scale = scaleOf(schema)
-    return (text) => exactNumber(text, decimalSeparator, scale) ?? refuse(text, `has more than ${scale} decimal places`)
+    return (text) => exactNumber(text, decimalSeparator, scale) ?? reject(text, `has more than ${scale} decimal places`)
   }
   if (logical !== undefined) {
     const method = logical === 'date' ? 'day' : logical
     const reason = `is not a valid ${logical}; if it is, add its pattern to parser.timestamp.date.formats`
-    return (text) => new Date(dates[method](text) ?? refuse(text, reason))
+    return (text) => new Date(dates[method](text) ?? reject(text, reason))
   }
   if (type.startsWith('int')) return integerReader(Number(type.slice(3)), decimalSeparator)
   if (type.startsWith('float')) return floatReader(type === 'float32' ? Math.fround : Number, decimalSeparator)
   if (type === 'boolean')
     return (text) =>
-      /^(true|t|yes|y|1)$/i.test(text) || (!/^(false|f|no|n|0)$/i.test(text) && refuse(text, 'is not a valid boolean'))
+      /^(true|t|yes|y|1)$/i.test(text) || (!/^(false|f|no|n|0)$/i.test(text) && reject(text, 'is not a valid boolean'))
   if (type === 'bytes')
-    return (text) => (/^[\w+/-]*={0,2}$/.test(text) ? Buffer.from(text, 'base64') : refuse(text, 'is not valid Base64'))
-  return (text) => refuse(text, `is not a valid ${type}`)
+    return (text) => (/^[\w+/-]*={0,2}$/.test(text) ? Buffer.from(text, 'base64') : reject(text, 'is not valid Base64'))
+  return (text) => reject(text, `is not a valid ${type}`)
 }
 
 function integerReader(bits: number, separator: Spelling['decimalSeparator']): (text: string) => ConnectValue {
@@ -65,9 +65,9 @@ function integerReader(bits: number, separator: Spelling['decimalSeparator']): (
   return (text) => {
     if (/^\d{1,15}$/.test(text) && Number(text) < limit) return Number(text)
     // Reject exponents: a spreadsheet writes a long ID as 1.23457E+12, which has lost its last digits.
-    if (/e/i.test(text)) refuse(text, `is not a valid int${bits}`)
-    const whole = exactNumber(text, separator, 0)?.unscaled ?? refuse(text, 'is not an integer')
-    return BigInt.asIntN(bits, whole) === whole ? int64(whole) : refuse(text, `does not fit into an int${bits}`)
+    if (/e/i.test(text)) reject(text, `is not a valid int${bits}`)
+    const whole = exactNumber(text, separator, 0)?.unscaled ?? reject(text, 'is not an integer')
+    return BigInt.asIntN(bits, whole) === whole ? int64(whole) : reject(text, `does not fit into an int${bits}`)
   }
 }
 
@@ -75,7 +75,7 @@ function floatReader(round: (value: number) => number, separator: Spelling['deci
   return (text: string) => {
     if (/^(NaN|[+-]?Infinity)$/.test(text)) return Number(text)
     const number = round(Number(plainNumber(text, separator)))
-    return Number.isFinite(number) ? number : refuse(text, 'is too large')
+    return Number.isFinite(number) ? number : reject(text, 'is too large')
   }
 }
 
@@ -84,9 +84,9 @@ function exactNumber(text: string, separator: Spelling['decimalSeparator'], scal
   // If the column has fewer than three decimal places, the point in `1.500` is probably a thousands separator, so
   // reject the number as ambiguous.
   if (separator === '' && scale < 3 && /^[+-]?[1-9]\d{0,2}\.\d\d0$/.test(text))
-    refuse(text, `is ambiguous${SEPARATOR_HINT}`)
+    reject(text, `is ambiguous${SEPARATOR_HINT}`)
   const number = Decimal.parse(plainNumber(text, separator))
-  if (number === undefined || Math.abs(number.scale) > DIGITS_MAX) refuse(text, 'has too many digits')
+  if (number === undefined || Math.abs(number.scale) > DIGITS_MAX) reject(text, 'has too many digits')
   return number.withScale(scale)
 }
 
@@ -95,7 +95,7 @@ const grouped = /^[+-]?[1-9]\d{0,2}([,' \u00a0\u202f\u2019])(\d{2,3}\1)*\d{3}(\.
 
 /** Normalizes a number to use a decimal point and no thousands separators. */
 function plainNumber(text: string, separator: Spelling['decimalSeparator']): string {
-  if (text.length > DIGITS_MAX) refuse(text, 'has too many digits')
+  if (text.length > DIGITS_MAX) reject(text, 'has too many digits')
   const pointed = separator === ',' ? text.replace(/[.,]/g, (mark) => (mark === ',' ? '.' : ',')) : text
   if (plain.test(pointed)) return pointed
   const signed = pointed.replace('\u2212', '-')
@@ -103,9 +103,9 @@ function plainNumber(text: string, separator: Spelling['decimalSeparator']): str
   const isAmbiguous = separator === '' && /^[+-]?\d+,\d+$/.test(signed)
   if (grouped.test(signed) && !isAmbiguous) return signed.replace(/[^\d.+-]/g, '')
   const hint = /\d[.,]\d/.test(text) ? SEPARATOR_HINT : ''
-  return refuse(text, `is not a valid number${hint}`)
+  return reject(text, `is not a valid number${hint}`)
 }
 
-function refuse(text: string, reason: string): never {
+function reject(text: string, reason: string): never {
   throw new DataError(`${quoted(text)} ${reason}`)
 }

@@ -43,8 +43,8 @@ export function Form({ submit, isDanger, isDisabled, onSubmit, canCancel, childr
     try {
       await onSubmit(valuesOf(form), form)
       setProgress({})
-    } catch (refusal) {
-      setProgress({ error: (refusal as Error).message })
+    } catch (rejection) {
+      setProgress({ error: (rejection as Error).message })
     }
   }
   return (

@@ -67,7 +67,7 @@ async function change(action: ChangeName, input: object, audited = input): Promi
   return JSON.parse(text)
 }
 
-async function refused(action: ChangeName, input: object, reason: string): Promise<void> {
+async function rejected(action: ChangeName, input: object, reason: string): Promise<void> {
   expect((await served.ask(`/api/${action}`, input)).text).toContain(reason)
   expect(JSON.parse(log.at(-1)!)).toMatchObject({ action, outcome: expect.stringMatching(/^failed: /) })
 }
@@ -89,7 +89,7 @@ it.each([
   const changed = async () => (await served.read('settings', { type, name })).rows.find((row) => row.name === setting)
   await change('change-setting', { ...resource, value: '50000' })
   await expect.poll(changed, WITHIN).toMatchObject({ value: '50000' })
-  await refused('change-setting', { ...resource, value: 'soon' }, 'soon')
+  await rejected('change-setting', { ...resource, value: 'soon' }, 'soon')
   await change('change-setting', { ...resource, value: null })
   await expect.poll(changed, WITHIN).toBeUndefined()
 })
@@ -98,7 +98,7 @@ it('adds partitions, and empties a topic with a partition that no sample has see
   await create('growing')
   await change('add-partitions', { name: 'growing', count: 2 })
   await expect.poll(() => partitionsOf('growing'), WITHIN).toHaveLength(2)
-  await refused('add-partitions', { name: 'growing', count: 1 }, 'INVALID_PARTITIONS')
+  await rejected('add-partitions', { name: 'growing', count: 1 }, 'INVALID_PARTITIONS')
   await client.admin.createPartitions('growing', 3)
   await expect.poll(() => partitionsOf('growing'), WITHIN).toHaveLength(3)
   await client.produce(
@@ -118,7 +118,7 @@ it('deletes a group only once it has no members', async () => {
   onTestFinished(() => consumer.close())
   await consumer.batches()[Symbol.asyncIterator]().next()
   await consumer.commit([{ topic: 'read', partition: 0, offset: 1 }])
-  await refused('delete-group', { id: 'readers' }, 'NON_EMPTY_GROUP')
+  await rejected('delete-group', { id: 'readers' }, 'NON_EMPTY_GROUP')
   await consumer.close()
   await change('delete-group', { id: 'readers' })
   expect((await client.admin.groups.list()).map(({ groupId }) => groupId)).not.toContain('readers')
@@ -150,9 +150,9 @@ it.each([
 ])('grants a %s its access', async (preset, expected, count) => {
   const principal = `User:${preset}` as const
   const input = { preset, principal, topics: ['orders'], outputTopics: [], id: 'shop', patternType: 'literal' }
-  await refused('grant-access', { ...input, topics: ['orders*'] }, 'choose prefixed')
-  await refused('grant-access', { ...input, topics: [] }, 'name at least one topic')
-  await refused('grant-access', { ...input, principal: 'User:' }, 'not a valid principal')
+  await rejected('grant-access', { ...input, topics: ['orders*'] }, 'choose prefixed')
+  await rejected('grant-access', { ...input, topics: [] }, 'name at least one topic')
+  await rejected('grant-access', { ...input, principal: 'User:' }, 'not a valid principal')
   await change('grant-access', input)
   const granted = async () =>
     (await client.admin.acls.list({ principal })).map(
@@ -182,7 +182,7 @@ it('creates and deletes a user, whose password stays out of the log', async () =
   await expect.poll(users, WITHIN).toMatchObject([user])
   await change('delete-password', user)
   await expect.poll(users, WITHIN).toEqual([])
-  await refused('delete-password', user, 'RESOURCE_NOT_FOUND')
+  await rejected('delete-password', user, 'RESOURCE_NOT_FOUND')
   expect(log.join()).not.toContain('very secret')
 })
 
@@ -248,8 +248,8 @@ it('takes durations and sizes with units', async () => {
   await expect
     .poll(() => served.read('retention', { name: 'weekly' }), WITHIN)
     .toEqual({ isCompacted: false, isDeleted: true, ms: 1_209_600_000, bytes: 2 ** 30 })
-  await refused('create-topic', { name: 'wrong', settings: { 'retention.ms': '1GB' } }, 'is not a duration')
-  await refused('set-quota', { entity: { user: 'ann' }, quota: 'request_percentage', value: '5MB' }, 'not a number')
+  await rejected('create-topic', { name: 'wrong', settings: { 'retention.ms': '1GB' } }, 'is not a duration')
+  await rejected('set-quota', { entity: { user: 'ann' }, quota: 'request_percentage', value: '5MB' }, 'not a number')
 })
 
 it('previews a reassignment, starts it with a throttle, and rejects an outdated preview', async () => {
@@ -266,13 +266,13 @@ it('previews a reassignment, starts it with a throttle, and rejects an outdated 
   const preview = await served.read('reassignment-preview', { topic, brokers: '1,2', throttle: '1MB' })
   expect(preview.moves).toMatchObject([{ before: [1], replicas: [2] }])
   const moves = preview.moves.map(({ bytes: _, ...move }) => move)
-  await refused('reassign-partitions', { moves, throttle: 'fast' }, 'is not a size per second')
+  await rejected('reassign-partitions', { moves, throttle: 'fast' }, 'is not a size per second')
   await change('reassign-partitions', { moves, throttle: '1MB/s' })
   await expect.poll(() => served.read('throttles'), WITHIN).toEqual([1, 2].map((id) => ({ id, rate: 1_000_000 })))
   const placement = async () => (await partitionsOf(topic)).map(({ replicas }) => replicas.join()).sort()
   await expect.poll(placement, WITHIN).toEqual(['1', '2'])
   const outdated = { moves: moves.map((move) => ({ ...move, before: [3] })) }
-  await refused('reassign-partitions', outdated, 'preview the moves again')
+  await rejected('reassign-partitions', outdated, 'preview the moves again')
   await change('throttle-moves', {})
   await expect.poll(() => served.read('throttles'), WITHIN).toEqual([])
 })
@@ -294,12 +294,12 @@ it('registers schemas with references, and explains why the registry rejects one
   expect(await change('register-schema', money)).toEqual({ id: 1, version: 1 })
   await change('register-schema', order)
   expect((await served.read('subject', { name: 'orders-value' })).shown).toMatchObject({ id: 2, references })
-  await refused(
+  await rejected(
     'register-schema',
     { ...money, schema: record('Money', { name: 'cents', type: 'int' }) },
     'no default; give it one"',
   )
-  await refused('register-schema', { ...money, schema: '{' }, 'Invalid schema')
+  await rejected('register-schema', { ...money, schema: '{' }, 'Invalid schema')
   expect((await served.read('subject', { name: 'shop/money' })).versions).toEqual([1])
 })
 
@@ -307,7 +307,7 @@ it('changes compatibility levels, and deletes a version and a subject', async ()
   const subject = 'rates/eur'
   const register = (schema: string) => ({ subject, schemaType: 'AVRO', schema, references: [] })
   await change('register-schema', register('"int"'))
-  await refused('register-schema', register('"string"'), 'incompatible')
+  await rejected('register-schema', register('"string"'), 'incompatible')
   await change('set-compatibility', { subject, level: 'NONE' })
   await change('register-schema', register('"string"'))
   for (const level of [null, null]) await change('set-compatibility', { subject, level })
@@ -335,7 +335,7 @@ it('keeps the type of a Protobuf message that is edited and written again', asyn
   await change('write-message', input(cancelled), { topic: 'events' })
   await change('write-message', input(await valueAt(0)), { topic: 'events' })
   expect(await valueAt(1)).toMatchObject(cancelled)
-  await refused(
+  await rejected(
     'write-message',
     input({ ...cancelled, messageType: 'Paid' }),
     'no message Paid; it has Created, Cancelled',
@@ -380,7 +380,7 @@ it('rejects every change to the topics of services, also under other names, and 
       ['copy-message', { topic: 'shop-tasks', partition: 0, offset: 0, to: name }],
       ['replay-dead-letters', { topic: 'shop-tasks', ends: [1], sources: [null], to: name }],
     ] as const) {
-      await refused(action, input, `${name} is an internal topic`)
+      await rejected(action, input, `${name} is an internal topic`)
     }
   }
   for (const topic of ['connect-configs', '_dek_registry_keys', 'shop-settings']) {
@@ -388,11 +388,11 @@ it('rejects every change to the topics of services, also under other names, and 
     for (const path of ['export?format=csv', 'download?part=value', 'message?', 'dead-letters?']) {
       expect((await served.ask(`/api/${path}&topic=${topic}&partition=0&offset=0`)).status).toBe(403)
     }
-    await refused('replay-dead-letters', { topic, ends: [1], sources: [null], to: 'shop-tasks' }, 'secret-topics')
+    await rejected('replay-dead-letters', { topic, ends: [1], sources: [null], to: 'shop-tasks' }, 'secret-topics')
   }
   expect((await served.search({ topic: 'shop-types' })).messages).toHaveLength(1)
-  await refused('empty-topic', { name: 'shop-tasks' }, 'shop-tasks is compacted')
-  await refused('delete-group', { id: 'nobody' }, 'group nobody: ')
+  await rejected('empty-topic', { name: 'shop-tasks' }, 'shop-tasks is compacted')
+  await rejected('delete-group', { id: 'nobody' }, 'group nobody: ')
   await change('delete-topic', { name: 'shop-tasks' })
   const { busiest } = await served.read('overview')
   expect(busiest.map(({ name }) => name)).not.toContain('_schemas')

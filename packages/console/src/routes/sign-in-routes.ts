@@ -109,9 +109,9 @@ function redirecting(
 ): Route {
   const handle = async ({ query, reply }: Call) => {
     const location = await work(query as Record<string, unknown>, reply).catch((error: unknown) => {
-      const refusal = toHttpError(error)
-      if (refusal === undefined) throw error
-      return `${home}?${new URLSearchParams({ problem: refusal.message })}`
+      const rejection = toHttpError(error)
+      if (rejection === undefined) throw error
+      return `${home}?${new URLSearchParams({ problem: rejection.message })}`
     })
     void reply.header('location', location)
     return new HttpResponse(302)

@@ -85,9 +85,9 @@ export class Sockets {
     socket.once('message', (data) => {
       this.#answer(socket, context, String(data), signal).catch((error: unknown) => {
         if (signal.aborted || socket.readyState !== socket.OPEN) return
-        const refusal = error instanceof SyntaxError ? error : toHttpError(error)
-        if (refusal === undefined) this.#gate.options.platform.logger.error({ error }, 'a console search failed')
-        socket.send(JSON.stringify({ error: refusal?.message ?? "Internal error; see the console's log" }))
+        const rejection = error instanceof SyntaxError ? error : toHttpError(error)
+        if (rejection === undefined) this.#gate.options.platform.logger.error({ error }, 'a console search failed')
+        socket.send(JSON.stringify({ error: rejection?.message ?? "Internal error; see the console's log" }))
         socket.close()
       })
     })

@@ -59,11 +59,11 @@ export function alterPartition(
         }
         const before = topic.partitions[partitionIndex]
         if (before === undefined) return errorResult(partitionIndex, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-        const refusal = validateIsrChange(before, partition, request.brokerId, image)
-        if (refusal !== undefined) {
+        const rejection = validateIsrChange(before, partition, request.brokerId, image)
+        if (rejection !== undefined) {
           // Versions before 2 do not have INELIGIBLE_REPLICA, so they get OPERATION_NOT_ATTEMPTED.
-          const isOld = refusal === errorCodes.INELIGIBLE_REPLICA && apiVersion < 2
-          return errorResult(partitionIndex, isOld ? errorCodes.OPERATION_NOT_ATTEMPTED : refusal)
+          const isOld = rejection === errorCodes.INELIGIBLE_REPLICA && apiVersion < 2
+          return errorResult(partitionIndex, isOld ? errorCodes.OPERATION_NOT_ATTEMPTED : rejection)
         }
         const leaderIsr = wantedIsr(partition).map(({ brokerId }) => brokerId)
         const { record, after } = changeOf(topic, partitionIndex, { ...change, leaderIsr })

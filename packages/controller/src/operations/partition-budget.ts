@@ -35,15 +35,15 @@ export class PartitionBudget {
     const partitions = this.#totals.partitions + addedCount
     const ofTopic = (existing?.partitions.length ?? 0) + addedCount
     if (isAbove(ofTopic, config.maxPartitionsPerTopic)) {
-      refuse(
+      reject(
         `topic ${topic} would have ${ofTopic} partitions, and max.partitions.per.topic is ${config.maxPartitionsPerTopic}`,
       )
     }
     if (existing === undefined && isAbove(topics, config.maxTopics)) {
-      refuse(`the cluster would have ${topics} topics, and max.topics is ${config.maxTopics}`)
+      reject(`the cluster would have ${topics} topics, and max.topics is ${config.maxTopics}`)
     }
     if (isAbove(partitions, config.maxPartitions)) {
-      refuse(`the cluster would have ${partitions} partitions, and max.partitions is ${config.maxPartitions}`)
+      reject(`the cluster would have ${partitions} partitions, and max.partitions is ${config.maxPartitions}`)
     }
     this.#quota.take(addedCount)
     this.#totals = { topics, partitions }
@@ -54,7 +54,7 @@ function isAbove(count: number, limit: number | undefined): boolean {
   return limit !== undefined && count > limit
 }
 
-function refuse(detail: string): never {
+function reject(detail: string): never {
   throw new KafkaError('POLICY_VIOLATION', detail)
 }
 

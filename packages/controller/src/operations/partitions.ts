@@ -5,7 +5,7 @@ import type { CreatePartitionsRequest, CreatePartitionsResponse } from '@ottla/p
 import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
 import { PartitionBudget } from './partition-budget.ts'
 import { placeableBrokers, placeReplicas } from './placement.ts'
-import { checkAssignments, newPartitionRecord, refuseTooManyPartitions } from './topics.ts'
+import { checkAssignments, newPartitionRecord, rejectTooManyPartitions } from './topics.ts'
 
 type WantedPartitions = CreatePartitionsRequest['topics'][number]
 type Result = CreatePartitionsResponse['results'][number]
@@ -64,7 +64,7 @@ function addPartitions(state: ControllerState, wanted: WantedPartitions): Metada
       `${added} partitions are to be added, but ${wanted.assignments.length} have assignments`,
     )
   }
-  refuseTooManyPartitions(added)
+  rejectTooManyPartitions(added)
   const assignments =
     wanted.assignments?.map(({ brokerIds }) => brokerIds) ??
     placeReplicas({

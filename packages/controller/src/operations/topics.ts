@@ -42,7 +42,7 @@ export function createTopics(
   quota = NO_MUTATION_QUOTA,
 ): Outcome<CreateTopicsResponse> {
   const { unique, duplicates } = splitDuplicates(request.topics)
-  refuseTooMany(unique, state)
+  rejectTooMany(unique, state)
   const names = new NewNames(state.image)
   const budget = new PartitionBudget(state, request.validateOnly ? NO_MUTATION_QUOTA : quota)
   const records: MetadataRecord[] = []
@@ -82,16 +82,16 @@ function splitDuplicates(topics: readonly CreatableTopic[]): { unique: Creatable
   return { unique: topics.filter(({ name }) => !duplicates.has(name)), duplicates }
 }
 
-function refuseTooMany(topics: readonly CreatableTopic[], state: ControllerState): void {
+function rejectTooMany(topics: readonly CreatableTopic[], state: ControllerState): void {
   let count = 0
   for (const topic of topics) {
     if (topic.assignments.length > 0) count += topic.assignments.length
     else count += topic.numPartitions === -1 ? state.config.numPartitions : Math.max(0, topic.numPartitions)
   }
-  refuseTooManyPartitions(count)
+  rejectTooManyPartitions(count)
 }
 
-export function refuseTooManyPartitions(count: number): void {
+export function rejectTooManyPartitions(count: number): void {
   if (count <= RECORDS_PER_REQUEST_MAX) return
   throw new KafkaError(
     'POLICY_VIOLATION',
@@ -259,20 +259,20 @@ export function checkAssignments(
   assignments: readonly (readonly number[])[],
   replicationFactor: number | undefined,
 ): void {
-  const refuse = (detail: string): never => {
+  const reject = (detail: string): never => {
     throw new KafkaError('INVALID_REPLICA_ASSIGNMENT', detail)
   }
   for (const replicas of assignments) {
     const expected = replicationFactor ?? assignments[0]!.length
-    if (replicas.length === 0) refuse('a partition is assigned to no broker')
-    if (new Set(replicas).size !== replicas.length) refuse(`a broker is twice in [${replicas.join(', ')}]`)
+    if (replicas.length === 0) reject('a partition is assigned to no broker')
+    if (new Set(replicas).size !== replicas.length) reject(`a broker is twice in [${replicas.join(', ')}]`)
     const unknown = replicas.find((id) => !image.brokers.has(id))
-    if (unknown !== undefined) refuse(`broker ${unknown} in [${replicas.join(', ')}] is not registered`)
+    if (unknown !== undefined) reject(`broker ${unknown} in [${replicas.join(', ')}] is not registered`)
     if (replicas.length !== expected) {
-      refuse(`[${replicas.join(', ')}] has ${replicas.length} replicas where ${expected} are needed`)
+      reject(`[${replicas.join(', ')}] has ${replicas.length} replicas where ${expected} are needed`)
     }
     if (!replicas.some((id) => isActive(image, id))) {
-      refuse(`all brokers in [${replicas.join(', ')}] are fenced or in controlled shutdown`)
+      reject(`all brokers in [${replicas.join(', ')}] are fenced or in controlled shutdown`)
     }
   }
 }

@@ -153,10 +153,10 @@ describe('OperationRunner', () => {
 
   it('rejects an operation that throws, and continues', async () => {
     const { log, runner } = await setUp()
-    const refused = runner.run('bad', () => {
+    const rejected = runner.run('bad', () => {
       throw new KafkaError('INVALID_REQUEST')
     })
-    await expect(refused).rejects.toMatchObject({ errorName: 'INVALID_REQUEST' })
+    await expect(rejected).rejects.toMatchObject({ errorName: 'INVALID_REQUEST' })
     await runner.run('a', finalise('a'))
     expect(batchesIn(log)).toEqual([[1, 0, 1]])
   })
@@ -254,8 +254,8 @@ describe('OperationRunner', () => {
       runner.run('a', finalise('a')),
       runner.run('misfit', () => ({ records: [misfit], response: undefined })),
     ])
-    const refused = { status: 'rejected', reason: { errorName: 'UNKNOWN_SERVER_ERROR' } }
-    expect(outcomes).toMatchObject([refused, refused])
+    const rejected = { status: 'rejected', reason: { errorName: 'UNKNOWN_SERVER_ERROR' } }
+    expect(outcomes).toMatchObject([rejected, rejected])
     expect(log.endOffset).toBe(0)
     expect(await runner.run('b', finalise('b'))).toEqual([])
   })
@@ -286,8 +286,8 @@ describe('OperationRunner', () => {
     it('returns the original error if the records are known not to be in the log', async () => {
       const { runner } = setUpWith(nothing, [{ kind: 'refused', error: lost }])
       runner.becameLeader(4)
-      const refused = runner.run('once', finalise('a'), { whenUnknown: timedOut })
-      await expect(refused).rejects.toBe(lost)
+      const rejected = runner.run('once', finalise('a'), { whenUnknown: timedOut })
+      await expect(rejected).rejects.toBe(lost)
     })
 
     it('runs the activation first in each epoch, until it is committed', async () => {

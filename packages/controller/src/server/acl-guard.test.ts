@@ -1,7 +1,7 @@
 import { EMPTY_IMAGE, type MetadataImage } from '@ottla/metadata'
 import { expect, it } from 'vitest'
 import { testConfig } from '../testing/test-state.ts'
-import { refuseUnguardedAcls, unguardedListeners } from './acl-guard.ts'
+import { rejectUnguardedAcls, unguardedListeners } from './acl-guard.ts'
 
 const acl = {
   resourceType: 2,
@@ -17,30 +17,30 @@ const listeningOn = (address: string) =>
   testConfig({ listeners: `PLAINTEXT://${address}:9092,CONTROLLER://127.0.0.1:9093`, 'advertised.listeners': '' })
 
 it.each(['127.0.0.1', '127.1.2.3', 'localhost', '[::1]'])('starts with ACLs and no authorizer on %s', (address) => {
-  expect(() => refuseUnguardedAcls(guarded, listeningOn(address))).not.toThrow()
+  expect(() => rejectUnguardedAcls(guarded, listeningOn(address))).not.toThrow()
 })
 
 it.each(['10.0.0.1', 'kafka.example.org', '127.example.org'])(
   'refuses to start with ACLs and no authorizer on %s, and names the listener',
   (address) => {
-    expect(() => refuseUnguardedAcls(guarded, listeningOn(address))).toThrow(
+    expect(() => rejectUnguardedAcls(guarded, listeningOn(address))).toThrow(
       `1 access rules (ACLs), which would not be enforced: it is opened on loopback listeners alone, and PLAINTEXT://${address}:9092`,
     )
-    expect(() => refuseUnguardedAcls(EMPTY_IMAGE, listeningOn(address))).not.toThrow()
+    expect(() => rejectUnguardedAcls(EMPTY_IMAGE, listeningOn(address))).not.toThrow()
   },
 )
 
 it('treats a listener on all interfaces as reachable from other machines', () => {
   const config = listeningOn('127.0.0.1')
   const everywhere = { ...config, listeners: [{ ...config.listeners[0]!, host: '' }] }
-  expect(() => refuseUnguardedAcls(guarded, everywhere)).toThrow('PLAINTEXT://:9092 can be reached from elsewhere')
+  expect(() => rejectUnguardedAcls(guarded, everywhere)).toThrow('PLAINTEXT://:9092 can be reached from elsewhere')
 })
 
 it('checks the controller listener on a controller-only node', () => {
   const config = listeningOn('127.0.0.1')
   const open = { ...config.listeners[1]!, host: '10.0.0.1' }
   const alone = { ...config, listeners: [open], processRoles: ['controller' as const] }
-  expect(() => refuseUnguardedAcls(guarded, alone)).toThrow('CONTROLLER://10.0.0.1:9093')
-  expect(() => refuseUnguardedAcls(guarded, { ...config, listeners: [config.listeners[0]!, open] })).not.toThrow()
+  expect(() => rejectUnguardedAcls(guarded, alone)).toThrow('CONTROLLER://10.0.0.1:9093')
+  expect(() => rejectUnguardedAcls(guarded, { ...config, listeners: [config.listeners[0]!, open] })).not.toThrow()
   expect([unguardedListeners(guarded, [open]), unguardedListeners(EMPTY_IMAGE, [open])]).toEqual([[open], []])
 })

@@ -13,7 +13,7 @@ interface Listener {
  * the cluster restricted access, so without an authorizer only loopback listeners are allowed. On a node that is also a
  * broker, a reachable controller listener does not fail the start: it is closed instead.
  */
-export function refuseUnguardedAcls(image: MetadataImage, config: BrokerConfig): void {
+export function rejectUnguardedAcls(image: MetadataImage, config: BrokerConfig): void {
   const { listeners, processRoles, controllerListenerNames } = config
   const needed = processRoles.includes('broker')
     ? listeners.filter(({ name }) => !controllerListenerNames.includes(name))

@@ -8,7 +8,7 @@ import { activate, checkFeatures, firstRecords } from '../operations/activation.
 import { type ControllerRegistration, registerController, registrationRequest } from '../operations/brokers.ts'
 import type { QuorumMember } from '../quorum/quorum-member.ts'
 import { OperationRunner } from '../runner/operation-runner.ts'
-import { refuseUnguardedAcls } from './acl-guard.ts'
+import { rejectUnguardedAcls } from './acl-guard.ts'
 import { ActiveController } from './active-controller.ts'
 import { isForQuorum, QuorumRequests } from './quorum-requests.ts'
 import { unlessStopped } from './stoppable-wait.ts'
@@ -136,7 +136,7 @@ async function loadAsSoleVoter({ log, config, logger }: ControllerOptions): Prom
   const { image, hasRecords } = found
   if (hasRecords) checkFeatures(image.features)
   if (image.acls.size > 0 && config.authorizerClassName === '') {
-    refuseUnguardedAcls(image, config)
+    rejectUnguardedAcls(image, config)
     const message = 'the folder has access rules (ACLs) that are not enforced: authorizer.class.name is not set'
     logger.warn({ acls: image.acls.size }, message)
   }

@@ -128,7 +128,7 @@ describe('a classic group', () => {
 
   it('is not created by rejected requests', () =>
     scene(async (scene) => {
-      const refused = [
+      const rejected = [
         await scene.join({ groupId: '' }),
         await scene.join({ sessionTimeoutMs: 5_999 }),
         await scene.join({ sessionTimeoutMs: 1_800_001 }),
@@ -136,7 +136,7 @@ describe('a classic group', () => {
         await scene.join({ protocols: [] }),
         await scene.join({ protocolType: '' }),
       ]
-      expect(names(refused)).toEqual([
+      expect(names(rejected)).toEqual([
         'INVALID_GROUP_ID',
         'INVALID_SESSION_TIMEOUT',
         'INVALID_SESSION_TIMEOUT',
@@ -160,8 +160,8 @@ describe('a classic group', () => {
       expect(names([await scene.operate((shard) => shard.consumerHeartbeat(request, context))])).toEqual(['NONE'])
       for (const apiVersion of [5, 6, 7]) {
         const protocolName = apiVersion < 7 ? '' : null
-        const { errorCode, ...refused } = await scene.join({ protocols: subscriptions(['t']) }, { apiVersion })
-        expect([names([{ errorCode: errorCode! }]), refused.protocolName]).toEqual([
+        const { errorCode, ...rejected } = await scene.join({ protocols: subscriptions(['t']) }, { apiVersion })
+        expect([names([{ errorCode: errorCode! }]), rejected.protocolName]).toEqual([
           ['MEMBER_ID_REQUIRED'],
           protocolName,
         ])

@@ -314,12 +314,12 @@ export class GroupShard implements Shard {
     const deleted = new Set<string>()
     const response = groupIds.map((groupId) => {
       const group = deleted.has(groupId) ? undefined : this.#groups.get(groupId)
-      const refusal = validateGroupDeletion(group)
-      if (group !== undefined && refusal === undefined) {
+      const rejection = validateGroupDeletion(group)
+      if (group !== undefined && rejection === undefined) {
         deleted.add(groupId)
         for (const record of [...this.#offsets.tombstonesOf(groupId), ...tombstonesOf(group)]) records.push(record)
       }
-      return { groupId, errorCode: errorCodes[refusal ?? 'NONE'] }
+      return { groupId, errorCode: errorCodes[rejection ?? 'NONE'] }
     })
     return { records, isDivisible: true, response }
   }

@@ -4,7 +4,7 @@ import { compileLinearRegex, MAX_PATTERN_LENGTH, MAX_PROGRAM_SIZE } from './line
 
 const LONGEST_NAME = 'a'.repeat(249)
 
-function refusal(pattern: string): string {
+function rejection(pattern: string): string {
   try {
     compileLinearRegex(pattern, 'Pattern')
   } catch (error) {
@@ -51,7 +51,7 @@ describe('compileLinearRegex', () => {
     ['\\p{Klingon}', 'invalid character class range'],
     [`${'('.repeat(2000)}a${')'.repeat(2000)}`, 'expression nests too deeply'],
   ])('rejects %s with a reason', (pattern, reason) => {
-    expect(refusal(pattern).endsWith(` is not a valid regular expression: ${reason}.`)).toBe(true)
+    expect(rejection(pattern).endsWith(` is not a valid regular expression: ${reason}.`)).toBe(true)
   })
 
   // A backtracking engine would practically never finish the first patterns. The test only checks that matching
@@ -78,17 +78,17 @@ describe('compileLinearRegex', () => {
     `(?i)${'\\pL'.repeat(3_300)}`,
     '(((a{100}){100}){100}){100}',
   ])('rejects a short pattern that expands to a huge program, before compiling it', (pattern) => {
-    expect(refusal(pattern)).not.toBe('none')
+    expect(rejection(pattern)).not.toBe('none')
   })
 
   it('accepts patterns up to the size limits, and nothing larger', () => {
     expect(compileLinearRegex('a{999}'.repeat(5), 'Pattern').programSize).toBeLessThanOrEqual(MAX_PROGRAM_SIZE)
-    expect(refusal('a{1000}'.repeat(5))).toContain('it takes more than 5000 instructions')
+    expect(rejection('a{1000}'.repeat(5))).toContain('it takes more than 5000 instructions')
     const names = Array.from({ length: 450 }, (_, index) => `topic-${index}`).join('|')
     expect(names.length).toBeLessThan(MAX_PATTERN_LENGTH)
     expect(compileLinearRegex(names, 'Pattern').matches('topic-449')).toBe(true)
     expect(compileLinearRegex('a'.repeat(4_998), 'Pattern').matches('a')).toBe(false)
-    const tooLong = refusal('a'.repeat(MAX_PATTERN_LENGTH + 1))
+    const tooLong = rejection('a'.repeat(MAX_PATTERN_LENGTH + 1))
     expect(tooLong).toContain('it has 10001 characters, and 10000 may be')
     expect(tooLong.length).toBeLessThan(400)
   })

@@ -58,8 +58,8 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
     const baseOffset = this.endOffset
     const cursor = new BatchCursor(bytes)
     while (cursor.moveNext()) {
-      const refusal = cursor.view.isTransactional ? this.#take(cursor.view) : undefined
-      if (refusal !== undefined) return { errorName: refusal, baseOffset: -1 }
+      const rejection = cursor.view.isTransactional ? this.#take(cursor.view) : undefined
+      if (rejection !== undefined) return { errorName: rejection, baseOffset: -1 }
       cursor.view.setBaseOffset(this.endOffset)
       this.endOffset = cursor.view.lastOffset + 1
       this.batches.push(cursor.view.batchBytes.slice())
@@ -71,11 +71,11 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
   #take(view: BatchView): ErrorName | undefined {
     const end = endOf(view)
     const { producerId, producerEpoch } = view
-    const refusal =
+    const rejection =
       end === undefined
         ? this.#producers.validateRecords({ producerId, producerEpoch })
         : this.#producers.validateMarker(end)
-    if (refusal !== undefined) return refusal
+    if (rejection !== undefined) return rejection
     if (end === undefined) this.#producers.noteRecords({ producerId, producerEpoch })
     else this.#producers.noteEnd(end)
     return undefined

@@ -28,7 +28,7 @@ export interface EndRequest extends ProducerIdAndEpoch {
   readonly clientVersion: number
 }
 
-const refuse = (errorName: ErrorName): Decision => ({ kind: 'answer', errorName })
+const reject = (errorName: ErrorName): Decision => ({ kind: 'answer', errorName })
 
 /** Chooses the producer id and epoch for InitProducerId, when no transaction is ongoing. */
 export function decideBegin(
@@ -47,7 +47,7 @@ export function decideBegin(
   const isRetry =
     expected !== undefined && lastProducerEpoch !== NO_EPOCH && expected.producerEpoch === lastProducerEpoch
   if (isEpochExhausted(producerEpoch)) {
-    if (!isCurrent && !isRetry) return refuse('PRODUCER_FENCED')
+    if (!isCurrent && !isRetry) return reject('PRODUCER_FENCED')
     if (newProducerId === undefined) return { kind: 'needs producer id' }
     const last = expected === undefined ? NO_EPOCH : producerEpoch
     const given = { producerId: newProducerId, producerEpoch: 0, lastProducerEpoch: last, timeoutMs }
@@ -60,7 +60,7 @@ export function decideBegin(
   if (isCurrent || producerEpoch === NO_EPOCH) {
     return { kind: 'step', to: initialized(before, { ...next, lastProducerEpoch: producerEpoch }, nowMs) }
   }
-  if (!isRetry) return refuse('PRODUCER_FENCED')
+  if (!isRetry) return reject('PRODUCER_FENCED')
   // This InitProducerId is a retry after a lost response. If another producer had initialized the transactional id
   // since, `lastProducerEpoch` would have been cleared.
   return { kind: 'step', to: initialized(before, { ...next, producerEpoch, lastProducerEpoch }, nowMs) }
@@ -94,22 +94,22 @@ export function decideEnd(
  */
 function decidePlainEnd(before: Transaction, request: EndRequest, nowMs: number): Decision {
   const { result, clientVersion } = request
-  if (before.producerId !== request.producerId) return refuse('INVALID_PRODUCER_ID_MAPPING')
-  if (before.producerEpoch !== request.producerEpoch) return refuse('PRODUCER_FENCED')
+  if (before.producerId !== request.producerId) return reject('INVALID_PRODUCER_ID_MAPPING')
+  if (before.producerEpoch !== request.producerEpoch) return reject('PRODUCER_FENCED')
   switch (before.state) {
     case 'Ongoing':
       return { kind: 'step', to: prepared(before, { result, clientVersion }, nowMs) }
     case 'CompleteCommit':
-      return refuse(result === 'COMMIT' ? 'NONE' : 'INVALID_TXN_STATE')
+      return reject(result === 'COMMIT' ? 'NONE' : 'INVALID_TXN_STATE')
     case 'CompleteAbort':
-      return refuse(result === 'ABORT' ? 'NONE' : 'INVALID_TXN_STATE')
+      return reject(result === 'ABORT' ? 'NONE' : 'INVALID_TXN_STATE')
     case 'PrepareCommit':
     case 'PrepareAbort':
-      return refuse('CONCURRENT_TRANSACTIONS')
+      return reject('CONCURRENT_TRANSACTIONS')
     case 'Empty':
     case 'Dead':
     case 'PrepareEpochFence':
-      return refuse('INVALID_TXN_STATE')
+      return reject('INVALID_TXN_STATE')
   }
 }
 
@@ -127,14 +127,14 @@ function decideRaisingEnd(
   const isDone = before.state === 'CompleteCommit' || before.state === 'CompleteAbort'
   const isRolledOver =
     before.previousProducerId === producerId && producerEpoch === EPOCH_MAX - 1 && before.producerEpoch === 0
-  if (before.producerId !== producerId && !isRolledOver) return refuse('INVALID_PRODUCER_ID_MAPPING')
+  if (before.producerId !== producerId && !isRolledOver) return reject('INVALID_PRODUCER_ID_MAPPING')
   const isRetry = isDone && (isRolledOver || before.producerEpoch === producerEpoch + 1)
-  if (before.producerEpoch !== producerEpoch && !isRetry) return refuse('PRODUCER_FENCED')
+  if (before.producerEpoch !== producerEpoch && !isRetry) return reject('PRODUCER_FENCED')
   if (isRetry) {
     const done = before.state === 'CompleteCommit' ? 'COMMIT' : 'ABORT'
-    return refuse(done === result ? 'NONE' : 'INVALID_TXN_STATE')
+    return reject(done === result ? 'NONE' : 'INVALID_TXN_STATE')
   }
-  if (before.state !== 'Ongoing' && result === 'COMMIT') return refuse('INVALID_TXN_STATE')
+  if (before.state !== 'Ongoing' && result === 'COMMIT') return reject('INVALID_TXN_STATE')
   const isExhausted = isEpochExhausted(before.producerEpoch)
   if (isExhausted && newProducerId === undefined) return { kind: 'needs producer id' }
   const rollover = isExhausted && newProducerId !== undefined ? { nextProducerId: newProducerId } : {}

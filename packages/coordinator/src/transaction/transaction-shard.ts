@@ -152,8 +152,8 @@ export class TransactionShard implements Shard {
     // An uncommitted transition is no obstacle: this one follows it in the log, and the response waits for both. The
     // leaders of a transaction's partitions all add them at the same time.
     if (isPrepared(transaction.state)) return answered('CONCURRENT_TRANSACTIONS')
-    const refusal = validateProducer(transaction, producerId, producerEpoch)
-    if (refusal !== undefined) return answered(refusal)
+    const rejection = validateProducer(transaction, producerId, producerEpoch)
+    if (rejection !== undefined) return answered(rejection)
     if (transaction.state === 'Ongoing' && hasAll(transaction.partitions, partitions)) return answered('NONE')
     const to = withAdded(transaction, partitions, clientVersion, this.#clock.now())
     return this.#step<ErrorName>(to, 'NONE', undefined, 'UNKNOWN_SERVER_ERROR')
@@ -163,11 +163,13 @@ export class TransactionShard implements Shard {
   verifyPartitions(request: Omit<AddRequest, 'clientVersion'>): Outcome<ErrorName[][]> {
     const { transactionalId, producerId, producerEpoch, partitions } = request
     const known = this.#entries.get(transactionalId)?.transaction
-    const refusal = this.#validateVerification(transactionalId, known, producerId, producerEpoch)
+    const rejection = this.#validateVerification(transactionalId, known, producerId, producerEpoch)
     return answered(
       partitions.map(({ topic, partitions: asked }) => {
         const added = known?.partitions.get(topic)
-        return asked.map((partition) => refusal ?? (added?.has(partition) === true ? 'NONE' : 'TRANSACTION_ABORTABLE'))
+        return asked.map(
+          (partition) => rejection ?? (added?.has(partition) === true ? 'NONE' : 'TRANSACTION_ABORTABLE'),
+        )
       }),
     )
   }
@@ -398,8 +400,8 @@ export class TransactionShard implements Shard {
   ): ErrorName | undefined {
     if (transactionalId === '') return 'INVALID_REQUEST'
     if (transaction === undefined) return 'INVALID_PRODUCER_ID_MAPPING'
-    const refusal = validateProducer(transaction, producerId, producerEpoch)
-    return refusal ?? (isPrepared(transaction.state) ? 'CONCURRENT_TRANSACTIONS' : undefined)
+    const rejection = validateProducer(transaction, producerId, producerEpoch)
+    return rejection ?? (isPrepared(transaction.state) ? 'CONCURRENT_TRANSACTIONS' : undefined)
   }
 }
 

@@ -1,3 +1,4 @@
+import { bufferOf } from '../buffer-view.ts'
 import type { Clock } from '../clock.ts'
 import { inTurns } from '../turns.ts'
 import { type Chart, ChartBuilder, type ChartSpan } from './chart.ts'
@@ -123,7 +124,7 @@ export class History {
 
   /** Loads the output of `toBytes`. Rejects any other input and leaves the history unchanged. */
   async restore(content: Uint8Array): Promise<void> {
-    const bytes = Buffer.from(content.buffer, content.byteOffset, content.length)
+    const bytes = bufferOf(content)
     let position = bytes.indexOf('\n') + 1
     const head = JSON.parse(bytes.toString('utf8', 0, position)) as FileHead
     if (head.format !== FORMAT) throw new Error(`the format ${head.format} is not known`)

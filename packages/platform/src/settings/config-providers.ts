@@ -148,7 +148,7 @@ function inDirectory(read: ReadFile, path: string, key: string): Lookup {
 
 function allowedFiles(setting: string, allowList: string | undefined, sources: ProviderSources): ReadFile {
   const roots = listOf(allowList).map((root) => sources.absolutePath(root))
-  const refused = { problem: `${setting} does not allow the path` }
+  const rejected = { problem: `${setting} does not allow the path` }
   return (path) => {
     try {
       if (allowList === undefined) return { value: sources.readText(path) }
@@ -156,9 +156,11 @@ function allowedFiles(setting: string, allowList: string | undefined, sources: P
       // files exist outside the allowed directories.
       const absolute = sources.absolutePath(path)
       const around = roots.filter((root) => isWithin(absolute, root))
-      if (around.length === 0) return refused
+      if (around.length === 0) return rejected
       const real = sources.realPath(absolute)
-      return around.some((root) => isWithin(real, sources.realPath(root))) ? { value: sources.readText(real) } : refused
+      return around.some((root) => isWithin(real, sources.realPath(root)))
+        ? { value: sources.readText(real) }
+        : rejected
     } catch (error) {
       return { problem: (error as Error).message }
     }

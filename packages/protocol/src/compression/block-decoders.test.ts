@@ -37,7 +37,7 @@ const content = fc
 const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 2 })
 
 test('accepts and rejects the same lz4 blocks as the TypeScript decoder, for all short pattern lengths', () => {
-  const counts = { taken: 0, refused: 0 }
+  const counts = { taken: 0, rejected: 0 }
   fc.assert(
     fc.property(content, damage, fc.nat(9), fc.nat(9), (bytes, changes, cut, shortage) => {
       const whole = new Uint8Array(compressSync(bytes).subarray(4))
@@ -50,7 +50,7 @@ test('accepts and rejects the same lz4 blocks as the TypeScript decoder, for all
     }),
     { seed: 11, numRuns: 2_000 },
   )
-  expect(Math.min(counts.taken, counts.refused)).toBeGreaterThan(300)
+  expect(Math.min(counts.taken, counts.rejected)).toBeGreaterThan(300)
 })
 
 test('reads the largest block that a frame can have', () => {
@@ -63,7 +63,7 @@ test('reads the largest block that a frame can have', () => {
 test('accepts and rejects the same snappy blocks as the native library', () => {
   // Compressors rarely write these: copies with an offset of four bytes, and literals with a count of two to four bytes.
   const rare = fc.constantFrom('', '0f01000000', 'ff11000000', 'f4000041', 'f800000041', 'fc0000000041', 'fcffffffff')
-  const counts = { taken: 0, refused: 0 }
+  const counts = { taken: 0, rejected: 0 }
   fc.assert(
     fc.property(content, damage, fc.nat(9), rare, (bytes, changes, cut, element) => {
       const whole: Buffer = snappyLibrary.compressSync(bytes)
@@ -77,14 +77,14 @@ test('accepts and rejects the same snappy blocks as the native library', () => {
       try {
         expected = snappyLibrary.uncompressSync(Buffer.concat([Uint8Array.of(size | 0x80, size >>> 7), elements]))
       } catch {
-        counts.refused += 1
+        counts.rejected += 1
       }
       if (expected !== undefined) counts.taken += 1
       expect(hexOf(readInWasm('snappy', elements, size))).toBe(hexOf(expected))
     }),
     { seed: 12, numRuns: 2_000 },
   )
-  expect(Math.min(counts.taken, counts.refused)).toBeGreaterThan(300)
+  expect(Math.min(counts.taken, counts.rejected)).toBeGreaterThan(300)
 })
 
 test.each(['lz4', 'gzip'] as const)(

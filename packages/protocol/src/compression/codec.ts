@@ -1,4 +1,4 @@
-/** A value, or a promise of it if the work runs on another thread. */
+/** The result of work that is usually synchronous, and needs a promise only if it has to wait. */
 export type MaybePromise<T> = T | Promise<T>
 
 /**

@@ -4,7 +4,7 @@ import { majorityOf, type Voter } from './voters.ts'
 export class Ballot {
   readonly #voterIds: readonly number[]
   readonly #granted = new Set<number>()
-  readonly #refused = new Set<number>()
+  readonly #rejected = new Set<number>()
 
   constructor(voters: readonly Voter[], selfId: number) {
     this.#voterIds = voters.map(({ id }) => id)
@@ -21,16 +21,16 @@ export class Ballot {
 
   /** Whether a majority is impossible even if all remaining voters grant their votes. */
   get isLost(): boolean {
-    return this.#voterIds.length - this.#refused.size < majorityOf(this.#voterIds.length)
+    return this.#voterIds.length - this.#rejected.size < majorityOf(this.#voterIds.length)
   }
 
   isOpen(voterId: number): boolean {
-    return !this.#granted.has(voterId) && !this.#refused.has(voterId)
+    return !this.#granted.has(voterId) && !this.#rejected.has(voterId)
   }
 
   /** Records a vote. Only the first response from each voter counts. */
   count(voterId: number, isGranted: boolean): void {
     if (!this.#voterIds.includes(voterId) || !this.isOpen(voterId)) return
-    ;(isGranted ? this.#granted : this.#refused).add(voterId)
+    ;(isGranted ? this.#granted : this.#rejected).add(voterId)
   }
 }

@@ -78,11 +78,11 @@ function handleVote(node: RaftNode, request: VoteRequest): VoteOutcome {
   // For a normal vote, the candidate has just started a new epoch, so its log cannot have records of that epoch. A
   // pre-vote request still carries the old epoch, which the log may have.
   const isPossible = isPreVote ? end.epoch <= epoch : end.epoch < epoch
-  if (!isPossible || end.epoch < 0 || end.offset < 0 || candidate.id < 0) return refused('INVALID_REQUEST')
-  if (epoch < node.epoch) return refused('FENCED_LEADER_EPOCH')
+  if (!isPossible || end.epoch < 0 || end.offset < 0 || candidate.id < 0) return rejected('INVALID_REQUEST')
+  if (epoch < node.epoch) return rejected('FENCED_LEADER_EPOCH')
   if (epoch > node.epoch) become(node, { to: 'wait', epoch })
-  if (!isAddressedToSelf(node, request.voter)) return refused('INVALID_VOTER_KEY')
-  if (!mayVoteFor(node, request)) return refused('NONE')
+  if (!isAddressedToSelf(node, request.voter)) return rejected('INVALID_VOTER_KEY')
+  if (!mayVoteFor(node, request)) return rejected('NONE')
   if (!isPreVote && node.election.vote === undefined) {
     node.elect({ ...node.election, vote: candidate })
     // Restart the election timer to give the candidate time to win.
@@ -91,7 +91,7 @@ function handleVote(node: RaftNode, request: VoteRequest): VoteOutcome {
   return { error: 'NONE', isGranted: true }
 }
 
-function refused(error: ErrorName): VoteOutcome {
+function rejected(error: ErrorName): VoteOutcome {
   return { error, isGranted: false }
 }
 

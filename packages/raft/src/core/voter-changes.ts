@@ -70,9 +70,9 @@ export class VoterChanges {
       this.#reply(node, id, 'add-voter', { error: 'INVALID_REQUEST', detail })
       return
     }
-    const refusal = this.#refusal(node, highWatermark)
-    if (refusal !== undefined) {
-      this.#reply(node, id, 'add-voter', refusal)
+    const rejection = this.#rejection(node, highWatermark)
+    if (rejection !== undefined) {
+      this.#reply(node, id, 'add-voter', rejection)
       return
     }
     if (node.voters.some((known) => known.id === voter.id)) {
@@ -111,9 +111,9 @@ export class VoterChanges {
   }
 
   remove(node: RaftNode, id: number, { voter }: RemoveVoterRequest, highWatermark: number): void {
-    const refusal = this.#refusal(node, highWatermark)
-    if (refusal !== undefined) {
-      this.#reply(node, id, 'remove-voter', refusal)
+    const rejection = this.#rejection(node, highWatermark)
+    if (rejection !== undefined) {
+      this.#reply(node, id, 'remove-voter', rejection)
       return
     }
     const rest = node.voters.filter((known) => known.id !== voter.id || known.directoryId !== voter.directoryId)
@@ -151,7 +151,7 @@ export class VoterChanges {
       return 'NONE'
     }
     if (isSameVoter(known, voter)) return 'NONE'
-    if (this.#refusal(node, highWatermark) !== undefined) return 'REQUEST_TIMED_OUT'
+    if (this.#rejection(node, highWatermark) !== undefined) return 'REQUEST_TIMED_OUT'
     this.#write(
       node,
       node.voters.map((other) => (other === known ? voter : other)),
@@ -168,7 +168,7 @@ export class VoterChanges {
       voter.id === node.self.id ? node.asVoter : this.#reportedVoters.get(voter.id),
     )
     const lacking = node.voters.filter((_, index) => (voters[index]?.kraftVersions.max ?? 0) < kraftVersion)
-    const detail = this.#upgradeRefusal(node, kraftVersion, lacking, highWatermark)
+    const detail = this.#upgradeRejection(node, kraftVersion, lacking, highWatermark)
     if (detail === undefined && !isDryRun && kraftVersion > node.history.kraftVersion) {
       node.writeControl([
         { kind: 'kraft-version', kraftVersion },
@@ -179,7 +179,7 @@ export class VoterChanges {
     this.#reply(node, id, 'upgrade', { error: detail === undefined ? 'NONE' : 'INVALID_UPDATE_VERSION', detail })
   }
 
-  #upgradeRefusal(
+  #upgradeRejection(
     { history }: RaftNode,
     kraftVersion: number,
     lacking: readonly Voter[],
@@ -196,7 +196,7 @@ export class VoterChanges {
   }
 
   /** Returns the reason why the voter set cannot change now, if there is one. */
-  #refusal({ history }: RaftNode, highWatermark: number): Refusal | undefined {
+  #rejection({ history }: RaftNode, highWatermark: number): Rejection | undefined {
     if (history.kraftVersion === 0) {
       return {
         error: 'UNSUPPORTED_VERSION',
@@ -229,12 +229,12 @@ export class VoterChanges {
     if (requestId !== undefined) this.#reply(node, requestId, kind, { error, detail })
   }
 
-  #reply(node: RaftNode, id: number, kind: ChangeResponse['kind'], refusal: Refusal): void {
-    node.reply(id, { kind, ...refusal })
+  #reply(node: RaftNode, id: number, kind: ChangeResponse['kind'], rejection: Rejection): void {
+    node.reply(id, { kind, ...rejection })
   }
 }
 
-interface Refusal {
+interface Rejection {
   readonly error: ErrorName
   readonly detail: string | undefined
 }

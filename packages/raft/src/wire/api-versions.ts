@@ -34,5 +34,5 @@ export const apiVersionsWire: Wire<ApiVersionsRequest, ApiVersionsResponse, Requ
     return { kind: 'api-versions', error: errorNameOf(errorCode), kraftVersions }
   },
 
-  refuse: (error) => ({ errorCode: errorCodes[error] }),
+  reject: (error) => ({ errorCode: errorCodes[error] }),
 }

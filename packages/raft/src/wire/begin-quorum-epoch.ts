@@ -66,5 +66,5 @@ export const beginQuorumEpochWire: Wire<
     return { kind: 'begin-quorum-epoch', ...decodeLeaderInfo(partition, nodeEndpoints, context) }
   },
 
-  refuse: (error) => ({ errorCode: errorCodes[error] }),
+  reject: (error) => ({ errorCode: errorCodes[error] }),
 }

@@ -32,7 +32,7 @@ export const addVoterWire: Wire<AddVoterRequest, ChangeResponse, AddRaftVoterReq
 
   encodeResponse: encodeChange,
   decodeResponse: (message) => ({ kind: 'add-voter', ...decodeChange(message) }),
-  refuse: refuseChange,
+  reject: rejectChange,
 }
 
 export const removeVoterWire: Wire<
@@ -56,10 +56,10 @@ export const removeVoterWire: Wire<
 
   encodeResponse: encodeChange,
   decodeResponse: (message) => ({ kind: 'remove-voter', ...decodeChange(message) }),
-  refuse: refuseChange,
+  reject: rejectChange,
 }
 
-function refuseChange(error: ErrorName) {
+function rejectChange(error: ErrorName) {
   return { errorCode: errorCodes[error], errorMessage: errorText(error) }
 }
 

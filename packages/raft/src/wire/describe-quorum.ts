@@ -48,7 +48,7 @@ export const describeQuorumWire: Wire<DescribeQuorumRequest, DescribeQuorumRespo
 
     decodeResponse: () => undefined,
 
-    refuse: (error) => ({ errorCode: errorCodes[error], errorMessage: errorText(error) }),
+    reject: (error) => ({ errorCode: errorCodes[error], errorMessage: errorText(error) }),
   }
 
 function encodeReplica(

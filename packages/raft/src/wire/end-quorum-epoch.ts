@@ -70,5 +70,5 @@ export const endQuorumEpochWire: Wire<EndQuorumEpochRequest, EndQuorumEpochRespo
       return { kind: 'end-quorum-epoch', ...decodeLeaderInfo(partition, nodeEndpoints, context) }
     },
 
-    refuse: (error) => ({ errorCode: errorCodes[error] }),
+    reject: (error) => ({ errorCode: errorCodes[error] }),
   }

@@ -85,5 +85,5 @@ export const fetchSnapshotWire: Wire<FetchSnapshotRequest, FetchSnapshotResponse
     }
   },
 
-  refuse: (error) => ({ errorCode: errorCodes[error] }),
+  reject: (error) => ({ errorCode: errorCodes[error] }),
 }

@@ -101,5 +101,5 @@ export const fetchWire: Wire<FetchRequest, FetchResponse, RequestMessage, Respon
     }
   },
 
-  refuse: (error) => ({ errorCode: errorCodes[error] }),
+  reject: (error) => ({ errorCode: errorCodes[error] }),
 }

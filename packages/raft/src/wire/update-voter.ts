@@ -44,5 +44,5 @@ export const updateVoterWire: Wire<UpdateVoterRequest, UpdateVoterResponse, Requ
     }
   },
 
-  refuse: (error) => ({ errorCode: errorCodes[error] }),
+  reject: (error) => ({ errorCode: errorCodes[error] }),
 }

@@ -70,5 +70,5 @@ export const voteWire: Wire<VoteRequest, VoteResponse, RequestMessage, ResponseM
     return { kind: 'vote', ...decodeLeaderInfo(partition, nodeEndpoints, context), isGranted: partition.voteGranted }
   },
 
-  refuse: (error) => ({ errorCode: errorCodes[error] }),
+  reject: (error) => ({ errorCode: errorCodes[error] }),
 }

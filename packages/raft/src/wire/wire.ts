@@ -29,7 +29,7 @@ export interface Wire<Request, Response, RequestMessage, ResponseMessage> {
   /** Returns undefined if the response has a top-level error. */
   decodeResponse(message: ResponseMessage, context: WireContext): Response | undefined
   /** Builds a response with a top-level error. */
-  refuse(error: ErrorName): MessageInput<ResponseMessage>
+  reject(error: ErrorName): MessageInput<ResponseMessage>
 }
 
 export interface WireContext {

@@ -92,9 +92,9 @@ describe('wires', () => {
       expect(wire.decodeResponse(sent(wire.api.response, answer, wire.api.latestStable), context)).toEqual(
         responses[kind],
       )
-      const refusal = wire.refuse('INCONSISTENT_CLUSTER_ID')
-      const refused = wire.decodeResponse(sent(wire.api.response, refusal, wire.api.latestStable), context)
-      expect(refused?.error ?? 'INCONSISTENT_CLUSTER_ID').toBe('INCONSISTENT_CLUSTER_ID')
+      const rejection = wire.reject('INCONSISTENT_CLUSTER_ID')
+      const rejected = wire.decodeResponse(sent(wire.api.response, rejection, wire.api.latestStable), context)
+      expect(rejected?.error ?? 'INCONSISTENT_CLUSTER_ID').toBe('INCONSISTENT_CLUSTER_ID')
     })
   }
 

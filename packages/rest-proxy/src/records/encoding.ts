@@ -1,7 +1,7 @@
 import { HttpError } from '@ottla/http-server'
 import { compactOf, type JsonMember } from '@ottla/record-io'
 import { JsonValueError } from '@ottla/serdes/schemas'
-import { refusal } from '../errors.ts'
+import { rejection } from '../errors.ts'
 import { base64Bytes } from '../routing/input.ts'
 import type { SchemaWriter } from './schemas.ts'
 
@@ -34,7 +34,7 @@ export function bytesOf({ parsed, text, place }: Datum, encoding: Encoding, inva
   } catch (error) {
     if (!(error instanceof JsonValueError)) throw error
     const message = `${place} does not fit its schema: ${error.message}`
-    throw invalidStatus === 422 ? refusal('dataNotOfSchema', message) : new HttpError(invalidStatus, message)
+    throw invalidStatus === 422 ? rejection('dataNotOfSchema', message) : new HttpError(invalidStatus, message)
   }
 }
 

@@ -11,7 +11,7 @@ import {
   MessageTypeError,
   recordNames,
 } from '@ottla/serdes/schemas'
-import { refusal } from '../errors.ts'
+import { rejection } from '../errors.ts'
 import { existingTopic, requirePermission } from '../topics.ts'
 
 export type SchemaFormat = 'avro' | 'protobuf' | 'jsonschema'
@@ -79,7 +79,7 @@ export class Schemas {
   requireRegistry(): RegistryClient {
     const { registry } = this.#options
     if (registry !== undefined) return registry
-    throw refusal('payload', 'formats with a schema need a schema registry; --schema-registry names one')
+    throw rejection('payload', 'formats with a schema need a schema registry; --schema-registry names one')
   }
 
   writerFor(caller: Caller, wanted: WantedSchema): Promise<SchemaWriter> {
@@ -91,7 +91,7 @@ export class Schemas {
     if (known !== undefined && nowMs < known.untilMs) return known.writer
     const writer = this.#newWriter(caller, wanted).catch((error: unknown) => {
       this.#writers.delete(key)
-      throw asRefusal(error, wanted)
+      throw asRejection(error, wanted)
     })
     this.#writers.delete(key)
     if (this.#writers.size >= WRITERS_MAX) this.#writers.delete(this.#writers.keys().next().value!)
@@ -106,7 +106,7 @@ export class Schemas {
     const { subject, schema } = await this.#find(caller, wanted)
     const format = formatOf(schema)
     if (wanted.format !== undefined && wanted.format !== format) {
-      throw refusal('invalidSchema', `the ${part} schema ${schema.id} is ${format}, not ${wanted.format}`)
+      throw rejection('invalidSchema', `the ${part} schema ${schema.id} is ${format}, not ${wanted.format}`)
     }
     const write = await this.reader!.writer(schema, wanted.messageType)
     return { format, subject, id: schema.id, version: schema.version, write }
@@ -162,9 +162,9 @@ function formatOf({ schemaType = 'AVRO' }: RegisteredSchema): SchemaFormat {
   return schemaType === 'AVRO' ? 'avro' : schemaType === 'PROTOBUF' ? 'protobuf' : 'jsonschema'
 }
 
-function asRefusal(error: unknown, { part }: WantedSchema): unknown {
-  const isRefused = error instanceof RegistryClientError && [400, 404, 409, 422].includes(error.status ?? 0)
+function asRejection(error: unknown, { part }: WantedSchema): unknown {
+  const isRejected = error instanceof RegistryClientError && [400, 404, 409, 422].includes(error.status ?? 0)
   const isInvalid = [InvalidSchemaError, InvalidJsonError, MessageTypeError].some((kind) => error instanceof kind)
-  if (!isRefused && !isInvalid) return error
-  return refusal('invalidSchema', `the ${part} schema cannot be used: ${(error as Error).message}`, error)
+  if (!isRejected && !isInvalid) return error
+  return rejection('invalidSchema', `the ${part} schema cannot be used: ${(error as Error).message}`, error)
 }

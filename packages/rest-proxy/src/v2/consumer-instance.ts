@@ -9,7 +9,7 @@ import type {
   TopicPartition,
 } from '@ottla/client'
 import type { Logger } from '@ottla/platform'
-import { refusal } from '../errors.ts'
+import { rejection } from '../errors.ts'
 import type { Format } from './formats.ts'
 import type { RecordText } from './record-text.ts'
 import type { TopicPattern } from './topic-pattern.ts'
@@ -68,7 +68,7 @@ export class ConsumerInstance {
 
   async subscribe(wanted: readonly string[] | TopicPattern): Promise<void> {
     if (!this.#isSubscribed && this.assignment.length > 0) {
-      throw refusal('illegalState', 'the instance has partitions assigned by hand; delete its subscription first')
+      throw rejection('illegalState', 'the instance has partitions assigned by hand; delete its subscription first')
     }
     this.#pattern = 'topicsIfDue' in wanted ? wanted : undefined
     await ('topicsIfDue' in wanted ? this.#followPattern() : this.#setTopics(wanted))
@@ -81,14 +81,14 @@ export class ConsumerInstance {
   }
 
   async assign(partitions: readonly TopicPartition[]): Promise<void> {
-    if (this.#isSubscribed) throw refusal('illegalState', 'the instance has a subscription; delete it first')
+    if (this.#isSubscribed) throw rejection('illegalState', 'the instance has a subscription; delete it first')
     await this.#consumer.assign(partitions)
   }
 
   async seek(targets: readonly (TopicPartition & { readonly to: StartPosition })[]): Promise<void> {
     const assigned = new Set(this.assignment.map(placeOf))
     const foreign = targets.find((target) => !assigned.has(placeOf(target)))
-    if (foreign !== undefined) throw refusal('illegalState', `${placeOf(foreign)} is not assigned to this instance`)
+    if (foreign !== undefined) throw rejection('illegalState', `${placeOf(foreign)} is not assigned to this instance`)
     for (const target of targets) {
       await this.#consumer.seek(target, target.to)
       this.#dropWaiting([target])
@@ -98,7 +98,7 @@ export class ConsumerInstance {
   /** Reads the next records and returns them as a JSON array. */
   async read({ timeoutMs, bytesMax, isAbandoned }: Read): Promise<string> {
     if (!this.#isSubscribed && this.assignment.length === 0) {
-      throw refusal('illegalState', 'the instance has neither a subscription nor assigned partitions')
+      throw rejection('illegalState', 'the instance has neither a subscription nor assigned partitions')
     }
     const { clock } = this.#client
     const deadlineMs = clock.monotonicMs() + timeoutMs

@@ -2,7 +2,7 @@ import type { ConsumerOptions } from '@ottla/client'
 import type { Caller } from '@ottla/http-logins'
 import type { HttpError } from '@ottla/http-server'
 import { type Clock, Lane, type Logger, type Timer } from '@ottla/platform'
-import { refusal } from '../errors.ts'
+import { rejection } from '../errors.ts'
 import type { RestLimits } from '../limits.ts'
 import { Quota } from '../quota.ts'
 import { ConsumerInstance, type InstanceSettings } from './consumer-instance.ts'
@@ -45,7 +45,7 @@ export class ConsumerInstances {
   create(named: InstanceName, settings: InstanceSettings): void {
     const { caller, group, name } = named
     const key = keyOf(named)
-    if (this.#entries.has(key)) throw refusal('instanceExists', `group ${group} has an instance ${name} already`)
+    if (this.#entries.has(key)) throw rejection('instanceExists', `group ${group} has an instance ${name} already`)
     this.#quota.take()
     try {
       const instance = new ConsumerInstance(caller.client, settings, this.#options.logger)
@@ -54,7 +54,7 @@ export class ConsumerInstances {
       this.#expireLater(key, entry)
     } catch (error) {
       this.#quota.release()
-      throw refusal('invalidConsumerConfig', (error as Error).message, error)
+      throw rejection('invalidConsumerConfig', (error as Error).message, error)
     }
   }
 
@@ -110,7 +110,7 @@ export class ConsumerInstances {
 
   #notFound({ group, name }: InstanceName): HttpError {
     const seconds = this.#options.limits.instanceIdleMs / 1000
-    return refusal(
+    return rejection(
       'instanceNotFound',
       `group ${group} has no instance ${name}; one ends after ${seconds} s without a request`,
     )

@@ -2,7 +2,7 @@ import { succeeded } from '@ottla/client'
 import { HttpResponse } from '@ottla/http-server/api'
 import type { Random } from '@ottla/platform'
 import { z } from 'zod'
-import { refusal } from '../errors.ts'
+import { rejection } from '../errors.ts'
 import { count, instant, mediaTypeOf, name, offset } from '../routing/input.ts'
 import { type Call, route } from '../routing/route.ts'
 import { existingTopic, partitionIn } from '../topics.ts'
@@ -51,7 +51,7 @@ export const consumerRoutes = [
     async handle(call) {
       const { topics, topic_pattern: pattern } = call.body
       if ((typeof pattern === 'string') === Array.isArray(topics)) {
-        throw refusal('illegalState', 'a subscription has either topics or a topic_pattern')
+        throw rejection('illegalState', 'a subscription has either topics or a topic_pattern')
       }
       await use(call, async (instance) => {
         // Check authorization now: the consumer would wait for a forbidden topic as if it did not exist yet.
@@ -196,5 +196,5 @@ function use<T>(call: Call, work: (instance: ConsumerInstance, isDeleted: () => 
 function requireAccepted(format: Format, accept = ''): void {
   const named = accept.split(',').flatMap((entry) => formatOf(mediaTypeOf(entry)) ?? [])
   if (named.length === 0 || named.includes(format)) return
-  throw refusal('formatMismatch', `the instance has the format ${format}, so Accept has to be ${typeOf(format)}`)
+  throw rejection('formatMismatch', `the instance has the format ${format}, so Accept has to be ${typeOf(format)}`)
 }

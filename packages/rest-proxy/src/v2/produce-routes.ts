@@ -2,7 +2,7 @@ import { HttpError } from '@ottla/http-server'
 import { HttpResponse } from '@ottla/http-server/api'
 import { elementsOf, membersOf } from '@ottla/record-io'
 import { z } from 'zod'
-import { errorCodes, refusal } from '../errors.ts'
+import { errorCodes, rejection } from '../errors.ts'
 import { bytesOf, type Encoding, memberText } from '../records/encoding.ts'
 import {
   type NewRecord,
@@ -108,7 +108,7 @@ async function encodingOf(call: ProduceCall, format: Format, part: 'key' | 'valu
   const { body, caller, params, services } = call
   const messageType = body[`${part}_message_type`] ?? undefined
   if (messageType !== undefined && format !== 'protobuf') {
-    throw refusal('payload', `${part}_message_type applies to the protobuf format, not to ${format}`)
+    throw rejection('payload', `${part}_message_type applies to the protobuf format, not to ${format}`)
   }
   if (format === 'binary' || format === 'json' || format === 'text') return format
   const [text, id] = [body[`${part}_schema`] ?? undefined, body[`${part}_schema_id`] ?? undefined]
@@ -116,7 +116,7 @@ async function encodingOf(call: ProduceCall, format: Format, part: 'key' | 'valu
     return services.schemas.writerFor(caller, { topic: params.topic_name!, part, format, text, id, messageType })
   }
   if (body.records.every((record) => (record[part] ?? null) === null)) return 'binary'
-  throw refusal(
+  throw rejection(
     `${part}SchemaMissing`,
     `the records have ${part}s, but there is no ${part}_schema or ${part}_schema_id`,
   )
@@ -152,16 +152,16 @@ function recordsOf({ body, bytes, params, services }: ProduceCall, format: Forma
 
 function partitionNumberOf(text: string): number {
   if (/^\d{1,10}$/.test(text)) return Number(text)
-  throw refusal('partitionNotFound', `${text} is not the number of a partition`)
+  throw rejection('partitionNotFound', `${text} is not the number of a partition`)
 }
 
 function placesOf(written: readonly Written[], explain: (error: unknown) => HttpError): z.output<typeof placeShape>[] {
-  const refusals = new Map<unknown, HttpError>()
+  const rejections = new Map<unknown, HttpError>()
   return written.map((one) => {
     if (!('error' in one)) return { partition: one.partition, offset: one.offset, error_code: null, error: null }
-    const refused = refusals.get(one.error) ?? explain(one.error)
-    refusals.set(one.error, refused)
-    return { partition: null, offset: null, error_code: recordErrorCodeOf(refused), error: refused.message }
+    const rejected = rejections.get(one.error) ?? explain(one.error)
+    rejections.set(one.error, rejected)
+    return { partition: null, offset: null, error_code: recordErrorCodeOf(rejected), error: rejected.message }
   })
 }
 

@@ -1,7 +1,7 @@
 import type { ConsumedRecord } from '@ottla/client'
 import { RegistryClientError } from '@ottla/serdes'
 import type { JsonRecords } from '@ottla/serdes/schemas'
-import { refusal } from '../errors.ts'
+import { rejection } from '../errors.ts'
 import { asBase64, asJson, asString, bySchema } from '../records/decoding.ts'
 import type { Format } from './formats.ts'
 
@@ -67,5 +67,5 @@ function objectOf({ topic, partition, offset }: ConsumedRecord, key: string, val
 
 function throwUnreadable({ topic, partition, offset }: ConsumedRecord, part: Part, problem: string): never {
   const way = `seek to offset ${offset + 1} to skip it, or read it with the format binary`
-  throw refusal('kafka', `the ${part} at offset ${offset} of ${topic}-${partition} ${problem}; ${way}`)
+  throw rejection('kafka', `the ${part} at offset ${offset} of ${topic}-${partition} ${problem}; ${way}`)
 }

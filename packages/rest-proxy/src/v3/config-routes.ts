@@ -188,7 +188,7 @@ function routesOf(owner: Owner): Route[] {
     }),
   ]
   if (all === undefined) return routes
-  const list = async (call: Call) => settingsOf(call, owner, await all.resources(call), { skipsRefused: true })
+  const list = async (call: Call) => settingsOf(call, owner, await all.resources(call), { skipsRejected: true })
   return [...routes, listRoute({ path: all.path, summary: `List the configs of all ${subject}s`, item, list })]
 }
 
@@ -208,16 +208,16 @@ async function alter(call: Call, owner: Owner, changes: readonly ConfigChange[],
 }
 
 /**
- * Describes the configs of resources. With `skipsRefused`, topics that were deleted or are not authorized are omitted.
+ * Describes the configs of resources. With `skipsRejected`, topics that were deleted or are not authorized are omitted.
  */
 async function settingsOf(
   call: Call,
   owner: Owner,
   resources: readonly ConfigResource[],
-  { skipsRefused = false } = {},
+  { skipsRejected = false } = {},
 ) {
   const outcomes = await call.client.admin.configs.describe(resources, { includeSynonyms: true })
-  const skipped = skipsRefused ? ['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'] : []
+  const skipped = skipsRejected ? ['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'] : []
   return succeeded(outcomes.filter(({ error }) => !skipped.includes(error?.errorName ?? ''))).flatMap(
     ({ resource, settings }) => rowsOf(call, owner, resource, settings),
   )

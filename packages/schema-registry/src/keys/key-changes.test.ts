@@ -9,7 +9,7 @@ function apply<Answer>(state: KeyState, { records, answer }: Change<Answer>): An
   return answer
 }
 
-function refusal(run: () => unknown): string {
+function rejection(run: () => unknown): string {
   try {
     run()
   } catch (error) {
@@ -50,12 +50,12 @@ it('deletes a KEK only after its DEKs, and undeletes both', () => {
   apply(state, createKek(state, kek))
   apply(state, createDek(state, 'main', dek()))
   apply(state, createDek(state, 'main', dek({ version: 2 })))
-  expect(refusal(() => deleteKek(state, 'main', { permanent: false }))).toBe('keyReferenced')
-  expect(refusal(() => deleteDeks(state, place, { permanent: true }))).toBe('keyNotSoftDeleted')
+  expect(rejection(() => deleteKek(state, 'main', { permanent: false }))).toBe('keyReferenced')
+  expect(rejection(() => deleteDeks(state, place, { permanent: true }))).toBe('keyNotSoftDeleted')
   apply(state, deleteDeks(state, place, { permanent: false }))
   apply(state, deleteKek(state, 'main', { permanent: false }))
-  expect(refusal(() => deleteKek(state, 'main', { permanent: true }))).toBe('keyReferenced')
-  expect(refusal(() => undeleteDeks(state, place))).toBe('keySoftDeleted')
+  expect(rejection(() => deleteKek(state, 'main', { permanent: true }))).toBe('keyReferenced')
+  expect(rejection(() => undeleteDeks(state, place))).toBe('keySoftDeleted')
   apply(state, undeleteKek(state, 'main'))
   apply(state, undeleteDeks(state, place, 'latest'))
   expect(state.versionsOf(place).map(({ isDeleted }) => isDeleted)).toEqual([true, false])
@@ -70,10 +70,10 @@ it('rejects duplicate names and versions, and restores a deleted key that is cre
   const state = new KeyState()
   apply(state, createKek(state, kek))
   apply(state, createDek(state, 'main', dek()))
-  expect(refusal(() => createKek(state, kek))).toBe('keyExists')
-  expect(refusal(() => createDek(state, 'main', dek({ encryptedKeyMaterial: 'BBBB' })))).toBe('keyExists')
+  expect(rejection(() => createKek(state, kek))).toBe('keyExists')
+  expect(rejection(() => createDek(state, 'main', dek({ encryptedKeyMaterial: 'BBBB' })))).toBe('keyExists')
   apply(state, deleteDeks(state, place, { permanent: false }))
-  expect(refusal(() => createDek(state, 'main', dek({ encryptedKeyMaterial: 'BBBB' })))).toBe('keyExists')
+  expect(rejection(() => createDek(state, 'main', dek({ encryptedKeyMaterial: 'BBBB' })))).toBe('keyExists')
   apply(state, createDek(state, 'main', dek()))
   expect(state.dek(place, 1)).toMatchObject({ encryptedKeyMaterial: 'AAAA', isDeleted: false })
 })

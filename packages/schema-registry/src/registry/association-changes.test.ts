@@ -9,7 +9,7 @@ function apply<Answer>(state: RegistryState, { records, answer }: Change<Answer>
   return answer
 }
 
-function refusal(run: () => unknown): string {
+function rejection(run: () => unknown): string {
   try {
     run()
   } catch (error) {
@@ -59,9 +59,9 @@ it('does not share a strongly associated subject with another topic', () => {
   put(state, topic('orders', { subject: 'a' }))
   put(state, topic('copies', { subject: 'a' }))
   const strong = { subject: 'a', lifecycle: 'STRONG' }
-  expect(refusal(() => put(state, topic('others', strong)))).toBe('subjectAssociated')
+  expect(rejection(() => put(state, topic('others', strong)))).toBe('subjectAssociated')
   put(state, topic('others', { ...strong, subject: 'b' }))
-  expect(refusal(() => put(state, topic('more', { subject: 'b' })))).toBe('subjectStronglyAssociated')
+  expect(rejection(() => put(state, topic('more', { subject: 'b' })))).toBe('subjectStronglyAssociated')
 })
 
 it('updates an association only on request, never its subject, and a frozen one only by unfreezing it', () => {
@@ -69,10 +69,10 @@ it('updates an association only on request, never its subject, and a frozen one 
   put(state, topic('orders', { subject: 'a' }))
   expect(put(state, topic('orders', { subject: 'a' }))).toHaveLength(1)
   const frozen = topic('orders', { subject: 'a', lifecycle: 'STRONG', frozen: true })
-  expect(refusal(() => put(state, frozen))).toBe('resourceAssociated')
+  expect(rejection(() => put(state, frozen))).toBe('resourceAssociated')
   put(state, frozen, true)
-  expect(refusal(() => put(state, topic('orders', { subject: 'b' }), true))).toBe('invalidAssociation')
-  expect(refusal(() => put(state, topic('orders', { subject: 'a', lifecycle: 'WEAK' }), true))).toBe(
+  expect(rejection(() => put(state, topic('orders', { subject: 'b' }), true))).toBe('invalidAssociation')
+  expect(rejection(() => put(state, topic('orders', { subject: 'a', lifecycle: 'WEAK' }), true))).toBe(
     'associationFrozen',
   )
   put(state, topic('orders', { subject: 'a', lifecycle: 'WEAK', frozen: false }), true)
@@ -82,10 +82,10 @@ it('updates an association only on request, never its subject, and a frozen one 
 it('protects an associated subject from deletion, and deletes it with the association on cascade', () => {
   const state = stateWith('a')
   put(state, topic('orders', { subject: 'a', lifecycle: 'STRONG' }))
-  expect(refusal(() => deleteSubject(state, 'a', { permanent: false }))).toBe('subjectAssociated')
-  expect(refusal(() => deleteVersion(state, 'a', { version: '1', permanent: false }))).toBe('subjectAssociated')
+  expect(rejection(() => deleteSubject(state, 'a', { permanent: false }))).toBe('subjectAssociated')
+  expect(rejection(() => deleteVersion(state, 'a', { version: '1', permanent: false }))).toBe('subjectAssociated')
   const all = { resourceType: 'topic', associationTypes: [] }
-  expect(refusal(() => dissociate(state, 'none', { ...all, cascade: false }))).toBe('associationNotFound')
+  expect(rejection(() => dissociate(state, 'none', { ...all, cascade: false }))).toBe('associationNotFound')
   apply(state, dissociate(state, 'id of orders', { ...all, cascade: true }))
   expect([state.associations.ofSubject('a'), state.subjects({ deleted: true })]).toEqual([[], []])
 })
@@ -100,7 +100,7 @@ it.each([
 
 it('requires the subject to have a schema, or the request to include one', () => {
   const state = new RegistryState()
-  expect(refusal(() => put(state, topic('orders', { subject: 'a' })))).toBe('noActiveVersion')
+  expect(rejection(() => put(state, topic('orders', { subject: 'a' })))).toBe('noActiveVersion')
   const [named] = put(stateWith(':.cluster:orders-value'), topic('orders', {}))
   expect(named?.subject).toBe(':.cluster:orders-value')
 })

@@ -17,7 +17,7 @@ const order = (...fields: unknown[]) => JSON.stringify({ type: 'record', name: '
 const id = { name: 'id', type: 'long' }
 const note = { name: 'note', type: 'string' }
 
-function refusal(run: () => unknown): string {
+function rejection(run: () => unknown): string {
   try {
     run()
   } catch (error) {
@@ -30,12 +30,12 @@ it.each([
   ['BACKWARD', order(id, note), order(id)],
   ['FORWARD', order(), order(id, note)],
   ['FULL', order(id, note), order(id, { ...note, default: '' })],
-])('enforces the compatibility level %s', (level, refused, taken) => {
+])('enforces the compatibility level %s', (level, rejected, taken) => {
   const state = new RegistryState()
   apply(state, changeConfig(state, 'a', { compatibility: level }))
   apply(state, register(state, 'a', { schema: order(id) }))
-  expect(refusal(() => register(state, 'a', { schema: refused }))).toBe('incompatible')
-  expect(refusal(() => register(state, 'a', { schema: taken }))).toBe('none')
+  expect(rejection(() => register(state, 'a', { schema: rejected }))).toBe('incompatible')
+  expect(rejection(() => register(state, 'a', { schema: taken }))).toBe('none')
 })
 
 it('compares with all versions for a transitive level, and otherwise with the latest', () => {
@@ -55,14 +55,14 @@ it('deletes in two steps, and reuses no version number until the last version is
   const put = (schema: string) => apply(state, register(state, 'a', { schema })).version
   put(order(id))
   put(order())
-  expect(refusal(() => deleteVersion(state, 'a', { version: '2', permanent: true }))).toBe('versionNotSoftDeleted')
+  expect(rejection(() => deleteVersion(state, 'a', { version: '2', permanent: true }))).toBe('versionNotSoftDeleted')
   expect(apply(state, deleteVersion(state, 'a', { version: 'latest', permanent: false }))).toBe(2)
-  expect(refusal(() => deleteVersion(state, 'a', { version: '2', permanent: false }))).toBe('versionSoftDeleted')
+  expect(rejection(() => deleteVersion(state, 'a', { version: '2', permanent: false }))).toBe('versionSoftDeleted')
   // A deleted schema that is registered again keeps its ID and gets a new version.
   expect(apply(state, register(state, 'a', { schema: order() }))).toMatchObject({ id: 2, version: 3 })
   expect(state.versionsOf('a').map(({ version }) => version)).toEqual([1, 3])
   expect(apply(state, deleteSubject(state, 'a', { permanent: false }))).toEqual([1, 3])
-  expect(refusal(() => deleteSubject(state, 'a', { permanent: false }))).toBe('subjectSoftDeleted')
+  expect(rejection(() => deleteSubject(state, 'a', { permanent: false }))).toBe('subjectSoftDeleted')
   expect(apply(state, deleteSubject(state, 'a', { permanent: true }))).toEqual([1, 3])
   expect(put(order(id))).toBe(1)
 })
@@ -76,10 +76,10 @@ it('parses a schema with its references, and protects them from deletion', () =>
     references: [{ name: 'shop.User', subject: 'user', version: 1 }],
   }
   expect(apply(state, register(state, 'a', request)).schema).toBe(request.schema)
-  expect(refusal(() => register(state, 'b', { schema: request.schema }))).toBe('invalidSchema')
-  expect(refusal(() => deleteSubject(state, 'user', { permanent: false }))).toBe('referenced')
+  expect(rejection(() => register(state, 'b', { schema: request.schema }))).toBe('invalidSchema')
+  expect(rejection(() => deleteSubject(state, 'user', { permanent: false }))).toBe('referenced')
   apply(state, deleteSubject(state, 'a', { permanent: false }))
-  expect(refusal(() => deleteSubject(state, 'user', { permanent: false }))).toBe('none')
+  expect(rejection(() => deleteSubject(state, 'user', { permanent: false }))).toBe('none')
 })
 
 it('resolves a reference in the context of the referring schema', () => {
@@ -88,18 +88,18 @@ it('resolves a reference in the context of the referring schema', () => {
   for (const subject of ['user', ':.west:user']) apply(state, register(state, subject, user))
   const references = [{ name: 'shop.User', subject: 'user', version: 1 }]
   apply(state, register(state, ':.west:a', { schema: order({ name: 'by', type: 'shop.User' }), references }))
-  expect(refusal(() => deleteSubject(state, ':.west:user', { permanent: false }))).toBe('referenced')
-  expect(refusal(() => deleteSubject(state, 'user', { permanent: false }))).toBe('none')
+  expect(rejection(() => deleteSubject(state, ':.west:user', { permanent: false }))).toBe('referenced')
+  expect(rejection(() => deleteSubject(state, 'user', { permanent: false }))).toBe('none')
   apply(state, deleteSubject(state, ':.west:a', { permanent: false }))
-  expect(refusal(() => deleteSubject(state, ':.west:user', { permanent: false }))).toBe('none')
+  expect(rejection(() => deleteSubject(state, ':.west:user', { permanent: false }))).toBe('none')
 })
 
 it('rejects changes to a read-only subject', () => {
   const state = new RegistryState()
   apply(state, changeMode(state, 'a', { mode: 'READONLY', force: false }))
-  expect(refusal(() => register(state, 'a', { schema: '"int"' }))).toBe('notPermitted')
-  expect(refusal(() => changeConfig(state, 'a', { compatibility: 'FULL' }))).toBe('notPermitted')
-  expect(refusal(() => register(state, 'b', { schema: '"int"' }))).toBe('none')
+  expect(rejection(() => register(state, 'a', { schema: '"int"' }))).toBe('notPermitted')
+  expect(rejection(() => changeConfig(state, 'a', { compatibility: 'FULL' }))).toBe('notPermitted')
+  expect(rejection(() => register(state, 'b', { schema: '"int"' }))).toBe('none')
 })
 
 it("accepts JSON Schemas with references of the same type, and applies the subject's policy", () => {
@@ -112,8 +112,8 @@ it("accepts JSON Schemas with references of the same type, and applies the subje
   const first = { schemaType, references, schema: '{"type":"object","properties":{"id":{"$ref":"id.json"}}}' }
   expect(apply(state, register(state, 'a', first))).toMatchObject({ schemaType, version: 1 })
   const others = [{ name: 'id.json', subject: 'avro', version: 1 }]
-  expect(refusal(() => register(state, 'b', { ...first, references: others }))).toBe('invalidSchema')
-  expect(refusal(() => register(state, 'a', { schema: '"int"' }))).toBe('incompatible')
+  expect(rejection(() => register(state, 'b', { ...first, references: others }))).toBe('invalidSchema')
+  expect(rejection(() => register(state, 'a', { schema: '"int"' }))).toBe('incompatible')
 
   const more = { ...first, schema: '{"type":"object","properties":{"id":{"$ref":"id.json"},"note":{"type":"string"}}}' }
   expect(checkCompatibility(state, 'a', { request: more })[0]).toMatch(
@@ -174,9 +174,9 @@ it('compares only versions of one compatibility group', () => {
   const inGroup = (major: string, schema: string) => ({ schema, metadata: { properties: { major } } })
   apply(state, changeConfig(state, 'a', { compatibilityGroup: 'major' }))
   apply(state, register(state, 'a', inGroup('1', order(id))))
-  expect(refusal(() => register(state, 'a', inGroup('1', order(id, note))))).toBe('incompatible')
+  expect(rejection(() => register(state, 'a', inGroup('1', order(id, note))))).toBe('incompatible')
   apply(state, register(state, 'a', inGroup('2', order(id, note))))
-  expect(refusal(() => register(state, 'a', inGroup('1', order())))).toBe('none')
+  expect(rejection(() => register(state, 'a', inGroup('1', order())))).toBe('none')
 })
 
 it.each([
@@ -215,18 +215,18 @@ it('accepts client IDs only in IMPORT mode, which requires an empty subject', ()
   const state = new RegistryState()
   const setMode = (mode: string, force = false) => changeMode(state, 'a', { mode, force })
   const brought = { schema: order(id), id: 70, version: 4 }
-  expect(refusal(() => register(state, 'a', brought))).toBe('notPermitted')
+  expect(rejection(() => register(state, 'a', brought))).toBe('notPermitted')
   apply(state, register(state, 'a', { schema: order() }))
-  expect(refusal(() => setMode('IMPORT'))).toBe('notPermitted')
+  expect(rejection(() => setMode('IMPORT'))).toBe('notPermitted')
   apply(state, deleteSubject(state, 'a', { permanent: false }))
   apply(state, setMode('IMPORT'))
   expect(state.versionsOf('a')).toEqual([])
 
-  expect(refusal(() => register(state, 'a', { schema: order(id) }))).toBe('notPermitted')
+  expect(rejection(() => register(state, 'a', { schema: order(id) }))).toBe('notPermitted')
   expect(apply(state, register(state, 'a', brought))).toMatchObject({ id: 70, version: 4 })
   expect(register(state, 'a', brought).records).toEqual([])
-  expect(refusal(() => register(state, 'a', { ...brought, schema: order() }))).toBe('notPermitted')
-  expect(refusal(() => register(state, 'a', { ...brought, id: 71 }))).toBe('notPermitted')
+  expect(rejection(() => register(state, 'a', { ...brought, schema: order() }))).toBe('notPermitted')
+  expect(rejection(() => register(state, 'a', { ...brought, id: 71 }))).toBe('notPermitted')
   apply(state, setMode('READWRITE'))
   expect(apply(state, register(state, 'a', { schema: order(id, { ...note, default: '' }) }))).toMatchObject({
     id: 71,
@@ -253,8 +253,8 @@ it('validates the types of defaults in new schemas if the config enables it', ()
   const state = new RegistryState()
   const request = { schema: order({ ...note, default: 1 }) }
   apply(state, changeConfig(state, 'a', { validateNewSchemas: true }))
-  expect(refusal(() => register(state, 'a', request))).toBe('invalidSchema')
-  expect(refusal(() => register(state, 'b', request))).toBe('none')
+  expect(rejection(() => register(state, 'a', request))).toBe('invalidSchema')
+  expect(rejection(() => register(state, 'b', request))).toBe('none')
 })
 
 it('gives one text its own ID and GUID for each schema type', () => {
@@ -266,8 +266,8 @@ it('gives one text its own ID and GUID for each schema type', () => {
   expect([avro.id, json.id, avro.guid]).toEqual([1, 2, guidOf(schema, [])])
   expect(state.byGuid(json.guid)).toEqual([{ context: '.', id: 2 }])
   expect([put('c', 'JSON').id, put('d', 'AVRO').id]).toEqual([2, 1])
-  expect(refusal(() => put('a', 'JSON'))).toBe('incompatible')
-  expect(refusal(() => lookUp(state, 'a', { schema, schemaType: 'JSON', deleted: false }))).toBe('schemaNotFound')
+  expect(rejection(() => put('a', 'JSON'))).toBe('incompatible')
+  expect(rejection(() => lookUp(state, 'a', { schema, schemaType: 'JSON', deleted: false }))).toBe('schemaNotFound')
   for (const subject of ['a', 'd'])
     for (const permanent of [false, true]) apply(state, deleteSubject(state, subject, { permanent }))
   expect(put('e', 'JSON').id).toBe(2)

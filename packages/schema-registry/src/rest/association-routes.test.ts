@@ -37,8 +37,8 @@ const found = { ...orders, resourceType: 'topic', subject: 'numbers', associatio
 
 it('associates a topic with a subject, which serializers then find', async () => {
   const associations = [{ subject: 'numbers', schema }]
-  const refused = await ask('POST', '/associations', { ...orders, associations: [{ subject: 'numbers' }] })
-  expect(refused).toMatchObject([409, { error_code: 40907 }])
+  const rejected = await ask('POST', '/associations', { ...orders, associations: [{ subject: 'numbers' }] })
+  expect(rejected).toMatchObject([409, { error_code: 40907 }])
   expect(await ask('POST', '/associations?dryRun=true', { ...orders, associations })).toEqual([
     200,
     { ...orders, resourceType: 'topic' },

@@ -93,8 +93,8 @@ export class Forwarding {
         headers: { ...Object.fromEntries(sent), [FORWARDED]: 'true' },
         ...(body !== undefined && { body: JSON.stringify(body) }),
       })
-      const isRefused = response.status === 500 && response.body.includes('"error_code":50004')
-      return isRefused && leftMs > RETRY_AFTER_MS ? undefined : response
+      const isRejected = response.status === 500 && response.body.includes('"error_code":50004')
+      return isRejected && leftMs > RETRY_AFTER_MS ? undefined : response
     } catch (cause) {
       if (!(cause instanceof ForwardingError)) throw cause
       // Do not repeat a DELETE that may have been applied, because the second attempt would get a different response.

@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import { optionalPackage } from '../kerberos/gss-functions.ts'
 import { systemKerberos } from '../kerberos/system-kerberos.ts'
 import { SecurityConfigError } from '../security-config-error.ts'
@@ -55,7 +56,7 @@ async function logIn(client: KerberosClient, send: SaslExchange['send']): Promis
 }
 
 function base64(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64')
+  return bufferOf(bytes).toString('base64')
 }
 
 /**

@@ -28,13 +28,13 @@ export function plainMessage({ username, password }: PasswordLogin): Uint8Array 
 /** Parses a PLAIN message on the broker. Throws SASL_AUTHENTICATION_FAILED with Kafka's message for each case. */
 export function readPlainMessage(message: Uint8Array): PasswordLogin {
   const fields = Buffer.from(message).toString().split('\0')
-  const refuse = (why: string) => new KafkaError('SASL_AUTHENTICATION_FAILED', why)
+  const reject = (why: string) => new KafkaError('SASL_AUTHENTICATION_FAILED', why)
   const [authorizationId, username, password] = fields
-  if (fields.length !== 3) throw refuse(`Invalid SASL/PLAIN response: expected 3 tokens, got ${fields.length}`)
-  if (!username) throw refuse('Authentication failed: username not specified')
-  if (!password) throw refuse('Authentication failed: password not specified')
+  if (fields.length !== 3) throw reject(`Invalid SASL/PLAIN response: expected 3 tokens, got ${fields.length}`)
+  if (!username) throw reject('Authentication failed: username not specified')
+  if (!password) throw reject('Authentication failed: password not specified')
   if (authorizationId !== '' && authorizationId !== username) {
-    throw refuse('Authentication failed: Client requested an authorization id that is different from username')
+    throw reject('Authentication failed: Client requested an authorization id that is different from username')
   }
   return { username, password }
 }

@@ -66,7 +66,7 @@ async function login(username: string, password: string, known: { username: stri
       if (heard.length > 0) return Buffer.from(server.final(text))
       const request = server.first(text)
       heard.push(`${request.username} ${request.isToken}`)
-      if (request.username !== known.username) throw server.refusal()
+      if (request.username !== known.username) throw server.rejection()
       return Buffer.from(server.challenge(credential))
     },
   })
@@ -81,8 +81,8 @@ describe('client and server', () => {
 
   it('fail for a wrong password or user', async () => {
     const known = { username: 'alice', password: 'right' }
-    const refused = { errorName: 'SASL_AUTHENTICATION_FAILED' }
-    await expect(login('alice', 'wrong', known)).rejects.toMatchObject(refused)
-    await expect(login('bob', 'right', known)).rejects.toMatchObject(refused)
+    const rejected = { errorName: 'SASL_AUTHENTICATION_FAILED' }
+    await expect(login('alice', 'wrong', known)).rejects.toMatchObject(rejected)
+    await expect(login('bob', 'right', known)).rejects.toMatchObject(rejected)
   })
 })

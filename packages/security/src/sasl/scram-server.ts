@@ -30,10 +30,10 @@ export class ScramServer {
   first(message: string): ScramRequest {
     // Only the GS2 flag `n` is accepted. Like Kafka, reject the channel binding flags `y` and `p=`.
     const match = /^(n,(?:a=([^,]*))?,)(n=([^,]+),r=([^,]+)((?:,[^,]*)*))$/.exec(message)
-    if (match === null) throw this.refusal()
+    if (match === null) throw this.rejection()
     const [, header = '', authorizationId, firstBare = '', name = '', nonce = '', extensions = ''] = match
     const username = unescaped(name)
-    if (username === undefined) throw this.refusal()
+    if (username === undefined) throw this.rejection()
     if (authorizationId !== undefined && unescaped(authorizationId) !== username) {
       throw new KafkaError(
         'SASL_AUTHENTICATION_FAILED',
@@ -59,7 +59,7 @@ export class ScramServer {
   final(message: string): string {
     const match = /^(c=([^,]+),r=([^,]+)(?:,[^,]*)*),p=([A-Za-z0-9+/]+=*)$/.exec(message)
     const credential = this.#credential
-    if (match === null || credential === undefined) throw this.refusal()
+    if (match === null || credential === undefined) throw this.rejection()
     const [, withoutProof = '', header = '', nonces, proofText = ''] = match
     // librdkafka before 2.6.1 prepends its client nonce to the combined nonce a second time, so that form is accepted
     // too. The server's part of the nonce is still checked in full.
@@ -67,10 +67,10 @@ export class ScramServer {
     const isSameLogin = Buffer.from(header, 'base64').toString() === this.#header && isSameNonce
     const proof = Buffer.from(proofText, 'base64')
     const { storedKey, serverKey } = credential
-    if (!isSameLogin || proof.length !== storedKey.length) throw this.refusal()
+    if (!isSameLogin || proof.length !== storedKey.length) throw this.rejection()
     const messages = `${this.#firstBare},${this.#serverFirst},${withoutProof}`
     const clientKey = exclusiveOr(proof, signed(this.#mechanism, storedKey, messages))
-    if (!timingSafeEqual(storedKeyOf(this.#mechanism, clientKey), storedKey)) throw this.refusal()
+    if (!timingSafeEqual(storedKeyOf(this.#mechanism, clientKey), storedKey)) throw this.rejection()
     return `v=${Buffer.from(signed(this.#mechanism, serverKey, messages)).toString('base64')}`
   }
 
@@ -78,8 +78,13 @@ export class ScramServer {
    * Returns the generic authentication error. Use it for an unknown user too, so that the client cannot learn what was
    * wrong.
    */
-  refusal(): KafkaError {
+  rejection(): KafkaError {
     return invalidCredentials(this.#mechanism)
+  }
+
+  /** @deprecated Use `rejection`. */
+  refusal(): KafkaError {
+    return this.rejection()
   }
 }
 

@@ -87,9 +87,9 @@ it.each([
   ['with other claims', () => rs256(valid()).replace(/\.[^.]+\./, `.${encode({ ...valid(), sub: 'eve' })}.`), 'no key'],
   ['that is none', () => 'a.b.c', 'it is not a JWT'],
 ])('rejects a token %s', async (_what, make, problem) => {
-  const refused = verifier().userOf(make())
-  await expect(refused).rejects.toBeInstanceOf(InvalidTokenError)
-  await expect(refused).rejects.toThrow(problem)
+  const rejected = verifier().userOf(make())
+  await expect(rejected).rejects.toBeInstanceOf(InvalidTokenError)
+  await expect(rejected).rejects.toThrow(problem)
 })
 
 it('reloads the keys for an unknown key id, at a limited rate', async () => {

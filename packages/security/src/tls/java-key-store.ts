@@ -13,7 +13,9 @@
  * The digest is the SHA-1 of the password, a fixed phrase and all preceding bytes. Certificates are not encrypted, so a
  * store can be read without a password, unverified, as in Java.
  */
+
 import { createHash, timingSafeEqual } from 'node:crypto'
+import { bufferOf } from '@ottla/platform'
 import { SecurityConfigError } from '../security-config-error.ts'
 import type { StoreContent, StoreNames, StorePasswords } from './store-content.ts'
 
@@ -24,7 +26,7 @@ const PRIVATE_KEY = 1
 const CERTIFICATE = 2
 
 export function isJavaKeyStore(bytes: Uint8Array): boolean {
-  return bytes.length >= 4 && Buffer.from(bytes.buffer, bytes.byteOffset, 4).readUInt32BE() === MAGIC
+  return bytes.length >= 4 && bufferOf(bytes).readUInt32BE() === MAGIC
 }
 
 export function readJavaKeyStore(
@@ -123,7 +125,7 @@ class StoreReader {
   #position = 0
 
   constructor(bytes: Uint8Array) {
-    this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+    this.#bytes = bufferOf(bytes)
   }
 
   int32(): number {

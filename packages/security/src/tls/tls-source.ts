@@ -1,4 +1,4 @@
-import type { Disk, TlsClientOptions, TlsIdentity, TlsVersion } from '@ottla/platform'
+import { bufferOf, type Disk, type TlsClientOptions, type TlsIdentity, type TlsVersion } from '@ottla/platform'
 import { SecurityConfigError } from '../security-config-error.ts'
 import { findRenewalProblem } from './certificate-renewal.ts'
 import { opensslCipher } from './cipher-suite.ts'
@@ -147,5 +147,5 @@ export class TlsSource {
 }
 
 function textOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1')
+  return bufferOf(bytes).toString('latin1')
 }

@@ -82,7 +82,7 @@ const rules: { readonly [K in Kind]?: readonly Rule<NodeOf<K>>[] } = {
   ],
   not: [
     // For `not`, reader and writer swap roles: the writer's schema must exclude everything that the reader's excludes.
-    ({ refused: before }, { refused: now }, { accepts }) => {
+    ({ rejected: before }, { rejected: now }, { accepts }) => {
       if (!accepts(now, before)) return [difference('NOT_TYPE_EXTENDED', '/not')]
       return accepts(before, now) ? [] : [difference('NOT_TYPE_NARROWED', '/not')]
     },

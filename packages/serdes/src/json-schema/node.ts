@@ -92,7 +92,7 @@ export interface EnumNode extends Noted {
 
 export interface NotNode extends Noted {
   readonly kind: 'not'
-  readonly refused: SchemaNode
+  readonly rejected: SchemaNode
 }
 
 export interface ConditionalNode extends Noted {

@@ -130,8 +130,8 @@ export class JsonSchemaParser {
     for (const criterion of ['allOf', 'anyOf', 'oneOf'] as const) {
       if (json.has(criterion)) parts.push(this.#combined(json, criterion, place))
     }
-    const refused = this.#child(json, 'not', place)
-    if (refused !== undefined) parts.push({ kind: 'not', notes, refused })
+    const rejected = this.#child(json, 'not', place)
+    if (rejected !== undefined) parts.push({ kind: 'not', notes, rejected })
     const only = place.draft === 4 ? undefined : json.get('const')
     if (only !== undefined) parts.push({ kind: 'enum', notes, keyword: 'const', values: new Set([valueText(only)]) })
     parts.push(...this.#typed(json, place))

@@ -7,6 +7,7 @@ import {
   type UnknownField,
 } from '@bufbuild/protobuf'
 import type { Any, FieldMask, Value } from '@bufbuild/protobuf/wkt'
+import { bufferOf } from '@ottla/platform'
 import { type AnyField, cached, checkDepth, hasSpecialJson, isImplicit, isZero, jsonKeyOf } from './field.ts'
 import { ANY_BYTES, knownTypes, typeOfUrl } from './known-types.ts'
 import { literalReader } from './message-reader.ts'
@@ -148,7 +149,7 @@ function camelCasePath(path: string): string {
 function formatScalar(scalar: ScalarType, value: unknown): string {
   if (typeof value === 'bigint') return `"${value}"`
   if (value instanceof Uint8Array) {
-    return `"${Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64')}"`
+    return `"${bufferOf(value).toString('base64')}"`
   }
   if (typeof value !== 'number') return JSON.stringify(value)
   if (!Number.isFinite(value)) return `"${value}"`

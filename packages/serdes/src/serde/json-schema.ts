@@ -1,4 +1,5 @@
 import type { Serde } from '@ottla/client'
+import { bufferOf } from '@ottla/platform'
 import type { Decoder, Encoder, Format, GivenSchema, ReadTarget } from './format.ts'
 import { compileJsonSchema, type JsonType } from './json-check.ts'
 import { jsonFields } from './json-fields.ts'
@@ -145,7 +146,7 @@ class JsonDecoder implements Decoder {
   }
 
   decode(bytes: Uint8Array, start: number): unknown {
-    const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('utf8', start)
+    const text = bufferOf(bytes).toString('utf8', start)
     const value = JSON.parse(text) as unknown
     return this.#checked === undefined ? value : checked(value, this.#checked)
   }

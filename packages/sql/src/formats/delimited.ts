@@ -1,6 +1,6 @@
 import { formatDouble } from '@ottla/java-compat/numbers'
+import { bufferOf } from '@ottla/platform'
 import type { Field, SqlType } from '../types/sql-type.ts'
-import { asBuffer } from '../types/text.ts'
 import type { Value } from '../types/value.ts'
 import { ColumnError } from './column-error.ts'
 import type { RowCodec } from './row-codec.ts'
@@ -21,7 +21,7 @@ export function createDelimitedCodec(columns: readonly Field[], delimiter = ',')
       return line
     },
     deserialize(bytes) {
-      const fields: Value[] = splitLine(asBuffer(bytes).toString(), delimiter)
+      const fields: Value[] = splitLine(bufferOf(bytes).toString(), delimiter)
       if (fields.length !== columns.length) {
         const names = columns.map(({ name }) => name).join(', ')
         throw new ColumnError(
@@ -41,7 +41,7 @@ export function createDelimitedCodec(columns: readonly Field[], delimiter = ',')
 
 function formatField(value: Value, type: SqlType): string {
   if (type.kind === 'DOUBLE') return formatDouble(value as number)
-  return type.kind === 'BYTES' ? asBuffer(value as Uint8Array).toString('base64') : String(value)
+  return type.kind === 'BYTES' ? bufferOf(value as Uint8Array).toString('base64') : String(value)
 }
 
 function parseField(text: string, type: SqlType): Value {

@@ -1,10 +1,10 @@
 import { isUtf8 } from 'node:buffer'
 import { isTransientFailure } from '@ottla/client'
 import { formatDouble } from '@ottla/java-compat/numbers'
+import { bufferOf } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { RegistryClient } from '@ottla/serdes'
 import type { JsonRecords } from '@ottla/serdes/schemas'
-import { asBuffer } from '../types/text.ts'
 
 /** A format that the bytes might have, and their text in that format. */
 type Reading = readonly [format: string, text: string]
@@ -40,7 +40,7 @@ export class FormatGuesser {
   /** Returns the text of a key or value. Bytes in no known format are shown with `\x` escapes. */
   async format(bytes: Uint8Array | null, headers: readonly RecordHeader[] = []): Promise<string> {
     if (bytes === null) return '<null>'
-    const buffer = asBuffer(bytes)
+    const buffer = bufferOf(bytes)
     const readings = [...(await this.#readWindowed(buffer)), ...(await this.#read(buffer, headers))]
     const fitting = readings.filter(([format]) => this.#formats?.includes(format) ?? true)
     this.#formats = fitting.map(([format]) => format)

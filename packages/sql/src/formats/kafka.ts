@@ -1,6 +1,6 @@
+import { bufferOf } from '@ottla/platform'
 import { readInt32 } from '@ottla/protocol/record'
 import type { Field } from '../types/sql-type.ts'
-import { asBuffer } from '../types/text.ts'
 import { toBigintValue, type Value } from '../types/value.ts'
 import { ColumnError, mismatchError } from './column-error.ts'
 import type { RowCodec } from './row-codec.ts'
@@ -21,7 +21,7 @@ export function createKafkaCodec({ name, type }: Field): RowCodec {
     case 'STRING':
       return codecOf<string>(
         (text) => text,
-        (bytes) => asBuffer(bytes).toString(),
+        (bytes) => bufferOf(bytes).toString(),
       )
     case 'BYTES':
       return codecOf<Uint8Array>(
@@ -35,7 +35,7 @@ export function createKafkaCodec({ name, type }: Field): RowCodec {
     case 'TIMESTAMP':
       return codecOf(writeInt64, (bytes) => checkTime(readInt64(sized(bytes, 8)), type))
     case 'DOUBLE':
-      return codecOf(writeDouble, (bytes) => asBuffer(sized(bytes, 8)).readDoubleBE(0))
+      return codecOf(writeDouble, (bytes) => bufferOf(sized(bytes, 8)).readDoubleBE(0))
     default:
       throw ColumnError.within(mismatchError('the format KAFKA', type), { field: name })
   }
@@ -66,7 +66,7 @@ function writeInt64(integer: number | bigint): Buffer {
 
 function readInt64(bytes: Uint8Array): number | bigint {
   const integer = readInt32(bytes, 0) * TWO_TO_32 + (readInt32(bytes, 4) >>> 0)
-  return Number.isSafeInteger(integer) ? integer : toBigintValue(asBuffer(bytes).readBigInt64BE(0))
+  return Number.isSafeInteger(integer) ? integer : toBigintValue(bufferOf(bytes).readBigInt64BE(0))
 }
 
 function writeDouble(value: number): Buffer {

@@ -1,5 +1,5 @@
+import { bufferOf } from '@ottla/platform'
 import type { Field } from '../types/sql-type.ts'
-import { asBuffer } from '../types/text.ts'
 import type { Row } from '../types/value.ts'
 import { checkRecordPart } from './formats.ts'
 import type { RecordPart } from './record-part.ts'
@@ -17,5 +17,5 @@ export async function createRestProtobufWriter(columns: readonly Field[]): Promi
   const part: RecordPart = { part: 'value', format: { name: 'PROTOBUF_NOSR' }, columns }
   checkRecordPart(part)
   const codec = (await import('./schemas/protobuf.ts')).createProtobufCodec(part)
-  return { protoSchema: codec.schema, write: (row) => asBuffer(codec.serialize(row)).toString('base64') }
+  return { protoSchema: codec.schema, write: (row) => bufferOf(codec.serialize(row)).toString('base64') }
 }

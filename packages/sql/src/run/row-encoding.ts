@@ -1,10 +1,10 @@
 import { Buffer } from 'node:buffer'
 import type { Serde } from '@ottla/client'
 import { bigintFromBytes, bigintToBytes } from '@ottla/java-compat/decimal'
+import { bufferOf } from '@ottla/platform'
 import type { RetainingSerde } from '@ottla/streams'
 import { SlabWriter } from '../formats/slab-writer.ts'
 import { Decimal } from '../types/decimal.ts'
-import { asBuffer } from '../types/text.ts'
 import type { Row, Value } from '../types/value.ts'
 
 // The encoding of rows in stores, changelogs and repartition topics. docs/formats/sql.md describes it. Equal values have
@@ -170,7 +170,7 @@ export function decodeRow(bytes: Uint8Array): Value[] {
 
 /** Converts the input to a Buffer on first use, because a row of small numbers does not need one. */
 function inputBuffer(): Buffer {
-  input = asBuffer(input)
+  input = bufferOf(input)
   return input as Buffer
 }
 

@@ -1,7 +1,9 @@
 /** The strings that CAST writes and reads for each type. */
+
 import { DAY_MS, fromEpochDay, toEpochDay } from '@ottla/java-compat/dates'
 import { formatDouble } from '@ottla/java-compat/numbers'
 import { parseOffsetMs } from '@ottla/java-compat/time-zone'
+import { bufferOf } from '@ottla/platform'
 import { EvaluationError, quoteExcerpt } from './evaluation-error.ts'
 import { type Int64, MAX_BIGINT, MIN_BIGINT } from './integer-math.ts'
 import { listEntries } from './maps.ts'
@@ -15,7 +17,7 @@ export function formatValue(value: Value, type: SqlType): string {
     case 'DOUBLE':
       return formatDouble(value as number)
     case 'BYTES':
-      return asBuffer(value as Uint8Array).toString('base64')
+      return bufferOf(value as Uint8Array).toString('base64')
     case 'DATE':
       return formatDate(value as number)
     case 'TIME':
@@ -38,11 +40,6 @@ export function formatValue(value: Value, type: SqlType): string {
     default:
       return String(value)
   }
-}
-
-/** Returns a Buffer that shares its memory with the bytes. */
-export function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
 /** Returns the milliseconds since midnight, also for times before 1970. */

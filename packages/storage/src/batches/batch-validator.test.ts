@@ -9,7 +9,7 @@ import { joined, testBatch, testLogConfig, testTimestampMs } from '../testing/te
 import { testMarker } from '../testing/transactions.ts'
 import {
   type Accepted,
-  type Refusal,
+  type Rejection,
   synchronousCodecs,
   threadedCodecs,
   type ValidationContext,
@@ -34,8 +34,8 @@ function contextOf(
   }
 }
 
-function refused(bytes: Uint8Array, config: Partial<LogConfig> = {}): Refusal {
-  const result = validateRecords(bytes, contextOf(config)) as Refusal
+function rejected(bytes: Uint8Array, config: Partial<LogConfig> = {}): Rejection {
+  const result = validateRecords(bytes, contextOf(config)) as Rejection
   expect(result.isValid).toBe(false)
   return result
 }
@@ -156,7 +156,7 @@ describe('rejects', () => {
       true,
     ],
   ] as const)('%s', (_, bytes, errorName, includesLogStart) => {
-    expect(refused(bytes())).toMatchObject({ errorName, includesLogStart, recordErrors: [] })
+    expect(rejected(bytes())).toMatchObject({ errorName, includesLogStart, recordErrors: [] })
   })
 
   test('non-consecutive offsets inside a compressed batch', () => {
@@ -168,20 +168,20 @@ describe('rejects', () => {
     ] as const) {
       const builder = new RecordBatchBuilder({ compression: 'gzip', lastOffsetDelta: 1 })
       for (const delta of deltas) builder.append(testTimestampMs, null, null, [], delta)
-      expect(refused(builder.buildSync())).toMatchObject({ errorName: 'UNKNOWN_SERVER_ERROR', includesLogStart: true })
+      expect(rejected(builder.buildSync())).toMatchObject({ errorName: 'UNKNOWN_SERVER_ERROR', includesLogStart: true })
     }
   })
 
   test('a batch larger than max.message.bytes or segment.bytes', () => {
     const bytes = testBatch(1, { valueBytes: 1000 })
-    expect(refused(bytes, { maxMessageBytes: bytes.length - 1 }).errorName).toBe('MESSAGE_TOO_LARGE')
-    expect(refused(bytes, { segmentSizeBytes: bytes.length - 1 }).errorName).toBe('RECORD_LIST_TOO_LARGE')
+    expect(rejected(bytes, { maxMessageBytes: bytes.length - 1 }).errorName).toBe('MESSAGE_TOO_LARGE')
+    expect(rejected(bytes, { segmentSizeBytes: bytes.length - 1 }).errorName).toBe('RECORD_LIST_TOO_LARGE')
     accepted(bytes, { maxMessageBytes: bytes.length, segmentSizeBytes: bytes.length })
   })
 
   test('a batch that exceeds max.message.bytes after recompression', () => {
     const bytes = testBatch(100, { valueBytes: 100, compression: 'gzip' })
-    const { errorName } = refused(bytes, { maxMessageBytes: bytes.length + 10, compressionType: 'none' })
+    const { errorName } = rejected(bytes, { maxMessageBytes: bytes.length + 10, compressionType: 'none' })
     expect(errorName).toBe('MESSAGE_TOO_LARGE')
   })
 
@@ -191,7 +191,7 @@ describe('rejects', () => {
       const builder = new RecordBatchBuilder({ compression })
       const key = new Uint8Array(1)
       for (const each of [key, null, key, null]) builder.append(testTimestampMs, each, key)
-      const { errorName, recordErrors } = refused(builder.buildSync(), { isCompacted: true })
+      const { errorName, recordErrors } = rejected(builder.buildSync(), { isCompacted: true })
       expect(errorName).toBe('INVALID_RECORD')
       expect(recordErrors.map(({ batchIndex }) => batchIndex)).toEqual([1, 3])
     },
@@ -199,15 +199,15 @@ describe('rejects', () => {
 
   test('a varint that is too long', () => {
     const bytes = altered(testBatch(1), (view) => view.bytes.fill(0xff, 61))
-    expect(refused(bytes)).toMatchObject({ errorName: 'UNKNOWN_SERVER_ERROR', includesLogStart: true })
+    expect(rejected(bytes)).toMatchObject({ errorName: 'UNKNOWN_SERVER_ERROR', includesLogStart: true })
   })
 
   test('a LogAppendTime batch from a producer, if the topic uses LogAppendTime or the timestamp is missing', () => {
     const stamped = (timestampMs: number) =>
       altered(testBatch(2), (view) => view.setMaxTimestamp('append', timestampMs))
-    const { errorName, recordErrors } = refused(stamped(nowMs), { timestampType: 'append' })
+    const { errorName, recordErrors } = rejected(stamped(nowMs), { timestampType: 'append' })
     expect([errorName, recordErrors.length]).toEqual(['INVALID_TIMESTAMP', 2])
-    expect(refused(stamped(-1)).errorName).toBe('INVALID_TIMESTAMP')
+    expect(rejected(stamped(-1)).errorName).toBe('INVALID_TIMESTAMP')
   })
 
   test('a batch that needs recompression but cannot be rebuilt', () => {
@@ -216,7 +216,7 @@ describe('rejects', () => {
       () => testBatch(1, { producerId: 5, baseSequence: 0 }),
       () => testBatch(1, { isTransactional: true }),
     ]) {
-      expect(refused(bytes(), { compressionType: 'lz4' }).errorName).toBe('UNKNOWN_SERVER_ERROR')
+      expect(rejected(bytes(), { compressionType: 'lz4' }).errorName).toBe('UNKNOWN_SERVER_ERROR')
       accepted(bytes())
     }
   })
@@ -224,10 +224,13 @@ describe('rejects', () => {
   test("timestamps too far from the broker's time", () => {
     const limits = { timestampBeforeMaxMs: 5_000, timestampAfterMaxMs: 2_000 }
     const at = (timestampMs: number) => testBatch(1, { timestampMs })
-    expect(refused(at(nowMs - 5_001), limits)).toMatchObject({ errorName: 'INVALID_TIMESTAMP', includesLogStart: true })
-    expect(refused(at(nowMs + 2_001), limits).recordErrors.length).toBe(1)
-    expect(refused(at(2 ** 63), limits).errorName).toBe('INVALID_TIMESTAMP')
-    expect(refused(at(-(2 ** 63)), { timestampAfterMaxMs: 2_000 }).errorName).toBe('INVALID_TIMESTAMP')
+    expect(rejected(at(nowMs - 5_001), limits)).toMatchObject({
+      errorName: 'INVALID_TIMESTAMP',
+      includesLogStart: true,
+    })
+    expect(rejected(at(nowMs + 2_001), limits).recordErrors.length).toBe(1)
+    expect(rejected(at(2 ** 63), limits).errorName).toBe('INVALID_TIMESTAMP')
+    expect(rejected(at(-(2 ** 63)), { timestampAfterMaxMs: 2_000 }).errorName).toBe('INVALID_TIMESTAMP')
     accepted(at(nowMs - 5_000), limits)
     accepted(at(nowMs + 2_000), limits)
     accepted(at(-1), limits)
@@ -397,7 +400,7 @@ describe('unusually compressed data', () => {
 
   test('is accepted or rejected as in Kafka', () => {
     const outcomes = forms.map((form) => {
-      const result = validateRecords(bytesOf(form), contextOf()) as Refusal
+      const result = validateRecords(bytesOf(form), contextOf()) as Rejection
       return [form.form, result.isValid ? 'NONE' : result.errorName]
     })
     expect(outcomes).toEqual(forms.map(({ form, kafka }) => [form, kafka]))
@@ -457,7 +460,7 @@ describe('unusually compressed data', () => {
     const flagsAt = bytes.indexOf(0x18, 30) + 1
     bytes[flagsAt]! &= ~0x20
     writeInt32(bytes, 12, crc32(bytes.subarray(16)) | 0)
-    expect(refused(bytes).message).toMatch(/^lz4 blocks that refer/)
+    expect(rejected(bytes).message).toMatch(/^lz4 blocks that refer/)
   })
 })
 
@@ -562,12 +565,12 @@ describe('legacy messages', () => {
   test('with a wrong checksum are rejected', () => {
     const bytes = messages(1, 'none')
     bytes[30]! ^= 1
-    expect(refused(bytes)).toMatchObject({ errorName: 'CORRUPT_MESSAGE', includesLogStart: false })
+    expect(rejected(bytes)).toMatchObject({ errorName: 'CORRUPT_MESSAGE', includesLogStart: false })
   })
 
   test('with mixed magic values are rejected', () => {
-    expect(refused(joined([messages(0, 'none'), messages(1, 'none')])).errorName).toBe('INVALID_RECORD')
-    expect(refused(joined([messages(1, 'none'), testBatch(1)])).errorName).toBe('INVALID_RECORD')
+    expect(rejected(joined([messages(0, 'none'), messages(1, 'none')])).errorName).toBe('INVALID_RECORD')
+    expect(rejected(joined([messages(1, 'none'), testBatch(1)])).errorName).toBe('INVALID_RECORD')
   })
 
   test("are subject to the topic's settings", () => {
@@ -575,7 +578,7 @@ describe('legacy messages', () => {
       compression: 'lz4',
       maxTimestamp: nowMs,
     })
-    expect(refused(messages(1, 'none'), { maxMessageBytes: 30 }).errorName).toBe('MESSAGE_TOO_LARGE')
+    expect(rejected(messages(1, 'none'), { maxMessageBytes: 30 }).errorName).toBe('MESSAGE_TOO_LARGE')
   })
 })
 
@@ -627,7 +630,7 @@ describe('one unusual record among many', () => {
       accepted(at(index, nowMs - 2_000), limits)
       accepted(at(index, nowMs + 3_000), limits)
       for (const timestampMs of [nowMs - 2_001, nowMs + 3_001]) {
-        expect(refused(at(index, timestampMs), limits)).toMatchObject({
+        expect(rejected(at(index, timestampMs), limits)).toMatchObject({
           errorName: 'INVALID_TIMESTAMP',
           recordErrors: [{ batchIndex: index }],
         })
@@ -644,7 +647,7 @@ describe('one unusual record among many', () => {
       return builder.buildSync()
     }
     for (const index of [0, 30, recordCount - 1]) {
-      expect(refused(keyless(index), { isCompacted: true }).recordErrors).toMatchObject([{ batchIndex: index }])
+      expect(rejected(keyless(index), { isCompacted: true }).recordErrors).toMatchObject([{ batchIndex: index }])
     }
   })
 

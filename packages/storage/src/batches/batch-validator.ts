@@ -87,7 +87,7 @@ export const synchronousCodecs: Codecs = {
   convert: (messages, limitBytes) => convertToV2Sync(messages, { limitBytes }),
 }
 
-export type Validated = Accepted | Refusal
+export type Validated = Accepted | Rejection
 
 export interface Accepted {
   readonly isValid: true
@@ -97,7 +97,7 @@ export interface Accepted {
   readonly logAppendTimeMs: number
 }
 
-export interface Refusal {
+export interface Rejection {
   readonly isValid: false
   readonly errorName: ErrorName
   readonly message: string
@@ -136,7 +136,7 @@ export function validateRecords(bytes: Uint8Array, context: ValidationContext): 
     const view = new BatchView(whole)
     return view.magic < 2 ? validateMessages(whole, context) : validateBatch(view, context)
   } catch (error) {
-    return refusalOf(error)
+    return rejectionOf(error)
   }
 }
 
@@ -171,13 +171,13 @@ function validateBatch(view: BatchView, context: ValidationContext): MaybePromis
   const size = view.sizeBytes
   if (view.baseOffset !== 0) return invalidRecord(`base offset ${view.baseOffset} is not 0`)
   if (size > config.maxMessageBytes) return tooLarge(size, config)
-  if (!view.isCrcValid()) return refused('CORRUPT_MESSAGE', 'the checksum is wrong', false)
-  if (size !== view.bytes.length) return refused('INVALID_RECORD', 'more than one batch', false)
+  if (!view.isCrcValid()) return rejected('CORRUPT_MESSAGE', 'the checksum is wrong', false)
+  if (size !== view.bytes.length) return rejected('INVALID_RECORD', 'more than one batch', false)
   const fault = checkHeader(view)
   if (fault !== undefined) return invalidRecord(fault)
   const { compression } = view
   if (compression === undefined)
-    return refused('UNKNOWN_SERVER_ERROR', `codec ${view.attributes & CODEC_BITS} is unknown`)
+    return rejected('UNKNOWN_SERVER_ERROR', `codec ${view.attributes & CODEC_BITS} is unknown`)
   if (compression === 'none') return checkRecords(view, view.recordCursor(), context)
   if (view.hasLinkedBlocks) return linkedBlocks()
   return validateCompressed(view, context)
@@ -206,11 +206,11 @@ function validateCompressed(view: BatchView, context: ValidationContext): MaybeP
   }
   const failed = (error: unknown): MaybePromise<Validated> => {
     giveBack()
-    return isTooLarge(error) ? validateLarge(view, context).catch(refusalOf) : refusalOf(error)
+    return isTooLarge(error) ? validateLarge(view, context).catch(rejectionOf) : rejectionOf(error)
   }
   try {
     if (expectedBytes(codecOf(view), view.recordsBytes) > AT_ONCE_BYTES_MAX) {
-      return validateLarge(view, context).catch(refusalOf)
+      return validateLarge(view, context).catch(rejectionOf)
     }
     const takeRoom = (sizeBytes: number) => {
       room = pool.take(sizeBytes)
@@ -258,7 +258,7 @@ function validateMessages(bytes: Uint8Array, context: ValidationContext): MaybeP
     const { view } = cursor
     if (view.magic !== magic) return invalidRecord(`magic ${magic} and ${view.magic} together`)
     if (view.sizeBytes > config.maxMessageBytes) return tooLarge(view.sizeBytes, config)
-    if (!view.isCrcValid()) return refused('CORRUPT_MESSAGE', 'the checksum is wrong', false)
+    if (!view.isCrcValid()) return rejected('CORRUPT_MESSAGE', 'the checksum is wrong', false)
     if (view.hasLinkedBlocks) return linkedBlocks()
     source = view.compression ?? 'none'
   }
@@ -267,7 +267,7 @@ function validateMessages(bytes: Uint8Array, context: ValidationContext): MaybeP
     return checkRecords(view, view.recordCursor(), context, source)
   }
   const converted = withinLimit(limitOf(config), (limitBytes) => context.codecs.convert(bytes, limitBytes))
-  return converted instanceof Promise ? converted.then(check).catch(refusalOf) : check(converted)
+  return converted instanceof Promise ? converted.then(check).catch(rejectionOf) : check(converted)
 }
 
 function limitOf(config: LogConfig): number {
@@ -339,17 +339,17 @@ class RecordSummary {
       if (cursor.attributes !== 0) this.hasAttributes = true
       if (timestamp < NO_TIMESTAMP) this.hasNegativeTimestamp = true
       if (config.isCompacted && cursor.keySize < 0) {
-        this.#refuse('INVALID_RECORD', index, 'a compacted topic does not accept records without a key')
+        this.#reject('INVALID_RECORD', index, 'a compacted topic does not accept records without a key')
       } else if (checksSize && (cursor as RecordCursor).sizeBytes > bodyBytesMax + sizeOfVarint(bodyBytesMax)) {
-        this.#refuse('INVALID_RECORD', index, RECORD_TOO_LARGE)
+        this.#reject('INVALID_RECORD', index, RECORD_TOO_LARGE)
       } else if (checksTime && isTimestampOut(timestamp, nowMs, config)) {
-        this.#refuse(
+        this.#reject(
           'INVALID_TIMESTAMP',
           index,
           `timestamp ${timestamp} is out of range; the broker's time is ${nowMs}`,
         )
       } else if (isStamped && (!checksTime || timestamp === NO_TIMESTAMP)) {
-        this.#refuse('INVALID_TIMESTAMP', index, 'a producer must not set the timestamp type to LogAppendTime')
+        this.#reject('INVALID_TIMESTAMP', index, 'a producer must not set the timestamp type to LogAppendTime')
       }
       // Rounding to a double preserves order, so compare all 64 bits only if the rounded timestamp could be a new
       // maximum.
@@ -367,7 +367,7 @@ class RecordSummary {
     this.#maxTimestamp = maxTimestamp
   }
 
-  #refuse(errorName: ErrorName, index: number, message: string): void {
+  #reject(errorName: ErrorName, index: number, message: string): void {
     this.errors ??= new RecordErrors()
     this.errors.add(errorName, index, message)
   }
@@ -424,7 +424,7 @@ function store(
   const { config, nowMs } = context
   const source = codecOf(view)
   const target = config.compressionType === 'producer' ? producerCodec : config.compressionType
-  if (summary.errors !== undefined) return summary.errors.refusal()
+  if (summary.errors !== undefined) return summary.errors.rejection()
   const stampsTime = config.timestampType === 'append'
   const finish = (stored: BatchView): Validated => {
     if (stampsTime) stampAppendTime(stored, nowMs)
@@ -436,7 +436,7 @@ function store(
     // As in Kafka, non-consecutive offset deltas are accepted in an uncompressed batch but not in a compressed one.
     if (source === 'none') return finish(view)
     if (!summary.isDense)
-      return refused('UNKNOWN_SERVER_ERROR', 'the offsets inside a compressed batch are not consecutive')
+      return rejected('UNKNOWN_SERVER_ERROR', 'the offsets inside a compressed batch are not consecutive')
     if (hasCommonForm(source, view.recordsBytes, content.sizeBytes)) return finish(view)
     return recoded(view, content, context, source, (stored) => {
       // If the recompressed batch exceeds `max.message.bytes`, store the producer's original, as Kafka would.
@@ -444,11 +444,11 @@ function store(
     })
   }
   const fault = checkRebuildable(view, summary)
-  if (fault !== undefined) return refused('UNKNOWN_SERVER_ERROR', fault)
+  if (fault !== undefined) return rejected('UNKNOWN_SERVER_ERROR', fault)
   // With LogAppendTime in the header, the records' own timestamp fields are not valid and must be rewritten.
   if (!summary.isDense || summary.hasAttributes || view.timestampType === 'append') {
     const built = rebuilt(view, context, target)
-    return built instanceof Promise ? built.then(finish).catch(refusalOf) : finish(built)
+    return built instanceof Promise ? built.then(finish).catch(rejectionOf) : finish(built)
   }
   if (!stampsTime) repairMaxTimestamp(view, summary)
   return recoded(view, content, context, target, finish)
@@ -468,7 +468,7 @@ function recoded(
     target === 'none' ? bytes : codecs.compress(target, bytes, levelOf(target, config))
   const plain = content.bytes()
   const bytes = plain instanceof Promise ? plain.then(compressed) : compressed(plain)
-  if (bytes instanceof Promise) return bytes.then((all) => finish(withRecords(view, all, target))).catch(refusalOf)
+  if (bytes instanceof Promise) return bytes.then((all) => finish(withRecords(view, all, target))).catch(rejectionOf)
   return finish(withRecords(view, bytes, target))
 }
 
@@ -598,7 +598,7 @@ class RecordErrors {
     this.#list.push({ batchIndex, message })
   }
 
-  refusal(): Refusal {
+  rejection(): Rejection {
     const count = this.#list.length
     return {
       isValid: false,
@@ -617,37 +617,37 @@ function accepted(bytes: Uint8Array, logAppendTimeMs: number): Accepted {
 function withinSegment(bytes: Uint8Array, logAppendTimeMs: number, config: LogConfig): Validated {
   if (bytes.length <= config.segmentSizeBytes) return accepted(bytes, logAppendTimeMs)
   const detail = `${bytes.length} bytes do not fit a segment of ${config.segmentSizeBytes}`
-  return refused('RECORD_LIST_TOO_LARGE', detail, false)
+  return rejected('RECORD_LIST_TOO_LARGE', detail, false)
 }
 
-function tooLarge(sizeBytes: number, config: LogConfig): Refusal {
-  return refused('MESSAGE_TOO_LARGE', `a batch of ${sizeBytes} bytes is larger than ${config.maxMessageBytes}`, false)
+function tooLarge(sizeBytes: number, config: LogConfig): Rejection {
+  return rejected('MESSAGE_TOO_LARGE', `a batch of ${sizeBytes} bytes is larger than ${config.maxMessageBytes}`, false)
 }
 
-function invalidRecord(message: string): Refusal {
-  return refused('INVALID_RECORD', message)
+function invalidRecord(message: string): Rejection {
+  return rejected('INVALID_RECORD', message)
 }
 
-function linkedBlocks(): Refusal {
-  return refused(
+function linkedBlocks(): Rejection {
+  return rejected(
     'UNKNOWN_SERVER_ERROR',
     'lz4 blocks that refer to earlier blocks are not accepted, because Java consumers cannot read them',
   )
 }
 
-function refused(errorName: ErrorName, message: string, includesLogStart = true): Refusal {
+function rejected(errorName: ErrorName, message: string, includesLogStart = true): Rejection {
   return { isValid: false, errorName, message, recordErrors: [], includesLogStart }
 }
 
-function refusalOf(error: unknown): Refusal {
+function rejectionOf(error: unknown): Rejection {
   if (error instanceof DecompressionError) {
-    if (error.kind === 'too-large') return refused('MESSAGE_TOO_LARGE', error.message, false)
-    return refused('UNKNOWN_SERVER_ERROR', error.message)
+    if (error.kind === 'too-large') return rejected('MESSAGE_TOO_LARGE', error.message, false)
+    return rejected('UNKNOWN_SERVER_ERROR', error.message)
   }
   if (error instanceof CorruptBatchError) {
-    if (error.kind === 'bad-varint') return refused('UNKNOWN_SERVER_ERROR', error.message)
+    if (error.kind === 'bad-varint') return rejected('UNKNOWN_SERVER_ERROR', error.message)
     const isOfBatch = error.kind === 'bad-length' || error.kind === 'bad-magic' || error.kind === 'too-large'
-    return isOfBatch ? refused('CORRUPT_MESSAGE', error.message, false) : invalidRecord(error.message)
+    return isOfBatch ? rejected('CORRUPT_MESSAGE', error.message, false) : invalidRecord(error.message)
   }
   throw error
 }

@@ -77,10 +77,10 @@ export async function formatDirectories(options: FormatDirectoriesOptions): Prom
     }
     const properties = await readMetaProperties(disk, directory)
     if (properties === undefined) {
-      await refuseRecordsWithoutOwner(options, directory)
+      await rejectRecordsWithoutOwner(options, directory)
       unformatted.push(directory)
     } else {
-      refuseFormatted(directory, properties, options)
+      rejectFormatted(directory, properties, options)
     }
   }
   for (const directory of unformatted) {
@@ -98,7 +98,7 @@ export async function formatDirectories(options: FormatDirectoriesOptions): Prom
   return unformatted
 }
 
-function refuseFormatted(directory: string, properties: MetaProperties, options: FormatDirectoriesOptions): void {
+function rejectFormatted(directory: string, properties: MetaProperties, options: FormatDirectoriesOptions): void {
   if (options.formatted === 'refuse') {
     throw new FormatError(
       'already-formatted',
@@ -125,7 +125,7 @@ function refuseFormatted(directory: string, properties: MetaProperties, options:
  * Rejects a directory that has logs but has lost its `meta.properties`. Formatting would assign the logs to a new
  * cluster that does not know them. A partition directory without segments is only left over from an earlier format.
  */
-async function refuseRecordsWithoutOwner(owner: FormatDirectoriesOptions, directory: string): Promise<void> {
+async function rejectRecordsWithoutOwner(owner: FormatDirectoriesOptions, directory: string): Promise<void> {
   const { disk } = owner
   if ((await disk.stat(directory)) === undefined) return
   for (const { name, kind } of await disk.list(directory)) {

@@ -98,7 +98,7 @@ export class LogCreator {
     const { directories } = this.#logs
     const name = partitionFolderName(options.topic, options.partition)
     // If the partition's directory exists but failed to open, do not create the log anywhere else.
-    const ownDirectory = directories.find((each) => this.#opener.refusalOf(each.pathOf(name)) !== undefined)
+    const ownDirectory = directories.find((each) => this.#opener.rejectionOf(each.pathOf(name)) !== undefined)
     const offline = directories.find(({ failure }) => failure !== undefined)
     if (options.isKnown === true && options.directoryId === undefined && offline !== undefined) {
       throw new StorageError('offline', `the log may be in ${offline.path}, which is offline`, {
@@ -134,9 +134,9 @@ export class LogCreator {
     const { disk } = this.#environment
     const name = partitionFolderName(topic, partition)
     const path = directory.pathOf(name)
-    const refused = this.#opener.refusalOf(path)
-    if (refused?.isPassing) return this.#opener.openRefused(directory, path, options)
-    if (refused !== undefined) throw refused
+    const rejected = this.#opener.rejectionOf(path)
+    if (rejected?.isPassing) return this.#opener.openRejected(directory, path, options)
+    if (rejected !== undefined) throw rejected
     await this.#whenDeleted(path)
     try {
       if ((await disk.stat(path)) !== undefined) throw new StorageError('corrupt', `${path} already exists`)

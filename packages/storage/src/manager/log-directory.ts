@@ -74,7 +74,7 @@ export async function claimDirectories(options: ClaimOptions): Promise<ClaimedDi
           `${path} has no ${META_PROPERTIES}: its disk is not mounted, or it has to be formatted first`,
         )
       }
-      if (properties === undefined && !lost.has(path)) await refuseOwnerlessLogs(options, path)
+      if (properties === undefined && !lost.has(path)) await rejectOwnerlessLogs(options, path)
       found.push({ path, properties })
     } catch (error) {
       fail(path, error)
@@ -116,7 +116,7 @@ export async function claimDirectories(options: ClaimOptions): Promise<ClaimedDi
  * Rejects a directory that has logs but has lost its `meta.properties`. Formatting would assign the logs to a new
  * cluster that does not know them.
  */
-async function refuseOwnerlessLogs(owner: ClaimOptions, path: string): Promise<void> {
+async function rejectOwnerlessLogs(owner: ClaimOptions, path: string): Promise<void> {
   const { disk } = owner
   if ((await disk.stat(path)) === undefined) return
   for (const { name, kind } of await disk.list(path)) {

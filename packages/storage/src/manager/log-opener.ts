@@ -57,7 +57,7 @@ export class LogOpener {
   readonly #logs: NodeLogs
   readonly #background: BackgroundWork
   /** The errors of partition directories that failed to open, by path. No log may be created in their place. */
-  readonly #refused = new Map<string, StorageError>()
+  readonly #rejected = new Map<string, StorageError>()
 
   constructor(environment: LogEnvironment, logs: NodeLogs, background: BackgroundWork) {
     this.#environment = environment
@@ -66,13 +66,13 @@ export class LogOpener {
   }
 
   /** Returns the error with which the partition directory at `path` failed to open. */
-  refusalOf(path: string): StorageError | undefined {
-    return this.#refused.get(path)
+  rejectionOf(path: string): StorageError | undefined {
+    return this.#rejected.get(path)
   }
 
   /** Whether all log directories are online and all their logs opened. */
   get areAllOpen(): boolean {
-    return this.#refused.size === 0 && this.#logs.directories.every(({ failure }) => failure === undefined)
+    return this.#rejected.size === 0 && this.#logs.directories.every(({ failure }) => failure === undefined)
   }
 
   /**
@@ -80,7 +80,7 @@ export class LogOpener {
    * must not be marked clean.
    */
   hasUnopened(directory: LogDirectoryState): boolean {
-    return [...this.#refused].some(([path, { isPassing }]) => isPassing && path.startsWith(directory.pathOf('')))
+    return [...this.#rejected].some(([path, { isPassing }]) => isPassing && path.startsWith(directory.pathOf('')))
   }
 
   /** Opens the logs in all directories. A log that fails to open is reported and left untouched. */
@@ -120,13 +120,13 @@ export class LogOpener {
   }
 
   /** Retries opening a log that failed at startup for lack of disk space or file descriptors. */
-  async openRefused(directory: LogDirectoryState, path: string, identity: LogIdentity): Promise<PartitionLog> {
+  async openRejected(directory: LogDirectoryState, path: string, identity: LogIdentity): Promise<PartitionLog> {
     try {
       const topicId = await this.#topicIdOf(path, () => identity.topicId)
       if (topicId === undefined) await writePartitionMetadata(this.#environment.disk, path, identity.topicId)
       else if (topicId !== identity.topicId) throw new StorageError('corrupt', `${path} belongs to topic id ${topicId}`)
       const log = await this.open(directory, identity)
-      this.#refused.delete(path)
+      this.#rejected.delete(path)
       return log
     } catch (error) {
       throw storageErrorOf(error, `open ${path}`)
@@ -224,7 +224,7 @@ export class LogOpener {
         else await this.open(directory, { topic, topicId, partition, config: known.configFor(topic, topicId) })
       } catch (error) {
         const failure = storageErrorOf(error, `open ${path}`)
-        this.#refused.set(path, failure)
+        this.#rejected.set(path, failure)
         logger.error({ path, kind: failure.kind, error: failure }, 'log could not be opened')
         if (failure.kind === 'io') this.#logs.failDirectory(directory.path, failure)
       }

@@ -129,7 +129,7 @@ export class LogWriter {
       this.#answerDuplicate(verdict.batch, resolve)
       return
     }
-    if (verdict?.kind === 'refused') {
+    if (verdict?.kind === 'rejected') {
       resolve(failedAppend(verdict.errorName, verdict.detail, state.servedStartOffset))
       return
     }
@@ -158,7 +158,7 @@ export class LogWriter {
         marker === undefined
           ? producers.checkEpoch(view)
           : producers.checkMarker({ producerId, producerEpoch, ...marker }, raisesEpoch === true)
-      if (verdict.kind === 'refused') return verdict
+      if (verdict.kind === 'rejected') return verdict
       if (marker !== undefined && raisesEpoch === false) producers.noteUnraisedMarker(producerId, producerEpoch)
     }
     view.position = 0

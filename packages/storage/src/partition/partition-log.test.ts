@@ -95,8 +95,8 @@ describe('append', () => {
       const log = await openTestLog(environment)
       const slow = log.append(testBatch(3, { compression: 'gzip' }), fromClient)
       const quick = log.append(testBatch(2), fromClient)
-      const refused = log.append(testBatch(2, { baseOffset: 1 }), fromClient)
-      expect([(await quick).baseOffset, (await slow).baseOffset, (await refused).baseOffset]).toEqual([3, 0, -1])
+      const rejected = log.append(testBatch(2, { baseOffset: 1 }), fromClient)
+      expect([(await quick).baseOffset, (await slow).baseOffset, (await rejected).baseOffset]).toEqual([3, 0, -1])
     })
   })
 

@@ -47,7 +47,7 @@ describe('sequence check', () => {
     ['a newer epoch from elsewhere', 2, { producerEpoch: 1, baseSequence: 20 }, 'OUT_OF_ORDER_SEQUENCE_NUMBER'],
   ] as const)('%s', (_, count, fields, expected) => {
     const verdict = stateAfter(count).check(batch(fields))
-    expect(verdict.kind === 'refused' ? verdict.errorName : verdict.kind).toBe(expected)
+    expect(verdict.kind === 'rejected' ? verdict.errorName : verdict.kind).toBe(expected)
   })
 
   test('a duplicate returns the original batch', () => {
@@ -112,7 +112,7 @@ test('rolls back any sequence of batches and markers completely', () => {
 test('a producer whose first batch is rolled back must still start at sequence 0', () => {
   const state = new ProducerState()
   state.restore(7, state.add(batch({ baseSequence: 0, isTransactional: true })))
-  expect(state.check(batch({ baseSequence: 10 })).kind).toBe('refused')
+  expect(state.check(batch({ baseSequence: 10 })).kind).toBe('rejected')
   expect(state.check(batch({ baseSequence: 0 })).kind).toBe('accepted')
   expect(state.firstUnstableOffset).toBe(Number.POSITIVE_INFINITY)
   state.restore(8, state.add(batch({ producerId: 8, baseSequence: 20 })))
@@ -171,8 +171,8 @@ describe('transactions', () => {
     const state = new ProducerState()
     state.add(batch({ isTransactional: true }))
     const plain = batch({ baseSequence: 10 })
-    expect(state.check(plain)).toMatchObject({ kind: 'refused', errorName: 'INVALID_TXN_STATE' })
-    expect(state.checkEpoch(plain)).toMatchObject({ kind: 'refused', errorName: 'INVALID_TXN_STATE' })
+    expect(state.check(plain)).toMatchObject({ kind: 'rejected', errorName: 'INVALID_TXN_STATE' })
+    expect(state.checkEpoch(plain)).toMatchObject({ kind: 'rejected', errorName: 'INVALID_TXN_STATE' })
     expect(state.check({ ...plain, isTransactional: true }).kind).toBe('accepted')
     expect(state.check(batch({ isTransactional: true })).kind).toBe('duplicate')
   })
@@ -192,7 +192,7 @@ describe('transactions', () => {
     state.addMarker(marker({ producerEpoch: 5 }))
     state.add(batch({ producerEpoch: 5, isTransactional: true, lastOffset: 119 }))
     const verdict = state.checkMarker(marker({ producerEpoch: 5, ...fields }), raisesEpoch)
-    expect(verdict.kind === 'refused' ? verdict.errorName : verdict.kind).toBe(expected)
+    expect(verdict.kind === 'rejected' ? verdict.errorName : verdict.kind).toBe(expected)
   })
 })
 
@@ -200,7 +200,7 @@ test('a retried marker may carry the epoch that it already bumped', () => {
   const state = new ProducerState()
   const marker = { producerId: 7, producerEpoch: 1, maxTimestamp: 1000, lastOffset: 20, coordinatorEpoch: 0 }
   state.add(batch({ isTransactional: true }))
-  expect(state.checkMarker({ ...marker, producerEpoch: 0 }, true).kind).toBe('refused')
+  expect(state.checkMarker({ ...marker, producerEpoch: 0 }, true).kind).toBe('rejected')
   state.addMarker(marker)
   expect(state.checkMarker(marker, true).kind).toBe('accepted')
 })
@@ -230,7 +230,7 @@ describe('a verified batch', () => {
   const first = batch({ isTransactional: true })
   const verdictOn = (state: ProducerState, fields: Partial<SequencedBatch> & { count?: number }, guard?: number) => {
     const verdict = state.check(batch(fields), guard)
-    return verdict.kind === 'refused' ? verdict.errorName : verdict.kind
+    return verdict.kind === 'rejected' ? verdict.errorName : verdict.kind
   }
 
   test('needs the guard until its transaction is open', () => {
@@ -284,7 +284,7 @@ test.each([
   ['an unknown producer', { producerId: 8, producerEpoch: 0 }, 'accepted'],
 ])('a coordinator writes in %s', (_, fields, expected) => {
   const verdict = stateAfter(1, 5).checkEpoch(batch(fields))
-  expect(verdict.kind === 'refused' ? verdict.errorName : verdict.kind).toBe(expected)
+  expect(verdict.kind === 'rejected' ? verdict.errorName : verdict.kind).toBe(expected)
 })
 
 test('a producer known without an epoch may start its first epoch at any sequence', () => {
@@ -293,7 +293,7 @@ test('a producer known without an epoch may start its first epoch at any sequenc
 
 test('a batch that matches only the last sequence of a known batch is not a duplicate', () => {
   expect(stateAfter(2).check(batch({ baseSequence: 15, count: 5 }))).toMatchObject({
-    kind: 'refused',
+    kind: 'rejected',
     errorName: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
   })
 })

@@ -43,7 +43,7 @@ export interface SequencedBatch {
 export type ProducerVerdict =
   | { readonly kind: 'accepted' }
   | { readonly kind: 'duplicate'; readonly batch: ProducerBatch }
-  | { readonly kind: 'refused'; readonly errorName: ErrorName; readonly detail: string }
+  | { readonly kind: 'rejected'; readonly errorName: ErrorName; readonly detail: string }
 
 /** The fields of a transaction marker that the producer state needs. */
 export interface TransactionMarker {
@@ -191,7 +191,7 @@ export class ProducerState {
     }
     if (marker.coordinatorEpoch >= coordinatorEpoch) return ACCEPTED
     const detail = `the marker for producer ${marker.producerId} has coordinator epoch ${marker.coordinatorEpoch}, but the current one is ${coordinatorEpoch}`
-    return { kind: 'refused', errorName: 'TRANSACTION_COORDINATOR_FENCED', detail }
+    return { kind: 'rejected', errorName: 'TRANSACTION_COORDINATOR_FENCED', detail }
   }
 
   /**
@@ -389,7 +389,7 @@ function beginsAtZero({ batches }: ProducerEntry): boolean {
 function checkTransaction(batch: SequencedBatch, entry: ProducerEntry): ProducerVerdict {
   if (entry.currentTxnFirstOffset < 0 || batch.isTransactional) return ACCEPTED
   const detail = `producer ${batch.producerId} has had a transaction open since offset ${entry.currentTxnFirstOffset}, but this batch is not transactional`
-  return { kind: 'refused', errorName: 'INVALID_TXN_STATE', detail }
+  return { kind: 'rejected', errorName: 'INVALID_TXN_STATE', detail }
 }
 
 function staleEpoch(
@@ -397,15 +397,15 @@ function staleEpoch(
   entry: ProducerEntry,
 ): ProducerVerdict {
   const detail = `producer ${producerId} has epoch ${entry.producerEpoch}, but the batch has epoch ${producerEpoch}`
-  return { kind: 'refused', errorName: 'INVALID_PRODUCER_EPOCH', detail }
+  return { kind: 'rejected', errorName: 'INVALID_PRODUCER_EPOCH', detail }
 }
 
 /** Tells the producer to abort the transaction that it believes is open (KIP-1050). */
 function unverified(producerId: number): ProducerVerdict {
   const detail = `the transaction of producer ${producerId} has ended, or was not verified`
-  return { kind: 'refused', errorName: 'TRANSACTION_ABORTABLE', detail }
+  return { kind: 'rejected', errorName: 'TRANSACTION_ABORTABLE', detail }
 }
 
 function outOfOrder(detail: string): ProducerVerdict {
-  return { kind: 'refused', errorName: 'OUT_OF_ORDER_SEQUENCE_NUMBER', detail }
+  return { kind: 'rejected', errorName: 'OUT_OF_ORDER_SEQUENCE_NUMBER', detail }
 }

@@ -149,9 +149,9 @@ describe.each([
           const outcome = await start(node, wasClean).catch((error: unknown) => error as Error)
           // A damaged last batch looks like the end of a torn write.
           const isEnd = rotten === 11
-          const isRefused = outcome instanceof Error
-          expect({ rotten, isRefused }).toEqual({ rotten, isRefused: isEnd ? wasClean : offset >= snapshotOffset })
-          if (isRefused) return expect(contents(node)).toEqual(before)
+          const isRejected = outcome instanceof Error
+          expect({ rotten, isRejected }).toEqual({ rotten, isRejected: isEnd ? wasClean : offset >= snapshotOffset })
+          if (isRejected) return expect(contents(node)).toEqual(before)
           const end = isEnd && snapshotOffset < 24 ? 22 : 24
           expect([outcome.logStartOffset <= snapshotOffset, outcome.logEndOffset]).toEqual([true, end])
           const left = (await readAll(outcome)).batches.filter(({ baseOffset }) => baseOffset >= snapshotOffset)

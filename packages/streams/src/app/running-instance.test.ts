@@ -123,7 +123,7 @@ function throwingOnce(trigger: string): (value: string | null) => void {
   }
 }
 
-const refusingBad = {
+const rejectingBad = {
   ...string(),
   deserialize(bytes: Uint8Array) {
     const value = Buffer.from(bytes).toString()
@@ -205,7 +205,7 @@ describe('regressions known from Kafka Streams', () => {
 
   test('KAFKA-6502: the offsets of skipped records are committed even if no other record follows', () =>
     Scene.run(async (scene) => {
-      await scene.start('one', copy(undefined, refusingBad), { deserializationExceptionHandler: logAndContinue })
+      await scene.start('one', copy(undefined, rejectingBad), { deserializationExceptionHandler: logAndContinue })
       await scene.write('in', 'bad', 'bad')
       await scene.until(async () => (await scene.client.admin.groups.committed('app'))[0]?.offset === 2)
       expect(await scene.read('out')).toEqual([])
@@ -219,7 +219,7 @@ describe('failures', () => {
         if (value === 'throws') throw new Error('no')
         return value === 'grows' ? 'x'.repeat(2_000_000) : value
       }
-      await scene.start('one', copy(map, refusingBad), {
+      await scene.start('one', copy(map, rejectingBad), {
         ...guarantee,
         deadLetterTopic: 'dead',
         deserializationExceptionHandler: logAndContinue,
@@ -253,7 +253,7 @@ describe('failures', () => {
         response: 'fail' as const,
         deadLetters: [{ topic: 'dead', value: `${taskId} ${offset} ${Buffer.from(value!)}` }],
       })
-      const app = await scene.start('one', copy(undefined, refusingBad), { deserializationExceptionHandler: handler })
+      const app = await scene.start('one', copy(undefined, rejectingBad), { deserializationExceptionHandler: handler })
       await scene.write('in', 'good', 'bad')
       await expect(app.waitUntil('stopped')).rejects.toThrow('could not read a record at in-0, offset 1: not readable')
       expect(await scene.read('dead')).toEqual(['0_0 1 bad'])

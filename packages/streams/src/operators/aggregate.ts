@@ -50,7 +50,7 @@ export class Aggregate<K, V, A> implements TableOperator<K, A> {
         const added = before === undefined ? (value as unknown as A) : this.#add(key, value, before)
         return whenReady(added, (aggregate) => {
           const outcome = store.write(key, aggregate, timestamp)
-          if (outcome === 'refused') return
+          if (outcome === 'rejected') return
           return forwarder.forward(
             record.withTimestamp(timestamp),
             aggregate,

@@ -186,7 +186,8 @@ export class ForeignKeyJoin<K, V, F, R, J> {
           return
         }
         if (!droppedDeletions.isEmpty) droppedDeletions.take(idOf(key))
-        const read = response.value === null ? null : processing.retrying(() => codec.readOther(response.value))
+        const read =
+          response.value === null ? null : processing.retryDuringOutage(() => codec.readOther(response.value))
         return whenReady(read, (other) => {
           const joined = row === null || (other === null && !isLeft) ? null : join(row.value, other, key)
           return processing.forward(record.withValue(joined))
@@ -207,7 +208,7 @@ export class ForeignKeyJoin<K, V, F, R, J> {
       const { serdes, topics } = this.#parts
       const codec = context.shared(serdes, () => new JoinCodec(serdes, context.applicationId, topics))
       const work = begin(context, codec)
-      const prepare = () => context.retrying(() => codec.prepare())
+      const prepare = () => context.retryDuringOutage(() => codec.prepare())
       return (record) => (codec.isPrepared ? work(record) : whenReady(prepare(), () => work(record)))
     })
   }

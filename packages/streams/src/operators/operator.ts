@@ -50,7 +50,7 @@ export interface OperatorContext<K, V> extends ProcessorContext<K, V> {
    */
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void>
   /** Repeats `act` while it fails because a schema registry is unavailable. */
-  retrying<T>(act: () => MaybePromise<T>): MaybePromise<T>
+  retryDuringOutage<T>(act: () => MaybePromise<T>): MaybePromise<T>
   /** Counts and logs a record that was skipped because its window had closed. */
   dropLate(timestamp: number): void
 }

@@ -81,7 +81,7 @@ export class RegroupedAggregate<K, V, A> implements TableOperator<K, A> {
         }
         return whenReady(whenReady(without, withNew), (aggregate) => {
           const outcome = store.write(key, aggregate, timestamp)
-          if (outcome === 'refused') return
+          if (outcome === 'rejected') return
           return forwarder.forward(
             record.withTimestamp(timestamp),
             aggregate,

@@ -113,7 +113,7 @@ export class TableJoin<K, L, R, J> implements TableOperator<K, J> {
       return (record) => {
         const oldValue = this.#sendsOldValues ? (store.read(record.key)?.value ?? null) : null
         const outcome = store.write(record.key, record.value.newValue, record.timestamp)
-        if (outcome !== 'refused')
+        if (outcome !== 'rejected')
           return forwarder.forward(record, record.value.newValue, oldValue, outcome === 'latest')
       }
     })

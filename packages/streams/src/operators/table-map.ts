@@ -64,7 +64,7 @@ export class TableMap<K, V, R> implements TableOperator<K, R> {
         const oldResult = sendsOldValues ? (store.read(key)?.value ?? null) : null
         if (dropsRepeatedDeletes && newResult === null && oldResult === null) return
         const outcome = store.write(key, newResult, timestamp)
-        if (outcome !== 'refused') return forwarder.forward(record, newResult, oldResult, outcome === 'latest')
+        if (outcome !== 'rejected') return forwarder.forward(record, newResult, oldResult, outcome === 'latest')
       }
     })
   }

@@ -44,7 +44,7 @@ export class TableSource<K, V> implements TableOperator<K, V> {
         if (key === null) return
         const oldValue = store.read(key)?.value ?? null
         const outcome = store.write(key, value, timestamp)
-        if (outcome !== 'refused') return forwarder.forward(record, value, oldValue, outcome === 'latest')
+        if (outcome !== 'rejected') return forwarder.forward(record, value, oldValue, outcome === 'latest')
       }
     })
   }

@@ -88,7 +88,7 @@ export class TableTransform<K, V, R> implements TableOperator<K, R> {
         const newResult = transformer.transform(record.key, record.value.newValue)
         const oldResult = sendsOldValues ? (store.read(record.key)?.value ?? null) : null
         const outcome = store.write(record.key, newResult, record.timestamp)
-        if (outcome !== 'refused') return forwarder.forward(record, newResult, oldResult, outcome === 'latest')
+        if (outcome !== 'rejected') return forwarder.forward(record, newResult, oldResult, outcome === 'latest')
       }
     })
     processor.close = () => transformer.close?.()

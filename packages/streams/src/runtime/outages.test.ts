@@ -1,6 +1,6 @@
 import { TransientError } from '@ottla/client'
 import { expect, test } from 'vitest'
-import { retrying } from './outages.ts'
+import { retryDuringOutage } from './outages.ts'
 import type { TaskHost } from './task-host.ts'
 
 const hostThatWaits = (limitMs: number) =>
@@ -12,17 +12,17 @@ function failingTimes(count: number, error: Error) {
 }
 
 test('retries a call until the outage ends', async () => {
-  expect(await retrying(hostThatWaits(1000), failingTimes(3, new TransientError('503')))).toBe('loaded')
+  expect(await retryDuringOutage(hostThatWaits(1000), failingTimes(3, new TransientError('503')))).toBe('loaded')
 })
 
 test('gives up when the host cannot wait any longer', async () => {
-  await expect(retrying(hostThatWaits(200), failingTimes(9, new TransientError('503')))).rejects.toThrow(
+  await expect(retryDuringOutage(hostThatWaits(200), failingTimes(9, new TransientError('503')))).rejects.toThrow(
     'unavailable: 503',
   )
 })
 
 test('does not retry a call that the registry has rejected', async () => {
-  await expect(retrying(hostThatWaits(1000), failingTimes(1, new Error('incompatible')))).rejects.toThrow(
+  await expect(retryDuringOutage(hostThatWaits(1000), failingTimes(1, new Error('incompatible')))).rejects.toThrow(
     'incompatible',
   )
 })

@@ -6,7 +6,7 @@ import type { TaskHost } from './task-host.ts'
  * Retries a serde call while its schema registry is unavailable. Unlike a rollback, waiting in place repeats no other
  * work. Throws a `TransientError` if the host cannot wait any longer; exception handlers never see that error.
  */
-export function retrying<T>(host: TaskHost, act: () => MaybePromise<T>): MaybePromise<T> {
+export function retryDuringOutage<T>(host: TaskHost, act: () => MaybePromise<T>): MaybePromise<T> {
   let result: MaybePromise<T>
   try {
     result = act()
@@ -17,7 +17,7 @@ export function retrying<T>(host: TaskHost, act: () => MaybePromise<T>): MaybePr
   return isPromise(result) ? result.catch((error: unknown) => retryAfter(host, error, act)) : result
 }
 
-/** Like `retrying`, after a first call has failed. */
+/** Like `retryDuringOutage`, after a first call has failed. */
 export async function retryAfter<T>(host: TaskHost, firstError: unknown, act: () => MaybePromise<T>): Promise<T> {
   let waitedMs = 0
   for (let error = firstError, failureCount = 1; ; failureCount++) {

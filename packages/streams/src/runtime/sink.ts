@@ -133,7 +133,7 @@ export class Sink implements Processor<unknown, unknown> {
       byteCount: 0,
       keyContext: { topic, part: 'key', ...internal },
       valueContext: { topic, part: 'value', ...internal },
-      onRefused: (source, error) => this.#task.refused(target, source, error),
+      onRejected: (source, error) => this.#task.rejected(target, source, error),
     }
     this.#targets.set(topic, target)
     this.#task.sinkTopics.push(target)

@@ -4,7 +4,7 @@ import type { OperatorContext, StreamClock, TimedOperator } from '../operators/o
 import type { Cancellable, Processor, Schedule } from '../processor.ts'
 import type { RecordMetadata, StreamRecord } from '../record.ts'
 import type { RecordContext, StateStore } from '../state/state-store.ts'
-import { retrying } from './outages.ts'
+import { retryDuringOutage } from './outages.ts'
 import type { TaskWork } from './task-work.ts'
 import { divertUntimely } from './untimely-records.ts'
 
@@ -155,8 +155,8 @@ export class Step implements OperatorContext<unknown, unknown> {
     })
   }
 
-  retrying<T>(act: () => MaybePromise<T>): MaybePromise<T> {
-    return retrying(this.task.host, act)
+  retryDuringOutage<T>(act: () => MaybePromise<T>): MaybePromise<T> {
+    return retryDuringOutage(this.task.host, act)
   }
 
   protected work(record: AnyRecord): MaybePromise<void> {

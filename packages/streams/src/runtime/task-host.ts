@@ -32,7 +32,7 @@ export interface SinkTopic {
   /** The total size of keys and values. Strings count one byte per character. */
   byteCount: number
   /** Calls the production exception handler for a rejected record. Throws unless the handler skips it. */
-  onRefused(source: RecordToProcess | undefined, error: unknown): void
+  onRejected(source: RecordToProcess | undefined, error: unknown): void
 }
 
 /** A sink's output in the producer's format. Strings are encoded directly into the producer's batch. */

@@ -42,5 +42,5 @@ export interface TaskWork {
   /** Like `failed`, for a result that cannot be serialized. */
   notWritten(step: string, topic: string, error: unknown): void
   /** Like `failed`, for a result that the producer or a broker has rejected. */
-  refused(target: SinkTopic, source: RecordToProcess | undefined, error: unknown): void
+  rejected(target: SinkTopic, source: RecordToProcess | undefined, error: unknown): void
 }

@@ -10,7 +10,7 @@ import { matchesWhole, type Topology } from '../topology/topology.ts'
 import type { SourceNode, TopologyNode } from '../topology/topology-node.ts'
 import { EventTime } from './event-time.ts'
 import { handleFailure } from './failures.ts'
-import { retrying } from './outages.ts'
+import { retryDuringOutage } from './outages.ts'
 import { ProcessingFailure } from './processing-failure.ts'
 import { ProcessorStep } from './processor-step.ts'
 import { Punctuations } from './punctuations.ts'
@@ -118,7 +118,7 @@ export class Task implements StoreContext, TaskWork {
 
   /** Lets the stores load the schemas that their serdes need to read restored entries. */
   prepareStores(): MaybePromise<void> {
-    return inOrder(this.stores.values(), (store) => retrying(this.host, () => store.prepare?.()))
+    return inOrder(this.stores.values(), (store) => retryDuringOutage(this.host, () => store.prepare?.()))
   }
 
   /** Creates the processors. A standby task has none. */
@@ -256,7 +256,7 @@ export class Task implements StoreContext, TaskWork {
     handleFailure(this, handler, { kind: 'serde', step, what, source: this.sourceRecord, error })
   }
 
-  refused({ step, topic }: SinkTopic, source: RecordToProcess | undefined, error: unknown): void {
+  rejected({ step, topic }: SinkTopic, source: RecordToProcess | undefined, error: unknown): void {
     const what = `${topic} rejected the result of ${step} for the record`
     handleFailure(this, this.settings.productionExceptionHandler, { kind: 'production', step, what, source, error })
   }

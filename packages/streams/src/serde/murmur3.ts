@@ -1,3 +1,5 @@
+import { bufferOf } from '@ottla/platform'
+
 const C1 = 0x87c37b91114253d5n
 const C2 = 0x4cf5ad432745937fn
 const SEED = 104729n
@@ -8,7 +10,7 @@ const rotate = (value: bigint, by: bigint) => uint64((value << by) | (value >> (
 
 /** The 128-bit x64 variant of Murmur3, with which foreign-key joins detect changed values. */
 export function murmur3(bytes: Uint8Array): Buffer {
-  const data = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+  const data = bufferOf(bytes)
   let h1 = SEED
   let h2 = SEED
   let position = 0

@@ -10,7 +10,7 @@ export type PutOutcome =
   /** The value was inserted into the history, before a newer version. */
   | 'older'
   /** The value is older than the store's history retention, and was dropped. */
-  | 'refused'
+  | 'rejected'
 
 export interface TableChange<K, V> extends Change<V> {
   readonly key: K

@@ -137,7 +137,7 @@ export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, Table
 
   write(key: K, value: V | null, timestamp: number): PutOutcome {
     const place = this.put(key, value, timestamp)
-    return place === 'newest' ? 'latest' : place === 'tooOld' ? 'refused' : 'older'
+    return place === 'newest' ? 'latest' : place === 'tooOld' ? 'rejected' : 'older'
   }
 
   whenSentOn(): void {}

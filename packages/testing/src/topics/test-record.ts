@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { inspect } from 'node:util'
+import { bufferOf } from '@ottla/platform'
 
 /** A decoded key, value or header: a string if the bytes are valid UTF-8, and the bytes otherwise. */
 export type Content = string | Uint8Array
@@ -16,7 +17,7 @@ export interface TestRecord<K = Content, V = Content> {
 }
 
 export function contentOf(bytes: Uint8Array): Content {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+  const buffer = bufferOf(bytes)
   return isUtf8(buffer) ? buffer.toString() : new Uint8Array(bytes)
 }
 

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module'
 import type { Readable } from 'node:stream'
-import type { Clock } from '@ottla/platform'
+import { bufferOf, type Clock } from '@ottla/platform'
 import { missingObject, RemoteStorageError } from '../errors.ts'
 import type { AzureConfig } from '../settings/tables.ts'
 import { callStore, describeFailure, download } from './http-calls.ts'
@@ -66,7 +66,7 @@ export class AzureObjectStore implements ObjectStore {
     const write = async (send: (options: Options) => Promise<unknown>) => {
       await this.#call('write', key, signal, send)
     }
-    const putWhole = (bytes: Uint8Array) => write((options) => blob.upload(asBuffer(bytes), bytes.length, options))
+    const putWhole = (bytes: Uint8Array) => write((options) => blob.upload(bufferOf(bytes), bytes.length, options))
     if (content instanceof Uint8Array) return putWhole(content)
     const ids: string[] = []
     await this.#uploads.upload(
@@ -76,7 +76,7 @@ export class AzureObjectStore implements ObjectStore {
         // All block ids of a blob must be base64 of the same length.
         const id = btoa(String(index).padStart(6, '0'))
         ids[index] = id
-        return write((options) => blob.stageBlock(id, asBuffer(bytes), bytes.length, options))
+        return write((options) => blob.stageBlock(id, bufferOf(bytes), bytes.length, options))
       },
       signal,
     )
@@ -161,10 +161,6 @@ function loadPeer<T>(name: string): T {
     const message = `remote storage in Azure needs the package ${name}: run "npm install ${name}" where Ottla is installed`
     throw new RemoteStorageError('settings', message, { cause })
   }
-}
-
-function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
 /** The SDK's error is not kept as the cause, because it holds the request, whose URL can contain a token. */

@@ -1,4 +1,4 @@
-import { type Logger, MemoryDisk } from '@ottla/platform'
+import { bufferOf, type Logger, MemoryDisk } from '@ottla/platform'
 import { NodeClock, NodeRandom } from '@ottla/platform/node'
 import { newUuid } from '@ottla/protocol'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
@@ -108,7 +108,7 @@ export function testSegment(
 
 export function readerOf(log: Uint8Array): SegmentData['log'] {
   return {
-    read: async (target, position) => Buffer.from(log.buffer, log.byteOffset, log.length).copy(target, 0, position),
+    read: async (target, position) => bufferOf(log).copy(target, 0, position),
   }
 }
 

@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module'
+import { bufferOf } from '@ottla/platform'
 import { crc32c } from '@ottla/protocol'
 import { BatchView } from '@ottla/protocol/record'
 import { buildBatches } from '../load/workload.ts'
@@ -47,7 +48,7 @@ function systemLz4(): (frame: Uint8Array, room: Uint8Array) => void {
   const library = createRequire(import.meta.url)('koffi').load('liblz4.so.1')
   const decompress = library.func('int LZ4_decompress_safe(uint8_t *, uint8_t *, int, int)')
   return (frame, room) => {
-    const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.length)
+    const bytes = bufferOf(frame)
     let [from, to] = [FRAME_HEADER_BYTES, 0]
     for (let length = bytes.readInt32LE(from); length !== 0; length = bytes.readInt32LE(from)) {
       const count = decompress(bytes.subarray(from + 4), room.subarray(to), length, room.length - to)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { someRecords } from '../records.ts'
-import { assertRefused } from '../rejected.ts'
+import { assertRejected } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 
 export const deleteRecords: Scenario = {
@@ -17,6 +17,6 @@ export const deleteRecords: Scenario = {
     const [reader] = stage.readers()
     assert.deepEqual(await reader!.offsets(place), { earliest: 33, latest: 100 })
     await stage.assertHolds(place, records.slice(33), { fromOffset: 33 })
-    await assertRefused('OFFSET_OUT_OF_RANGE', client.deleteRecords(place, 1_000))
+    await assertRejected('OFFSET_OUT_OF_RANGE', client.deleteRecords(place, 1_000))
   },
 }

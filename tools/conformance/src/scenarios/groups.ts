@@ -8,7 +8,7 @@ import {
 } from '../foreign-client.ts'
 import { GroupOnStage } from '../group-on-stage.ts'
 import { describe, sameRecord, someRecords } from '../records.ts'
-import { assertRefused } from '../rejected.ts'
+import { assertRejected } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 import { isAble, type Stage } from '../stage.ts'
 
@@ -209,7 +209,7 @@ export const groupStatic: Scenario = {
     const fenced = async () => {
       for (;;) await group.poll()
     }
-    await assertRefused('FENCED_INSTANCE_ID', fenced())
+    await assertRejected('FENCED_INSTANCE_ID', fenced())
   },
 }
 

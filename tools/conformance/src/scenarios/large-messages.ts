@@ -1,5 +1,5 @@
 import { someRecords } from '../records.ts'
-import { assertRefused } from '../rejected.ts'
+import { assertRejected } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 
 export const largeMessages: Scenario = {
@@ -25,7 +25,7 @@ export const tooLargeMessages: Scenario = {
     const [tooLarge, ordinary] = someRecords(client, 2)
     tooLarge!.value = Buffer.alloc(2_000_000, 'too large ')
     const requestBytesMax = 8_000_000
-    await assertRefused('MESSAGE_TOO_LARGE', client.produce(topic, [tooLarge!], { requestBytesMax }))
+    await assertRejected('MESSAGE_TOO_LARGE', client.produce(topic, [tooLarge!], { requestBytesMax }))
     await client.produce(topic, [ordinary!], { requestBytesMax })
     await stage.assertHolds({ topic, partition: 0 }, [ordinary!])
   },

@@ -1,5 +1,5 @@
 import { someRecords } from '../records.ts'
-import { assertRefused } from '../rejected.ts'
+import { assertRejected } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 import { until } from '../stage.ts'
 
@@ -11,7 +11,7 @@ export const partitions: Scenario = {
     const topic = await stage.createTopic(1)
     await stage.client.createPartitions(topic, 4)
     await until('the topic has four partitions', async () => (await stage.client.cluster()).topics[topic] === 4)
-    await assertRefused('INVALID_PARTITIONS', stage.client.createPartitions(topic, 2))
+    await assertRejected('INVALID_PARTITIONS', stage.client.createPartitions(topic, 2))
     const records = someRecords(stage.client, 10, { partition: 3 })
     await stage.client.produce(topic, records)
     await stage.assertHolds({ topic, partition: 3 }, records)

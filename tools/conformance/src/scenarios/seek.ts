@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { assertSameRecords, firstTimestamp, someRecords } from '../records.ts'
-import { assertRefused } from '../rejected.ts'
+import { assertRejected } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 
 export const seekByOffset: Scenario = {
@@ -30,7 +30,7 @@ export const offsetOutOfRange: Scenario = {
     const { client } = stage
     const topic = await stage.createTopic()
     await client.produce(topic, someRecords(client, 10))
-    await assertRefused('OFFSET_OUT_OF_RANGE', client.fetch({ topic, partition: 0 }, 1_000, 1))
+    await assertRejected('OFFSET_OUT_OF_RANGE', client.fetch({ topic, partition: 0 }, 1_000, 1))
   },
 }
 

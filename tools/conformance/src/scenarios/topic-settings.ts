@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { assertRefused } from '../rejected.ts'
+import { assertRejected } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 import { until } from '../stage.ts'
 
@@ -19,7 +19,7 @@ export const topicSettings: Scenario = {
     await until('the new settings show', async () => (await client.describeConfigs(topic))['retention.ms'] === '-1')
     assert.equal((await client.describeConfigs(topic))['max.message.bytes'], '70000')
 
-    await assertRefused('INVALID_CONFIG', client.alterConfigs(topic, { 'retention.ms': 'soon' }))
-    await assertRefused('UNKNOWN_TOPIC_OR_PARTITION', client.describeConfigs(stage.topicName()))
+    await assertRejected('INVALID_CONFIG', client.alterConfigs(topic, { 'retention.ms': 'soon' }))
+    await assertRejected('UNKNOWN_TOPIC_OR_PARTITION', client.describeConfigs(stage.topicName()))
   },
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { assertRefused } from '../rejected.ts'
+import { assertRejected } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 import { until } from '../stage.ts'
 
@@ -11,14 +11,14 @@ export const topics: Scenario = {
     const { client } = stage
     const name = await stage.createTopic(3, { 'retention.ms': '3600000' })
     const again = { name, partitions: 3, configs: {} }
-    await assertRefused('TOPIC_ALREADY_EXISTS', client.createTopics([again]))
-    await assertRefused('INVALID_TOPIC_EXCEPTION', client.createTopics([{ ...again, name: 'no/slash' }]))
+    await assertRejected('TOPIC_ALREADY_EXISTS', client.createTopics([again]))
+    await assertRejected('INVALID_TOPIC_EXCEPTION', client.createTopics([{ ...again, name: 'no/slash' }]))
     const nonsense = { ...again, name: stage.topicName(), configs: { 'retention.ms': 'soon' } }
-    await assertRefused('INVALID_CONFIG', client.createTopics([nonsense]))
+    await assertRejected('INVALID_CONFIG', client.createTopics([nonsense]))
 
     await client.deleteTopics([name])
     await until('the deleted topic is gone', async () => !(name in (await client.cluster()).topics))
-    await assertRefused('UNKNOWN_TOPIC_OR_PARTITION', client.deleteTopics([name]))
+    await assertRejected('UNKNOWN_TOPIC_OR_PARTITION', client.deleteTopics([name]))
 
     // A topic that is recreated with the same name starts empty.
     await stage.createTopics([{ name, partitions: 1, configs: {} }])

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { type Isolation, NotHere, type OutgoingRecord, type Place } from '../foreign-client.ts'
 import { GroupOnStage } from '../group-on-stage.ts'
 import { assertSameRecords, someRecords } from '../records.ts'
-import { assertRefused } from '../rejected.ts'
+import { assertRejected } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 import type { Stage } from '../stage.ts'
 
@@ -72,7 +72,7 @@ export const transactionsFenced: Scenario = {
     await client.transact('first', { transactionalId, topic, records: first!, end: 'commit' })
     await client.transact('second', { transactionalId, topic, records: second!, end: 'commit' })
     const writesOn = client.transact('first', { transactionalId, topic, records: zombie!, end: 'commit' })
-    await assertRefused(['INVALID_PRODUCER_EPOCH', 'PRODUCER_FENCED'], writesOn)
+    await assertRejected(['INVALID_PRODUCER_EPOCH', 'PRODUCER_FENCED'], writesOn)
     const after = someRecords(client, 5, { seed: 99 })
     await client.produce(topic, after)
     await assertShows(stage, place, 'read_committed', [...first!, ...second!, ...after])

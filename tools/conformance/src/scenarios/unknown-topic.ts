@@ -1,5 +1,5 @@
 import { someRecords } from '../records.ts'
-import { assertRefused } from '../rejected.ts'
+import { assertRejected } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
 
 export const unknownTopic: Scenario = {
@@ -12,7 +12,7 @@ export const unknownTopic: Scenario = {
     await stage.open(undefined, 4_000)
     const { client } = stage
     const topic = stage.topicName()
-    await assertRefused('UNKNOWN_TOPIC_OR_PARTITION', client.produce(topic, someRecords(client, 1)), {
+    await assertRejected('UNKNOWN_TOPIC_OR_PARTITION', client.produce(topic, someRecords(client, 1)), {
       orTimeout: true,
     })
   },

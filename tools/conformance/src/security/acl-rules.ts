@@ -49,8 +49,8 @@ function knownReason(seen: string, recorded: string): string | undefined {
   if (recorded === '"IllegalArgumentException"' && seen === '"denied"') return 'A user named *'
   // The recording is of Kafka 4.3.
   if (recorded.includes(' from  READ') && seen.includes('INVALID_REQUEST')) return 'Kafka 4.4 rejects an empty host too'
-  const isRefusedAlike = seen === recorded.replaceAll('UNKNOWN_SERVER_ERROR(-1)', 'INVALID_REQUEST(42)')
-  return isRefusedAlike ? 'Malformed ACLs and filters' : undefined
+  const isRejectedAlike = seen === recorded.replaceAll('UNKNOWN_SERVER_ERROR(-1)', 'INVALID_REQUEST(42)')
+  return isRejectedAlike ? 'Malformed ACLs and filters' : undefined
 }
 
 function decide(line: Line): string {

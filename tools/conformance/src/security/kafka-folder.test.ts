@@ -32,11 +32,11 @@ test('enforces the ACLs, SCRAM users and quotas in a data directory of Apache Ka
   const [alice, bob, stranger] = [await open('alice'), await open('bob'), await open()]
   const read = async (caller: Caller, topic: string) =>
     errorCodesIn(await caller.ask(messages.fetchApi, { topics: [{ topic, partitions: [{ fetchOffset: 135 }] }] }, 12))
-  const refused = [errorCodes.TOPIC_AUTHORIZATION_FAILED]
+  const rejected = [errorCodes.TOPIC_AUTHORIZATION_FAILED]
   expect([await read(alice, 'plain'), await read(alice, 'codec-gzip'), await read(bob, 'plain')]).toEqual([
     [],
-    refused,
-    refused,
+    rejected,
+    rejected,
   ])
 
   await stranger.ask(messages.saslHandshakeApi, { mechanism: 'SCRAM-SHA-256' })
@@ -51,6 +51,6 @@ test('enforces the ACLs, SCRAM users and quotas in a data directory of Apache Ka
     await alice.ask(messages.produceApi, request, 9),
     await bob.ask(messages.produceApi, request, 9),
   ]
-  expect(errorCodesIn(ofAlice)).toEqual(refused)
+  expect(errorCodesIn(ofAlice)).toEqual(rejected)
   expect([ofAlice!.throttleTimeMs > 0, ofBob!.throttleTimeMs]).toEqual([true, 0])
 })

@@ -14,7 +14,7 @@ type Case = readonly [name: string, isRight: boolean, login: Login]
 const SCRAM = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
 const SASL_LISTENERS = ['SASL_PLAINTEXT', 'SASL_SSL'] as const
 /** The errors that are expected from an invalid login. Any other error indicates a mistake in the setup. */
-const REFUSAL =
+const REJECTION =
   /authenticat|authoriz|may not|invalid_|insufficient_scope|ssl|tls|certificate|closed|disconnect|reset|EPIPE|not present in metadata|brokers are down|SASL state/i
 
 /**
@@ -47,7 +47,7 @@ export async function judgeSecureClients(only = ''): Promise<boolean> {
       )
       for (const [index, [name, isRight]] of cases.entries()) {
         const outcome = outcomes[index]
-        const holds = outcome === undefined || (isRight ? outcome === 'ok' : REFUSAL.test(outcome))
+        const holds = outcome === undefined || (isRight ? outcome === 'ok' : REJECTION.test(outcome))
         process.stdout.write(`${client}, ${name}: ${outcome?.slice(0, 140) ?? 'the client lacks it'}\n`)
         if (outcome !== undefined) tally.add(`${client}, ${name}`, holds ? undefined : outcome)
       }

@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 
 /** A record in the expectation file's format, with every field that a client can see. */
@@ -18,7 +19,7 @@ export function plainHeaders(headers: readonly RecordHeader[]): PlainRecord['hea
 /** Formats bytes as UTF-8 text if possible, otherwise as base64 with a prefix. */
 export function plainBytes(bytes: Uint8Array | null): string | null {
   if (bytes === null) return null
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+  const buffer = bufferOf(bytes)
   const text = buffer.toString()
   return Buffer.from(text).equals(buffer) ? text : `base64 ${buffer.toString('base64')}`
 }

@@ -116,18 +116,18 @@ export class LoadProducer {
       const answer = await connection.send(produceApi, request)
       const { errorCode, baseOffset } = answer.responses[0]!.partitionResponses[0]!
       const error = KafkaError.fromCode(errorCode)
-      if (error !== undefined) return this.#refused(error, isFirst)
+      if (error !== undefined) return this.#rejected(error, isFirst)
       this.acknowledged.push({ firstNumber: batch.firstNumber, count: batch.count, offset: baseOffset })
       return 'acknowledged'
     } catch (error) {
-      if (error instanceof KafkaError) return this.#refused(error, isFirst)
+      if (error instanceof KafkaError) return this.#rejected(error, isFirst)
       if (!isPassing(error)) throw error
       await this.#disconnect()
       return 'unknown'
     }
   }
 
-  #refused(error: KafkaError, isFirst: boolean): 'refused' {
+  #rejected(error: KafkaError, isFirst: boolean): 'refused' {
     // A sequence error is expected if the previous batch was rejected.
     if (error.errorName === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && !isFirst) return 'refused'
     this.errors.set(error.errorName, (this.errors.get(error.errorName) ?? 0) + 1)

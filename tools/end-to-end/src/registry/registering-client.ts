@@ -63,10 +63,10 @@ export class RegisteringClient {
       })
       const answer = (await response.json()) as { id: number; version: number }
       if (response.status === 200) return { id: answer.id, version: answer.version }
-      if (response.status < 500) throw new RefusedError(`${url} rejected ${schema}: ${JSON.stringify(answer)}`)
+      if (response.status < 500) throw new RejectedError(`${url} rejected ${schema}: ${JSON.stringify(answer)}`)
       return undefined
     } catch (error) {
-      if (error instanceof RefusedError) throw error
+      if (error instanceof RejectedError) throw error
       return undefined
     } finally {
       clearTimeout(timer)
@@ -74,4 +74,4 @@ export class RegisteringClient {
   }
 }
 
-class RefusedError extends Error {}
+class RejectedError extends Error {}

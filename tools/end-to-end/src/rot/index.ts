@@ -66,7 +66,7 @@ async function letRot(left: LeftFolder, target: RotTarget): Promise<RotFinding> 
 const BATCH_STEP = 20
 
 /** Errors that mean that a partition is temporarily unavailable. */
-const refusals: readonly string[] = ['KAFKA_STORAGE_ERROR', 'LEADER_NOT_AVAILABLE', 'NOT_LEADER_OR_FOLLOWER']
+const rejections: readonly string[] = ['KAFKA_STORAGE_ERROR', 'LEADER_NOT_AVAILABLE', 'NOT_LEADER_OR_FOLLOWER']
 
 type Verdict = Pick<RotFinding, 'outcome' | 'noticedBy' | 'isFailure'>
 
@@ -85,10 +85,10 @@ async function judge(copy: string, file: string, left: LeftFolder, target: RotTa
     return { outcome, noticedBy, isFailure: !isRight(outcome, noticedBy, left, target) }
   } catch (error) {
     // An offline partition is acceptable if the broker logged the corrupted file. An unknown partition is data loss.
-    const isRefused = error instanceof KafkaError && refusals.includes(error.errorName)
+    const isRejected = error instanceof KafkaError && rejections.includes(error.errorName)
     const noticedBy = isNamed(broker.output, file) ? 'broker' : 'nobody'
     const outcome = error instanceof KafkaError ? `reads fail with ${error.errorName}` : String(error)
-    return { outcome, noticedBy, isFailure: !isRefused || noticedBy === 'nobody' }
+    return { outcome, noticedBy, isFailure: !isRejected || noticedBy === 'nobody' }
   } finally {
     await broker.dispose()
   }

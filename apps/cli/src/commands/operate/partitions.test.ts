@@ -130,9 +130,9 @@ describe('ottla partitions', () => {
     expect((await run(tool, '--list')).out).toBe(
       'Current partition reassignments:\norders-3: replicas: 2,1. adding: 2. removing: 1.\n',
     )
-    const refused = await run(tool, '--execute', ...file)
-    expect(refused.code).toBe(1)
-    expect(refused.out).toMatch(/^Error: partitions are being moved already/)
+    const rejected = await run(tool, '--execute', ...file)
+    expect(rejected.code).toBe(1)
+    expect(rejected.out).toMatch(/^Error: partitions are being moved already/)
     expect((await run(tool, '--cancel', ...file)).out).toBe(
       'Successfully cancelled partition reassignment for: orders-3\n' +
         'None of the specified partition moves are active.Clearing broker-level throttles on brokers 1,2\n' +

@@ -61,11 +61,11 @@ describe('ottla quorum', () => {
   })
 
   it('rejects invalid flag combinations', async () => {
-    const refused = (...args: string[]) => expect(run(...args, '-b', disk.bootstrap)).rejects
-    await refused('describe', '--status', '--replication').toThrow('Only one of --status or --replication')
-    await refused('describe', '--human-readable').toThrow('only supported along with --replication')
-    await refused('add-controller').toThrow('You must supply the configuration file of the controller')
-    await refused('remove-controller', '-i', '9', '-d', 'nonsense').toThrow('is not an id of 22 letters')
+    const rejected = (...args: string[]) => expect(run(...args, '-b', disk.bootstrap)).rejects
+    await rejected('describe', '--status', '--replication').toThrow('Only one of --status or --replication')
+    await rejected('describe', '--human-readable').toThrow('only supported along with --replication')
+    await rejected('add-controller').toThrow('You must supply the configuration file of the controller')
+    await rejected('remove-controller', '-i', '9', '-d', 'nonsense').toThrow('is not an id of 22 letters')
   })
 
   it('adds and removes voters only if kraft.version allows it', async () => {

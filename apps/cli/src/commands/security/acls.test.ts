@@ -112,9 +112,9 @@ describe('a topic that the user may not describe', () => {
     if (kind === 'share') await run(`groups reset-offsets ${topic} --share --topic ${topic} --to-earliest --execute`)
     const consumer = await create(await logIn('bo'), topic)
     const poll = (): Promise<unknown> => consumer.poll({ timeoutMs: 120_000 })
-    const refusal = { errorName: 'TOPIC_AUTHORIZATION_FAILED', message: expect.stringContaining(`topic ${topic}: `) }
-    await expect(poll()).rejects.toMatchObject(refusal)
-    await expect(poll()).rejects.toMatchObject(refusal)
+    const rejection = { errorName: 'TOPIC_AUTHORIZATION_FAILED', message: expect.stringContaining(`topic ${topic}: `) }
+    await expect(poll()).rejects.toMatchObject(rejection)
+    await expect(poll()).rejects.toMatchObject(rejection)
     await run(`acls allow bo --operation read --topic ${topic}`)
     expect(await vi.waitFor(poll, 120_000)).toMatchObject([{ offset: 0 }])
   })
@@ -140,8 +140,8 @@ describe('a topic that the user may not describe', () => {
     await run('acls allow bo --operation read --topic awaited')
     const client = await logIn('bo')
     const polled = client.consumer({ ...reading, topics: 'awaited' }).poll({ timeoutMs: 120_000 })
-    const refused = await client.cluster.refresh({ topics: ['awaited'], allowAutoTopicCreation: true })
-    expect(refused.errors.get('awaited')?.errorName).toBe('TOPIC_AUTHORIZATION_FAILED')
+    const rejected = await client.cluster.refresh({ topics: ['awaited'], allowAutoTopicCreation: true })
+    expect(rejected.errors.get('awaited')?.errorName).toBe('TOPIC_AUTHORIZATION_FAILED')
     await (await logIn('admin')).produce('awaited', [{ value: 'v' }])
     expect(await polled).toMatchObject([{ offset: 0 }])
   })

@@ -17,13 +17,13 @@ export const noAuthorizer = {
 }
 
 /** Closes the connection if an enum field of an ACL is UNKNOWN, as Kafka does. */
-export function refuseUnknownKinds(kinds: Readonly<Record<string, number>>): void {
+export function rejectUnknownKinds(kinds: Readonly<Record<string, number>>): void {
   for (const [kind, number] of Object.entries(kinds)) {
     if (number === 0) throw new CloseConnection(`the ${kind} of an ACL is UNKNOWN`)
   }
 }
 
-export function refuseUnknownFilter(filter: AclBindingFilter): void {
+export function rejectUnknownFilter(filter: AclBindingFilter): void {
   const { resourceTypeFilter: resourceType, patternTypeFilter: patternType, operation, permissionType } = filter
-  refuseUnknownKinds({ resourceType, patternType, operation, permissionType })
+  rejectUnknownKinds({ resourceType, patternType, operation, permissionType })
 }

@@ -19,7 +19,7 @@ export interface AlteredResource extends Resource {
  * Throws if the resource is another broker. Only the broker itself can validate its per-broker configs. A controller
  * listener accepts the configs of any node.
  */
-export function refuseOtherBroker({ resourceType, resourceName }: Resource, { broker }: NodeContext): undefined {
+export function rejectOtherBroker({ resourceType, resourceName }: Resource, { broker }: NodeContext): undefined {
   if (resourceType !== ConfigResourceType.BROKER || resourceName === '' || broker.apis.listener === 'controller') return
   if (resourceName !== String(broker.brokerId)) {
     throw new KafkaError('INVALID_REQUEST', `this is broker ${broker.brokerId} and not ${resourceName}`)
@@ -30,7 +30,7 @@ export function refuseOtherBroker({ resourceType, resourceName }: Resource, { br
  * Throws if a config change would break a listener of this broker, for example with a key store that cannot be opened.
  * Other validation is left to the controller.
  */
-export async function refuseBrokenListeners(
+export async function rejectBrokenListeners(
   { resourceType, resourceName }: Resource,
   { broker }: NodeContext,
   change: { readonly own: ReadonlyMap<string, string>; readonly apply: (target: ConfigTarget) => ConfigOutcome },

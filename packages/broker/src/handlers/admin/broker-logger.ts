@@ -17,7 +17,7 @@ export function describeLoggers(
   names: readonly string[] | null,
   context: NodeContext,
 ): DescribedSetting[] {
-  refuseOtherLogger(resourceName, context)
+  rejectOtherLogger(resourceName, context)
   const { logLevels } = context.access.cluster('DESCRIBE_CONFIGS')
   return loggerNames
     .filter((name) => names === null || names.includes(name))
@@ -36,7 +36,7 @@ export function describeLoggers(
 
 /** Applies all level changes of the resource, or throws and applies none. The levels last until the node stops. */
 export function alterLoggers({ resourceName, configs }: Resource, validateOnly: boolean, context: NodeContext): void {
-  refuseOtherLogger(resourceName, context)
+  rejectOtherLogger(resourceName, context)
   const { logLevels, logger } = context.access.cluster('ALTER_CONFIGS')
   const levels = new Map(configs.map((change) => [change.name, levelAfter(change)]))
   if (levels.size < configs.length) throw new KafkaError('INVALID_REQUEST', 'a logger is in the request twice')
@@ -68,7 +68,7 @@ function levelAfter({ name, configOperation, value }: Resource['configs'][number
 }
 
 /** Throws if the resource is another node, because each node manages only its own loggers. */
-function refuseOtherLogger(resourceName: string, { broker }: NodeContext): void {
+function rejectOtherLogger(resourceName: string, { broker }: NodeContext): void {
   if (!isBrokerId(resourceName, broker.brokerId)) {
     throw new KafkaError('INVALID_REQUEST', `this is broker ${broker.brokerId} and not '${resourceName}'`)
   }

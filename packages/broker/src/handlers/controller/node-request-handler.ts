@@ -7,7 +7,7 @@ import { controllerContext } from './controller-context.ts'
 export function nodeRequestHandler<Request, Response>(
   api: ApiSpec<Request, Response>,
   methodOf: (controller: Controller) => (request: Request, context: ControllerContext) => Promise<Response>,
-  refused: (errorCode: number) => MessageInput<Response>,
+  rejected: (errorCode: number) => MessageInput<Response>,
 ) {
   return defineNodeHandler<Request, Response>({
     api,
@@ -15,6 +15,6 @@ export function nodeRequestHandler<Request, Response>(
       const ask = methodOf(context.access.cluster('CLUSTER_ACTION').controller)
       return (await ask(request, controllerContext(context))) as MessageInput<Response>
     },
-    failed: (_request, errorCode) => refused(errorCode),
+    failed: (_request, errorCode) => rejected(errorCode),
   })
 }

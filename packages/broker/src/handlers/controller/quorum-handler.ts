@@ -4,7 +4,7 @@ import { defineNodeHandler } from '../../server/handler.ts'
 /** Creates a handler for a Raft API. `endpointsFrom` is the first version whose response has the leader's endpoint. */
 export function quorumHandler<Request, Response>(
   api: ApiSpec<Request, Response>,
-  refused: (errorCode: number) => MessageInput<Response>,
+  rejected: (errorCode: number) => MessageInput<Response>,
   endpointsFrom = 1,
 ) {
   return defineNodeHandler<Request, Response>({
@@ -13,6 +13,6 @@ export function quorumHandler<Request, Response>(
       const response = await access.cluster('CLUSTER_ACTION').quorum!.answer(api, request)
       return apiVersion < endpointsFrom ? { ...response, nodeEndpoints: [] } : response
     },
-    failed: (_request, errorCode) => refused(errorCode),
+    failed: (_request, errorCode) => rejected(errorCode),
   })
 }

@@ -44,9 +44,11 @@ export function createStreamsTopics(
       configs: topicConfigs.map(({ key, value }) => ({ name: key, value })),
     })),
   })
-  const { allowed, refused } = partitionByAuthorization(topics, ({ name }) => access.topics.refusalOf('CREATE', name))
+  const { allowed, rejected } = partitionByAuthorization(topics, ({ name }) =>
+    access.topics.rejectionOf('CREATE', name),
+  )
   const problems = [
-    ...refused.map(({ name }) => `Unauthorized to CREATE topic ${name}`),
+    ...rejected.map(({ name }) => `Unauthorized to CREATE topic ${name}`),
     ...allowed.flatMap(({ name }) => attempts.get(name)?.problem ?? []),
   ]
   const nowMs = broker.clock.monotonicMs()

@@ -5,7 +5,7 @@ import { BatchView } from '@ottla/protocol/record'
  * Checks the rules that depend on the Produce version: from version 3 there must be exactly one batch, of magic 2
  * (KIP-98), and zstd needs version 7 (KIP-110). All other validation, including malformed batches, is left to the log.
  */
-export function refusalOfRecords(records: Uint8Array | null, apiVersion: number): ErrorName | undefined {
+export function rejectionOfRecords(records: Uint8Array | null, apiVersion: number): ErrorName | undefined {
   if (records === null) return 'INVALID_RECORD'
   if (apiVersion < 3) return undefined
   if (records.length < LEGACY_HEADER_BYTES) return 'INVALID_RECORD'
@@ -22,14 +22,14 @@ export function refusalOfRecords(records: Uint8Array | null, apiVersion: number)
     // includes the log start offset.
     if (compression === undefined) return 'UNKNOWN_SERVER_ERROR'
   }
-  return refusalOfRest(records, view.moveTo(sizeBytes))
+  return rejectionOfRest(records, view.moveTo(sizeBytes))
 }
 
 /**
  * Checks the bytes after the first batch. A partial batch is tolerated, but a complete second batch or a corrupt header
  * is not.
  */
-function refusalOfRest(records: Uint8Array, rest: BatchView): ErrorName | undefined {
+function rejectionOfRest(records: Uint8Array, rest: BatchView): ErrorName | undefined {
   const restBytes = records.length - rest.position
   if (restBytes < LEGACY_HEADER_BYTES) return undefined
   const { sizeBytes, magic } = rest
@@ -41,7 +41,7 @@ function refusalOfRest(records: Uint8Array, rest: BatchView): ErrorName | undefi
  * Returns the error that fails the whole request, if any. Kafka first reads the transactional flag of every partition's
  * first batch, and an invalid length or magic aborts the request at that point.
  */
-export function refusalOfFirstBatch(records: Uint8Array): ErrorName | undefined {
+export function rejectionOfFirstBatch(records: Uint8Array): ErrorName | undefined {
   if (records.length < LEGACY_HEADER_BYTES) return undefined
   const { sizeBytes, magic } = new BatchView(records)
   // Kafka's size calculation overflows an int32 here, and it returns UNKNOWN_SERVER_ERROR.

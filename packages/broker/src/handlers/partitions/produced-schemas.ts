@@ -15,14 +15,14 @@ export function checkSchemas(asked: readonly RequestedPartition[], context: Requ
     const schemas = partition.result === undefined ? topics.get(partition.topic!.name) : undefined
     if (schemas === undefined) continue
     const result = checkBatchSchemas(partition.records!, schemas, context.broker.schemaIds)
-    if (result instanceof Promise) waiting.push(result.then((late) => refuse(partition, late)))
-    else refuse(partition, result)
+    if (result instanceof Promise) waiting.push(result.then((late) => reject(partition, late)))
+    else reject(partition, result)
   }
   return waiting.length === 0 ? undefined : Promise.all(waiting).then(() => undefined)
 }
 
-function refuse(partition: RequestedPartition, result: ProduceResult | undefined): void {
+function reject(partition: RequestedPartition, result: ProduceResult | undefined): void {
   partition.result = result
   if (result?.errorName === 'REQUEST_TIMED_OUT' && result.errorMessage !== null)
-    partition.refusalText = result.errorMessage
+    partition.rejectionText = result.errorMessage
 }

@@ -49,23 +49,23 @@ export function admitTransaction(
   const transactions = context.access.transactions.withId('WRITE', transactionalId)
   return transactions.admit({ ...producer, partitions, admittance })?.then((outcomes) => {
     for (const [position, [errorName]] of outcomes.entries()) {
-      if (errorName !== 'NONE') refuse(unknown[position]!, errorName!, context.apiVersion)
+      if (errorName !== 'NONE') reject(unknown[position]!, errorName!, context.apiVersion)
     }
   })
 }
 
 /** Translates the log's rejection of records whose transaction has ended into the error for this Produce version. */
 export function reportEndedTransaction(partition: RequestedPartition, apiVersion: number): void {
-  if (partition.result?.errorName === 'TRANSACTION_ABORTABLE') refuse(partition, 'TRANSACTION_ABORTABLE', apiVersion)
+  if (partition.result?.errorName === 'TRANSACTION_ABORTABLE') reject(partition, 'TRANSACTION_ABORTABLE', apiVersion)
 }
 
 /** Fails a partition, adding a message if the error code alone would be misleading. */
-function refuse(partition: RequestedPartition, errorName: ErrorName, apiVersion: number): void {
+function reject(partition: RequestedPartition, errorName: ErrorName, apiVersion: number): void {
   const mapped = asProduceError(errorName, apiVersion)
   partition.result = failedProduce(mapped)
-  if (mapped === 'INVALID_TXN_STATE') partition.refusalText = 'The partition does not belong to the transaction.'
+  if (mapped === 'INVALID_TXN_STATE') partition.rejectionText = 'The partition does not belong to the transaction.'
   if (mapped !== 'NOT_ENOUGH_REPLICAS') return
-  partition.refusalText = `Could not verify that the partition belongs to the transaction: ${errorName}.`
+  partition.rejectionText = `Could not verify that the partition belongs to the transaction: ${errorName}.`
 }
 
 /** Maps a coordinator error to an error that producers know how to handle in a Produce response. */

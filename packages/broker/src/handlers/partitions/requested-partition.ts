@@ -15,5 +15,5 @@ export interface RequestedPartition {
   /** The log's verification guard, for transactional records. */
   guard?: number
   /** The error message for the response, if there is one. */
-  refusalText?: string
+  rejectionText?: string
 }

@@ -7,7 +7,7 @@ export interface Need {
   readonly version: number
   readonly request: (ids: TopicIds) => object
   /** The errors for a caller without permissions. Empty if the response is only filtered. */
-  readonly refusals: readonly string[]
+  readonly rejections: readonly string[]
   /** Alternative sets of permissions. Each set is sufficient, and every permission in it is necessary. */
   readonly enough: readonly (readonly string[])[]
   /** Set if the response lists the caller's authorized operations. */
@@ -23,7 +23,7 @@ export function need<Request, Response>(
   name: string,
   api: ApiSpec<Request, Response>,
   request: MessageInput<Request> | ((ids: TopicIds) => MessageInput<Request>),
-  refusals: readonly string[],
+  rejections: readonly string[],
   enough: readonly (readonly string[])[],
   options: Pick<Need, 'takes' | 'listsOperations'> & { readonly version?: number } = {},
 ): Need {
@@ -33,7 +33,7 @@ export function need<Request, Response>(
     api: api as ApiSpec<unknown, unknown>,
     version,
     request: typeof request === 'function' ? (request as Need['request']) : () => request as object,
-    refusals,
+    rejections,
     enough,
     ...rest,
   }

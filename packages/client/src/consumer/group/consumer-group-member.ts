@@ -11,7 +11,7 @@ import { explainErrorName } from '../../partition-error.ts'
 import type { Committer } from '../offsets/group-offsets.ts'
 import { placeOf, type TopicPartition } from '../offsets/topic-partition.ts'
 import type { Subscription } from '../subscription.ts'
-import { refusedSubscription } from '../topic-lookup.ts'
+import { rejectedSubscription } from '../topic-lookup.ts'
 import type { CoordinatorLink } from './group-protocol.ts'
 import { HeartbeatLoop } from './heartbeat-loop.ts'
 import type { AssignmentOwner, Membership } from './membership.ts'
@@ -115,7 +115,7 @@ export class ConsumerGroupMember implements Membership {
   }
 
   #apply(response: ConsumerGroupHeartbeatResponse): number | undefined {
-    if (response.errorCode !== 0) return void this.#refused(errorNameOf(response.errorCode), response.errorMessage)
+    if (response.errorCode !== 0) return void this.#rejected(errorNameOf(response.errorCode), response.errorMessage)
     this.#heartbeats.renewSession(this.#options.sessionTimeoutMs, () => this.#lose('REQUEST_TIMED_OUT'))
     this.#accept(response)
     return this.#heartbeats.intervalMs
@@ -178,13 +178,13 @@ export class ConsumerGroupMember implements Membership {
     return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }))
   }
 
-  #refused(errorName: ErrorName, message: string | null): void {
+  #rejected(errorName: ErrorName, message: string | null): void {
     if (errorName === 'UNKNOWN_MEMBER_ID' || errorName === 'FENCED_MEMBER_EPOCH') {
       this.#lose(errorName)
       return
     }
     const { names } = this.#options.subscription()
-    if (errorName === 'TOPIC_AUTHORIZATION_FAILED' && names.length > 0) throw refusedSubscription(names)
+    if (errorName === 'TOPIC_AUTHORIZATION_FAILED' && names.length > 0) throw rejectedSubscription(names)
     throw new KafkaError(errorName, `group ${this.#options.groupId}: ${message ?? explainErrorName(errorName)}`)
   }
 

@@ -165,8 +165,8 @@ it('logs once that a new cluster has no coordinator, and keeps its join reason',
 it('warns if the group stays unreachable', async () => {
   const warnings = []
   const logger = { debug: () => undefined, warn: (fields) => void warnings.push(fields.error.message) }
-  const refused = new ConnectionError('unreachable', 'nobody there')
-  const { world, member } = scene({ [joinGroupApi.key]: [refused] }, { member: { logger } })
+  const rejected = new ConnectionError('unreachable', 'nobody there')
+  const { world, member } = scene({ [joinGroupApi.key]: [rejected] }, { member: { logger } })
   member.start()
   await world.advance(60_000)
   expect(warnings).toEqual(['nobody there'])

@@ -1,4 +1,4 @@
-import type { ApiSpec, MessageInput } from '@ottla/protocol'
+import type { ApiSpec, MaybePromise, MessageInput } from '@ottla/protocol'
 
 /** A member's identity in one generation of its group, which the coordinator checks in every request. */
 export interface Generation {
@@ -42,8 +42,6 @@ export interface GroupProtocol {
   /** Called as soon as the member learns that it was removed. `prepareJoin` follows, but may be delayed. */
   onLost?(): void
 }
-
-export type MaybePromise<T> = T | Promise<T>
 
 /**
  * Sends requests to a group's coordinator. Rejects with a `ConnectionError`, or with a `KafkaError` if there is no

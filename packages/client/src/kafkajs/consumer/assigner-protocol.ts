@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import { Reader, Writer } from '@ottla/protocol'
 import type { Assignment, ISerializer, MemberAssignment, MemberMetadata } from '../types/assigner.ts'
 
@@ -51,7 +52,3 @@ const memberAssignment: ISerializer<MemberAssignment> = {
 
 /** The encoders of member metadata and assignments, for custom assigners. */
 export const AssignerProtocol = { MemberMetadata: memberMetadata, MemberAssignment: memberAssignment }
-
-function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-}

@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import type { Assignor } from '../../consumer/assignors/index.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
 import type { Assigner, Assignment, Cluster, PartitionAssigner } from '../types/assigner.ts'
@@ -75,8 +76,4 @@ function assignorOf(assigner: Assigner): Assignor {
       throw new KafkaJSNonRetriableError(`${assigner.name} has a protocol of its own`)
     },
   }
-}
-
-function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 }

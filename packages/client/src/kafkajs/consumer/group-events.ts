@@ -95,24 +95,24 @@ export class GroupEvents implements ExchangeObserver {
 
   #onHeartbeat({ memberId, generationId }: HeartbeatRequest, { errorCode }: HeartbeatResponse): void {
     const { emitter, events, groupId } = this.#options
-    if (errorCode !== 0) this.#onRefused(errorCode, memberId, generationId)
+    if (errorCode !== 0) this.#onRejected(errorCode, memberId, generationId)
     else emitter.emit(events.HEARTBEAT, { groupId, memberId, groupGenerationId: generationId })
   }
 
   #onCommitted(request: OffsetCommitRequest, response: OffsetCommitResponse): void {
     const { emitter, events, groupId, tracker } = this.#options
     const { memberId, generationIdOrMemberEpoch: groupGenerationId } = request
-    const refused = new Set<string>()
+    const rejected = new Set<string>()
     for (const { name, partitions } of response.topics) {
       for (const { partitionIndex, errorCode } of partitions) {
         if (errorCode === 0) continue
-        refused.add(`${partitionIndex} ${name}`)
-        this.#onRefused(errorCode, memberId, groupGenerationId)
+        rejected.add(`${partitionIndex} ${name}`)
+        this.#onRejected(errorCode, memberId, groupGenerationId)
       }
     }
     const committed = request.topics.flatMap(({ name: topic, partitions }) =>
       partitions.flatMap(({ partitionIndex: partition, committedOffset: offset }) =>
-        refused.has(`${partition} ${topic}`) ? [] : [{ topic, partition, offset }],
+        rejected.has(`${partition} ${topic}`) ? [] : [{ topic, partition, offset }],
       ),
     )
     for (const one of committed) tracker.setCommitted(one, one.offset)
@@ -129,7 +129,7 @@ export class GroupEvents implements ExchangeObserver {
     emitter.emit(events.COMMIT_OFFSETS, { groupId, memberId, groupGenerationId, topics })
   }
 
-  #onRefused(errorCode: number, memberId: string, generationId: number): void {
+  #onRejected(errorCode: number, memberId: string, generationId: number): void {
     const { emitter, events, groupId, logger } = this.#options
     if (generationId <= this.#reportedGeneration || !rebalancing.has(errorNameOf(errorCode))) return
     this.#reportedGeneration = generationId

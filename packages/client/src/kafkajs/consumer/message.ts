@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { ConsumedRecord } from '../../consumer/consumed-record.ts'
 import type { Deserializer } from '../../serde/index.ts'
@@ -40,8 +41,4 @@ function headersOf(headers: readonly RecordHeader[]): IHeaders {
     else found[key] = all
   }
   return found
-}
-
-function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 }

@@ -151,13 +151,13 @@ export class PartitionQueue {
   }
 
   /**
-   * Removes a batch permanently. `isRefused` means that the broker does not have it, which leaves a gap in the
+   * Removes a batch permanently. `isRejected` means that the broker does not have it, which leaves a gap in the
    * sequence.
    */
-  drop(batch: QueuedBatch, isRefused: boolean): void {
+  drop(batch: QueuedBatch, isRejected: boolean): void {
     this.#return(batch)
     this.#isProven = false
-    if (!isRefused || batch.identity === undefined || batch.identity === NO_IDENTITY) return
+    if (!isRejected || batch.identity === undefined || batch.identity === NO_IDENTITY) return
     // A batch that the broker may have must keep its sequence. The broker then reports the gap when it is reached.
     if (!this.failed.some(({ hasUnknownOutcome }) => hasUnknownOutcome)) this.#isBroken = true
   }

@@ -258,16 +258,16 @@ function sinkTests(kind: DatabaseKind): void {
 
   it('explains what to change when a record cannot be converted to a row', async () => {
     const task = await start()
-    const refusal = (records: SinkRecord[], sink = task) => expect(sink.put(records)).rejects
-    await refusal(recordsOf('t', null, [{ id: 1 }])).toThrow('schemas.enable=true')
-    await refusal(recordsOf('t', item, [1])).toThrow('delete.enabled=true')
-    await refusal(recordsOf('t', schemas.struct({ inner: item }), [{ inner: { id: 1 } }])).toThrow(
+    const rejection = (records: SinkRecord[], sink = task) => expect(sink.put(records)).rejects
+    await rejection(recordsOf('t', null, [{ id: 1 }])).toThrow('schemas.enable=true')
+    await rejection(recordsOf('t', item, [1])).toThrow('delete.enabled=true')
+    await rejection(recordsOf('t', schemas.struct({ inner: item }), [{ inner: { id: 1 } }])).toThrow(
       /column inner: .*Flatten/,
     )
-    await refusal(recordsOf('t', item, [{ id: 1 }]), await start({ 'auto.create': 'false' })).toThrow(
+    await rejection(recordsOf('t', item, [{ id: 1 }]), await start({ 'auto.create': 'false' })).toThrow(
       't does not exist, and auto.create is false',
     )
-    await refusal(
+    await rejection(
       recordsOf('t', item, [{ id: 1 }]),
       await start({ 'pk.mode': 'record_value', 'pk.fields': 'nr' }),
     ).toThrow('names nr, but the value has only id, name')
@@ -315,8 +315,8 @@ function sinkTests(kind: DatabaseKind): void {
       await database.server!.crash()
       await task.put(recordsOf('lasting', item, [{ id: 2 }]))
       expect(await database.sql('SELECT id FROM lasting ORDER BY id')).toEqual(['1', '2'])
-      const refused = await start({ 'connection.password': 'wrong', 'max.retries': '0' })
-      await expect(refused.put(recordsOf('lasting', item, [{ id: 3 }]))).rejects.toThrow(
+      const rejected = await start({ 'connection.password': 'wrong', 'max.retries': '0' })
+      await expect(rejected.put(recordsOf('lasting', item, [{ id: 3 }]))).rejects.toThrow(
         /cannot connect to .*(password authentication failed|Access denied)/,
       )
       const insisting = await start({ 'connection.sslmode': 'require', 'max.retries': '0' })

@@ -1,5 +1,6 @@
 import { type ConnectValue, DataError } from '@ottla/connect'
 import type { TimeZone } from '@ottla/java-compat/time-zone'
+import { bufferOf } from '@ottla/platform'
 import type { ColumnType, Dialect, SqlValue } from '../../sql/database.ts'
 import { shown } from '../../sql/sql-time.ts'
 
@@ -19,6 +20,6 @@ export function integerOf(value: ConnectValue): number | bigint {
 }
 
 export function bytesOf(value: ConnectValue): Buffer {
-  if (ArrayBuffer.isView(value)) return Buffer.from(value.buffer, value.byteOffset, value.byteLength)
+  if (ArrayBuffer.isView(value)) return bufferOf(value)
   throw new DataError(`${shown(value)} is not a valid value of type bytes`)
 }

@@ -215,12 +215,12 @@ function sourceTests(kind: DatabaseKind): void {
 
   it('rejects columns that are unsuitable for the mode', async () => {
     await database.sql('CREATE TABLE loose (id int, name text)')
-    const refusal = async (settings: Record<string, string>) =>
+    const rejection = async (settings: Record<string, string>) =>
       (await start({ mode: 'incrementing', 'table.whitelist': 'loose', ...settings })).poll()
-    await expect(refusal({})).rejects.toThrow('incrementing.column.name')
-    await expect(refusal({ 'incrementing.column.name': 'nr' })).rejects.toThrow('has no column nr; it has id, name')
-    await expect(refusal({ 'incrementing.column.name': 'id' })).rejects.toThrow('validate.non.null=false')
-    expect(await refusal({ 'incrementing.column.name': 'id', 'validate.non.null': 'false' })).toEqual([])
+    await expect(rejection({})).rejects.toThrow('incrementing.column.name')
+    await expect(rejection({ 'incrementing.column.name': 'nr' })).rejects.toThrow('has no column nr; it has id, name')
+    await expect(rejection({ 'incrementing.column.name': 'id' })).rejects.toThrow('validate.non.null=false')
+    expect(await rejection({ 'incrementing.column.name': 'id', 'validate.non.null': 'false' })).toEqual([])
   })
 
   it('divides tables among tasks, discovers new tables, and survives a dropped table', async () => {

@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import type { HeaderConverter } from '../../plugin.ts'
 import { type ConnectSchema, type SchemaAndValue, schemas } from '../../values/schema.ts'
 import type { ConnectValue } from '../../values/value.ts'
@@ -20,7 +21,7 @@ export class SimpleHeaderConverter implements HeaderConverter {
 
   toConnectHeader(_topic: string, _name: string, bytes: Uint8Array | null): SchemaAndValue {
     if (bytes === null) return { schema: null, value: null }
-    const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString()
+    const text = bufferOf(bytes).toString()
     return text === '' ? { schema: schemas.string(), value: '' } : new HeaderParser(text).parse()
   }
 }

@@ -73,11 +73,11 @@ export class JsonWriter {
     if (logical !== undefined) return (value) => String(numberOfDate(logical, value))
     switch (schema.type) {
       case 'string':
-        return (value) => (typeof value === 'string' ? quoteJsonUtf8(value) : refuse(value, schema))
+        return (value) => (typeof value === 'string' ? quoteJsonUtf8(value) : reject(value, schema))
       case 'boolean':
-        return (value) => (typeof value === 'boolean' ? String(value) : refuse(value, schema))
+        return (value) => (typeof value === 'boolean' ? String(value) : reject(value, schema))
       case 'bytes':
-        return (value) => quoteJsonUtf8((bytesOf(value) ?? refuse(value, schema)).toString('base64'))
+        return (value) => quoteJsonUtf8((bytesOf(value) ?? reject(value, schema)).toString('base64'))
       case 'array':
         return this.#arrayWriter(schema)
       case 'map':
@@ -96,23 +96,23 @@ export class JsonWriter {
 
   #arrayWriter(schema: ConnectSchema): WriteJson {
     const writeItem = this.writerOf(schema.valueSchema ?? null)
-    return (value) => (Array.isArray(value) ? `[${value.map(writeItem).join(',')}]` : refuse(value, schema))
+    return (value) => (Array.isArray(value) ? `[${value.map(writeItem).join(',')}]` : reject(value, schema))
   }
 
   #mapWriter(schema: ConnectSchema): WriteJson {
     const writeValue = this.writerOf(schema.valueSchema ?? null)
     if (schema.keySchema?.type === 'string') {
-      return (value) => objectText(entriesOf(value) ?? refuse(value, schema), writeValue)
+      return (value) => objectText(entriesOf(value) ?? reject(value, schema), writeValue)
     }
     const writeKey = this.writerOf(schema.keySchema ?? null)
     const entriesText = this.#options.hasNamedEntries ? namedEntriesText : pairsText
-    return (value) => entriesText(entriesOf(value) ?? refuse(value, schema), writeKey, writeValue)
+    return (value) => entriesText(entriesOf(value) ?? reject(value, schema), writeKey, writeValue)
   }
 
   #oneOfWriter(schema: ConnectSchema): WriteJson {
     const fields = (schema.fields ?? []).map(({ name, schema: field }) => ({ name, write: this.writerOf(field) }))
     return (value) => {
-      if (!isPlainObject(value)) return refuse(value, schema)
+      if (!isPlainObject(value)) return reject(value, schema)
       const set = fields.find(({ name }) => (getOwn(value, name) ?? null) !== null)
       return set === undefined ? 'null' : set.write(getOwn(value, set.name))
     }
@@ -122,7 +122,7 @@ export class JsonWriter {
     if (schema.name !== undefined && schema.name === this.#options.oneOf) return this.#oneOfWriter(schema)
     const write = this.#structs.compile(this, schema, () => this.#fieldsWriter(schema))
     return (value) => {
-      if (!isPlainObject(value)) return refuse(value, schema)
+      if (!isPlainObject(value)) return reject(value, schema)
       const own = schemaOfStruct(value)
       if (own !== undefined && !isSameSchema(own, schema)) {
         throw new DataError("the struct's schema differs from the schema that it is being written with")
@@ -186,10 +186,10 @@ export class JsonWriter {
 
 function numberWriter(schema: ConnectSchema): WriteJson {
   const check = numberCheck(schema.type)!
-  if (schema.type === 'float32') return (value) => floatText(formatFloat, Number(check(value) ?? refuse(value, schema)))
+  if (schema.type === 'float32') return (value) => floatText(formatFloat, Number(check(value) ?? reject(value, schema)))
   if (schema.type === 'float64')
-    return (value) => floatText(formatDouble, Number(check(value) ?? refuse(value, schema)))
-  return (value) => String(check(value) ?? refuse(value, schema))
+    return (value) => floatText(formatDouble, Number(check(value) ?? reject(value, schema)))
+  return (value) => String(check(value) ?? reject(value, schema))
 }
 
 /** JSON cannot represent NaN or Infinity, so they are written as strings. */
@@ -197,7 +197,7 @@ function floatText(textOf: (value: number) => string, value: number): string {
   return Number.isFinite(value) ? textOf(value) : `"${value}"`
 }
 
-function refuse(value: ConnectValue, schema: ConnectSchema): never {
+function reject(value: ConnectValue, schema: ConnectSchema): never {
   throw new DataError(`${described(value)} is not a valid ${schema.type}`)
 }
 

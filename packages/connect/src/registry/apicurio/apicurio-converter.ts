@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { Lookups } from '@ottla/serdes/formats'
 import { type Properties, parseConfig } from '../../config/config-def.ts'
@@ -69,10 +70,7 @@ class ApicurioConverter implements Converter {
   toConnectData(_topic: string, bytes: Uint8Array | null, headers: readonly RecordHeader[] = []) {
     if (bytes === null) return { schema: null, value: null }
     return translated(() => {
-      const { kind, id, payload } = this.#format.split(
-        Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length),
-        headers,
-      )
+      const { kind, id, payload } = this.#format.split(bufferOf(bytes), headers)
       const createReader = async () => this.#format.createReader(await this.#registry.fetchSchemas({ kind, id }))
       return (
         this.#readers.known(kind + id)?.(payload) ??

@@ -69,7 +69,7 @@ function unionWriter(branches: readonly AvroType[], schema: ConnectSchema, keeps
   const nullAt = names.indexOf(undefined)
   return (value, output) => {
     const struct = value ?? {}
-    if (!isPlainObject(struct)) return refuse(value, schema)
+    if (!isPlainObject(struct)) return reject(value, schema)
     const set = writers.find(({ name }) => (getOwn(struct, name) ?? null) !== null)
     if (set === undefined) {
       if (nullAt < 0) throw new DataError('no field of a union is set, and it does not allow null')
@@ -114,20 +114,20 @@ function requiredWriter(type: AvroType, schema: ConnectSchema, keepsNull: boolea
     case 'int':
     case 'long': {
       const check = numberCheck(schema.type)!
-      return (value, output) => output.long(check(value) ?? refuse(value, schema))
+      return (value, output) => output.long(check(value) ?? reject(value, schema))
     }
     case 'float': {
       const check = numberCheck('float32')!
-      return (value, output) => output.float(Number(check(value) ?? refuse(value, schema)))
+      return (value, output) => output.float(Number(check(value) ?? reject(value, schema)))
     }
     case 'double': {
       const check = numberCheck('float64')!
-      return (value, output) => output.double(Number(check(value) ?? refuse(value, schema)))
+      return (value, output) => output.double(Number(check(value) ?? reject(value, schema)))
     }
     case 'boolean':
-      return (value, output) => output.byte(typeof value === 'boolean' ? Number(value) : refuse(value, schema))
+      return (value, output) => output.byte(typeof value === 'boolean' ? Number(value) : reject(value, schema))
     case 'string':
-      return (value, output) => output.string(typeof value === 'string' ? value : refuse(value, schema))
+      return (value, output) => output.string(typeof value === 'string' ? value : reject(value, schema))
     case 'enum':
       return (value, output) => {
         const index = type.symbols.indexOf(value as string)
@@ -136,7 +136,7 @@ function requiredWriter(type: AvroType, schema: ConnectSchema, keepsNull: boolea
       }
     case 'bytes':
     case 'fixed':
-      return (value, output) => writeBytes(type, bytesOf(value) ?? refuse(value, schema), output)
+      return (value, output) => writeBytes(type, bytesOf(value) ?? reject(value, schema), output)
     case 'array':
       return schema.type === 'map'
         ? entriesWriter(type.items as RecordType, schema, keepsNull)
@@ -148,7 +148,7 @@ function requiredWriter(type: AvroType, schema: ConnectSchema, keepsNull: boolea
         structWriter(type, schema, keepsNull),
       )
     default:
-      return (value) => refuse(value, schema)
+      return (value) => reject(value, schema)
   }
 }
 
@@ -167,7 +167,7 @@ function signExtended(bytes: Buffer, type: AvroType): Buffer {
 function arrayWriter(items: AvroType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
   const write = avroWriter(items, schema.valueSchema ?? null, keepsNull)
   return (value, output) => {
-    if (!Array.isArray(value)) return refuse(value, schema)
+    if (!Array.isArray(value)) return reject(value, schema)
     if (value.length > 0) output.long(value.length)
     for (const item of value) write(item, output)
     output.long(0)
@@ -180,7 +180,7 @@ function mapWriter(values: AvroType, schema: ConnectSchema, keepsNull: boolean):
     const entries = entriesOf(value, schema)
     if (entries.length > 0) output.long(entries.length)
     for (const [key, item] of entries) {
-      output.string(typeof key === 'string' ? key : refuse(key, schema.keySchema!))
+      output.string(typeof key === 'string' ? key : reject(key, schema.keySchema!))
       write(item, output)
     }
     output.long(0)
@@ -208,7 +208,7 @@ function entriesWriter(entry: RecordType, schema: ConnectSchema, keepsNull: bool
 
 function entriesOf(value: ConnectValue, schema: ConnectSchema): readonly (readonly [ConnectValue, ConnectValue])[] {
   if (value instanceof Map) return [...value]
-  return isPlainObject(value) ? Object.entries(value) : refuse(value, schema)
+  return isPlainObject(value) ? Object.entries(value) : reject(value, schema)
 }
 
 function structWriter(type: RecordType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
@@ -227,7 +227,7 @@ function structWriter(type: RecordType, schema: ConnectSchema, keepsNull: boolea
     return { name, isInherited: true, write }
   })
   return (value, output) => {
-    if (!isPlainObject(value)) return refuse(value, schema)
+    if (!isPlainObject(value)) return reject(value, schema)
     for (const { name, isInherited, write } of fields) write(isInherited ? getOwn(value, name) : value[name], output)
   }
 }
@@ -243,6 +243,6 @@ function defaultWriter(field: RecordType['fields'][number]): WriteAvro {
   }
 }
 
-function refuse(value: ConnectValue, schema: ConnectSchema): never {
+function reject(value: ConnectValue, schema: ConnectSchema): never {
   throw new DataError(`${described(value)} is not a valid ${schema.type}`)
 }

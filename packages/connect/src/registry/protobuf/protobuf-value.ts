@@ -102,21 +102,21 @@ function unionWriter(message: DescMessage, schema: ConnectSchema, keepsNull: boo
 }
 
 function fieldWriter(field: DescField, schema: ConnectSchema, keepsNull: boolean): Write {
-  const refuse = (value: ConnectValue): never => {
+  const reject = (value: ConnectValue): never => {
     throw new DataError(`the field ${field.name} is ${described(value)}, which is not a valid ${schema.type}`)
   }
   if (schema.type === 'array') {
-    const write = singleWriter(field, schema.valueSchema!, refuse, keepsNull)
-    return (value) => (Array.isArray(value) ? value.map((item) => write(item ?? refuse(item))) : refuse(value))
+    const write = singleWriter(field, schema.valueSchema!, reject, keepsNull)
+    return (value) => (Array.isArray(value) ? value.map((item) => write(item ?? reject(item))) : reject(value))
   }
-  if (schema.type !== 'map') return singleWriter(field, schema, refuse, keepsNull)
+  if (schema.type !== 'map') return singleWriter(field, schema, reject, keepsNull)
   const entriesOf = (value: ConnectValue) =>
-    value instanceof Map ? [...value] : isPlainObject(value) ? Object.entries(value) : refuse(value)
+    value instanceof Map ? [...value] : isPlainObject(value) ? Object.entries(value) : reject(value)
   if (field.fieldKind === 'map') {
-    const write = singleWriter(field, schema.valueSchema!, refuse, keepsNull)
+    const write = singleWriter(field, schema.valueSchema!, reject, keepsNull)
     const keyText = (key: unknown) => String(isUnsigned64(field.mapKey) ? BigInt.asUintN(64, BigInt(String(key))) : key)
     return (value) =>
-      Object.fromEntries(entriesOf(value).map(([key, item]) => [keyText(key), write(item ?? refuse(item))]))
+      Object.fromEntries(entriesOf(value).map(([key, item]) => [keyText(key), write(item ?? reject(item))]))
   }
   const write = messageWriter(
     field.message!,
@@ -135,7 +135,7 @@ function fieldWriter(field: DescField, schema: ConnectSchema, keepsNull: boolean
 function singleWriter(
   field: DescField,
   schema: ConnectSchema,
-  refuse: (value: ConnectValue) => never,
+  reject: (value: ConnectValue) => never,
   keepsNull: boolean,
 ): Write {
   const logical = logicalTypeOf(schema)
@@ -145,21 +145,21 @@ function singleWriter(
     case 'struct':
       return structWriter(field, field.message!, schema, keepsNull)
     case 'string':
-      if (field.enum === undefined) return (value) => (typeof value === 'string' ? value : refuse(value))
+      if (field.enum === undefined) return (value) => (typeof value === 'string' ? value : reject(value))
       // A number that the enum does not list is read as its digits.
       return (value) =>
         field.enum!.values.find(({ name }) => name === value)?.number ??
-        (typeof value === 'string' && value === String(Number(value) | 0) ? Number(value) : refuse(value))
+        (typeof value === 'string' && value === String(Number(value) | 0) ? Number(value) : reject(value))
     case 'boolean':
-      return (value) => (typeof value === 'boolean' ? value : refuse(value))
+      return (value) => (typeof value === 'boolean' ? value : reject(value))
     case 'bytes':
-      return (value) => bytesOf(value) ?? refuse(value)
+      return (value) => bytesOf(value) ?? reject(value)
     case 'int64': {
       const check = numberCheck('int64')!
       // Connect represents an unsigned 32-bit integer as an int64.
       const has64Bits = field.scalar !== ScalarType.UINT32 && field.scalar !== ScalarType.FIXED32
       return (value) => {
-        const number = check(value) ?? refuse(value)
+        const number = check(value) ?? reject(value)
         // As in Java, an unsigned value of 2^63 or more is a negative int64.
         if (isUnsigned64(field.scalar)) return BigInt.asUintN(64, BigInt(number))
         return has64Bits ? BigInt(number) : Number(number)
@@ -167,7 +167,7 @@ function singleWriter(
     }
     default: {
       const check = numberCheck(schema.type)!
-      return (value) => check(value) ?? refuse(value)
+      return (value) => check(value) ?? reject(value)
     }
   }
 }

@@ -58,7 +58,7 @@ const scenarios = {
   async tombstones(trial: SinkTrial) {
     const { topic, task } = await startWithRecords(trial)
     topic.appendTombstone()
-    await finish(task, topic).catch(allowRefusal)
+    await finish(task, topic).catch(allowRejection)
   },
 
   async 'schema change'(trial: SinkTrial) {
@@ -66,7 +66,7 @@ const scenarios = {
     // A single put contains records with the old schema, then the new one, then the old one again.
     topic.append()
     topic.append({ isChanged: true })
-    await finish(task, topic).catch(allowRefusal)
+    await finish(task, topic).catch(allowRejection)
   },
 
   async crash(trial: SinkTrial) {
@@ -133,7 +133,7 @@ async function finish(task: SinkDriver, topic: SinkTopic): Promise<void> {
 /**
  * Skips the scenario if the sink rejected the records deliberately, with a ConnectError. Any other error is a problem.
  */
-function allowRefusal(error: unknown): never {
+function allowRejection(error: unknown): never {
   const cause = causeOf(error)
   if (cause instanceof ConnectError) throw new NotApplicable(`the sink rejects them: ${cause.message}`)
   if (cause === undefined) throw error

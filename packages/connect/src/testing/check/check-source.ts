@@ -7,7 +7,7 @@ const scenarios = {
   async 'start and stop'(trial: SourceTrial) {
     const source = await startWithRecords(trial)
     await finish(source, 'the task has to find items that are added while it runs')
-    refuseRepeats(source, 'without any failure')
+    rejectRepeats(source, 'without any failure')
   },
 
   async restart(trial: SourceTrial) {
@@ -20,12 +20,12 @@ const scenarios = {
       throw new Problem(
         'all items were read again: give records a sourcePartition and a sourceOffset, and start from context.offsetOf',
       )
-    if (isExactlyOnce(trial)) refuseRepeats(source, 'after a clean stop')
+    if (isExactlyOnce(trial)) rejectRepeats(source, 'after a clean stop')
   },
 
   async rebalance(trial: SourceTrial) {
     const source = await startWithRecords(trial, 3)
-    refuseRepeats(source, 'with several tasks, which have to split the work')
+    rejectRepeats(source, 'with several tasks, which have to split the work')
     for (const tasksMax of [1, 2]) {
       await source.stop()
       await source.start(tasksMax)
@@ -33,7 +33,7 @@ const scenarios = {
       await source.drain(`with tasks.max=${tasksMax}, the tasks together have to cover all of the work`)
     }
     await source.stop()
-    if (isExactlyOnce(trial)) refuseRepeats(source, 'after the work moved between tasks')
+    if (isExactlyOnce(trial)) rejectRepeats(source, 'after the work moved between tasks')
   },
 
   async retry(trial: SourceTrial) {
@@ -50,7 +50,7 @@ const scenarios = {
         })
     })
     await finish(source, 'the task has to recover after an outage')
-    if (isExactlyOnce(trial)) refuseRepeats(source, 'after an outage')
+    if (isExactlyOnce(trial)) rejectRepeats(source, 'after an outage')
   },
 
   async tombstones(trial: SourceTrial) {
@@ -82,7 +82,7 @@ const scenarios = {
       source,
       'only the first two were written before the crash. An offset must not cover later records, and items may be removed only in commitRecord',
     )
-    if (isExactlyOnce(trial)) refuseRepeats(source, 'after a crash')
+    if (isExactlyOnce(trial)) rejectRepeats(source, 'after a crash')
   },
 }
 
@@ -144,7 +144,7 @@ function isExactlyOnce(trial: SourceTrial): boolean {
   return trial.isExactlyOnce || trial.plugin.supportsExactlyOnce?.(trial.properties) === true
 }
 
-function refuseRepeats({ delivered }: SourceDriver, when: string): void {
+function rejectRepeats({ delivered }: SourceDriver, when: string): void {
   const repeated = repeatedIn(delivered)
   if (repeated.length > 0) throw new Problem(`items were read more than once ${when} (${idsText(repeated)})`)
 }

@@ -86,12 +86,12 @@ async function checkSettings(trial: Trial): Promise<void> {
   const { plugin, properties, platform } = trial
   const stopping = new AbortController()
   const context = connectorContext({ properties, platform, signal: stopping.signal })
-  const refuse = (problems: readonly (string | undefined)[]) => {
+  const reject = (problems: readonly (string | undefined)[]) => {
     if (problems.some(Boolean))
       throw new Problem(`the given settings were rejected: ${problems.filter(Boolean).join('; ')}`)
   }
-  refuse(validateConfig(plugin.config, properties).flatMap(({ errors }) => errors))
-  refuse(Object.values((await trial.call('validate', () => plugin.validate?.(properties, context))) ?? {}))
+  reject(validateConfig(plugin.config, properties).flatMap(({ errors }) => errors))
+  reject(Object.values((await trial.call('validate', () => plugin.validate?.(properties, context))) ?? {}))
   const unwatch = await trial.call('watch', () => plugin.watch?.(properties, () => {}, context))
   try {
     for (const tasksMax of [1, 3]) {

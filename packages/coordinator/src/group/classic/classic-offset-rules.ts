@@ -21,8 +21,8 @@ export class ClassicOffsetRules implements OffsetRules {
     // Non-members, such as admin tools and consumers with manual assignment, may commit while the group is empty.
     if (generation < 0 && group.state === 'Empty') return undefined
     if (generation >= 0 || memberId !== UNKNOWN_MEMBER_ID || instanceId !== null) {
-      const refusal = validateMember(group, memberId, instanceId)
-      if (refusal !== undefined) return refusal
+      const rejection = validateMember(group, memberId, instanceId)
+      if (rejection !== undefined) return rejection
       if (generation !== group.generation) return 'ILLEGAL_GENERATION'
     } else if (!isTransactional) {
       return 'UNKNOWN_MEMBER_ID'

@@ -30,7 +30,7 @@ class RandomMember {
         await this.#liveOnce()
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error
-        this.seen.refused += 1
+        this.seen.rejected += 1
         this.#memberId = ''
       }
     }
@@ -95,7 +95,7 @@ class Generations {
   readonly leaders = new Map<number, Set<string>>()
   readonly byMember = new Map<string, number>()
   waiting = 0
-  refused = 0
+  rejected = 0
   readonly wrong: string[] = []
 
   add({ generationId = -1, memberId = '', leader, skipAssignment }: MessageInput<JoinGroupResponse>): void {
@@ -136,7 +136,7 @@ describe('members that join, pause and leave at random', () => {
           const members = all.flat().map((plan) => new RandomMember(scene, plan, seen))
           await Promise.all(members.map((member) => member.live(rounds)))
           expect(seen.wrong).toEqual([])
-          expect([seen.waiting, seen.refused]).toEqual([0, 0])
+          expect([seen.waiting, seen.rejected]).toEqual([0, 0])
           for (const leaders of seen.leaders.values()) expect(leaders.size).toBe(1)
           // Members that were dropped, or that sent LeaveGroup with a member id that had since been replaced, are
           // removed when their sessions expire.

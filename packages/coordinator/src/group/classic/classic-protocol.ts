@@ -159,8 +159,8 @@ export class ClassicProtocol {
       if (groupInstanceId !== null) return joinError('UNKNOWN_MEMBER_ID', memberId)
       return this.#addMember(group, memberId, joining)
     }
-    const refusal = validateMember(group, memberId, groupInstanceId)
-    if (refusal !== undefined) return joinError(refusal, memberId)
+    const rejection = validateMember(group, memberId, groupInstanceId)
+    if (rejection !== undefined) return joinError(rejection, memberId)
     const member = group.members.get(memberId)!
     switch (group.state) {
       case 'PreparingRebalance':
@@ -279,8 +279,8 @@ export class ClassicProtocol {
     }
     const group = this.#groups.find(groupId)
     if (group === undefined) return syncError('UNKNOWN_MEMBER_ID')
-    const refusal = validateMember(group, memberId, groupInstanceId)
-    if (refusal !== undefined) return syncError(refusal)
+    const rejection = validateMember(group, memberId, groupInstanceId)
+    if (rejection !== undefined) return syncError(rejection)
     if (request.generationId !== group.generation) return syncError('ILLEGAL_GENERATION')
     if (differ(protocolType, group.protocolType) || differ(protocolName, group.protocolName)) {
       return syncError('INCONSISTENT_GROUP_PROTOCOL')
@@ -349,8 +349,8 @@ export class ClassicProtocol {
     if (groupId === '') return 'INVALID_GROUP_ID'
     const group = this.#groups.find(groupId)
     if (group === undefined) return 'UNKNOWN_MEMBER_ID'
-    const refusal = validateMember(group, memberId, groupInstanceId)
-    if (refusal !== undefined) return refusal
+    const rejection = validateMember(group, memberId, groupInstanceId)
+    if (rejection !== undefined) return rejection
     if (generationId !== group.generation) return 'ILLEGAL_GENERATION'
     this.#rebalancing.resetSession(group, group.members.get(memberId)!)
     return heartbeatAnswers[group.state]
@@ -387,8 +387,8 @@ export class ClassicProtocol {
       if (staticId === undefined) return 'UNKNOWN_MEMBER_ID'
       leavingId = staticId
     } else if (!group.pendingJoins.has(memberId)) {
-      const refusal = validateMember(group, memberId, groupInstanceId)
-      if (refusal !== undefined) return refusal
+      const rejection = validateMember(group, memberId, groupInstanceId)
+      if (rejection !== undefined) return rejection
     }
     this.#rebalancing.remove(group, leavingId, decision)
     this.#logger.info(

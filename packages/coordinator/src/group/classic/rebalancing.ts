@@ -74,7 +74,7 @@ export class Rebalancing {
   }
 
   /** Fails the pending requests of a group that was upgraded to the consumer protocol, so that its members rejoin. */
-  refuseWaiters(group: ClassicGroup): void {
+  rejectWaiters(group: ClassicGroup): void {
     for (const member of group.members.values()) {
       group.takeJoin(member)?.settle(joinError('REBALANCE_IN_PROGRESS', member.memberId))
       member.syncing?.settle(syncError('REBALANCE_IN_PROGRESS'))
@@ -94,7 +94,7 @@ export class Rebalancing {
   }
 
   prepare(group: ClassicGroup, reason: string, decision: Decision): void {
-    if (group.state === 'CompletingRebalance') this.#refuseSyncs(group, 'REBALANCE_IN_PROGRESS', decision)
+    if (group.state === 'CompletingRebalance') this.#rejectSyncs(group, 'REBALANCE_IN_PROGRESS', decision)
     this.#timers.cancel(syncTimer(group))
     const isInitial = group.state === 'Empty'
     const { groupId, generation } = group
@@ -212,11 +212,11 @@ export class Rebalancing {
 
   /** Fails the pending SyncGroup requests and rebalances, because the leader's assignment could not be written. */
   assignmentFailed(group: ClassicGroup, errorName: ErrorName, decision: Decision): void {
-    this.#refuseSyncs(group, errorName, decision)
+    this.#rejectSyncs(group, errorName, decision)
     this.prepareOrComplete(group, `the assignment could not be stored: ${errorName}`, decision)
   }
 
-  #refuseSyncs(group: ClassicGroup, errorName: ErrorName, decision: Decision): void {
+  #rejectSyncs(group: ClassicGroup, errorName: ErrorName, decision: Decision): void {
     group.dropAssignments()
     for (const member of group.members.values()) {
       if (this.#answerSync(member, errorName, decision)) this.resetSession(group, member)

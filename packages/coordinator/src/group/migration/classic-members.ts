@@ -81,12 +81,12 @@ export class ClassicMembers {
       return { records: [], response: joinError('INVALID_SESSION_TIMEOUT', memberId) }
     }
     // With migration disabled, a classic member may not join a consumer group.
-    if (consumer.migrationPolicy === 'disabled') return refusedJoin('INCONSISTENT_GROUP_PROTOCOL')
+    if (consumer.migrationPolicy === 'disabled') return rejectedJoin('INCONSISTENT_GROUP_PROTOCOL')
     try {
       return this.#join(group, request, context)
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
-      return refusedJoin(error.errorName)
+      return rejectedJoin(error.errorName)
     }
   }
 
@@ -100,7 +100,7 @@ export class ClassicMembers {
     const supported = copyProtocols(protocols)
     const subscription = readSubscription(supported[0]?.metadata ?? NO_BYTES)
     if (protocolType !== CONSUMER_PROTOCOL_TYPE || subscription === undefined || !accepts(group, supported)) {
-      return refusedJoin('INCONSISTENT_GROUP_PROTOCOL')
+      return rejectedJoin('INCONSISTENT_GROUP_PROTOCOL')
     }
     if (isNew && instanceId === null && context.apiVersion >= TWO_STEP_VERSION) {
       return { records: [], response: joinError('MEMBER_ID_REQUIRED', memberId) }
@@ -111,7 +111,7 @@ export class ClassicMembers {
     const { ownedPartitions, generationId } = subscription
     if (!isNew && !group.members.has(memberId) && generationId >= 0 && ownedPartitions.length > 0) {
       noteSituation('removed-classic-member-rejoins')
-      return refusedJoin('UNKNOWN_MEMBER_ID')
+      return rejectedJoin('UNKNOWN_MEMBER_ID')
     }
     logger.info({ groupId, memberId, instanceId, reason: reasonForLog(request.reason) }, 'classic member joins')
     const known = instanceId === null ? undefined : group.staticMember(instanceId)
@@ -134,7 +134,7 @@ export class ClassicMembers {
     })
     return {
       ...decision.outcome(joined(after, after.memberEpoch)),
-      insteadIfTooLarge: () => refusedJoin('UNKNOWN_SERVER_ERROR'),
+      insteadIfTooLarge: () => rejectedJoin('UNKNOWN_SERVER_ERROR'),
     }
   }
 
@@ -154,7 +154,7 @@ export class ClassicMembers {
       records: downgrade.records,
       response: joined(joining, group.epoch),
       committed: downgrade.settled,
-      insteadIfTooLarge: () => refusedJoin('UNKNOWN_SERVER_ERROR'),
+      insteadIfTooLarge: () => rejectedJoin('UNKNOWN_SERVER_ERROR'),
     }
   }
 
@@ -381,7 +381,7 @@ function fitted(outcome: Outcome<JoinResponse>, version: number): Outcome<JoinRe
   }
 }
 
-function refusedJoin(errorName: ErrorName): Outcome<JoinResponse> {
+function rejectedJoin(errorName: ErrorName): Outcome<JoinResponse> {
   return { records: [], response: joinError(errorName) }
 }
 

@@ -50,7 +50,7 @@ export class GroupMigration {
     decision.records.push(groupTombstone(groupId), ...records)
     decision.afterCommit(() => {
       logger.info({ groupId, generation }, 'classic group has become a consumer group')
-      rebalancing.refuseWaiters(classic)
+      rebalancing.rejectWaiters(classic)
       const changed = find(groupId)
       if (changed !== undefined) consumer.sessions.resume(changed)
     })

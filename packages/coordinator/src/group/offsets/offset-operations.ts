@@ -77,7 +77,7 @@ export class OffsetOperations {
       for (const { partitionIndex } of topic.partitions) partitions.push({ topicId, partition: partitionIndex })
     }
     const committer = { memberId, instanceId, generation }
-    const refusal = this.#validateCommit(groupId, { committer, isTransactional: false, apiVersion, partitions })
+    const rejection = this.#validateCommit(groupId, { committer, isTransactional: false, apiVersion, partitions })
     const nowMs = this.#clock.now()
     const { writesKafka3Offsets } = this.#config()
     const { retentionTimeMs } = request
@@ -89,7 +89,7 @@ export class OffsetOperations {
         const place = { groupId, topic, partition: asked.partitionIndex }
         const { commitTimestamp } = asked
         const commitTimestampMs = commitTimestamp === DEFAULT_TIMESTAMP ? nowMs : commitTimestamp
-        const errorName = this.#validatePartition(place) ?? refusal ?? this.#validateMetadata(asked.committedMetadata)
+        const errorName = this.#validatePartition(place) ?? rejection ?? this.#validateMetadata(asked.committedMetadata)
         const committed = committedBy(asked, topicId, commitTimestampMs, expireTimestampMs)
         if (errorName === undefined) records.push(offsetRecord(place, committed, writesKafka3Offsets))
         return { partitionIndex: asked.partitionIndex, errorCode: errorCodes[errorName ?? 'NONE'] }
@@ -107,7 +107,7 @@ export class OffsetOperations {
       return partitions.map(({ partitionIndex }) => ({ topicId, partition: partitionIndex }))
     })
     const attempt = { committer, isTransactional: true, apiVersion, partitions }
-    const refusal = this.#validateTransactionalCommit(groupId, attempt)
+    const rejection = this.#validateTransactionalCommit(groupId, attempt)
     const { writesKafka3Offsets } = this.#config()
     const nowMs = this.#clock.now()
     const records: CoordinatorRecord[] = []
@@ -115,7 +115,7 @@ export class OffsetOperations {
       const topicId = this.#idOf(topic, givenId)
       const answers = partitions.map((asked) => {
         const place = { groupId, topic, partition: asked.partitionIndex }
-        const errorName = this.#validatePartition(place) ?? refusal ?? this.#validateMetadata(asked.committedMetadata)
+        const errorName = this.#validatePartition(place) ?? rejection ?? this.#validateMetadata(asked.committedMetadata)
         const committed = committedBy(asked, topicId, nowMs, undefined)
         if (errorName === undefined) records.push(offsetRecord(place, committed, writesKafka3Offsets))
         return { partitionIndex: asked.partitionIndex, errorCode: errorCodes[errorName ?? 'NONE'] }
@@ -139,8 +139,8 @@ export class OffsetOperations {
     const isExact = attempt.apiVersion >= EXACT_ERRORS_VERSION
     const notFound = isExact ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION'
     if (rules === undefined) return attempt.committer.generation < 0 ? undefined : notFound
-    const refusal = rules.validateCommit(attempt)
-    return refusal === 'STALE_MEMBER_EPOCH' && !isExact ? 'ILLEGAL_GENERATION' : refusal
+    const rejection = rules.validateCommit(attempt)
+    return rejection === 'STALE_MEMBER_EPOCH' && !isExact ? 'ILLEGAL_GENERATION' : rejection
   }
 
   #validateMetadata(metadata: string | null): ErrorName | undefined {
@@ -165,8 +165,8 @@ export class OffsetOperations {
   fetch({ group, requireStable }: OffsetsWanted): MessageInput<OffsetFetchResponseGroup> {
     const { groupId, memberId, memberEpoch } = group
     const rules = this.#rulesOf(groupId)
-    const refusal = rules?.validateFetch(memberId, memberEpoch)
-    if (refusal !== undefined) return { groupId, topics: [], errorCode: errorCodes[refusal] }
+    const rejection = rules?.validateFetch(memberId, memberEpoch)
+    if (rejection !== undefined) return { groupId, topics: [], errorCode: errorCodes[rejection] }
     const read = (topic: string, topicId: Uuid, partition: number): OffsetFetchResponsePartitions => {
       const place = { groupId, topic, partition }
       if (rules === undefined) return noOffset(partition)
@@ -198,10 +198,10 @@ export class OffsetOperations {
   delete(request: OffsetDeleteRequest): Outcome<MessageInput<OffsetDeleteResponse>> {
     const { groupId } = request
     const rules = this.#rulesOf(groupId)
-    const refusal =
+    const rejection =
       groupId === '' ? 'INVALID_GROUP_ID' : rules === undefined ? 'GROUP_ID_NOT_FOUND' : rules.validateDelete()
-    if (rules === undefined || refusal !== undefined) {
-      return { records: [], response: { errorCode: errorCodes[refusal ?? 'NONE'] } }
+    if (rules === undefined || rejection !== undefined) {
+      return { records: [], response: { errorCode: errorCodes[rejection ?? 'NONE'] } }
     }
     const isSubscribed = rules.subscription()
     const records: CoordinatorRecord[] = []

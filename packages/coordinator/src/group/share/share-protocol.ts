@@ -257,13 +257,13 @@ function sessionTimerOf(groupId: string, memberId: string): string {
 }
 
 function checkHeartbeat({ groupId, memberId, memberEpoch, rackId, subscribedTopicNames }: ShareGroupHeartbeatRequest) {
-  const refuse = (detail: string) => new KafkaError('INVALID_REQUEST', detail)
-  if (memberId.trim() === '') throw refuse("MemberId can't be empty.")
-  if (groupId.trim() === '') throw refuse("GroupId can't be empty.")
-  if (rackId?.trim() === '') throw refuse("RackId can't be empty.")
-  if (memberEpoch < LEAVE_EPOCH) throw refuse('MemberEpoch is invalid.')
+  const reject = (detail: string) => new KafkaError('INVALID_REQUEST', detail)
+  if (memberId.trim() === '') throw reject("MemberId can't be empty.")
+  if (groupId.trim() === '') throw reject("GroupId can't be empty.")
+  if (rackId?.trim() === '') throw reject("RackId can't be empty.")
+  if (memberEpoch < LEAVE_EPOCH) throw reject('MemberEpoch is invalid.')
   if (memberEpoch === JOIN_EPOCH && !subscribedTopicNames?.length) {
-    throw refuse('SubscribedTopicNames must be set in first request.')
+    throw reject('SubscribedTopicNames must be set in first request.')
   }
 }
 

@@ -8,10 +8,10 @@ const LARGE = 1_000_000
 function blockedShare(sizeBytes: number, durationMs: (index: number) => number, { coreCount = 2, gapMs = 1 } = {}) {
   const writes = new DirectWrites(coreCount)
   let blockedMs = 0
-  let refusals = 0
+  let rejections = 0
   for (let nowMs = 0, index = 0; nowMs < 600_000; nowMs += gapMs, index += 1) {
     if (!writes.isAllowed(nowMs, sizeBytes)) {
-      refusals += 1
+      rejections += 1
       continue
     }
     const ms = durationMs(index)
@@ -19,7 +19,7 @@ function blockedShare(sizeBytes: number, durationMs: (index: number) => number, 
     blockedMs += ms
     nowMs += ms
   }
-  return { share: blockedMs / 600_000, refusals }
+  return { share: blockedMs / 600_000, rejections }
 }
 
 it.each([
@@ -33,11 +33,11 @@ it.each([
 })
 
 it('stays allowed if a busy machine suspends the thread now and then', () => {
-  expect(blockedShare(SMALL, (index) => (index % 100 === 0 ? 8 : 0.02)).refusals).toBe(0)
+  expect(blockedShare(SMALL, (index) => (index % 100 === 0 ? 8 : 0.02)).rejections).toBe(0)
 })
 
 it('does not count the copying time of a large write as a stall', () => {
-  expect(blockedShare(LARGE, () => 0.6).refusals).toBe(0)
+  expect(blockedShare(LARGE, () => 0.6).rejections).toBe(0)
 })
 
 it.each([

@@ -42,12 +42,12 @@ export class NodeNetwork implements Network {
     const handshake = tls && (await handshakeWith(tls))
     return new Promise((resolve, reject) => {
       const server = net.createServer({ allowHalfOpen: true, noDelay: true, pauseOnConnect: true, ...KEEP_ALIVE })
-      const onRefused = (error: Error) => reject(networkError('listen', { host, port }, error))
-      server.once('error', onRefused)
+      const onRejected = (error: Error) => reject(networkError('listen', { host, port }, error))
+      server.once('error', onRejected)
       server.on('connection', (socket) => onConnection(new NodeSocket(socket, handshake)))
       // Without a host, Node listens on every address of the machine, IPv6 or not. Java does the same for 0.0.0.0.
       server.listen({ port, backlog, ...(host === '' || host === '0.0.0.0' ? {} : { host }) }, () => {
-        server.off('error', onRefused)
+        server.off('error', onRejected)
         server.on('error', (error) => {
           this.#options.logger?.warn({ host, port, error }, 'could not accept a connection')
         })

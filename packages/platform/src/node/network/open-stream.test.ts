@@ -51,6 +51,6 @@ it('times out a slow stream factory, and reports a failing one', async () => {
   const address = { host: 'far', port: 1, timeoutMs: 1 }
   expect(await failureOf(never.connect(address))).toMatchObject({ kind: 'timeout', host: 'far' })
   const cause = new Error('the proxy wants a password')
-  const refusing = new NodeNetwork({ openStream: () => Promise.reject(cause) })
-  expect(await failureOf(refusing.connect({ ...address, timeoutMs: 10_000 }))).toMatchObject({ kind: 'other', cause })
+  const rejecting = new NodeNetwork({ openStream: () => Promise.reject(cause) })
+  expect(await failureOf(rejecting.connect({ ...address, timeoutMs: 10_000 }))).toMatchObject({ kind: 'other', cause })
 })

@@ -4,8 +4,8 @@ import type { ApiSpec } from '../../api.ts'
 import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
 import {
   checkVersion,
-  refuseTag,
-  refuseTags,
+  rejectTag,
+  rejectTags,
   UnsupportedFieldError,
   type MessageCodec,
   type MessageInput,
@@ -107,7 +107,7 @@ function writeProduceRequest(writer: Writer, value: MessageInput<ProduceRequest>
   flexible ? writer.compactArrayLength(topicData.length) : writer.arrayLength(topicData.length)
   for (const item of topicData) writeProduceRequestTopicProduceData(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ProduceRequest', version)
+  else rejectTags(unknownTags, 'ProduceRequest', version)
 }
 
 function writeProduceRequestTopicProduceData(
@@ -122,7 +122,7 @@ function writeProduceRequestTopicProduceData(
   flexible ? writer.compactArrayLength(partitionData.length) : writer.arrayLength(partitionData.length)
   for (const item of partitionData) writeProduceRequestPartitionProduceData(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ProduceRequest', version)
+  else rejectTags(unknownTags, 'ProduceRequest', version)
 }
 
 function writeProduceRequestPartitionProduceData(
@@ -135,7 +135,7 @@ function writeProduceRequestPartitionProduceData(
   writer.int32(index)
   flexible ? writer.compactNullableBytes(records) : writer.nullableBytes(records)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ProduceRequest', version)
+  else rejectTags(unknownTags, 'ProduceRequest', version)
 }
 
 function createProduceRequest(value: MessageInput<ProduceRequest> = {}): ProduceRequest {
@@ -379,7 +379,7 @@ function writeProduceResponse(writer: Writer, value: MessageInput<ProduceRespons
     else if (version < 10 && nodeEndpoints.length > 0)
       throw new UnsupportedFieldError('ProduceResponse', 'nodeEndpoints', version)
     if (unknownTags !== undefined) {
-      if (version >= 10) refuseTag(unknownTags, 0, 'ProduceResponse', version)
+      if (version >= 10) rejectTag(unknownTags, 0, 'ProduceResponse', version)
     }
     writer.unsignedVarint(tagCount)
     if (hasNodeEndpoints) {
@@ -391,7 +391,7 @@ function writeProduceResponse(writer: Writer, value: MessageInput<ProduceRespons
     if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 0, Infinity)
   } else {
     if (nodeEndpoints.length > 0) throw new UnsupportedFieldError('ProduceResponse', 'nodeEndpoints', version)
-    refuseTags(unknownTags, 'ProduceResponse', version)
+    rejectTags(unknownTags, 'ProduceResponse', version)
   }
 }
 
@@ -420,7 +420,7 @@ function writeProduceResponseTopicProduceResponse(
   flexible ? writer.compactArrayLength(partitionResponses.length) : writer.arrayLength(partitionResponses.length)
   for (const item of partitionResponses) writeProduceResponsePartitionProduceResponse(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ProduceResponse', version)
+  else rejectTags(unknownTags, 'ProduceResponse', version)
 }
 
 function writeProduceResponsePartitionProduceResponse(
@@ -457,7 +457,7 @@ function writeProduceResponsePartitionProduceResponse(
     else if (version < 10 && !isDefaultProduceResponseLeaderIdAndEpoch(currentLeader))
       throw new UnsupportedFieldError('ProduceResponse', 'PartitionProduceResponse.currentLeader', version)
     if (unknownTags !== undefined) {
-      if (version >= 10) refuseTag(unknownTags, 0, 'ProduceResponse', version)
+      if (version >= 10) rejectTag(unknownTags, 0, 'ProduceResponse', version)
     }
     writer.unsignedVarint(tagCount)
     if (hasCurrentLeader) {
@@ -469,7 +469,7 @@ function writeProduceResponsePartitionProduceResponse(
   } else {
     if (!isDefaultProduceResponseLeaderIdAndEpoch(currentLeader))
       throw new UnsupportedFieldError('ProduceResponse', 'PartitionProduceResponse.currentLeader', version)
-    refuseTags(unknownTags, 'ProduceResponse', version)
+    rejectTags(unknownTags, 'ProduceResponse', version)
   }
 }
 
@@ -494,7 +494,7 @@ function writeProduceResponseBatchIndexAndErrorMessage(
   writer.int32(batchIndex)
   flexible ? writer.compactNullableString(batchIndexErrorMessage) : writer.nullableString(batchIndexErrorMessage)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ProduceResponse', version)
+  else rejectTags(unknownTags, 'ProduceResponse', version)
 }
 
 function createProduceResponse(value: MessageInput<ProduceResponse> = {}): ProduceResponse {

@@ -4,8 +4,8 @@ import type { ApiSpec } from '../../api.ts'
 import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
 import {
   checkVersion,
-  refuseTag,
-  refuseTags,
+  rejectTag,
+  rejectTags,
   UnsupportedFieldError,
   type MessageCodec,
   type MessageInput,
@@ -268,8 +268,8 @@ function writeFetchRequest(writer: Writer, value: MessageInput<FetchRequest>, ve
     else if (version < 15 && !isDefaultFetchRequestReplicaState(replicaState))
       throw new UnsupportedFieldError('FetchRequest', 'replicaState', version)
     if (unknownTags !== undefined) {
-      refuseTag(unknownTags, 0, 'FetchRequest', version)
-      if (version >= 15) refuseTag(unknownTags, 1, 'FetchRequest', version)
+      rejectTag(unknownTags, 0, 'FetchRequest', version)
+      if (version >= 15) rejectTag(unknownTags, 1, 'FetchRequest', version)
     }
     writer.unsignedVarint(tagCount)
     if (hasClusterId) {
@@ -286,7 +286,7 @@ function writeFetchRequest(writer: Writer, value: MessageInput<FetchRequest>, ve
   } else {
     if (!isDefaultFetchRequestReplicaState(replicaState))
       throw new UnsupportedFieldError('FetchRequest', 'replicaState', version)
-    refuseTags(unknownTags, 'FetchRequest', version)
+    rejectTags(unknownTags, 'FetchRequest', version)
   }
 }
 
@@ -302,7 +302,7 @@ function writeFetchRequestForgottenTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writer.int32(item)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'FetchRequest', version)
+  else rejectTags(unknownTags, 'FetchRequest', version)
 }
 
 function writeFetchRequestFetchTopic(
@@ -317,7 +317,7 @@ function writeFetchRequestFetchTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeFetchRequestFetchPartition(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'FetchRequest', version)
+  else rejectTags(unknownTags, 'FetchRequest', version)
 }
 
 function writeFetchRequestFetchPartition(
@@ -352,8 +352,8 @@ function writeFetchRequestFetchPartition(
     const hasHighWatermark = version === 18 && highWatermark !== 2 ** 63
     if (hasHighWatermark) tagCount++
     if (unknownTags !== undefined) {
-      if (version >= 17) refuseTag(unknownTags, 0, 'FetchRequest', version)
-      if (version === 18) refuseTag(unknownTags, 1, 'FetchRequest', version)
+      if (version >= 17) rejectTag(unknownTags, 0, 'FetchRequest', version)
+      if (version === 18) rejectTag(unknownTags, 1, 'FetchRequest', version)
     }
     writer.unsignedVarint(tagCount)
     if (hasReplicaDirectoryId) {
@@ -369,7 +369,7 @@ function writeFetchRequestFetchPartition(
     }
     if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 1, Infinity)
   } else {
-    refuseTags(unknownTags, 'FetchRequest', version)
+    rejectTags(unknownTags, 'FetchRequest', version)
   }
 }
 
@@ -745,7 +745,7 @@ function writeFetchResponse(writer: Writer, value: MessageInput<FetchResponse>, 
     else if (version < 16 && nodeEndpoints.length > 0)
       throw new UnsupportedFieldError('FetchResponse', 'nodeEndpoints', version)
     if (unknownTags !== undefined) {
-      if (version >= 16) refuseTag(unknownTags, 0, 'FetchResponse', version)
+      if (version >= 16) rejectTag(unknownTags, 0, 'FetchResponse', version)
     }
     writer.unsignedVarint(tagCount)
     if (hasNodeEndpoints) {
@@ -757,7 +757,7 @@ function writeFetchResponse(writer: Writer, value: MessageInput<FetchResponse>, 
     if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 0, Infinity)
   } else {
     if (nodeEndpoints.length > 0) throw new UnsupportedFieldError('FetchResponse', 'nodeEndpoints', version)
-    refuseTags(unknownTags, 'FetchResponse', version)
+    rejectTags(unknownTags, 'FetchResponse', version)
   }
 }
 
@@ -786,7 +786,7 @@ function writeFetchResponseFetchableTopicResponse(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeFetchResponsePartitionData(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'FetchResponse', version)
+  else rejectTags(unknownTags, 'FetchResponse', version)
 }
 
 function writeFetchResponsePartitionData(
@@ -833,9 +833,9 @@ function writeFetchResponsePartitionData(
     const hasSnapshotId = !isDefaultFetchResponseSnapshotId(snapshotId)
     if (hasSnapshotId) tagCount++
     if (unknownTags !== undefined) {
-      refuseTag(unknownTags, 0, 'FetchResponse', version)
-      refuseTag(unknownTags, 1, 'FetchResponse', version)
-      refuseTag(unknownTags, 2, 'FetchResponse', version)
+      rejectTag(unknownTags, 0, 'FetchResponse', version)
+      rejectTag(unknownTags, 1, 'FetchResponse', version)
+      rejectTag(unknownTags, 2, 'FetchResponse', version)
     }
     writer.unsignedVarint(tagCount)
     if (hasDivergingEpoch) {
@@ -861,7 +861,7 @@ function writeFetchResponsePartitionData(
       throw new UnsupportedFieldError('FetchResponse', 'PartitionData.currentLeader', version)
     if (!isDefaultFetchResponseSnapshotId(snapshotId))
       throw new UnsupportedFieldError('FetchResponse', 'PartitionData.snapshotId', version)
-    refuseTags(unknownTags, 'FetchResponse', version)
+    rejectTags(unknownTags, 'FetchResponse', version)
   }
 }
 
@@ -875,7 +875,7 @@ function writeFetchResponseAbortedTransaction(
   writer.int64(producerId)
   writer.int64(firstOffset)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'FetchResponse', version)
+  else rejectTags(unknownTags, 'FetchResponse', version)
 }
 
 function writeFetchResponseSnapshotId(

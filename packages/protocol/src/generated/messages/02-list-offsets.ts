@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/02-list-offsets.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -103,7 +103,7 @@ function writeListOffsetsRequest(writer: Writer, value: MessageInput<ListOffsets
   for (const item of topics) writeListOffsetsRequestListOffsetsTopic(writer, item, version)
   if (version >= 10) writer.int32(timeoutMs)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ListOffsetsRequest', version)
+  else rejectTags(unknownTags, 'ListOffsetsRequest', version)
 }
 
 function writeListOffsetsRequestListOffsetsTopic(
@@ -117,7 +117,7 @@ function writeListOffsetsRequestListOffsetsTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeListOffsetsRequestListOffsetsPartition(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ListOffsetsRequest', version)
+  else rejectTags(unknownTags, 'ListOffsetsRequest', version)
 }
 
 function writeListOffsetsRequestListOffsetsPartition(
@@ -134,7 +134,7 @@ function writeListOffsetsRequestListOffsetsPartition(
   else if (maxNumOffsets !== 1)
     throw new UnsupportedFieldError('ListOffsetsRequest', 'ListOffsetsPartition.maxNumOffsets', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ListOffsetsRequest', version)
+  else rejectTags(unknownTags, 'ListOffsetsRequest', version)
 }
 
 function createListOffsetsRequest(value: MessageInput<ListOffsetsRequest> = {}): ListOffsetsRequest {
@@ -275,7 +275,7 @@ function writeListOffsetsResponse(writer: Writer, value: MessageInput<ListOffset
   flexible ? writer.compactArrayLength(topics.length) : writer.arrayLength(topics.length)
   for (const item of topics) writeListOffsetsResponseListOffsetsTopicResponse(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ListOffsetsResponse', version)
+  else rejectTags(unknownTags, 'ListOffsetsResponse', version)
 }
 
 function writeListOffsetsResponseListOffsetsTopicResponse(
@@ -289,7 +289,7 @@ function writeListOffsetsResponseListOffsetsTopicResponse(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeListOffsetsResponseListOffsetsPartitionResponse(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ListOffsetsResponse', version)
+  else rejectTags(unknownTags, 'ListOffsetsResponse', version)
 }
 
 function writeListOffsetsResponseListOffsetsPartitionResponse(
@@ -324,7 +324,7 @@ function writeListOffsetsResponseListOffsetsPartitionResponse(
   else if (leaderEpoch !== -1)
     throw new UnsupportedFieldError('ListOffsetsResponse', 'ListOffsetsPartitionResponse.leaderEpoch', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ListOffsetsResponse', version)
+  else rejectTags(unknownTags, 'ListOffsetsResponse', version)
 }
 
 function createListOffsetsResponse(value: MessageInput<ListOffsetsResponse> = {}): ListOffsetsResponse {

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/03-metadata.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -98,7 +98,7 @@ function writeMetadataRequest(writer: Writer, value: MessageInput<MetadataReques
   else if (includeTopicAuthorizedOperations)
     throw new UnsupportedFieldError('MetadataRequest', 'includeTopicAuthorizedOperations', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'MetadataRequest', version)
+  else rejectTags(unknownTags, 'MetadataRequest', version)
 }
 
 function writeMetadataRequestTopic(writer: Writer, value: MessageInput<MetadataRequestTopic>, version: number): void {
@@ -108,7 +108,7 @@ function writeMetadataRequestTopic(writer: Writer, value: MessageInput<MetadataR
   if (name === null && version < 10) throw new UnsupportedFieldError('MetadataRequest', 'Topic.name', version)
   flexible ? writer.compactNullableString(name) : writer.nullableString(name)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'MetadataRequest', version)
+  else rejectTags(unknownTags, 'MetadataRequest', version)
 }
 
 function createMetadataRequest(value: MessageInput<MetadataRequest> = {}): MetadataRequest {
@@ -325,7 +325,7 @@ function writeMetadataResponse(writer: Writer, value: MessageInput<MetadataRespo
     throw new UnsupportedFieldError('MetadataResponse', 'clusterAuthorizedOperations', version)
   if (version === 13) writer.int16(errorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'MetadataResponse', version)
+  else rejectTags(unknownTags, 'MetadataResponse', version)
 }
 
 function writeMetadataResponseTopic(writer: Writer, value: MessageInput<MetadataResponseTopic>, version: number): void {
@@ -350,7 +350,7 @@ function writeMetadataResponseTopic(writer: Writer, value: MessageInput<Metadata
   else if (topicAuthorizedOperations !== -2147483648)
     throw new UnsupportedFieldError('MetadataResponse', 'Topic.topicAuthorizedOperations', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'MetadataResponse', version)
+  else rejectTags(unknownTags, 'MetadataResponse', version)
 }
 
 function writeMetadataResponsePartition(
@@ -382,7 +382,7 @@ function writeMetadataResponsePartition(
     for (const item of offlineReplicas) writer.int32(item)
   }
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'MetadataResponse', version)
+  else rejectTags(unknownTags, 'MetadataResponse', version)
 }
 
 function writeMetadataResponseBroker(
@@ -397,7 +397,7 @@ function writeMetadataResponseBroker(
   writer.int32(port)
   if (version >= 1) flexible ? writer.compactNullableString(rack) : writer.nullableString(rack)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'MetadataResponse', version)
+  else rejectTags(unknownTags, 'MetadataResponse', version)
 }
 
 function createMetadataResponse(value: MessageInput<MetadataResponse> = {}): MetadataResponse {

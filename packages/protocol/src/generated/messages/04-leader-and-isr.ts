@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/04-leader-and-isr.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -235,7 +235,7 @@ function writeLeaderAndIsrRequest(writer: Writer, value: MessageInput<LeaderAndI
   flexible ? writer.compactArrayLength(liveLeaders.length) : writer.arrayLength(liveLeaders.length)
   for (const item of liveLeaders) writeLeaderAndIsrRequestLeaderAndIsrLiveLeader(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'LeaderAndIsrRequest', version)
+  else rejectTags(unknownTags, 'LeaderAndIsrRequest', version)
 }
 
 function writeLeaderAndIsrRequestLeaderAndIsrLiveLeader(
@@ -249,7 +249,7 @@ function writeLeaderAndIsrRequestLeaderAndIsrLiveLeader(
   flexible ? writer.compactString(hostName) : writer.string(hostName)
   writer.int32(port)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'LeaderAndIsrRequest', version)
+  else rejectTags(unknownTags, 'LeaderAndIsrRequest', version)
 }
 
 function writeLeaderAndIsrRequestLeaderAndIsrTopicState(
@@ -264,7 +264,7 @@ function writeLeaderAndIsrRequestLeaderAndIsrTopicState(
   flexible ? writer.compactArrayLength(partitionStates.length) : writer.arrayLength(partitionStates.length)
   for (const item of partitionStates) writeLeaderAndIsrRequestLeaderAndIsrPartitionState(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'LeaderAndIsrRequest', version)
+  else rejectTags(unknownTags, 'LeaderAndIsrRequest', version)
 }
 
 function writeLeaderAndIsrRequestLeaderAndIsrPartitionState(
@@ -311,7 +311,7 @@ function writeLeaderAndIsrRequestLeaderAndIsrPartitionState(
   else if (leaderRecoveryState !== 0)
     throw new UnsupportedFieldError('LeaderAndIsrRequest', 'LeaderAndIsrPartitionState.leaderRecoveryState', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'LeaderAndIsrRequest', version)
+  else rejectTags(unknownTags, 'LeaderAndIsrRequest', version)
 }
 
 function createLeaderAndIsrRequest(value: MessageInput<LeaderAndIsrRequest> = {}): LeaderAndIsrRequest {
@@ -504,7 +504,7 @@ function writeLeaderAndIsrResponse(writer: Writer, value: MessageInput<LeaderAnd
     for (const item of topics) writeLeaderAndIsrResponseLeaderAndIsrTopicError(writer, item, version)
   } else if (topics.length > 0) throw new UnsupportedFieldError('LeaderAndIsrResponse', 'topics', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'LeaderAndIsrResponse', version)
+  else rejectTags(unknownTags, 'LeaderAndIsrResponse', version)
 }
 
 function writeLeaderAndIsrResponseLeaderAndIsrTopicError(
@@ -530,7 +530,7 @@ function writeLeaderAndIsrResponseLeaderAndIsrPartitionError(
   writer.int32(partitionIndex)
   writer.int16(errorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'LeaderAndIsrResponse', version)
+  else rejectTags(unknownTags, 'LeaderAndIsrResponse', version)
 }
 
 function createLeaderAndIsrResponse(value: MessageInput<LeaderAndIsrResponse> = {}): LeaderAndIsrResponse {

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/05-stop-replica.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -194,7 +194,7 @@ function writeStopReplicaRequest(writer: Writer, value: MessageInput<StopReplica
     for (const item of topicStates) writeStopReplicaRequestStopReplicaTopicState(writer, item, version)
   } else if (topicStates.length > 0) throw new UnsupportedFieldError('StopReplicaRequest', 'topicStates', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'StopReplicaRequest', version)
+  else rejectTags(unknownTags, 'StopReplicaRequest', version)
 }
 
 function writeStopReplicaRequestStopReplicaTopicState(
@@ -232,7 +232,7 @@ function writeStopReplicaRequestStopReplicaTopicV1(
   flexible ? writer.compactArrayLength(partitionIndexes.length) : writer.arrayLength(partitionIndexes.length)
   for (const item of partitionIndexes) writer.int32(item)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'StopReplicaRequest', version)
+  else rejectTags(unknownTags, 'StopReplicaRequest', version)
 }
 
 function writeStopReplicaRequestStopReplicaPartitionV0(
@@ -372,7 +372,7 @@ function writeStopReplicaResponse(writer: Writer, value: MessageInput<StopReplic
   flexible ? writer.compactArrayLength(partitionErrors.length) : writer.arrayLength(partitionErrors.length)
   for (const item of partitionErrors) writeStopReplicaResponseStopReplicaPartitionError(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'StopReplicaResponse', version)
+  else rejectTags(unknownTags, 'StopReplicaResponse', version)
 }
 
 function writeStopReplicaResponseStopReplicaPartitionError(
@@ -386,7 +386,7 @@ function writeStopReplicaResponseStopReplicaPartitionError(
   writer.int32(partitionIndex)
   writer.int16(errorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'StopReplicaResponse', version)
+  else rejectTags(unknownTags, 'StopReplicaResponse', version)
 }
 
 function createStopReplicaResponse(value: MessageInput<StopReplicaResponse> = {}): StopReplicaResponse {

@@ -3,8 +3,8 @@
 import type { ApiSpec } from '../../api.ts'
 import {
   checkVersion,
-  refuseTag,
-  refuseTags,
+  rejectTag,
+  rejectTags,
   UnsupportedFieldError,
   type MessageCodec,
   type MessageInput,
@@ -275,7 +275,7 @@ function writeUpdateMetadataRequest(writer: Writer, value: MessageInput<UpdateMe
     if (hasType) tagCount++
     else if (version !== 8 && type !== 0) throw new UnsupportedFieldError('UpdateMetadataRequest', 'type', version)
     if (unknownTags !== undefined) {
-      if (version === 8) refuseTag(unknownTags, 0, 'UpdateMetadataRequest', version)
+      if (version === 8) rejectTag(unknownTags, 0, 'UpdateMetadataRequest', version)
     }
     writer.unsignedVarint(tagCount)
     if (hasType) {
@@ -286,7 +286,7 @@ function writeUpdateMetadataRequest(writer: Writer, value: MessageInput<UpdateMe
     if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 0, Infinity)
   } else {
     if (type !== 0) throw new UnsupportedFieldError('UpdateMetadataRequest', 'type', version)
-    refuseTags(unknownTags, 'UpdateMetadataRequest', version)
+    rejectTags(unknownTags, 'UpdateMetadataRequest', version)
   }
 }
 
@@ -306,7 +306,7 @@ function writeUpdateMetadataRequestUpdateMetadataBroker(
   }
   if (version >= 2) flexible ? writer.compactNullableString(rack) : writer.nullableString(rack)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'UpdateMetadataRequest', version)
+  else rejectTags(unknownTags, 'UpdateMetadataRequest', version)
 }
 
 function writeUpdateMetadataRequestUpdateMetadataEndpoint(
@@ -321,7 +321,7 @@ function writeUpdateMetadataRequestUpdateMetadataEndpoint(
   if (version >= 3) flexible ? writer.compactString(listener) : writer.string(listener)
   writer.int16(securityProtocol)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'UpdateMetadataRequest', version)
+  else rejectTags(unknownTags, 'UpdateMetadataRequest', version)
 }
 
 function writeUpdateMetadataRequestUpdateMetadataTopicState(
@@ -336,7 +336,7 @@ function writeUpdateMetadataRequestUpdateMetadataTopicState(
   flexible ? writer.compactArrayLength(partitionStates.length) : writer.arrayLength(partitionStates.length)
   for (const item of partitionStates) writeUpdateMetadataRequestUpdateMetadataPartitionState(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'UpdateMetadataRequest', version)
+  else rejectTags(unknownTags, 'UpdateMetadataRequest', version)
 }
 
 function writeUpdateMetadataRequestUpdateMetadataPartitionState(
@@ -372,7 +372,7 @@ function writeUpdateMetadataRequestUpdateMetadataPartitionState(
     for (const item of offlineReplicas) writer.int32(item)
   }
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'UpdateMetadataRequest', version)
+  else rejectTags(unknownTags, 'UpdateMetadataRequest', version)
 }
 
 function createUpdateMetadataRequest(value: MessageInput<UpdateMetadataRequest> = {}): UpdateMetadataRequest {
@@ -507,7 +507,7 @@ function writeUpdateMetadataResponse(
   const { errorCode = 0, unknownTags } = value
   writer.int16(errorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'UpdateMetadataResponse', version)
+  else rejectTags(unknownTags, 'UpdateMetadataResponse', version)
 }
 
 function createUpdateMetadataResponse(value: MessageInput<UpdateMetadataResponse> = {}): UpdateMetadataResponse {

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/07-controlled-shutdown.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -48,7 +48,7 @@ function writeControlledShutdownRequest(
   writer.int32(brokerId)
   if (version >= 2) writer.int64(brokerEpoch)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ControlledShutdownRequest', version)
+  else rejectTags(unknownTags, 'ControlledShutdownRequest', version)
 }
 
 function createControlledShutdownRequest(
@@ -125,7 +125,7 @@ function writeControlledShutdownResponse(
   flexible ? writer.compactArrayLength(remainingPartitions.length) : writer.arrayLength(remainingPartitions.length)
   for (const item of remainingPartitions) writeControlledShutdownResponseRemainingPartition(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ControlledShutdownResponse', version)
+  else rejectTags(unknownTags, 'ControlledShutdownResponse', version)
 }
 
 function writeControlledShutdownResponseRemainingPartition(
@@ -138,7 +138,7 @@ function writeControlledShutdownResponseRemainingPartition(
   flexible ? writer.compactString(topicName) : writer.string(topicName)
   writer.int32(partitionIndex)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ControlledShutdownResponse', version)
+  else rejectTags(unknownTags, 'ControlledShutdownResponse', version)
 }
 
 function createControlledShutdownResponse(

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/08-offset-commit.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -136,7 +136,7 @@ function writeOffsetCommitRequest(writer: Writer, value: MessageInput<OffsetComm
   flexible ? writer.compactArrayLength(topics.length) : writer.arrayLength(topics.length)
   for (const item of topics) writeOffsetCommitRequestTopic(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetCommitRequest', version)
+  else rejectTags(unknownTags, 'OffsetCommitRequest', version)
 }
 
 function writeOffsetCommitRequestTopic(
@@ -151,7 +151,7 @@ function writeOffsetCommitRequestTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeOffsetCommitRequestPartition(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetCommitRequest', version)
+  else rejectTags(unknownTags, 'OffsetCommitRequest', version)
 }
 
 function writeOffsetCommitRequestPartition(
@@ -176,7 +176,7 @@ function writeOffsetCommitRequestPartition(
     throw new UnsupportedFieldError('OffsetCommitRequest', 'Partition.commitTimestamp', version)
   flexible ? writer.compactNullableString(committedMetadata) : writer.nullableString(committedMetadata)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetCommitRequest', version)
+  else rejectTags(unknownTags, 'OffsetCommitRequest', version)
 }
 
 function createOffsetCommitRequest(value: MessageInput<OffsetCommitRequest> = {}): OffsetCommitRequest {
@@ -316,7 +316,7 @@ function writeOffsetCommitResponse(writer: Writer, value: MessageInput<OffsetCom
   flexible ? writer.compactArrayLength(topics.length) : writer.arrayLength(topics.length)
   for (const item of topics) writeOffsetCommitResponseTopic(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetCommitResponse', version)
+  else rejectTags(unknownTags, 'OffsetCommitResponse', version)
 }
 
 function writeOffsetCommitResponseTopic(
@@ -331,7 +331,7 @@ function writeOffsetCommitResponseTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeOffsetCommitResponsePartition(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetCommitResponse', version)
+  else rejectTags(unknownTags, 'OffsetCommitResponse', version)
 }
 
 function writeOffsetCommitResponsePartition(
@@ -344,7 +344,7 @@ function writeOffsetCommitResponsePartition(
   writer.int32(partitionIndex)
   writer.int16(errorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetCommitResponse', version)
+  else rejectTags(unknownTags, 'OffsetCommitResponse', version)
 }
 
 function createOffsetCommitResponse(value: MessageInput<OffsetCommitResponse> = {}): OffsetCommitResponse {

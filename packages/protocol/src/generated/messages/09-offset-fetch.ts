@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/09-offset-fetch.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -145,7 +145,7 @@ function writeOffsetFetchRequest(writer: Writer, value: MessageInput<OffsetFetch
   if (version >= 7) writer.bool(requireStable)
   else if (requireStable) throw new UnsupportedFieldError('OffsetFetchRequest', 'requireStable', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetFetchRequest', version)
+  else rejectTags(unknownTags, 'OffsetFetchRequest', version)
 }
 
 function writeOffsetFetchRequestGroup(
@@ -186,7 +186,7 @@ function writeOffsetFetchRequestTopic(
   flexible ? writer.compactArrayLength(partitionIndexes.length) : writer.arrayLength(partitionIndexes.length)
   for (const item of partitionIndexes) writer.int32(item)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetFetchRequest', version)
+  else rejectTags(unknownTags, 'OffsetFetchRequest', version)
 }
 
 function createOffsetFetchRequest(value: MessageInput<OffsetFetchRequest> = {}): OffsetFetchRequest {
@@ -405,7 +405,7 @@ function writeOffsetFetchResponse(writer: Writer, value: MessageInput<OffsetFetc
     for (const item of groups) writeOffsetFetchResponseGroup(writer, item, version)
   } else if (groups.length > 0) throw new UnsupportedFieldError('OffsetFetchResponse', 'groups', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetFetchResponse', version)
+  else rejectTags(unknownTags, 'OffsetFetchResponse', version)
 }
 
 function writeOffsetFetchResponseGroup(
@@ -466,7 +466,7 @@ function writeOffsetFetchResponseTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeOffsetFetchResponsePartition(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetFetchResponse', version)
+  else rejectTags(unknownTags, 'OffsetFetchResponse', version)
 }
 
 function writeOffsetFetchResponsePartition(
@@ -489,7 +489,7 @@ function writeOffsetFetchResponsePartition(
   flexible ? writer.compactNullableString(metadata) : writer.nullableString(metadata)
   writer.int16(errorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetFetchResponse', version)
+  else rejectTags(unknownTags, 'OffsetFetchResponse', version)
 }
 
 function createOffsetFetchResponse(value: MessageInput<OffsetFetchResponse> = {}): OffsetFetchResponse {

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/10-find-coordinator.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -65,7 +65,7 @@ function writeFindCoordinatorRequest(
   } else if (coordinatorKeys.length > 0)
     throw new UnsupportedFieldError('FindCoordinatorRequest', 'coordinatorKeys', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'FindCoordinatorRequest', version)
+  else rejectTags(unknownTags, 'FindCoordinatorRequest', version)
 }
 
 function createFindCoordinatorRequest(value: MessageInput<FindCoordinatorRequest> = {}): FindCoordinatorRequest {
@@ -186,7 +186,7 @@ function writeFindCoordinatorResponse(
   } else if (coordinators.length > 0)
     throw new UnsupportedFieldError('FindCoordinatorResponse', 'coordinators', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'FindCoordinatorResponse', version)
+  else rejectTags(unknownTags, 'FindCoordinatorResponse', version)
 }
 
 function writeFindCoordinatorResponseCoordinator(

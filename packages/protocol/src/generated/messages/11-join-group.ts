@@ -2,7 +2,7 @@
 
 import type { ApiSpec } from '../../api.ts'
 import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -107,7 +107,7 @@ function writeJoinGroupRequest(writer: Writer, value: MessageInput<JoinGroupRequ
   for (const item of protocols) writeJoinGroupRequestProtocol(writer, item, version)
   if (version >= 8) writer.compactNullableString(reason)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'JoinGroupRequest', version)
+  else rejectTags(unknownTags, 'JoinGroupRequest', version)
 }
 
 function writeJoinGroupRequestProtocol(
@@ -120,7 +120,7 @@ function writeJoinGroupRequestProtocol(
   flexible ? writer.compactString(name) : writer.string(name)
   flexible ? writer.compactBytes(metadata) : writer.bytes(metadata)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'JoinGroupRequest', version)
+  else rejectTags(unknownTags, 'JoinGroupRequest', version)
 }
 
 function createJoinGroupRequest(value: MessageInput<JoinGroupRequest> = {}): JoinGroupRequest {
@@ -268,7 +268,7 @@ function writeJoinGroupResponse(writer: Writer, value: MessageInput<JoinGroupRes
   flexible ? writer.compactArrayLength(members.length) : writer.arrayLength(members.length)
   for (const item of members) writeJoinGroupResponseMember(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'JoinGroupResponse', version)
+  else rejectTags(unknownTags, 'JoinGroupResponse', version)
 }
 
 function writeJoinGroupResponseMember(
@@ -282,7 +282,7 @@ function writeJoinGroupResponseMember(
   if (version >= 5) flexible ? writer.compactNullableString(groupInstanceId) : writer.nullableString(groupInstanceId)
   flexible ? writer.compactBytes(metadata) : writer.bytes(metadata)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'JoinGroupResponse', version)
+  else rejectTags(unknownTags, 'JoinGroupResponse', version)
 }
 
 function createJoinGroupResponse(value: MessageInput<JoinGroupResponse> = {}): JoinGroupResponse {

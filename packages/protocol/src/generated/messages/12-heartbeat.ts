@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/12-heartbeat.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -52,7 +52,7 @@ function writeHeartbeatRequest(writer: Writer, value: MessageInput<HeartbeatRequ
   if (version >= 3) flexible ? writer.compactNullableString(groupInstanceId) : writer.nullableString(groupInstanceId)
   else if (groupInstanceId !== null) throw new UnsupportedFieldError('HeartbeatRequest', 'groupInstanceId', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'HeartbeatRequest', version)
+  else rejectTags(unknownTags, 'HeartbeatRequest', version)
 }
 
 function createHeartbeatRequest(value: MessageInput<HeartbeatRequest> = {}): HeartbeatRequest {
@@ -100,7 +100,7 @@ function writeHeartbeatResponse(writer: Writer, value: MessageInput<HeartbeatRes
   if (version >= 1) writer.int32(throttleTimeMs)
   writer.int16(errorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'HeartbeatResponse', version)
+  else rejectTags(unknownTags, 'HeartbeatResponse', version)
 }
 
 function createHeartbeatResponse(value: MessageInput<HeartbeatResponse> = {}): HeartbeatResponse {

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/13-leave-group.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -78,7 +78,7 @@ function writeLeaveGroupRequest(writer: Writer, value: MessageInput<LeaveGroupRe
     for (const item of members) writeLeaveGroupRequestMemberIdentity(writer, item, version)
   } else if (members.length > 0) throw new UnsupportedFieldError('LeaveGroupRequest', 'members', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'LeaveGroupRequest', version)
+  else rejectTags(unknownTags, 'LeaveGroupRequest', version)
 }
 
 function writeLeaveGroupRequestMemberIdentity(
@@ -92,7 +92,7 @@ function writeLeaveGroupRequestMemberIdentity(
   flexible ? writer.compactNullableString(groupInstanceId) : writer.nullableString(groupInstanceId)
   if (version === 5) writer.compactNullableString(reason)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'LeaveGroupRequest', version)
+  else rejectTags(unknownTags, 'LeaveGroupRequest', version)
 }
 
 function createLeaveGroupRequest(value: MessageInput<LeaveGroupRequest> = {}): LeaveGroupRequest {
@@ -185,7 +185,7 @@ function writeLeaveGroupResponse(writer: Writer, value: MessageInput<LeaveGroupR
     for (const item of members) writeLeaveGroupResponseMemberResponse(writer, item, version)
   } else if (members.length > 0) throw new UnsupportedFieldError('LeaveGroupResponse', 'members', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'LeaveGroupResponse', version)
+  else rejectTags(unknownTags, 'LeaveGroupResponse', version)
 }
 
 function writeLeaveGroupResponseMemberResponse(
@@ -199,7 +199,7 @@ function writeLeaveGroupResponseMemberResponse(
   flexible ? writer.compactNullableString(groupInstanceId) : writer.nullableString(groupInstanceId)
   writer.int16(errorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'LeaveGroupResponse', version)
+  else rejectTags(unknownTags, 'LeaveGroupResponse', version)
 }
 
 function createLeaveGroupResponse(value: MessageInput<LeaveGroupResponse> = {}): LeaveGroupResponse {

@@ -2,7 +2,7 @@
 
 import type { ApiSpec } from '../../api.ts'
 import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -102,7 +102,7 @@ function writeSyncGroupRequest(writer: Writer, value: MessageInput<SyncGroupRequ
   flexible ? writer.compactArrayLength(assignments.length) : writer.arrayLength(assignments.length)
   for (const item of assignments) writeSyncGroupRequestAssignment(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'SyncGroupRequest', version)
+  else rejectTags(unknownTags, 'SyncGroupRequest', version)
 }
 
 function writeSyncGroupRequestAssignment(
@@ -115,7 +115,7 @@ function writeSyncGroupRequestAssignment(
   flexible ? writer.compactString(memberId) : writer.string(memberId)
   flexible ? writer.compactBytes(assignment) : writer.bytes(assignment)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'SyncGroupRequest', version)
+  else rejectTags(unknownTags, 'SyncGroupRequest', version)
 }
 
 function createSyncGroupRequest(value: MessageInput<SyncGroupRequest> = {}): SyncGroupRequest {
@@ -207,7 +207,7 @@ function writeSyncGroupResponse(writer: Writer, value: MessageInput<SyncGroupRes
   if (version === 5) writer.compactNullableString(protocolName)
   flexible ? writer.compactBytes(assignment) : writer.bytes(assignment)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'SyncGroupResponse', version)
+  else rejectTags(unknownTags, 'SyncGroupResponse', version)
 }
 
 function createSyncGroupResponse(value: MessageInput<SyncGroupResponse> = {}): SyncGroupResponse {

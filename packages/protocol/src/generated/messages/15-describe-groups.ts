@@ -2,7 +2,7 @@
 
 import type { ApiSpec } from '../../api.ts'
 import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -51,7 +51,7 @@ function writeDescribeGroupsRequest(writer: Writer, value: MessageInput<Describe
   else if (includeAuthorizedOperations)
     throw new UnsupportedFieldError('DescribeGroupsRequest', 'includeAuthorizedOperations', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeGroupsRequest', version)
+  else rejectTags(unknownTags, 'DescribeGroupsRequest', version)
 }
 
 function createDescribeGroupsRequest(value: MessageInput<DescribeGroupsRequest> = {}): DescribeGroupsRequest {
@@ -190,7 +190,7 @@ function writeDescribeGroupsResponse(
   flexible ? writer.compactArrayLength(groups.length) : writer.arrayLength(groups.length)
   for (const item of groups) writeDescribeGroupsResponseDescribedGroup(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeGroupsResponse', version)
+  else rejectTags(unknownTags, 'DescribeGroupsResponse', version)
 }
 
 function writeDescribeGroupsResponseDescribedGroup(
@@ -224,7 +224,7 @@ function writeDescribeGroupsResponseDescribedGroup(
   else if (authorizedOperations !== -2147483648)
     throw new UnsupportedFieldError('DescribeGroupsResponse', 'DescribedGroup.authorizedOperations', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeGroupsResponse', version)
+  else rejectTags(unknownTags, 'DescribeGroupsResponse', version)
 }
 
 function writeDescribeGroupsResponseDescribedGroupMember(
@@ -249,7 +249,7 @@ function writeDescribeGroupsResponseDescribedGroupMember(
   flexible ? writer.compactBytes(memberMetadata) : writer.bytes(memberMetadata)
   flexible ? writer.compactBytes(memberAssignment) : writer.bytes(memberAssignment)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeGroupsResponse', version)
+  else rejectTags(unknownTags, 'DescribeGroupsResponse', version)
 }
 
 function createDescribeGroupsResponse(value: MessageInput<DescribeGroupsResponse> = {}): DescribeGroupsResponse {

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/16-list-groups.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -63,7 +63,7 @@ function writeListGroupsRequest(writer: Writer, value: MessageInput<ListGroupsRe
     for (const item of typesFilter) writer.compactString(item)
   } else if (typesFilter.length > 0) throw new UnsupportedFieldError('ListGroupsRequest', 'typesFilter', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ListGroupsRequest', version)
+  else rejectTags(unknownTags, 'ListGroupsRequest', version)
 }
 
 function createListGroupsRequest(value: MessageInput<ListGroupsRequest> = {}): ListGroupsRequest {
@@ -141,7 +141,7 @@ function writeListGroupsResponse(writer: Writer, value: MessageInput<ListGroupsR
   flexible ? writer.compactArrayLength(groups.length) : writer.arrayLength(groups.length)
   for (const item of groups) writeListGroupsResponseListedGroup(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ListGroupsResponse', version)
+  else rejectTags(unknownTags, 'ListGroupsResponse', version)
 }
 
 function writeListGroupsResponseListedGroup(
@@ -156,7 +156,7 @@ function writeListGroupsResponseListedGroup(
   if (version >= 4) writer.compactString(groupState)
   if (version === 5) writer.compactString(groupType)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ListGroupsResponse', version)
+  else rejectTags(unknownTags, 'ListGroupsResponse', version)
 }
 
 function createListGroupsResponse(value: MessageInput<ListGroupsResponse> = {}): ListGroupsResponse {

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/18-api-versions.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTag, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -59,7 +59,7 @@ function writeApiVersionsRequest(writer: Writer, value: MessageInput<ApiVersions
   if (version === 5) writer.compactNullableString(clusterId)
   if (version === 5) writer.int32(nodeId)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ApiVersionsRequest', version)
+  else rejectTags(unknownTags, 'ApiVersionsRequest', version)
 }
 
 function createApiVersionsRequest(value: MessageInput<ApiVersionsRequest> = {}): ApiVersionsRequest {
@@ -246,10 +246,10 @@ function writeApiVersionsResponse(writer: Writer, value: MessageInput<ApiVersion
     const hasZkMigrationReady = zkMigrationReady
     if (hasZkMigrationReady) tagCount++
     if (unknownTags !== undefined) {
-      refuseTag(unknownTags, 0, 'ApiVersionsResponse', version)
-      refuseTag(unknownTags, 1, 'ApiVersionsResponse', version)
-      refuseTag(unknownTags, 2, 'ApiVersionsResponse', version)
-      refuseTag(unknownTags, 3, 'ApiVersionsResponse', version)
+      rejectTag(unknownTags, 0, 'ApiVersionsResponse', version)
+      rejectTag(unknownTags, 1, 'ApiVersionsResponse', version)
+      rejectTag(unknownTags, 2, 'ApiVersionsResponse', version)
+      rejectTag(unknownTags, 3, 'ApiVersionsResponse', version)
     }
     writer.unsignedVarint(tagCount)
     if (hasSupportedFeatures) {
@@ -276,7 +276,7 @@ function writeApiVersionsResponse(writer: Writer, value: MessageInput<ApiVersion
     }
     if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 4, Infinity)
   } else {
-    refuseTags(unknownTags, 'ApiVersionsResponse', version)
+    rejectTags(unknownTags, 'ApiVersionsResponse', version)
   }
 }
 
@@ -315,7 +315,7 @@ function writeApiVersionsResponseApiVersion(
   writer.int16(minVersion)
   writer.int16(maxVersion)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ApiVersionsResponse', version)
+  else rejectTags(unknownTags, 'ApiVersionsResponse', version)
 }
 
 function createApiVersionsResponse(value: MessageInput<ApiVersionsResponse> = {}): ApiVersionsResponse {

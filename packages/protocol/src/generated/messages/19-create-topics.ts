@@ -3,8 +3,8 @@
 import type { ApiSpec } from '../../api.ts'
 import {
   checkVersion,
-  refuseTag,
-  refuseTags,
+  rejectTag,
+  rejectTags,
   UnsupportedFieldError,
   type MessageCodec,
   type MessageInput,
@@ -134,7 +134,7 @@ function writeCreateTopicsRequest(writer: Writer, value: MessageInput<CreateTopi
   if (version >= 1) writer.bool(validateOnly)
   else if (validateOnly) throw new UnsupportedFieldError('CreateTopicsRequest', 'validateOnly', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreateTopicsRequest', version)
+  else rejectTags(unknownTags, 'CreateTopicsRequest', version)
 }
 
 function writeCreateTopicsRequestCreatableTopic(
@@ -159,7 +159,7 @@ function writeCreateTopicsRequestCreatableTopic(
   flexible ? writer.compactArrayLength(configs.length) : writer.arrayLength(configs.length)
   for (const item of configs) writeCreateTopicsRequestCreatableTopicConfig(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreateTopicsRequest', version)
+  else rejectTags(unknownTags, 'CreateTopicsRequest', version)
 }
 
 function writeCreateTopicsRequestCreatableTopicConfig(
@@ -172,7 +172,7 @@ function writeCreateTopicsRequestCreatableTopicConfig(
   flexible ? writer.compactString(name) : writer.string(name)
   flexible ? writer.compactNullableString(valueField) : writer.nullableString(valueField)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreateTopicsRequest', version)
+  else rejectTags(unknownTags, 'CreateTopicsRequest', version)
 }
 
 function writeCreateTopicsRequestCreatableReplicaAssignment(
@@ -186,7 +186,7 @@ function writeCreateTopicsRequestCreatableReplicaAssignment(
   flexible ? writer.compactArrayLength(brokerIds.length) : writer.arrayLength(brokerIds.length)
   for (const item of brokerIds) writer.int32(item)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreateTopicsRequest', version)
+  else rejectTags(unknownTags, 'CreateTopicsRequest', version)
 }
 
 function createCreateTopicsRequest(value: MessageInput<CreateTopicsRequest> = {}): CreateTopicsRequest {
@@ -372,7 +372,7 @@ function writeCreateTopicsResponse(writer: Writer, value: MessageInput<CreateTop
   flexible ? writer.compactArrayLength(topics.length) : writer.arrayLength(topics.length)
   for (const item of topics) writeCreateTopicsResponseCreatableTopicResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreateTopicsResponse', version)
+  else rejectTags(unknownTags, 'CreateTopicsResponse', version)
 }
 
 function writeCreateTopicsResponseCreatableTopicResult(
@@ -406,7 +406,7 @@ function writeCreateTopicsResponseCreatableTopicResult(
     let tagCount = unknownTags === undefined ? 0 : unknownTags.length
     const hasTopicConfigErrorCode = topicConfigErrorCode !== 0
     if (hasTopicConfigErrorCode) tagCount++
-    if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'CreateTopicsResponse', version)
+    if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'CreateTopicsResponse', version)
     writer.unsignedVarint(tagCount)
     if (hasTopicConfigErrorCode) {
       const mark = writer.beginTag(0)
@@ -415,7 +415,7 @@ function writeCreateTopicsResponseCreatableTopicResult(
     }
     if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 1, Infinity)
   } else {
-    refuseTags(unknownTags, 'CreateTopicsResponse', version)
+    rejectTags(unknownTags, 'CreateTopicsResponse', version)
   }
 }
 

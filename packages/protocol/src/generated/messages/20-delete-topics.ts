@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/20-delete-topics.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -86,7 +86,7 @@ function writeDeleteTopicsRequest(writer: Writer, value: MessageInput<DeleteTopi
   }
   writer.int32(timeoutMs)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteTopicsRequest', version)
+  else rejectTags(unknownTags, 'DeleteTopicsRequest', version)
 }
 
 function writeDeleteTopicsRequestDeleteTopicState(
@@ -190,7 +190,7 @@ function writeDeleteTopicsResponse(writer: Writer, value: MessageInput<DeleteTop
   flexible ? writer.compactArrayLength(responses.length) : writer.arrayLength(responses.length)
   for (const item of responses) writeDeleteTopicsResponseDeletableTopicResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteTopicsResponse', version)
+  else rejectTags(unknownTags, 'DeleteTopicsResponse', version)
 }
 
 function writeDeleteTopicsResponseDeletableTopicResult(
@@ -207,7 +207,7 @@ function writeDeleteTopicsResponseDeletableTopicResult(
   writer.int16(errorCode)
   if (version >= 5) writer.compactNullableString(errorMessage)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteTopicsResponse', version)
+  else rejectTags(unknownTags, 'DeleteTopicsResponse', version)
 }
 
 function createDeleteTopicsResponse(value: MessageInput<DeleteTopicsResponse> = {}): DeleteTopicsResponse {

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/21-delete-records.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -91,7 +91,7 @@ function writeDeleteRecordsRequest(writer: Writer, value: MessageInput<DeleteRec
   for (const item of topics) writeDeleteRecordsRequestDeleteRecordsTopic(writer, item, version)
   writer.int32(timeoutMs)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteRecordsRequest', version)
+  else rejectTags(unknownTags, 'DeleteRecordsRequest', version)
 }
 
 function writeDeleteRecordsRequestDeleteRecordsTopic(
@@ -105,7 +105,7 @@ function writeDeleteRecordsRequestDeleteRecordsTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeDeleteRecordsRequestDeleteRecordsPartition(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteRecordsRequest', version)
+  else rejectTags(unknownTags, 'DeleteRecordsRequest', version)
 }
 
 function writeDeleteRecordsRequestDeleteRecordsPartition(
@@ -118,7 +118,7 @@ function writeDeleteRecordsRequestDeleteRecordsPartition(
   writer.int32(partitionIndex)
   writer.int64(offset)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteRecordsRequest', version)
+  else rejectTags(unknownTags, 'DeleteRecordsRequest', version)
 }
 
 function createDeleteRecordsRequest(value: MessageInput<DeleteRecordsRequest> = {}): DeleteRecordsRequest {
@@ -239,7 +239,7 @@ function writeDeleteRecordsResponse(writer: Writer, value: MessageInput<DeleteRe
   flexible ? writer.compactArrayLength(topics.length) : writer.arrayLength(topics.length)
   for (const item of topics) writeDeleteRecordsResponseDeleteRecordsTopicResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteRecordsResponse', version)
+  else rejectTags(unknownTags, 'DeleteRecordsResponse', version)
 }
 
 function writeDeleteRecordsResponseDeleteRecordsTopicResult(
@@ -253,7 +253,7 @@ function writeDeleteRecordsResponseDeleteRecordsTopicResult(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeDeleteRecordsResponseDeleteRecordsPartitionResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteRecordsResponse', version)
+  else rejectTags(unknownTags, 'DeleteRecordsResponse', version)
 }
 
 function writeDeleteRecordsResponseDeleteRecordsPartitionResult(
@@ -267,7 +267,7 @@ function writeDeleteRecordsResponseDeleteRecordsPartitionResult(
   writer.int64(lowWatermark)
   writer.int16(errorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteRecordsResponse', version)
+  else rejectTags(unknownTags, 'DeleteRecordsResponse', version)
 }
 
 function createDeleteRecordsResponse(value: MessageInput<DeleteRecordsResponse> = {}): DeleteRecordsResponse {

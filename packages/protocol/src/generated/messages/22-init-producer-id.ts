@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/22-init-producer-id.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -78,7 +78,7 @@ function writeInitProducerIdRequest(writer: Writer, value: MessageInput<InitProd
   if (version === 6) writer.bool(keepPreparedTxn)
   else if (keepPreparedTxn) throw new UnsupportedFieldError('InitProducerIdRequest', 'keepPreparedTxn', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'InitProducerIdRequest', version)
+  else rejectTags(unknownTags, 'InitProducerIdRequest', version)
 }
 
 function createInitProducerIdRequest(value: MessageInput<InitProducerIdRequest> = {}): InitProducerIdRequest {
@@ -179,7 +179,7 @@ function writeInitProducerIdResponse(
   else if (ongoingTxnProducerEpoch !== -1)
     throw new UnsupportedFieldError('InitProducerIdResponse', 'ongoingTxnProducerEpoch', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'InitProducerIdResponse', version)
+  else rejectTags(unknownTags, 'InitProducerIdResponse', version)
 }
 
 function createInitProducerIdResponse(value: MessageInput<InitProducerIdResponse> = {}): InitProducerIdResponse {

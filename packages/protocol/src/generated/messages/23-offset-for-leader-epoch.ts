@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/23-offset-for-leader-epoch.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -98,7 +98,7 @@ function writeOffsetForLeaderEpochRequest(
   flexible ? writer.compactArrayLength(topics.length) : writer.arrayLength(topics.length)
   for (const item of topics) writeOffsetForLeaderEpochRequestOffsetForLeaderTopic(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetForLeaderEpochRequest', version)
+  else rejectTags(unknownTags, 'OffsetForLeaderEpochRequest', version)
 }
 
 function writeOffsetForLeaderEpochRequestOffsetForLeaderTopic(
@@ -112,7 +112,7 @@ function writeOffsetForLeaderEpochRequestOffsetForLeaderTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeOffsetForLeaderEpochRequestOffsetForLeaderPartition(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetForLeaderEpochRequest', version)
+  else rejectTags(unknownTags, 'OffsetForLeaderEpochRequest', version)
 }
 
 function writeOffsetForLeaderEpochRequestOffsetForLeaderPartition(
@@ -126,7 +126,7 @@ function writeOffsetForLeaderEpochRequestOffsetForLeaderPartition(
   if (version >= 2) writer.int32(currentLeaderEpoch)
   writer.int32(leaderEpoch)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetForLeaderEpochRequest', version)
+  else rejectTags(unknownTags, 'OffsetForLeaderEpochRequest', version)
 }
 
 function createOffsetForLeaderEpochRequest(
@@ -257,7 +257,7 @@ function writeOffsetForLeaderEpochResponse(
   flexible ? writer.compactArrayLength(topics.length) : writer.arrayLength(topics.length)
   for (const item of topics) writeOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetForLeaderEpochResponse', version)
+  else rejectTags(unknownTags, 'OffsetForLeaderEpochResponse', version)
 }
 
 function writeOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(
@@ -271,7 +271,7 @@ function writeOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeOffsetForLeaderEpochResponseEpochEndOffset(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetForLeaderEpochResponse', version)
+  else rejectTags(unknownTags, 'OffsetForLeaderEpochResponse', version)
 }
 
 function writeOffsetForLeaderEpochResponseEpochEndOffset(
@@ -286,7 +286,7 @@ function writeOffsetForLeaderEpochResponseEpochEndOffset(
   if (version >= 1) writer.int32(leaderEpoch)
   writer.int64(endOffset)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'OffsetForLeaderEpochResponse', version)
+  else rejectTags(unknownTags, 'OffsetForLeaderEpochResponse', version)
 }
 
 function createOffsetForLeaderEpochResponse(

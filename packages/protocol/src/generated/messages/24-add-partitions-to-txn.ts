@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/24-add-partitions-to-txn.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -153,7 +153,7 @@ function writeAddPartitionsToTxnRequest(
   } else if (v3AndBelowTopics.length > 0)
     throw new UnsupportedFieldError('AddPartitionsToTxnRequest', 'v3AndBelowTopics', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AddPartitionsToTxnRequest', version)
+  else rejectTags(unknownTags, 'AddPartitionsToTxnRequest', version)
 }
 
 function writeAddPartitionsToTxnRequestAddPartitionsToTxnTransaction(
@@ -189,7 +189,7 @@ function writeAddPartitionsToTxnRequestAddPartitionsToTxnTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writer.int32(item)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AddPartitionsToTxnRequest', version)
+  else rejectTags(unknownTags, 'AddPartitionsToTxnRequest', version)
 }
 
 function createAddPartitionsToTxnRequest(
@@ -390,7 +390,7 @@ function writeAddPartitionsToTxnResponse(
   } else if (resultsByTopicV3AndBelow.length > 0)
     throw new UnsupportedFieldError('AddPartitionsToTxnResponse', 'resultsByTopicV3AndBelow', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AddPartitionsToTxnResponse', version)
+  else rejectTags(unknownTags, 'AddPartitionsToTxnResponse', version)
 }
 
 function writeAddPartitionsToTxnResponseAddPartitionsToTxnResult(
@@ -417,7 +417,7 @@ function writeAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(
   for (const item of resultsByPartition)
     writeAddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AddPartitionsToTxnResponse', version)
+  else rejectTags(unknownTags, 'AddPartitionsToTxnResponse', version)
 }
 
 function writeAddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult(
@@ -430,7 +430,7 @@ function writeAddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult(
   writer.int32(partitionIndex)
   writer.int16(partitionErrorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AddPartitionsToTxnResponse', version)
+  else rejectTags(unknownTags, 'AddPartitionsToTxnResponse', version)
 }
 
 function createAddPartitionsToTxnResponse(

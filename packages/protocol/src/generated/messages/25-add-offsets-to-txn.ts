@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/25-add-offsets-to-txn.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -55,7 +55,7 @@ function writeAddOffsetsToTxnRequest(
   writer.int16(producerEpoch)
   flexible ? writer.compactString(groupId) : writer.string(groupId)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AddOffsetsToTxnRequest', version)
+  else rejectTags(unknownTags, 'AddOffsetsToTxnRequest', version)
 }
 
 function createAddOffsetsToTxnRequest(value: MessageInput<AddOffsetsToTxnRequest> = {}): AddOffsetsToTxnRequest {
@@ -106,7 +106,7 @@ function writeAddOffsetsToTxnResponse(
   writer.int32(throttleTimeMs)
   writer.int16(errorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AddOffsetsToTxnResponse', version)
+  else rejectTags(unknownTags, 'AddOffsetsToTxnResponse', version)
 }
 
 function createAddOffsetsToTxnResponse(value: MessageInput<AddOffsetsToTxnResponse> = {}): AddOffsetsToTxnResponse {

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/26-end-txn.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -51,7 +51,7 @@ function writeEndTxnRequest(writer: Writer, value: MessageInput<EndTxnRequest>, 
   writer.int16(producerEpoch)
   writer.bool(committed)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'EndTxnRequest', version)
+  else rejectTags(unknownTags, 'EndTxnRequest', version)
 }
 
 function createEndTxnRequest(value: MessageInput<EndTxnRequest> = {}): EndTxnRequest {
@@ -106,7 +106,7 @@ function writeEndTxnResponse(writer: Writer, value: MessageInput<EndTxnResponse>
   if (version === 5) writer.int64(producerId)
   if (version === 5) writer.int16(producerEpoch)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'EndTxnResponse', version)
+  else rejectTags(unknownTags, 'EndTxnResponse', version)
 }
 
 function createEndTxnResponse(value: MessageInput<EndTxnResponse> = {}): EndTxnResponse {

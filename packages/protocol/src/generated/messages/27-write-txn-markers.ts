@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/27-write-txn-markers.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -112,7 +112,7 @@ function writeWriteTxnMarkersRequest(
   flexible ? writer.compactArrayLength(markers.length) : writer.arrayLength(markers.length)
   for (const item of markers) writeWriteTxnMarkersRequestWritableTxnMarker(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'WriteTxnMarkersRequest', version)
+  else rejectTags(unknownTags, 'WriteTxnMarkersRequest', version)
 }
 
 function writeWriteTxnMarkersRequestWritableTxnMarker(
@@ -138,7 +138,7 @@ function writeWriteTxnMarkersRequestWritableTxnMarker(
   writer.int32(coordinatorEpoch)
   if (version === 2) writer.int8(transactionVersion)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'WriteTxnMarkersRequest', version)
+  else rejectTags(unknownTags, 'WriteTxnMarkersRequest', version)
 }
 
 function writeWriteTxnMarkersRequestWritableTxnMarkerTopic(
@@ -152,7 +152,7 @@ function writeWriteTxnMarkersRequestWritableTxnMarkerTopic(
   flexible ? writer.compactArrayLength(partitionIndexes.length) : writer.arrayLength(partitionIndexes.length)
   for (const item of partitionIndexes) writer.int32(item)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'WriteTxnMarkersRequest', version)
+  else rejectTags(unknownTags, 'WriteTxnMarkersRequest', version)
 }
 
 function createWriteTxnMarkersRequest(value: MessageInput<WriteTxnMarkersRequest> = {}): WriteTxnMarkersRequest {
@@ -306,7 +306,7 @@ function writeWriteTxnMarkersResponse(
   flexible ? writer.compactArrayLength(markers.length) : writer.arrayLength(markers.length)
   for (const item of markers) writeWriteTxnMarkersResponseWritableTxnMarkerResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'WriteTxnMarkersResponse', version)
+  else rejectTags(unknownTags, 'WriteTxnMarkersResponse', version)
 }
 
 function writeWriteTxnMarkersResponseWritableTxnMarkerResult(
@@ -320,7 +320,7 @@ function writeWriteTxnMarkersResponseWritableTxnMarkerResult(
   flexible ? writer.compactArrayLength(topics.length) : writer.arrayLength(topics.length)
   for (const item of topics) writeWriteTxnMarkersResponseWritableTxnMarkerTopicResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'WriteTxnMarkersResponse', version)
+  else rejectTags(unknownTags, 'WriteTxnMarkersResponse', version)
 }
 
 function writeWriteTxnMarkersResponseWritableTxnMarkerTopicResult(
@@ -334,7 +334,7 @@ function writeWriteTxnMarkersResponseWritableTxnMarkerTopicResult(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'WriteTxnMarkersResponse', version)
+  else rejectTags(unknownTags, 'WriteTxnMarkersResponse', version)
 }
 
 function writeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(
@@ -347,7 +347,7 @@ function writeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(
   writer.int32(partitionIndex)
   writer.int16(errorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'WriteTxnMarkersResponse', version)
+  else rejectTags(unknownTags, 'WriteTxnMarkersResponse', version)
 }
 
 function createWriteTxnMarkersResponse(value: MessageInput<WriteTxnMarkersResponse> = {}): WriteTxnMarkersResponse {

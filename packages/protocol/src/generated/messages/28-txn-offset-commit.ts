@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/28-txn-offset-commit.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -146,7 +146,7 @@ function writeTxnOffsetCommitRequest(
   flexible ? writer.compactArrayLength(topics.length) : writer.arrayLength(topics.length)
   for (const item of topics) writeTxnOffsetCommitRequestTopic(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'TxnOffsetCommitRequest', version)
+  else rejectTags(unknownTags, 'TxnOffsetCommitRequest', version)
 }
 
 function writeTxnOffsetCommitRequestTopic(
@@ -161,7 +161,7 @@ function writeTxnOffsetCommitRequestTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeTxnOffsetCommitRequestPartition(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'TxnOffsetCommitRequest', version)
+  else rejectTags(unknownTags, 'TxnOffsetCommitRequest', version)
 }
 
 function writeTxnOffsetCommitRequestPartition(
@@ -182,7 +182,7 @@ function writeTxnOffsetCommitRequestPartition(
   if (version >= 2) writer.int32(committedLeaderEpoch)
   flexible ? writer.compactNullableString(committedMetadata) : writer.nullableString(committedMetadata)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'TxnOffsetCommitRequest', version)
+  else rejectTags(unknownTags, 'TxnOffsetCommitRequest', version)
 }
 
 function createTxnOffsetCommitRequest(value: MessageInput<TxnOffsetCommitRequest> = {}): TxnOffsetCommitRequest {
@@ -326,7 +326,7 @@ function writeTxnOffsetCommitResponse(
   flexible ? writer.compactArrayLength(topics.length) : writer.arrayLength(topics.length)
   for (const item of topics) writeTxnOffsetCommitResponseTopic(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'TxnOffsetCommitResponse', version)
+  else rejectTags(unknownTags, 'TxnOffsetCommitResponse', version)
 }
 
 function writeTxnOffsetCommitResponseTopic(
@@ -341,7 +341,7 @@ function writeTxnOffsetCommitResponseTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeTxnOffsetCommitResponsePartition(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'TxnOffsetCommitResponse', version)
+  else rejectTags(unknownTags, 'TxnOffsetCommitResponse', version)
 }
 
 function writeTxnOffsetCommitResponsePartition(
@@ -354,7 +354,7 @@ function writeTxnOffsetCommitResponsePartition(
   writer.int32(partitionIndex)
   writer.int16(errorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'TxnOffsetCommitResponse', version)
+  else rejectTags(unknownTags, 'TxnOffsetCommitResponse', version)
 }
 
 function createTxnOffsetCommitResponse(value: MessageInput<TxnOffsetCommitResponse> = {}): TxnOffsetCommitResponse {

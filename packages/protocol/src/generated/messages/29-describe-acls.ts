@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/29-describe-acls.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -80,7 +80,7 @@ function writeDescribeAclsRequest(writer: Writer, value: MessageInput<DescribeAc
   writer.int8(operation)
   writer.int8(permissionType)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeAclsRequest', version)
+  else rejectTags(unknownTags, 'DescribeAclsRequest', version)
 }
 
 function createDescribeAclsRequest(value: MessageInput<DescribeAclsRequest> = {}): DescribeAclsRequest {
@@ -206,7 +206,7 @@ function writeDescribeAclsResponse(writer: Writer, value: MessageInput<DescribeA
   flexible ? writer.compactArrayLength(resources.length) : writer.arrayLength(resources.length)
   for (const item of resources) writeDescribeAclsResponseDescribeAclsResource(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeAclsResponse', version)
+  else rejectTags(unknownTags, 'DescribeAclsResponse', version)
 }
 
 function writeDescribeAclsResponseDescribeAclsResource(
@@ -224,7 +224,7 @@ function writeDescribeAclsResponseDescribeAclsResource(
   flexible ? writer.compactArrayLength(acls.length) : writer.arrayLength(acls.length)
   for (const item of acls) writeDescribeAclsResponseAclDescription(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeAclsResponse', version)
+  else rejectTags(unknownTags, 'DescribeAclsResponse', version)
 }
 
 function writeDescribeAclsResponseAclDescription(
@@ -239,7 +239,7 @@ function writeDescribeAclsResponseAclDescription(
   writer.int8(operation)
   writer.int8(permissionType)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeAclsResponse', version)
+  else rejectTags(unknownTags, 'DescribeAclsResponse', version)
 }
 
 function createDescribeAclsResponse(value: MessageInput<DescribeAclsResponse> = {}): DescribeAclsResponse {

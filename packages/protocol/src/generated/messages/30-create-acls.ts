@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/30-create-acls.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -83,7 +83,7 @@ function writeCreateAclsRequest(writer: Writer, value: MessageInput<CreateAclsRe
   flexible ? writer.compactArrayLength(creations.length) : writer.arrayLength(creations.length)
   for (const item of creations) writeCreateAclsRequestAclCreation(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreateAclsRequest', version)
+  else rejectTags(unknownTags, 'CreateAclsRequest', version)
 }
 
 function writeCreateAclsRequestAclCreation(
@@ -112,7 +112,7 @@ function writeCreateAclsRequestAclCreation(
   writer.int8(operation)
   writer.int8(permissionType)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreateAclsRequest', version)
+  else rejectTags(unknownTags, 'CreateAclsRequest', version)
 }
 
 function createCreateAclsRequest(value: MessageInput<CreateAclsRequest> = {}): CreateAclsRequest {
@@ -206,7 +206,7 @@ function writeCreateAclsResponse(writer: Writer, value: MessageInput<CreateAclsR
   flexible ? writer.compactArrayLength(results.length) : writer.arrayLength(results.length)
   for (const item of results) writeCreateAclsResponseAclCreationResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreateAclsResponse', version)
+  else rejectTags(unknownTags, 'CreateAclsResponse', version)
 }
 
 function writeCreateAclsResponseAclCreationResult(
@@ -219,7 +219,7 @@ function writeCreateAclsResponseAclCreationResult(
   writer.int16(errorCode)
   flexible ? writer.compactNullableString(errorMessage) : writer.nullableString(errorMessage)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreateAclsResponse', version)
+  else rejectTags(unknownTags, 'CreateAclsResponse', version)
 }
 
 function createCreateAclsResponse(value: MessageInput<CreateAclsResponse> = {}): CreateAclsResponse {

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/31-delete-acls.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -83,7 +83,7 @@ function writeDeleteAclsRequest(writer: Writer, value: MessageInput<DeleteAclsRe
   flexible ? writer.compactArrayLength(filters.length) : writer.arrayLength(filters.length)
   for (const item of filters) writeDeleteAclsRequestDeleteAclsFilter(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteAclsRequest', version)
+  else rejectTags(unknownTags, 'DeleteAclsRequest', version)
 }
 
 function writeDeleteAclsRequestDeleteAclsFilter(
@@ -112,7 +112,7 @@ function writeDeleteAclsRequestDeleteAclsFilter(
   writer.int8(operation)
   writer.int8(permissionType)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteAclsRequest', version)
+  else rejectTags(unknownTags, 'DeleteAclsRequest', version)
 }
 
 function createDeleteAclsRequest(value: MessageInput<DeleteAclsRequest> = {}): DeleteAclsRequest {
@@ -265,7 +265,7 @@ function writeDeleteAclsResponse(writer: Writer, value: MessageInput<DeleteAclsR
   flexible ? writer.compactArrayLength(filterResults.length) : writer.arrayLength(filterResults.length)
   for (const item of filterResults) writeDeleteAclsResponseDeleteAclsFilterResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteAclsResponse', version)
+  else rejectTags(unknownTags, 'DeleteAclsResponse', version)
 }
 
 function writeDeleteAclsResponseDeleteAclsFilterResult(
@@ -280,7 +280,7 @@ function writeDeleteAclsResponseDeleteAclsFilterResult(
   flexible ? writer.compactArrayLength(matchingAcls.length) : writer.arrayLength(matchingAcls.length)
   for (const item of matchingAcls) writeDeleteAclsResponseDeleteAclsMatchingAcl(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteAclsResponse', version)
+  else rejectTags(unknownTags, 'DeleteAclsResponse', version)
 }
 
 function writeDeleteAclsResponseDeleteAclsMatchingAcl(
@@ -313,7 +313,7 @@ function writeDeleteAclsResponseDeleteAclsMatchingAcl(
   writer.int8(operation)
   writer.int8(permissionType)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteAclsResponse', version)
+  else rejectTags(unknownTags, 'DeleteAclsResponse', version)
 }
 
 function createDeleteAclsResponse(value: MessageInput<DeleteAclsResponse> = {}): DeleteAclsResponse {

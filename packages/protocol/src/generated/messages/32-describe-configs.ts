@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/32-describe-configs.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -87,7 +87,7 @@ function writeDescribeConfigsRequest(
   else if (includeDocumentation)
     throw new UnsupportedFieldError('DescribeConfigsRequest', 'includeDocumentation', version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeConfigsRequest', version)
+  else rejectTags(unknownTags, 'DescribeConfigsRequest', version)
 }
 
 function writeDescribeConfigsRequestDescribeConfigsResource(
@@ -104,7 +104,7 @@ function writeDescribeConfigsRequestDescribeConfigsResource(
     : writer.arrayLength(configurationKeys?.length ?? -1)
   for (const item of configurationKeys ?? []) flexible ? writer.compactString(item) : writer.string(item)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeConfigsRequest', version)
+  else rejectTags(unknownTags, 'DescribeConfigsRequest', version)
 }
 
 function createDescribeConfigsRequest(value: MessageInput<DescribeConfigsRequest> = {}): DescribeConfigsRequest {
@@ -285,7 +285,7 @@ function writeDescribeConfigsResponse(
   flexible ? writer.compactArrayLength(results.length) : writer.arrayLength(results.length)
   for (const item of results) writeDescribeConfigsResponseDescribeConfigsResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeConfigsResponse', version)
+  else rejectTags(unknownTags, 'DescribeConfigsResponse', version)
 }
 
 function writeDescribeConfigsResponseDescribeConfigsResult(
@@ -309,7 +309,7 @@ function writeDescribeConfigsResponseDescribeConfigsResult(
   flexible ? writer.compactArrayLength(configs.length) : writer.arrayLength(configs.length)
   for (const item of configs) writeDescribeConfigsResponseDescribeConfigsResourceResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeConfigsResponse', version)
+  else rejectTags(unknownTags, 'DescribeConfigsResponse', version)
 }
 
 function writeDescribeConfigsResponseDescribeConfigsResourceResult(
@@ -345,7 +345,7 @@ function writeDescribeConfigsResponseDescribeConfigsResourceResult(
   if (version >= 3) writer.int8(configType)
   if (version >= 3) flexible ? writer.compactNullableString(documentation) : writer.nullableString(documentation)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeConfigsResponse', version)
+  else rejectTags(unknownTags, 'DescribeConfigsResponse', version)
 }
 
 function writeDescribeConfigsResponseDescribeConfigsSynonym(
@@ -359,7 +359,7 @@ function writeDescribeConfigsResponseDescribeConfigsSynonym(
   flexible ? writer.compactNullableString(valueField) : writer.nullableString(valueField)
   writer.int8(source)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeConfigsResponse', version)
+  else rejectTags(unknownTags, 'DescribeConfigsResponse', version)
 }
 
 function createDescribeConfigsResponse(value: MessageInput<DescribeConfigsResponse> = {}): DescribeConfigsResponse {

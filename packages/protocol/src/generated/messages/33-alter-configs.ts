@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/33-alter-configs.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -90,7 +90,7 @@ function writeAlterConfigsRequest(writer: Writer, value: MessageInput<AlterConfi
   for (const item of resources) writeAlterConfigsRequestAlterConfigsResource(writer, item, version)
   writer.bool(validateOnly)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterConfigsRequest', version)
+  else rejectTags(unknownTags, 'AlterConfigsRequest', version)
 }
 
 function writeAlterConfigsRequestAlterConfigsResource(
@@ -105,7 +105,7 @@ function writeAlterConfigsRequestAlterConfigsResource(
   flexible ? writer.compactArrayLength(configs.length) : writer.arrayLength(configs.length)
   for (const item of configs) writeAlterConfigsRequestAlterableConfig(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterConfigsRequest', version)
+  else rejectTags(unknownTags, 'AlterConfigsRequest', version)
 }
 
 function writeAlterConfigsRequestAlterableConfig(
@@ -118,7 +118,7 @@ function writeAlterConfigsRequestAlterableConfig(
   flexible ? writer.compactString(name) : writer.string(name)
   flexible ? writer.compactNullableString(valueField) : writer.nullableString(valueField)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterConfigsRequest', version)
+  else rejectTags(unknownTags, 'AlterConfigsRequest', version)
 }
 
 function createAlterConfigsRequest(value: MessageInput<AlterConfigsRequest> = {}): AlterConfigsRequest {
@@ -220,7 +220,7 @@ function writeAlterConfigsResponse(writer: Writer, value: MessageInput<AlterConf
   flexible ? writer.compactArrayLength(responses.length) : writer.arrayLength(responses.length)
   for (const item of responses) writeAlterConfigsResponseAlterConfigsResourceResponse(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterConfigsResponse', version)
+  else rejectTags(unknownTags, 'AlterConfigsResponse', version)
 }
 
 function writeAlterConfigsResponseAlterConfigsResourceResponse(
@@ -235,7 +235,7 @@ function writeAlterConfigsResponseAlterConfigsResourceResponse(
   writer.int8(resourceType)
   flexible ? writer.compactString(resourceName) : writer.string(resourceName)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterConfigsResponse', version)
+  else rejectTags(unknownTags, 'AlterConfigsResponse', version)
 }
 
 function createAlterConfigsResponse(value: MessageInput<AlterConfigsResponse> = {}): AlterConfigsResponse {

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/34-alter-replica-log-dirs.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -94,7 +94,7 @@ function writeAlterReplicaLogDirsRequest(
   flexible ? writer.compactArrayLength(dirs.length) : writer.arrayLength(dirs.length)
   for (const item of dirs) writeAlterReplicaLogDirsRequestAlterReplicaLogDir(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterReplicaLogDirsRequest', version)
+  else rejectTags(unknownTags, 'AlterReplicaLogDirsRequest', version)
 }
 
 function writeAlterReplicaLogDirsRequestAlterReplicaLogDir(
@@ -108,7 +108,7 @@ function writeAlterReplicaLogDirsRequestAlterReplicaLogDir(
   flexible ? writer.compactArrayLength(topics.length) : writer.arrayLength(topics.length)
   for (const item of topics) writeAlterReplicaLogDirsRequestAlterReplicaLogDirTopic(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterReplicaLogDirsRequest', version)
+  else rejectTags(unknownTags, 'AlterReplicaLogDirsRequest', version)
 }
 
 function writeAlterReplicaLogDirsRequestAlterReplicaLogDirTopic(
@@ -122,7 +122,7 @@ function writeAlterReplicaLogDirsRequestAlterReplicaLogDirTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writer.int32(item)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterReplicaLogDirsRequest', version)
+  else rejectTags(unknownTags, 'AlterReplicaLogDirsRequest', version)
 }
 
 function createAlterReplicaLogDirsRequest(
@@ -245,7 +245,7 @@ function writeAlterReplicaLogDirsResponse(
   flexible ? writer.compactArrayLength(results.length) : writer.arrayLength(results.length)
   for (const item of results) writeAlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterReplicaLogDirsResponse', version)
+  else rejectTags(unknownTags, 'AlterReplicaLogDirsResponse', version)
 }
 
 function writeAlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult(
@@ -260,7 +260,7 @@ function writeAlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult(
   for (const item of partitions)
     writeAlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterReplicaLogDirsResponse', version)
+  else rejectTags(unknownTags, 'AlterReplicaLogDirsResponse', version)
 }
 
 function writeAlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult(
@@ -273,7 +273,7 @@ function writeAlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult(
   writer.int32(partitionIndex)
   writer.int16(errorCode)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterReplicaLogDirsResponse', version)
+  else rejectTags(unknownTags, 'AlterReplicaLogDirsResponse', version)
 }
 
 function createAlterReplicaLogDirsResponse(

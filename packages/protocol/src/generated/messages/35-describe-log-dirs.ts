@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/35-describe-log-dirs.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -72,7 +72,7 @@ function writeDescribeLogDirsRequest(
   flexible ? writer.compactArrayLength(topics?.length ?? -1) : writer.arrayLength(topics?.length ?? -1)
   for (const item of topics ?? []) writeDescribeLogDirsRequestDescribableLogDirTopic(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeLogDirsRequest', version)
+  else rejectTags(unknownTags, 'DescribeLogDirsRequest', version)
 }
 
 function writeDescribeLogDirsRequestDescribableLogDirTopic(
@@ -86,7 +86,7 @@ function writeDescribeLogDirsRequestDescribableLogDirTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writer.int32(item)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeLogDirsRequest', version)
+  else rejectTags(unknownTags, 'DescribeLogDirsRequest', version)
 }
 
 function createDescribeLogDirsRequest(value: MessageInput<DescribeLogDirsRequest> = {}): DescribeLogDirsRequest {
@@ -241,7 +241,7 @@ function writeDescribeLogDirsResponse(
   flexible ? writer.compactArrayLength(results.length) : writer.arrayLength(results.length)
   for (const item of results) writeDescribeLogDirsResponseDescribeLogDirsResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeLogDirsResponse', version)
+  else rejectTags(unknownTags, 'DescribeLogDirsResponse', version)
 }
 
 function writeDescribeLogDirsResponseDescribeLogDirsResult(
@@ -267,7 +267,7 @@ function writeDescribeLogDirsResponseDescribeLogDirsResult(
   if (version >= 4) writer.int64(usableBytes)
   if (version === 5) writer.bool(isCordoned)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeLogDirsResponse', version)
+  else rejectTags(unknownTags, 'DescribeLogDirsResponse', version)
 }
 
 function writeDescribeLogDirsResponseDescribeLogDirsTopic(
@@ -281,7 +281,7 @@ function writeDescribeLogDirsResponseDescribeLogDirsTopic(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeDescribeLogDirsResponseDescribeLogDirsPartition(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeLogDirsResponse', version)
+  else rejectTags(unknownTags, 'DescribeLogDirsResponse', version)
 }
 
 function writeDescribeLogDirsResponseDescribeLogDirsPartition(
@@ -296,7 +296,7 @@ function writeDescribeLogDirsResponseDescribeLogDirsPartition(
   writer.int64(offsetLag)
   writer.bool(isFutureKey)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeLogDirsResponse', version)
+  else rejectTags(unknownTags, 'DescribeLogDirsResponse', version)
 }
 
 function createDescribeLogDirsResponse(value: MessageInput<DescribeLogDirsResponse> = {}): DescribeLogDirsResponse {

@@ -2,7 +2,7 @@
 
 import type { ApiSpec } from '../../api.ts'
 import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -45,7 +45,7 @@ function writeSaslAuthenticateRequest(
   const { authBytes = NO_BYTES, unknownTags } = value
   flexible ? writer.compactBytes(authBytes) : writer.bytes(authBytes)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'SaslAuthenticateRequest', version)
+  else rejectTags(unknownTags, 'SaslAuthenticateRequest', version)
 }
 
 function createSaslAuthenticateRequest(value: MessageInput<SaslAuthenticateRequest> = {}): SaslAuthenticateRequest {
@@ -103,7 +103,7 @@ function writeSaslAuthenticateResponse(
   flexible ? writer.compactBytes(authBytes) : writer.bytes(authBytes)
   if (version >= 1) writer.int64(sessionLifetimeMs)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'SaslAuthenticateResponse', version)
+  else rejectTags(unknownTags, 'SaslAuthenticateResponse', version)
 }
 
 function createSaslAuthenticateResponse(value: MessageInput<SaslAuthenticateResponse> = {}): SaslAuthenticateResponse {

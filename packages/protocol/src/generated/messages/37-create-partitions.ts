@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/37-create-partitions.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -101,7 +101,7 @@ function writeCreatePartitionsRequest(
   writer.int32(timeoutMs)
   writer.bool(validateOnly)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreatePartitionsRequest', version)
+  else rejectTags(unknownTags, 'CreatePartitionsRequest', version)
 }
 
 function writeCreatePartitionsRequestCreatePartitionsTopic(
@@ -116,7 +116,7 @@ function writeCreatePartitionsRequestCreatePartitionsTopic(
   flexible ? writer.compactArrayLength(assignments?.length ?? -1) : writer.arrayLength(assignments?.length ?? -1)
   for (const item of assignments ?? []) writeCreatePartitionsRequestCreatePartitionsAssignment(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreatePartitionsRequest', version)
+  else rejectTags(unknownTags, 'CreatePartitionsRequest', version)
 }
 
 function writeCreatePartitionsRequestCreatePartitionsAssignment(
@@ -129,7 +129,7 @@ function writeCreatePartitionsRequestCreatePartitionsAssignment(
   flexible ? writer.compactArrayLength(brokerIds.length) : writer.arrayLength(brokerIds.length)
   for (const item of brokerIds) writer.int32(item)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreatePartitionsRequest', version)
+  else rejectTags(unknownTags, 'CreatePartitionsRequest', version)
 }
 
 function createCreatePartitionsRequest(value: MessageInput<CreatePartitionsRequest> = {}): CreatePartitionsRequest {
@@ -233,7 +233,7 @@ function writeCreatePartitionsResponse(
   flexible ? writer.compactArrayLength(results.length) : writer.arrayLength(results.length)
   for (const item of results) writeCreatePartitionsResponseCreatePartitionsTopicResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreatePartitionsResponse', version)
+  else rejectTags(unknownTags, 'CreatePartitionsResponse', version)
 }
 
 function writeCreatePartitionsResponseCreatePartitionsTopicResult(
@@ -247,7 +247,7 @@ function writeCreatePartitionsResponseCreatePartitionsTopicResult(
   writer.int16(errorCode)
   flexible ? writer.compactNullableString(errorMessage) : writer.nullableString(errorMessage)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreatePartitionsResponse', version)
+  else rejectTags(unknownTags, 'CreatePartitionsResponse', version)
 }
 
 function createCreatePartitionsResponse(value: MessageInput<CreatePartitionsResponse> = {}): CreatePartitionsResponse {

@@ -2,7 +2,7 @@
 
 import type { ApiSpec } from '../../api.ts'
 import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -91,7 +91,7 @@ function writeCreateDelegationTokenRequest(
   for (const item of renewers) writeCreateDelegationTokenRequestCreatableRenewers(writer, item, version)
   writer.int64(maxLifetimeMs)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreateDelegationTokenRequest', version)
+  else rejectTags(unknownTags, 'CreateDelegationTokenRequest', version)
 }
 
 function writeCreateDelegationTokenRequestCreatableRenewers(
@@ -104,7 +104,7 @@ function writeCreateDelegationTokenRequestCreatableRenewers(
   flexible ? writer.compactString(principalType) : writer.string(principalType)
   flexible ? writer.compactString(principalName) : writer.string(principalName)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreateDelegationTokenRequest', version)
+  else rejectTags(unknownTags, 'CreateDelegationTokenRequest', version)
 }
 
 function createCreateDelegationTokenRequest(
@@ -238,7 +238,7 @@ function writeCreateDelegationTokenResponse(
   flexible ? writer.compactBytes(hmac) : writer.bytes(hmac)
   writer.int32(throttleTimeMs)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'CreateDelegationTokenResponse', version)
+  else rejectTags(unknownTags, 'CreateDelegationTokenResponse', version)
 }
 
 function createCreateDelegationTokenResponse(

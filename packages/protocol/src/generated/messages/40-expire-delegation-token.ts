@@ -2,7 +2,7 @@
 
 import type { ApiSpec } from '../../api.ts'
 import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -49,7 +49,7 @@ function writeExpireDelegationTokenRequest(
   flexible ? writer.compactBytes(hmac) : writer.bytes(hmac)
   writer.int64(expiryTimePeriodMs)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ExpireDelegationTokenRequest', version)
+  else rejectTags(unknownTags, 'ExpireDelegationTokenRequest', version)
 }
 
 function createExpireDelegationTokenRequest(
@@ -106,7 +106,7 @@ function writeExpireDelegationTokenResponse(
   writer.int64(expiryTimestampMs)
   writer.int32(throttleTimeMs)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ExpireDelegationTokenResponse', version)
+  else rejectTags(unknownTags, 'ExpireDelegationTokenResponse', version)
 }
 
 function createExpireDelegationTokenResponse(

@@ -2,7 +2,7 @@
 
 import type { ApiSpec } from '../../api.ts'
 import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -71,7 +71,7 @@ function writeDescribeDelegationTokenRequest(
   for (const item of owners ?? [])
     writeDescribeDelegationTokenRequestDescribeDelegationTokenOwner(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeDelegationTokenRequest', version)
+  else rejectTags(unknownTags, 'DescribeDelegationTokenRequest', version)
 }
 
 function writeDescribeDelegationTokenRequestDescribeDelegationTokenOwner(
@@ -84,7 +84,7 @@ function writeDescribeDelegationTokenRequestDescribeDelegationTokenOwner(
   flexible ? writer.compactString(principalType) : writer.string(principalType)
   flexible ? writer.compactString(principalName) : writer.string(principalName)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeDelegationTokenRequest', version)
+  else rejectTags(unknownTags, 'DescribeDelegationTokenRequest', version)
 }
 
 function createDescribeDelegationTokenRequest(
@@ -230,7 +230,7 @@ function writeDescribeDelegationTokenResponse(
   for (const item of tokens) writeDescribeDelegationTokenResponseDescribedDelegationToken(writer, item, version)
   writer.int32(throttleTimeMs)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeDelegationTokenResponse', version)
+  else rejectTags(unknownTags, 'DescribeDelegationTokenResponse', version)
 }
 
 function writeDescribeDelegationTokenResponseDescribedDelegationToken(
@@ -269,7 +269,7 @@ function writeDescribeDelegationTokenResponseDescribedDelegationToken(
   for (const item of renewers)
     writeDescribeDelegationTokenResponseDescribedDelegationTokenRenewer(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeDelegationTokenResponse', version)
+  else rejectTags(unknownTags, 'DescribeDelegationTokenResponse', version)
 }
 
 function writeDescribeDelegationTokenResponseDescribedDelegationTokenRenewer(
@@ -282,7 +282,7 @@ function writeDescribeDelegationTokenResponseDescribedDelegationTokenRenewer(
   flexible ? writer.compactString(principalType) : writer.string(principalType)
   flexible ? writer.compactString(principalName) : writer.string(principalName)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeDelegationTokenResponse', version)
+  else rejectTags(unknownTags, 'DescribeDelegationTokenResponse', version)
 }
 
 function createDescribeDelegationTokenResponse(

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/42-delete-groups.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -44,7 +44,7 @@ function writeDeleteGroupsRequest(writer: Writer, value: MessageInput<DeleteGrou
   flexible ? writer.compactArrayLength(groupsNames.length) : writer.arrayLength(groupsNames.length)
   for (const item of groupsNames) flexible ? writer.compactString(item) : writer.string(item)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteGroupsRequest', version)
+  else rejectTags(unknownTags, 'DeleteGroupsRequest', version)
 }
 
 function createDeleteGroupsRequest(value: MessageInput<DeleteGroupsRequest> = {}): DeleteGroupsRequest {
@@ -118,7 +118,7 @@ function writeDeleteGroupsResponse(writer: Writer, value: MessageInput<DeleteGro
   flexible ? writer.compactArrayLength(results.length) : writer.arrayLength(results.length)
   for (const item of results) writeDeleteGroupsResponseDeletableGroupResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteGroupsResponse', version)
+  else rejectTags(unknownTags, 'DeleteGroupsResponse', version)
 }
 
 function writeDeleteGroupsResponseDeletableGroupResult(
@@ -132,7 +132,7 @@ function writeDeleteGroupsResponseDeletableGroupResult(
   writer.int16(errorCode)
   if (version === 3) writer.compactNullableString(errorMessage)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DeleteGroupsResponse', version)
+  else rejectTags(unknownTags, 'DeleteGroupsResponse', version)
 }
 
 function createDeleteGroupsResponse(value: MessageInput<DeleteGroupsResponse> = {}): DeleteGroupsResponse {

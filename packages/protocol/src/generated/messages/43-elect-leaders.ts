@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/43-elect-leaders.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -76,7 +76,7 @@ function writeElectLeadersRequest(writer: Writer, value: MessageInput<ElectLeade
   for (const item of topicPartitions ?? []) writeElectLeadersRequestTopicPartitions(writer, item, version)
   writer.int32(timeoutMs)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ElectLeadersRequest', version)
+  else rejectTags(unknownTags, 'ElectLeadersRequest', version)
 }
 
 function writeElectLeadersRequestTopicPartitions(
@@ -90,7 +90,7 @@ function writeElectLeadersRequestTopicPartitions(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writer.int32(item)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ElectLeadersRequest', version)
+  else rejectTags(unknownTags, 'ElectLeadersRequest', version)
 }
 
 function createElectLeadersRequest(value: MessageInput<ElectLeadersRequest> = {}): ElectLeadersRequest {
@@ -203,7 +203,7 @@ function writeElectLeadersResponse(writer: Writer, value: MessageInput<ElectLead
     : writer.arrayLength(replicaElectionResults.length)
   for (const item of replicaElectionResults) writeElectLeadersResponseReplicaElectionResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ElectLeadersResponse', version)
+  else rejectTags(unknownTags, 'ElectLeadersResponse', version)
 }
 
 function writeElectLeadersResponseReplicaElectionResult(
@@ -217,7 +217,7 @@ function writeElectLeadersResponseReplicaElectionResult(
   flexible ? writer.compactArrayLength(partitionResult.length) : writer.arrayLength(partitionResult.length)
   for (const item of partitionResult) writeElectLeadersResponsePartitionResult(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ElectLeadersResponse', version)
+  else rejectTags(unknownTags, 'ElectLeadersResponse', version)
 }
 
 function writeElectLeadersResponsePartitionResult(
@@ -231,7 +231,7 @@ function writeElectLeadersResponsePartitionResult(
   writer.int16(errorCode)
   flexible ? writer.compactNullableString(errorMessage) : writer.nullableString(errorMessage)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ElectLeadersResponse', version)
+  else rejectTags(unknownTags, 'ElectLeadersResponse', version)
 }
 
 function createElectLeadersResponse(value: MessageInput<ElectLeadersResponse> = {}): ElectLeadersResponse {

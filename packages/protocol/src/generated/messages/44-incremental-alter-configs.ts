@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/44-incremental-alter-configs.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -100,7 +100,7 @@ function writeIncrementalAlterConfigsRequest(
   for (const item of resources) writeIncrementalAlterConfigsRequestAlterConfigsResource(writer, item, version)
   writer.bool(validateOnly)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'IncrementalAlterConfigsRequest', version)
+  else rejectTags(unknownTags, 'IncrementalAlterConfigsRequest', version)
 }
 
 function writeIncrementalAlterConfigsRequestAlterConfigsResource(
@@ -115,7 +115,7 @@ function writeIncrementalAlterConfigsRequestAlterConfigsResource(
   flexible ? writer.compactArrayLength(configs.length) : writer.arrayLength(configs.length)
   for (const item of configs) writeIncrementalAlterConfigsRequestAlterableConfig(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'IncrementalAlterConfigsRequest', version)
+  else rejectTags(unknownTags, 'IncrementalAlterConfigsRequest', version)
 }
 
 function writeIncrementalAlterConfigsRequestAlterableConfig(
@@ -129,7 +129,7 @@ function writeIncrementalAlterConfigsRequestAlterableConfig(
   writer.int8(configOperation)
   flexible ? writer.compactNullableString(valueField) : writer.nullableString(valueField)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'IncrementalAlterConfigsRequest', version)
+  else rejectTags(unknownTags, 'IncrementalAlterConfigsRequest', version)
 }
 
 function createIncrementalAlterConfigsRequest(
@@ -237,7 +237,7 @@ function writeIncrementalAlterConfigsResponse(
   flexible ? writer.compactArrayLength(responses.length) : writer.arrayLength(responses.length)
   for (const item of responses) writeIncrementalAlterConfigsResponseAlterConfigsResourceResponse(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'IncrementalAlterConfigsResponse', version)
+  else rejectTags(unknownTags, 'IncrementalAlterConfigsResponse', version)
 }
 
 function writeIncrementalAlterConfigsResponseAlterConfigsResourceResponse(
@@ -252,7 +252,7 @@ function writeIncrementalAlterConfigsResponseAlterConfigsResourceResponse(
   writer.int8(resourceType)
   flexible ? writer.compactString(resourceName) : writer.string(resourceName)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'IncrementalAlterConfigsResponse', version)
+  else rejectTags(unknownTags, 'IncrementalAlterConfigsResponse', version)
 }
 
 function createIncrementalAlterConfigsResponse(

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/48-describe-client-quotas.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -74,7 +74,7 @@ function writeDescribeClientQuotasRequest(
   for (const item of components) writeDescribeClientQuotasRequestComponentData(writer, item, version)
   writer.bool(strict)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeClientQuotasRequest', version)
+  else rejectTags(unknownTags, 'DescribeClientQuotasRequest', version)
 }
 
 function writeDescribeClientQuotasRequestComponentData(
@@ -88,7 +88,7 @@ function writeDescribeClientQuotasRequestComponentData(
   writer.int8(matchType)
   flexible ? writer.compactNullableString(match) : writer.nullableString(match)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeClientQuotasRequest', version)
+  else rejectTags(unknownTags, 'DescribeClientQuotasRequest', version)
 }
 
 function createDescribeClientQuotasRequest(
@@ -230,7 +230,7 @@ function writeDescribeClientQuotasResponse(
   flexible ? writer.compactArrayLength(entries?.length ?? -1) : writer.arrayLength(entries?.length ?? -1)
   for (const item of entries ?? []) writeDescribeClientQuotasResponseEntryData(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeClientQuotasResponse', version)
+  else rejectTags(unknownTags, 'DescribeClientQuotasResponse', version)
 }
 
 function writeDescribeClientQuotasResponseEntryData(
@@ -245,7 +245,7 @@ function writeDescribeClientQuotasResponseEntryData(
   flexible ? writer.compactArrayLength(values.length) : writer.arrayLength(values.length)
   for (const item of values) writeDescribeClientQuotasResponseValueData(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeClientQuotasResponse', version)
+  else rejectTags(unknownTags, 'DescribeClientQuotasResponse', version)
 }
 
 function writeDescribeClientQuotasResponseValueData(
@@ -258,7 +258,7 @@ function writeDescribeClientQuotasResponseValueData(
   flexible ? writer.compactString(key) : writer.string(key)
   writer.float64(valueField)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeClientQuotasResponse', version)
+  else rejectTags(unknownTags, 'DescribeClientQuotasResponse', version)
 }
 
 function writeDescribeClientQuotasResponseEntityData(
@@ -271,7 +271,7 @@ function writeDescribeClientQuotasResponseEntityData(
   flexible ? writer.compactString(entityType) : writer.string(entityType)
   flexible ? writer.compactNullableString(entityName) : writer.nullableString(entityName)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'DescribeClientQuotasResponse', version)
+  else rejectTags(unknownTags, 'DescribeClientQuotasResponse', version)
 }
 
 function createDescribeClientQuotasResponse(

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/49-alter-client-quotas.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -110,7 +110,7 @@ function writeAlterClientQuotasRequest(
   for (const item of entries) writeAlterClientQuotasRequestEntryData(writer, item, version)
   writer.bool(validateOnly)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterClientQuotasRequest', version)
+  else rejectTags(unknownTags, 'AlterClientQuotasRequest', version)
 }
 
 function writeAlterClientQuotasRequestEntryData(
@@ -125,7 +125,7 @@ function writeAlterClientQuotasRequestEntryData(
   flexible ? writer.compactArrayLength(ops.length) : writer.arrayLength(ops.length)
   for (const item of ops) writeAlterClientQuotasRequestOpData(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterClientQuotasRequest', version)
+  else rejectTags(unknownTags, 'AlterClientQuotasRequest', version)
 }
 
 function writeAlterClientQuotasRequestOpData(
@@ -139,7 +139,7 @@ function writeAlterClientQuotasRequestOpData(
   writer.float64(valueField)
   writer.bool(remove)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterClientQuotasRequest', version)
+  else rejectTags(unknownTags, 'AlterClientQuotasRequest', version)
 }
 
 function writeAlterClientQuotasRequestEntityData(
@@ -152,7 +152,7 @@ function writeAlterClientQuotasRequestEntityData(
   flexible ? writer.compactString(entityType) : writer.string(entityType)
   flexible ? writer.compactNullableString(entityName) : writer.nullableString(entityName)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterClientQuotasRequest', version)
+  else rejectTags(unknownTags, 'AlterClientQuotasRequest', version)
 }
 
 function createAlterClientQuotasRequest(value: MessageInput<AlterClientQuotasRequest> = {}): AlterClientQuotasRequest {
@@ -279,7 +279,7 @@ function writeAlterClientQuotasResponse(
   flexible ? writer.compactArrayLength(entries.length) : writer.arrayLength(entries.length)
   for (const item of entries) writeAlterClientQuotasResponseEntryData(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterClientQuotasResponse', version)
+  else rejectTags(unknownTags, 'AlterClientQuotasResponse', version)
 }
 
 function writeAlterClientQuotasResponseEntryData(
@@ -294,7 +294,7 @@ function writeAlterClientQuotasResponseEntryData(
   flexible ? writer.compactArrayLength(entity.length) : writer.arrayLength(entity.length)
   for (const item of entity) writeAlterClientQuotasResponseEntityData(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterClientQuotasResponse', version)
+  else rejectTags(unknownTags, 'AlterClientQuotasResponse', version)
 }
 
 function writeAlterClientQuotasResponseEntityData(
@@ -307,7 +307,7 @@ function writeAlterClientQuotasResponseEntityData(
   flexible ? writer.compactString(entityType) : writer.string(entityType)
   flexible ? writer.compactNullableString(entityName) : writer.nullableString(entityName)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'AlterClientQuotasResponse', version)
+  else rejectTags(unknownTags, 'AlterClientQuotasResponse', version)
 }
 
 function createAlterClientQuotasResponse(

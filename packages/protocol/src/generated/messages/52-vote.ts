@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/52-vote.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTag, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -309,7 +309,7 @@ function writeVoteResponse(writer: Writer, value: MessageInput<VoteResponse>, ve
   else if (version < 1 && nodeEndpoints.length > 0)
     throw new UnsupportedFieldError('VoteResponse', 'nodeEndpoints', version)
   if (unknownTags !== undefined) {
-    if (version >= 1) refuseTag(unknownTags, 0, 'VoteResponse', version)
+    if (version >= 1) rejectTag(unknownTags, 0, 'VoteResponse', version)
   }
   writer.unsignedVarint(tagCount)
   if (hasNodeEndpoints) {

@@ -3,8 +3,8 @@
 import type { ApiSpec } from '../../api.ts'
 import {
   checkVersion,
-  refuseTag,
-  refuseTags,
+  rejectTag,
+  rejectTags,
   UnsupportedFieldError,
   type MessageCodec,
   type MessageInput,
@@ -143,7 +143,7 @@ function writeBeginQuorumEpochRequest(
     for (const item of leaderEndpoints) writeBeginQuorumEpochRequestLeaderEndpoint(writer, item, version)
   }
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'BeginQuorumEpochRequest', version)
+  else rejectTags(unknownTags, 'BeginQuorumEpochRequest', version)
 }
 
 function writeBeginQuorumEpochRequestLeaderEndpoint(
@@ -169,7 +169,7 @@ function writeBeginQuorumEpochRequestTopicData(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeBeginQuorumEpochRequestPartitionData(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'BeginQuorumEpochRequest', version)
+  else rejectTags(unknownTags, 'BeginQuorumEpochRequest', version)
 }
 
 function writeBeginQuorumEpochRequestPartitionData(
@@ -190,7 +190,7 @@ function writeBeginQuorumEpochRequestPartitionData(
   writer.int32(leaderId)
   writer.int32(leaderEpoch)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'BeginQuorumEpochRequest', version)
+  else rejectTags(unknownTags, 'BeginQuorumEpochRequest', version)
 }
 
 function createBeginQuorumEpochRequest(value: MessageInput<BeginQuorumEpochRequest> = {}): BeginQuorumEpochRequest {
@@ -370,7 +370,7 @@ function writeBeginQuorumEpochResponse(
     let tagCount = unknownTags === undefined ? 0 : unknownTags.length
     const hasNodeEndpoints = nodeEndpoints.length > 0
     if (hasNodeEndpoints) tagCount++
-    if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'BeginQuorumEpochResponse', version)
+    if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'BeginQuorumEpochResponse', version)
     writer.unsignedVarint(tagCount)
     if (hasNodeEndpoints) {
       const mark = writer.beginTag(0)
@@ -381,7 +381,7 @@ function writeBeginQuorumEpochResponse(
     if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 1, Infinity)
   } else {
     if (nodeEndpoints.length > 0) throw new UnsupportedFieldError('BeginQuorumEpochResponse', 'nodeEndpoints', version)
-    refuseTags(unknownTags, 'BeginQuorumEpochResponse', version)
+    rejectTags(unknownTags, 'BeginQuorumEpochResponse', version)
   }
 }
 
@@ -408,7 +408,7 @@ function writeBeginQuorumEpochResponseTopicData(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeBeginQuorumEpochResponsePartitionData(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'BeginQuorumEpochResponse', version)
+  else rejectTags(unknownTags, 'BeginQuorumEpochResponse', version)
 }
 
 function writeBeginQuorumEpochResponsePartitionData(
@@ -423,7 +423,7 @@ function writeBeginQuorumEpochResponsePartitionData(
   writer.int32(leaderId)
   writer.int32(leaderEpoch)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'BeginQuorumEpochResponse', version)
+  else rejectTags(unknownTags, 'BeginQuorumEpochResponse', version)
 }
 
 function createBeginQuorumEpochResponse(value: MessageInput<BeginQuorumEpochResponse> = {}): BeginQuorumEpochResponse {

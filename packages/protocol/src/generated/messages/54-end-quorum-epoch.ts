@@ -3,8 +3,8 @@
 import type { ApiSpec } from '../../api.ts'
 import {
   checkVersion,
-  refuseTag,
-  refuseTags,
+  rejectTag,
+  rejectTags,
   UnsupportedFieldError,
   type MessageCodec,
   type MessageInput,
@@ -168,7 +168,7 @@ function writeEndQuorumEpochRequest(writer: Writer, value: MessageInput<EndQuoru
     for (const item of leaderEndpoints) writeEndQuorumEpochRequestLeaderEndpoint(writer, item, version)
   }
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'EndQuorumEpochRequest', version)
+  else rejectTags(unknownTags, 'EndQuorumEpochRequest', version)
 }
 
 function writeEndQuorumEpochRequestLeaderEndpoint(
@@ -194,7 +194,7 @@ function writeEndQuorumEpochRequestTopicData(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeEndQuorumEpochRequestPartitionData(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'EndQuorumEpochRequest', version)
+  else rejectTags(unknownTags, 'EndQuorumEpochRequest', version)
 }
 
 function writeEndQuorumEpochRequestPartitionData(
@@ -223,7 +223,7 @@ function writeEndQuorumEpochRequestPartitionData(
     for (const item of preferredCandidates) writeEndQuorumEpochRequestReplicaInfo(writer, item, version)
   }
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'EndQuorumEpochRequest', version)
+  else rejectTags(unknownTags, 'EndQuorumEpochRequest', version)
 }
 
 function writeEndQuorumEpochRequestReplicaInfo(
@@ -423,7 +423,7 @@ function writeEndQuorumEpochResponse(
     let tagCount = unknownTags === undefined ? 0 : unknownTags.length
     const hasNodeEndpoints = nodeEndpoints.length > 0
     if (hasNodeEndpoints) tagCount++
-    if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'EndQuorumEpochResponse', version)
+    if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'EndQuorumEpochResponse', version)
     writer.unsignedVarint(tagCount)
     if (hasNodeEndpoints) {
       const mark = writer.beginTag(0)
@@ -434,7 +434,7 @@ function writeEndQuorumEpochResponse(
     if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 1, Infinity)
   } else {
     if (nodeEndpoints.length > 0) throw new UnsupportedFieldError('EndQuorumEpochResponse', 'nodeEndpoints', version)
-    refuseTags(unknownTags, 'EndQuorumEpochResponse', version)
+    rejectTags(unknownTags, 'EndQuorumEpochResponse', version)
   }
 }
 
@@ -461,7 +461,7 @@ function writeEndQuorumEpochResponseTopicData(
   flexible ? writer.compactArrayLength(partitions.length) : writer.arrayLength(partitions.length)
   for (const item of partitions) writeEndQuorumEpochResponsePartitionData(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'EndQuorumEpochResponse', version)
+  else rejectTags(unknownTags, 'EndQuorumEpochResponse', version)
 }
 
 function writeEndQuorumEpochResponsePartitionData(
@@ -476,7 +476,7 @@ function writeEndQuorumEpochResponsePartitionData(
   writer.int32(leaderId)
   writer.int32(leaderEpoch)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'EndQuorumEpochResponse', version)
+  else rejectTags(unknownTags, 'EndQuorumEpochResponse', version)
 }
 
 function createEndQuorumEpochResponse(value: MessageInput<EndQuorumEpochResponse> = {}): EndQuorumEpochResponse {

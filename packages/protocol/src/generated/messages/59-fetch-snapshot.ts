@@ -2,7 +2,7 @@
 
 import type { ApiSpec } from '../../api.ts'
 import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
-import { checkVersion, refuseTag, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -132,7 +132,7 @@ function writeFetchSnapshotRequest(writer: Writer, value: MessageInput<FetchSnap
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasClusterId = clusterId !== null
   if (hasClusterId) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'FetchSnapshotRequest', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'FetchSnapshotRequest', version)
   writer.unsignedVarint(tagCount)
   if (hasClusterId) {
     const mark = writer.beginTag(0)
@@ -175,7 +175,7 @@ function writeFetchSnapshotRequestPartitionSnapshot(
   const hasReplicaDirectoryId = version === 1 && replicaDirectoryId !== ZERO_UUID
   if (hasReplicaDirectoryId) tagCount++
   if (unknownTags !== undefined) {
-    if (version === 1) refuseTag(unknownTags, 0, 'FetchSnapshotRequest', version)
+    if (version === 1) rejectTag(unknownTags, 0, 'FetchSnapshotRequest', version)
   }
   writer.unsignedVarint(tagCount)
   if (hasReplicaDirectoryId) {
@@ -429,7 +429,7 @@ function writeFetchSnapshotResponse(writer: Writer, value: MessageInput<FetchSna
   else if (version !== 1 && nodeEndpoints.length > 0)
     throw new UnsupportedFieldError('FetchSnapshotResponse', 'nodeEndpoints', version)
   if (unknownTags !== undefined) {
-    if (version === 1) refuseTag(unknownTags, 0, 'FetchSnapshotResponse', version)
+    if (version === 1) rejectTag(unknownTags, 0, 'FetchSnapshotResponse', version)
   }
   writer.unsignedVarint(tagCount)
   if (hasNodeEndpoints) {
@@ -489,7 +489,7 @@ function writeFetchSnapshotResponsePartitionSnapshot(
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasCurrentLeader = !isDefaultFetchSnapshotResponseLeaderIdAndEpoch(currentLeader)
   if (hasCurrentLeader) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'FetchSnapshotResponse', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'FetchSnapshotResponse', version)
   writer.unsignedVarint(tagCount)
   if (hasCurrentLeader) {
     const mark = writer.beginTag(0)

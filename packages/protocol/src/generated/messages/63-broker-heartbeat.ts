@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/63-broker-heartbeat.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTag, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Uuid } from '../../uuid.ts'
@@ -105,8 +105,8 @@ function writeBrokerHeartbeatRequest(
   else if (version !== 2 && cordonedLogDirs !== null)
     throw new UnsupportedFieldError('BrokerHeartbeatRequest', 'cordonedLogDirs', version)
   if (unknownTags !== undefined) {
-    if (version >= 1) refuseTag(unknownTags, 0, 'BrokerHeartbeatRequest', version)
-    if (version === 2) refuseTag(unknownTags, 1, 'BrokerHeartbeatRequest', version)
+    if (version >= 1) rejectTag(unknownTags, 0, 'BrokerHeartbeatRequest', version)
+    if (version === 2) rejectTag(unknownTags, 1, 'BrokerHeartbeatRequest', version)
   }
   writer.unsignedVarint(tagCount)
   if (hasOfflineLogDirs) {

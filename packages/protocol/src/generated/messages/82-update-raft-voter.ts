@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/82-update-raft-voter.ts
 
 import type { ApiSpec } from '../../api.ts'
-import { checkVersion, refuseTag, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -255,7 +255,7 @@ function writeUpdateRaftVoterResponse(
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasCurrentLeader = !isDefaultUpdateRaftVoterResponseCurrentLeader(currentLeader)
   if (hasCurrentLeader) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'UpdateRaftVoterResponse', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'UpdateRaftVoterResponse', version)
   writer.unsignedVarint(tagCount)
   if (hasCurrentLeader) {
     const mark = writer.beginTag(0)

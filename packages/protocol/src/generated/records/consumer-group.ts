@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/records/consumer-group.ts
 
 import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
-import { checkVersion, refuseTag, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -91,7 +91,7 @@ function writeConsumerGroupMetadataValue(
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasMetadataHash = metadataHash !== 0
   if (hasMetadataHash) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'ConsumerGroupMetadataValue', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'ConsumerGroupMetadataValue', version)
   writer.unsignedVarint(tagCount)
   if (hasMetadataHash) {
     const mark = writer.beginTag(0)
@@ -489,7 +489,7 @@ function writeConsumerGroupMemberMetadataValue(
   const hasClassicMemberMetadata =
     classicMemberMetadata === null || !isDefaultConsumerGroupMemberMetadataValueClassicMemberMetadata(classicMemberMetadata)
   if (hasClassicMemberMetadata) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'ConsumerGroupMemberMetadataValue', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'ConsumerGroupMemberMetadataValue', version)
   writer.unsignedVarint(tagCount)
   if (hasClassicMemberMetadata) {
     const mark = writer.beginTag(0)
@@ -677,7 +677,7 @@ function writeConsumerGroupTargetAssignmentMetadataValue(
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasAssignmentTimestamp = assignmentTimestamp !== 0
   if (hasAssignmentTimestamp) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'ConsumerGroupTargetAssignmentMetadataValue', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'ConsumerGroupTargetAssignmentMetadataValue', version)
   writer.unsignedVarint(tagCount)
   if (hasAssignmentTimestamp) {
     const mark = writer.beginTag(0)
@@ -1009,7 +1009,7 @@ function writeConsumerGroupCurrentMemberAssignmentValueTopicPartitions(
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasAssignmentEpochs = assignmentEpochs === null || assignmentEpochs.length > 0
   if (hasAssignmentEpochs) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'ConsumerGroupCurrentMemberAssignmentValue', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'ConsumerGroupCurrentMemberAssignmentValue', version)
   writer.unsignedVarint(tagCount)
   if (hasAssignmentEpochs) {
     const mark = writer.beginTag(0)

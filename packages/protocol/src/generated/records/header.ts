@@ -1,6 +1,6 @@
 // generated, do not edit, from schema/records/header.ts
 
-import { checkVersion, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -49,7 +49,7 @@ function writeRequestHeader(writer: Writer, value: MessageInput<RequestHeader>, 
   writer.int32(correlationId)
   if (version >= 1) writer.nullableString(clientId)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'RequestHeader', version)
+  else rejectTags(unknownTags, 'RequestHeader', version)
 }
 
 function createRequestHeader(value: MessageInput<RequestHeader> = {}): RequestHeader {
@@ -91,7 +91,7 @@ function writeResponseHeader(writer: Writer, value: MessageInput<ResponseHeader>
   const { correlationId = 0, unknownTags } = value
   writer.int32(correlationId)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'ResponseHeader', version)
+  else rejectTags(unknownTags, 'ResponseHeader', version)
 }
 
 function createResponseHeader(value: MessageInput<ResponseHeader> = {}): ResponseHeader {

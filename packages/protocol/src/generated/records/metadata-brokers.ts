@@ -1,6 +1,6 @@
 // generated, do not edit, from schema/records/metadata-brokers.ts
 
-import { checkVersion, refuseTag, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -172,8 +172,8 @@ function writeRegisterBrokerRecord(writer: Writer, value: MessageInput<RegisterB
   else if (version !== 4 && cordonedLogDirs !== null)
     throw new UnsupportedFieldError('RegisterBrokerRecord', 'cordonedLogDirs', version)
   if (unknownTags !== undefined) {
-    if (version >= 3) refuseTag(unknownTags, 0, 'RegisterBrokerRecord', version)
-    if (version === 4) refuseTag(unknownTags, 1, 'RegisterBrokerRecord', version)
+    if (version >= 3) rejectTag(unknownTags, 0, 'RegisterBrokerRecord', version)
+    if (version === 4) rejectTag(unknownTags, 1, 'RegisterBrokerRecord', version)
   }
   writer.unsignedVarint(tagCount)
   if (hasLogDirs) {
@@ -504,10 +504,10 @@ function writeBrokerRegistrationChangeRecord(
   else if (version !== 3 && cordonedLogDirs !== null)
     throw new UnsupportedFieldError('BrokerRegistrationChangeRecord', 'cordonedLogDirs', version)
   if (unknownTags !== undefined) {
-    refuseTag(unknownTags, 0, 'BrokerRegistrationChangeRecord', version)
-    if (version >= 1) refuseTag(unknownTags, 1, 'BrokerRegistrationChangeRecord', version)
-    if (version >= 2) refuseTag(unknownTags, 2, 'BrokerRegistrationChangeRecord', version)
-    if (version === 3) refuseTag(unknownTags, 3, 'BrokerRegistrationChangeRecord', version)
+    rejectTag(unknownTags, 0, 'BrokerRegistrationChangeRecord', version)
+    if (version >= 1) rejectTag(unknownTags, 1, 'BrokerRegistrationChangeRecord', version)
+    if (version >= 2) rejectTag(unknownTags, 2, 'BrokerRegistrationChangeRecord', version)
+    if (version === 3) rejectTag(unknownTags, 3, 'BrokerRegistrationChangeRecord', version)
   }
   writer.unsignedVarint(tagCount)
   if (hasFenced) {

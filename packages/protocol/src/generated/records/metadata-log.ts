@@ -1,6 +1,6 @@
 // generated, do not edit, from schema/records/metadata-log.ts
 
-import { checkVersion, refuseTag, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -131,7 +131,7 @@ function writeBeginTransactionRecord(
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasName = name !== null
   if (hasName) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'BeginTransactionRecord', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'BeginTransactionRecord', version)
   writer.unsignedVarint(tagCount)
   if (hasName) {
     const mark = writer.beginTag(0)
@@ -229,7 +229,7 @@ function writeAbortTransactionRecord(
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasReason = reason !== null
   if (hasReason) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'AbortTransactionRecord', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'AbortTransactionRecord', version)
   writer.unsignedVarint(tagCount)
   if (hasReason) {
     const mark = writer.beginTag(0)

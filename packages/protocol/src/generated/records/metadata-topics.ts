@@ -1,6 +1,6 @@
 // generated, do not edit, from schema/records/metadata-topics.ts
 
-import { checkVersion, refuseTag, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, UnsupportedFieldError, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -205,9 +205,9 @@ function writePartitionRecord(writer: Writer, value: MessageInput<PartitionRecor
   else if (version !== 2 && lastKnownElr !== null)
     throw new UnsupportedFieldError('PartitionRecord', 'lastKnownElr', version)
   if (unknownTags !== undefined) {
-    refuseTag(unknownTags, 0, 'PartitionRecord', version)
-    if (version === 2) refuseTag(unknownTags, 1, 'PartitionRecord', version)
-    if (version === 2) refuseTag(unknownTags, 2, 'PartitionRecord', version)
+    rejectTag(unknownTags, 0, 'PartitionRecord', version)
+    if (version === 2) rejectTag(unknownTags, 1, 'PartitionRecord', version)
+    if (version === 2) rejectTag(unknownTags, 2, 'PartitionRecord', version)
   }
   writer.unsignedVarint(tagCount)
   if (hasLeaderRecoveryState) {
@@ -430,15 +430,15 @@ function writePartitionChangeRecord(writer: Writer, value: MessageInput<Partitio
   else if (version < 1 && directories !== null)
     throw new UnsupportedFieldError('PartitionChangeRecord', 'directories', version)
   if (unknownTags !== undefined) {
-    refuseTag(unknownTags, 0, 'PartitionChangeRecord', version)
-    refuseTag(unknownTags, 1, 'PartitionChangeRecord', version)
-    refuseTag(unknownTags, 2, 'PartitionChangeRecord', version)
-    refuseTag(unknownTags, 3, 'PartitionChangeRecord', version)
-    refuseTag(unknownTags, 4, 'PartitionChangeRecord', version)
-    refuseTag(unknownTags, 5, 'PartitionChangeRecord', version)
-    if (version === 2) refuseTag(unknownTags, 6, 'PartitionChangeRecord', version)
-    if (version === 2) refuseTag(unknownTags, 7, 'PartitionChangeRecord', version)
-    if (version >= 1) refuseTag(unknownTags, 8, 'PartitionChangeRecord', version)
+    rejectTag(unknownTags, 0, 'PartitionChangeRecord', version)
+    rejectTag(unknownTags, 1, 'PartitionChangeRecord', version)
+    rejectTag(unknownTags, 2, 'PartitionChangeRecord', version)
+    rejectTag(unknownTags, 3, 'PartitionChangeRecord', version)
+    rejectTag(unknownTags, 4, 'PartitionChangeRecord', version)
+    rejectTag(unknownTags, 5, 'PartitionChangeRecord', version)
+    if (version === 2) rejectTag(unknownTags, 6, 'PartitionChangeRecord', version)
+    if (version === 2) rejectTag(unknownTags, 7, 'PartitionChangeRecord', version)
+    if (version >= 1) rejectTag(unknownTags, 8, 'PartitionChangeRecord', version)
   }
   writer.unsignedVarint(tagCount)
   if (hasIsr) {

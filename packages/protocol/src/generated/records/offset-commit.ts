@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/records/offset-commit.ts
 
 import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
-import { checkVersion, refuseTag, refuseTags, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, rejectTags, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -202,7 +202,7 @@ function writeOffsetCommitValue(writer: Writer, value: MessageInput<OffsetCommit
     let tagCount = unknownTags === undefined ? 0 : unknownTags.length
     const hasTopicId = topicId !== ZERO_UUID
     if (hasTopicId) tagCount++
-    if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'OffsetCommitValue', version)
+    if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'OffsetCommitValue', version)
     writer.unsignedVarint(tagCount)
     if (hasTopicId) {
       const mark = writer.beginTag(0)
@@ -211,7 +211,7 @@ function writeOffsetCommitValue(writer: Writer, value: MessageInput<OffsetCommit
     }
     if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 1, Infinity)
   } else {
-    refuseTags(unknownTags, 'OffsetCommitValue', version)
+    rejectTags(unknownTags, 'OffsetCommitValue', version)
   }
 }
 
@@ -365,7 +365,7 @@ function writeGroupMetadataValue(writer: Writer, value: MessageInput<GroupMetada
   flexible ? writer.compactArrayLength(members.length) : writer.arrayLength(members.length)
   for (const item of members) writeGroupMetadataValueMemberMetadata(writer, item, version)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'GroupMetadataValue', version)
+  else rejectTags(unknownTags, 'GroupMetadataValue', version)
 }
 
 function writeGroupMetadataValueMemberMetadata(
@@ -394,7 +394,7 @@ function writeGroupMetadataValueMemberMetadata(
   flexible ? writer.compactBytes(subscription) : writer.bytes(subscription)
   flexible ? writer.compactBytes(assignment) : writer.bytes(assignment)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'GroupMetadataValue', version)
+  else rejectTags(unknownTags, 'GroupMetadataValue', version)
 }
 
 function createGroupMetadataValue(value: MessageInput<GroupMetadataValue> = {}): GroupMetadataValue {

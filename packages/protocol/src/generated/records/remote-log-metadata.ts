@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/records/remote-log-metadata.ts
 
 import { joinBytes } from '../../bytes-input.ts'
-import { checkVersion, refuseTag, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -175,7 +175,7 @@ function writeRemoteLogSegmentMetadataRecord(
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasTxnIndexEmpty = txnIndexEmpty
   if (hasTxnIndexEmpty) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'RemoteLogSegmentMetadataRecord', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'RemoteLogSegmentMetadataRecord', version)
   writer.unsignedVarint(tagCount)
   if (hasTxnIndexEmpty) {
     const mark = writer.beginTag(0)
@@ -705,7 +705,7 @@ function writeRemoteLogSegmentMetadataSnapshotRecord(
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasTxnIndexEmpty = txnIndexEmpty
   if (hasTxnIndexEmpty) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'RemoteLogSegmentMetadataSnapshotRecord', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'RemoteLogSegmentMetadataSnapshotRecord', version)
   writer.unsignedVarint(tagCount)
   if (hasTxnIndexEmpty) {
     const mark = writer.beginTag(0)

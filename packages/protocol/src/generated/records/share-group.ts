@@ -1,6 +1,6 @@
 // generated, do not edit, from schema/records/share-group.ts
 
-import { checkVersion, refuseTag, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -514,7 +514,7 @@ function writeShareGroupTargetAssignmentMetadataValue(
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasAssignmentTimestamp = assignmentTimestamp !== 0
   if (hasAssignmentTimestamp) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'ShareGroupTargetAssignmentMetadataValue', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'ShareGroupTargetAssignmentMetadataValue', version)
   writer.unsignedVarint(tagCount)
   if (hasAssignmentTimestamp) {
     const mark = writer.beginTag(0)

@@ -1,6 +1,6 @@
 // generated, do not edit, from schema/records/share-state.ts
 
-import { checkVersion, refuseTag, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -155,7 +155,7 @@ function writeShareSnapshotValue(writer: Writer, value: MessageInput<ShareSnapsh
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasDeliveryCompleteCount = deliveryCompleteCount !== -1
   if (hasDeliveryCompleteCount) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'ShareSnapshotValue', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'ShareSnapshotValue', version)
   writer.unsignedVarint(tagCount)
   if (hasDeliveryCompleteCount) {
     const mark = writer.beginTag(0)
@@ -339,7 +339,7 @@ function writeShareUpdateValue(writer: Writer, value: MessageInput<ShareUpdateVa
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasDeliveryCompleteCount = deliveryCompleteCount !== -1
   if (hasDeliveryCompleteCount) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'ShareUpdateValue', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'ShareUpdateValue', version)
   writer.unsignedVarint(tagCount)
   if (hasDeliveryCompleteCount) {
     const mark = writer.beginTag(0)

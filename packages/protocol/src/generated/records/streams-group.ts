@@ -1,6 +1,6 @@
 // generated, do not edit, from schema/records/streams-group.ts
 
-import { checkVersion, refuseTag, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
@@ -152,10 +152,10 @@ function writeStreamsGroupMetadataValue(
   const hasFailedDescriptionTopologyEpoch = failedDescriptionTopologyEpoch !== -1
   if (hasFailedDescriptionTopologyEpoch) tagCount++
   if (unknownTags !== undefined) {
-    refuseTag(unknownTags, 0, 'StreamsGroupMetadataValue', version)
-    refuseTag(unknownTags, 1, 'StreamsGroupMetadataValue', version)
-    refuseTag(unknownTags, 2, 'StreamsGroupMetadataValue', version)
-    refuseTag(unknownTags, 3, 'StreamsGroupMetadataValue', version)
+    rejectTag(unknownTags, 0, 'StreamsGroupMetadataValue', version)
+    rejectTag(unknownTags, 1, 'StreamsGroupMetadataValue', version)
+    rejectTag(unknownTags, 2, 'StreamsGroupMetadataValue', version)
+    rejectTag(unknownTags, 3, 'StreamsGroupMetadataValue', version)
   }
   writer.unsignedVarint(tagCount)
   if (hasValidatedTopologyEpoch) {
@@ -558,7 +558,7 @@ function writeStreamsGroupTargetAssignmentMetadataValue(
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasAssignmentTimestamp = assignmentTimestamp !== 0
   if (hasAssignmentTimestamp) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'StreamsGroupTargetAssignmentMetadataValue', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'StreamsGroupTargetAssignmentMetadataValue', version)
   writer.unsignedVarint(tagCount)
   if (hasAssignmentTimestamp) {
     const mark = writer.beginTag(0)
@@ -943,7 +943,7 @@ function writeStreamsGroupCurrentMemberAssignmentValueTaskIds(
   let tagCount = unknownTags === undefined ? 0 : unknownTags.length
   const hasAssignmentEpochs = assignmentEpochs === null || assignmentEpochs.length > 0
   if (hasAssignmentEpochs) tagCount++
-  if (unknownTags !== undefined) refuseTag(unknownTags, 0, 'StreamsGroupCurrentMemberAssignmentValue', version)
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'StreamsGroupCurrentMemberAssignmentValue', version)
   writer.unsignedVarint(tagCount)
   if (hasAssignmentEpochs) {
     const mark = writer.beginTag(0)

@@ -2,8 +2,8 @@
 
 import {
   checkVersion,
-  refuseTag,
-  refuseTags,
+  rejectTag,
+  rejectTags,
   UnsupportedFieldError,
   type MessageCodec,
   type MessageInput,
@@ -190,10 +190,10 @@ function writeTransactionLogValue(writer: Writer, value: MessageInput<Transactio
     const hasNextProducerEpoch = nextProducerEpoch !== -1
     if (hasNextProducerEpoch) tagCount++
     if (unknownTags !== undefined) {
-      refuseTag(unknownTags, 0, 'TransactionLogValue', version)
-      refuseTag(unknownTags, 1, 'TransactionLogValue', version)
-      refuseTag(unknownTags, 2, 'TransactionLogValue', version)
-      refuseTag(unknownTags, 3, 'TransactionLogValue', version)
+      rejectTag(unknownTags, 0, 'TransactionLogValue', version)
+      rejectTag(unknownTags, 1, 'TransactionLogValue', version)
+      rejectTag(unknownTags, 2, 'TransactionLogValue', version)
+      rejectTag(unknownTags, 3, 'TransactionLogValue', version)
     }
     writer.unsignedVarint(tagCount)
     if (hasPreviousProducerId) {
@@ -223,7 +223,7 @@ function writeTransactionLogValue(writer: Writer, value: MessageInput<Transactio
     if (clientTransactionVersion !== 0)
       throw new UnsupportedFieldError('TransactionLogValue', 'clientTransactionVersion', version)
     if (nextProducerEpoch !== -1) throw new UnsupportedFieldError('TransactionLogValue', 'nextProducerEpoch', version)
-    refuseTags(unknownTags, 'TransactionLogValue', version)
+    rejectTags(unknownTags, 'TransactionLogValue', version)
   }
 }
 
@@ -238,7 +238,7 @@ function writeTransactionLogValuePartitionsSchema(
   flexible ? writer.compactArrayLength(partitionIds.length) : writer.arrayLength(partitionIds.length)
   for (const item of partitionIds) writer.int32(item)
   if (flexible) writer.unknownTags(unknownTags)
-  else refuseTags(unknownTags, 'TransactionLogValue', version)
+  else rejectTags(unknownTags, 'TransactionLogValue', version)
 }
 
 function createTransactionLogValue(value: MessageInput<TransactionLogValue> = {}): TransactionLogValue {

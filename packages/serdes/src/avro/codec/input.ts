@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import { DEPTH_MAX, TOO_DEEP, VALUES_FREE, VALUES_PER_BYTE } from './limits.ts'
 import { shortAscii } from './short-ascii.ts'
 
@@ -13,7 +14,7 @@ export class AvroInput {
   #valuesLeft: number
 
   constructor(bytes: Uint8Array, start = 0) {
-    this.#bytes = bytes instanceof Buffer ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+    this.#bytes = bufferOf(bytes)
     this.#start = start
     this.#position = start
     this.#valuesLeft = VALUES_FREE + VALUES_PER_BYTE * (bytes.length - start)

@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import { NodeRandom } from '@ottla/platform/node'
 import type { Rule } from '../../data-contract.ts'
 import { algorithms } from '../../keys/key.ts'
@@ -98,7 +99,7 @@ class Crypt {
     if (!this.#hasVersions) return this.#known(1).cipher.decrypt(data)
     if (data.length < VERSION_BYTES || data[0] !== 0)
       throw new RuleError('the data do not name the version of their key')
-    const version = Buffer.from(data.buffer, data.byteOffset, data.length).readInt32BE(1)
+    const version = bufferOf(data).readInt32BE(1)
     return this.#known(version).cipher.decrypt(data.subarray(VERSION_BYTES))
   }
 

@@ -1,6 +1,6 @@
 import { InvalidJsonError, type Json, JsonReader } from '@ottla/java-compat/json'
+import { bufferOf } from '@ottla/platform'
 import { type Field, structType } from '../../types/sql-type.ts'
-import { asBuffer } from '../../types/text.ts'
 import type { Row, Value } from '../../types/value.ts'
 import { ColumnError } from '../column-error.ts'
 import type { RowCodec } from '../row-codec.ts'
@@ -36,7 +36,7 @@ export class JsonCodec implements RowCodec {
   /** Reads the JSON that begins at `start`. */
   read(bytes: Uint8Array, start: number): Value[] | null {
     let value = scanner.scan(bytes, start, this.#shape)
-    if (value === undefined) value = this.#parse(asBuffer(bytes).subarray(start))
+    if (value === undefined) value = this.#parse(bufferOf(bytes).subarray(start))
     return this.#bareColumn === undefined || value === null ? (value as Value[] | null) : [value]
   }
 

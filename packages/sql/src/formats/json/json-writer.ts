@@ -1,6 +1,6 @@
 import { formatJsonDouble, quoteJsonUtf8 } from '@ottla/java-compat/json'
+import { bufferOf } from '@ottla/platform'
 import type { Decimal } from '../../types/decimal.ts'
-import { asBuffer } from '../../types/text.ts'
 import type { MapValue, Row, Value } from '../../types/value.ts'
 import { SlabWriter } from '../slab-writer.ts'
 import {
@@ -46,7 +46,7 @@ export class JsonWriter {
     else if (shape.kind === Kind.STRUCT) this.#struct(value as Row, shape)
     else if (shape.kind === Kind.DOUBLE) this.#ascii(formatJsonDouble(value as number))
     else if (shape.kind === Kind.ARRAY) this.#array(value as Row, shape.children[0]!)
-    else if (shape.kind === Kind.BYTES) this.#string(asBuffer(value as Uint8Array).toString('base64'))
+    else if (shape.kind === Kind.BYTES) this.#string(bufferOf(value as Uint8Array).toString('base64'))
     else if (shape.kind >= Kind.MAP) this.#map(value as MapValue, shape.children[0]!)
     else if (shape.kind === Kind.DECIMAL) this.#decimal(value as Decimal)
     else this.#ascii(value.toString())

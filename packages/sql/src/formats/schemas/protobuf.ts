@@ -1,8 +1,8 @@
 import { connectSchemaOfMessage, protobufText, readMessage, writeMessage } from '@ottla/connect/mappings/protobuf'
+import { bufferOf } from '@ottla/platform'
 import { protobufTypes } from '@ottla/serdes/formats'
 import { ProtobufSchema } from '@ottla/serdes/schemas'
 import { SqlError } from '../../errors.ts'
-import { asBuffer } from '../../types/text.ts'
 import type { Row, Value } from '../../types/value.ts'
 import type { RecordPart } from '../record-part.ts'
 import { inferConnectColumns, toConnectSchema, typeOfPart } from './connect-types.ts'
@@ -46,7 +46,7 @@ export function createProtobufCodec(part: RecordPart): ProtobufCodec {
   return {
     schema: schema.text,
     serialize: createMessageWriter(message, part),
-    deserialize: (bytes) => read(asBuffer(bytes)),
+    deserialize: (bytes) => read(bufferOf(bytes)),
   }
 }
 

@@ -1,5 +1,6 @@
+import { bufferOf } from '@ottla/platform'
 import { EvaluationError, quoteExcerpt } from '../../types/evaluation-error.ts'
-import { asBuffer, parseBase64 } from '../../types/text.ts'
+import { parseBase64 } from '../../types/text.ts'
 import { toBigintValue, type Value } from '../../types/value.ts'
 import { scalar, strict } from '../definition.ts'
 
@@ -28,7 +29,7 @@ export const ENCODING_FUNCTIONS = [
     'ENCODE',
     `Converts a string from one encoding to another. ${NAMES}`,
     strict('text STRING, from STRING, to STRING', 'STRING', (text: string, from: string, to: string) =>
-      findEncoding(to).toText(asBuffer(findEncoding(from).toBytes(text))),
+      findEncoding(to).toText(bufferOf(findEncoding(from).toBytes(text))),
     ),
   ),
   scalar(
@@ -40,7 +41,7 @@ export const ENCODING_FUNCTIONS = [
     'FROM_BYTES',
     `Encodes bytes as a string. ${NAMES}`,
     strict('bytes BYTES, encoding STRING', 'STRING', (bytes: Uint8Array, name: string) => {
-      const text = findEncoding(name).toText(asBuffer(bytes))
+      const text = findEncoding(name).toText(bufferOf(bytes))
       // In ksqlDB, FROM_BYTES writes hexadecimal digits in upper case, and ENCODE writes them in lower case.
       return name.toLowerCase() === 'hex' ? text.toUpperCase() : text
     }),

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
+import { bufferOf } from '@ottla/platform'
 import { EvaluationError, quoteExcerpt } from '../../types/evaluation-error.ts'
-import { asBuffer, trim } from '../../types/text.ts'
+import { trim } from '../../types/text.ts'
 import { type Implementation, lenient, type ScalarOverload, scalar, strict } from '../definition.ts'
 import { checkElementCount, checkLength, MAX_ELEMENTS, spendSteps } from '../work-limit.ts'
 
@@ -132,7 +133,7 @@ export const STRING_FUNCTIONS = [
         () =>
           createUuid(random),
     },
-    strict('bytes BYTES', 'STRING', (bytes: Uint8Array) => (bytes.length === 16 ? formatUuid(asBuffer(bytes)) : null)),
+    strict('bytes BYTES', 'STRING', (bytes: Uint8Array) => (bytes.length === 16 ? formatUuid(bufferOf(bytes)) : null)),
   ),
   scalar(
     'MASK',
@@ -163,7 +164,7 @@ export const STRING_FUNCTIONS = [
 /** Adds the same overload for BYTES, which works on strings that have one character for each byte. */
 function alsoForBytes(overload: ScalarOverload): ScalarOverload[] {
   const toBytes = (text: string) => Buffer.from(text, 'latin1')
-  const toText = (value: unknown) => (value instanceof Uint8Array ? asBuffer(value).toString('latin1') : value)
+  const toText = (value: unknown) => (value instanceof Uint8Array ? bufferOf(value).toString('latin1') : value)
   const forBytes: ScalarOverload = {
     ...overload,
     parameters: overload.parameters.replaceAll('STRING', 'BYTES').replace('text', 'bytes'),

@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import { type HostInfo, QueryError } from '@ottla/streams'
 import { decodeRow, encodeRow } from '../../run/row-encoding.ts'
 import type { Row } from '../../types/value.ts'
@@ -122,5 +123,5 @@ function fromBase64(text: string): Row {
 }
 
 async function* toBuffers(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
-  for await (const chunk of chunks) yield Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length)
+  for await (const chunk of chunks) yield bufferOf(chunk)
 }

@@ -35,12 +35,12 @@ export async function assignAsLeader(instance: Instance, members: readonly Joine
     version: Math.min(LATEST_VERSION, ...infos.map(({ version }) => version)),
     commonVersion: Math.min(LATEST_VERSION, ...infos.map(({ latestVersion }) => latestVersion)),
   }
-  const refuseAll = (errorCode: number) => {
+  const rejectAll = (errorCode: number) => {
     const bytes = encodeShare(noShare, { ...versions, errorCode, hosts: [] }, 0)
     return new Map(members.map(({ memberId }) => [memberId, bytes]))
   }
   if (infos.some(({ errorCode }) => errorCode === assignorErrors.shutdownRequested)) {
-    return { assignments: refuseAll(assignorErrors.shutdownRequested) }
+    return { assignments: rejectAll(assignorErrors.shutdownRequested) }
   }
   try {
     const tasks = await describeTasks(instance, await prepareTopics(instance))
@@ -52,7 +52,7 @@ export async function assignAsLeader(instance: Instance, members: readonly Joine
     if (!(error instanceof StreamsError)) throw error
     const code =
       error instanceof MissingSourceTopic ? assignorErrors.missingSourceTopic : assignorErrors.assignmentFailed
-    return { assignments: refuseAll(code), failure: error }
+    return { assignments: rejectAll(code), failure: error }
   }
 }
 

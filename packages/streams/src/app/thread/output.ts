@@ -220,11 +220,11 @@ export class Output {
   #handleRejected(topic: string, record: Outgoing | undefined, error: unknown): void {
     if (isRecoverable(error) || this.#failure !== undefined) throw error
     const isTooLarge = error instanceof ClientError && error.kind === 'record-too-large'
-    const isRefused = error instanceof KafkaError && recordErrors.has(error.errorName)
-    if (record?.target === undefined || !(isTooLarge || isRefused)) {
+    const isRejected = error instanceof KafkaError && recordErrors.has(error.errorName)
+    if (record?.target === undefined || !(isTooLarge || isRejected)) {
       const reason = error instanceof Error ? error.message : String(error)
       throw new StreamsError('production', `could not write to ${topic}: ${reason}`, { cause: error })
     }
-    record.target.onRefused(record.source, error)
+    record.target.onRejected(record.source, error)
   }
 }

@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer'
+import { bufferOf } from '@ottla/platform'
 import { writeLatin1 } from '../../bytes.ts'
 
 /**
@@ -51,7 +52,7 @@ export function toRowKey(bytes: Uint8Array): RowKey {
   // Most keys that are not strings are 64-bit numbers, for which a native call costs several times as much.
   if (bytes.length === 8)
     return String.fromCharCode(bytes[0]!, bytes[1]!, bytes[2]!, bytes[3]!, bytes[4]!, bytes[5]!, bytes[6]!, bytes[7]!)
-  return (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)).toString('latin1')
+  return bufferOf(bytes).toString('latin1')
 }
 
 export function fromRowKey(key: RowKey): Buffer {

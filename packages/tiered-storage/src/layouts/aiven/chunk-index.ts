@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import { compressChunk, decompressChunk } from './zstd-chunk.ts'
 
 /** The `chunkIndex` field of a manifest. */
@@ -49,7 +50,7 @@ export async function parseChunkIndex(json: ChunkIndexJson): Promise<ChunkIndex>
     return { chunkBytes, fileBytes, count, positionOf }
   }
   const encoded = await decompressChunk(Buffer.from(json.transformedChunks, 'base64'), 13 + 4 * count)
-  const positions = decodePositions(Buffer.from(encoded.buffer, encoded.byteOffset, encoded.length), count)
+  const positions = decodePositions(bufferOf(encoded), count)
   return { chunkBytes, fileBytes, count, positionOf: (chunk) => positions[chunk]! }
 }
 

@@ -241,7 +241,7 @@ export const configCases: readonly CompareCase[] = [
       await alter(probe, 'group, bad', increment(GROUP, group, ['consumer.session.timeout.ms', SET, '5']))
       await alter(probe, 'group, unknown', increment(GROUP, group, ['no.such.setting', SET, '5']))
       await alter(probe, 'group without a name', increment(GROUP, '', ['consumer.session.timeout.ms', SET, '50000']))
-      const refused: Change[] = [
+      const rejected: Change[] = [
         ['consumer.session.timeout.ms', SET, '60001'],
         ['consumer.heartbeat.interval.ms', SET, '4999'],
         ['consumer.heartbeat.interval.ms', SET, '15001'],
@@ -256,7 +256,7 @@ export const configCases: readonly CompareCase[] = [
         ['streams.num.standby.replicas', SET, '3'],
         ['streams.heartbeat.interval.ms', SET, '1'],
       ]
-      for (const change of refused) await alter(probe, `group, ${change}`, increment(GROUP, group, change))
+      for (const change of rejected) await alter(probe, `group, ${change}`, increment(GROUP, group, change))
       const taken: Change[] = [
         ['consumer.heartbeat.interval.ms', SET, '15000'],
         ['share.auto.offset.reset', SET, 'by_duration:PT1H'],

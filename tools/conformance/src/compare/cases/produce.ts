@@ -197,9 +197,17 @@ export const produceCases: readonly CompareCase[] = [
       const partitions = [{ partitionIndex: 0, offset: 3 }]
       await probe.side.demand(deleteRecordsApi, 2, { topics: [{ name: topic.name, partitions }], timeoutMs: 10_000 })
       const odd = oddBatches()
-      const refused = ['codec 5', 'wrong checksum', 'magic 3', 'count 2', 'gzip cut short', 'in the far future', 'zstd']
+      const rejected = [
+        'codec 5',
+        'wrong checksum',
+        'magic 3',
+        'count 2',
+        'gzip cut short',
+        'in the far future',
+        'zstd',
+      ]
       for (const version of [5, 7, 8, 12]) {
-        for (const what of refused) await produce(probe, `v${version} ${what}`, topic, odd[what]!, { version })
+        for (const what of rejected) await produce(probe, `v${version} ${what}`, topic, odd[what]!, { version })
         await produce(probe, `v${version} too large`, topic, batchWith([{ value: 'x'.repeat(3_000) }]), { version })
         const sequence = { producerId: 850, producerEpoch: 0 }
         await produce(probe, `v${version} sequence 0`, topic, batchOf(2, { ...sequence, baseSequence: 0 }), { version })

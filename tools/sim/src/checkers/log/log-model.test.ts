@@ -15,7 +15,7 @@ it.each([
     const failed = { ...producer, number: 1, records, leaderEpoch: 0, sentMs: 0 }
     const next = { ...failed, number: 2, producerId: 8 }
     for (const batch of [failed, next]) model.submit(batch)
-    model.refuse([failed], true)
+    model.reject([failed], true)
     model.acknowledge([next], { baseOffset: nextOffset, stampMs: -1 })
     model.beginRecovery()
     model.endRecovery(nextOffset + 1, true)

@@ -180,7 +180,7 @@ export class LogModel {
   }
 
   /** Records a failed append. */
-  refuse(batches: readonly ModelBatch[], isDoubtful: boolean): void {
+  reject(batches: readonly ModelBatch[], isDoubtful: boolean): void {
     for (const batch of batches) {
       const index = this.pending.indexOf(batch)
       // The batch may be in the log if only its fsync failed.

@@ -148,7 +148,7 @@ export class Producer {
   async #send(session: Session, sent: readonly Sent[]): Promise<void> {
     const { connection, machineLife } = session
     const response = await connection.send(produceApi, this.#requestOf(sent))
-    let isRefused = false
+    let isRejected = false
     for (const { lane, queued } of sent) {
       const answer = answerFor(response, lane)
       demand(answer !== undefined, () => `Produce has no response for ${lane.name}`)
@@ -156,11 +156,11 @@ export class Producer {
         this.#onAcknowledged(lane, queued, answer.baseOffset, machineLife)
         continue
       }
-      isRefused = true
+      isRejected = true
       queued.state = 'refused'
-      this.#onRefused(session, lane, queued, errorNameOf(answer.errorCode))
+      this.#onRejected(session, lane, queued, errorNameOf(answer.errorCode))
     }
-    if (isRefused) await this.#machine.sleep(10)
+    if (isRejected) await this.#machine.sleep(10)
   }
 
   /** Builds a Produce request. It uses topic IDs, so that it cannot reach a recreated topic of the same name. */
@@ -190,7 +190,7 @@ export class Producer {
     this.#scene.counts.acknowledged += 1
   }
 
-  #onRefused(session: Session, lane: Lane, queued: QueuedBatch, errorName: ErrorName): void {
+  #onRejected(session: Session, lane: Lane, queued: QueuedBatch, errorName: ErrorName): void {
     this.#scene.counts.refused += 1
     if (!lane.topic.isLive) {
       lane.queue = []

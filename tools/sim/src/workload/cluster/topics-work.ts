@@ -94,8 +94,8 @@ export class TopicsWork implements ClusterWork {
       } catch (error) {
         if (error instanceof KafkaError && error.errorName === doneName) return
         // Too few brokers may be up for the replication factor.
-        const isRefused = error instanceof KafkaError && error.errorName === 'INVALID_REPLICATION_FACTOR'
-        if (!isRefused && recoveryOf(error) !== 'retriable') throw error
+        const isRejected = error instanceof KafkaError && error.errorName === 'INVALID_REPLICATION_FACTOR'
+        if (!isRejected && recoveryOf(error) !== 'retriable') throw error
         await this.#stage.world.sleep(50)
       }
     }

@@ -22,7 +22,7 @@ export const LOG_AT_EASE: Readonly<LogConditions> = {
 }
 
 /** Errors after which none of the appended batches are in the log. */
-const REFUSALS: readonly ErrorName[] = ['NOT_LEADER_OR_FOLLOWER', 'KAFKA_STORAGE_ERROR', 'NOT_ENOUGH_REPLICAS']
+const REJECTIONS: readonly ErrorName[] = ['NOT_LEADER_OR_FOLLOWER', 'KAFKA_STORAGE_ERROR', 'NOT_ENOUGH_REPLICAS']
 /** Errors after which the appended batches are in the log anyway, although the caller cannot know that. */
 const DOUBTS: readonly ErrorName[] = ['NOT_ENOUGH_REPLICAS_AFTER_APPEND', 'REQUEST_TIMED_OUT']
 const BATCHES_PER_READ = 20
@@ -145,8 +145,8 @@ export class FaultyLog {
   async #append(append: Append, clock: Clock): Promise<AppendOutcome> {
     const { appendMs, appendFails } = this.conditions
     const takesMs = this.#random.between(appendMs)
-    const failure = this.#random.chance(appendFails) ? this.#random.pick([...REFUSALS, ...DOUBTS]) : undefined
-    if (failure !== undefined && REFUSALS.includes(failure)) {
+    const failure = this.#random.chance(appendFails) ? this.#random.pick([...REJECTIONS, ...DOUBTS]) : undefined
+    if (failure !== undefined && REJECTIONS.includes(failure)) {
       await clock.sleep(takesMs)
       return { errorName: failure, baseOffset: -1 }
     }

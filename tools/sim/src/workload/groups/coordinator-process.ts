@@ -203,11 +203,11 @@ const servedByKey = new Map<number, Served<never, never>>([
     operate: (shard, request, context) => {
       const known = request.topics.filter(({ name }) => context.topics.byName(name) !== undefined)
       const unknown = request.topics.filter(({ name }) => context.topics.byName(name) === undefined)
-      const refused = commitRefused(unknown, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+      const rejected = commitRejected(unknown, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
       const outcome = shard.commitOffsets({ ...request, topics: known }, context)
-      return answeredAs(outcome, ({ topics = [] }) => ({ topics: [...topics, ...refused] }))
+      return answeredAs(outcome, ({ topics = [] }) => ({ topics: [...topics, ...rejected] }))
     },
-    failed: ({ topics }, errorCode) => ({ topics: commitRefused(topics, errorCode) }),
+    failed: ({ topics }, errorCode) => ({ topics: commitRejected(topics, errorCode) }),
     check: ({ answers }, request, response) => answers.committed(request, response),
   }),
   served(offsetFetchApi, {
@@ -252,7 +252,7 @@ function answeredAs<Found, Given>(outcome: Outcome<Found>, form: (found: Found) 
   }
 }
 
-function commitRefused(topics: OffsetCommitRequest['topics'], errorCode: number) {
+function commitRejected(topics: OffsetCommitRequest['topics'], errorCode: number) {
   return topics.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),

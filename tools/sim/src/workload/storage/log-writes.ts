@@ -57,7 +57,7 @@ export class LogWrites {
       return
     }
     this.#stage.counts.refused += 1
-    model.refuse([batch], false)
+    model.reject([batch], false)
     this.#demandReason(model, made, { result, verdicts, length, config })
   }
 
@@ -101,7 +101,7 @@ export class LogWrites {
   }
 
   #duplicate(model: LogModel, { batch }: MadeBatch, result: AppendResult, verdicts: ReadonlySet<Verdict>): void {
-    model.refuse([batch], false)
+    model.reject([batch], false)
     demand(
       verdicts.has('duplicate'),
       () => `${model.name}: batch ${batch.number} was treated as a duplicate, expected ${[...verdicts]}`,
@@ -203,7 +203,7 @@ export class LogWrites {
     const result = await log.append(made.bytes, { leaderEpoch: batch.leaderEpoch, origin: 'coordinator' })
     if (this.#isDiskError(run, model, log, made, result)) return
     if (result.errorName !== 'NONE') {
-      model.refuse([batch], false)
+      model.reject([batch], false)
       const isTooSmall = Math.min(model.config.maxMessageBytes, model.config.segmentSizeBytes) < made.bytes.length
       demand(isTooSmall || run.troubles.size > 0 || model.forgetful.has(batch.producerId), () => {
         return `${model.name} rejected a marker: ${result.errorName} ${result.errorMessage}`
@@ -238,7 +238,7 @@ export class LogWrites {
     if (result.errorName !== 'KAFKA_STORAGE_ERROR') return false
     run.isMemoryUnknown = true
     demand(hasExcuse(run, model), () => `${model.name} rejected batch ${batch.number}: ${result.errorMessage}`)
-    model.refuse(
+    model.reject(
       all === undefined ? [batch] : all.map((each) => each.batch),
       log.failure !== undefined || model.config.flushMessages !== Number.POSITIVE_INFINITY,
     )

@@ -1,6 +1,7 @@
 /** Reads the events of a transaction that MySQL has compressed (`binlog_transaction_compression`). */
 
 import { ConnectError } from '@ottla/connect'
+import { bufferOf } from '@ottla/platform'
 import { Decompress } from 'fzstd'
 import { ByteCursor } from '../server/byte-cursor.ts'
 import { ByteQueue } from '../server/byte-queue.ts'
@@ -99,7 +100,7 @@ export class TransactionPayload {
   }
 
   #add(bytes: Uint8Array): void {
-    this.#content.push(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
+    this.#content.push(bufferOf(bytes))
   }
 
   #corrupt(cause: unknown): ConnectError {

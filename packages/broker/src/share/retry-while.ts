@@ -4,7 +4,7 @@ import { KafkaError } from '@ottla/protocol'
 const BACKOFF = { backoffMs: 20, backoffMaxMs: 1_000 }
 
 /** Retries an operation with exponential backoff while `isRetried` accepts its `KafkaError`. */
-export async function retrying<Result>(
+export async function retryWhile<Result>(
   clock: Pick<Clock, 'setTimer'>,
   attempt: () => Promise<Result>,
   isRetried: (error: KafkaError, failureCount: number) => boolean,

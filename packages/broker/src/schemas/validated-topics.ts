@@ -3,7 +3,7 @@ import { ConfigResourceType, type MetadataImage, parseConfigKey } from '@ottla/m
 import type { SchemaPlace } from './schema-ids.ts'
 
 /** The schema requirements for a topic's keys and values. A part is `undefined` if it is not validated. */
-export interface TopicSchemas {
+export interface SchemaRequirements {
   readonly key: SchemaPlace | undefined
   readonly value: SchemaPlace | undefined
 }
@@ -14,13 +14,13 @@ const switches = ['confluent.key.schema.validation', 'confluent.value.schema.val
  * The topics that require schema validation, by name. The result is cached, because configs change rarely and every
  * produce request needs it.
  */
-export class SchemaTopics {
+export class ValidatedTopics {
   #configs: MetadataImage['configs'] | undefined
-  #topics: ReadonlyMap<string, TopicSchemas> = new Map()
+  #topics: ReadonlyMap<string, SchemaRequirements> = new Map()
 
-  of({ configs }: Pick<MetadataImage, 'configs'>, broker: BrokerConfig): ReadonlyMap<string, TopicSchemas> {
+  of({ configs }: Pick<MetadataImage, 'configs'>, broker: BrokerConfig): ReadonlyMap<string, SchemaRequirements> {
     if (configs === this.#configs) return this.#topics
-    const topics = new Map<string, TopicSchemas>()
+    const topics = new Map<string, SchemaRequirements>()
     for (const [name, settings] of configs) {
       if (!switches.some((one) => settings.has(one))) continue
       const { resourceType, resourceName: topic } = parseConfigKey(name)
