@@ -27,7 +27,10 @@ export async function runScenarios(
 ): Promise<Outcome[]> {
   const server = await database.start()
   await using _server = { [Symbol.asyncDispose]: server.stop }
-  const broker = await BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })
+  // Outbox events carry old timestamps, so retention would delete them during a slow run.
+  const broker = await BrokerProcess.launch(ottla(), {
+    settings: { 'group.initial.rebalance.delay.ms': '0', 'log.retention.ms': '-1' },
+  })
   await using _broker = { [Symbol.asyncDispose]: () => broker.dispose() }
   const worker = await ConnectProcess.prepare(program, {
     bootstrap: broker.bootstrap,

@@ -10,6 +10,9 @@ const KNOWN: Readonly<Record<string, string>> = {
   'fetch/next': 'Fetch over a quota',
 }
 
+/** Kafka 4.3, which was recorded, accepted some quotas that are not finite. Kafka 4.4 rejects them all. */
+const NOT_FINITE = /^value\/\w+\/(inf|nan)$/
+
 /** Comparison tolerances, because times are measured on a real clock and the recording rounds them. */
 const TOLERANCE = { ms: 600, share: 0.01, count: 2 }
 
@@ -34,10 +37,11 @@ export async function replayQuotas(file: string, { quick = false } = {}): Promis
         ([field]) => field in line,
       )
       const holds = seen.length > 0 && seen.every(([field, value]) => agrees(field, value, line[field]))
+      const isRejected = JSON.stringify(seen).includes('INVALID_REQUEST')
       tally.add(
         line.case,
         holds ? undefined : `${JSON.stringify(Object.fromEntries(seen))}, recorded ${JSON.stringify(line)}`,
-        KNOWN[line.case],
+        isRejected && NOT_FINITE.test(line.case) ? 'Kafka 4.4 rejects it too' : KNOWN[line.case],
       )
     }
   } finally {
