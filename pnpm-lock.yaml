@@ -1142,6 +1142,9 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
+      '@ottla/connect-data':
+        specifier: workspace:*
+        version: link:../connect-data
       '@ottla/http-server':
         specifier: workspace:*
         version: link:../http-server
@@ -1176,6 +1179,28 @@ importers:
       '@seriousme/openapi-schema-validator':
         specifier: 'catalog:'
         version: 2.11.0
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.11.1
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
+  packages/connect-data:
+    dependencies:
+      '@bufbuild/protobuf':
+        specifier: 'catalog:'
+        version: 2.17.0
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../serdes
+    devDependencies:
       fast-check:
         specifier: 'catalog:'
         version: 4.11.1
@@ -1934,12 +1959,18 @@ importers:
 
   packages/sql:
     dependencies:
+      '@bufbuild/cel':
+        specifier: 'catalog:'
+        version: 0.6.2(@bufbuild/protobuf@2.17.0)
+      '@noble/ciphers':
+        specifier: 'catalog:'
+        version: 2.5.0
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
-      '@ottla/connect':
+      '@ottla/connect-data':
         specifier: workspace:*
-        version: link:../connect
+        version: link:../connect-data
       '@ottla/http-logins':
         specifier: workspace:*
         version: link:../http-logins
@@ -1964,6 +1995,9 @@ importers:
       '@ottla/streams':
         specifier: workspace:*
         version: link:../streams
+      jsonata:
+        specifier: 'catalog:'
+        version: 2.3.3
       sucrase:
         specifier: 'catalog:'
         version: 3.35.1

@@ -1,28 +1,33 @@
 /** Converter and worker internals for connectors that read or write their own file formats. */
 
+export {
+  bytesOf,
+  decimalOf,
+  described,
+  getOwn,
+  isObject as isJsonObject,
+  isPlainObject,
+  isSameSchema,
+  type JsonNode,
+  JsonParser,
+  JsonWriter,
+  javaText,
+  logicalTypeOf,
+  Numeral,
+  numberCheck,
+  numberOfDate,
+  scaleOf,
+  schemaTypes,
+  setOwn,
+  structOf,
+} from '@ottla/connect-data'
+export { AvroInput, avroReader, avroText, avroWriter, connectSchemaOf } from '@ottla/connect-data/avro'
 export type { PatternField } from '@ottla/java-compat/dates'
 export { DAY_MS, monthNames, parseZoneAt as zoneOffsetAt } from '@ottla/java-compat/dates'
 export { parseExactJson, stringifyExactJson as exactJson } from '@ottla/java-compat/json'
 export { AvroOutput } from '@ottla/serdes/formats'
 export { withPrefix } from './config/properties.ts'
-export { JsonWriter } from './converters/json/json-writer.ts'
 export { JavaPattern, parsePattern } from './java-formats.ts'
-export { isObject as isJsonObject, type JsonNode, Numeral } from './json/json-node.ts'
-export { JsonParser } from './json/json-parser.ts'
-export { AvroInput } from './registry/avro/avro-input.ts'
-export { avroReader } from './registry/avro/avro-reader.ts'
-export { connectSchemaOf } from './registry/avro/avro-schema.ts'
-export { avroText } from './registry/avro/avro-text.ts'
-export { avroWriter } from './registry/avro/avro-writer.ts'
 export { tlsSource } from './rest/rest-tls.ts'
 export { pause } from './runtime/waiting.ts'
 export { ensureTopic } from './storage/ensure-topic.ts'
-export { javaText } from './values/java-text.ts'
-export { decimalOf, numberOfDate, scaleOf } from './values/logical-value.ts'
-export { numberCheck } from './values/number-check.ts'
-export { isSameSchema } from './values/same-schema.ts'
-export { logicalTypeOf, schemaTypes, structOf } from './values/schema.ts'
-export { isPlainObject } from './values/struct.ts'
-export { getOwn, setOwn } from './values/value.ts'
-export { bytesOf } from './values/value-bytes.ts'
-export { described } from './values/value-kind.ts'

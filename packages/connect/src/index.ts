@@ -1,3 +1,23 @@
+export type { ConnectSchema, ConnectValue, Field, NumberType, SchemaOptions, SchemaType } from '@ottla/connect-data'
+export {
+  ConfigError,
+  ConnectError,
+  DataError,
+  Decimal,
+  dateOf,
+  FarDate,
+  float64,
+  int32,
+  int64,
+  millisecondsOf,
+  plain,
+  RetriableError,
+  type SchemaAndValue,
+  SchemaError,
+  Struct,
+  schemas,
+  TypedNumber,
+} from '@ottla/connect-data'
 export type { ConfigKeyAnswer, ConfigValueAnswer } from './config/config-answer.ts'
 export { answerConfig, describeConfig } from './config/config-answer.ts'
 export type { ConfigDef, ConfigKey, ConfigOf, ConfigType, ConfigValue } from './config/config-def.ts'
@@ -25,7 +45,6 @@ export { connectorContext, sinkContext, sourceContext } from './define/context.t
 export type { SinkDefinition, SourceDefinition, TransformDefinition } from './define/define.ts'
 export { defineSink, defineSource, defineTransform } from './define/define.ts'
 export type { SettingsOf, SettingsShape } from './define/settings.ts'
-export { ConfigError, ConnectError, DataError, RetriableError, SchemaError } from './errors.ts'
 export type {
   Converter,
   ConverterPlugin,
@@ -48,12 +67,3 @@ export type {
 export { sourceRecord } from './record.ts'
 export { transformations } from './transforms/index.ts'
 export { predicates } from './transforms/predicates.ts'
-export { Decimal } from './values/decimal.ts'
-export { dateOf, FarDate, millisecondsOf } from './values/far-date.ts'
-export { plain } from './values/plain.ts'
-export type { ConnectSchema, Field, SchemaOptions, SchemaType } from './values/schema.ts'
-export { type SchemaAndValue, schemas } from './values/schema.ts'
-export { Struct } from './values/struct.ts'
-export type { NumberType } from './values/typed-number.ts'
-export { float64, int32, int64, TypedNumber } from './values/typed-number.ts'
-export type { ConnectValue } from './values/value.ts'

@@ -2,9 +2,10 @@
  * Wraps the date and regex parsers of `@ottla/java-compat` so that they throw Connect's errors. The worker needs those,
  * because it reports an error by its class and its `javaClass`.
  */
+
+import { ConfigError, ConnectError } from '@ottla/connect-data'
 import { type PatternPart, parseDatePattern } from '@ottla/java-compat/dates'
 import { JavaFormatError, JavaPattern as Pattern } from '@ottla/java-compat/regex'
-import { ConfigError, ConnectError } from './errors.ts'
 
 /** Runs a function, and converts a `JavaFormatError` to a `ConnectError`. */
 export function withConnectErrors<T>(run: () => T): T {

@@ -1,10 +1,9 @@
+import type { ConnectSchema, ConnectValue, SchemaAndValue } from '@ottla/connect-data'
 import type { Logger } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { ConfigDef, Properties } from './config/config-def.ts'
 import type { Original } from './config/original-settings.ts'
 import type { ConnectRecord } from './record.ts'
-import type { ConnectSchema, SchemaAndValue } from './values/schema.ts'
-import type { ConnectValue } from './values/value.ts'
 
 /**
  * Converts record keys or values between Connect data and bytes. A method returns a promise only if it must make a

@@ -1,5 +1,4 @@
-import type { ConnectSchema } from './values/schema.ts'
-import type { ConnectValue } from './values/value.ts'
+import type { ConnectSchema, ConnectValue } from '@ottla/connect-data'
 
 /** A record header with its deserialized value. `schema` is null for a schemaless value. */
 export interface ConnectHeader {

@@ -1,5 +1,4 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { citations } from './checks/citations.ts'
 import { cycles } from './checks/cycles.ts'
@@ -35,13 +34,8 @@ export const checks: readonly Check[] = [
   size,
 ]
 
-/** Generators of committed files. Each has a mode that only checks whether its output is current. */
-const generators = [
-  ['packages/protocol', 'generate'],
-  ['packages/broker', 'generate'],
-  ['packages/client', 'generate'],
-  ['apps/cli', 'generate'],
-] as const
+/** The packages whose `generate` script writes committed files. With `--check`, it only compares them. */
+const generators = ['packages/protocol', 'packages/broker', 'packages/client', 'apps/cli']
 
 /** Runs every check on the current directory and returns the exit code. */
 export async function main(args: readonly string[]): Promise<number> {
@@ -58,15 +52,11 @@ export async function main(args: readonly string[]): Promise<number> {
     if (isFailure || args.includes('--verbose'))
       for (const finding of findings) console.log(`        ${format(finding)}`)
   }
-  for (const [member, script] of generators) {
-    const launcher = join(root, member, 'codegen', `${script}.mjs`)
-    if (!existsSync(launcher)) {
-      failed++
-      console.log(`FAILED  ${member}: codegen/${script}.mjs is missing`)
-      continue
-    }
-    const { status, stdout, stderr } = spawnSync(process.execPath, [launcher, '--check'], {
-      cwd: root,
+  for (const member of generators) {
+    const { scripts } = JSON.parse(tree.read(`${member}/package.json`) ?? '') as { scripts: { generate: string } }
+    const [, ...command] = scripts.generate.split(' ')
+    const { status, stdout, stderr } = spawnSync(process.execPath, [...command, '--check'], {
+      cwd: join(root, member),
       encoding: 'utf8',
     })
     if (status !== 0) failed++

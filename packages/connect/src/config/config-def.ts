@@ -1,5 +1,4 @@
-import { ConfigError } from '../errors.ts'
-import { javaTrim } from '../values/java-trim.ts'
+import { ConfigError, javaTrim } from '@ottla/connect-data'
 
 /** Unparsed settings, as they appear in a properties file or a REST request. */
 export type Properties = Readonly<Record<string, string | undefined>>

@@ -1,5 +1,5 @@
+import { ConfigError } from '@ottla/connect-data'
 import { type Logger, matchesWildcard } from '@ottla/platform'
-import { ConfigError } from '../errors.ts'
 import type { ConfigDef, Properties } from './config-def.ts'
 
 /** How a plug-in treats a setting of the Java plug-in that it replaces, if it does not declare that setting. */

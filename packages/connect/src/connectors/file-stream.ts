@@ -1,12 +1,10 @@
 import { open } from 'node:fs/promises'
+import { ConnectError, isPlainObject, schemas } from '@ottla/connect-data'
 import { stringifyExactJson } from '@ottla/java-compat/json'
 import { z } from 'zod'
 import type { SinkTask } from '../define/connector.ts'
 import { defineSink, defineSource } from '../define/define.ts'
-import { ConnectError } from '../errors.ts'
 import type { SinkRecord } from '../record.ts'
-import { schemas } from '../values/schema.ts'
-import { isPlainObject } from '../values/struct.ts'
 import { LineEncoder } from './line-encoder.ts'
 import { LineReader } from './line-reader.ts'
 

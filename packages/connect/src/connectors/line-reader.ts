@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { type FileHandle, open } from 'node:fs/promises'
+import { DataError } from '@ottla/connect-data'
 import type { Logger } from '@ottla/platform'
-import { DataError } from '../errors.ts'
 
 export interface Line {
   readonly text: string

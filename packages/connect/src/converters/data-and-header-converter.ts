@@ -1,6 +1,5 @@
+import type { ConnectSchema, ConnectValue, SchemaAndValue } from '@ottla/connect-data'
 import type { Converter, HeaderConverter } from '../plugin.ts'
-import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
-import type { ConnectValue } from '../values/value.ts'
 
 /** Base class for converters that serialize headers in the same way as keys and values. */
 export abstract class DataAndHeaderConverter implements Converter, HeaderConverter {

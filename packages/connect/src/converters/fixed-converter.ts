@@ -1,10 +1,16 @@
-import { DataError } from '../errors.ts'
-import { numberCheck } from '../values/number-check.ts'
-import { type ConnectSchema, logicalTypeOf, type SchemaAndValue, type SchemaType } from '../values/schema.ts'
-import { int64 } from '../values/typed-number.ts'
-import type { ConnectValue } from '../values/value.ts'
-import { bytesOf } from '../values/value-bytes.ts'
-import { described, kindOfValue } from '../values/value-kind.ts'
+import type { ConnectValue } from '@ottla/connect-data'
+import {
+  bytesOf,
+  type ConnectSchema,
+  DataError,
+  described,
+  int64,
+  kindOfValue,
+  logicalTypeOf,
+  numberCheck,
+  type SchemaAndValue,
+  type SchemaType,
+} from '@ottla/connect-data'
 import { DataAndHeaderConverter } from './data-and-header-converter.ts'
 
 /** The binary encoding of one schema type. */

@@ -1,8 +1,6 @@
+import type { ConnectSchema, ConnectValue, SchemaAndValue } from '@ottla/connect-data'
+import { bytesOf, javaText } from '@ottla/connect-data'
 import { type ConfigDef, type Properties, parseConfig } from '../config/config-def.ts'
-import { javaText } from '../values/java-text.ts'
-import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
-import type { ConnectValue } from '../values/value.ts'
-import { bytesOf } from '../values/value-bytes.ts'
 import { DataAndHeaderConverter } from './data-and-header-converter.ts'
 import { type Encoding, encodingOf } from './string-encoding.ts'
 

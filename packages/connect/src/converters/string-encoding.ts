@@ -1,4 +1,4 @@
-import { ConnectError } from '../errors.ts'
+import { ConnectError } from '@ottla/connect-data'
 
 export interface Encoding {
   encode(text: string): Buffer

@@ -1,8 +1,8 @@
+import type { ConnectValue } from '@ottla/connect-data'
 import type { Logger, Platform } from '@ottla/platform'
 import type { ConfigDef, Properties } from '../config/config-def.ts'
 import type { Original } from '../config/original-settings.ts'
 import type { SinkRecord, SourcePosition, SourceRecord, SourceRecordInput } from '../record.ts'
-import type { ConnectValue } from '../values/value.ts'
 
 /** The context that a worker passes to a connector and to each of its tasks. */
 export interface ConnectorContext {

@@ -1,10 +1,10 @@
 import { silentLogger } from '@ottla/client/parts'
+import type { ConnectValue } from '@ottla/connect-data'
 import type { Logger } from '@ottla/platform'
 import type { Properties } from '../config/config-def.ts'
 import { checkOriginalSettings, type Original, rejectUnsupportedSettings } from '../config/original-settings.ts'
 import type { TransformationPlugin } from '../plugin.ts'
 import type { ConnectRecord } from '../record.ts'
-import type { ConnectValue } from '../values/value.ts'
 import type {
   AlteredOffset,
   ConnectorContext,

@@ -1,7 +1,7 @@
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
+import { ConnectError } from '@ottla/connect-data'
 import type { Properties } from '../config/config-def.ts'
 import { defaultPlatform } from '../define/context.ts'
-import { ConnectError } from '../errors.ts'
 import { Clients } from '../runtime/clients.ts'
 import { launchTask } from '../runtime/launch-task.ts'
 import { type AnyPlugin, Plugins } from '../runtime/plugins.ts'

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads'
-import { ConnectError } from '../errors.ts'
+import { ConnectError } from '@ottla/connect-data'
 import { messageOf } from '../runtime/redaction.ts'
 import type { TaskHandle, TaskHost, TaskLaunch } from '../runtime/task.ts'
 import type { FromThread, ThreadData, ToThread } from './thread-message.ts'

@@ -1,30 +1,12 @@
+import {
+  type ConnectSchema,
+  DataError,
+  type SchemaAndValue,
+  type SchemaMapping,
+  type ValueWriter,
+} from '@ottla/connect-data'
 import type { RegistryClient, SchemaText } from '@ottla/serdes'
-import type { Decoder, Encoder, Format, GivenSchema, MessagePath, StoredSchema } from '@ottla/serdes/formats'
-import { DataError } from '../errors.ts'
-import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
-import type { ConnectValue } from '../values/value.ts'
-
-/** Maps Connect schemas and values to one registry schema type: Avro, JSON Schema or Protobuf. */
-export interface SchemaMapping {
-  readonly schemaType: 'AVRO' | 'JSON' | 'PROTOBUF'
-  /** Converts a Connect schema to the schema string to register. */
-  textOf(schema: ConnectSchema | null): string
-  recordNameOf(schema: ConnectSchema | null): string | undefined
-  /** Creates a writer that encodes values of a Connect schema with a registered schema. */
-  writer(text: SchemaText, schema: ConnectSchema | null, registry: RegistryClient): Promise<ValueWriter>
-  reader(text: StoredSchema, path: MessagePath, registry: RegistryClient): Promise<ValueReader>
-}
-
-export interface ValueWriter {
-  /** The bytes between the schema ID and the payload: Protobuf's message indexes, or empty. */
-  readonly path: Uint8Array
-  write(value: ConnectValue): Uint8Array
-}
-
-export interface ValueReader {
-  readonly recordName: string | undefined
-  read(bytes: Buffer): SchemaAndValue
-}
+import type { Decoder, Encoder, Format, GivenSchema, MessagePath } from '@ottla/serdes/formats'
 
 const SCHEMAS_MAX = 1000
 const NO_SCHEMA = 'none'

@@ -1,14 +1,13 @@
 import { isTransientFailure } from '@ottla/client'
+import type { ConnectSchema, ConnectValue, SchemaAndValue } from '@ottla/connect-data'
+import { ConnectError, DataError, RetriableError, type SchemaMapping } from '@ottla/connect-data'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { SerdeOptions } from '@ottla/serdes'
 import { SchemaSerde } from '@ottla/serdes/formats'
 import { type ConfigDef, type ConfigOf, parseConfig } from '../config/config-def.ts'
 import type { Original } from '../config/original-settings.ts'
-import { ConnectError, DataError, RetriableError } from '../errors.ts'
 import type { Converter, ConverterPlugin } from '../plugin.ts'
-import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
-import type { ConnectValue } from '../values/value.ts'
-import { ConnectFormat, type SchemaMapping } from './connect-format.ts'
+import { ConnectFormat } from './connect-format.ts'
 import { otherRegistrySettings, type registrySettings, serdeOptions } from './registry-settings.ts'
 
 interface RegistryConverterDefinition<Def extends ConfigDef> {

@@ -1,9 +1,9 @@
+import { ConfigError } from '@ottla/connect-data'
 import { RegistryClient, type RegistryClientOptions, type SerdeOptions, type SubjectStrategy } from '@ottla/serdes'
 import { type ConfigDef, type ConfigKey, type Properties, parseConfig } from '../config/config-def.ts'
 import { type Original, originalSetting } from '../config/original-settings.ts'
 import { withPrefix } from '../config/properties.ts'
 import { defaultPlatform } from '../define/context.ts'
-import { ConfigError } from '../errors.ts'
 import { tlsSource } from '../rest/rest-tls.ts'
 
 /**

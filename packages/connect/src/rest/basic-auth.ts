@@ -1,6 +1,6 @@
+import { ConfigError } from '@ottla/connect-data'
 import { createPasswordCheck, unauthorized } from '@ottla/http-server/api'
 import { type Disk, decodeText, parseProperties } from '@ottla/platform'
-import { ConfigError } from '../errors.ts'
 import type { RestConfig } from '../settings/rest-settings.ts'
 import type { MountOptions } from './mount-routes.ts'
 

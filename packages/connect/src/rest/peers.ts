@@ -1,5 +1,5 @@
+import { ConnectError } from '@ottla/connect-data'
 import type { HttpForwarder } from '@ottla/platform/node'
-import { ConnectError } from '../errors.ts'
 import { type LeaderRequests, NotLeaderError } from '../worker/leader.ts'
 import type { WorkerParts } from '../worker/worker-parts.ts'
 import { ALGORITHM_HEADER, SIGNATURE_HEADER, sign } from './signature.ts'

@@ -1,5 +1,5 @@
+import { ConfigError } from '@ottla/connect-data'
 import type { FastifyInstance, FastifyReply } from '@ottla/http-server'
-import { ConfigError } from '../errors.ts'
 import type { RestConfig } from '../settings/rest-settings.ts'
 
 /** Adds the CORS headers and those of `response.http.headers.config`. Throws a ConfigError for a rule that is not valid. */

@@ -1,10 +1,10 @@
+import { ConfigError } from '@ottla/connect-data'
 import type { HttpServerOptions } from '@ottla/http-server'
 import type { Disk, Platform } from '@ottla/platform'
 import { TlsSource } from '@ottla/security'
 import { oneOf } from '../config/checks.ts'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import { listOf, withPrefix } from '../config/properties.ts'
-import { ConfigError } from '../errors.ts'
 import { optional } from '../settings/setting.ts'
 
 const clientAuth = {

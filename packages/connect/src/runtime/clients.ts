@@ -1,8 +1,8 @@
 import { Client, type ClientOptions, type SettingsByOwner, settingsByOwner } from '@ottla/client'
+import { ConfigError } from '@ottla/connect-data'
 import type { Platform } from '@ottla/platform'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import { definedEntries, withPrefix } from '../config/properties.ts'
-import { ConfigError } from '../errors.ts'
 import { policyName, type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
 
 export const clientRoles = ['producer', 'consumer', 'admin'] as const

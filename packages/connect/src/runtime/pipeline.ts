@@ -1,15 +1,15 @@
 import type { ConsumedRecord } from '@ottla/client'
+import type { SchemaAndValue } from '@ottla/connect-data'
+import { ConfigError } from '@ottla/connect-data'
 import type { Logger } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import { checkOriginalSettings } from '../config/original-settings.ts'
 import { listOf, withPrefix } from '../config/properties.ts'
-import { ConfigError } from '../errors.ts'
 import type { Converter, HeaderConverter, Plugin, Predicate, Transformation, TransformationPlugin } from '../plugin.ts'
 import type { ConnectRecord, SinkRecord } from '../record.ts'
 import { conditionSettings } from '../settings/connector-settings.ts'
 import { workerSettings } from '../settings/worker-settings.ts'
-import type { SchemaAndValue } from '../values/schema.ts'
 import { knownPlugin, type Plugins } from './plugins.ts'
 
 /** The pipeline stage at which a record failed, as named in dead letter headers. */

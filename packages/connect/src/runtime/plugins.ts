@@ -1,6 +1,6 @@
+import { ConfigError } from '@ottla/connect-data'
 import { converters, headerConverters } from '../converters/index.ts'
 import type { SinkPlugin, SourcePlugin } from '../define/connector.ts'
-import { ConfigError } from '../errors.ts'
 import type { ConverterPlugin, HeaderConverter, Plugin, Predicate, Transformation } from '../plugin.ts'
 import { findPlugin } from '../plugin-name.ts'
 import { transformations } from '../transforms/index.ts'

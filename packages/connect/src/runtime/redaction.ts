@@ -1,5 +1,5 @@
+import { isPlainObject } from '@ottla/connect-data'
 import type { LogFields, Logger, LogLevel } from '@ottla/platform'
-import { isPlainObject } from '../values/struct.ts'
 
 const HIDDEN = '[hidden]'
 const DEPTH_MAX = 8

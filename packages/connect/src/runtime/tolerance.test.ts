@@ -1,7 +1,7 @@
 import { TransientError } from '@ottla/client'
+import { RetriableError } from '@ottla/connect-data'
 import { expect, test } from 'vitest'
 import { defineSink, defineTransform } from '../define/define.ts'
-import { RetriableError } from '../errors.ts'
 import { simulateConnect } from '../testing/simulated-connect.ts'
 
 test.each([

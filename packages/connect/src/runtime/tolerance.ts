@@ -1,7 +1,7 @@
 import { isTransientFailure } from '@ottla/client'
+import { ConnectError, RetriableError } from '@ottla/connect-data'
 import { backoffAfter, type LogFields } from '@ottla/platform'
 import { parseConfig } from '../config/config-def.ts'
-import { ConnectError, RetriableError } from '../errors.ts'
 import { type CommonConfig, commonSettings } from '../settings/connector-settings.ts'
 import type { Pipeline, Stage } from './pipeline.ts'
 import { messageOf } from './redaction.ts'

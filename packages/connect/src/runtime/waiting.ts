@@ -1,5 +1,5 @@
+import { RetriableError } from '@ottla/connect-data'
 import { type Clock, endsWithin, Lane } from '@ottla/platform'
-import { RetriableError } from '../errors.ts'
 
 /** Sleeps for `delayMs`, or until the signal is aborted. An abort does not cause a rejection. */
 export async function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {

@@ -1,5 +1,5 @@
 import type { Client, TopicToCreate } from '@ottla/client'
-import { ConfigError } from '../errors.ts'
+import { ConfigError } from '@ottla/connect-data'
 
 /**
  * Creates a topic if it does not exist, and returns whether it did. An existing topic can be used without the

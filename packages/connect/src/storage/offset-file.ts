@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
+import { ConfigError } from '@ottla/connect-data'
 import type { Disk, Platform } from '@ottla/platform'
-import { ConfigError } from '../errors.ts'
 import { isJavaOffsetFile, readJavaOffsetFile } from './java-offset-file.ts'
 import { offsetsText, TextOffsetStore } from './offset-store.ts'
 

@@ -1,7 +1,7 @@
 import { type Client, type Producer, succeeded, type TopicToCreate } from '@ottla/client'
 import { CompactedTopicReader } from '@ottla/client/parts'
+import { ConfigError, ConnectError } from '@ottla/connect-data'
 import type { Logger } from '@ottla/platform'
-import { ConfigError, ConnectError } from '../errors.ts'
 import { ensureCompactedTopic } from './ensure-topic.ts'
 import type { ApplyRecord, RecordLog, TextRecord } from './record-log.ts'
 

@@ -1,12 +1,11 @@
+import type { ConnectSchema, ConnectValue, SchemaAndValue } from '@ottla/connect-data'
+import { ConnectError } from '@ottla/connect-data'
 import type { Properties } from '../config/config-def.ts'
 import { converters, headerConverters } from '../converters/index.ts'
-import { ConnectError } from '../errors.ts'
 import type { Converter, HeaderConverter } from '../plugin.ts'
 import type { ConnectRecord } from '../record.ts'
 import { transformations } from '../transforms/index.ts'
 import { predicates } from '../transforms/predicates.ts'
-import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
-import type { ConnectValue } from '../values/value.ts'
 import { type RecordedSchema, type RecordedValue, schemaFrom, schemaText, textOf, valueFrom } from './recorded-value.ts'
 
 interface RecordedError {

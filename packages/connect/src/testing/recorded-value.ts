@@ -1,9 +1,19 @@
-import { Decimal } from '../values/decimal.ts'
-import { dateOf, millisecondsOf } from '../values/far-date.ts'
-import { type ConnectSchema, logicalTypeOf } from '../values/schema.ts'
-import { Struct, schemaOfStruct } from '../values/struct.ts'
-import { float64, int64, isInt64, type NumberType, TypedNumber } from '../values/typed-number.ts'
-import { type ConnectValue, setOwn } from '../values/value.ts'
+import {
+  type ConnectSchema,
+  type ConnectValue,
+  Decimal,
+  dateOf,
+  float64,
+  int64,
+  isInt64,
+  logicalTypeOf,
+  millisecondsOf,
+  type NumberType,
+  Struct,
+  schemaOfStruct,
+  setOwn,
+  TypedNumber,
+} from '@ottla/connect-data'
 
 /** JSON in which each value is tagged with its Java type: `{"int32": 5}`, `{"struct": {"id": {"int64": "5"}}}`. */
 export type RecordedValue =

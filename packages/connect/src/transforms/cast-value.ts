@@ -1,13 +1,20 @@
-import { DataError } from '../errors.ts'
-import { Decimal } from '../values/decimal.ts'
-import { isoText } from '../values/iso-date.ts'
-import { javaText } from '../values/java-text.ts'
-import { numberOfDate } from '../values/logical-value.ts'
-import { type ConnectSchema, logicalTypeOf, type SchemaType } from '../values/schema.ts'
-import { float64, int64, TypedNumber } from '../values/typed-number.ts'
-import type { ConnectValue } from '../values/value.ts'
-import { bytesOf } from '../values/value-bytes.ts'
-import { described, kindOfValue } from '../values/value-kind.ts'
+import type { ConnectValue } from '@ottla/connect-data'
+import {
+  bytesOf,
+  type ConnectSchema,
+  DataError,
+  Decimal,
+  described,
+  float64,
+  int64,
+  isoText,
+  javaText,
+  kindOfValue,
+  logicalTypeOf,
+  numberOfDate,
+  type SchemaType,
+  TypedNumber,
+} from '@ottla/connect-data'
 import { floatToInteger, narrowed, parseFloatLikeJava, parseInteger } from './java-cast.ts'
 
 /** The types that a value can be cast to. */

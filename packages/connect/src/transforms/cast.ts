@@ -1,8 +1,13 @@
+import {
+  ConfigError,
+  type ConnectSchema,
+  type Field,
+  javaTrim,
+  logicalTypeOf,
+  type SchemaOptions,
+  TypedNumber,
+} from '@ottla/connect-data'
 import type { ConfigDef } from '../config/config-def.ts'
-import { ConfigError } from '../errors.ts'
-import { javaTrim } from '../values/java-trim.ts'
-import { type ConnectSchema, type Field, logicalTypeOf, type SchemaOptions } from '../values/schema.ts'
-import { TypedNumber } from '../values/typed-number.ts'
 import { type CastType, castTypes, castValue } from './cast-value.ts'
 import {
   entryOf,

@@ -1,5 +1,5 @@
+import { ConnectError } from '@ottla/connect-data'
 import type { ConfigDef } from '../config/config-def.ts'
-import { ConnectError } from '../errors.ts'
 import { fieldPath, pathSettings } from './field-path.ts'
 import { replaceNull, requireMap, requireStruct } from './fields.ts'
 import { keyAndValueTransforms } from './side.ts'

@@ -1,8 +1,6 @@
+import type { ConnectValue } from '@ottla/connect-data'
+import { ConfigError, ConnectError, type ConnectSchema, type Field, fieldOf, isPlainObject } from '@ottla/connect-data'
 import type { ConfigDef } from '../config/config-def.ts'
-import { ConfigError, ConnectError } from '../errors.ts'
-import { type ConnectSchema, type Field, fieldOf } from '../values/schema.ts'
-import { isPlainObject } from '../values/struct.ts'
-import type { ConnectValue } from '../values/value.ts'
 import { entryOf, fieldsOf, fieldValue, type MapValue, requireMap, requireStruct, type StructValue } from './fields.ts'
 
 export const pathSettings = {

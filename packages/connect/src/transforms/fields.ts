@@ -1,9 +1,16 @@
+import {
+  type ConnectSchema,
+  type ConnectValue,
+  DataError,
+  described,
+  type Field,
+  getOwn,
+  isPlainObject,
+  schemaOfStruct,
+  setOwn,
+  structOf,
+} from '@ottla/connect-data'
 import type { ConfigKey } from '../config/config-def.ts'
-import { DataError } from '../errors.ts'
-import { type ConnectSchema, type Field, structOf } from '../values/schema.ts'
-import { isPlainObject, schemaOfStruct } from '../values/struct.ts'
-import { type ConnectValue, getOwn, setOwn } from '../values/value.ts'
-import { described } from '../values/value-kind.ts'
 
 /** Every transform that rebuilds a struct has this setting. */
 export const replaceNull = {

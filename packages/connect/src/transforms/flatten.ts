@@ -1,9 +1,6 @@
+import type { ConnectSchema, ConnectValue, Field } from '@ottla/connect-data'
+import { DataError, isPlainObject, kindOfValue } from '@ottla/connect-data'
 import type { ConfigDef } from '../config/config-def.ts'
-import { DataError } from '../errors.ts'
-import type { ConnectSchema, Field } from '../values/schema.ts'
-import { isPlainObject } from '../values/struct.ts'
-import type { ConnectValue } from '../values/value.ts'
-import { kindOfValue } from '../values/value-kind.ts'
 import {
   entriesOf,
   fieldsOf,

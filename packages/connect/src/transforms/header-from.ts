@@ -1,9 +1,8 @@
+import type { ConnectValue } from '@ottla/connect-data'
+import { ConfigError, ConnectError, type ConnectSchema, fieldOf, type SchemaAndValue } from '@ottla/connect-data'
 import { type ConfigDef, type ConfigOf, parseConfig } from '../config/config-def.ts'
-import { ConfigError, ConnectError } from '../errors.ts'
 import type { Plugin, Transformation } from '../plugin.ts'
 import type { ConnectHeader, ConnectRecord } from '../record.ts'
-import { type ConnectSchema, fieldOf, type SchemaAndValue } from '../values/schema.ts'
-import type { ConnectValue } from '../values/value.ts'
 import {
   entriesOf,
   entryOf,

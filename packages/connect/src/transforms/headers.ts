@@ -1,7 +1,7 @@
+import { schemas } from '@ottla/connect-data'
 import { type ConfigDef, parseConfig } from '../config/config-def.ts'
 import { HeaderParser } from '../converters/header/header-parser.ts'
 import type { Plugin, Transformation } from '../plugin.ts'
-import { schemas } from '../values/schema.ts'
 
 const insertSettings = {
   header: { type: 'STRING', importance: 'HIGH', doc: 'The name of the header.' },

@@ -1,5 +1,5 @@
+import { structOf } from '@ottla/connect-data'
 import type { ConfigDef } from '../config/config-def.ts'
-import { structOf } from '../values/schema.ts'
 import { memoizeBySchema } from './fields.ts'
 import { keyAndValueTransforms } from './side.ts'
 

@@ -1,10 +1,16 @@
+import type { ConnectValue } from '@ottla/connect-data'
+import {
+  ConfigError,
+  type ConnectSchema,
+  DataError,
+  dateOf,
+  type Field,
+  int32,
+  int64,
+  schemas,
+} from '@ottla/connect-data'
 import type { ConfigDef, ConfigKey } from '../config/config-def.ts'
-import { ConfigError, DataError } from '../errors.ts'
 import type { ConnectRecord, SinkRecord } from '../record.ts'
-import { dateOf } from '../values/far-date.ts'
-import { type ConnectSchema, type Field, schemas } from '../values/schema.ts'
-import { int32, int64 } from '../values/typed-number.ts'
-import type { ConnectValue } from '../values/value.ts'
 import {
   fieldsOf,
   fieldValue,

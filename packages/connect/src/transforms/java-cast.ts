@@ -1,4 +1,4 @@
-import { withAsciiDigits } from '../values/java-digits.ts'
+import { withAsciiDigits } from '@ottla/connect-data'
 
 /**
  * Parses an integer as Java does: an optional sign and digits, without whitespace. Returns undefined if it is invalid

@@ -1,11 +1,17 @@
+import type { ConnectValue } from '@ottla/connect-data'
+import {
+  type ConnectSchema,
+  DataError,
+  Decimal,
+  described,
+  float64,
+  int64,
+  kindOfValue,
+  logicalTypeOf,
+  numberCheck,
+  TypedNumber,
+} from '@ottla/connect-data'
 import type { ConfigDef } from '../config/config-def.ts'
-import { DataError } from '../errors.ts'
-import { Decimal } from '../values/decimal.ts'
-import { numberCheck } from '../values/number-check.ts'
-import { type ConnectSchema, logicalTypeOf } from '../values/schema.ts'
-import { float64, int64, TypedNumber } from '../values/typed-number.ts'
-import type { ConnectValue } from '../values/value.ts'
-import { described, kindOfValue } from '../values/value-kind.ts'
 import {
   entryOf,
   fieldsOf,

@@ -1,6 +1,6 @@
+import { DataError } from '@ottla/connect-data'
 import { SimpleDateFormat } from '@ottla/java-compat/dates'
 import { type ConfigDef, parseConfig } from '../config/config-def.ts'
-import { DataError } from '../errors.ts'
 import { JavaPattern, withConnectErrors } from '../java-formats.ts'
 import type { Plugin, Transformation } from '../plugin.ts'
 

@@ -1,5 +1,5 @@
+import { ConfigError, DataError } from '@ottla/connect-data'
 import type { ConfigDef } from '../config/config-def.ts'
-import { ConfigError, DataError } from '../errors.ts'
 import { fieldsOf, fieldValue, memoizeBySchema, newStruct, replaceNull, requireStruct } from './fields.ts'
 import { keyAndValueTransforms } from './side.ts'
 

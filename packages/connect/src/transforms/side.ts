@@ -1,8 +1,7 @@
+import type { ConnectSchema, ConnectValue, SchemaAndValue } from '@ottla/connect-data'
 import { type ConfigDef, type ConfigOf, parseConfig } from '../config/config-def.ts'
 import type { Plugin, Transformation } from '../plugin.ts'
 import type { ConnectRecord } from '../record.ts'
-import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
-import type { ConnectValue } from '../values/value.ts'
 
 /** Transforms a record's key or value. Returning undefined leaves the record unchanged. */
 export type Change = (

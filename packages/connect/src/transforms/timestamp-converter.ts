@@ -1,12 +1,20 @@
+import type { ConnectValue } from '@ottla/connect-data'
+import {
+  ConfigError,
+  ConnectError,
+  type ConnectSchema,
+  DataError,
+  dateOf,
+  described,
+  int64,
+  kindOfValue,
+  logicalTypeOf,
+  millisecondsOf,
+  schemas,
+} from '@ottla/connect-data'
 import { DAY_MS, SimpleDateFormat } from '@ottla/java-compat/dates'
 import { NodeClock } from '@ottla/platform/node'
 import type { ConfigDef } from '../config/config-def.ts'
-import { ConfigError, ConnectError, DataError } from '../errors.ts'
-import { dateOf, millisecondsOf } from '../values/far-date.ts'
-import { type ConnectSchema, logicalTypeOf, schemas } from '../values/schema.ts'
-import { int64 } from '../values/typed-number.ts'
-import type { ConnectValue } from '../values/value.ts'
-import { described, kindOfValue } from '../values/value-kind.ts'
 import {
   entryOf,
   fieldsOf,

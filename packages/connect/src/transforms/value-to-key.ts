@@ -1,7 +1,6 @@
+import { DataError, structOf } from '@ottla/connect-data'
 import { type ConfigDef, parseConfig } from '../config/config-def.ts'
-import { DataError } from '../errors.ts'
 import type { Plugin, Transformation } from '../plugin.ts'
-import { structOf } from '../values/schema.ts'
 import { fieldPath, pathSettings } from './field-path.ts'
 import { mapOf, memoizeBySchema, newStruct, replaceNull, requireMap, requireStruct } from './fields.ts'
 

@@ -1,7 +1,7 @@
+import { ConnectError } from '@ottla/connect-data'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import { sameProperties } from '../config/properties.ts'
 import type { ConnectorContext } from '../define/connector.ts'
-import { ConnectError } from '../errors.ts'
 import type { ConnectorPlugin } from '../runtime/plugins.ts'
 import { traceOf } from '../runtime/redaction.ts'
 import { commonSettings } from '../settings/connector-settings.ts'

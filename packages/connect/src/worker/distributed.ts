@@ -1,6 +1,6 @@
 import type { Client } from '@ottla/client'
+import { ConfigError } from '@ottla/connect-data'
 import { type Properties, parseConfig } from '../config/config-def.ts'
-import { ConfigError } from '../errors.ts'
 import { WorkerGroup } from '../group/worker-group.ts'
 import { type Peers, remoteLeader } from '../rest/peers.ts'
 import { type DistributedConfig, distributedSettings } from '../settings/distributed-settings.ts'

@@ -1,7 +1,7 @@
+import { ConfigError } from '@ottla/connect-data'
 import { ConfigProviderError, type ConfigProviders } from '@ottla/platform'
 import type { Properties } from '../config/config-def.ts'
 import { definedEntries } from '../config/properties.ts'
-import { ConfigError } from '../errors.ts'
 import type { Plugins } from '../runtime/plugins.ts'
 
 /** Settings with their `${provider:path:key}` references resolved. They must be passed only to the connector. */

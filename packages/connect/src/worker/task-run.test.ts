@@ -1,6 +1,6 @@
+import { RetriableError } from '@ottla/connect-data'
 import { expect, test } from 'vitest'
 import { defineSink, defineSource } from '../define/define.ts'
-import { RetriableError } from '../errors.ts'
 import { clusterSettings, simulateConnect } from '../testing/simulated-connect.ts'
 
 function createPlugins() {

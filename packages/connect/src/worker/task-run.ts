@@ -1,5 +1,5 @@
+import { ConfigError, ConnectError } from '@ottla/connect-data'
 import { parseConfig } from '../config/config-def.ts'
-import { ConfigError, ConnectError } from '../errors.ts'
 import { launchInThread } from '../node/thread-task.ts'
 import { launchTask } from '../runtime/launch-task.ts'
 import { messageOf } from '../runtime/redaction.ts'

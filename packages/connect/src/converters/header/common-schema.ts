@@ -1,6 +1,5 @@
-import { type ConnectSchema, logicalTypeOf } from '../../values/schema.ts'
-import { float64, isInt64, TypedNumber } from '../../values/typed-number.ts'
-import type { ConnectValue } from '../../values/value.ts'
+import type { ConnectValue } from '@ottla/connect-data'
+import { type ConnectSchema, float64, isInt64, logicalTypeOf, TypedNumber } from '@ottla/connect-data'
 
 const numbers = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64']
 

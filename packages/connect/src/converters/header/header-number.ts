@@ -1,7 +1,4 @@
-import { Decimal } from '../../values/decimal.ts'
-import { withAsciiDigits } from '../../values/java-digits.ts'
-import { type ConnectSchema, type SchemaAndValue, schemas } from '../../values/schema.ts'
-import { int64 } from '../../values/typed-number.ts'
+import { type ConnectSchema, Decimal, int64, type SchemaAndValue, schemas, withAsciiDigits } from '@ottla/connect-data'
 
 const integers = [
   ['int8', 8],

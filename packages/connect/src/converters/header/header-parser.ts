@@ -1,8 +1,13 @@
-import { dateOf } from '../../values/far-date.ts'
-import { isoForms } from '../../values/iso-date.ts'
-import { javaTrim } from '../../values/java-trim.ts'
-import { type ConnectSchema, type SchemaAndValue, schemas } from '../../values/schema.ts'
-import { type ConnectValue, setOwn } from '../../values/value.ts'
+import {
+  type ConnectSchema,
+  type ConnectValue,
+  dateOf,
+  isoForms,
+  javaTrim,
+  type SchemaAndValue,
+  schemas,
+  setOwn,
+} from '@ottla/connect-data'
 import { adaptToSchema, commonSchema } from './common-schema.ts'
 import { parseHeaderNumber } from './header-number.ts'
 

@@ -1,11 +1,15 @@
-import { DataError } from '../../errors.ts'
-import { isoText } from '../../values/iso-date.ts'
-import { javaText } from '../../values/java-text.ts'
-import type { ConnectSchema } from '../../values/schema.ts'
-import { schemaOfStruct } from '../../values/struct.ts'
-import { type ConnectValue, getOwn } from '../../values/value.ts'
-import { bytesOf } from '../../values/value-bytes.ts'
-import { described, kindOfValue } from '../../values/value-kind.ts'
+import type { ConnectSchema } from '@ottla/connect-data'
+import {
+  bytesOf,
+  type ConnectValue,
+  DataError,
+  described,
+  getOwn,
+  isoText,
+  javaText,
+  kindOfValue,
+  schemaOfStruct,
+} from '@ottla/connect-data'
 
 /** Formats a header value as a JSON-like string. Nested strings are quoted, and a top-level string is not. */
 export function formatHeader(value: ConnectValue, schema: ConnectSchema | null, isInside = false): string {

@@ -1,7 +1,7 @@
+import type { ConnectValue } from '@ottla/connect-data'
+import { type ConnectSchema, type SchemaAndValue, schemas } from '@ottla/connect-data'
 import { bufferOf } from '@ottla/platform'
 import type { HeaderConverter } from '../../plugin.ts'
-import { type ConnectSchema, type SchemaAndValue, schemas } from '../../values/schema.ts'
-import type { ConnectValue } from '../../values/value.ts'
 import { HeaderParser } from './header-parser.ts'
 import { formatHeader } from './header-text.ts'
 

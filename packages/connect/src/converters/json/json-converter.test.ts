@@ -1,5 +1,5 @@
+import { DataError } from '@ottla/connect-data'
 import { expect, test } from 'vitest'
-import { DataError } from '../../errors.ts'
 import { JsonConverter } from './json-converter.ts'
 
 const id = { type: 'int32', field: 'id' }

@@ -1,14 +1,22 @@
+import type { ConnectSchema, ConnectValue, SchemaAndValue } from '@ottla/connect-data'
+import {
+  DataError,
+  type Exactness,
+  exactnessFor,
+  isObject,
+  type JsonNode,
+  JsonParser,
+  JsonValueReader,
+  JsonWriter,
+  jsonText,
+  parseJson,
+  parsePlain,
+  parseWholeJson,
+  utf8Text,
+} from '@ottla/connect-data'
 import { type ConfigOf, type Properties, parseConfig } from '../../config/config-def.ts'
-import { DataError } from '../../errors.ts'
-import { isObject, type JsonNode } from '../../json/json-node.ts'
-import { JsonParser } from '../../json/json-parser.ts'
-import { type Exactness, jsonText, parseJson, parsePlain, parseWholeJson, utf8Text } from '../../json/json-reader.ts'
-import type { ConnectSchema, SchemaAndValue } from '../../values/schema.ts'
-import type { ConnectValue } from '../../values/value.ts'
 import { DataAndHeaderConverter } from '../data-and-header-converter.ts'
 import { jsonSettings } from './json-settings.ts'
-import { exactnessFor, JsonValueReader } from './json-value-reader.ts'
-import { JsonWriter } from './json-writer.ts'
 import { schemaFromJson, schemaToJson } from './schema-json.ts'
 
 interface KnownSchema {

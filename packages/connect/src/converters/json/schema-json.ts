@@ -1,9 +1,15 @@
+import type { ConnectValue } from '@ottla/connect-data'
+import {
+  type ConnectSchema,
+  DataError,
+  type Field,
+  isObject,
+  type JsonNode,
+  recursiveStructs,
+  type SchemaType,
+  structOf,
+} from '@ottla/connect-data'
 import { quoteJsonUtf8 } from '@ottla/java-compat/json'
-import { DataError } from '../../errors.ts'
-import { isObject, type JsonNode } from '../../json/json-node.ts'
-import { recursiveStructs } from '../../values/recursion.ts'
-import { type ConnectSchema, type Field, type SchemaType, structOf } from '../../values/schema.ts'
-import type { ConnectValue } from '../../values/value.ts'
 
 /** The schema types that have a different name in JsonConverter's schema format, mapped to that name. */
 const namesInJson: Partial<Record<SchemaType, string>> = { float32: 'float', float64: 'double' }

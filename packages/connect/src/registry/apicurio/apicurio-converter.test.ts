@@ -3,13 +3,12 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
+import { RetriableError, schemas } from '@ottla/connect-data'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { expect, it, onTestFinished } from 'vitest'
 import { converters } from '../../converters/index.ts'
 import { JsonConverter } from '../../converters/json/json-converter.ts'
-import { RetriableError } from '../../errors.ts'
 import { findPlugin } from '../../plugin-name.ts'
-import { schemas } from '../../values/schema.ts'
 
 /** What a converter of Apicurio 2.6.13 did with one value, and its requests to a mock registry. */
 interface Recording {

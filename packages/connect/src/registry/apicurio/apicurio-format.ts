@@ -1,6 +1,5 @@
+import type { ConnectSchema, ConnectValue, SchemaAndValue } from '@ottla/connect-data'
 import type { RecordHeader } from '@ottla/protocol/record'
-import type { ConnectSchema, SchemaAndValue } from '../../values/schema.ts'
-import type { ConnectValue } from '../../values/value.ts'
 import type { SchemaId } from './apicurio-registry.ts'
 
 export type Write = (value: ConnectValue, headers: RecordHeader[]) => Uint8Array

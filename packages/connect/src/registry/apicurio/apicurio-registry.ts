@@ -1,5 +1,5 @@
+import { DataError } from '@ottla/connect-data'
 import { RegistryClient } from '@ottla/serdes'
-import { DataError } from '../../errors.ts'
 import type { ApicurioConfig } from './apicurio-settings.ts'
 
 export interface SchemaId {

@@ -1,7 +1,6 @@
+import { DataError, JsonWriter } from '@ottla/connect-data'
 import { JsonConverter } from '../../converters/json/json-converter.ts'
-import { JsonWriter } from '../../converters/json/json-writer.ts'
 import { schemaToJson } from '../../converters/json/schema-json.ts'
-import { DataError } from '../../errors.ts'
 import type { ApicurioFormat } from './apicurio-format.ts'
 import type { ApicurioConfig } from './apicurio-settings.ts'
 

@@ -1,22 +1,32 @@
+import type { ConnectValue } from '@ottla/connect-data'
+import {
+  bytesOf,
+  bytesOfDecimal,
+  type ConnectSchema,
+  decimalOf,
+  decimalOfBytes,
+  keepName,
+  logicalTypeOf,
+  renamedFullName,
+  type SchemaMapping,
+  scrubbedForAvro,
+} from '@ottla/connect-data'
+import {
+  AvroInput,
+  type AvroTextOptions,
+  avroReader,
+  avroText,
+  avroWriter,
+  connectSchemaOf,
+  DEFAULT_NAME,
+} from '@ottla/connect-data/avro'
 import type { RegistryClient, SchemaText } from '@ottla/serdes'
 import { AvroOutput, type AvroType, loadAvroType } from '@ottla/serdes/formats'
 import type { ConfigDef } from '../../config/config-def.ts'
 import { originalSetting } from '../../config/original-settings.ts'
 import type { ConverterPlugin } from '../../plugin.ts'
-import { bytesOfDecimal, decimalOf, decimalOfBytes } from '../../values/logical-value.ts'
-import { type ConnectSchema, logicalTypeOf } from '../../values/schema.ts'
-import type { ConnectValue } from '../../values/value.ts'
-import { bytesOf } from '../../values/value-bytes.ts'
-import type { SchemaMapping } from '../connect-format.ts'
 import { registryConverterPlugin } from '../registry-converter.ts'
 import { registrySettings, scrubSetting, unsupported } from '../registry-settings.ts'
-import { keepName, renamedFullName, scrubbedForAvro } from '../scrubbed-name.ts'
-import { AvroInput } from './avro-input.ts'
-import { DEFAULT_NAME } from './avro-names.ts'
-import { avroReader } from './avro-reader.ts'
-import { connectSchemaOf } from './avro-schema.ts'
-import { type AvroTextOptions, avroText } from './avro-text.ts'
-import { avroWriter } from './avro-writer.ts'
 
 const settings = {
   ...registrySettings,

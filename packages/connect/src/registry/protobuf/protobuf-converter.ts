@@ -1,16 +1,21 @@
 import type { DescMessage } from '@bufbuild/protobuf'
+import type { ConnectSchema } from '@ottla/connect-data'
+import {
+  DataError,
+  keepName,
+  type Rename,
+  renamedFullName,
+  type SchemaMapping,
+  scrubbedForProtobuf,
+} from '@ottla/connect-data'
+import { messageNameOf, protobufText } from '@ottla/connect-data/protobuf-text'
 import type { RegistryClient, SchemaText } from '@ottla/serdes'
 import { type MessagePath, protobufTypes } from '@ottla/serdes/formats'
 import type { ConfigDef, ConfigOf } from '../../config/config-def.ts'
 import { originalSetting } from '../../config/original-settings.ts'
-import { DataError } from '../../errors.ts'
 import type { ConverterPlugin } from '../../plugin.ts'
-import type { ConnectSchema } from '../../values/schema.ts'
-import type { SchemaMapping } from '../connect-format.ts'
 import { registryConverterPlugin } from '../registry-converter.ts'
 import { registrySettings, scrubSetting, unsupported } from '../registry-settings.ts'
-import { keepName, type Rename, renamedFullName, scrubbedForProtobuf } from '../scrubbed-name.ts'
-import { messageNameOf, protobufText } from './protobuf-text.ts'
 
 const settings = {
   ...registrySettings,
@@ -93,7 +98,7 @@ class ProtobufMapping implements SchemaMapping {
   async writer(text: SchemaText, schema: ConnectSchema | null, registry: RegistryClient) {
     if (schema === null) throw new DataError('only structs can be written in Protobuf, and not values without a schema')
     // Protobuf-ES is loaded lazily, for the first record.
-    const [types, { writeMessage }] = await Promise.all([protobufTypes(), import('./protobuf-value.ts')])
+    const [types, { writeMessage }] = await Promise.all([protobufTypes(), import('@ottla/connect-data/protobuf')])
     const file = await types.compileProtobuf(text, registry)
     const messages = withNested(file.messages)
     const message =
@@ -104,10 +109,9 @@ class ProtobufMapping implements SchemaMapping {
   }
 
   async reader(text: SchemaText & { readonly version?: number }, path: MessagePath, registry: RegistryClient) {
-    const [types, { readMessage }, { connectSchemaOfMessage }] = await Promise.all([
+    const [types, { readMessage, connectSchemaOfMessage }] = await Promise.all([
       protobufTypes(),
-      import('./protobuf-value.ts'),
-      import('./protobuf-schema.ts'),
+      import('@ottla/connect-data/protobuf'),
     ])
     const message = types.messageAt(await types.compileProtobuf(text, registry), path)
     const options = {

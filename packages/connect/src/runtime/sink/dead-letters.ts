@@ -1,6 +1,6 @@
 import type { ConsumedRecord, Producer } from '@ottla/client'
+import { ConnectError } from '@ottla/connect-data'
 import { parseConfig } from '../../config/config-def.ts'
-import { ConnectError } from '../../errors.ts'
 import { sinkSettings } from '../../settings/connector-settings.ts'
 import { ensureTopic } from '../../storage/ensure-topic.ts'
 import { messageOf, redact, traceOf } from '../redaction.ts'

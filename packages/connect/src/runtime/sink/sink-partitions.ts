@@ -1,6 +1,6 @@
 import type { ConsumedRecord } from '@ottla/client'
+import { ConnectError } from '@ottla/connect-data'
 import type { PartitionOffset, TopicPartition } from '../../define/connector.ts'
-import { ConnectError } from '../../errors.ts'
 
 /** A sink task's progress in one partition. Each offset is that of the next record. */
 export interface SinkPartition extends TopicPartition {

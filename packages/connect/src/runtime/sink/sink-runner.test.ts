@@ -1,8 +1,8 @@
+import { RetriableError } from '@ottla/connect-data'
 import { expect, test } from 'vitest'
 import type { Properties } from '../../config/config-def.ts'
 import type { SinkContext, SinkTask } from '../../define/connector.ts'
 import { defineSink } from '../../define/define.ts'
-import { RetriableError } from '../../errors.ts'
 import { type SimulatedConnect, simulateConnect } from '../../testing/simulated-connect.ts'
 
 const input = { topic: 'in', partition: 0 }

@@ -1,7 +1,7 @@
 import { PartialSendError, type Producer, type RecordOutcome, recoveryOf } from '@ottla/client'
+import { ConnectError } from '@ottla/connect-data'
 import type { Properties } from '../../config/config-def.ts'
 import type { RecordMetadata, SourceTask } from '../../define/connector.ts'
-import { ConnectError } from '../../errors.ts'
 import type { SourceRecord } from '../../record.ts'
 import { ensureTopic } from '../../storage/ensure-topic.ts'
 import type { EncodedRecord, Stage } from '../pipeline.ts'

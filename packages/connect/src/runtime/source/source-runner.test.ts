@@ -1,8 +1,8 @@
+import { RetriableError } from '@ottla/connect-data'
 import { expect, test } from 'vitest'
 import type { Properties } from '../../config/config-def.ts'
 import type { SourceContext } from '../../define/connector.ts'
 import { defineSource, defineTransform } from '../../define/define.ts'
-import { RetriableError } from '../../errors.ts'
 import type { SourceRecordInput } from '../../record.ts'
 import { clusterSettings, type SimulatedConnect, simulateConnect } from '../../testing/simulated-connect.ts'
 

@@ -1,6 +1,6 @@
+import { RetriableError } from '@ottla/connect-data'
 import { backoffAfter, nextTurn } from '@ottla/platform'
 import type { SourceContext, SourcePlugin, SourceTask } from '../../define/connector.ts'
-import { RetriableError } from '../../errors.ts'
 import { type SourceRecord, type SourceRecordInput, sourceRecord } from '../../record.ts'
 import type { Pipeline } from '../pipeline.ts'
 import type { TaskScope } from '../task-scope.ts'

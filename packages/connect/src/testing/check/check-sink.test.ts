@@ -1,11 +1,11 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { DataError, RetriableError } from '@ottla/connect-data'
 import { expect, test } from 'vitest'
 import { fileStreamSink } from '../../connectors/file-stream.ts'
 import type { SinkTask } from '../../define/connector.ts'
 import { defineSink } from '../../define/define.ts'
-import { DataError, RetriableError } from '../../errors.ts'
 import type { SinkRecord } from '../../record.ts'
 import { checkSink, type SinkScenario } from './check-sink.ts'
 

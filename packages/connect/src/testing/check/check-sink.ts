@@ -1,5 +1,5 @@
+import { ConnectError } from '@ottla/connect-data'
 import type { SinkPlugin } from '../../define/connector.ts'
-import { ConnectError } from '../../errors.ts'
 import { type CheckOptions, type CheckReport, runScenarios } from './run-scenarios.ts'
 import { SinkDriver, type SinkSystem, SinkTopic, type SinkTrial } from './sink-driver.ts'
 import { causeOf, NotApplicable, Problem } from './trial.ts'

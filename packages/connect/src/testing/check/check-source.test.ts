@@ -1,12 +1,11 @@
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { RetriableError, schemas } from '@ottla/connect-data'
 import { expect, test } from 'vitest'
 import { fileStreamSource } from '../../connectors/file-stream.ts'
 import { defineSource } from '../../define/define.ts'
-import { RetriableError } from '../../errors.ts'
 import type { SourceRecordInput } from '../../record.ts'
-import { schemas } from '../../values/schema.ts'
 import { checkSource, type SourceScenario } from './check-source.ts'
 
 interface Flaws {

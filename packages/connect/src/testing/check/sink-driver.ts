@@ -1,9 +1,8 @@
+import { RetriableError, schemas } from '@ottla/connect-data'
 import type { Properties } from '../../config/config-def.ts'
 import type { PartitionOffset, SinkPlugin, SinkTask, TopicPartition } from '../../define/connector.ts'
 import { sinkContext } from '../../define/context.ts'
-import { RetriableError } from '../../errors.ts'
 import type { SinkRecord } from '../../record.ts'
-import { schemas } from '../../values/schema.ts'
 import { causeOf, idsText, type OutsideSystem, Problem, repeatedIn, type Trial } from './trial.ts'
 
 /** The external system that a sink under test writes to. */

@@ -1,15 +1,14 @@
 import { isDeepStrictEqual } from 'node:util'
+import { isPlainObject, RetriableError } from '@ottla/connect-data'
 import { parseExactJson, stringifyExactJson } from '@ottla/java-compat/json'
 import { endsWithin } from '@ottla/platform'
 import type { Properties } from '../../config/config-def.ts'
 import { converters } from '../../converters/index.ts'
 import type { SourcePlugin, SourceTask } from '../../define/connector.ts'
-import { RetriableError } from '../../errors.ts'
 import { type SourcePosition, type SourceRecord, sourceRecord } from '../../record.ts'
 import { messageOf } from '../../runtime/redaction.ts'
 import { pause } from '../../runtime/waiting.ts'
 import { partitionId } from '../../storage/offset-table.ts'
-import { isPlainObject } from '../../values/struct.ts'
 import { causeOf, idsText, type OutsideSystem, Problem, type Trial } from './trial.ts'
 
 /** The external system that a source under test reads from. */

@@ -1,13 +1,5 @@
-import {
-  AvroInput,
-  avroReader,
-  avroText,
-  avroWriter,
-  bytesOfDecimal,
-  connectSchemaOf,
-  decimalOfBytes,
-} from '@ottla/connect/mappings/avro'
-import { type ConnectValue, type Decimal, logicalTypeOf } from '@ottla/connect/mappings/values'
+import { bytesOfDecimal, type ConnectValue, type Decimal, decimalOfBytes, logicalTypeOf } from '@ottla/connect-data'
+import { AvroInput, avroReader, avroText, avroWriter, connectSchemaOf } from '@ottla/connect-data/avro'
 import { AvroOutput, loadAvroType } from '@ottla/serdes/formats'
 import { AVRO_NAMESPACE, createAvroKeyName } from '../formats.ts'
 import { inferConnectColumns, toConnectSchema, typeOfPart } from './connect-types.ts'

@@ -1,5 +1,5 @@
 /** ksqlDB converts between SQL types and registry schemas by way of Connect's schemas, and so does this module. */
-import { type ConnectSchema, logicalTypeOf, schemas, structOf } from '@ottla/connect/mappings/values'
+import { type ConnectSchema, logicalTypeOf, schemas, structOf } from '@ottla/connect-data'
 import { SqlError } from '../../errors.ts'
 import * as sql from '../../types/sql-type.ts'
 import { FORMATS, isUnwrapped, toSchemaFieldName } from '../formats.ts'

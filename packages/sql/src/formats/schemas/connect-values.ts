@@ -9,7 +9,7 @@ import {
   logicalTypeOf,
   millisecondsOf,
   setOwn,
-} from '@ottla/connect/mappings/values'
+} from '@ottla/connect-data'
 import { DAY_MS } from '@ottla/java-compat/dates'
 import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
 import type { Decimal } from '../../types/decimal.ts'

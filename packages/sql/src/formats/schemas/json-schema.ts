@@ -1,5 +1,5 @@
-import { JsonSchemaMapping, ONE_OF } from '@ottla/connect/mappings/json-schema'
-import type { ConnectSchema } from '@ottla/connect/mappings/values'
+import type { ConnectSchema } from '@ottla/connect-data'
+import { JsonSchemaMapping, ONE_OF } from '@ottla/connect-data/json-schema'
 import { stringifyExactJson } from '@ottla/java-compat/json'
 import { SqlError } from '../../errors.ts'
 import { containsType } from '../../types/sql-type.ts'

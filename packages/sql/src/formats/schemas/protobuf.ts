@@ -1,4 +1,5 @@
-import { connectSchemaOfMessage, protobufText, readMessage, writeMessage } from '@ottla/connect/mappings/protobuf'
+import { connectSchemaOfMessage, readMessage, writeMessage } from '@ottla/connect-data/protobuf'
+import { protobufText } from '@ottla/connect-data/protobuf-text'
 import { bufferOf } from '@ottla/platform'
 import { protobufTypes } from '@ottla/serdes/formats'
 import { ProtobufSchema } from '@ottla/serdes/schemas'

@@ -1,6 +1,6 @@
 import { quoteJsonUtf8 } from '@ottla/java-compat/json'
-import { recursiveStructs } from '../../values/recursion.ts'
-import { type ConnectSchema, DECIMAL, type Field } from '../../values/schema.ts'
+import { recursiveStructs } from '../values/recursion.ts'
+import { type ConnectSchema, DECIMAL, type Field } from '../values/schema.ts'
 import { ENUM, NAMESPACE, ONE_OF } from './json-schema-names.ts'
 
 type WriteDefault = (schema: ConnectSchema) => string

@@ -1,6 +1,6 @@
-import { DataError } from '../../errors.ts'
-import { isObject, type JsonNode } from '../../json/json-node.ts'
-import { sharedFields } from '../../values/recursion.ts'
+import { DataError } from '../errors.ts'
+import { isObject, type JsonNode } from '../json/json-node.ts'
+import { sharedFields } from '../values/recursion.ts'
 import {
   type ConnectSchema,
   DECIMAL,
@@ -11,8 +11,8 @@ import {
   schemas,
   schemaTypes,
   structOf,
-} from '../../values/schema.ts'
-import type { ConnectValue } from '../../values/value.ts'
+} from '../values/schema.ts'
+import type { ConnectValue } from '../values/value.ts'
 import { ENUM, ONE_OF } from './json-schema-names.ts'
 import { ignoresSiblings, JsonSchemaReferences } from './json-schema-references.ts'
 

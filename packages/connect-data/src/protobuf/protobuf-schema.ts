@@ -8,8 +8,8 @@ import {
   ScalarType,
 } from '@bufbuild/protobuf'
 import { Edition, FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt'
-import { sharedFields } from '../../values/recursion.ts'
-import { type ConnectSchema, type Field, schemas, structOf } from '../../values/schema.ts'
+import { sharedFields } from '../values/recursion.ts'
+import { type ConnectSchema, type Field, schemas, structOf } from '../values/schema.ts'
 import { ENUM, LOGICAL_NAME, MAP_ENTRY, PRECISION, TAG, UNION } from './protobuf-names.ts'
 
 export interface ProtobufSchemaOptions {

@@ -1,6 +1,6 @@
 import { type AvroType, fullName, type Json, JsonNumber, type Properties, type RecordType } from '@ottla/serdes/formats'
-import { DataError } from '../../errors.ts'
-import { sharedFields } from '../../values/recursion.ts'
+import { DataError } from '../errors.ts'
+import { sharedFields } from '../values/recursion.ts'
 import {
   type ConnectSchema,
   DECIMAL,
@@ -9,8 +9,8 @@ import {
   type SchemaType,
   schemas,
   structOf,
-} from '../../values/schema.ts'
-import type { ConnectValue } from '../../values/value.ts'
+} from '../values/schema.ts'
+import type { ConnectValue } from '../values/value.ts'
 import { readConnectDefault, readDefault } from './avro-default-reader.ts'
 import {
   ANYTHING,

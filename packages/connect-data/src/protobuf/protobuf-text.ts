@@ -1,12 +1,6 @@
-import { DataError } from '../../errors.ts'
-import {
-  type ConnectSchema,
-  type Field,
-  type LogicalType,
-  logicalTypeOf,
-  type SchemaType,
-} from '../../values/schema.ts'
+import { DataError } from '../errors.ts'
 import { keepName, type Rename, renamedFullName } from '../scrubbed-name.ts'
+import { type ConnectSchema, type Field, type LogicalType, logicalTypeOf, type SchemaType } from '../values/schema.ts'
 import { ENUM, LOGICAL_NAME, MAP_ENTRY, PRECISION, shortName, TAG, UNION } from './protobuf-names.ts'
 
 const scalars: Partial<Record<SchemaType, string>> = {

@@ -1,5 +1,5 @@
-import { DataError } from '../../errors.ts'
-import { isObject, type JsonNode } from '../../json/json-node.ts'
+import { DataError } from '../errors.ts'
+import { isObject, type JsonNode } from '../json/json-node.ts'
 
 /** The base URI of a document without `$id`. It is never fetched. */
 const ROOT = 'ottla://schema/root'

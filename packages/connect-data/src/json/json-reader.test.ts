@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { JsonValueReader } from '../converters/json/json-value-reader.ts'
 import { JsonParser } from './json-parser.ts'
 import { jsonText, parsePlain, parseWholeJson } from './json-reader.ts'
+import { JsonValueReader } from './json-value-reader.ts'
 
 const numeral = fc
   .tuple(

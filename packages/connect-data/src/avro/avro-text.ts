@@ -1,9 +1,9 @@
 import { quoteJsonUtf8 } from '@ottla/java-compat/json'
-import { DataError } from '../../errors.ts'
-import { scaleOf } from '../../values/logical-value.ts'
-import { isSameSchema } from '../../values/same-schema.ts'
-import { type ConnectSchema, type Field, logicalTypeOf, type SchemaType } from '../../values/schema.ts'
+import { DataError } from '../errors.ts'
 import { keepName, type Rename, renamedFullName } from '../scrubbed-name.ts'
+import { scaleOf } from '../values/logical-value.ts'
+import { isSameSchema } from '../values/same-schema.ts'
+import { type ConnectSchema, type Field, logicalTypeOf, type SchemaType } from '../values/schema.ts'
 import { avroDefault } from './avro-default.ts'
 import {
   ANYTHING,

@@ -1,9 +1,9 @@
 import type { AvroOutput } from '@ottla/serdes/formats'
-import { DataError } from '../../errors.ts'
-import { float64, int32, TypedNumber } from '../../values/typed-number.ts'
-import { type ConnectValue, setOwn } from '../../values/value.ts'
-import { bytesOf } from '../../values/value-bytes.ts'
-import { described, kindOfValue, type ValueKind } from '../../values/value-kind.ts'
+import { DataError } from '../errors.ts'
+import { float64, int32, TypedNumber } from '../values/typed-number.ts'
+import { type ConnectValue, setOwn } from '../values/value.ts'
+import { bytesOf } from '../values/value-bytes.ts'
+import { described, kindOfValue, type ValueKind } from '../values/value-kind.ts'
 import type { AvroInput } from './avro-input.ts'
 
 /**

@@ -1,11 +1,11 @@
 import { quoteJsonUtf8 } from '@ottla/java-compat/json'
 import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
-import { DataError } from '../../errors.ts'
-import { bytesOfDecimal, decimalOf, numberOfDate } from '../../values/logical-value.ts'
-import { numberCheck } from '../../values/number-check.ts'
-import { type ConnectSchema, logicalTypeOf } from '../../values/schema.ts'
-import { type ConnectValue, getOwn } from '../../values/value.ts'
-import { bytesOf } from '../../values/value-bytes.ts'
+import { DataError } from '../errors.ts'
+import { bytesOfDecimal, decimalOf, numberOfDate } from '../values/logical-value.ts'
+import { numberCheck } from '../values/number-check.ts'
+import { type ConnectSchema, logicalTypeOf } from '../values/schema.ts'
+import { type ConnectValue, getOwn } from '../values/value.ts'
+import { bytesOf } from '../values/value-bytes.ts'
 
 /** Serializes a default value for an Avro schema. Bytes become a string with one character per byte. */
 export function avroDefault(value: ConnectValue, schema: ConnectSchema): string {

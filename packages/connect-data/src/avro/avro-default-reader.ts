@@ -1,9 +1,9 @@
 import { type Json, JsonNumber } from '@ottla/serdes/formats'
-import { dateOfNumber, decimalOfBytes } from '../../values/logical-value.ts'
-import { numberCheck } from '../../values/number-check.ts'
-import { type ConnectSchema, logicalTypeOf } from '../../values/schema.ts'
-import { int64 } from '../../values/typed-number.ts'
-import type { ConnectValue } from '../../values/value.ts'
+import { dateOfNumber, decimalOfBytes } from '../values/logical-value.ts'
+import { numberCheck } from '../values/number-check.ts'
+import { type ConnectSchema, logicalTypeOf } from '../values/schema.ts'
+import { int64 } from '../values/typed-number.ts'
+import type { ConnectValue } from '../values/value.ts'
 import { UNION } from './avro-names.ts'
 
 const DAY_MS = 86_400_000

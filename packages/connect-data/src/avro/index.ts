@@ -1,0 +1,6 @@
+export { AvroInput } from './avro-input.ts'
+export { DEFAULT_NAME } from './avro-names.ts'
+export { avroReader } from './avro-reader.ts'
+export { connectSchemaOf } from './avro-schema.ts'
+export { type AvroTextOptions, avroText } from './avro-text.ts'
+export { avroWriter } from './avro-writer.ts'

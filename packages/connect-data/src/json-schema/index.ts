@@ -1,0 +1,2 @@
+export { JsonSchemaMapping } from './json-schema-mapping.ts'
+export { ONE_OF } from './json-schema-names.ts'

@@ -1,0 +1,2 @@
+export { connectSchemaOfMessage } from './protobuf-schema.ts'
+export { readMessage, writeMessage } from './protobuf-value.ts'
