@@ -9,23 +9,19 @@ export type { StoreLag } from './app/monitoring/store-lags.ts'
 export { settingTable as streamsSettings } from './app/setting-table.ts'
 export type { StreamsOptions } from './app/settings.ts'
 export { TopicScan, type TopicScanOptions } from './app/topic-scan.ts'
+export { type Branched, BranchedKStream, type Branches } from './dsl/classes/branched-stream.ts'
+export {
+  CogroupedKStream,
+  SessionWindowedCogroupedKStream,
+  TimeWindowedCogroupedKStream,
+} from './dsl/classes/cogrouped-stream.ts'
+export { KGroupedStream, SessionWindowedKStream, TimeWindowedKStream } from './dsl/classes/grouped-stream.ts'
+export { KGroupedTable } from './dsl/classes/grouped-table.ts'
+export { KStream, type PrintOptions } from './dsl/classes/stream.ts'
+export { GlobalKTable, KTable } from './dsl/classes/table.ts'
 export type { TableJoined } from './dsl/foreign-key-joins.ts'
 export * from './dsl/options.ts'
 export type { StreamJoined } from './dsl/stream-joins.ts'
-export type { Branched, Branches, PrintOptions } from './dsl/streams-and-tables.ts'
-export {
-  BranchedKStream,
-  CogroupedKStream,
-  GlobalKTable,
-  KGroupedStream,
-  KGroupedTable,
-  KStream,
-  KTable,
-  SessionWindowedCogroupedKStream,
-  SessionWindowedKStream,
-  TimeWindowedCogroupedKStream,
-  TimeWindowedKStream,
-} from './dsl/streams-and-tables.ts'
 export type { BuilderOptions, TopicsToRead } from './dsl/streams-builder.ts'
 export { StreamsBuilder } from './dsl/streams-builder.ts'
 export type { Suppressed } from './dsl/suppress.ts'

@@ -9,9 +9,10 @@ import { sourceSerde } from '../serde/source-serde.ts'
 import type { StateStore } from '../state/state-store.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 import type { DefaultSerdes, StoreDefaults, Topology } from '../topology/topology.ts'
+import { KStream } from './classes/stream.ts'
+import { GlobalKTable, KTable } from './classes/table.ts'
 import { type Consumed, checkStepOptions, type Materialized } from './options.ts'
 import { historyOf, storeNameOf, tableStore } from './stores.ts'
-import { GlobalKTable, KStream, KTable } from './streams-and-tables.ts'
 
 /** Options of a `StreamsBuilder`. */
 export interface BuilderOptions {

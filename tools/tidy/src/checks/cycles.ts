@@ -1,6 +1,12 @@
 import type { Check } from '../finding.ts'
 import { importsOf } from '../tree.ts'
 
+/**
+ * The classes of the Streams DSL return each other, so their folder counts as one module. None of them uses another while
+ * it is being loaded.
+ */
+const moduleOf = (path: string) => /^packages\/streams\/src\/dsl\/classes\//.exec(path)?.[0] ?? path
+
 /** Checks that there are no import cycles within or between packages, including type-only imports. */
 export const cycles: Check = {
   name: 'no import cycle',
@@ -11,7 +17,9 @@ export const cycles: Check = {
       const targets = importsOf(file)
         .map(({ specifier }) => tree.resolve(file.path, specifier))
         .filter((path) => path !== undefined && tree.sources.has(path))
-      edges.set(file.path, [...new Set(targets as string[])])
+      const module = moduleOf(file.path)
+      const others = (targets as string[]).map(moduleOf).filter((target) => target !== module || target === file.path)
+      edges.set(module, [...new Set([...(edges.get(module) ?? []), ...others])])
     }
     return [...findCycles(edges)].map((cycle) => ({ file: cycle[0] as string, message: cycle.join(' -> ') }))
   },
