@@ -44,6 +44,6 @@ export { buildPersistentTopology, buildPushTopology } from './run/streams/topolo
 export { type ParseOptions, parseStatement } from './syntax/parse-statement.ts'
 export { isComplete, type StatementText, splitStatements } from './syntax/split.ts'
 export type { Statement } from './syntax/statement.ts'
-export { Decimal } from './types/decimal.ts'
+export { SqlDecimal, SqlDecimal as Decimal } from './types/decimal.ts'
 export { type Field, formatType, type SqlType } from './types/sql-type.ts'
 export type { Row, Value } from './types/value.ts'

@@ -4,7 +4,7 @@ import { createMemoryRegistry } from '@ottla/schema-registry/memory'
 import { avro, RegistryClient } from '@ottla/serdes'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Decimal } from '../types/decimal.ts'
+import { SqlDecimal } from '../types/decimal.ts'
 import * as sql from '../types/sql-type.ts'
 import type { Row } from '../types/value.ts'
 import { checkRecordPart, parseFormatName } from './formats.ts'
@@ -62,7 +62,7 @@ const scalars = [
   1e-4,
   true,
   'größer, "quoted"\n😀',
-  new Decimal(-12345678901234567890n, 2),
+  new SqlDecimal(-12345678901234567890n, 2),
   Buffer.from([0, 255]),
   19_000,
   86_399_999,
@@ -73,7 +73,7 @@ const nestedTypes = {
   STOCK: mapType(STRING, BIGINT),
   ITEMS: arrayType(structType(fieldsOf({ SKU: STRING, PRICE: MONEY }))),
 }
-const nested = [['a', ''], new Map([['__proto__', 2 ** 40]]), [['x-1', new Decimal(150n, 2)]]]
+const nested = [['a', ''], new Map([['__proto__', 2 ** 40]]), [['x-1', new SqlDecimal(150n, 2)]]]
 
 describe('every format', () => {
   test.each<FormatName>(['JSON', 'JSON_SR', 'AVRO', 'PROTOBUF', 'PROTOBUF_NOSR'])(
@@ -167,7 +167,7 @@ describe('JSON', () => {
 
   test("writes Java's doubles and decimals with their scale", async () => {
     const { write } = open(partOf('JSON', { A: arrayType(DOUBLE), B: MONEY, C: arrayType(BIGINT) }))
-    expect(String(await write([[1, 1e7, Number.NaN], new Decimal(5n, 2), [0, -1_000_000_007, 2 ** 53 - 1]]))).toBe(
+    expect(String(await write([[1, 1e7, Number.NaN], new SqlDecimal(5n, 2), [0, -1_000_000_007, 2 ** 53 - 1]]))).toBe(
       '{"A":[1.0,1.0E7,"NaN"],"B":0.05,"C":[0,-1000000007,9007199254740991]}',
     )
   })
@@ -183,7 +183,7 @@ describe('JSON', () => {
     const unscaled = fc.oneof(fc.bigInt(-2000n, 2000n), fc.bigInt(-(2n ** 54n), 2n ** 54n))
     const property = fc.property(unscaled, fc.nat(12), (digits, scale) => {
       const codec = new JsonCodec([{ name: 'D', type: sql.decimalType(30, scale) }], true)
-      const decimal = new Decimal(digits, scale)
+      const decimal = new SqlDecimal(digits, scale)
       expect(String(codec.serialize([decimal]))).toBe(decimal.toString())
     })
     fc.assert(property, { seed: 2, numRuns: 500 })

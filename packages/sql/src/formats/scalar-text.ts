@@ -2,7 +2,7 @@
 
 import { DAY_MS } from '@ottla/java-compat/dates'
 import { type DecimalParts, parseDecimal } from '@ottla/java-compat/decimal'
-import { Decimal } from '../types/decimal.ts'
+import { SqlDecimal } from '../types/decimal.ts'
 import { type DecimalType, powerOfTen } from '../types/decimal-math.ts'
 import { formatType, type SqlType } from '../types/sql-type.ts'
 import { toBigintValue, type Value } from '../types/value.ts'
@@ -74,7 +74,7 @@ export function checkTime(timeMs: number | bigint, type: SqlType): number {
 }
 
 /** Converts a number to the scale of a DECIMAL type. Throws if that would lose a digit. */
-export function fitDecimal({ unscaled, scale }: DecimalParts, type: DecimalType): Decimal {
+export function fitDecimal({ unscaled, scale }: DecimalParts, type: DecimalType): SqlDecimal {
   if (Math.abs(scale - type.scale) > 2 * NUMBER_LENGTH_MAX) throw mismatchError(`a number of scale ${scale}`, type)
   let digits = unscaled
   if (scale < type.scale) digits *= powerOfTen(type.scale - scale)
@@ -88,7 +88,7 @@ export function fitDecimal({ unscaled, scale }: DecimalParts, type: DecimalType)
   if ((digits < 0n ? -digits : digits) >= powerOfTen(type.precision)) {
     throw new ColumnError(`the number has more digits before the point than ${formatType(type)} holds.`)
   }
-  return new Decimal(digits, type.scale)
+  return new SqlDecimal(digits, type.scale)
 }
 
 /** Cuts the fraction off a number, and wraps the result around to 64 bits. */

@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { comparatorFor } from '../types/compare.ts'
-import { Decimal } from '../types/decimal.ts'
+import { SqlDecimal } from '../types/decimal.ts'
 import { BIGINT, BYTES, DOUBLE, decimalType, STRING } from '../types/sql-type.ts'
 import { toBigintValue } from '../types/value.ts'
 import { decodeRow, encodeRow } from './row-encoding.ts'
@@ -18,7 +18,7 @@ const scalars = [
       .map((codes) => String.fromCharCode(...codes)),
   ],
   [BYTES, fc.uint8Array().map((bytes) => Buffer.from(bytes))],
-  [decimalType(80, 2), fc.bigInt().map((unscaled) => new Decimal(unscaled, 2))],
+  [decimalType(80, 2), fc.bigInt().map((unscaled) => new SqlDecimal(unscaled, 2))],
 ]
 const { value } = fc.letrec((tie) => ({
   value: fc.oneof(
@@ -50,7 +50,7 @@ test('keeps the bytes that existing stores and changelogs contain', () => {
     2n ** 62n,
     'é',
     Buffer.of(255),
-    new Decimal(-1234n, 2),
+    new SqlDecimal(-1234n, 2),
     [1],
     new Map([['a', null]]),
     '\ud800',
@@ -65,11 +65,11 @@ test.each([
   [2 ** 31, '038080808008'],
   [-(2 ** 35 + 1), '04818080808001'],
   [2 ** 53 - 1, '03ffffffffffffff0f'],
-  [new Decimal(0n, 0), '0901000300'],
-  [new Decimal(128n, 0), '090200800300'],
-  [new Decimal(-128n, 0), '0901800300'],
-  [new Decimal(-(2n ** 31n), 0), '0904800000000300'],
-  [new Decimal(2n ** 31n, 0), '090500800000000300'],
+  [new SqlDecimal(0n, 0), '0901000300'],
+  [new SqlDecimal(128n, 0), '090200800300'],
+  [new SqlDecimal(-128n, 0), '0901800300'],
+  [new SqlDecimal(-(2n ** 31n), 0), '0904800000000300'],
+  [new SqlDecimal(2n ** 31n, 0), '090500800000000300'],
 ])('keeps the stored bytes of %s', (number, hex) => {
   expect(Buffer.from(encodeRow([number])).toString('hex')).toBe(hex)
 })

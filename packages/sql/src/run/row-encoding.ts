@@ -4,7 +4,7 @@ import { bigintFromBytes, bigintToBytes } from '@ottla/java-compat/decimal'
 import { bufferOf } from '@ottla/platform'
 import type { RetainingSerde } from '@ottla/streams'
 import { SlabWriter } from '../formats/slab-writer.ts'
-import { Decimal } from '../types/decimal.ts'
+import { SqlDecimal } from '../types/decimal.ts'
 import type { Row, Value } from '../types/value.ts'
 
 // The encoding of rows in stores, changelogs and repartition topics. docs/formats/sql.md describes it. Equal values have
@@ -123,7 +123,7 @@ function writeBytes(tag: number, bytes: Uint8Array): void {
   slab.position += bytes.length
 }
 
-function writeDecimal({ unscaled, scale }: Decimal): void {
+function writeDecimal({ unscaled, scale }: SqlDecimal): void {
   const small = Number(unscaled)
   if (small === (small | 0)) {
     const sizeBytes = ((32 - Math.clz32(small < 0 ? ~small : small)) >> 3) + 1
@@ -138,7 +138,7 @@ function writeObject(value: Exclude<Value, null | boolean | number | bigint | st
   if (Array.isArray(value)) {
     writeHead(ARRAY, value.length)
     for (let index = 0; index < value.length; index++) writeValue(value[index])
-  } else if (value instanceof Decimal) writeDecimal(value)
+  } else if (value instanceof SqlDecimal) writeDecimal(value)
   else if (value instanceof Uint8Array) writeBytes(BYTES, value)
   else {
     const map = value as ReadonlyMap<Value, Value>
@@ -237,7 +237,7 @@ function readValue(): Value {
     case BYTES:
       return Buffer.from(input.subarray(skip(readSize()), offset))
     case DECIMAL:
-      return new Decimal(bigintFromBytes(input.subarray(skip(readSize()), offset)), readValue() as number)
+      return new SqlDecimal(bigintFromBytes(input.subarray(skip(readSize()), offset)), readValue() as number)
     case ARRAY: {
       const elements: Value[] = []
       for (let count = readSize(); count > 0; count--) elements.push(readValue())
@@ -263,7 +263,7 @@ export const stateSerde: RetainingSerde<Row> = { ...rowSerde, canRetain: (state)
 
 function isNumeric(value: Value): boolean {
   if (typeof value !== 'object') return typeof value !== 'string'
-  return value === null || value instanceof Decimal
+  return value === null || value instanceof SqlDecimal
 }
 
 /** Creates a serde that pads the rows that it reads with nulls, because columns may have been added since they were stored. */

@@ -3,7 +3,7 @@ import { allFieldsOf } from '../catalog/source-row.ts'
 import { SqlError } from '../errors.ts'
 import { compilePredicate, compileProjection, type ExpressionEnvironment } from '../expressions/compile.ts'
 import type { PushPlan } from '../plan/push-query.ts'
-import { Decimal } from '../types/decimal.ts'
+import { SqlDecimal } from '../types/decimal.ts'
 import type { Row, Value } from '../types/value.ts'
 import { toRowKey } from './row-encoding.ts'
 import { compileAggregates, compileFlatten, pickFields } from './row-functions.ts'
@@ -44,7 +44,7 @@ export const DEFAULT_MEMORY_BYTES = 256 * 1024 * 1024
 export function estimateSize(value: Value): number {
   if (typeof value === 'string') return 24 + 2 * value.length
   if (typeof value !== 'object' || value === null) return 16
-  if (value instanceof Decimal) return 64
+  if (value instanceof SqlDecimal) return 64
   if (value instanceof Uint8Array) return 128 + value.length
   let size = 64
   for (const element of value) size += estimateSize(element)

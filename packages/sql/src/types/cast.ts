@@ -1,5 +1,5 @@
 import { DAY_MS } from '@ottla/java-compat/dates'
-import { Decimal } from './decimal.ts'
+import { SqlDecimal } from './decimal.ts'
 import { decimalToDouble, fitDecimal, type Rounding, rescale, toDecimal } from './decimal-math.ts'
 import { type Int64, truncateToBigint, truncateToInteger, wrapToInteger } from './integer-math.ts'
 import { createMap, type Entry } from './maps.ts'
@@ -78,15 +78,15 @@ function findParser(to: SqlType, rounding: Rounding | undefined): ((text: string
 function findNumberConverter(from: SqlType, to: SqlType, rounding: Rounding | undefined): TypedConverter | undefined {
   switch (to.kind) {
     case 'INTEGER':
-      if (from.kind === 'DECIMAL') return (value: Decimal) => wrapToInteger(rescale(value, 0, 'down').unscaled)
+      if (from.kind === 'DECIMAL') return (value: SqlDecimal) => wrapToInteger(rescale(value, 0, 'down').unscaled)
       return from.kind === 'DOUBLE' ? truncateToInteger : wrapToInteger
     case 'BIGINT':
-      if (from.kind === 'DECIMAL') return (value: Decimal) => toBigintValue(rescale(value, 0, 'down').unscaled)
+      if (from.kind === 'DECIMAL') return (value: SqlDecimal) => toBigintValue(rescale(value, 0, 'down').unscaled)
       return from.kind === 'DOUBLE' ? truncateToBigint : keepValue
     case 'DOUBLE':
       return from.kind === 'DECIMAL' ? decimalToDouble : from.kind === 'BIGINT' ? Number : keepValue
     case 'DECIMAL':
-      if (from.kind === 'DECIMAL') return (value: Decimal) => fitDecimal(value, to, rounding)
+      if (from.kind === 'DECIMAL') return (value: SqlDecimal) => fitDecimal(value, to, rounding)
       if (from.kind === 'DOUBLE') return (value: number) => fitDecimal(toDecimal(String(value)), to, rounding)
       if (to.scale === 0 && to.precision >= (from.kind === 'INTEGER' ? 10 : 19)) return integerToDecimal
       return (value: Int64) => fitDecimal(integerToDecimal(value), to)
@@ -95,8 +95,8 @@ function findNumberConverter(from: SqlType, to: SqlType, rounding: Rounding | un
   }
 }
 
-function integerToDecimal(value: Int64): Decimal {
-  return new Decimal(BigInt(value), 0)
+function integerToDecimal(value: Int64): SqlDecimal {
+  return new SqlDecimal(BigInt(value), 0)
 }
 
 function findContainerConverter(from: SqlType, to: SqlType, rounding?: Rounding): TypedConverter | undefined {

@@ -1,4 +1,4 @@
-import { Decimal } from './decimal.ts'
+import { SqlDecimal } from './decimal.ts'
 import { compareDecimals } from './decimal-math.ts'
 import type { SqlType } from './sql-type.ts'
 import type { MapValue, Value } from './value.ts'
@@ -66,7 +66,7 @@ export function isEqualValue(a: Value, b: Value): boolean {
   if (Array.isArray(a)) {
     return Array.isArray(b) && a.length === b.length && a.every((item, index) => isEqualValue(item, b[index]))
   }
-  if (a instanceof Decimal) return b instanceof Decimal && compareDecimals(a, b) === 0
+  if (a instanceof SqlDecimal) return b instanceof SqlDecimal && compareDecimals(a, b) === 0
   if (a instanceof Uint8Array) return b instanceof Uint8Array && Buffer.compare(a, b) === 0
   return b instanceof Map && isEqualMap(a as MapValue, b)
 }
@@ -88,7 +88,7 @@ export function identityOf(value: Value): Value {
 
 function encodeIdentity(value: Value): string {
   if (typeof value === 'string') return `${value.length}"${value}`
-  if (typeof value !== 'object' || value === null || value instanceof Decimal) return String(value)
+  if (typeof value !== 'object' || value === null || value instanceof SqlDecimal) return String(value)
   if (value instanceof Uint8Array) return `x${Buffer.from(value).toString('base64')}`
   if (Array.isArray(value)) return `[${value.map(encodeIdentity).join()}]`
   return `{${Array.from(value as MapValue, encodeIdentity)

@@ -1,5 +1,5 @@
 import { parseDecimal } from '@ottla/java-compat/decimal'
-import { Decimal } from './decimal.ts'
+import { SqlDecimal } from './decimal.ts'
 import { divisionByZero, EvaluationError, OverflowError, quoteExcerpt } from './evaluation-error.ts'
 import { formatType, type SqlType } from './sql-type.ts'
 
@@ -19,46 +19,46 @@ export function powerOfTen(exponent: number): bigint {
 }
 
 /** Returns the digits of a number at a scale that is at least its own. */
-function digitsAt({ unscaled, scale }: Decimal, largerScale: number): bigint {
+function digitsAt({ unscaled, scale }: SqlDecimal, largerScale: number): bigint {
   return scale === largerScale ? unscaled : unscaled * powerOfTen(largerScale - scale)
 }
 
-export function addDecimals(a: Decimal, b: Decimal): Decimal {
+export function addDecimals(a: SqlDecimal, b: SqlDecimal): SqlDecimal {
   const scale = Math.max(a.scale, b.scale)
-  return new Decimal(digitsAt(a, scale) + digitsAt(b, scale), scale)
+  return new SqlDecimal(digitsAt(a, scale) + digitsAt(b, scale), scale)
 }
 
-export function subtractDecimals(a: Decimal, b: Decimal): Decimal {
+export function subtractDecimals(a: SqlDecimal, b: SqlDecimal): SqlDecimal {
   const scale = Math.max(a.scale, b.scale)
-  return new Decimal(digitsAt(a, scale) - digitsAt(b, scale), scale)
+  return new SqlDecimal(digitsAt(a, scale) - digitsAt(b, scale), scale)
 }
 
-export function multiplyDecimals(a: Decimal, b: Decimal): Decimal {
-  return new Decimal(a.unscaled * b.unscaled, a.scale + b.scale)
+export function multiplyDecimals(a: SqlDecimal, b: SqlDecimal): SqlDecimal {
+  return new SqlDecimal(a.unscaled * b.unscaled, a.scale + b.scale)
 }
 
 /** Divides without rounding. It throws if the quotient has more decimal places than `scale`. */
-export function divideDecimals(a: Decimal, b: Decimal, scale: number): Decimal {
+export function divideDecimals(a: SqlDecimal, b: SqlDecimal, scale: number): SqlDecimal {
   if (b.unscaled === 0n) throw divisionByZero()
   const dividend = digitsAt(a, scale + b.scale)
   const quotient = dividend / b.unscaled
-  if (quotient * b.unscaled === dividend) return new Decimal(quotient, scale)
+  if (quotient * b.unscaled === dividend) return new SqlDecimal(quotient, scale)
   throw new EvaluationError(
     `${a} / ${b} has more than ${scale} decimal places, and DECIMAL arithmetic does not round. Cast an operand to DOUBLE.`,
   )
 }
 
-export function remainderOfDecimals(a: Decimal, b: Decimal): Decimal {
+export function remainderOfDecimals(a: SqlDecimal, b: SqlDecimal): SqlDecimal {
   if (b.unscaled === 0n) throw divisionByZero()
   const scale = Math.max(a.scale, b.scale)
-  return new Decimal(digitsAt(a, scale) % digitsAt(b, scale), scale)
+  return new SqlDecimal(digitsAt(a, scale) % digitsAt(b, scale), scale)
 }
 
-export function negateDecimal({ unscaled, scale }: Decimal): Decimal {
-  return new Decimal(-unscaled, scale)
+export function negateDecimal({ unscaled, scale }: SqlDecimal): SqlDecimal {
+  return new SqlDecimal(-unscaled, scale)
 }
 
-export function compareDecimals(a: Decimal, b: Decimal): number {
+export function compareDecimals(a: SqlDecimal, b: SqlDecimal): number {
   const scale = Math.max(a.scale, b.scale)
   const left = digitsAt(a, scale)
   const right = digitsAt(b, scale)
@@ -66,14 +66,14 @@ export function compareDecimals(a: Decimal, b: Decimal): number {
 }
 
 /** Returns a number with another scale, which may be negative. */
-export function rescale(value: Decimal, scale: number, rounding: Rounding): Decimal {
+export function rescale(value: SqlDecimal, scale: number, rounding: Rounding): SqlDecimal {
   if (scale === value.scale) return value
-  if (scale > value.scale) return new Decimal(digitsAt(value, scale), scale)
+  if (scale > value.scale) return new SqlDecimal(digitsAt(value, scale), scale)
   const divisor = powerOfTen(value.scale - scale)
   const truncated = value.unscaled / divisor
   const rest = value.unscaled % divisor
-  if (rest === 0n || !roundsAwayFromZero(rest, divisor, rounding)) return new Decimal(truncated, scale)
-  return new Decimal(truncated + (rest < 0n ? -1n : 1n), scale)
+  if (rest === 0n || !roundsAwayFromZero(rest, divisor, rounding)) return new SqlDecimal(truncated, scale)
+  return new SqlDecimal(truncated + (rest < 0n ? -1n : 1n), scale)
 }
 
 function roundsAwayFromZero(rest: bigint, divisor: bigint, rounding: Rounding): boolean {
@@ -92,7 +92,7 @@ function roundsAwayFromZero(rest: bigint, divisor: bigint, rounding: Rounding): 
 }
 
 /** Converts a number to the scale of a type. It throws if the number is too large, or needs rounding and none is given. */
-export function fitDecimal(value: Decimal, type: DecimalType, rounding?: Rounding): Decimal {
+export function fitDecimal(value: SqlDecimal, type: DecimalType, rounding?: Rounding): SqlDecimal {
   const result = rescale(value, type.scale, rounding ?? 'down')
   if (rounding === undefined && value.scale > type.scale && compareDecimals(value, result) !== 0) {
     throw new EvaluationError(`${value} has more decimal places than ${formatType(type)} allows.`)
@@ -105,15 +105,15 @@ export function fitDecimal(value: Decimal, type: DecimalType, rounding?: Roundin
 }
 
 /** Parses a number such as `-1.50` or `2e3`. The scale of the result is not negative. */
-export function toDecimal(text: string): Decimal {
+export function toDecimal(text: string): SqlDecimal {
   const parts = text.length > 4 * MAX_DECIMAL_PRECISION ? undefined : parseDecimal(text)
   if (parts === undefined || Math.abs(parts.scale) > 2 * MAX_DECIMAL_PRECISION) {
     throw new EvaluationError(`${quoteExcerpt(text)} is not a valid DECIMAL.`)
   }
-  return rescale(new Decimal(parts.unscaled, parts.scale), Math.max(parts.scale, 0), 'down')
+  return rescale(new SqlDecimal(parts.unscaled, parts.scale), Math.max(parts.scale, 0), 'down')
 }
 
-export function decimalToDouble({ unscaled, scale }: Decimal): number {
+export function decimalToDouble({ unscaled, scale }: SqlDecimal): number {
   // The quotient of two exact doubles is rounded correctly. Other numbers need the slower conversion from a string.
   const digits = Number(unscaled)
   const divisor = EXACT_DOUBLE_POWERS[scale]
@@ -121,7 +121,7 @@ export function decimalToDouble({ unscaled, scale }: Decimal): number {
 }
 
 /** Returns the type of a literal: 1.50 is DECIMAL(3, 2), and so is 0.05. */
-export function decimalTypeOf({ unscaled, scale }: Decimal): DecimalType {
+export function decimalTypeOf({ unscaled, scale }: SqlDecimal): DecimalType {
   const digits = String(unscaled < 0n ? -unscaled : unscaled).length
   return { kind: 'DECIMAL', precision: Math.max(digits, scale + 1), scale }
 }

@@ -1,7 +1,10 @@
 import { formatPlainDecimal } from '@ottla/java-compat/decimal'
 
-/** The exact number `unscaled` × 10^-`scale`: 12.34 is 1234 with the scale 2. */
-export class Decimal {
+/**
+ * The exact number `unscaled` × 10^-`scale`: 12.34 is 1234 with the scale 2. Unlike Connect's `Decimal`, it never
+ * prints an exponent, as in ksqlDB.
+ */
+export class SqlDecimal {
   readonly unscaled: bigint
   readonly scale: number
 

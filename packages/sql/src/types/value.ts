@@ -1,4 +1,4 @@
-import type { Decimal } from './decimal.ts'
+import type { SqlDecimal } from './decimal.ts'
 
 /**
  * A SQL value at run time. Values are never changed after they are created. Each type has one representation:
@@ -8,7 +8,7 @@ import type { Decimal } from './decimal.ts'
  * | BOOLEAN, STRING | `boolean`, `string` |
  * | INTEGER, DOUBLE | `number` |
  * | BIGINT | a `number` if it is a safe integer, and otherwise a `bigint`, so that `===` compares two of them |
- * | DECIMAL | `Decimal`, with the scale of its type |
+ * | DECIMAL | `SqlDecimal`, with the scale of its type |
  * | BYTES | `Uint8Array` |
  * | DATE | a `number` of days since 1970-01-01 |
  * | TIME, TIMESTAMP | a `number` of milliseconds since midnight, or since 1970-01-01 in UTC |
@@ -16,7 +16,7 @@ import type { Decimal } from './decimal.ts'
  * | MAP | a `Map` |
  * | STRUCT | an array with one value for each field of its type |
  */
-export type Value = null | boolean | number | bigint | string | Decimal | Uint8Array | readonly Value[] | MapValue
+export type Value = null | boolean | number | bigint | string | SqlDecimal | Uint8Array | readonly Value[] | MapValue
 
 /** The value of a MAP. */
 export interface MapValue extends ReadonlyMap<Value, Value> {}

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer'
 import { JsonNumber, parseJson } from '@ottla/java-compat/json'
-import { Decimal } from '../../types/decimal.ts'
+import { SqlDecimal } from '../../types/decimal.ts'
 import type { SqlType } from '../../types/sql-type.ts'
 import { toBigintValue, type Value } from '../../types/value.ts'
 import { convertJson } from './convert-json.ts'
@@ -227,7 +227,7 @@ export class JsonScanner {
       } else if (scale <= shape.scale && integerDigits + shape.scale <= EXACT_DIGITS) {
         const unscaled = digits * POWERS_OF_TEN[shape.scale - scale]!
         if (unscaled >= shape.min && unscaled <= shape.max)
-          return shape.isUnused ? null : new Decimal(BigInt(unscaled), shape.scale)
+          return shape.isUnused ? null : new SqlDecimal(BigInt(unscaled), shape.scale)
       }
     } else if (kind === Kind.DOUBLE) return Number(this.#ascii(start, position)) + 0
     else if (kind === Kind.BIGINT && scale === 0 && integerDigits <= 19) {

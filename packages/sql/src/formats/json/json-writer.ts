@@ -1,6 +1,6 @@
 import { formatJsonDouble, quoteJsonUtf8 } from '@ottla/java-compat/json'
 import { bufferOf } from '@ottla/platform'
-import type { Decimal } from '../../types/decimal.ts'
+import type { SqlDecimal } from '../../types/decimal.ts'
 import type { MapValue, Row, Value } from '../../types/value.ts'
 import { SlabWriter } from '../slab-writer.ts'
 import {
@@ -48,7 +48,7 @@ export class JsonWriter {
     else if (shape.kind === Kind.ARRAY) this.#array(value as Row, shape.children[0]!)
     else if (shape.kind === Kind.BYTES) this.#string(bufferOf(value as Uint8Array).toString('base64'))
     else if (shape.kind >= Kind.MAP) this.#map(value as MapValue, shape.children[0]!)
-    else if (shape.kind === Kind.DECIMAL) this.#decimal(value as Decimal)
+    else if (shape.kind === Kind.DECIMAL) this.#decimal(value as SqlDecimal)
     else this.#ascii(value.toString())
   }
 
@@ -87,7 +87,7 @@ export class JsonWriter {
     this.#byte(CLOSING_BRACE)
   }
 
-  #decimal(decimal: Decimal): void {
+  #decimal(decimal: SqlDecimal): void {
     const unit = POWERS_OF_TEN[decimal.scale]
     const unscaled = Number(decimal.unscaled)
     if (unit === undefined || !Number.isSafeInteger(unscaled)) {

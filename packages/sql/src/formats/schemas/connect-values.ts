@@ -12,7 +12,7 @@ import {
 } from '@ottla/connect-data'
 import { DAY_MS } from '@ottla/java-compat/dates'
 import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
-import type { Decimal } from '../../types/decimal.ts'
+import type { SqlDecimal } from '../../types/decimal.ts'
 import { listEntries } from '../../types/maps.ts'
 import { type Field, formatType, type SqlType } from '../../types/sql-type.ts'
 import type { MapValue, Row, Value } from '../../types/value.ts'
@@ -191,7 +191,7 @@ function createScalarWriter(type: SqlType, schema: ConnectSchema): Write | undef
   if (schema.type === 'array' || schema.type === 'map' || schema.type === 'struct') return undefined
   const target = toScalarType(schema)
   if (target.kind === 'DECIMAL' && type.kind === 'DECIMAL') {
-    return (value) => new ConnectDecimal(fitDecimal(value as Decimal, target).unscaled, target.scale)
+    return (value) => new ConnectDecimal(fitDecimal(value as SqlDecimal, target).unscaled, target.scale)
   }
   if (target.kind !== type.kind && !(INTEGER_KINDS.includes(target.kind) && INTEGER_KINDS.includes(type.kind))) {
     return undefined

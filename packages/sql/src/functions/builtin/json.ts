@@ -9,7 +9,7 @@ import {
   quoteJson,
   stringifyJson,
 } from '@ottla/java-compat/json'
-import type { Decimal } from '../../types/decimal.ts'
+import type { SqlDecimal } from '../../types/decimal.ts'
 import { compareDecimals, toDecimal } from '../../types/decimal-math.ts'
 import { EvaluationError, quoteExcerpt } from '../../types/evaluation-error.ts'
 import { listEntries } from '../../types/maps.ts'
@@ -163,7 +163,7 @@ function descend(value: Json | undefined, step: string): Json | undefined {
 /** An integer equals only a JSON number without a fraction, and a DOUBLE only one with a fraction, as in ksqlDB. */
 function isSameValue(element: Json, value: Value, type: SqlType): boolean {
   if (value === null || !(element instanceof JsonNumber)) return element === value
-  if (type.kind === 'DECIMAL') return compareDecimals(toDecimal(element.text), value as Decimal) === 0
+  if (type.kind === 'DECIMAL') return compareDecimals(toDecimal(element.text), value as SqlDecimal) === 0
   if (type.kind === 'DOUBLE') return !element.isWhole && Number(element.text) === value
   return (type.kind === 'INTEGER' || type.kind === 'BIGINT') && element.text === String(value)
 }

@@ -1,6 +1,6 @@
 import { SqlError } from '../../errors.ts'
 import { createPicker } from '../../types/compare.ts'
-import { Decimal } from '../../types/decimal.ts'
+import { SqlDecimal } from '../../types/decimal.ts'
 import {
   type DecimalType,
   fitDecimal,
@@ -119,14 +119,14 @@ function measureDistance(
 }
 
 /** Declares an overload whose result has the precision and scale of its first argument. */
-function keepingDecimalType(parameters: string, run: (x: Decimal, places: number) => Decimal): ScalarOverload {
+function keepingDecimalType(parameters: string, run: (x: SqlDecimal, places: number) => SqlDecimal): ScalarOverload {
   return {
     parameters,
     returns: 'DECIMAL',
     resultType: ([type]) => type!,
     create:
       ({ resultType }) =>
-      (x: Decimal, places: number) =>
+      (x: SqlDecimal, places: number) =>
         fitDecimal(run(x, places), resultType as DecimalType),
   }
 }
@@ -141,16 +141,16 @@ function roundingInType(rounding: Rounding, roundDouble: (x: number) => number):
 }
 
 function roundingToPlaces(rounding: Rounding, roundDouble: (x: number) => number): ScalarOverload[] {
-  const round = (x: Decimal, places: number) =>
+  const round = (x: SqlDecimal, places: number) =>
     places >= x.scale ? x : rescale(x, Math.max(places, -MAX_DECIMAL_PRECISION - 1), rounding)
   const roundInteger = (x: Int64, places: number) =>
-    places >= 0 ? x : toBigintValue(rescale(round(new Decimal(BigInt(x), 0), places), 0, 'down').unscaled)
+    places >= 0 ? x : toBigintValue(rescale(round(new SqlDecimal(BigInt(x), 0), places), 0, 'down').unscaled)
   // A double is rounded by the digits that it prints, so 2.675 rounds up although its exact value is a little smaller.
   const roundDigits = (x: number, places: number) => {
     if (!Number.isFinite(x)) return x
     const [mantissa = '', exponent] = x.toExponential().split('e')
     const scale = (mantissa.split('.')[1]?.length ?? 0) - Number(exponent)
-    const rounded = round(new Decimal(BigInt(mantissa.replace('.', '')), scale), places)
+    const rounded = round(new SqlDecimal(BigInt(mantissa.replace('.', '')), scale), places)
     return Number(`${rounded.unscaled}e${-rounded.scale}`)
   }
   return [
@@ -162,7 +162,7 @@ function roundingToPlaces(rounding: Rounding, roundDouble: (x: number) => number
         decimalType(Math.max(1, (type as DecimalType).precision - (type as DecimalType).scale), 0),
       create:
         ({ resultType }) =>
-        (x: Decimal) =>
+        (x: SqlDecimal) =>
           fitDecimal(x, resultType as DecimalType, rounding),
     },
     strict('x DOUBLE', 'BIGINT', (x: number) => truncateToBigint(roundDouble(x))),

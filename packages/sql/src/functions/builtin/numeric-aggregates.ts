@@ -1,6 +1,6 @@
 /** Aggregates whose state has a fixed size. States are stored in changelog topics, so their shapes must not change. */
 import { createPicker } from '../../types/compare.ts'
-import { Decimal } from '../../types/decimal.ts'
+import { SqlDecimal } from '../../types/decimal.ts'
 import { addDecimals, fitDecimal, subtractDecimals } from '../../types/decimal-math.ts'
 import { addBigints, type Int64, subtractBigints } from '../../types/integer-math.ts'
 import { BIGINT, type SqlType } from '../../types/sql-type.ts'
@@ -98,8 +98,8 @@ function createSum(type: SqlType, report: CallSite['report']): Sum {
     case 'DECIMAL':
       // The state stays exact, so the result is right again when it is back in range.
       return {
-        ...sumWith(new Decimal(0n, type.scale), addDecimals, subtractDecimals),
-        result: (sum) => fitDecimal(sum as Decimal, type),
+        ...sumWith(new SqlDecimal(0n, type.scale), addDecimals, subtractDecimals),
+        result: (sum) => fitDecimal(sum as SqlDecimal, type),
       }
     default:
       return sumWith(

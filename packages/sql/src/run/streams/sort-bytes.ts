@@ -1,6 +1,6 @@
 import { bigintToBytes } from '@ottla/java-compat/decimal'
 import type { SortKey } from '../../catalog/query-plan.ts'
-import type { Decimal } from '../../types/decimal.ts'
+import type { SqlDecimal } from '../../types/decimal.ts'
 import type { SqlType } from '../../types/sql-type.ts'
 import type { Row, Value } from '../../types/value.ts'
 
@@ -21,7 +21,7 @@ function encodeAscending(value: NonNullable<Value>, { kind }: SqlType): Uint8Arr
   // Bytes compare as signed numbers.
   if (kind === 'BYTES') return terminate((value as Uint8Array).map((byte) => byte ^ 0x80))
   if (kind === 'DOUBLE') return encodeDouble(value as number)
-  const integer = kind === 'DECIMAL' ? (value as Decimal).unscaled : BigInt(value as number | bigint | boolean)
+  const integer = kind === 'DECIMAL' ? (value as SqlDecimal).unscaled : BigInt(value as number | bigint | boolean)
   // A longer two's complement is further from zero, so the signed length decides first.
   const digits = bigintToBytes(integer)
   const length = 0x8000 + (integer < 0n ? -digits.length : digits.length)

@@ -3,7 +3,7 @@ import { parseProducerOptions } from '@ottla/client/parts'
 import { type Logger, rateLimited } from '@ottla/platform'
 import { type FailedRecord, StreamsError } from '@ottla/streams'
 import type { RunEnvironment } from '../../run/environment.ts'
-import { Decimal } from '../../types/decimal.ts'
+import { SqlDecimal } from '../../types/decimal.ts'
 import type { Row } from '../../types/value.ts'
 import { ensureTopic } from '../cluster/kafka-cluster.ts'
 import { messageOf } from '../service-error.ts'
@@ -199,7 +199,7 @@ export function formatJson(data: unknown): string {
   const toJson = (_name: string, value: unknown) => {
     if (value instanceof Map) return [...value]
     if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
-    return typeof value === 'bigint' || value instanceof Decimal ? String(value) : value
+    return typeof value === 'bigint' || value instanceof SqlDecimal ? String(value) : value
   }
   return JSON.stringify(data, toJson)
 }
