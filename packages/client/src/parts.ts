@@ -27,6 +27,6 @@ export { commitGroupOffsets, fetchGroupOffsets } from './consumer/offsets/group-
 export { EARLIEST, LATEST, listOffsets } from './consumer/offsets/list-offsets.ts'
 export type { OffsetReset } from './consumer/offsets/offset-reset.ts'
 export { parseOffsetReset } from './consumer/offsets/offset-reset.ts'
-export { byTopic, placeOf } from './consumer/offsets/topic-partition.ts'
+export { byTopic, partitionKey, partitionKey as placeOf } from './consumer/offsets/topic-partition.ts'
 export { formatPrometheus } from './metrics/prometheus.ts'
 export { parseProducerOptions } from './producer/producer-config.ts'

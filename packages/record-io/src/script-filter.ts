@@ -125,19 +125,20 @@ export class ScriptFilter {
       throw new UsageError(`${this.#label}: ${message}; there are ${VARIABLE_NAMES.join(', ')}, and text needs quotes`)
     }
     if (message === 'interrupted') {
-      throw new InputError(`${this.#label} took more than ${this.#limits.timeMs} ms for ${placeOf(record)}`)
+      throw new InputError(`${this.#label} took more than ${this.#limits.timeMs} ms for ${formatPosition(record)}`)
     }
     // When it is out of memory, the engine cannot even create an error, and throws null.
     if (/out of memory|^null$/.test(message)) throw this.#outOfMemory(record)
-    if (name === 'InternalError') throw new InputError(`${this.#label} failed for ${placeOf(record)}: ${message}`)
+    if (name === 'InternalError')
+      throw new InputError(`${this.#label} failed for ${formatPosition(record)}: ${message}`)
     this.failedCount += 1
-    this.firstFailure ??= `${placeOf(record)}: ${message.slice(0, 200)}`
+    this.firstFailure ??= `${formatPosition(record)}: ${message.slice(0, 200)}`
     return false
   }
 
   #outOfMemory(record: FilterInput): InputError {
     const limit = this.#limits.memoryBytes / 1024 / 1024
-    return new InputError(`${this.#label} needed more than ${limit} MiB of memory for ${placeOf(record)}`)
+    return new InputError(`${this.#label} needed more than ${limit} MiB of memory for ${formatPosition(record)}`)
   }
 
   #errorOf(handle: QuickJSHandle): { name: string; message: string } {
@@ -157,6 +158,6 @@ export class ScriptFilter {
   }
 }
 
-function placeOf({ topic, partition, offset }: FilterInput): string {
+function formatPosition({ topic, partition, offset }: FilterInput): string {
   return `${topic}-${partition} at offset ${offset}`
 }

@@ -4,7 +4,7 @@ import type { RegistryClient } from '@ottla/serdes'
 import { InvalidJsonError, JsonRecords, JsonValueError, MessageTypeError } from '@ottla/serdes/schemas'
 import { InputError, UsageError } from '../errors/report.ts'
 import { Registration } from '../schema/register-schema.ts'
-import { findVersion, placeOf, type SchemaVersion } from '../schema/registered-schema.ts'
+import { findVersion, parseSubjectVersion, type SchemaVersion } from '../schema/registered-schema.ts'
 import { isRegistryError } from '../schema/registry-access.ts'
 import { SchemaFiles } from '../schema/schema-file.ts'
 
@@ -71,7 +71,7 @@ async function schemaNamed(
     return findVersion(registry, subject, version)
   }
   try {
-    const place = placeOf(named)
+    const place = parseSubjectVersion(named)
     return await findVersion(registry, place.subject, place.version)
   } catch (error) {
     if (!isRegistryError(error, 404, 40401, 40402)) throw error

@@ -1,5 +1,5 @@
 import { type OutputFormat, printData } from '../output/format.ts'
-import { pathOf, placeOf } from './registered-schema.ts'
+import { parseSubjectVersion, pathOf } from './registered-schema.ts'
 import { isRegistryError, withRegistry } from './registry-access.ts'
 import type { RegistryAccess } from './registry-option.ts'
 
@@ -15,7 +15,7 @@ export async function deleteSchemas(places: readonly string[], options: DeleteOp
   const rows: { schema: string; deleted: boolean }[] = []
   await withRegistry(options, async (registry) => {
     for (const place of places) {
-      const { subject, version } = placeOf(place)
+      const { subject, version } = parseSubjectVersion(place)
       const isWhole = subject === place
       const path = isWhole ? pathOf(subject) : `${pathOf(subject)}/versions/${version}`
       const what = isWhole ? subject : `version ${version} of ${subject}`

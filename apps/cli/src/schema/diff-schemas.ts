@@ -5,7 +5,7 @@ import { createTwoFilesPatch } from 'diff'
 import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
 import { breakages, breakagesText } from './breakages.ts'
-import { findVersion, parseRegistered, placeOf, typeOf } from './registered-schema.ts'
+import { findVersion, parseRegistered, parseSubjectVersion, typeOf } from './registered-schema.ts'
 import { isRegistryError, withRegistry } from './registry-access.ts'
 import type { RegistryAccess } from './registry-option.ts'
 import { inFile, type SchemaFile, SchemaFiles } from './schema-file.ts'
@@ -78,7 +78,7 @@ export function referencesOf({ references, missing, path }: SchemaFile): readonl
 }
 
 async function sideOfSubject(registry: RegistryClient, name: string): Promise<Side> {
-  const { subject, version: wanted } = placeOf(name)
+  const { subject, version: wanted } = parseSubjectVersion(name)
   try {
     const found = await findVersion(registry, subject, wanted)
     const parsed = await parseRegistered(registry, found)

@@ -5,7 +5,7 @@ import { isSchemaType, TypeScriptTypes, type TypeSource } from '@ottla/serdes/sc
 import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
 import { referencesOf } from './diff-schemas.ts'
-import { findVersion, placeOf, referencedBy, typeOf } from './registered-schema.ts'
+import { findVersion, parseSubjectVersion, referencedBy, typeOf } from './registered-schema.ts'
 import { isRegistryError, withRegistry } from './registry-access.ts'
 import type { RegistryAccess } from './registry-option.ts'
 import { inFile, SchemaFiles, schemaFilesIn } from './schema-file.ts'
@@ -53,7 +53,7 @@ function filesOf(name: string): readonly string[] {
 }
 
 async function sourceOfSubject(registry: RegistryClient, place: string): Promise<TypeSource> {
-  const { subject, version } = placeOf(place)
+  const { subject, version } = parseSubjectVersion(place)
   try {
     const found = await findVersion(registry, subject, version)
     const schemaType = typeOf(found)

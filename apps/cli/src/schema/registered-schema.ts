@@ -20,7 +20,7 @@ export function findVersion(
 }
 
 /** Parses `orders-value:3`, or `orders-value` for the latest version. */
-export function placeOf(text: string): { readonly subject: string; readonly version: string } {
+export function parseSubjectVersion(text: string): { readonly subject: string; readonly version: string } {
   const [, subject = text, version = 'latest'] = /^(.+):(\d+|latest)$/.exec(text) ?? []
   return { subject, version }
 }

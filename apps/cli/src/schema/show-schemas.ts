@@ -1,7 +1,7 @@
 import type { RegistryClient } from '@ottla/serdes'
 import { UsageError } from '../errors/report.ts'
 import { type OutputFormat, printData, printRows } from '../output/format.ts'
-import { findVersion, pathOf, placeOf, type SchemaVersion, typeOf } from './registered-schema.ts'
+import { findVersion, parseSubjectVersion, pathOf, type SchemaVersion, typeOf } from './registered-schema.ts'
 import { withRegistry } from './registry-access.ts'
 import type { RegistryAccess } from './registry-option.ts'
 import { readableSchema } from './schema-text.ts'
@@ -54,7 +54,7 @@ export async function getSchema(place: string | undefined, options: GetOptions):
   }
   const found = await withRegistry(options, (registry) => {
     if (place === undefined) return findId(registry, id!)
-    const { subject, version } = placeOf(place)
+    const { subject, version } = parseSubjectVersion(place)
     return findVersion(registry, subject, version)
   })
   if (output === 'schema') process.stdout.write(readableSchema(found.schema, typeOf(found)))

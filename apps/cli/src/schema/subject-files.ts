@@ -2,7 +2,7 @@ import { parse } from 'node:path'
 import type { RegistryClient, SchemaReference } from '@ottla/serdes'
 import type { SchemaTypeName } from '@ottla/serdes/schemas'
 import { InputError, UsageError } from '../errors/report.ts'
-import { findVersion, placeOf } from './registered-schema.ts'
+import { findVersion, parseSubjectVersion } from './registered-schema.ts'
 import { isRegistryError } from './registry-access.ts'
 import { type SchemaFile, SchemaFiles, schemaFilesIn } from './schema-file.ts'
 
@@ -73,7 +73,7 @@ export async function registeredReferences(
 ): Promise<readonly SchemaReference[]> {
   const references = file.missing.map((name) => {
     const place = given[name]
-    return { name, ...(place === undefined ? { subject: name, version: 'latest' } : placeOf(place)) }
+    return { name, ...(place === undefined ? { subject: name, version: 'latest' } : parseSubjectVersion(place)) }
   })
   return Promise.all(
     references.map(async (reference) => {

@@ -1,5 +1,5 @@
 import type { KafkaError } from '@ottla/protocol'
-import { placeOf, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
+import { partitionKey, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import { describeCode } from '../errors.ts'
 
 interface PartitionResult {
@@ -12,8 +12,8 @@ export function byPartition<Topic, Result>(
   topics: readonly Topic[],
   partitionsOf: (topic: Topic) => readonly (readonly [TopicPartition, Result])[],
 ): (one: TopicPartition) => Result | undefined {
-  const results = new Map(topics.flatMap(partitionsOf).map(([name, result]) => [placeOf(name), result]))
-  return (one) => results.get(placeOf(one))
+  const results = new Map(topics.flatMap(partitionsOf).map(([name, result]) => [partitionKey(name), result]))
+  return (one) => results.get(partitionKey(one))
 }
 
 /** Returns the error in a partition's result, if any. */

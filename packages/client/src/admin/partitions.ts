@@ -7,7 +7,7 @@ import {
 } from '@ottla/protocol/messages'
 import { balancerQuery, balancerReport } from '@ottla/protocol/records'
 import type { Connection } from '../connection/connection.ts'
-import { byTopic, placeOf, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
+import { byTopic, partitionKey, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import type { ReadOptions } from '../consumer/partition-reader.ts'
 import type { Router } from '../routing.ts'
 import { askEach, atController, atLeaders } from './ask-each.ts'
@@ -104,7 +104,8 @@ export class PartitionAdmin {
   ): Promise<Outcome<TopicPartition, FoundPlace>[]> {
     const found = await askEach<WantedPlace, FoundPlace>(this.#router, wanted, {
       ...atLeaders(this.#router),
-      ask: (connection, asked) => inRounds(asked, placeOf, (distinct) => placesAt(connection, distinct, isolation)),
+      ask: (connection, asked) =>
+        inRounds(asked, partitionKey, (distinct) => placesAt(connection, distinct, isolation)),
     })
     return outcomesOf(wanted.map(nameOf), found)
   }

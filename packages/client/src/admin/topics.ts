@@ -7,7 +7,7 @@ import {
   deleteTopicsApi,
 } from '@ottla/protocol/messages'
 import { describeMisspeltOptions, warnOfUnknownOptions } from '../config/unknown-options.ts'
-import { byTopic, placeOf, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
+import { byTopic, partitionKey, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import { ClientError, describeCode } from '../errors.ts'
 import type { TopicMetadata } from '../metadata.ts'
 import type { Router } from '../routing.ts'
@@ -218,11 +218,11 @@ export class TopicAdmin {
         const response = await connection.send(deleteRecordsApi, { timeoutMs, topics })
         const results = new Map(
           response.topics.flatMap(({ name, partitions }) =>
-            partitions.map((one) => [placeOf({ topic: name, partition: one.partitionIndex }), one]),
+            partitions.map((one) => [partitionKey({ topic: name, partition: one.partitionIndex }), one]),
           ),
         )
         return asked.map((one) => {
-          const result = results.get(placeOf(one))
+          const result = results.get(partitionKey(one))
           const error = describeCode(result?.errorCode ?? 0, `${one.topic}-${one.partition}`)
           return result && (error ?? { earliest: result.lowWatermark })
         })

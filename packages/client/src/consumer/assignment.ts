@@ -10,7 +10,7 @@ import type { RecordSource, Taken } from './fetch/record-source.ts'
 import type { AssignmentOwner } from './group/membership.ts'
 import type { OffsetCommitter } from './offsets/offset-committer.ts'
 import type { PositionFinder } from './offsets/position-finder.ts'
-import { placeOf, type TopicPartition } from './offsets/topic-partition.ts'
+import { partitionKey, type TopicPartition } from './offsets/topic-partition.ts'
 import { type PauseOptions, Pauses } from './pauses.ts'
 
 /** Callbacks for changes to a consumer's assignment. The rebalance waits for each returned promise. */
@@ -61,13 +61,13 @@ export class Assignment implements AssignmentOwner {
 
   /** Returns a partition's state. Throws a `ClientError` if the partition is not assigned. */
   get(partition: TopicPartition): AssignedPartition {
-    const found = this.#partitions.get(placeOf(partition))
+    const found = this.#partitions.get(partitionKey(partition))
     if (found !== undefined) return found
     throw new ClientError('invalid-state', `${partition.topic}-${partition.partition} is not assigned to this consumer`)
   }
 
   has(partition: TopicPartition): boolean {
-    return this.#partitions.has(placeOf(partition))
+    return this.#partitions.has(partitionKey(partition))
   }
 
   /**
@@ -95,12 +95,12 @@ export class Assignment implements AssignmentOwner {
   async take(partitions: readonly TopicPartition[], { isSought = false } = {}): Promise<void> {
     const { handlers, fetcher, source, finder } = this.#options
     const taken = partitions.map(({ topic, partition }) => new AssignedPartition(topic, partition))
-    for (const partition of taken) this.#partitions.set(placeOf(partition), partition)
+    for (const partition of taken) this.#partitions.set(partitionKey(partition), partition)
     this.#pauses.apply(this.#partitions)
     // Fetching starts only after `onAssigned`, so that the application can seek first.
     await handlers.onAssigned?.(partitions)
     for (const partition of taken) {
-      if (this.#partitions.get(placeOf(partition)) !== partition) continue
+      if (this.#partitions.get(partitionKey(partition)) !== partition) continue
       source.add(partition)
       fetcher.add(partition)
     }
@@ -114,13 +114,13 @@ export class Assignment implements AssignmentOwner {
    */
   async revoke(partitions: readonly TopicPartition[], { skipsProcessing = false } = {}): Promise<void> {
     const { handlers, config, committer, cluster } = this.#options
-    const leaving = partitions.flatMap((one) => this.#partitions.get(placeOf(one)) ?? [])
+    const leaving = partitions.flatMap((one) => this.#partitions.get(partitionKey(one)) ?? [])
     if (leaving.length === 0) return
     for (const partition of leaving) partition.isLeaving = true
-    handlers.onLeaving?.(leaving.map(plain))
+    handlers.onLeaving?.(leaving.map(toTopicPartition))
     if (!skipsProcessing) await this.#finished(leaving)
     // The partitions may have been lost while their last records were processed.
-    const left = leaving.filter((partition) => this.#partitions.get(placeOf(partition)) === partition)
+    const left = leaving.filter((partition) => this.#partitions.get(partitionKey(partition)) === partition)
     if (left.length === 0) return
     if (config.enableAutoCommit && committer !== undefined) {
       try {
@@ -133,7 +133,7 @@ export class Assignment implements AssignmentOwner {
         )
       }
     }
-    await handlers.onRevoked?.(left.map(plain))
+    await handlers.onRevoked?.(left.map(toTopicPartition))
     this.#remove(left)
   }
 
@@ -145,14 +145,14 @@ export class Assignment implements AssignmentOwner {
       // so that no caller keeps waiting for those records to finish.
       partition.moveTo(undefined)
     }
-    this.#options.handlers.onLeaving?.(this.partitions.map(plain))
+    this.#options.handlers.onLeaving?.(this.partitions.map(toTopicPartition))
     this.#wake()
   }
 
   async loseAll(): Promise<void> {
     const lost = this.partitions.filter(({ isLeaving }) => isLeaving)
     this.#remove(lost)
-    if (lost.length > 0) await this.#options.handlers.onLost?.(lost.map(plain))
+    if (lost.length > 0) await this.#options.handlers.onLost?.(lost.map(toTopicPartition))
   }
 
   /** Marks a delivered record or batch as processed. */
@@ -203,7 +203,7 @@ export class Assignment implements AssignmentOwner {
     for (const partition of partitions) {
       partition.isLost = true
       partition.moveTo(undefined)
-      this.#partitions.delete(placeOf(partition))
+      this.#partitions.delete(partitionKey(partition))
       fetcher.delete(partition)
       source.delete(partition)
     }
@@ -235,6 +235,6 @@ function isCausedByRebalance(error: unknown): boolean {
   return error instanceof KafkaError && rebalanceErrors.includes(error.errorName)
 }
 
-function plain({ topic, partition }: AssignedPartition): TopicPartition {
+function toTopicPartition({ topic, partition }: AssignedPartition): TopicPartition {
   return { topic, partition }
 }

@@ -9,7 +9,8 @@ import { BlockWatch, callerOf } from './block-watch.ts'
 import { CloseWait, type ConsumerCloseOptions, SHORT_CLOSE_MS, STEP_CLOSE_MS } from './close-wait.ts'
 import type { ConsumedBatch } from './consumed-batch.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
-import { type ConsumerOptions, type ConsumerParts, consumerParts } from './consumer-parts.ts'
+import type { ConsumerOptions } from './consumer-options.ts'
+import { ConsumerParts } from './consumer-parts.ts'
 import type { RetryTopic, SendRecord } from './failed-records.ts'
 import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import type { MaybeTaken, Taken } from './fetch/record-source.ts'
@@ -17,7 +18,7 @@ import { measuredConsumer } from './measured-consumer.ts'
 import { type Committer, fetchGroupOffsets } from './offsets/group-offsets.ts'
 import { listOffsets, timestampOfPosition } from './offsets/list-offsets.ts'
 import { findNextOffset, findOffsetByKey } from './offsets/next-offset.ts'
-import { placeOf, type TopicPartition } from './offsets/topic-partition.ts'
+import { partitionKey, type TopicPartition } from './offsets/topic-partition.ts'
 import type { StartPosition } from './partition-reader.ts'
 import type { PauseOptions } from './pauses.ts'
 import { isPromise } from './record-decoder.ts'
@@ -102,7 +103,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     this.#cluster = cluster
     this.#waiter = new RecordWaiter(cluster.clock)
     this.#closeWait = new CloseWait(cluster.clock)
-    this.#parts = consumerParts(cluster, options, {
+    this.#parts = new ConsumerParts(cluster, options, {
       send: owner.send,
       onData: () => this.#waiter.wake(),
       onFailed: (error) => this.#fail(error),
@@ -235,7 +236,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
         handlingMsMax: this.#parts.group && this.#parts.membership() && this.#parts.config.maxPollIntervalMs,
         turn: () => this.#waiter.turn(),
         send: this.#owner.send,
-        readAlso: (topics) => this.#parts.readAlso(topics),
+        addRetryTopics: (topics) => this.#parts.addRetryTopics(topics),
       })
     } finally {
       this.#handlersSince = undefined
@@ -261,9 +262,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   async assign(partitions: readonly TopicPartition[]): Promise<void> {
     const { assignment } = this.#parts
     this.#finishDelivered()
-    await this.#parts.assignByHand()
-    const places = new Set(partitions.map(placeOf))
-    await assignment.revoke(assignment.partitions.filter((one) => !places.has(placeOf(one))))
+    await this.#parts.switchToManualAssignment()
+    const places = new Set(partitions.map(partitionKey))
+    await assignment.revoke(assignment.partitions.filter((one) => !places.has(partitionKey(one))))
     // Defer the position lookup: the application may seek next, and with `auto.offset.reset=none` the lookup could
     // fail. The next read looks up the positions that are still missing.
     const isSought = this.#reader === undefined
@@ -359,7 +360,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     })
     const found = await this.#withinApiTimeout('committed', fetching)
     return partitions.flatMap(({ topic, partition }) => {
-      const offset = found.get(placeOf({ topic, partition }))
+      const offset = found.get(partitionKey({ topic, partition }))
       if (offset === undefined) return []
       const leaderEpoch = offset.leaderEpoch < 0 ? undefined : offset.leaderEpoch
       return [{ topic, partition, offset: offset.offset, leaderEpoch, metadata: offset.metadata }]
@@ -371,7 +372,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    */
   async lag(partition?: TopicPartition): Promise<number> {
     const { config } = this.#parts
-    const lags = this.#chosen(partition === undefined ? undefined : [partition]).map(async (one) => {
+    const lags = this.#selectPartitions(partition === undefined ? undefined : [partition]).map(async (one) => {
       const position = await this.position(one)
       const known = config.isolationLevel === 'read_committed' ? one.lastStableOffset : one.highWatermark
       return consumerLag(
@@ -538,7 +539,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     const next = (): Promise<IteratorResult<Item, undefined>> => {
       if (this.#reader !== reader) return Promise.resolve(ended)
       const now = this.#requestMore(next)
-      if (this.#waiter.isFlowing(now)) {
+      if (this.#waiter.canTakeAtOnce(now)) {
         try {
           const taken = take()
           if (taken !== undefined && !isPromise(taken)) {
@@ -608,7 +609,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     const [first] = this.#delivered
     if (first !== undefined) {
       if (this.#deliveredMs !== undefined && !this.#isAbandoned) {
-        this.#blocks.check(this.#deliveredMs, now, () => ({ ...placeFields(first), code: callerOf(method) }))
+        this.#blocks.check(this.#deliveredMs, now, () => ({ ...positionFields(first), code: callerOf(method) }))
       }
       this.#finishDelivered()
     }
@@ -625,7 +626,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
 
   #finishDelivered(): void {
     for (const taken of this.#delivered) {
-      if (this.#isAbandoned) taken.progress.readopt()
+      if (this.#isAbandoned) taken.progress.undoAbandon()
       this.#parts.assignment.finish(taken)
     }
     this.#delivered = []
@@ -684,7 +685,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
 
   #deliveredFields(): LogFields {
     const [first] = this.#current
-    return first === undefined ? {} : placeFields(first)
+    return first === undefined ? {} : positionFields(first)
   }
 
   /**
@@ -697,7 +698,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     this.#waiter.fail(error)
   }
 
-  #chosen(partitions: readonly TopicPartition[] | undefined) {
+  #selectPartitions(partitions: readonly TopicPartition[] | undefined) {
     const { assignment } = this.#parts
     return partitions === undefined ? assignment.partitions : partitions.map((one) => assignment.get(one))
   }
@@ -710,7 +711,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       timeoutMs: config.defaultApiTimeoutMs,
       isCommittedOnly: config.isolationLevel === 'read_committed',
     })
-    const { offset } = found.get(placeOf(partition))!
+    const { offset } = found.get(partitionKey(partition))!
     // No record is that recent, so seek to the end.
     return offset < 0 ? this.#offsetAt(partition, 'latest') : offset
   }
@@ -721,6 +722,6 @@ export type BatchOf<R> = R extends ConsumedRecord<infer K, infer V> ? ConsumedBa
 
 const ended = { done: true, value: undefined } as const
 
-function placeFields({ partition, offset }: Taken<unknown>): LogFields {
+function positionFields({ partition, offset }: Taken<unknown>): LogFields {
   return { topic: partition.topic, partition: partition.partition, offset }
 }

@@ -5,8 +5,8 @@ import type { Connection } from '../connection/connection.ts'
 import { partitionError } from '../partition-error.ts'
 import { retryingAtLeader } from '../retry.ts'
 import type { Router } from '../routing.ts'
-import { AbortedTransactions } from './aborted-transactions.ts'
 import type { ConsumedRecord, RecordOrigin } from './consumed-record.ts'
+import { AbortedTransactions } from './fetch/aborted-transactions.ts'
 import { LATEST, timestampOfPosition } from './offsets/list-offsets.ts'
 
 /** Where to start reading: an offset, `earliest`, `latest`, or the first record at or after a time. */
@@ -105,7 +105,7 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
       }
       isAtStart = false
       const { records, nextOffset } = fetched
-      if (logEnd !== undefined && nextOffset === offset && !signal?.aborted) end = await this.#endStillThere(logEnd)
+      if (logEnd !== undefined && nextOffset === offset && !signal?.aborted) end = await this.#recheckLogEnd(logEnd)
       offset = nextOffset
       if (records.length > 0) yield records
     }
@@ -135,7 +135,7 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
    * Checks the end offset again. The original one may never be reached if an unclean election truncated the log or the
    * topic was recreated. ListOffsets has no topic id, so a lagging broker may have responded for the deleted topic.
    */
-  async #endStillThere(first: LogEnd): Promise<number> {
+  async #recheckLogEnd(first: LogEnd): Promise<number> {
     const now = await this.#logEnd()
     const isOfEarlierLeader = now.topicId === first.topicId && now.leaderEpoch < first.leaderEpoch
     return isOfEarlierLeader ? first.offset : Math.min(first.offset, now.offset)

@@ -1,5 +1,5 @@
 import type { AssignedPartition } from './fetch/assigned-partition.ts'
-import { placeOf, type TopicPartition } from './offsets/topic-partition.ts'
+import { partitionKey, type TopicPartition } from './offsets/topic-partition.ts'
 
 /** The options of `consumer.pause`. */
 export interface PauseOptions {
@@ -19,7 +19,7 @@ export class Pauses {
   readonly #places = new Map<string, { readonly isSticky: boolean }>()
 
   add(partitions: readonly TopicPartition[], { isSticky = false }: PauseOptions): void {
-    for (const place of partitions.map(placeOf)) {
+    for (const place of partitions.map(partitionKey)) {
       this.#places.set(place, { isSticky: isSticky || this.#places.get(place)?.isSticky === true })
     }
   }
@@ -32,7 +32,7 @@ export class Pauses {
 
   remove(partitions: readonly TopicPartition[]): void {
     if (partitions.length > 0) this.#isAll = false
-    for (const partition of partitions) this.#places.delete(placeOf(partition))
+    for (const partition of partitions) this.#places.delete(partitionKey(partition))
   }
 
   clear(): void {

@@ -41,7 +41,7 @@ export class RecordWaiter {
    * Whether a buffered record may be delivered synchronously: nothing has failed, the consumer is not closing, and it
    * is not yet time to yield to the event loop.
    */
-  isFlowing(nowMs: number): boolean {
+  canTakeAtOnce(nowMs: number): boolean {
     return nowMs - this.#turnedMs < TURN_MS && this.#failure === undefined && !this.#isEnding
   }
 

@@ -63,7 +63,7 @@ export interface RunReader<R, B> {
   turn(): Promise<unknown>
   readonly send: SendRecord | undefined
   /** Adds retry topics to the subscription, and makes records carry their raw bytes. */
-  readAlso(topics: readonly string[]): void
+  addRetryTopics(topics: readonly string[]): void
   /** Sends undecodable records to this topic until the run ends. */
   deadLetterUndecodable(topic: string): void
 }
@@ -111,7 +111,7 @@ export async function runHandlers<R, B>(options: RunOptions<R, B>, reader: RunRe
   }
   const orderingKeyOf = by === 'key' && concurrency > 1 ? orderingKeyOfRecord : undefined
   const failed = onFailure && new FailedRecords(onFailure, reader)
-  if (failed !== undefined) reader.readAlso(failed.retryTopics)
+  if (failed !== undefined) reader.addRetryTopics(failed.retryTopics)
   if (onFailure?.deadLetterTopic !== undefined) reader.deadLetterUndecodable(onFailure.deadLetterTopic)
   await new Run(eachRecord!, () => reader.takeRecord(), { concurrency, orderingKeyOf, failed, reader }).run()
 }
@@ -186,7 +186,7 @@ class Run<Item> {
           turnedMs = reader.clock.monotonicMs()
         }
         const ready = take()
-        const taken = ready === undefined || isPromise(ready) ? await this.#later(ready, take) : ready
+        const taken = ready === undefined || isPromise(ready) ? await this.#takeWhenReady(ready, take) : ready
         if (taken === undefined) break
         if (taken.progress === taken.partition.progress) this.#dispatch(taken)
         else reader.finish(taken)
@@ -198,7 +198,7 @@ class Run<Item> {
     if (this.#failure !== undefined) throw this.#failure.error
   }
 
-  async #later(ready: MaybeTaken<Item>, take: () => MaybeTaken<Item>): Promise<Taken<Item> | undefined> {
+  async #takeWhenReady(ready: MaybeTaken<Item>, take: () => MaybeTaken<Item>): Promise<Taken<Item> | undefined> {
     return (await ready) ?? (await this.#reader.next(take))
   }
 
@@ -233,7 +233,7 @@ class Run<Item> {
     const { partition, progress } = taken!
     partition.isBusy = false
     if (partition.progress !== progress || partition.isLeaving) return this.#takeDue()
-    progress.readopt()
+    progress.undoAbandon()
     return taken
   }
 

@@ -62,13 +62,13 @@ function protocolError(error: KafkaError): KafkaJSError {
 }
 
 const makers: Record<ConnectionErrorKind, (error: ConnectionError) => KafkaJSError> = {
-  unreachable: (error) => new KafkaJSConnectionError(`Connection error: ${error.message}`, placeOf(error)),
+  unreachable: (error) => new KafkaJSConnectionError(`Connection error: ${error.message}`, connectionDetails(error)),
   closed: (error) => new KafkaJSConnectionClosedError(error),
   timeout: (error) => new KafkaJSRequestTimeoutError(error),
   'unsupported-version': (error) => new KafkaJSServerDoesNotSupportApiKey(error),
   'malformed-response': (error) => new KafkaJSNonRetriableError(error, { cause: error }),
   'response-too-large': (error) => new KafkaJSNonRetriableError(error, { cause: error }),
-  tls: (error) => new KafkaJSConnectionError(`Connection error: ${error.message}`, placeOf(error)),
+  tls: (error) => new KafkaJSConnectionError(`Connection error: ${error.message}`, connectionDetails(error)),
   login: (error) => (error.cause instanceof KafkaJSError ? error.cause : new KafkaJSSASLAuthenticationError(error)),
 }
 
@@ -77,7 +77,7 @@ function connectionError(error: ConnectionError): KafkaJSError {
 }
 
 /** Extracts the broker address and the system error code from the causes of a connection failure. */
-function placeOf(error: Error): { broker?: string; code?: string } {
+function connectionDetails(error: Error): { broker?: string; code?: string } {
   const place: { broker?: string; code?: string } = {}
   for (let one: unknown = error; one instanceof Error; one = one.cause) {
     const { host, port, code } = one as { readonly host?: string; readonly port?: number; readonly code?: unknown }

@@ -173,7 +173,7 @@ export class Sender {
       if (queues === undefined) byLeader.set(leader, [queue])
       else queues.push(queue)
     }
-    for (const [id, queues] of byLeader) this.#serve(this.#nodeOf(id), queues)
+    for (const [id, queues] of byLeader) this.#sendTo(this.#nodeOf(id), queues)
     if (leaderless.size > 0) this.#refreshMetadata(leaderless)
   }
 
@@ -201,7 +201,7 @@ export class Sender {
     return pausedUntilMs === 0 || pausedUntilMs <= this.#clock.monotonicMs()
   }
 
-  #serve(node: Node, queues: readonly PartitionQueue[]): void {
+  #sendTo(node: Node, queues: readonly PartitionQueue[]): void {
     const connection = this.#connectionOf(node)
     if (connection === undefined) {
       this.#connect(node, queues)
@@ -327,7 +327,7 @@ export class Sender {
     for (const batch of batches) {
       batch.hasUnknownOutcome = true
       batch.lastError = error
-      if (isRetriableSendError(error) && this.#mayTryAgain(batch)) this.#tryAgain(batch)
+      if (isRetriableSendError(error) && this.#mayRetry(batch)) this.#retry(batch)
       else {
         batch.queue.drop(batch, false)
         this.#giveUp(batch, error)
@@ -360,15 +360,15 @@ export class Sender {
       this.#onSequenceLost(batch)
     } else if (error.errorName === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && (queue.failed.length > 0 || queue.hasGaps)) {
       // The batch follows one that was skipped, or failed with a retriable error.
-      queue.again(batch)
-    } else if (error.retriable && this.#mayTryAgain(batch)) {
+      queue.requeue(batch)
+    } else if (error.retriable && this.#mayRetry(batch)) {
       const { retryBackoffMs } = this.#options.config
       const leader = this.#cluster.metadata.partition(queue.topic, queue.partition)?.leader
-      if (leader !== undefined && leader !== node.id) this.#tryAgain(batch, 0)
+      if (leader !== undefined && leader !== node.id) this.#retry(batch, 0)
       else if (error.errorName === 'CONCURRENT_TRANSACTIONS') {
-        this.#tryAgain(batch, Math.min(CONCURRENT_BACKOFF_MS, retryBackoffMs))
+        this.#retry(batch, Math.min(CONCURRENT_BACKOFF_MS, retryBackoffMs))
       } else {
-        this.#tryAgain(batch)
+        this.#retry(batch)
         this.#refreshMetadata(new Set([queue.topic]))
       }
     } else {
@@ -398,12 +398,12 @@ export class Sender {
     this.#fail(batch, error)
   }
 
-  #mayTryAgain(batch: QueuedBatch): boolean {
+  #mayRetry(batch: QueuedBatch): boolean {
     const { config, gate } = this.#options
     return !batch.isSettled && !this.#isClosed && gate?.isLost !== true && batch.attemptCount <= config.retries
   }
 
-  #tryAgain(batch: QueuedBatch, backoffMs: number = this.#options.config.retryBackoffMs): void {
+  #retry(batch: QueuedBatch, backoffMs: number = this.#options.config.retryBackoffMs): void {
     const { queue } = batch
     // Batches that fail together count as one failure.
     if (queue.failed.length === 0 && backoffMs > 0) {
@@ -419,7 +419,7 @@ export class Sender {
       }
       queue.retryAtMs = this.#clock.monotonicMs() + delayMs
     }
-    queue.again(batch)
+    queue.requeue(batch)
   }
 
   #giveUp(batch: QueuedBatch, error: unknown): void {
@@ -444,11 +444,11 @@ export class Sender {
     if (isOldest && batch.hasUnknownOutcome) {
       queue.isHeld = true
       queue.isInDoubt = true
-      this.#tryAgain(batch)
+      this.#retry(batch)
     } else if (isOldest) {
-      queue.break()
-      this.#tryAgain(batch)
-    } else queue.again(batch)
+      queue.markSequenceGap()
+      this.#retry(batch)
+    } else queue.requeue(batch)
   }
 
   /** Fails the records in `rejected`, and sends the others again. Without any, it sends the batch again in two halves. */
@@ -457,7 +457,7 @@ export class Sender {
     const { queue } = batch
     // Splitting is asynchronous, and the broker rejects the later batches in flight meanwhile. They must queue up after
     // this one, so it takes its position now.
-    queue.again(batch)
+    queue.requeue(batch)
     queue.splittingCount += 1
     splitBatch(batch.bytes!, rejected.keys())
       .then(
@@ -515,7 +515,7 @@ export class Sender {
         (lastSequence) => {
           const written = queue.takeWritten(lastSequence)
           for (const batch of written) this.#succeed(batch, -1, -1)
-          if (written.length === 0) queue.break()
+          if (written.length === 0) queue.markSequenceGap()
         },
         (error: unknown) => {
           // If the lookup fails with a retriable error, let the batch be retried. The broker will reject it again,
@@ -524,7 +524,7 @@ export class Sender {
           const text = `the broker rejects records for ${queue.name} that it may have written, and did not report whether it has them`
           for (const batch of queue.failed.splice(0))
             this.#giveUp(batch, new ClientError('timeout', text, { cause: error }))
-          queue.break()
+          queue.markSequenceGap()
         },
       )
       .finally(() => {
@@ -555,12 +555,12 @@ export class Sender {
       .connection(node.id, 'produce')
       .catch(async (error: unknown) => {
         // More partitions may have become due while the connection was opening.
-        this.#recordObstacle(new Set([...queues, ...this.#queuesLedBy(node.id)]), error)
+        this.#recordSendError(new Set([...queues, ...this.#queuesLedBy(node.id)]), error)
         if (!isRejectedLogin(error)) await this.#cluster.refresh({ topics: this.#options.accumulator.topicNames })
       })
       .catch((error: unknown) => {
         this.#cluster.logger?.debug({ error }, 'could not refresh metadata to send')
-        return this.#pause()
+        return this.#backOff()
       })
       .finally(() => {
         node.isConnecting = false
@@ -580,8 +580,8 @@ export class Sender {
         }
       })
       .catch((error: unknown) => {
-        this.#recordObstacle(this.#queuesLedBy(-1), error)
-        return this.#pause()
+        this.#recordSendError(this.#queuesLedBy(-1), error)
+        return this.#backOff()
       })
       .finally(() => {
         this.#isLearning = false
@@ -596,8 +596,8 @@ export class Sender {
       .ensure()
       .catch((error: unknown) => {
         if (!isRetriableError(error)) return this.#options.accumulator.abandon(error)
-        this.#recordObstacle(this.#due, error)
-        return this.#pause()
+        this.#recordSendError(this.#due, error)
+        return this.#backOff()
       })
       .finally(() => {
         this.#isIdentifying = false
@@ -615,7 +615,7 @@ export class Sender {
   }
 
   /** Stores the error as the cause of a later timeout. An authentication failure fails the batches immediately. */
-  #recordObstacle(queues: Iterable<PartitionQueue>, error: unknown): void {
+  #recordSendError(queues: Iterable<PartitionQueue>, error: unknown): void {
     for (const queue of queues) {
       queue.obstacle = error
       if (isRejectedLogin(error)) this.#failWaiting(queue, error)
@@ -629,7 +629,7 @@ export class Sender {
     if (left !== undefined && this.#options.gate === undefined) this.#options.identity.leave(left)
   }
 
-  async #pause(): Promise<void> {
+  async #backOff(): Promise<void> {
     if (!this.#isClosed) await this.#clock.sleep(this.#options.config.retryBackoffMs)
   }
 }

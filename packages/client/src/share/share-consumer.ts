@@ -300,7 +300,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     const nowMs = this.#cluster.clock.monotonicMs()
     this.#finishDelivered()
     this.#progressMs = nowMs
-    const handed = this.#waiter.isFlowing(nowMs) && this.#member.isJoined ? take(nowMs) : undefined
+    const handed = this.#waiter.canTakeAtOnce(nowMs) && this.#member.isJoined ? take(nowMs) : undefined
     return handed ?? this.#wait(take, deadlineMs, isStopped)
   }
 
@@ -308,7 +308,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     const { clock } = this.#cluster
     this.#progressMs = undefined
     try {
-      if (!this.#waiter.isFlowing(clock.monotonicMs())) await this.#waiter.turn()
+      if (!this.#waiter.canTakeAtOnce(clock.monotonicMs())) await this.#waiter.turn()
       this.#waiter.throwIfFailed()
       if (!this.#member.isJoined && !this.#waiter.isOver) this.#join()
       const found = await this.#waiter.next(() => {

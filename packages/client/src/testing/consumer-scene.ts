@@ -3,7 +3,7 @@ import { World } from '@ottla/platform/simulated'
 import { type ErrorName, errorCodes } from '@ottla/protocol'
 import { type MetadataResponse, metadataApi } from '@ottla/protocol/messages'
 import { Consumer, type ConsumerOwner } from '../consumer/consumer.ts'
-import type { ConsumerOptions } from '../consumer/consumer-parts.ts'
+import type { ConsumerOptions } from '../consumer/consumer-options.ts'
 import { string } from '../serde/index.ts'
 import { StubCluster } from './stub-cluster.ts'
 

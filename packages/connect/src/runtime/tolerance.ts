@@ -17,7 +17,7 @@ export interface Failure<Item> {
 export interface ToleranceOptions<Item> {
   readonly pipeline: Pipeline
   /** Identifies a record for messages, without revealing its key or value. */
-  readonly placeOf: (item: Item) => string
+  readonly formatSourcePosition: (item: Item) => string
   /** Called for each failed record, whether or not the task continues. */
   readonly onFailure?: (failure: Failure<Item>) => void
 }
@@ -63,7 +63,7 @@ export class Tolerance<Item> {
   failed(failure: Failure<Item>): void {
     const { counters, clock, logger } = this.#scope
     const { item, stage, error } = failure
-    const place = this.#options.placeOf(item)
+    const place = this.#options.formatSourcePosition(item)
     counters.add('failures')
     counters.add('errors')
     counters.set('lastErrorMs', clock.now())

@@ -86,9 +86,10 @@ export class ConsumerInstance {
   }
 
   async seek(targets: readonly (TopicPartition & { readonly to: StartPosition })[]): Promise<void> {
-    const assigned = new Set(this.assignment.map(placeOf))
-    const foreign = targets.find((target) => !assigned.has(placeOf(target)))
-    if (foreign !== undefined) throw rejection('illegalState', `${placeOf(foreign)} is not assigned to this instance`)
+    const assigned = new Set(this.assignment.map(partitionKey))
+    const foreign = targets.find((target) => !assigned.has(partitionKey(target)))
+    if (foreign !== undefined)
+      throw rejection('illegalState', `${partitionKey(foreign)} is not assigned to this instance`)
     for (const target of targets) {
       await this.#consumer.seek(target, target.to)
       this.#dropWaiting([target])
@@ -197,10 +198,10 @@ export class ConsumerInstance {
   }
 
   #positionsOf(partitions: readonly TopicPartition[]): Promise<OffsetToCommit>[] {
-    const firstWaiting = new Map(this.#waiting.toReversed().map((record) => [placeOf(record), record.offset]))
+    const firstWaiting = new Map(this.#waiting.toReversed().map((record) => [partitionKey(record), record.offset]))
     const positionOf = async ({ topic, partition }: TopicPartition) => {
       const offset =
-        firstWaiting.get(placeOf({ topic, partition })) ?? (await this.#consumer.position({ topic, partition }))
+        firstWaiting.get(partitionKey({ topic, partition })) ?? (await this.#consumer.position({ topic, partition }))
       return { topic, partition, offset }
     }
     return partitions.map(positionOf)
@@ -223,11 +224,11 @@ export class ConsumerInstance {
   }
 
   #dropWaiting(partitions: readonly TopicPartition[]): void {
-    const places = new Set(partitions.map(placeOf))
-    this.#waiting = this.#waiting.filter((record) => !places.has(placeOf(record)))
+    const places = new Set(partitions.map(partitionKey))
+    this.#waiting = this.#waiting.filter((record) => !places.has(partitionKey(record)))
   }
 }
 
-function placeOf({ topic, partition }: TopicPartition): string {
+function partitionKey({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`
 }

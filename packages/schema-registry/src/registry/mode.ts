@@ -21,7 +21,7 @@ export function checkWritable(state: RegistryState, subject: string | null): voi
   if (mode === 'READWRITE' || mode === 'IMPORT') return
   throw new RegistryError(
     'notPermitted',
-    `${placeOf(subject)} is in mode ${mode}; PUT /mode with READWRITE allows changes`,
+    `${formatScope(subject)} is in mode ${mode}; PUT /mode with READWRITE allows changes`,
   )
 }
 
@@ -30,8 +30,8 @@ export function checkRegistering(state: RegistryState, subject: string, hasId: b
   checkWritable(state, subject)
   if ((modeOf(state, subject) === 'IMPORT') === hasId) return
   const text = hasId
-    ? `${placeOf(subject)} is not in mode IMPORT, in which alone a schema may bring its "id"`
-    : `${placeOf(subject)} is in mode IMPORT, in which each schema needs an "id"`
+    ? `${formatScope(subject)} is not in mode IMPORT, in which alone a schema may bring its "id"`
+    : `${formatScope(subject)} is in mode IMPORT, in which each schema needs an "id"`
   throw new RegistryError('notPermitted', text)
 }
 
@@ -59,7 +59,7 @@ export function changeMode(
   const versions = versionsIn(state, subject)
   const live = versions.find(({ isDeleted }) => !isDeleted)
   if (live !== undefined) {
-    const text = `${placeOf(subject)} has schemas, such as subject ${live.subject}; delete them, or ask with force=true`
+    const text = `${formatScope(subject)} has schemas, such as subject ${live.subject}; delete them, or ask with force=true`
     throw new RegistryError('notPermitted', text)
   }
   const deleted = new Set(versions.map((version) => version.subject))
@@ -76,7 +76,7 @@ function versionsIn(state: RegistryState, subject: string | null): readonly Sche
     .flatMap((name) => state.versionsOf(name))
 }
 
-function placeOf(subject: string | null): string {
+function formatScope(subject: string | null): string {
   if (subject === null) return 'The registry'
   return subject === inContext('', contextOf(subject)) && contextOf(subject) !== DEFAULT_CONTEXT
     ? `Context ${contextOf(subject)}`

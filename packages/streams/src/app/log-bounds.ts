@@ -1,5 +1,5 @@
 import type { TopicPartition } from '@ottla/client'
-import { EARLIEST, LATEST, listOffsets, placeOf } from '@ottla/client/parts'
+import { EARLIEST, LATEST, listOffsets, partitionKey } from '@ottla/client/parts'
 import type { Instance } from './instance.ts'
 
 export type OffsetOf = (partition: TopicPartition) => number
@@ -21,12 +21,12 @@ export async function logBounds(
 ): Promise<OffsetOf> {
   const timestamp = bound === 'start' ? EARLIEST : LATEST
   const wanted = new Map(
-    partitions.map(({ topic, partition }) => [placeOf({ topic, partition }), { topic, partition, timestamp }]),
+    partitions.map(({ topic, partition }) => [partitionKey({ topic, partition }), { topic, partition, timestamp }]),
   )
   const found = await listOffsets(client.cluster, [...wanted.values()], {
     signal,
     timeoutMs,
     isCommittedOnly: bound === 'stable-end',
   })
-  return (partition) => found.get(placeOf(partition))!.offset
+  return (partition) => found.get(partitionKey(partition))!.offset
 }

@@ -1,5 +1,5 @@
 import type { TopicPartition } from '@ottla/client'
-import { placeOf } from '@ottla/client/parts'
+import { partitionKey } from '@ottla/client/parts'
 import type { HostPartitions } from '../runtime/instance-view.ts'
 import {
   type AssignableInstance,
@@ -95,11 +95,13 @@ function giveActive(thread: Thread, task: AssignableTask, claimCount: number): v
 }
 
 function threadsOf(members: readonly JoinedThread[], tasks: readonly AssignableTask[]): Thread[] {
-  const taskAt = new Map(tasks.flatMap(({ id, partitions }) => partitions.map((one) => [placeOf(one), id] as const)))
+  const taskAt = new Map(
+    tasks.flatMap(({ id, partitions }) => partitions.map((one) => [partitionKey(one), id] as const)),
+  )
   const ordered = [...members].sort((left, right) => (left.memberId < right.memberId ? -1 : 1))
   return ordered.map((member) => ({
     ...member,
-    ownedTasks: new Set(member.ownedPartitions.flatMap((one) => taskAt.get(placeOf(one)) ?? [])),
+    ownedTasks: new Set(member.ownedPartitions.flatMap((one) => taskAt.get(partitionKey(one)) ?? [])),
     offsetSums: member.info?.offsetSums ?? new Map(),
     active: [],
     standby: [],

@@ -29,29 +29,8 @@ export function joinByForeignKey<K, V, F, R, J>(
   options: Materialized<K, J> & TableJoined<K, F>,
 ): TablePart<K, J> {
   const { graph } = left
-  const { name } = options
-  const registration = graph.namePart('KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-', name, '-subscription-registration')
-  const subscribe = graph.namePart(
-    'KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-',
-    name,
-    '-subscription-registration-processor',
-  )
-  const registrationSink = graph.namePart('KTABLE-SINK-', name, '-subscription-registration-sink')
-  const registrationSource = graph.namePart('KTABLE-SOURCE-', name, '-subscription-registration-source')
-  const numberedStore = graph.nameStore('KTABLE-FK-JOIN-SUBSCRIPTION-')
-  const store = name === undefined ? numberedStore : `${name}-subscription-store`
-  const receive = graph.namePart('KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-', name, '-subscription-receive')
-  const answer = graph.namePart('KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-', name, '-subscription-join-foreign')
-  const announce = graph.namePart('KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-', name, '-foreign-join-subscription')
-  const response = graph.namePart('KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-', name, '-subscription-response')
-  const responseSink = graph.namePart('KTABLE-SINK-', name, '-subscription-response-sink')
-  const responseSource = graph.namePart('KTABLE-SOURCE-', name, '-subscription-response-source')
-  const resolve = graph.namePart(
-    'KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-RESOLVER-PROCESSOR-',
-    name,
-    '-subscription-response-resolver',
-  )
-  const result = graph.namePart('KTABLE-FK-JOIN-OUTPUT-', name, '-result')
+  const { subscribe, receive, answer, announce, resolve, result, store, ...names } = nameSteps(graph, options.name)
+  const { registration, registrationSink, registrationSource, response, responseSink, responseSource } = names
   const resultStore = storeNameOf(graph, 'KTABLE-FK-JOIN-OUTPUT-', options)
 
   left.operator.sendOldValues(true)
@@ -77,15 +56,7 @@ export function joinByForeignKey<K, V, F, R, J>(
       rightView,
       store,
     })
-    const form = timestampedForm(subscriptionSerde)
-    const subscriptions = builderOf(
-      store,
-      { key: bytes(), value: subscriptionSerde },
-      {
-        ...form,
-        toLogged: (row, record) => Object.assign({}, form.toLogged(row, record), { headers: record.headers }),
-      },
-    )
+    const subscriptions = subscriptionStore(store)
     topology.addProcessor(subscribe, () => work.subscribing(), { parents: [left.node.name] })
     topology.addInternalTopic({ name: registrations, partitionCount: undefined })
     topology.addSink(registrationSink, registrations, {
@@ -131,4 +102,38 @@ export function joinByForeignKey<K, V, F, R, J>(
     store: options.store,
     isVersioned: options.history !== undefined,
   }
+}
+
+/** Generates the names in the order in which Kafka Streams numbers them. */
+function nameSteps(graph: TablePart<unknown, unknown>['graph'], name: string | undefined) {
+  const prefix = 'KTABLE-FK-JOIN-SUBSCRIPTION-'
+  const step = (kind: string, suffix: string) => graph.namePart(kind, name, `-subscription-${suffix}`)
+  const storeName = (numbered: string) => (name === undefined ? numbered : `${name}-subscription-store`)
+  return {
+    registration: step(`${prefix}REGISTRATION-`, 'registration'),
+    subscribe: step(`${prefix}REGISTRATION-`, 'registration-processor'),
+    registrationSink: step('KTABLE-SINK-', 'registration-sink'),
+    registrationSource: step('KTABLE-SOURCE-', 'registration-source'),
+    store: storeName(graph.nameStore(prefix)),
+    receive: step(`${prefix}PROCESSOR-`, 'receive'),
+    answer: step(`${prefix}PROCESSOR-`, 'join-foreign'),
+    announce: graph.namePart(`${prefix}PROCESSOR-`, name, '-foreign-join-subscription'),
+    response: step(`${prefix}RESPONSE-`, 'response'),
+    responseSink: step('KTABLE-SINK-', 'response-sink'),
+    responseSource: step('KTABLE-SOURCE-', 'response-source'),
+    resolve: step(`${prefix}RESPONSE-RESOLVER-PROCESSOR-`, 'response-resolver'),
+    result: graph.namePart('KTABLE-FK-JOIN-OUTPUT-', name, '-result'),
+  }
+}
+
+function subscriptionStore(store: string) {
+  const form = timestampedForm(subscriptionSerde)
+  return builderOf(
+    store,
+    { key: bytes(), value: subscriptionSerde },
+    {
+      ...form,
+      toLogged: (row, record) => Object.assign({}, form.toLogged(row, record), { headers: record.headers }),
+    },
+  )
 }

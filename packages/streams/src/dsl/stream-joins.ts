@@ -31,6 +31,8 @@ export interface StreamJoined<K, L, R> extends Named {
 
 export type StreamJoinKind = 'inner' | 'left' | 'outer'
 
+const OPTIONS = ['name', 'key', 'value', 'otherValue', 'store', 'thisStore', 'otherStore', 'isInMemory', 'logging']
+
 export function joinStreams<K, L, R, J>(
   kind: StreamJoinKind,
   left: StreamPart<K, L>,
@@ -39,46 +41,19 @@ export function joinStreams<K, L, R, J>(
   windows: JoinWindows,
   options: StreamJoined<K, L, R>,
 ): StreamPart<K, J> {
-  rejectMisspelt('this join', options, [
-    'name',
-    'key',
-    'value',
-    'otherValue',
-    'store',
-    'thisStore',
-    'otherStore',
-    'isInMemory',
-    'logging',
-  ])
+  rejectMisspelt('this join', options, OPTIONS)
   const { graph } = left
   const { name } = options
   const [isLeftOuter, isRightOuter] = [kind !== 'inner', kind === 'outer']
   const key = options.key ?? left.key ?? right.key
   const serdes = { left: options.value ?? left.value, right: options.otherValue ?? right.value }
-  const here = partitionedForJoin(left, { key, value: serdes.left }, name && `${name}-left`)
-  const there = partitionedForJoin(right, { key, value: serdes.right }, name && `${name}-right`)
-  const suffixes = {
-    here: isRightOuter ? '-outer-this-join' : '-this-join',
-    there: isLeftOuter ? '-outer-other-join' : '-other-join',
-  }
-  const keepHere = graph.namePart('KSTREAM-WINDOWED-', name, '-this-windowed')
-  const keepThere = graph.namePart('KSTREAM-WINDOWED-', name, '-other-windowed')
-  const numbered = {
-    here: graph.nameStep(isRightOuter ? 'KSTREAM-OUTERTHIS-' : 'KSTREAM-JOINTHIS-'),
-    there: graph.nameStep(isLeftOuter ? 'KSTREAM-OUTEROTHER-' : 'KSTREAM-JOINOTHER-'),
-  }
-  const joinHere = name === undefined ? numbered.here : name + suffixes.here
-  const joinThere = name === undefined ? numbered.there : name + suffixes.there
-  const merge = graph.namePart('KSTREAM-MERGE-', name, '-merge')
-  const { store } = options
-  const sharedPrefix = options.thisStore ?? store
-  const storeHere = options.thisStore ?? `${store === undefined ? numbered.here : store + suffixes.here}-store`
-  const storeThere = options.otherStore ?? `${store === undefined ? numbered.there : store + suffixes.there}-store`
-  if (storeHere === storeThere) throw new StreamsError('topology', `both sides of a join name the store ${storeHere}`)
-  const shared =
-    sharedPrefix === undefined
-      ? `${numbered.here.replace(/-(OUTER|JOIN)THIS-/, '-OUTERSHARED-')}-store`
-      : `${sharedPrefix}-${isRightOuter ? 'outer' : 'left'}-shared-join-store`
+  const leftInput = partitionedForJoin(left, { key, value: serdes.left }, name && `${name}-left`)
+  const rightInput = partitionedForJoin(right, { key, value: serdes.right }, name && `${name}-right`)
+  const { keepLeft, keepRight, joinLeft, joinRight, merge, storeLeft, storeRight, shared } = nameSteps(
+    graph,
+    kind,
+    options,
+  )
   const unmatched = isLeftOuter && !windows.isEager ? shared : undefined
   const side = { windows, unmatched, join: join as ValueJoiner<K, unknown, unknown, unknown> }
 
@@ -90,7 +65,7 @@ export function joinStreams<K, L, R, J>(
     const serdeFor = (part: 'key' | 'value', serde: Serde<never> | undefined) =>
       topology.serdeFor(`the store ${wanted}`, part, serde) as Serde<unknown>
     const { isInMemory = topology.storeDefaults.isInMemory ?? false, logging = true } = options
-    const valueSerde = (isHere: boolean) => serdeFor('value', (isHere ? serdes.left : serdes.right) as Serde<never>)
+    const valueSerde = (isLeft: boolean) => serdeFor('value', (isLeft ? serdes.left : serdes.right) as Serde<never>)
     const keySerde = serdeFor('key', key as Serde<never> | undefined)
     const builder: StoreBuilder =
       wanted === shared
@@ -103,7 +78,7 @@ export function joinStreams<K, L, R, J>(
           })
         : joinWindowStore(wanted, {
             key: keySerde,
-            value: valueSerde(wanted === storeHere),
+            value: valueSerde(wanted === storeLeft),
             isInMemory,
             logging,
             size: windows.sizeMs,
@@ -120,33 +95,61 @@ export function joinStreams<K, L, R, J>(
         topology.addProcessor(step, () => keepingWindow(own), { parents, stores: [storeNamed(topology, own)] }),
       ),
     )
-  const keptHere = kept(here as StreamPart<K, never>, keepHere, storeHere)
-  const keptThere = kept(there as StreamPart<K, never>, keepThere, storeThere)
+  const keptLeft = kept(leftInput as StreamPart<K, never>, keepLeft, storeLeft)
+  const keptRight = kept(rightInput as StreamPart<K, never>, keepRight, storeRight)
   const node = new GraphNode(
     merge,
     (topology, parents) => {
       if (parents.length === 1) {
-        topology.addProcessor(merge, () => joiningSelf(storeHere, windows, side.join), { parents, stores: [storeHere] })
+        topology.addProcessor(merge, () => joiningSelf(storeLeft, windows, side.join), { parents, stores: [storeLeft] })
         return
       }
       const storesOf = (other: string) =>
         [other, ...(unmatched === undefined ? [] : [unmatched])].map((wanted) => storeNamed(topology, wanted))
-      const hereSide = { ...side, isLeft: true, isOuter: isLeftOuter, otherStore: storeThere }
-      const thereSide = { ...side, isLeft: false, isOuter: isRightOuter, otherStore: storeHere }
-      topology.addProcessor(joinHere, () => joiningStreams(hereSide), {
-        parents: [keepHere],
-        stores: storesOf(storeThere),
+      const leftSide = { ...side, isLeft: true, isOuter: isLeftOuter, otherStore: storeRight }
+      const rightSide = { ...side, isLeft: false, isOuter: isRightOuter, otherStore: storeLeft }
+      topology.addProcessor(joinLeft, () => joiningStreams(leftSide), {
+        parents: [keepLeft],
+        stores: storesOf(storeRight),
       })
-      topology.addProcessor(joinThere, () => joiningStreams(thereSide), {
-        parents: [keepThere],
-        stores: storesOf(storeHere),
+      topology.addProcessor(joinRight, () => joiningStreams(rightSide), {
+        parents: [keepRight],
+        stores: storesOf(storeLeft),
       })
-      topology.addProcessor(merge, passingOn, { parents: [joinHere, joinThere] })
+      topology.addProcessor(merge, passingOn, { parents: [joinLeft, joinRight] })
     },
     { acceptsNullKeys: isLeftOuter, joinsStreams: true },
   )
-  graph.add([keptHere, keptThere], node)
-  graph.copartition(here.sources, there.sources)
-  const sources = new Set([...here.sources, ...there.sources])
+  graph.add([keptLeft, keptRight], node)
+  graph.copartition(leftInput.sources, rightInput.sources)
+  const sources = new Set([...leftInput.sources, ...rightInput.sources])
   return { graph, node, key, value: undefined, isRekeyed: false, sources }
+}
+
+/** Generates the names of steps and stores in the order in which Kafka Streams numbers them. */
+function nameSteps<K, L, R>(graph: StreamPart<K, L>['graph'], kind: StreamJoinKind, options: StreamJoined<K, L, R>) {
+  const { name, store } = options
+  const [isLeftOuter, isRightOuter] = [kind !== 'inner', kind === 'outer']
+  const suffixes = {
+    left: isRightOuter ? '-outer-this-join' : '-this-join',
+    right: isLeftOuter ? '-outer-other-join' : '-other-join',
+  }
+  const keepLeft = graph.namePart('KSTREAM-WINDOWED-', name, '-this-windowed')
+  const keepRight = graph.namePart('KSTREAM-WINDOWED-', name, '-other-windowed')
+  const numbered = {
+    left: graph.nameStep(isRightOuter ? 'KSTREAM-OUTERTHIS-' : 'KSTREAM-JOINTHIS-'),
+    right: graph.nameStep(isLeftOuter ? 'KSTREAM-OUTEROTHER-' : 'KSTREAM-JOINOTHER-'),
+  }
+  const joinLeft = name === undefined ? numbered.left : name + suffixes.left
+  const joinRight = name === undefined ? numbered.right : name + suffixes.right
+  const merge = graph.namePart('KSTREAM-MERGE-', name, '-merge')
+  const sharedPrefix = options.thisStore ?? store
+  const storeLeft = options.thisStore ?? `${store === undefined ? numbered.left : store + suffixes.left}-store`
+  const storeRight = options.otherStore ?? `${store === undefined ? numbered.right : store + suffixes.right}-store`
+  if (storeLeft === storeRight) throw new StreamsError('topology', `both sides of a join name the store ${storeLeft}`)
+  const shared =
+    sharedPrefix === undefined
+      ? `${numbered.left.replace(/-(OUTER|JOIN)THIS-/, '-OUTERSHARED-')}-store`
+      : `${sharedPrefix}-${isRightOuter ? 'outer' : 'left'}-shared-join-store`
+  return { keepLeft, keepRight, joinLeft, joinRight, merge, storeLeft, storeRight, shared }
 }

@@ -74,7 +74,7 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
   /** Reports each write when it leaves the cache. Returns a function that removes the watcher. */
   watch(watcher: StoreWatcher): () => void {
     const onRow = (key: RowKey, row: Uint8Array | null) =>
-      watcher(() => ({ key: this.placeOf(key), entry: this.entryOf(row ?? undefined) }))
+      watcher(() => ({ key: this.partitionKey(key), entry: this.entryOf(row ?? undefined) }))
     this.rows.watchers.add(onRow)
     return () => this.rows.watchers.delete(onRow)
   }
@@ -82,7 +82,7 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
   /** Sets the listener for the changes that the cache flushes. */
   onChange(listener: (change: StoreChange<Place, E>, record: RecordContext) => MaybePromise<void>): void {
     this.rows.onChange = ({ key, newRow, oldRow }, record) =>
-      listener({ key: this.placeOf(key), newEntry: this.entryOf(newRow), oldEntry: this.entryOf(oldRow) }, record)
+      listener({ key: this.partitionKey(key), newEntry: this.entryOf(newRow), oldEntry: this.entryOf(oldRow) }, record)
   }
 
   flush(): MaybePromise<void> {
@@ -124,7 +124,7 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
 
   protected abstract readonly kind: 'keyValue' | 'window' | 'session'
 
-  protected abstract placeOf(rowKey: RowKey): Place
+  protected abstract partitionKey(rowKey: RowKey): Place
 
   /**
    * Iterates over the serialized entries of a window or session store in a key range. Both bounds are inclusive, and

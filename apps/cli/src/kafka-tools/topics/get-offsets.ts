@@ -33,7 +33,7 @@ export const main = flagTool({
   },
   async run(flags) {
     flags.exclude('topic-partitions', ['topic', 'partitions'])
-    const [access, isWanted, at] = [accessOf(flags), filterOf(flags), placeOf(flags.text('time') ?? 'latest')]
+    const [access, isWanted, at] = [accessOf(flags), filterOf(flags), parsePosition(flags.text('time') ?? 'latest')]
     await withToolClient(access, async ({ admin }) => {
       const topics = await findTopics(admin, { excludeInternal: flags.has('exclude-internal-topics') })
       const wanted = topicPartitions(topics)
@@ -52,7 +52,7 @@ export const main = flagTool({
   },
 })
 
-function placeOf(text: string): WantedPlace['at'] {
+function parsePosition(text: string): WantedPlace['at'] {
   const named = PLACES.find((place) => place === text)
   if (named !== undefined) return named
   const time = integerOf(text, '--time')

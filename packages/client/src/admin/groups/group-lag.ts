@@ -1,5 +1,5 @@
 import { consumerLag } from '@ottla/protocol'
-import { placeOf, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { partitionKey, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import { nameOf } from '../partition-results.ts'
 import type { PartitionAdmin } from '../partitions.ts'
 import type { CommittedOffset } from './group-offsets.ts'
@@ -20,12 +20,12 @@ export async function measureLag(
   offsets: readonly CommittedOffset[],
   others: readonly TopicPartition[],
 ): Promise<PartitionLag[]> {
-  const byPlace = new Map(offsets.map((one) => [placeOf(one), one]))
-  const partitions = new Map([...offsets, ...others].map((one) => [placeOf(one), nameOf(one)]))
+  const byPlace = new Map(offsets.map((one) => [partitionKey(one), one]))
+  const partitions = new Map([...offsets, ...others].map((one) => [partitionKey(one), nameOf(one)]))
   const ends = await admin.offsets([...partitions.values()].map((one) => ({ ...one, at: 'latest' })))
   return ends.map((end) => {
     if (end.error !== undefined && end.error.errorName !== 'UNKNOWN_TOPIC_OR_PARTITION') throw end.error
-    const committed = byPlace.get(placeOf(end))
+    const committed = byPlace.get(partitionKey(end))
     const endOffset = end.error === undefined ? end.offset : undefined
     const lag = committed && endOffset !== undefined ? consumerLag(committed.offset, endOffset) : undefined
     return { ...nameOf(end), committed, endOffset, lag }

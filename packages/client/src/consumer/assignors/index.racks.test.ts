@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest'
 import { cooperativeStickyAssignor } from './cooperative-sticky-assignor.ts'
 import { assignorOf } from './index.ts'
-import { isNear, needsRacks } from './rack-awareness.ts'
+import { hasReplicaInRack, needsRacks } from './rack-awareness.ts'
 import { stickyAssignor } from './sticky-assignor.ts'
 
 const member = (memberId, more = {}) => ({
@@ -67,7 +67,7 @@ it('ignores racks if every partition is in all of them, or no member is in any',
   expect(needsRacks([placed('a', 'xy', 'yx')], [inX])).toBe(false)
   expect(needsRacks([placed('a', 'y', 'z')], [inX, member('o')])).toBe(false)
   expect(needsRacks([placed('a', 'x', 'xy')], [inX])).toBe(true)
-  expect(isNear({ name: 'a', partitionCount: 1 }, 0, 'x')).toBe(false)
+  expect(hasReplicaInRack({ name: 'a', partitionCount: 1 }, 0, 'x')).toBe(false)
 })
 
 it('sticky moves an owned partition only to a member that is nearer', () => {

@@ -18,6 +18,6 @@ export function needsRacks(topics: readonly AssignableTopic[], members: readonly
 }
 
 /** Whether a replica of the partition is in this rack. */
-export function isNear({ racks }: AssignableTopic, partition: number, rackId: string | null): boolean {
+export function hasReplicaInRack({ racks }: AssignableTopic, partition: number, rackId: string | null): boolean {
   return rackId !== null && (racks?.[partition]?.includes(rackId) ?? false)
 }

@@ -7,7 +7,7 @@ import {
   type MemberSubscription,
   subscribersByTopic,
 } from './assignor.ts'
-import { isNear, needsRacks } from './rack-awareness.ts'
+import { hasReplicaInRack, needsRacks } from './rack-awareness.ts'
 
 /**
  * Assigns each member a range of each topic, so that topics with equal partition counts are co-partitioned. If racks
@@ -40,14 +40,14 @@ function assignByRack(shares: readonly TopicShare[]): void {
   for (const group of groups.values()) {
     const [first] = group as [TopicShare]
     if (group.length > 1) assignTogether(group, first)
-    else if (first.isRackAware) first.assignRanges((member, partition) => first.isNear(member, partition))
+    else if (first.isRackAware) first.assignRanges((member, partition) => first.hasReplicaInRack(member, partition))
   }
 }
 
 function assignTogether(group: readonly TopicShare[], { members, partitionCount }: TopicShare): void {
   for (let partition = 0; partition < partitionCount; partition += 1) {
     const near = members.find((member) =>
-      group.every((share) => share.isNear(member, partition) && share.roomOf(member) > 0),
+      group.every((share) => share.hasReplicaInRack(member, partition) && share.roomOf(member) > 0),
     )
     if (near !== undefined) for (const share of group) share.give(near, partition)
   }
@@ -77,8 +77,8 @@ class TopicShare {
     this.isRackAware = needsRacks([topic], members)
   }
 
-  isNear({ rackId }: MemberSubscription, partition: number): boolean {
-    return rackId === null || isNear(this.#topic, partition, rackId)
+  hasReplicaInRack({ rackId }: MemberSubscription, partition: number): boolean {
+    return rackId === null || hasReplicaInRack(this.#topic, partition, rackId)
   }
 
   roomOf(member: MemberSubscription): number {

@@ -8,7 +8,7 @@ import {
   subscribersByTopic,
   type TopicPartitions,
 } from './assignor.ts'
-import { isNear, needsRacks } from './rack-awareness.ts'
+import { hasReplicaInRack, needsRacks } from './rack-awareness.ts'
 
 /** The partitions that a member owned, and the generation in which they were assigned. */
 export interface Claim {
@@ -51,7 +51,7 @@ export function assignSticky(
   const owners = claimedOwners(ordered, claimOf)
   const pools = poolsOf(topics, ordered)
   for (const pool of pools) keepOwned(pool, owners)
-  for (const pool of pools) placeRest(pool, needsRacksIn(pool))
+  for (const pool of pools) assignRemaining(pool, needsRacksIn(pool))
   // Moving a partition within one `Pool` (topics with the same subscribers) may enable a move within another. Every
   // move reduces the imbalance, so the loop ends.
   for (let isMoving = true; isMoving; ) {
@@ -133,17 +133,17 @@ function keepOwned(pool: Pool, owners: Owners): void {
     const owner = owners.get(partition.topic.name)?.get(partition.partition)
     if (owner === undefined || !pool.owned.has(owner)) continue
     const isKept =
-      !areRacksNeeded || suits(owner, partition) || !pool.members.some((member) => suits(member, partition))
+      !areRacksNeeded || isRackLocal(owner, partition) || !pool.members.some((member) => isRackLocal(member, partition))
     if (isKept) give(pool, partition, owner)
   }
 }
 
-function placeRest(pool: Pool, areRacksNeeded: boolean): void {
+function assignRemaining(pool: Pool, areRacksNeeded: boolean): void {
   const share = Math.ceil(pool.partitions.length / pool.members.length)
   if (areRacksNeeded) {
     for (const partition of pool.partitions) {
       if (partition.owner !== undefined) continue
-      const near = leastLoaded(pool.members.filter((member) => member.load < share && suits(member, partition)))
+      const near = leastLoaded(pool.members.filter((member) => member.load < share && isRackLocal(member, partition)))
       if (near !== undefined) give(pool, partition, near)
     }
   }
@@ -167,7 +167,7 @@ function moveOne(pool: Pool): boolean {
   let moved: Partition | undefined
   for (const partition of offered) {
     moved = partition
-    if (receiver.subscription.rackId === null || suits(receiver, partition)) break
+    if (receiver.subscription.rackId === null || isRackLocal(receiver, partition)) break
   }
   offered.delete(moved!)
   donor.load -= 1
@@ -181,8 +181,8 @@ function give(pool: Pool, partition: Partition, owner: Member): void {
   pool.owned.get(owner)!.add(partition)
 }
 
-function suits({ subscription }: Member, { topic, partition }: Partition): boolean {
-  return isNear(topic, partition, subscription.rackId)
+function isRackLocal({ subscription }: Member, { topic, partition }: Partition): boolean {
+  return hasReplicaInRack(topic, partition, subscription.rackId)
 }
 
 function leastLoaded(members: readonly Member[]): Member | undefined {

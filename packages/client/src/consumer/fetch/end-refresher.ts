@@ -1,6 +1,6 @@
 import type { Cluster } from '../../cluster.ts'
 import { LATEST, listOffsets } from '../offsets/list-offsets.ts'
-import { placeOf } from '../offsets/topic-partition.ts'
+import { partitionKey } from '../offsets/topic-partition.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
 import type { Fetcher } from './fetcher.ts'
 
@@ -62,7 +62,7 @@ export class EndRefresher {
     try {
       const options = { isCommittedOnly, timeoutMs: LOOKUP_TIMEOUT_MS, signal: this.#closing.signal }
       const found = await listOffsets(cluster, wanted, options)
-      for (const one of partitions) one[field] = Math.max(one[field], found.get(placeOf(one))?.offset ?? -1)
+      for (const one of partitions) one[field] = Math.max(one[field], found.get(partitionKey(one))?.offset ?? -1)
     } catch (error) {
       // The fetcher meets the same failure, and reports it if it is permanent.
       cluster.logger?.debug({ error }, 'could not refresh end offsets; using the last known ones')

@@ -1,7 +1,7 @@
 // @ts-nocheck
 import { endTransactionBatch, RecordBatchBuilder } from '@ottla/protocol/record'
 import { expect, it } from 'vitest'
-import { AbortedTransactions } from '../aborted-transactions.ts'
+import { AbortedTransactions } from './aborted-transactions.ts'
 import { endOfBatches, FetchedChunk } from './fetched-chunk.ts'
 
 const batch = (baseOffset, values, options = {}) => {

@@ -11,7 +11,7 @@ import {
   readInt32,
 } from '@ottla/protocol/record'
 import type { OwnCodecs } from '../../own-codecs.ts'
-import type { AbortedTransactions } from '../aborted-transactions.ts'
+import type { AbortedTransactions } from './aborted-transactions.ts'
 
 /** The limit on a batch's decompressed size. It is above what any batch within a broker's default limits needs. */
 export const INFLATED_BYTES_MAX = 256 * 1024 * 1024

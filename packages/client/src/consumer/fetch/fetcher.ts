@@ -8,8 +8,8 @@ import { POOLED_RECORD_BYTES, responseMemory } from '../../connection/response-m
 import { ClientError, isRetriableError } from '../../errors.ts'
 import type { LeaderHint } from '../../metadata-snapshot.ts'
 import { explainErrorName } from '../../partition-error.ts'
-import { AbortedTransactions } from '../aborted-transactions.ts'
 import type { consumerSettings } from '../consumer-settings.ts'
+import { AbortedTransactions } from './aborted-transactions.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
 import { FetchSession, type WantedPartition } from './fetch-session.ts'
 import { endOfBatches, FetchedChunk } from './fetched-chunk.ts'
@@ -61,13 +61,13 @@ interface Channel {
   readonly purpose: ConnectionPurpose
   readonly session: FetchSession
   /** The partitions of the request in flight; `undefined` while the connection is idle. */
-  asked: ReadonlyMap<AssignedPartition, Asked> | undefined
+  asked: ReadonlyMap<AssignedPartition, RequestedPartition> | undefined
   /** The longest time for which the broker may hold the request in flight. */
   waitMs: number
   failureCount: number
 }
 
-interface Asked {
+interface RequestedPartition {
   readonly version: number
   readonly wanted: WantedPartition
   /** Whether the request went to a follower. The preferred replica may expire or be cleared while it is in flight. */
@@ -136,7 +136,7 @@ export class Fetcher {
     this.#isPumping = true
     queueMicrotask(() => {
       this.#isPumping = false
-      if (!this.#isClosed) this.#fetchWhatIsWanted()
+      if (!this.#isClosed) this.#sendFetches()
     })
   }
 
@@ -153,7 +153,7 @@ export class Fetcher {
     return sum
   }
 
-  #fetchWhatIsWanted(): void {
+  #sendFetches(): void {
     const { cluster, maxBytes, partitionMaxBytes } = this.#options
     const freeBytes = maxBytes - this.#bufferedBytes
     const isFull = freeBytes <= 0
@@ -232,7 +232,7 @@ export class Fetcher {
   }
 
   async #fetchWithRecovery(channel: Channel, partitions: readonly AssignedPartition[], room: number): Promise<void> {
-    const asked = new Map<AssignedPartition, Asked>()
+    const asked = new Map<AssignedPartition, RequestedPartition>()
     for (const partition of partitions) {
       const wanted = this.#wantedOf(partition)
       const isOfFollower = partition.preferredReplica !== undefined
@@ -268,7 +268,11 @@ export class Fetcher {
     }
   }
 
-  async #fetch(channel: Channel, asked: ReadonlyMap<AssignedPartition, Asked>, room: number): Promise<void> {
+  async #fetch(
+    channel: Channel,
+    asked: ReadonlyMap<AssignedPartition, RequestedPartition>,
+    room: number,
+  ): Promise<void> {
     const { cluster, minBytes, maxBytes, partitionMaxBytes, isCommittedOnly, rackId } = this.#options
     const { nodeId, purpose, session, waitMs: maxWaitMs } = channel
     const connection = cluster.openedConnection(nodeId, purpose) ?? (await cluster.connection(nodeId, purpose))
@@ -354,7 +358,7 @@ export class Fetcher {
     else throw new KafkaError(errorName, `broker ${nodeId} rejected the fetch: ${explainErrorName(errorName)}`)
   }
 
-  #handleResponse(asked: ReadonlyMap<AssignedPartition, Asked>, response: FetchResponse): void {
+  #handleResponse(asked: ReadonlyMap<AssignedPartition, RequestedPartition>, response: FetchResponse): void {
     const byPlace = new Map<string, AssignedPartition>()
     for (const [partition, { wanted }] of asked) {
       byPlace.set(`${partition.partition} ${partition.topic}`, partition)

@@ -42,7 +42,7 @@ export class Progress {
   }
 
   /** Undoes `abandon`, for an abandoned record or batch that is about to be marked as processed after all. */
-  readopt(): void {
+  undoAbandon(): void {
     this.#abandonedCount -= 1
   }
 

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import type { Deserializer } from '../../serde/index.ts'
 import { StubCluster } from '../../testing/stub-cluster.ts'
 import { Consumer } from '../consumer.ts'
-import type { ConsumerOptions } from '../consumer-parts.ts'
+import type { ConsumerOptions } from '../consumer-options.ts'
 
 function setUp(options: ConsumerOptions<unknown, unknown>) {
   const world = new World(1)

@@ -4,7 +4,7 @@ import type { Cluster } from '../../cluster.ts'
 import type { MetadataSnapshot } from '../../metadata-snapshot.ts'
 import type { AssignableTopic, Assignor, MemberSubscription, TopicPartitions } from '../assignors/index.ts'
 import type { Committer } from '../offsets/group-offsets.ts'
-import { placeOf, type TopicPartition } from '../offsets/topic-partition.ts'
+import { partitionKey, type TopicPartition } from '../offsets/topic-partition.ts'
 import type { Subscription } from '../subscription.ts'
 import {
   decodeAssignment,
@@ -170,9 +170,9 @@ export class ClassicConsumer implements Membership, GroupProtocol {
     const partitions = this.#subscribed(decodeAssignment(bytes).partitions)
     const before = flat(this.#owned)
     const now = flat(partitions)
-    const places = new Set(now.map(placeOf))
-    const given = before.filter((one) => !places.has(placeOf(one)))
-    const kept = new Set(before.map(placeOf))
+    const places = new Set(now.map(partitionKey))
+    const given = before.filter((one) => !places.has(partitionKey(one)))
+    const kept = new Set(before.map(partitionKey))
     if (given.length > 0) {
       await owner.revoke(given)
       // A member that has left or was removed meanwhile owns nothing, and must take all partitions of its next assignment.
@@ -182,7 +182,7 @@ export class ClassicConsumer implements Membership, GroupProtocol {
     }
     this.#owned = partitions
     this.#last = { partitions, generationId }
-    await owner.take(now.filter((one) => !kept.has(placeOf(one))))
+    await owner.take(now.filter((one) => !kept.has(partitionKey(one))))
   }
 
   /** Drops unsubscribed topics. Some clients, when they lead, assign their own topics to every member. */

@@ -9,7 +9,7 @@ import type { Cluster } from '../../cluster.ts'
 import { ClientError, isRetriableError } from '../../errors.ts'
 import { explainErrorName } from '../../partition-error.ts'
 import type { Committer } from '../offsets/group-offsets.ts'
-import { placeOf, type TopicPartition } from '../offsets/topic-partition.ts'
+import { partitionKey, type TopicPartition } from '../offsets/topic-partition.ts'
 import type { Subscription } from '../subscription.ts'
 import { rejectedSubscription } from '../topic-lookup.ts'
 import type { CoordinatorLink } from './group-protocol.ts'
@@ -61,7 +61,7 @@ export class ConsumerGroupMember implements Membership {
     this.#heartbeats = new HeartbeatLoop({
       ...options,
       api: consumerGroupHeartbeatApi,
-      beat: () => this.#beat(),
+      beat: () => this.#sendHeartbeat(),
       onFailed: (error) => {
         this.#committer = undefined
         options.onFailed(error)
@@ -105,7 +105,7 @@ export class ConsumerGroupMember implements Membership {
     this.#target = []
   }
 
-  #beat(): Promise<number | undefined> {
+  #sendHeartbeat(): Promise<number | undefined> {
     const epoch = this.#epoch
     return this.#heartbeats.send(
       (version) => this.#request(version),
@@ -216,18 +216,18 @@ export class ConsumerGroupMember implements Membership {
     const { owner } = this.#options
     for (let target = this.#target, isFirst = true; isFirst || target !== this.#target; isFirst = false) {
       target = this.#target
-      const wanted = await this.#named(target)
+      const wanted = await this.#resolveTopicNames(target)
       if (target !== this.#target || !this.#heartbeats.isRunning) continue
-      const places = new Set(wanted.map(placeOf))
-      const given = this.#owned.filter((one) => !places.has(placeOf(one)))
+      const places = new Set(wanted.map(partitionKey))
+      const given = this.#owned.filter((one) => !places.has(partitionKey(one)))
       if (given.length > 0) {
         await owner.revoke(given)
         this.#owned = this.#owned.filter((one) => !given.includes(one))
         this.#heartbeats.beatNow()
         if (target !== this.#target || !this.#heartbeats.isRunning) continue
       }
-      const before = new Set(this.#owned.map(placeOf))
-      const taken = wanted.filter((one) => !before.has(placeOf(one)))
+      const before = new Set(this.#owned.map(partitionKey))
+      const taken = wanted.filter((one) => !before.has(partitionKey(one)))
       this.#owned = wanted
       await owner.take(taken)
       this.#heartbeats.beatNow()
@@ -235,7 +235,7 @@ export class ConsumerGroupMember implements Membership {
   }
 
   /** Resolves the target's topic ids to names, and refreshes metadata for topics that were just created. */
-  async #named(target: TopicIds): Promise<TopicPartition[]> {
+  async #resolveTopicNames(target: TopicIds): Promise<TopicPartition[]> {
     const { cluster, subscription } = this.#options
     for (let failureCount = 1; ; failureCount += 1) {
       const { metadata } = cluster

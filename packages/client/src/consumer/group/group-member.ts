@@ -317,7 +317,7 @@ export class GroupMember {
   /** Sends a request. Returns `undefined` if the connection failed or the member left in the meantime. */
   async #ask<Response>(send: () => Promise<Response>): Promise<Response | undefined> {
     try {
-      const response = await Promise.race([send(), this.#left()])
+      const response = await Promise.race([send(), this.#waitUntilLeft()])
       return this.#isLeaving ? undefined : response
     } catch (error) {
       if (this.#isLeaving) return undefined
@@ -329,7 +329,7 @@ export class GroupMember {
   }
 
   /** Resolves when the member leaves. */
-  async #left(): Promise<undefined> {
+  async #waitUntilLeft(): Promise<undefined> {
     while (!this.#isLeaving) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve
@@ -355,7 +355,7 @@ export class GroupMember {
     const { clock, logger, groupId } = this.#options
     const delayMs = this.#nextDelay()
     logFailure(logger, this.#failureCount, { groupId, error })
-    await Promise.race([clock.sleep(delayMs), this.#left()])
+    await Promise.race([clock.sleep(delayMs), this.#waitUntilLeft()])
   }
 
   #nextDelay(): number {
@@ -400,10 +400,10 @@ export class GroupMember {
   #scheduleHeartbeat(delayMs = this.#options.heartbeatIntervalMs): void {
     this.#heartbeat?.cancel()
     if (this.#isLeaving) return
-    this.#heartbeat = this.#options.clock.setTimer(delayMs, () => void this.#beat())
+    this.#heartbeat = this.#options.clock.setTimer(delayMs, () => void this.#sendHeartbeat())
   }
 
-  async #beat(): Promise<void> {
+  async #sendHeartbeat(): Promise<void> {
     const { groupId, groupInstanceId, link, sessionTimeoutMs, heartbeatIntervalMs } = this.#options
     const generation = this.#generation
     if (generation === undefined) return

@@ -89,7 +89,7 @@ export class HeartbeatLoop<Request, Response extends HeartbeatResponse> {
     this.#isDue = this.#beating !== undefined || this.#leaving !== undefined
     if (run === undefined || this.#isDue) return
     this.#timer?.cancel()
-    this.#beating = this.#beat(run).finally(() => {
+    this.#beating = this.#sendHeartbeat(run).finally(() => {
       this.#beating = undefined
       if (this.#isDue) this.beatNow()
     })
@@ -176,7 +176,7 @@ export class HeartbeatLoop<Request, Response extends HeartbeatResponse> {
     this.suspend()
   }
 
-  async #beat(run: object): Promise<void> {
+  async #sendHeartbeat(run: object): Promise<void> {
     let delayMs: number | undefined
     try {
       delayMs = await this.#options.beat()

@@ -1,7 +1,7 @@
 import { backoffAfter } from '@ottla/platform'
 import type { Cluster } from '../../cluster.ts'
 import { isRetriableError } from '../../errors.ts'
-import { placeOf, type TopicPartition } from '../offsets/topic-partition.ts'
+import { partitionKey, type TopicPartition } from '../offsets/topic-partition.ts'
 import type { Subscription } from '../subscription.ts'
 import type { AssignmentOwner, Membership } from './membership.ts'
 
@@ -81,10 +81,10 @@ export class StandaloneConsumer implements Membership {
       const wanted = subscription()
         .topicsIn(metadata)
         .flatMap((topic) => (metadata.topic(topic)?.partitions ?? []).map(({ partition }) => ({ topic, partition })))
-      const places = new Set(wanted.map(placeOf))
-      const before = new Set(this.#owned.map(placeOf))
-      const given = this.#owned.filter((one) => !places.has(placeOf(one)))
-      const taken = wanted.filter((one) => !before.has(placeOf(one)))
+      const places = new Set(wanted.map(partitionKey))
+      const before = new Set(this.#owned.map(partitionKey))
+      const given = this.#owned.filter((one) => !places.has(partitionKey(one)))
+      const taken = wanted.filter((one) => !before.has(partitionKey(one)))
       this.#owned = wanted
       if (given.length > 0) await owner.revoke(given)
       if (taken.length > 0) await owner.take(taken)

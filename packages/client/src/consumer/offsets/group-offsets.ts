@@ -2,7 +2,7 @@ import { type ErrorName, errorNameOf } from '@ottla/protocol'
 import { offsetCommitApi, offsetFetchApi } from '@ottla/protocol/messages'
 import { describeCode } from '../../errors.ts'
 import type { CoordinatorLink } from '../group/group-protocol.ts'
-import { byTopic, placeOf, type TopicPartition } from './topic-partition.ts'
+import { byTopic, partitionKey, type TopicPartition } from './topic-partition.ts'
 
 /** A committed offset: the next offset to consume, the leader epoch of the previous record, and custom metadata. */
 export interface GroupOffset {
@@ -27,7 +27,7 @@ const GROUPS_FROM = 8
 /** The commit identity of a consumer with a manual assignment, which is not a group member. */
 export const outsider: Committer = { memberId: '', generationId: -1, groupInstanceId: null }
 
-/** Fetches a group's committed offsets, keyed by `placeOf`. Omits partitions without a commit. */
+/** Fetches a group's committed offsets, keyed by `partitionKey`. Omits partitions without a commit. */
 export async function fetchGroupOffsets(
   link: CoordinatorLink,
   groupId: string,
@@ -54,13 +54,13 @@ export async function fetchGroupOffsets(
       throwIfFailed(errorCode, `offset of group ${groupId} in ${topic}-${partition}`)
       if (committedOffset < 0) continue
       const offset = { offset: committedOffset, leaderEpoch: committedLeaderEpoch, metadata: metadata ?? '' }
-      found.set(placeOf({ topic, partition }), offset)
+      found.set(partitionKey({ topic, partition }), offset)
     }
   }
   return found
 }
 
-/** Commits offsets and returns the errors of failed partitions, keyed by `placeOf`. */
+/** Commits offsets and returns the errors of failed partitions, keyed by `partitionKey`. */
 export async function commitGroupOffsets(
   link: CoordinatorLink,
   groupId: string,
@@ -88,7 +88,7 @@ export async function commitGroupOffsets(
   const failures = new Map<string, ErrorName>()
   for (const { name: topic, partitions } of response.topics) {
     for (const { partitionIndex: partition, errorCode } of partitions) {
-      if (errorCode !== 0) failures.set(placeOf({ topic, partition }), errorNameOf(errorCode))
+      if (errorCode !== 0) failures.set(partitionKey({ topic, partition }), errorNameOf(errorCode))
     }
   }
   return failures

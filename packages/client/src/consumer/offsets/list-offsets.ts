@@ -2,7 +2,7 @@ import { KafkaError } from '@ottla/protocol'
 import { listOffsetsApi } from '@ottla/protocol/messages'
 import type { Cluster, PersistOptions } from '../../cluster.ts'
 import { ClientError, describeCode, isRetriableError } from '../../errors.ts'
-import { byTopic, placeOf, type TopicPartition } from './topic-partition.ts'
+import { byTopic, partitionKey, type TopicPartition } from './topic-partition.ts'
 
 /** The special ListOffsets timestamps for the end and the start of the log. */
 export const LATEST = -1
@@ -35,7 +35,7 @@ export interface ListOffsetsOptions extends PersistOptions {
 }
 
 /**
- * Looks up offsets by timestamp at the leaders, keyed by `placeOf`. Retries partitions with retriable errors until the
+ * Looks up offsets by timestamp at the leaders, keyed by `partitionKey`. Retries partitions with retriable errors until the
  * timeout, and then rejects with the last error.
  */
 export async function listOffsets(
@@ -45,7 +45,7 @@ export async function listOffsets(
 ): Promise<ReadonlyMap<string, FoundOffset>> {
   const found = new Map<string, FoundOffset>()
   await cluster.retrying(async () => {
-    const missing = wanted.filter((one) => !found.has(placeOf(one)))
+    const missing = wanted.filter((one) => !found.has(partitionKey(one)))
     if (missing.length === 0) return
     const topics = new Set(missing.map(({ topic }) => topic))
     const isKnown = ({ topic, partition }: TopicPartition) =>
@@ -57,7 +57,7 @@ export async function listOffsets(
       byLeader.set(leader, [...(byLeader.get(leader) ?? []), one])
     }
     const outcomes = await Promise.allSettled(
-      [...byLeader].map(([leader, ofLeader]) => askLeader(cluster, leader, ofLeader, { found, ...options })),
+      [...byLeader].map(([leader, ofLeader]) => listOffsetsAtLeader(cluster, leader, ofLeader, { found, ...options })),
     )
     const failures = outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason as unknown] : []))
     if (failures.length === 0) return
@@ -70,7 +70,7 @@ export async function listOffsets(
   return found
 }
 
-async function askLeader(
+async function listOffsetsAtLeader(
   cluster: Cluster,
   leader: number,
   wanted: readonly WantedOffset[],
@@ -98,7 +98,7 @@ async function askLeader(
     for (const { partitionIndex: partition, errorCode, offset, oldStyleOffsets, leaderEpoch } of partitions) {
       const error = describeCode(errorCode, `offset of ${topic}-${partition}`)
       if (error === undefined) {
-        found.set(placeOf({ topic, partition }), { offset: oldStyleOffsets[0] ?? offset, leaderEpoch })
+        found.set(partitionKey({ topic, partition }), { offset: oldStyleOffsets[0] ?? offset, leaderEpoch })
       } else if (failure === undefined || !error.retriable) failure = error
     }
   }

@@ -7,7 +7,7 @@ import type { AssignedPartition } from '../fetch/assigned-partition.ts'
 import type { CoordinatorLink } from '../group/group-protocol.ts'
 import type { Membership } from '../group/membership.ts'
 import { commitGroupOffsets, type GroupOffset, outsider } from './group-offsets.ts'
-import { placeOf, type TopicPartition } from './topic-partition.ts'
+import { partitionKey, type TopicPartition } from './topic-partition.ts'
 
 export interface OffsetCommitterOptions {
   readonly cluster: Cluster
@@ -109,15 +109,16 @@ export class OffsetCommitter {
           link.forget()
           throw error
         }
-        for (const one of missing) if (failures.get(placeOf(one)) === 'UNKNOWN_TOPIC_OR_PARTITION') deleted.add(one)
-        missing = missing.filter((one) => failures.has(placeOf(one)) && !deleted.has(one))
+        for (const one of missing)
+          if (failures.get(partitionKey(one)) === 'UNKNOWN_TOPIC_OR_PARTITION') deleted.add(one)
+        missing = missing.filter((one) => failures.has(partitionKey(one)) && !deleted.has(one))
         const [first] = missing
         if (first === undefined) return
         for (const errorName of new Set(failures.values())) {
           if (moved.has(errorName)) link.forget()
           else member?.learn(errorName, committer)
         }
-        const error = this.#errorOf(first, failures.get(placeOf(first))!)
+        const error = this.#errorOf(first, failures.get(partitionKey(first))!)
         const hasRaced = member !== undefined && (wasJoining || member.isJoining || member.committer !== committer)
         if (hasRaced && betweenGenerations.has(error.errorName)) raceError = error
         throw error

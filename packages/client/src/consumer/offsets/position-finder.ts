@@ -7,7 +7,7 @@ import type { CoordinatorLink } from '../group/group-protocol.ts'
 import { fetchGroupOffsets } from './group-offsets.ts'
 import { EARLIEST, LATEST, listOffsets } from './list-offsets.ts'
 import type { OffsetReset } from './offset-reset.ts'
-import { placeOf } from './topic-partition.ts'
+import { partitionKey } from './topic-partition.ts'
 
 export interface PositionFinderOptions {
   readonly cluster: Cluster
@@ -109,7 +109,7 @@ export class PositionFinder {
     if (group !== undefined && asked.length > 0) {
       const committed = await fetchGroupOffsets(group.link, group.groupId, asked)
       for (const partition of asked) {
-        const found = committed.get(placeOf(partition))
+        const found = committed.get(partitionKey(partition))
         if (found === undefined) continue
         place(partition, found.offset, found.leaderEpoch)
         partition.committedOffset = found.offset
@@ -161,7 +161,7 @@ export class PositionFinder {
     }
     // A partition starts at its end if it has no record that is recent enough, or has not reached the wanted offset.
     const mayStartAtEnd = without.filter(
-      (partition) => found.get(placeOf(partition))!.offset < Math.max(0, wantedOffsetOf(partition)),
+      (partition) => found.get(partitionKey(partition))!.offset < Math.max(0, wantedOffsetOf(partition)),
     )
     const ends = await listOffsets(
       cluster,
@@ -169,8 +169,8 @@ export class PositionFinder {
       { timeoutMs, isCommittedOnly },
     )
     for (const partition of without) {
-      const { offset, leaderEpoch } = ends.get(placeOf(partition)) ?? found.get(placeOf(partition))!
-      const wantedOffset = ends.has(placeOf(partition)) ? wantedOffsetOf(partition) : -1
+      const { offset, leaderEpoch } = ends.get(partitionKey(partition)) ?? found.get(partitionKey(partition))!
+      const wantedOffset = ends.has(partitionKey(partition)) ? wantedOffsetOf(partition) : -1
       if (wantedOffset >= 0 && wantedOffset < offset) place(partition, wantedOffset, -1)
       else place(partition, offset, leaderEpoch)
       this.#lost.delete(partition)

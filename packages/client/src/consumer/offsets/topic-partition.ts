@@ -5,7 +5,7 @@ export interface TopicPartition {
 }
 
 /** Returns a partition's map key. A topic name cannot contain a space, so the key is unique. */
-export function placeOf({ topic, partition }: TopicPartition): string {
+export function partitionKey({ topic, partition }: TopicPartition): string {
   return `${partition} ${topic}`
 }
 

@@ -1,6 +1,6 @@
 import type { Client } from '../../client.ts'
 import { EARLIEST, LATEST, listOffsets } from '../../consumer/offsets/list-offsets.ts'
-import { placeOf } from '../../consumer/offsets/topic-partition.ts'
+import { partitionKey } from '../../consumer/offsets/topic-partition.ts'
 import { describeGroup } from '../cluster/group-description.ts'
 import { checkedSeek } from '../consumer/offsets-to-commit.ts'
 import type { Admin, FetchOffsetsPartition } from '../types/admin.ts'
@@ -139,7 +139,10 @@ async function offsetsAt(client: Client, topic: string, timestamp: number) {
   const { partitions } = await client.topic(topic)
   const wanted = partitions.map(({ partition }) => ({ topic, partition, timestamp }))
   const found = await listOffsets(client.cluster, wanted, { timeoutMs: LOOKUP_MS, isCommittedOnly: false })
-  return partitions.map(({ partition }) => ({ partition, offset: found.get(placeOf({ topic, partition }))!.offset }))
+  return partitions.map(({ partition }) => ({
+    partition,
+    offset: found.get(partitionKey({ topic, partition }))!.offset,
+  }))
 }
 
 /** Rejects a group with members, because they would overwrite the new offsets with their own. */

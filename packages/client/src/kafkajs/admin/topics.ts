@@ -1,4 +1,5 @@
 import { createPartitionsApi, createTopicsApi, deleteRecordsApi, deleteTopicsApi } from '@ottla/protocol/messages'
+import type { Client } from '../../client.ts'
 import { offsetOf } from '../consumer/offsets-to-commit.ts'
 import {
   KafkaJSAggregateError,
@@ -114,22 +115,7 @@ export function topicMethods(context: AdminContext): TopicMethods {
           const error = new KafkaJSBrokerNotFound('Could not find the leader for the partition', { retriable: false })
           throw new KafkaJSDeleteTopicRecordsError({ partitions: unknown.map((one) => ({ ...one, error })) })
         }
-        const outcomes = await Promise.all(
-          missing.map(async ({ partition, offset }): Promise<KafkaJSDeleteTopicRecordsErrorPartition[]> => {
-            try {
-              const leader = await client.leaderOf(topic, partition)
-              const wanted = { name: topic, partitions: [{ partitionIndex: partition, offset: Number(offset) }] }
-              const request = { topics: [wanted], timeoutMs: RECORDS_TIMEOUT_MS }
-              const { topics } = await leader.send(deleteRecordsApi, request)
-              throwFirst(topics.flatMap(({ partitions }) => partitions))
-              return []
-            } catch (error) {
-              return [
-                { partition, offset, error: kafkaJSErrorOf(error) as KafkaJSDeleteTopicRecordsErrorPartition['error'] },
-              ]
-            }
-          }),
-        )
+        const outcomes = await Promise.all(missing.map((one) => deleteRecords(client, topic, one)))
         const errors = outcomes.flat()
         if (errors.length === 0) return
         // Retry only the partitions that failed.
@@ -184,5 +170,23 @@ function topicToCreate({
       brokerIds: replicas,
     })),
     configs: configEntries ?? [],
+  }
+}
+
+/** Deletes a partition's records, and returns the error, if any. */
+async function deleteRecords(
+  client: Client,
+  topic: string,
+  { partition, offset }: { partition: number; offset: string },
+): Promise<KafkaJSDeleteTopicRecordsErrorPartition[]> {
+  try {
+    const leader = await client.leaderOf(topic, partition)
+    const wanted = { name: topic, partitions: [{ partitionIndex: partition, offset: Number(offset) }] }
+    const request = { topics: [wanted], timeoutMs: RECORDS_TIMEOUT_MS }
+    const { topics } = await leader.send(deleteRecordsApi, request)
+    throwFirst(topics.flatMap(({ partitions }) => partitions))
+    return []
+  } catch (error) {
+    return [{ partition, offset, error: kafkaJSErrorOf(error) as KafkaJSDeleteTopicRecordsErrorPartition['error'] }]
   }
 }

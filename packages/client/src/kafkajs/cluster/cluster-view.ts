@@ -1,6 +1,6 @@
 import type { Client } from '../../client.ts'
 import { EARLIEST, LATEST, listOffsets } from '../../consumer/offsets/list-offsets.ts'
-import { placeOf } from '../../consumer/offsets/topic-partition.ts'
+import { partitionKey } from '../../consumer/offsets/topic-partition.ts'
 import { findCoordinator } from '../../coordinator.ts'
 import type { CoreLink } from '../core-link.ts'
 import { KafkaJSBrokerNotFound } from '../errors.ts'
@@ -82,7 +82,7 @@ export function clusterView(link: CoreLink, { isCommittedOnly }: { readonly isCo
       return topics.map(({ topic, partitions }) => ({
         topic,
         partitions: partitions.map(({ partition }) => {
-          return { partition, offset: String(found.get(placeOf({ topic, partition }))!.offset) }
+          return { partition, offset: String(found.get(partitionKey({ topic, partition }))!.offset) }
         }),
       }))
     },

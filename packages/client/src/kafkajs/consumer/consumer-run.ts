@@ -1,7 +1,7 @@
 import type { Timer } from '@ottla/platform'
 import type { Consumer as CoreConsumer } from '../../consumer/consumer.ts'
 import { listOffsets } from '../../consumer/offsets/list-offsets.ts'
-import { placeOf, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { partitionKey, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import { clusterView } from '../cluster/cluster-view.ts'
 import type { CoreLink } from '../core-link.ts'
 import { TIMER_MS_MAX } from '../retry.ts'
@@ -157,7 +157,7 @@ export class ConsumerRun {
     while (isWanted()) {
       try {
         const found = await listOffsets(link.client.cluster, [{ ...partition, timestamp: seek.offset }], options)
-        if (isWanted()) controls.seek(partition, found.get(placeOf(partition))!.offset)
+        if (isWanted()) controls.seek(partition, found.get(partitionKey(partition))!.offset)
         return
       } catch (error) {
         if (!isWanted()) return

@@ -1,4 +1,4 @@
-import { placeOf, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { partitionKey, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import type { OffsetsByTopicPartition, TopicOffsets } from '../types/messages.ts'
 
 /** A partition's resolved and committed offsets. Both are the offset of the next message. */
@@ -13,7 +13,7 @@ export class OffsetTracker {
 
   /** Returns a partition's entry, and creates it at `offset` if there is none. */
   open({ topic, partition }: TopicPartition, offset: number): OffsetEntry {
-    const place = placeOf({ topic, partition })
+    const place = partitionKey({ topic, partition })
     let entry = this.#entries.get(place)
     if (entry === undefined) {
       entry = { topic, partition, resolved: offset, committed: offset }
@@ -24,17 +24,17 @@ export class OffsetTracker {
 
   /** Whether the entry is still valid. A seek or the loss of the partition invalidates it. */
   isCurrent(entry: OffsetEntry): boolean {
-    return this.#entries.get(placeOf(entry)) === entry
+    return this.#entries.get(partitionKey(entry)) === entry
   }
 
   /** Records a successful commit. */
   setCommitted(partition: TopicPartition, offset: number): void {
-    const entry = this.#entries.get(placeOf(partition))
+    const entry = this.#entries.get(partitionKey(partition))
     if (entry !== undefined) entry.committed = offset
   }
 
   forget(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.#entries.delete(placeOf(partition))
+    for (const partition of partitions) this.#entries.delete(partitionKey(partition))
   }
 
   get uncommitted(): OffsetEntry[] {

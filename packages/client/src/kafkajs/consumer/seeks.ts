@@ -1,11 +1,11 @@
-import { placeOf, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { partitionKey, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 
 /** Seeks that are not applied yet: the partition is not assigned, or its earliest or latest offset is being looked up. */
 export class Seeks {
   readonly #offsets = new Map<string, { readonly offset: number }>()
 
   set(partition: TopicPartition, offset: number): void {
-    this.#offsets.set(placeOf(partition), { offset })
+    this.#offsets.set(partitionKey(partition), { offset })
   }
 
   /**
@@ -13,10 +13,10 @@ export class Seeks {
    * it.
    */
   get(partition: TopicPartition): { readonly offset: number } | undefined {
-    return this.#offsets.get(placeOf(partition))
+    return this.#offsets.get(partitionKey(partition))
   }
 
   delete(partition: TopicPartition): void {
-    this.#offsets.delete(placeOf(partition))
+    this.#offsets.delete(partitionKey(partition))
   }
 }

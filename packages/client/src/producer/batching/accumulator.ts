@@ -131,7 +131,7 @@ export class Accumulator {
 
   /** Applies new leaders and partition counts from the metadata. */
   learnMetadata(): void {
-    for (const queues of this.#topics.values()) this.#learn(queues)
+    for (const queues of this.#topics.values()) this.#loadMetadata(queues)
   }
 
   /** Forgets topics that have been idle since `beforeMs`, so that their metadata is no longer refreshed. */
@@ -168,7 +168,7 @@ export class Accumulator {
       batch.bytes = writer.finish()
       return batch.bytes
     }
-    const level = levelOf(this.#options.config, codec)
+    const level = compressionLevelOf(this.#options.config, codec)
     const compressed = this.#compress(codec, writer.records, level)
     if (!(compressed instanceof Promise)) {
       this.#takeCompressed(batch, writer, compressed)
@@ -311,7 +311,7 @@ export class Accumulator {
       }
       queues = new TopicQueues(name, options, this.#retiredQueues.get(name))
       this.#retiredQueues.delete(name)
-      this.#learn(queues)
+      this.#loadMetadata(queues)
       queues.lastUsedMs = this.#clock.monotonicMs()
       this.#topics.set(name, queues)
     }
@@ -319,9 +319,9 @@ export class Accumulator {
   }
 
   /** A new or forgotten topic waits for fresh metadata, because an old partition count would send keys elsewhere. */
-  #learn(topic: TopicQueues): void {
+  #loadMetadata(topic: TopicQueues): void {
     const { cluster } = this.#options
-    if (topic.queues.length > 0 || !cluster.isOutdated(topic.name)) topic.learn(cluster.metadata)
+    if (topic.queues.length > 0 || !cluster.isOutdated(topic.name)) topic.updatePartitions(cluster.metadata)
   }
 
   /** Whether a partition's oldest batch has waited for longer than `partitioner.availability.timeout.ms`. */
@@ -359,7 +359,7 @@ export class Accumulator {
           this.#suspend(topic, queued, this.#findNewPartitions(topic, queued, serialized))
           return false
         }
-        batch = this.#place(topic, queued, serialized, nowMs)
+        batch = this.#appendRecord(topic, queued, serialized, nowMs)
         if (batch === undefined) {
           queued.ready = serialized
           this.#starved.add(topic)
@@ -378,7 +378,12 @@ export class Accumulator {
   }
 
   /** Appends one record and returns its batch, or `undefined` if there is no memory for a new batch. */
-  #place(topic: TopicQueues, queued: QueuedSend, record: SerializedRecord, nowMs: number): QueuedBatch | undefined {
+  #appendRecord(
+    topic: TopicQueues,
+    queued: QueuedSend,
+    record: SerializedRecord,
+    nowMs: number,
+  ): QueuedBatch | undefined {
     const { records, index, send, compression } = queued
     const { key, value, headers } = record
     const timestampMs = queued.getTimestamp(nowMs)
@@ -557,7 +562,7 @@ export class Accumulator {
     cluster
       .topic(topic.name, { allowAutoTopicCreation: true, mustBeFresh: true, timeoutMs: config.maxBlockMs })
       .then(
-        () => topic.learn(cluster.metadata),
+        () => topic.updatePartitions(cluster.metadata),
         (error: unknown) => {
           for (const queued of topic.blocked.splice(0)) this.#fail(queued, error)
         },
@@ -688,7 +693,7 @@ function append(batch: QueuedBatch | undefined, record: SerializedRecord, timest
   return batch?.writer?.append(timestampMs, record.key, record.value, record.headers) === true
 }
 
-function levelOf(config: ProducerConfig, codec: CompressionType): number | undefined {
+function compressionLevelOf(config: ProducerConfig, codec: CompressionType): number | undefined {
   switch (codec) {
     case 'gzip':
       return config.compressionGzipLevel < 0 ? undefined : config.compressionGzipLevel

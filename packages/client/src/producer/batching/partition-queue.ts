@@ -125,7 +125,7 @@ export class PartitionQueue {
    * too.
    */
   taken(batch: QueuedBatch, nowMs: number): readonly QueuedBatch[] {
-    this.#return(batch)
+    this.#putBack(batch)
     this.#isProven = this.failed.length === 0
     this.#lastTakenMs = nowMs
     this.failureCount = 0
@@ -144,8 +144,8 @@ export class PartitionQueue {
   }
 
   /** Queues a batch for a retry ahead of all later batches. */
-  again(batch: QueuedBatch): void {
-    this.#return(batch)
+  requeue(batch: QueuedBatch): void {
+    this.#putBack(batch)
     this.#isProven = false
     this.failed.push(batch)
   }
@@ -155,7 +155,7 @@ export class PartitionQueue {
    * sequence.
    */
   drop(batch: QueuedBatch, isRejected: boolean): void {
-    this.#return(batch)
+    this.#putBack(batch)
     this.#isProven = false
     if (!isRejected || batch.identity === undefined || batch.identity === NO_IDENTITY) return
     // A batch that the broker may have must keep its sequence. The broker then reports the gap when it is reached.
@@ -218,14 +218,14 @@ export class PartitionQueue {
   }
 
   /** Removes and returns the batches whose outcome is unknown. */
-  takeDoubtful(): QueuedBatch[] {
+  takeUnknownOutcomes(): QueuedBatch[] {
     const all = [...this.failed.splice(0), ...this.waiting.splice(0)]
     this.waiting.push(...all.filter(({ hasUnknownOutcome }) => !hasUnknownOutcome))
     return all.filter(({ hasUnknownOutcome }) => hasUnknownOutcome)
   }
 
   /** Marks a gap in the sequence: the broker rejected the oldest batch's sequence and does not have that batch. */
-  break(): void {
+  markSequenceGap(): void {
     this.#isBroken = true
   }
 
@@ -267,7 +267,7 @@ export class PartitionQueue {
     }
   }
 
-  #return(batch: QueuedBatch): void {
+  #putBack(batch: QueuedBatch): void {
     const index = this.inFlight.indexOf(batch)
     if (index === 0) this.inFlight.shift()
     else if (index > 0) this.inFlight.splice(index, 1)

@@ -4,7 +4,7 @@ import type { Identity } from '../identity.ts'
 import type { BatchWriter } from './batch-writer.ts'
 
 /** The partition that a batch is for. */
-export interface Place {
+export interface BatchTarget {
   readonly topic: string
   readonly partition: number
   readonly name: string
@@ -17,7 +17,7 @@ export interface BatchWaiter {
 }
 
 /** One batch of a producer. It collects records, waits, is sent with possible retries, and settles exactly once. */
-export class ProducerBatch<Queue extends Place = Place> {
+export class ProducerBatch<Queue extends BatchTarget = BatchTarget> {
   readonly queue: Queue
   /** The time at which the batch expires. */
   readonly deadlineMs: number

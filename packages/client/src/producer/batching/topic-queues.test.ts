@@ -24,7 +24,7 @@ it.each([
   })
   const brokers = ['a', 'b'].map((rack, index) => ({ nodeId: index + 1, rack }))
   const partitions = leaders.map((leaderId, partitionIndex) => ({ leaderId, partitionIndex }))
-  topic.learn(
+  topic.updatePartitions(
     MetadataSnapshot.empty.with(metadataResponse.create({ brokers, topics: [{ name: 'orders', partitions }] })),
   )
   expect(new Set(Array.from({ length: 100 }, () => topic.partitioner.nextSticky(true)))).toEqual(new Set(used))

@@ -34,7 +34,7 @@ export class TopicQueues {
   }
 
   /** Updates the partition count and the available partitions from the metadata. */
-  learn(metadata: MetadataSnapshot): void {
+  updatePartitions(metadata: MetadataSnapshot): void {
     const topic = metadata.topic(this.name)
     if (topic === undefined) return
     if (this.#id !== topic.id) {

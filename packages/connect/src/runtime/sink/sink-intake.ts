@@ -23,7 +23,7 @@ export class SinkIntake {
     this.#pipeline = pipeline
     this.#tolerance = new Tolerance<ConsumedRecord>(scope, {
       pipeline,
-      placeOf: ({ topic, partition, offset }) => `${topic}-${partition}, offset ${offset}`,
+      formatSourcePosition: ({ topic, partition, offset }) => `${topic}-${partition}, offset ${offset}`,
       onFailure: (failure) => {
         this.#lastDeadLetter = this.#writeDeadLetter && this.#track(this.#writeDeadLetter(failure))
       },

@@ -8,7 +8,7 @@ import type { EncodedRecord, Stage } from '../pipeline.ts'
 import { messageOf } from '../redaction.ts'
 import type { TaskScope } from '../task-scope.ts'
 import type { Tolerance } from '../tolerance.ts'
-import { placeOf, type SourceBatch, type WrittenBatch } from './delivery.ts'
+import { formatSourcePosition, type SourceBatch, type WrittenBatch } from './delivery.ts'
 import { topicCreation } from './topic-creation.ts'
 
 /** Records of one topic that are passed to the producer in one call. */
@@ -179,7 +179,7 @@ export class BatchSender {
       ? `Set producer.override.max.request.size and producer.override.buffer.memory to at least ${sizeBytes}`
       : `Set max.message.bytes of the topic ${record.topic} to at least ${sizeBytes}, or set producer.override.compression.type`
     const skip = this.#tolerance === undefined ? '' : ' To skip such records instead, set errors.tolerance=all.'
-    return `. The record is from ${placeOf(source)}. ${remedy}, and restart the task.${skip}`
+    return `. The record is from ${formatSourcePosition(source)}. ${remedy}, and restart the task.${skip}`
   }
 }
 

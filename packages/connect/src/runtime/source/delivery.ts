@@ -74,6 +74,6 @@ export async function commitRecords(
   }
 }
 
-export function placeOf({ sourcePartition, sourceOffset }: SourceRecord): string {
+export function formatSourcePosition({ sourcePartition, sourceOffset }: SourceRecord): string {
   return `source partition ${stringifyExactJson(sourcePartition)}, offset ${stringifyExactJson(sourceOffset)}`
 }

@@ -7,7 +7,7 @@ import type { TaskScope } from '../task-scope.ts'
 import { Tolerance } from '../tolerance.ts'
 import { pause } from '../waiting.ts'
 import { AtLeastOnce } from './at-least-once.ts'
-import { type Delivery, placeOf } from './delivery.ts'
+import { type Delivery, formatSourcePosition } from './delivery.ts'
 import { ExactlyOnce } from './exactly-once.ts'
 
 /** The bounds of the exponential backoff between empty polls. */
@@ -17,7 +17,7 @@ const IDLE_MAX_MS = 250
 /** Runs a source task until it is stopped or fails. */
 export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline: Pipeline): Promise<void> {
   const { spec, host } = scope
-  const tolerance = new Tolerance(scope, { pipeline, placeOf })
+  const tolerance = new Tolerance(scope, { pipeline, formatSourcePosition })
   const { producerDefaults = {} } = plugin
   const delivery: Delivery =
     spec.transactionalId === undefined

@@ -39,24 +39,9 @@ export function planJoin(
   const columns = new Columns(joined)
   planning.countExpressions([join.on])
   const condition = planCondition(join, right, columns)
-  const [leftSide, rightSide] = (
-    [
-      ['left', left],
-      ['right', right],
-    ] as const
-  ).map(([which, relation]): Side => {
-    const nodes = condition.equalities.map((equality) => equality[which])
-    const { scope } = new Columns(relation.columns)
-    return {
-      relation,
-      nodes,
-      keys: nodes.map((node) => bindTyped(node, scope, functions)),
-      // In an unmatched row, a column is null, but any other expression may have a value that belongs to another partition.
-      isKeyed:
-        isKeyedBy(relation, nodes) &&
-        (!hasOptionalKey(relation, nodes) || nodes.every(({ kind }) => kind === 'column')),
-    }
-  }) as [Side, Side]
+  const operands = (side: 'left' | 'right') => condition.equalities.map((equality) => equality[side])
+  const leftSide = planSide(left, operands('left'), planning)
+  const rightSide = planSide(right, operands('right'), planning)
   checkTypes(leftSide, rightSide, columns)
   checkKinds(join, left, right)
   const isForeignKey = left.type === 'TABLE' && !leftSide.isKeyed
@@ -104,6 +89,18 @@ export function planJoin(
     keyEncoding: sides.key,
     isPartitioned: true,
     leftmost: left.leftmost,
+  }
+}
+
+function planSide(relation: Relation, nodes: Side['nodes'], { context: { functions } }: Planning): Side {
+  const { scope } = new Columns(relation.columns)
+  return {
+    relation,
+    nodes,
+    keys: nodes.map((node) => bindTyped(node, scope, functions)),
+    // In an unmatched row, a column is null, but any other expression may have a value that belongs to another partition.
+    isKeyed:
+      isKeyedBy(relation, nodes) && (!hasOptionalKey(relation, nodes) || nodes.every(({ kind }) => kind === 'column')),
   }
 }
 

@@ -7,7 +7,7 @@ import {
   type TopicPartition,
   type TransactionGroup,
 } from '@ottla/client'
-import { decodeAssignment, encodeSubscription, placeOf } from '@ottla/client/parts'
+import { decodeAssignment, encodeSubscription, partitionKey } from '@ottla/client/parts'
 import type { Timer } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import { type AssignmentInfo, decodeAssignmentInfo } from '../../assignment/assignment-info.ts'
@@ -213,8 +213,9 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
 
   #accept(partitions: readonly TopicPartition[], info: AssignmentInfo): void {
     const assignment = receivedAssignment(this.#instance.planner, partitions, info)
-    const kept = new Set(partitions.map(placeOf))
-    if (this.#owned.some((one) => !kept.has(placeOf(one)))) this.#member.rejoin('tasks were revoked for other members')
+    const kept = new Set(partitions.map(partitionKey))
+    if (this.#owned.some((one) => !kept.has(partitionKey(one))))
+      this.#member.rejoin('tasks were revoked for other members')
     this.#owned = partitions
     this.#changes.push({ kind: 'assigned', assignment })
     this.#parts.wakeup.wake()

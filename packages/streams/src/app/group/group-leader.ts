@@ -1,5 +1,5 @@
 import { isRetriableError, type JoinedMember, type TopicPartition } from '@ottla/client'
-import { byTopic, decodeSubscription, encodeAssignment, placeOf } from '@ottla/client/parts'
+import { byTopic, decodeSubscription, encodeAssignment, partitionKey } from '@ottla/client/parts'
 import { DecodeError } from '@ottla/protocol'
 import { type AssignmentInfo, comparePartitions, encodeAssignmentInfo } from '../../assignment/assignment-info.ts'
 import type { AssignableTask } from '../../assignment/assignment-input.ts'
@@ -100,8 +100,8 @@ async function changelogEnds(instance: Instance, changelogs: readonly ChangelogP
     const endOf = await logBounds(instance, logged, { bound: 'end', timeoutMs: END_OFFSETS_TIMEOUT_MS })
     const offsets =
       logged.length === changelogs.length ? [] : await client.admin.groups.committed(settings.applicationId)
-    const committed = new Map(offsets.map((one) => [placeOf(one), one.offset]))
-    return (one: ChangelogPlan) => (one.isSource ? (committed.get(placeOf(one)) ?? 0) : endOf(one))
+    const committed = new Map(offsets.map((one) => [partitionKey(one), one.offset]))
+    return (one: ChangelogPlan) => (one.isSource ? (committed.get(partitionKey(one)) ?? 0) : endOf(one))
   } catch (error) {
     if (!isRetriableError(error)) throw error
     logger.warn({ error }, 'the end offsets of changelogs are not available, so stateful tasks stay in place')

@@ -43,7 +43,7 @@ export interface TaskGroup {
   /** Leaves the group until the next `join`, so that other members take over the tasks of a stuck thread. */
   resign(reason: string): Promise<void>
   /**
-   * Fetches committed offsets, keyed by topic partition (see `placeOf`). Waits for open transactions that would change
+   * Fetches committed offsets, keyed by topic partition (see `partitionKey`). Waits for open transactions that would change
    * them.
    */
   committed(partitions: readonly TopicPartition[], signal?: AbortSignal): Promise<ReadonlyMap<string, GroupOffset>>

@@ -1,5 +1,5 @@
 import type { TopicPartition } from '@ottla/client'
-import { type GroupOffset, placeOf } from '@ottla/client/parts'
+import { type GroupOffset, partitionKey } from '@ottla/client/parts'
 import type { TaskGroup } from '../group/task-group.ts'
 import type { Instance } from '../instance.ts'
 import { logBounds, type OffsetOf } from '../log-bounds.ts'
@@ -32,12 +32,14 @@ export async function lookUpTaskStart(
   const committed = new Map(inputs.length === 0 ? [] : await group.committed(inputs, signal))
   if (isActive && instance.settings.addedPartitionsFromStart) {
     const { sources } = instance.planner
-    const unknown = inputs.filter((one) => !committed.has(placeOf(one)) && sources.resetOf(one.topic).kind === 'latest')
+    const unknown = inputs.filter(
+      (one) => !committed.has(partitionKey(one)) && sources.resetOf(one.topic).kind === 'latest',
+    )
     const firstOf = ({ topic }: TopicPartition) => ({ topic, partition: 0 })
     const firsts = unknown.length === 0 ? undefined : await group.committed(unknown.map(firstOf), signal)
-    const added = unknown.filter((one) => firsts?.has(placeOf(firstOf(one))))
+    const added = unknown.filter((one) => firsts?.has(partitionKey(firstOf(one))))
     const offsetOf = await logBounds(instance, added, { signal, bound: 'start' })
-    for (const one of added) committed.set(placeOf(one), { offset: offsetOf(one), leaderEpoch: -1, metadata: '' })
+    for (const one of added) committed.set(partitionKey(one), { offset: offsetOf(one), leaderEpoch: -1, metadata: '' })
   }
   const isCommittedOnly = instance.settings.consumer.isolationLevel === 'read_committed'
   const [inputEndOf, startOf, endOf] = await Promise.all([
@@ -47,7 +49,7 @@ export async function lookUpTaskStart(
     // records can follow the open transaction of a crashed instance.
     logBounds(instance, changelogs, { signal, bound: 'end' }),
   ])
-  const committedOf = (input: TopicPartition) => committed.get(placeOf(input))
+  const committedOf = (input: TopicPartition) => committed.get(partitionKey(input))
   const boundsOf = (changelog: ChangelogPlan) => {
     const end = endOf(changelog)
     const endOffset = changelog.isSource ? Math.min(committedOf(changelog)?.offset ?? 0, end) : end

@@ -1,5 +1,5 @@
 import type { TopicPartition } from '@ottla/client'
-import { placeOf } from '@ottla/client/parts'
+import { partitionKey } from '@ottla/client/parts'
 import type { Sensor } from '../../metrics/sensor.ts'
 import type { InputOffset, TaskGroup } from '../group/task-group.ts'
 import type { Instance } from '../instance.ts'
@@ -62,7 +62,7 @@ export class Committer {
     if (!(await this.#commitOffsets(offsets, output))) return false
     for (const [index, task] of tasks.entries()) task.markCommitted(byTask[index]!, (one) => output.writtenEndOf(one))
     for (const one of offsets) {
-      if (this.#instance.planner.sources.isRepartition(one.topic)) this.#toPurge.set(placeOf(one), one)
+      if (this.#instance.planner.sources.isRepartition(one.topic)) this.#toPurge.set(partitionKey(one), one)
     }
     await output.begin()
     return true

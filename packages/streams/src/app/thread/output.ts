@@ -1,5 +1,5 @@
 import { ClientError, PartialSendError, type Producer, type RecordToSend, type TopicPartition } from '@ottla/client'
-import { parseProducerOptions, placeOf } from '@ottla/client/parts'
+import { parseProducerOptions, partitionKey } from '@ottla/client/parts'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { StreamsError } from '../../errors.ts'
@@ -105,12 +105,12 @@ export class Output {
 
   /** Returns the offset after the last record acknowledged in a partition since the last commit. */
   writtenEndOf(partition: TopicPartition): number | undefined {
-    return this.#writtenEnds.get(placeOf(partition))
+    return this.#writtenEnds.get(partitionKey(partition))
   }
 
   /** Returns the offset after the last record acknowledged in a partition, or 0. */
   acknowledgedEndOf(partition: TopicPartition): number {
-    return this.#acknowledgedEnds.get(placeOf(partition)) ?? 0
+    return this.#acknowledgedEnds.get(partitionKey(partition)) ?? 0
   }
 
   /**
@@ -204,7 +204,7 @@ export class Output {
   ): Promise<void> {
     try {
       for (const { partition, offset, recordCount } of await sent) {
-        const place = placeOf({ topic, partition })
+        const place = partitionKey({ topic, partition })
         if (offset >= (this.#writtenEnds.get(place) ?? 0)) this.#writtenEnds.set(place, offset + recordCount)
         this.#acknowledgedEnds.set(place, Math.max(offset + recordCount, this.#acknowledgedEnds.get(place) ?? 0))
       }

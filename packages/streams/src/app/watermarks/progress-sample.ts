@@ -1,5 +1,5 @@
 import type { TopicPartition } from '@ottla/client'
-import { placeOf } from '@ottla/client/parts'
+import { partitionKey } from '@ottla/client/parts'
 import type { Instance } from '../instance.ts'
 import { logBounds } from '../log-bounds.ts'
 import { decodeOffsetMetadata, type OffsetMetadata } from '../tasks/offset-metadata.ts'
@@ -48,9 +48,9 @@ export async function sampleProgress(instance: Instance, nodes: Lineage, signal:
   const offsets = await client.admin.groups.committed(settings.applicationId)
   const repartitionEndOf = await endsOf(places.filter(isRepartition))
 
-  const committed = new Map(offsets.map((one) => [placeOf(one), one]))
+  const committed = new Map(offsets.map((one) => [partitionKey(one), one]))
   const partitions = places.map((place): PartitionSample => {
-    const { offset = 0, metadata = '' } = committed.get(placeOf(place)) ?? {}
+    const { offset = 0, metadata = '' } = committed.get(partitionKey(place)) ?? {}
     const endOffset = (isRepartition(place) ? repartitionEndOf : sourceEndOf)(place)
     return { ...place, ...decodeOffsetMetadata(metadata), committedOffset: offset, endOffset }
   })

@@ -1,5 +1,5 @@
 import type { TopicPartition } from '@ottla/client'
-import { placeOf } from '@ottla/client/parts'
+import { partitionKey } from '@ottla/client/parts'
 import { HELD_PREFIX } from '../../runtime/event-time.ts'
 import type { PartitionSample, ProgressSample } from './progress-sample.ts'
 import type { Lineage, TimePaths } from './time-graph.ts'
@@ -77,22 +77,24 @@ export class WatermarkTracker {
 
   #updateSources(sources: readonly PartitionSample[], atMs: number): void {
     const elapsedMs = Math.min(atMs - this.#sampledMs, GAP_MS_MAX)
-    const hasGrown = (source: PartitionSample) => this.#silences.get(placeOf(source))?.endOffset !== source.endOffset
+    const hasGrown = (source: PartitionSample) =>
+      this.#silences.get(partitionKey(source))?.endOffset !== source.endOffset
     // After a pause of all producers, they may not resume at the same moment. So each gets the full timeout again.
     const wasSilent = [...this.#silences.values()].every(({ lengthMs }) => lengthMs >= this.#idleTimeoutMs)
     const hasResumed = wasSilent && sources.some(hasGrown)
     this.#sampledMs = atMs
     this.#silences = new Map(
       sources.map((source) => {
-        const lengthMs = hasResumed || hasGrown(source) ? 0 : this.#silences.get(placeOf(source))!.lengthMs + elapsedMs
-        return [placeOf(source), { endOffset: source.endOffset, lengthMs }]
+        const lengthMs =
+          hasResumed || hasGrown(source) ? 0 : this.#silences.get(partitionKey(source))!.lengthMs + elapsedMs
+        return [partitionKey(source), { endOffset: source.endOffset, lengthMs }]
       }),
     )
     // An idle partition counts as the newest one, rather than as infinite, so that the claim is limited to this sample.
     const newest = sources.reduce((time, { partitionTime }) => Math.max(time, partitionTime), -1)
     this.#sources = new Map(
       sources.map(({ topic, partition, partitionTime: time, committedOffset, endOffset }) => {
-        const place = placeOf({ topic, partition })
+        const place = partitionKey({ topic, partition })
         const isIdle = committedOffset >= endOffset && this.#silences.get(place)!.lengthMs >= this.#idleTimeoutMs
         return [place, isIdle ? { time: newest } : { time, heldBy: { topic, partition } }]
       }),
@@ -101,7 +103,7 @@ export class WatermarkTracker {
 
   #inputAt({ topic, partition }: TopicPartition, offset: number): Watermark {
     const marks = this.#marks.get(topic)
-    if (marks === undefined) return this.#sources.get(placeOf({ topic, partition })) ?? UNKNOWN
+    if (marks === undefined) return this.#sources.get(partitionKey({ topic, partition })) ?? UNKNOWN
     const passed = marks.findLast(({ offsets }) => offset >= offsets[partition]!) ?? UNKNOWN
     const isBehind = passed.time < marks.at(-1)!.time
     return isBehind ? { time: passed.time, heldBy: { topic, partition } } : passed

@@ -1,0 +1,57 @@
+import type { Logger } from '@ottla/platform'
+import { isWithoutEffect } from '../config/client-settings.ts'
+import { type ConfigOf, type OptionsOf, parseSettings } from '../config/parse-settings.ts'
+import type { Deserializer } from '../serde/index.ts'
+import type { RebalanceHandlers } from './assignment.ts'
+import { consumerSettings } from './consumer-settings.ts'
+import { warnOfIneffectiveSettings } from './ineffective-settings.ts'
+import type { OffsetResetText } from './offsets/offset-reset.ts'
+import type { UndecodableRecords } from './record-decoder.ts'
+import type { TopicSelection } from './topics.ts'
+
+/**
+ * The options of `client.consumer`: Kafka's consumer settings, in camelCase or under their dotted names, and the
+ * options below.
+ */
+export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
+  extends OptionsOf<typeof consumerSettings>,
+    RebalanceHandlers {
+  /** The topics to subscribe to: typed topics, names or a pattern. */
+  readonly topics?: TopicSelection | undefined
+  /** The key deserializer for topics given by name or pattern. Defaults to raw bytes. */
+  readonly key?: Deserializer<K> | undefined
+  /** The value deserializer for topics given by name or pattern. Defaults to raw bytes. */
+  readonly value?: Deserializer<V> | undefined
+  /**
+   * What happens to records that cannot be deserialized. By default, reading stops there. `{ deadLetterTopic }` writes them to
+   * that topic unchanged, with the `failureHeaders`.
+   */
+  readonly undecodable?: UndecodableRecords | { readonly deadLetterTopic: string } | undefined
+  /** Chooses the offset reset policy per topic, overriding `auto.offset.reset`. */
+  readonly offsetResetOf?: ((topic: string) => OffsetResetText) | undefined
+  /** How long a classic group waits for this member during a rebalance. Defaults to `max.poll.interval.ms`. */
+  readonly rebalanceTimeoutMs?: number | undefined
+  /** Aborting it ends loops and `run` after the current record. */
+  readonly signal?: AbortSignal | undefined
+}
+
+const ownOptions = [
+  ...['topics', 'key', 'value', 'undecodable', 'signal', 'onAssigned', 'onLeaving', 'onRevoked', 'onLost'],
+  ...['offsetResetOf', 'rebalanceTimeoutMs'],
+]
+
+export type ConsumerConfig = ConfigOf<typeof consumerSettings>
+
+/** Throws one `ClientError` that lists all invalid options. */
+export function parseConsumerOptions(
+  options: ConsumerOptions<unknown, unknown>,
+  logger: Logger | undefined,
+): ConsumerConfig {
+  const config = parseSettings(consumerSettings, options, {
+    owner: 'consumer',
+    others: ownOptions,
+    withoutEffect: isWithoutEffect,
+  })
+  warnOfIneffectiveSettings(logger, options, config)
+  return config
+}
