@@ -1,5 +1,5 @@
 import { type Client, isRetriableError } from '@ottla/client'
-import type { Clock } from '@ottla/platform'
+import { type Clock, messageOf } from '@ottla/platform'
 import { KafkaError, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import { initProducerIdApi, produceApi } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
@@ -121,7 +121,7 @@ export class SchemasWriter {
    */
   #toWriteError(cause: unknown, { isFirst }: { readonly isFirst: boolean }): Error {
     const { topic } = this.#options
-    const message = cause instanceof Error ? cause.message : String(cause)
+    const message = messageOf(cause)
     if (cause instanceof KafkaError && replaced.has(cause.errorName) && isFirst)
       return new ReplacedError(message, { cause })
     if (

@@ -23,3 +23,8 @@ export async function assertRejected(
   const isExpected = names.some((wanted) => errorCodes[wanted] === outcome.code)
   assert.ok(isExpected, `should fail with ${names.join(' or ')}, not ${name}: ${outcome.message}`)
 }
+
+export function throwIfFailed(errorCode: number, what: string): void {
+  const error = KafkaError.fromCode(errorCode, what)
+  if (error !== undefined) throw error
+}

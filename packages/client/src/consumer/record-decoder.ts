@@ -1,4 +1,4 @@
-import { isTransientFailure, TransientError } from '@ottla/platform'
+import { isTransientFailure, messageOf, TransientError } from '@ottla/platform'
 import type { RecordHeader, RecordIterator } from '@ottla/protocol/record'
 import { ClientError } from '../errors.ts'
 import type { Deserializer, SerdeContext } from '../serde/index.ts'
@@ -24,7 +24,7 @@ export class DeserializationError extends ClientError {
   readonly offset: number
 
   constructor({ topic, partition, offset }: { topic: string; partition: number; offset: number }, cause: unknown) {
-    const why = cause instanceof Error ? cause.message : String(cause)
+    const why = messageOf(cause)
     super('deserialization', `${topic}-${partition} at offset ${offset} cannot be deserialized: ${why}`, { cause })
     this.name = 'DeserializationError'
     this.topic = topic
@@ -38,7 +38,7 @@ export class DeserializerUnavailableError extends TransientError {
   readonly offset: number
 
   constructor({ topic, partition, offset }: { topic: string; partition: number; offset: number }, cause: unknown) {
-    const reason = cause instanceof Error ? cause.message : String(cause)
+    const reason = messageOf(cause)
     super(`${topic}-${partition} at offset ${offset} cannot be deserialized at the moment: ${reason}`, { cause })
     this.offset = offset
   }

@@ -1,3 +1,4 @@
+import { messageOf } from '@ottla/platform'
 import { ClientError, recoveryOf } from '../errors.ts'
 import type { RecordOutcome } from './produced-record.ts'
 
@@ -7,7 +8,7 @@ export class PartialSendError extends ClientError {
 
   constructor(outcomes: readonly RecordOutcome[], first: unknown) {
     const failedCount = outcomes.filter((outcome) => 'error' in outcome).length
-    const reason = first instanceof Error ? first.message : String(first)
+    const reason = messageOf(first)
     super('partly-sent', `${failedCount} of ${outcomes.length} records were not written: ${reason}`, {
       cause: first,
       recovery: recoveryOf(first),

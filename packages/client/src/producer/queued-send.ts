@@ -1,4 +1,4 @@
-import { isTransientFailure } from '@ottla/platform'
+import { isTransientFailure, messageOf } from '@ottla/platform'
 import type { CompressionType } from '@ottla/protocol/compression'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { ClientError } from '../errors.ts'
@@ -151,7 +151,7 @@ export class QueuedSend {
   }
 
   #failed(error: unknown): ClientError {
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     const recovery = isTransientFailure(error) ? 'retriable' : 'abortable'
     return new ClientError('serialization', `cannot serialize ${this.#name}: ${reason}`, { cause: error, recovery })
   }

@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads'
 import { ConnectError } from '@ottla/connect-data'
-import { messageOf } from '../runtime/redaction.ts'
+import { messageOf } from '@ottla/platform'
 import type { TaskHandle, TaskHost, TaskLaunch } from '../runtime/task.ts'
 import type { FromThread, ThreadData, ToThread } from './thread-message.ts'
 

@@ -1,5 +1,5 @@
 import { isPlainObject } from '@ottla/connect-data'
-import type { LogFields, Logger, LogLevel } from '@ottla/platform'
+import { type LogFields, type Logger, type LogLevel, messageOf } from '@ottla/platform'
 
 const HIDDEN = '[hidden]'
 const DEPTH_MAX = 8
@@ -8,10 +8,6 @@ const TRACE_LENGTH_MAX = 32_000
 
 export function redact(text: string, secrets: readonly string[]): string {
   return secrets.reduce((rest, secret) => rest.replaceAll(secret, HIDDEN), text)
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
 }
 
 /** Formats an error and its causes for the `trace` field of a status, with secrets redacted. */

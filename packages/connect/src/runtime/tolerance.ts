@@ -1,10 +1,9 @@
 import { isTransientFailure } from '@ottla/client'
 import { ConnectError, RetriableError } from '@ottla/connect-data'
-import { backoffAfter, type LogFields } from '@ottla/platform'
+import { backoffAfter, type LogFields, messageOf } from '@ottla/platform'
 import { parseConfig } from '../config/config-def.ts'
 import { type CommonConfig, commonSettings } from '../settings/connector-settings.ts'
 import type { Pipeline, Stage } from './pipeline.ts'
-import { messageOf } from './redaction.ts'
 import type { TaskScope } from './task-scope.ts'
 import { pause } from './waiting.ts'
 

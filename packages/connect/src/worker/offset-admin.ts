@@ -1,9 +1,11 @@
 /** Reading, altering and resetting the offsets of a connector (KIP-875). */
+
 import { type Client, type ProducerOptions, succeeded } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
+import { messageOf } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import type { AlteredOffset, ConnectorContext, PlaceOffset, SinkPlugin, SourcePlugin } from '../define/connector.ts'
-import { messageOf, redact } from '../runtime/redaction.ts'
+import { redact } from '../runtime/redaction.ts'
 import type { ConnectorOffsets } from '../storage/connector-offsets.ts'
 import { openOffsets } from './internal-topics.ts'
 import { connectorNamed } from './leader.ts'

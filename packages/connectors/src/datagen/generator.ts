@@ -3,10 +3,9 @@
  */
 import { ConfigError } from '@ottla/connect'
 import { AvroOutput } from '@ottla/connect/formats'
-import type { Random } from '@ottla/platform'
+import { messageOf, type Random } from '@ottla/platform'
 import { type ArrayType, type AvroType, type Json, JsonNumber, type MapType } from '@ottla/serdes/formats'
 import RandExp from 'randexp'
-import { messageOf } from '../settings/setting.ts'
 import { writeConstant } from './avro-constant.ts'
 
 /** The state used while generating one record. */

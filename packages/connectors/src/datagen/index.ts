@@ -1,5 +1,5 @@
+import { messageOf } from '@ottla/platform'
 import { checkedSource } from '../settings/checked.ts'
-import { messageOf } from '../settings/setting.ts'
 import { datagenOriginal, datagenSettings } from './settings.ts'
 
 /** A source connector that generates random records from an Avro schema. */

@@ -7,7 +7,7 @@ import {
   type SourceTask,
 } from '@ottla/connect'
 import { described, getOwn, isPlainObject } from '@ottla/connect/formats'
-import { messageOf } from '../settings/setting.ts'
+import { messageOf } from '@ottla/platform'
 import { ApiClient, urlPart } from './api-client.ts'
 import { type HttpRequest, type HttpResponse, requestText } from './http-client.ts'
 import { retryAfterMs } from './retry-after.ts'

@@ -1,6 +1,6 @@
 import { ConnectError, RetriableError, type TaskContext } from '@ottla/connect'
 import { pause, withPrefix } from '@ottla/connect/formats'
-import { messageOf } from '../settings/setting.ts'
+import { messageOf } from '@ottla/platform'
 import { HttpClient, type HttpRequest, type HttpResponse, isSuccess, requestText, responseText } from './http-client.ts'
 import { retryAfterMs } from './retry-after.ts'
 import { tlsOptions } from './tls-options.ts'

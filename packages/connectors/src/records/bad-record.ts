@@ -1,5 +1,5 @@
 import { DataError, type SinkContext, type SinkRecord } from '@ottla/connect'
-import { messageOf } from '../settings/setting.ts'
+import { messageOf } from '@ottla/platform'
 
 /** Creates a DataError that adds the record's topic, partition and offset to an error's message. */
 export function recordError(record: SinkRecord, error: unknown): DataError {

@@ -9,10 +9,10 @@ import {
   type SinkTask,
 } from '@ottla/connect'
 import { bytesOf, described } from '@ottla/connect/formats'
+import { messageOf } from '@ottla/platform'
 import { Cluster, Redis } from 'ioredis'
 import { tlsOptions } from '../http/tls-options.ts'
 import { reportBadRecord } from '../records/bad-record.ts'
-import { messageOf } from '../settings/setting.ts'
 import type { RedisSettings } from './settings.ts'
 
 type Change = readonly [key: Buffer, value: Buffer | null]

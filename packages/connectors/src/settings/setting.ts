@@ -1,5 +1,7 @@
 /** Setting types that the connectors share. */
+
 import { type Original, originalSetting } from '@ottla/connect'
+import { messageOf } from '@ottla/platform'
 import { z } from 'zod'
 
 export function required(doc: string) {
@@ -68,10 +70,6 @@ export function problemOf(check: () => unknown): string | undefined {
   } catch (error) {
     return messageOf(error)
   }
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
 }
 
 /** Rejects all other settings with these prefixes, so that one from a newer release of the original is not ignored. */

@@ -1,5 +1,5 @@
 import { type ConnectSchema, DataError, type SourceContext } from '@ottla/connect'
-import { messageOf } from '../settings/setting.ts'
+import { messageOf } from '@ottla/platform'
 import { absentValue, quoted, textReader } from '../text/value-reader.ts'
 import { type CsvRow, csvRows } from './csv-rows.ts'
 import type { FileFormat, Row, RowData } from './file-format.ts'

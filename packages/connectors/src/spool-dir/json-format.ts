@@ -1,6 +1,6 @@
 import { type ConnectSchema, type ConnectValue, DataError, type SourceContext, schemas } from '@ottla/connect'
 import { isJsonObject, type JsonNode, JsonParser, logicalTypeOf, Numeral } from '@ottla/connect/formats'
-import { messageOf } from '../settings/setting.ts'
+import { messageOf } from '@ottla/platform'
 import { absentValue, quoted, type Spelling, textReader } from '../text/value-reader.ts'
 import type { FileFormat, RowData } from './file-format.ts'
 import { JsonSplitter } from './json-splitter.ts'

@@ -6,7 +6,7 @@ import {
   type GroupProtocol,
   type Round,
 } from '@ottla/client'
-import type { Clock, Logger, Timer } from '@ottla/platform'
+import { type Clock, type Logger, messageOf, type Timer } from '@ottla/platform'
 import { RegistryError } from '../registry/registry-error.ts'
 import {
   chooseLeader,
@@ -169,7 +169,7 @@ export class Leadership implements GroupProtocol {
   #failed(error: unknown): void {
     const { groupId, clock, logger } = this.#options
     this.#change(undefined)
-    this.#problem = `the group ${groupId} cannot be joined: ${error instanceof Error ? error.message : String(error)}`
+    this.#problem = `the group ${groupId} cannot be joined: ${messageOf(error)}`
     logger.error({ groupId, error }, 'the group of the registries cannot be joined; trying again')
     this.#joining = clock.setTimer(JOIN_AGAIN_AFTER_MS, () => this.#member.start())
   }

@@ -1,5 +1,5 @@
 import { unescape as percentDecode } from 'node:querystring'
-import { backoffAfter, type Clock, maskUrlPasswords, type TlsClientOptions } from '@ottla/platform'
+import { backoffAfter, type Clock, maskUrlPasswords, messageOf, type TlsClientOptions } from '@ottla/platform'
 import { ForwardingError, HttpForwarder, NodeClock, NodeRandom } from '@ottla/platform/node'
 import type { Metadata, RuleSet } from '../data-contract.ts'
 import { Lookups } from './lookups.ts'
@@ -313,7 +313,7 @@ async function fetchToken(token: () => string | Promise<string>): Promise<string
   try {
     return await token()
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause)
+    const reason = messageOf(cause)
     throw new RegistryClientError(`cannot get a token for the registry: ${reason}`, { cause })
   }
 }

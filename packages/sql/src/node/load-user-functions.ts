@@ -3,6 +3,7 @@ import { createRequire } from 'node:module'
 import { dirname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { compileFunction } from 'node:vm'
+import { messageOf } from '@ottla/platform'
 import type { UserFunction } from '../functions/user/define.ts'
 import * as definitions from '../functions/user/define.ts'
 
@@ -35,7 +36,7 @@ export async function loadUserFunctions(paths: readonly string[]): Promise<UserF
       file = resolve(path)
       if (isEmpty) throw new Error('it exports no scalar, aggregate or table function')
     } catch (cause) {
-      const problem = cause instanceof Error ? cause.message : String(cause)
+      const problem = messageOf(cause)
       throw new Error(`The SQL functions in ${file} cannot be loaded: ${problem}`, { cause })
     }
   }

@@ -1,3 +1,5 @@
+import { messageOf } from '@ottla/platform'
+
 /** The `error_code` values of ksqlDB's API. The first three digits are the HTTP status. */
 export const ERROR_CODES = {
   badRequest: 40000,
@@ -44,8 +46,4 @@ export class StatementError extends Error {
     this.statementText = statementText
     this.entities = entities
   }
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
 }

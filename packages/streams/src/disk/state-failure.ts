@@ -1,3 +1,4 @@
+import { messageOf } from '@ottla/platform'
 import { StreamsError } from '../errors.ts'
 
 /** The files of a task cannot be read or written. Exception handlers cannot skip the record that hit this error. */
@@ -14,7 +15,7 @@ export class StateFailure extends StreamsError {
 
   static from(cause: unknown): StateFailure {
     if (cause instanceof StateFailure) return cause
-    const reason = cause instanceof Error ? cause.message : String(cause)
+    const reason = messageOf(cause)
     return new StateFailure(`the state on disk failed: ${reason}`, false, { cause })
   }
 

@@ -1,3 +1,4 @@
+import { messageOf } from '@ottla/platform'
 import { StreamsError } from '../errors.ts'
 import { rejectMisspelt } from '../option-names.ts'
 import type { RecordMetadata } from '../record.ts'
@@ -133,7 +134,7 @@ function runOn<R>({ store, position, taskId, role }: LocalStore, query: Query<R>
     return { isSuccess: true, result, position, executionInfo: { taskId, role } }
   } catch (error) {
     const cause = toQueryError(error)
-    return { ...failure('STORE_EXCEPTION', cause instanceof Error ? cause.message : String(cause)), cause }
+    return { ...failure('STORE_EXCEPTION', messageOf(cause)), cause }
   }
 }
 

@@ -1,10 +1,11 @@
+import { messageOf } from '@ottla/platform'
 import { StreamsError, type StreamsErrorKind } from '../errors.ts'
 import { isPromise } from '../maybe-promise.ts'
+import { ProcessingFailure } from '../operators/processing-failure.ts'
+import { notSynchronous } from '../operators/synchronous.ts'
 import { toBytes } from '../serde-calls.ts'
 import { deadLetterOf } from './dead-letters.ts'
-import { ProcessingFailure } from './processing-failure.ts'
 import type { DeadLetter, FailedRecord, FailureHandler } from './settings.ts'
-import { notSynchronous } from './synchronous.ts'
 import type { RecordToProcess, RecordToWrite } from './task-host.ts'
 import type { TaskWork } from './task-work.ts'
 
@@ -22,7 +23,7 @@ export function handleFailure(task: TaskWork, handler: FailureHandler, failure: 
   const { kind, what, source, error } = failure
   const { deadLetterTopic } = task.settings
   const place = source === undefined ? '' : ` at ${source.topic}-${source.partition}, offset ${source.offset}`
-  const message = `${what}${place}: ${reasonOf(error)}`
+  const message = `${what}${place}: ${messageOf(error)}`
   const { response, letters } = callHandler(handler, failedRecord(task.id, failure), error, message)
   if (letters !== undefined) for (const letter of letters) task.host.send(letter)
   else if (deadLetterTopic !== undefined && source !== undefined) {
@@ -50,7 +51,7 @@ function callHandler(handler: FailureHandler, failed: FailedRecord, error: unkno
     }
     return { response, letters: deadLetters?.map((letter) => toWrite(letter, failed.timestamp)) }
   } catch (cause) {
-    throw new ProcessingFailure('processing', `${message}; then its handler failed: ${reasonOf(cause)}`, { cause })
+    throw new ProcessingFailure('processing', `${message}; then its handler failed: ${messageOf(cause)}`, { cause })
   }
 }
 
@@ -62,8 +63,4 @@ function toWrite({ topic, key = null, value, headers = [] }: DeadLetter, timesta
 function failedRecord(taskId: string, { step, source }: Failure): FailedRecord {
   const { topic, partition, offset, timestamp, headers = [], key = null, value = null } = source ?? {}
   return { topic, partition, offset, timestamp, headers, key, value, taskId, step }
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
 }

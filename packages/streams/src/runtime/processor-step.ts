@@ -1,7 +1,7 @@
 import { isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
+import { ProcessingFailure } from '../operators/processing-failure.ts'
 import type { Cancellable, Schedule } from '../processor.ts'
 import type { StreamRecord } from '../record.ts'
-import { ProcessingFailure } from './processing-failure.ts'
 import { Step } from './step.ts'
 
 type AnyRecord = StreamRecord<unknown, unknown>

@@ -1,9 +1,10 @@
 import { isTransientFailure, type Serde, type SerdeContext, TransientError } from '@ottla/client'
+import { messageOf } from '@ottla/platform'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
+import { notSynchronous } from '../operators/synchronous.ts'
 import { StreamRecord } from '../record.ts'
 import type { SourceNode, TimestampExtractor } from '../topology/topology-node.ts'
 import type { Step } from './step.ts'
-import { notSynchronous } from './synchronous.ts'
 import type { RecordToProcess } from './task-host.ts'
 import type { TaskWork } from './task-work.ts'
 import { failOnInvalidTimestamp } from './timestamps.ts'
@@ -64,7 +65,7 @@ export class Source {
   #fail(bare: RecordToProcess, error: unknown): undefined {
     if (!isTransientFailure(error)) return this.#task.notRead(this.step.name, bare, error)
     const record = `${bare.topic}-${bare.partition} at offset ${bare.offset}`
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     throw new TransientError(`${record} cannot be deserialized at the moment: ${reason}`, { cause: error })
   }
 

@@ -1,7 +1,7 @@
 import { list, type Serde, type SerdeContext } from '@ottla/client'
 import { type MaybePromise, whenReady } from '../maybe-promise.ts'
-import { isMissingSubject } from '../serde/source-serde.ts'
 import { deserializeNow, prepareSerdes, serializeNow } from '../serde-calls.ts'
+import { isMissingSubject } from '../source-serde.ts'
 import { MemoryRows } from './rows/memory-rows.ts'
 import { fromRowKey, type RowKey, toRowKey } from './rows/rows.ts'
 import { StoredRows } from './rows/stored-rows.ts'

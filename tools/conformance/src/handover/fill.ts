@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Client, type RecordToProduce, succeeded } from '@ottla/client'
-import { KafkaError } from '@ottla/protocol'
 import { compressionById } from '@ottla/protocol/compression'
 import { deleteRecordsApi, initProducerIdApi, produceApi } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { goOn } from '../folder/go-on.ts'
+import { throwIfFailed } from '../rejected.ts'
 import { viewTopics } from '../view/cluster-view.ts'
 import { fillGroups, goOnInGroups } from './groups.ts'
 import { wakeCoordinators } from './requests.ts'
@@ -156,9 +156,4 @@ async function deleteRecords(client: Client, topic: string, offset: number): Pro
 
 async function onceGone(client: Client, topic: string): Promise<void> {
   while ((await viewTopics(client)).some(({ name }) => name === topic)) await delay(20)
-}
-
-function throwIfFailed(errorCode: number, what: string): void {
-  const error = KafkaError.fromCode(errorCode, what)
-  if (error !== undefined) throw error
 }

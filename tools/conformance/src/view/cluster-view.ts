@@ -1,6 +1,6 @@
 import type { Client } from '@ottla/client'
-import { KafkaError } from '@ottla/protocol'
 import { describeConfigsApi, describeProducersApi, metadataApi } from '@ottla/protocol/messages'
+import { throwIfFailed } from '../rejected.ts'
 import type { ProducerFacts } from './producer-trace.ts'
 
 export interface TopicView {
@@ -55,9 +55,4 @@ export async function viewProducers(
       currentTransactionStart: producer.currentTxnStartOffset,
     }))
     .sort((a, b) => a.producerId - b.producerId)
-}
-
-function throwIfFailed(errorCode: number, what: string): void {
-  const error = KafkaError.fromCode(errorCode, what)
-  if (error !== undefined) throw error
 }

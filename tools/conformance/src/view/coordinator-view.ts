@@ -1,5 +1,4 @@
 import { type Client, succeeded } from '@ottla/client'
-import { KafkaError } from '@ottla/protocol'
 import {
   consumerGroupDescribeApi,
   describeGroupsApi,
@@ -9,6 +8,7 @@ import {
   offsetFetchApi,
   shareGroupDescribeApi,
 } from '@ottla/protocol/messages'
+import { throwIfFailed } from '../rejected.ts'
 
 export interface CommittedOffset {
   readonly offset: number
@@ -147,9 +147,4 @@ async function consumerGroupLines(client: Client, groupId: string): Promise<stri
     return `member ${JSON.stringify({ ...facts, topics: member.subscribedTopicNames.sort(), owns, target })}`
   })
   return [`epochs ${groupEpoch} ${assignmentEpoch} by ${assignorName}`, ...members.sort()]
-}
-
-function throwIfFailed(errorCode: number, what: string): void {
-  const error = KafkaError.fromCode(errorCode, what)
-  if (error !== undefined) throw error
 }

@@ -1,7 +1,7 @@
 import { type Client, isRetriableError } from '@ottla/client'
-import { KafkaError } from '@ottla/protocol'
 import { type FetchResponse, fetchApi, listOffsetsApi } from '@ottla/protocol/messages'
 import { type BatchView, batches, controlRecordType } from '@ottla/protocol/record'
+import { throwIfFailed } from '../rejected.ts'
 import { type PlainRecord, plainBytes, plainHeaders } from './plain-record.ts'
 import { ProducerTrace } from './producer-trace.ts'
 
@@ -158,9 +158,4 @@ function atLeader<T>(
 
 function levelOf(isolation: Isolation): number {
   return isolation === 'read_committed' ? 1 : 0
-}
-
-function throwIfFailed(errorCode: number, what: string): void {
-  const error = KafkaError.fromCode(errorCode, what)
-  if (error !== undefined) throw error
 }

@@ -39,7 +39,7 @@ export const folderOrder: Check = {
   },
 }
 
-/** Returns a package's source files, excluding tests and files that only tests import. */
+/** Returns a package's source files, excluding tests and files other than entry points that only tests import. */
 function productOf(member: string, tree: Tree): Set<string> {
   const sources = [...tree.sources.values()].filter(({ path }) => path.startsWith(`${member}/src/`))
   const importers = new Map<string, string[]>()
@@ -55,7 +55,8 @@ function productOf(member: string, tree: Tree): Set<string> {
     before = product.size
     for (const path of product) {
       const known = importers.get(path) ?? []
-      if (known.length > 0 && !known.some((importer) => product.has(importer))) product.delete(path)
+      const isEntry = path.endsWith('/index.ts') && !path.includes('/testing/')
+      if (!isEntry && known.length > 0 && !known.some((importer) => product.has(importer))) product.delete(path)
     }
   } while (product.size < before)
   return product

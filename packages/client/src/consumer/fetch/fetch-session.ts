@@ -1,5 +1,6 @@
 import type { Uuid } from '@ottla/protocol'
 import { ZERO_UUID } from '@ottla/protocol'
+import { partitionKey } from '../offsets/topic-partition.ts'
 
 /** The fetch parameters of one partition. */
 export interface WantedPartition {
@@ -24,8 +25,8 @@ export class FetchSession {
   /** Returns the session fields and partitions of the next request. Call `accept` or `reset` after every request. */
   next(wanted: readonly WantedPartition[]) {
     const before = this.#id === 0 || this.#epoch === 0 ? new Map<string, WantedPartition>() : this.#known
-    this.#known = new Map(wanted.map((one) => [keyOf(one), one]))
-    const changed = wanted.filter((one) => !isSame(one, before.get(keyOf(one))))
+    this.#known = new Map(wanted.map((one) => [partitionKey(one), one]))
+    const changed = wanted.filter((one) => !isSame(one, before.get(partitionKey(one))))
     // A recreated topic has a new id, so the session must forget the old id explicitly.
     const forgotten = [...before].filter(
       ([key, one]) => this.#known.get(key)?.topicId !== one.topicId || !this.#known.has(key),
@@ -56,10 +57,6 @@ export class FetchSession {
     if (isGone) this.#id = 0
     this.#epoch = 0
   }
-}
-
-function keyOf({ topic, partition }: WantedPartition): string {
-  return `${partition} ${topic}`
 }
 
 function isSame(one: WantedPartition, other: WantedPartition | undefined): boolean {

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@ottla/platform'
+import { type Clock, messageOf, type Timer } from '@ottla/platform'
 import { type CompressionType, compress } from '@ottla/protocol/compression'
 import type { Cluster } from '../../cluster.ts'
 import { abortReason, ClientError } from '../../errors.ts'
@@ -179,7 +179,7 @@ export class Accumulator {
       .then(
         (bytes) => this.#takeCompressed(batch, writer, bytes),
         (error: unknown) => {
-          const reason = error instanceof Error ? error.message : String(error)
+          const reason = messageOf(error)
           const text = `cannot compress records for ${batch.queue.name} with ${codec}: ${reason}`
           this.#options.onUnsendable(batch, new ClientError('serialization', text, { cause: error }))
         },

@@ -1,9 +1,10 @@
 import type { ConsumedRecord, Producer } from '@ottla/client'
 import { ConnectError } from '@ottla/connect-data'
+import { messageOf } from '@ottla/platform'
 import { parseConfig } from '../../config/config-def.ts'
 import { sinkSettings } from '../../settings/connector-settings.ts'
 import { ensureTopic } from '../../storage/ensure-topic.ts'
-import { messageOf, redact, traceOf } from '../redaction.ts'
+import { redact, traceOf } from '../redaction.ts'
 import type { TaskScope } from '../task-scope.ts'
 import type { Failure } from '../tolerance.ts'
 

@@ -1,9 +1,8 @@
-import { endsWithin } from '@ottla/platform'
+import { endsWithin, messageOf } from '@ottla/platform'
 import type { Properties } from '../../config/config-def.ts'
 import type { TaskContext } from '../../define/connector.ts'
 import { connectorContext, defaultPlatform } from '../../define/context.ts'
 import type { ConnectorPlugin } from '../../runtime/plugins.ts'
-import { messageOf } from '../../runtime/redaction.ts'
 
 /** The external system that a connector under test talks to. Each scenario gets a new, empty one. */
 export interface OutsideSystem {

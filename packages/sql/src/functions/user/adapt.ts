@@ -1,4 +1,5 @@
 /** Turns users' functions into entries of the function table. */
+import { messageOf } from '@ottla/platform'
 import { SqlError } from '../../errors.ts'
 import { EvaluationError } from '../../types/evaluation-error.ts'
 import type { Value } from '../../types/value.ts'
@@ -110,7 +111,7 @@ function naming<A extends unknown[]>({ name }: UserFunction, step: (...values: A
     try {
       return step(...values)
     } catch (cause) {
-      const problem = cause instanceof Error ? cause.message : String(cause)
+      const problem = messageOf(cause)
       throw new EvaluationError(`${name.toUpperCase()} failed: ${problem}`, { cause })
     }
   }

@@ -1,11 +1,11 @@
 import { type Client, ClientError, type ConsumedRecord, type Producer, recoveryOf } from '@ottla/client'
 import { CompactedTopicReader } from '@ottla/client/parts'
-import { backoffAfter, Lane, type Logger, noteIfInterrupted } from '@ottla/platform'
+import { backoffAfter, Lane, type Logger, messageOf, noteIfInterrupted } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { SWAP_VERSION } from '../../catalog/command.ts'
 import { ensureTopic } from '../cluster/kafka-cluster.ts'
 import type { StartOffsets } from '../cluster/start-offsets.ts'
-import { messageOf, ServiceError } from '../service-error.ts'
+import { ServiceError } from '../service-error.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
 import { CommandState, type CommandStore, type LogEntry, type PreparedEntry } from './command-state.ts'
 

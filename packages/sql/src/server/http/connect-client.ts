@@ -1,6 +1,6 @@
-import { maskUrlPasswords } from '@ottla/platform'
+import { maskUrlPasswords, messageOf } from '@ottla/platform'
 import type { ConnectApi } from '../service-context.ts'
-import { messageOf, ServiceError } from '../service-error.ts'
+import { ServiceError } from '../service-error.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
 
 /** Returns the client of the worker at `ksql.connect.url`, or undefined if that setting is empty. */

@@ -1,11 +1,11 @@
-import { bufferOf } from '@ottla/platform'
+import { bufferOf, messageOf } from '@ottla/platform'
 import { type HostInfo, QueryError } from '@ottla/streams'
 import { decodeRow, encodeRow } from '../../run/row-encoding.ts'
 import type { Row } from '../../types/value.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
 import type { TableRead } from '../cluster/peers.ts'
 import { formatHost, type Peers, type QueryStatus } from '../cluster/peers.ts'
-import { messageOf, ServiceError } from '../service-error.ts'
+import { ServiceError } from '../service-error.ts'
 import { type JsonBody, readLines } from './request-body.ts'
 
 export const TABLE_ROWS_PATH = '/internal/v1/table-rows'

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
-import type { Clock } from '@ottla/platform'
-import { messageOf, ServiceError } from '../service-error.ts'
+import { type Clock, messageOf } from '@ottla/platform'
+import { ServiceError } from '../service-error.ts'
 import type { SqlRequest } from '../statements/session.ts'
 
 export type JsonBody = Readonly<Record<string, unknown>>

@@ -1,12 +1,11 @@
 import type { Client, Producer } from '@ottla/client'
 import { parseProducerOptions } from '@ottla/client/parts'
-import { type Logger, rateLimited } from '@ottla/platform'
+import { type Logger, messageOf, rateLimited } from '@ottla/platform'
 import { type FailedRecord, StreamsError } from '@ottla/streams'
 import type { RunEnvironment } from '../../run/environment.ts'
 import { SqlDecimal } from '../../types/decimal.ts'
 import type { Row } from '../../types/value.ts'
 import { ensureTopic } from '../cluster/kafka-cluster.ts'
-import { messageOf } from '../service-error.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
 
 /** The columns of the stream over the processing log. */

@@ -1,10 +1,10 @@
 import { type ConsumedRecord, isTransientFailure } from '@ottla/client'
-import { type Clock, nextTurn } from '@ottla/platform'
+import { type Clock, messageOf, nextTurn } from '@ottla/platform'
 import type { Source } from '../../catalog/source.ts'
 import type { RunEnvironment } from '../../run/environment.ts'
 import { createRecordDecoder } from '../../run/record-decoder.ts'
 import type { Row } from '../../types/value.ts'
-import { messageOf, ServiceError } from '../service-error.ts'
+import { ServiceError } from '../service-error.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
 import type { QueryLog } from './processing-logs.ts'
 

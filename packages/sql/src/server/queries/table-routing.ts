@@ -1,9 +1,9 @@
-import { backoffAfter, type Clock } from '@ottla/platform'
+import { backoffAfter, type Clock, messageOf } from '@ottla/platform'
 import { type HostInfo, QueryError } from '@ottla/streams'
 import type { TableReader } from '../../run/streams/table-reader.ts'
 import type { Row } from '../../types/value.ts'
 import type { TableRead } from '../cluster/peers.ts'
-import { messageOf, ServiceError } from '../service-error.ts'
+import { ServiceError } from '../service-error.ts'
 import type { QuerySink } from './query-sink.ts'
 import { type LocalTable, readLocalRows } from './table-read.ts'
 

@@ -1,5 +1,6 @@
 import { PartialSendError } from '@ottla/client'
 import { isJsonObject, parseJson } from '@ottla/java-compat/json'
+import { messageOf } from '@ottla/platform'
 import { RegistryClientError } from '@ottla/serdes'
 import type { Catalog } from '../../catalog/catalog.ts'
 import type { Source } from '../../catalog/source.ts'
@@ -16,7 +17,7 @@ import type { StatementOf } from '../../syntax/statement.ts'
 import type { Value } from '../../types/value.ts'
 import { toRunEnvironment } from '../queries/processing-logs.ts'
 import type { ServiceContext } from '../service-context.ts'
-import { messageOf, ServiceError } from '../service-error.ts'
+import { ServiceError } from '../service-error.ts'
 import type { Session } from './session.ts'
 
 interface Insertion {

@@ -1,10 +1,11 @@
 import { compileLinearRegex } from '@ottla/java-compat/linear-regex'
+import { messageOf } from '@ottla/platform'
 import { COMMAND_VERSION } from '../../catalog/command.ts'
 import { deleteSubjects } from '../../formats/registry-schemas.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
 import { deleteTopic } from '../cluster/kafka-cluster.ts'
 import { commandTopicOf } from '../commands/command-topic.ts'
-import { messageOf, ServiceError } from '../service-error.ts'
+import { ServiceError } from '../service-error.ts'
 import type { Entity } from './entity.ts'
 import type { StatementParts } from './statement-runner.ts'
 

@@ -1,6 +1,6 @@
 import { backoffAfter, OUTAGE_BACKOFF, rateLimited } from '@ottla/platform'
 import type { TaskState } from '../../disk/task-state.ts'
-import { ProcessingFailure } from '../../runtime/processing-failure.ts'
+import { ProcessingFailure } from '../../operators/processing-failure.ts'
 import type { TaskHost } from '../../runtime/task-host.ts'
 import type { Instance } from '../instance.ts'
 

@@ -1,5 +1,6 @@
 import { ClientError, PartialSendError, type Producer, type RecordToSend, type TopicPartition } from '@ottla/client'
 import { parseProducerOptions, partitionKey } from '@ottla/client/parts'
+import { messageOf } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { StreamsError } from '../../errors.ts'
@@ -222,7 +223,7 @@ export class Output {
     const isTooLarge = error instanceof ClientError && error.kind === 'record-too-large'
     const isRejected = error instanceof KafkaError && recordErrors.has(error.errorName)
     if (record?.target === undefined || !(isTooLarge || isRejected)) {
-      const reason = error instanceof Error ? error.message : String(error)
+      const reason = messageOf(error)
       throw new StreamsError('production', `could not write to ${topic}: ${reason}`, { cause: error })
     }
     record.target.onRejected(record.source, error)

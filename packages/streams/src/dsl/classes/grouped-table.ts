@@ -1,7 +1,7 @@
 import { int64 } from '@ottla/client'
 import type { Aggregator, Initializer, Reducer } from '../../operators/aggregate.ts'
 import type { RegroupedAggregateOptions } from '../../operators/regroup.ts'
-import { synchronous } from '../../runtime/synchronous.ts'
+import { synchronous } from '../../operators/synchronous.ts'
 import type { Materialized, Named } from '../options.ts'
 import { aggregateTable } from '../table-aggregates.ts'
 import type { GroupedTablePart } from '../table-part.ts'

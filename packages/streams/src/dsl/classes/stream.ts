@@ -16,9 +16,9 @@ import {
   type ValueMapper,
 } from '../../operators/stateless.ts'
 import type { ValueJoiner } from '../../operators/stream-join.ts'
+import { synchronous } from '../../operators/synchronous.ts'
 import type { GlobalTableJoiner } from '../../operators/table-lookup.ts'
 import type { FixedKeyProcessor, Processor, ProcessorOptions } from '../../processor.ts'
-import { synchronous } from '../../runtime/synchronous.ts'
 import type { TopicNameExtractor } from '../../topology/topology-node.ts'
 import type { JoinWindows } from '../../windows.ts'
 import {

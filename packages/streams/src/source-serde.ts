@@ -1,5 +1,5 @@
 import type { Serde, SerdeContext } from '@ottla/client'
-import { isPromise, type MaybePromise } from '../maybe-promise.ts'
+import { isPromise, type MaybePromise } from './maybe-promise.ts'
 
 /** A serde context that marks repartition topics and the topics of foreign-key joins as internal. */
 export interface InternalSerdeContext extends SerdeContext {
