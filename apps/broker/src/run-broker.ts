@@ -190,7 +190,7 @@ function exitOnFatal(logger: Logger, error: Error): never {
   process.exit(exitCode.failed)
 }
 
-const NO_KERNEL_LOCK = 'the data folder is locked by a lease, which keeps out Ottla but not Apache Kafka'
+const NO_KERNEL_LOCK = 'the data directory is locked by a lease, which keeps out Ottla but not Apache Kafka'
 
 /**
  * Locks the log directories. A directory on a failed disk is skipped, unless it holds the metadata log or is the only
@@ -208,7 +208,7 @@ function lockFolders({ metadataLogDir, logDirs }: BrokerConfig, logger: Logger):
         for (const lock of locks) lock.release()
         throw error
       }
-      logger.error({ folder, error }, 'data folder cannot be used')
+      logger.error({ folder, error }, 'cannot use the data directory')
     }
   }
   return locks
@@ -224,7 +224,7 @@ function checkConfig({ parsed, ...file }: LoadedConfig, logger: Logger): BrokerC
   if (parsed.config !== undefined) return parsed.config
   const lines = parsed.problems.map((problem) => `  ${maskUrlPasswords(problem)}\n`)
   const hint = parsed.problems.some((problem) => problem.includes(' is missing: ')) ? singleNodeHint() : ''
-  process.stderr.write(`ottla: the broker does not start with these settings:\n${lines.join('')}${hint}`)
+  process.stderr.write(`ottla: the broker cannot start with these settings:\n${lines.join('')}${hint}`)
   process.exitCode = exitCode.failed
   return undefined
 }
@@ -357,8 +357,8 @@ function explain(error: unknown, command: string): string {
     const { host, port } = error
     const other = addressOf(host, port < 50_000 ? port + 10_000 : 0).replace('*', '')
     return (
-      `port ${port} is taken: another program listens on ${addressOf(host, port)}.\n` +
-      `Stop that program, or take another port: ${command} --override listeners=${error.listenerName}://${other}`
+      `port ${port} is taken: another program listens on ${addressOf(host, port)}.\nStop that program, or use ` +
+      `another port: ${command} --override listeners=${error.listenerName}://${other}`
     )
   }
   if (error instanceof ListenError) {
@@ -370,7 +370,7 @@ function explain(error: unknown, command: string): string {
     return `metrics.listen=${addressOf(error.host, error.port)}: ${listenFailureOf(error)}`
   }
   if (error instanceof FolderInUseError) {
-    return `${error.message}.\nStop that process, or use another folder: ${command} --override log.dirs=FOLDER`
+    return `${error.message}.\nStop that process, or use another directory: ${command} --override log.dirs=FOLDER`
   }
   if (error instanceof KafkaError) return `${error.errorName}: ${withCauses(error)}`
   const isKnown = [StorageError, MetadataError, DiskError, UsageError, TextFileError, FolderUnusableError].some(

@@ -124,7 +124,7 @@ function signInOf(
   const isSasl = /^SASL_/i.test(settings['security.protocol']?.trim() ?? '')
   const has = (pattern: RegExp) => Object.keys(settings).some((name) => pattern.test(name))
   if ((issuer === undefined) !== (clientId === undefined))
-    throw new UsageError('--oidc-issuer and --oidc-client-id need each other')
+    throw new UsageError('--oidc-issuer and --oidc-client-id must be used together')
   if (issuer !== undefined && (!isSasl || sharedLogin)) {
     throw new UsageError('--oidc-issuer needs brokers with SASL, and cannot be used with --shared-login')
   }

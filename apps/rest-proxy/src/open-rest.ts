@@ -13,8 +13,7 @@ import type { RestOptions, RestSettings } from './rest-settings.ts'
 /** Starts the proxy on the real platform. */
 export async function openRest(settings: RestSettings, options: RestOptions = {}): Promise<RunningServer> {
   const logger = createProcessLogger()
-  if (settings.ignored.length > 0)
-    logger.warn({ settings: settings.ignored }, 'the REST proxy does not act on some settings')
+  if (settings.ignored.length > 0) logger.warn({ settings: settings.ignored }, 'the REST proxy ignores some settings')
   const platform = {
     clock: new NodeClock(),
     network: new NodeNetwork({ logger }),

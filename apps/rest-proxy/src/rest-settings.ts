@@ -58,7 +58,7 @@ export function restSettingsOf(options: RestOptions, file: Settings, clientFile:
   rejectRestrictions(
     file,
     restrictions,
-    "this proxy does not have. Here each caller logs in as a Kafka user and the brokers' ACLs apply",
+    "this proxy does not support. Here each caller logs in as a Kafka user and the brokers' ACLs apply",
   )
   const sortedOf = (prefix: string) =>
     settingsByOwner(withoutPrefix(file, prefix).filter(([name]) => prefix + name !== IDLE))

@@ -27,6 +27,6 @@ export function startRestProxy({ settings, env, logger, waitForKafka }: StartCon
   addDefaults(settings, [['listeners', `http://${defaultHost(env)}:${settings.get('port')?.trim() ?? 8082}`]])
   addJaasClientLogin(settings, ['client.'], env)
   const { ignored, ...parsed } = restSettingsOf(options, settings, new Map())
-  if (ignored.length > 0) logger.warn({ settings: ignored }, 'the REST proxy does not act on some settings')
+  if (ignored.length > 0) logger.warn({ settings: ignored }, 'the REST proxy ignores some settings')
   return waitForKafka(() => openRest({ ...parsed, ignored: [] }, options))
 }

@@ -43,6 +43,6 @@ it('rejects redirects, error responses and oversized responses', async () => {
   const fetchSchema = fetchSchemaFrom([trusted])
   await expect(fetchSchema(`http://${trusted}/moved`)).rejects.toThrow()
   expect(requestCount).toBe(0)
-  await expect(fetchSchema(`http://${trusted}/gone`)).rejects.toThrow('the host answered with 404')
+  await expect(fetchSchema(`http://${trusted}/gone`)).rejects.toThrow('the host responded with status 404')
   await expect(fetchSchema(`http://${trusted}/long`)).rejects.toThrow('more than 1048576 bytes')
 })

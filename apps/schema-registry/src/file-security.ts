@@ -19,7 +19,7 @@ export async function enforceFileSecurity(
   const restriction = findRestriction(settings, isHttps || flags.tlsCertificate !== undefined)
   if (restriction !== undefined && flags.users === undefined && flags.tokenKeys === undefined) {
     throw new UsageError(
-      `${restriction}=${settings.get(restriction)} restricts callers in a way that this registry does not have. Add --users or --token-keys, or remove the setting to let everyone in`,
+      `${restriction}=${settings.get(restriction)} restricts callers in a way that this registry does not support. Add --users or --token-keys, or remove the setting to let everyone in`,
     )
   }
   return isHttps && !hasListenFlag && flags.tlsCertificate === undefined ? readKeystore(settings) : undefined

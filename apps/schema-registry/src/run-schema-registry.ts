@@ -30,7 +30,7 @@ export async function runSchemaRegistry(
   const { bootstrapServers, ...access } = kafka
   const servers = given.bootstrapServer === null && bootstrapServers !== undefined ? { bootstrapServers } : {}
   const logger = createProcessLogger()
-  if (ignored.length > 0) logger.warn({ settings: ignored }, 'this registry does not act on some settings')
+  if (ignored.length > 0) logger.warn({ settings: ignored }, 'this registry ignores some settings')
   await untilStopped(async (stop) => {
     const registry = await openRegistry(options, { ...clientOptionsOf(options), ...access, ...servers }, logger)
     process.stdout.write(`schema registry on ${registry.url}, topic ${options.topic}\n`)

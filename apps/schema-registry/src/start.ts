@@ -44,7 +44,7 @@ export async function startRegistry({ settings, env, logger, waitForKafka }: Sta
   rejectRestrictions(
     settings,
     restrictions,
-    'this registry does not have. Use the settings users or token.keys instead',
+    'this registry does not support. Use the settings users or token.keys instead',
   )
   if (settings.has('kafkastore.connection.url') && !settings.has('kafkastore.bootstrap.servers')) {
     throw new UsageError(
@@ -58,7 +58,7 @@ export async function startRegistry({ settings, env, logger, waitForKafka }: Sta
   const tls = hasKeystore ? await readKeystore(settings) : undefined
   const { client, ignored, ...place } = parseRegistrySettings(settings)
   const unused = ignored.filter((name) => !restrictions.has(name) && !(hasKeystore && KEYSTORE_SETTING.test(name)))
-  if (unused.length > 0) logger.warn({ settings: unused }, 'this registry does not act on some settings')
+  if (unused.length > 0) logger.warn({ settings: unused }, 'this registry ignores some settings')
   const defaults = { listen: '', topic: '_schemas', group: 'schema-registry', compatProfile } as const
   const kafka = { 'client.id': 'schema-registry', bootstrapServers: LOCAL_BROKER, ...client }
   return waitForKafka(() => openRegistry({ ...defaults, ...place, ...options, ...(tls && { tls }) }, kafka, logger))

@@ -17,7 +17,7 @@ export function tokenLoginOf(options: TokenOptions): Pick<SchemaRegistryServerOp
   if (keys === undefined && issuer === undefined && audiences === undefined && userClaim === undefined) return {}
   if (keys === undefined || issuer === undefined || audiences === undefined) {
     throw new UsageError(
-      '--token-keys, --token-issuer and --token-audience need each other, since a provider also issues tokens for other services',
+      '--token-keys, --token-issuer and --token-audience must be used together, since a provider also issues tokens for other services',
     )
   }
   const keySet = /^[a-z][a-z\d+.-]+:/i.test(keys) ? keysAt(keys) : async () => readTextFile(keys).text

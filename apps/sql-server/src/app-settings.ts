@@ -35,7 +35,7 @@ export function parseAppSettings(given: Settings): AppSettings {
   rejectRestrictions(
     given,
     restrictions,
-    "this server does not have. Here each caller logs in as a Kafka user and the brokers' ACLs apply",
+    "this server does not support. Here each caller logs in as a Kafka user and the brokers' ACLs apply",
   )
   const rest = new Map(given)
   const take = (matches: (name: string) => boolean) =>

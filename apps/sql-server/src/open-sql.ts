@@ -27,8 +27,7 @@ type Retry = <T>(attempt: () => Promise<T>) => Promise<T>
 export async function openSql(app: AppSettings, retry: Retry = (attempt) => attempt()): Promise<RunningServer> {
   const { settings } = app.server
   const logger = createProcessLogger()
-  if (settings.ignored.length > 0)
-    logger.warn({ settings: settings.ignored }, 'the SQL server does not act on some settings')
+  if (settings.ignored.length > 0) logger.warn({ settings: settings.ignored }, 'the SQL server ignores some settings')
   const metrics = new MetricRegistry()
   const platform = {
     clock: new NodeClock(),

@@ -10,7 +10,7 @@ const TIMEOUT_MS = 10_000
 /** Requests a health route of the local server. Resolves to the body if the status is 200, and rejects otherwise. */
 export async function probe(metricsListen: string | undefined, check: 'live' | 'ready'): Promise<string> {
   if (metricsListen === undefined) {
-    throw new InputError(`health needs ${METRICS_SETTING} or OTTLA_METRICS_LISTEN, with the value that the server has`)
+    throw new InputError(`health needs ${METRICS_SETTING} or OTTLA_METRICS_LISTEN, set to the server's metrics address`)
   }
   const url = `http://${reachableAddressOf(parseListenSetting(METRICS_SETTING, metricsListen))}/health/${check}`
   const { status, body } = await request(url).catch((cause: Error) => {

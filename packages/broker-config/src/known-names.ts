@@ -65,7 +65,10 @@ export function supportWarnings(
   supportOf: (name: string) => Support | undefined,
 ): ConfigWarning[] {
   return nonEmpty([
-    { message: 'settings are not acted on yet', settings: names.filter((name) => supportOf(name) === 'not-yet') },
+    {
+      message: 'settings are not supported yet and have no effect',
+      settings: names.filter((name) => supportOf(name) === 'not-yet'),
+    },
     { message: 'settings have no effect here', settings: names.filter((name) => supportOf(name) === 'no-effect') },
   ])
 }

@@ -68,7 +68,7 @@ export function parseListener(
   }
   const securityProtocol = protocols.get(name)
   if (securityProtocol === undefined) {
-    return { problem: `"${text}": expected listener.security.protocol.map to say which protocol ${name} speaks` }
+    return { problem: `"${text}": expected listener.security.protocol.map to define the protocol of ${name}` }
   }
   return { name, ...address, securityProtocol }
 }
@@ -80,7 +80,7 @@ export function parseProtocolMap(text: string): Map<string, SecurityProtocol> | 
     if (!name || protocol === undefined || rest.length > 0 || !PROTOCOLS.includes(protocol)) {
       return { problem: `"${pair}": expected NAME:PROTOCOL, with one of ${PROTOCOLS.join(', ')}` }
     }
-    if (protocols.has(name)) return { problem: `"${text}": expected each listener once, ${name} is there twice` }
+    if (protocols.has(name)) return { problem: `"${text}": expected each listener once, but ${name} appears twice` }
     protocols.set(name, protocol as SecurityProtocol)
   }
   return protocols

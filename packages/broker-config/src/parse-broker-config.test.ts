@@ -79,7 +79,7 @@ describe('parseBrokerConfig', () => {
       'num.partitions=0: expected an integer of at least 1',
       'log.segment.bytes=5: expected an integer of at least 1048576',
       'compression.type=zip: expected one of uncompressed, zstd, lz4, snappy, gzip, producer',
-      'log.dirs=: expected at least one folder and no empty name',
+      'log.dirs=: expected at least one directory and no empty name',
     ])
     expect(parse({ 'node.id': '2', 'broker.id': '3', 'log.retention.ms': '0' }).problems).toEqual([
       'broker.id=3: expected the same as node.id, which is 2',
@@ -116,7 +116,7 @@ describe('parseBrokerConfig', () => {
     ).problems
     expect(problems.slice(-2)).toEqual([
       'listeners="BROKEN": expected NAME://HOST:PORT, with a port from 0 to 65535',
-      'authorizer.class.name=org.example.Authorizer cannot be honoured: settings load no code, and the only built-in authorizer is org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'authorizer.class.name=org.example.Authorizer cannot be honoured: Ottla loads no Java classes, and the only built-in authorizer is org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     ])
   })
 
@@ -129,7 +129,7 @@ describe('parseBrokerConfig', () => {
   it('does not report follow-up errors of an invalid setting', () => {
     expect(parse({ listeners: '' }).problems).toEqual(['listeners=: expected at least one, as NAME://HOST:PORT'])
     expect(parse({ 'advertised.listeners': 'EXTERNAL://a:1' }).problems).toEqual([
-      'advertised.listeners="EXTERNAL://a:1": expected listener.security.protocol.map to say which protocol EXTERNAL speaks',
+      'advertised.listeners="EXTERNAL://a:1": expected listener.security.protocol.map to define the protocol of EXTERNAL',
     ])
   })
 
@@ -144,7 +144,7 @@ describe('parseBrokerConfig', () => {
     const alone = { 'process.roles': 'controller', listeners: 'CONTROLLER://localhost:9093' }
     expect(parse(alone)).toMatchObject({ config: { processRoles: ['controller'] }, problems: [] })
     expect(parse({ 'process.roles': 'controller' }).problems).toEqual([
-      'listeners=PLAINTEXT://:9092,CONTROLLER://localhost:9093: expected those of controller.listener.names alone, for process.roles=controller',
+      'listeners=PLAINTEXT://:9092,CONTROLLER://localhost:9093: expected only listeners from controller.listener.names, because process.roles=controller',
     ])
   })
 
@@ -162,10 +162,10 @@ describe('parseBrokerConfig', () => {
       'controller.quorum.bootstrap.servers is missing: expected the controllers of this broker, as HOST:PORT',
     ])
     expect(parse({ ...alone, ...voters, 'node.id': '2' }).problems).toEqual([
-      'node.id=2: expected another one than those of controller.quorum.voters, for process.roles=broker',
+      'node.id=2: expected an id that is not in controller.quorum.voters, because process.roles=broker',
     ])
     expect(parse({ 'process.roles': 'broker', 'node.id': '7', ...voters }).problems).toEqual([
-      'listeners=PLAINTEXT://:9092,CONTROLLER://localhost:9093: expected none of controller.listener.names, for process.roles=broker',
+      'listeners=PLAINTEXT://:9092,CONTROLLER://localhost:9093: expected no listener from controller.listener.names, because process.roles=broker',
     ])
   })
 
@@ -178,7 +178,7 @@ describe('parseBrokerConfig', () => {
   it.each([
     [
       { 'authorizer.class.name': 'org.example.Authorizer' },
-      'authorizer.class.name=org.example.Authorizer cannot be honoured: settings load no code, and the only built-in authorizer is org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'authorizer.class.name=org.example.Authorizer cannot be honoured: Ottla loads no Java classes, and the only built-in authorizer is org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     ],
     [
       { 'listener.name.plaintext.principal.builder.class': 'a.B' },
@@ -236,7 +236,10 @@ describe('parseBrokerConfig', () => {
     ])
     expect(parse({ 'listener.name.plaintext.max.connections': '5' }).warnings).toEqual([])
     expect(parse({ 'listener.name.plaintext.connections.max.idle.ms': '5' }).warnings).toEqual([
-      { message: 'settings are not acted on yet', settings: ['listener.name.plaintext.connections.max.idle.ms'] },
+      {
+        message: 'settings are not supported yet and have no effect',
+        settings: ['listener.name.plaintext.connections.max.idle.ms'],
+      },
     ])
   })
 
@@ -303,18 +306,21 @@ describe('listeners', () => {
     ],
     [
       { listeners: 'FOO://:9092,CONTROLLER://:9093' },
-      'listeners="FOO://:9092": expected listener.security.protocol.map to say which protocol FOO speaks',
+      'listeners="FOO://:9092": expected listener.security.protocol.map to define the protocol of FOO',
     ],
     [
       { listeners: 'PLAINTEXT://:9092,PLAINTEXT://:9094,CONTROLLER://:9093' },
-      'listeners=PLAINTEXT://:9092,PLAINTEXT://:9094,CONTROLLER://:9093: expected each name once, PLAINTEXT is there twice',
+      'listeners=PLAINTEXT://:9092,PLAINTEXT://:9094,CONTROLLER://:9093: expected each name once, but PLAINTEXT appears twice',
     ],
     [
       { listeners: 'PLAINTEXT://:9092,CONTROLLER://:9092' },
-      'listeners=PLAINTEXT://:9092,CONTROLLER://:9092: expected each address once, :9092 is there twice',
+      'listeners=PLAINTEXT://:9092,CONTROLLER://:9092: expected each address once, but :9092 appears twice',
     ],
     [{ listeners: 'PLAINTEXT://:9092' }, 'controller.listener.names=CONTROLLER: expected one of listeners, PLAINTEXT'],
-    [{ listeners: 'CONTROLLER://:9093' }, "listeners=CONTROLLER://:9093: expected one that is not the controller's"],
+    [
+      { listeners: 'CONTROLLER://:9093' },
+      'listeners=CONTROLLER://:9093: expected at least one listener that is not in controller.listener.names',
+    ],
     [
       { 'advertised.listeners': 'PLAINTEXT://0.0.0.0:9092' },
       'advertised.listeners=PLAINTEXT://0.0.0.0:9092: expected an address that a client can connect to',

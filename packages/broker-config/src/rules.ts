@@ -217,7 +217,7 @@ function* checkIdentity(settings: BrokerSettings, resolved: ResolvedSettings): G
     yield `controller.quorum.voters=${settings.controllerQuorumVoters}: expected node.id ${settings.nodeId} among them`
   }
   if (!settings.processRoles.includes('controller') && voters.some(({ id }) => id === settings.nodeId)) {
-    yield `node.id=${settings.nodeId}: expected another one than those of controller.quorum.voters, for process.roles=${settings.processRoles}`
+    yield `node.id=${settings.nodeId}: expected an id that is not in controller.quorum.voters, because process.roles=${settings.processRoles}`
   }
 }
 
@@ -228,9 +228,12 @@ function* checkListeners(settings: BrokerSettings, resolved: ResolvedSettings): 
     return
   }
   const names = listeners.map(({ name }) => name)
-  yield* repeated(names, (name) => `listeners=${settings.listeners}: expected each name once, ${name} is there twice`)
+  yield* repeated(
+    names,
+    (name) => `listeners=${settings.listeners}: expected each name once, but ${name} appears twice`,
+  )
   const bound = listeners.filter(({ port }) => port !== 0).map(({ host, port }) => `${host}:${port}`)
-  yield* repeated(bound, (at) => `listeners=${settings.listeners}: expected each address once, ${at} is there twice`)
+  yield* repeated(bound, (at) => `listeners=${settings.listeners}: expected each address once, but ${at} appears twice`)
   if (controllerListenerNames.length === 0) {
     yield 'controller.listener.names is missing: expected the name of the listener that serves the controller'
   }
@@ -239,12 +242,12 @@ function* checkListeners(settings: BrokerSettings, resolved: ResolvedSettings): 
     if (names.includes(name) === isController) continue
     yield isController
       ? `controller.listener.names=${name}: expected one of listeners, ${names.join(', ')}`
-      : `listeners=${settings.listeners}: expected none of controller.listener.names, for process.roles=${settings.processRoles}`
+      : `listeners=${settings.listeners}: expected no listener from controller.listener.names, because process.roles=${settings.processRoles}`
   }
   if (!settings.processRoles.includes('broker')) {
     const others = names.filter((name) => !controllerListenerNames.includes(name))
     if (others.length > 0) {
-      yield `listeners=${settings.listeners}: expected those of controller.listener.names alone, for process.roles=${settings.processRoles}`
+      yield `listeners=${settings.listeners}: expected only listeners from controller.listener.names, because process.roles=${settings.processRoles}`
     }
     return
   }
@@ -252,7 +255,8 @@ function* checkListeners(settings: BrokerSettings, resolved: ResolvedSettings): 
   // as missing.
   if (listeners.length < settings.listeners.length) return
   const forClients = names.filter((name) => !controllerListenerNames.includes(name))
-  if (forClients.length === 0) yield `listeners=${settings.listeners}: expected one that is not the controller's`
+  if (forClients.length === 0)
+    yield `listeners=${settings.listeners}: expected at least one listener that is not in controller.listener.names`
   for (const listener of advertisedListeners) {
     if (!forClients.includes(listener.name)) {
       yield `advertised.listeners=${formatListener(listener)}: expected one of ${forClients.join(', ')}`
@@ -269,11 +273,11 @@ function* checkListeners(settings: BrokerSettings, resolved: ResolvedSettings): 
 
 function* checkLogs(resolved: ResolvedSettings, texts: SettingTexts): Generator<string> {
   if (resolved.logDirs.length === 0 || resolved.logDirs.includes('')) {
-    yield `log.dirs=${resolved.logDirs}: expected at least one folder and no empty name`
+    yield `log.dirs=${resolved.logDirs}: expected at least one directory and no empty name`
   }
   yield* repeated(
     resolved.logDirs,
-    (folder) => `log.dirs=${resolved.logDirs}: expected each folder once, not ${folder} twice`,
+    (folder) => `log.dirs=${resolved.logDirs}: expected each directory once, not ${folder} twice`,
   )
   for (const name of ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours']) {
     if (Number(texts.get(name)) === 0 && texts.has(name)) yield `${name}=0: expected at least 1, or -1 for no limit`
@@ -321,7 +325,7 @@ function* checkGroupLimits(settings: BrokerSettings, kind: string): Generator<st
     const names = ['min.', '', 'max.'].map((bound) => `group.${kind}.${bound}${subject}`)
     const [min, value, max] = names.map((name) => values[camelCase(name)] as number) as [number, number, number]
     if (value < min || value > max)
-      yield `${names[1]}=${value}: expected from ${min} to ${max}, as ${names[0]} and ${names[2]} say`
+      yield `${names[1]}=${value}: expected from ${min} to ${max}, the limits set by ${names[0]} and ${names[2]}`
   }
 }
 

@@ -11,7 +11,7 @@ it('has a row for every setting', () => {
   expect(rowOf(page, 'log.index.interval.bytes')).toBe(
     '| `log.index.interval.bytes` | The number of appended bytes after which an entry is added to the offset index. | `4096` | an integer of at least 0 | cluster-wide | medium |',
   )
-  expect(rowOf(page, 'authorizer.class.name')).toContain('*Rejected: settings load no code')
+  expect(rowOf(page, 'authorizer.class.name')).toContain('*Rejected: Ottla loads no Java classes')
   expect(rowOf(page, 'node.id')).toContain('| required |')
   expect(rowOf(page, 'segment.ms')).toContain('| `log.roll.ms` |')
 })

@@ -347,13 +347,13 @@ it('puts no partition into a separate metadata directory, where it would have no
 
 describe('a broker shuts down', () => {
   it.each([
-    ['the disk of the metadata log fails', twoDisks, /^\/data\//, 'the folder of the metadata log, /data, has failed'],
-    ['its only disk fails', {}, /^\/data\//, 'the folder of the metadata log, /data, has failed'],
+    ['the disk of the metadata log fails', twoDisks, /^\/data\//, 'the metadata log directory, /data, has failed'],
+    ['its only disk fails', {}, /^\/data\//, 'the metadata log directory, /data, has failed'],
     [
       'all disks with replicas have failed',
       { 'log.dirs': '/one,/two', 'metadata.log.dir': '/data' },
       /^\/(one|two)\//,
-      'all folders with logs have failed',
+      'all log directories have failed',
     ],
   ])('when %s', (_, settings, path, words) =>
     inWorld(
@@ -382,7 +382,7 @@ describe('a broker shuts down', () => {
         await simulated.start()
         await simulated.stop()
         const heal = simulated.node.disk.faults.add({ operations: ['read'], path: /^\/one\/meta/, kind: 'io' })
-        await expect(simulated.start()).rejects.toThrow('all folders with logs have failed')
+        await expect(simulated.start()).rejects.toThrow('all log directories have failed')
         heal()
         await simulated.start()
       },

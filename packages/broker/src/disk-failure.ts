@@ -13,10 +13,10 @@ export function fatalDirectoryError(
   const { path, failure } = failed
   const reason = failure?.message ?? 'it is offline'
   if (path === metadataLogDir) {
-    return new Error(`the folder of the metadata log, ${path}, has failed: ${reason}`, { cause: failure })
+    return new Error(`the metadata log directory, ${path}, has failed: ${reason}`, { cause: failure })
   }
   // A controller-only node needs only the metadata log.
   if (!processRoles.includes('broker')) return undefined
   if (directories.some((each) => logDirs.includes(each.path) && each.failure === undefined)) return undefined
-  return new Error(`all folders with logs have failed, ${path} as the last one: ${reason}`, { cause: failure })
+  return new Error(`all log directories have failed; the last was ${path}: ${reason}`, { cause: failure })
 }

@@ -78,7 +78,7 @@ export class SettingTimes {
       return true
     } catch (error) {
       if (error instanceof AssertionError) throw error
-      logger.warn({ error }, 'the times of settings cannot be read from the metadata log')
+      logger.warn({ error }, 'cannot read from the metadata log when the settings last changed')
       return false
     }
   }

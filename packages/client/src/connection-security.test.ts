@@ -16,7 +16,7 @@ it.each<[ClientOptions, string]>([
   [{ securityProtocol: 'SASL_SSL' }, 'sasl.mechanism is missing'],
   [{ 'security.protocol': 'sasl_ssl', 'sasl.mechanism': 'GSSAPI' }, 'GSSAPI'],
   [{ securityProtocol: 'SSL', sslTruststoreLocation: '/no/such/file' }, 'ssl.truststore.location=/no/such/file cannot'],
-  [{ securityProtocol: 'SSL', sslKeystoreKey: 'secret' }, 'belong together'],
+  [{ securityProtocol: 'SSL', sslKeystoreKey: 'secret' }, 'must be set together'],
 ])('rejects conflicting settings: %j', async (options, problem) => {
   const said = await problemOf(options)
   expect(said).toContain(problem)

@@ -349,7 +349,7 @@ describe('with sign-in', () => {
     expect((await served.read('chart', { of: 'topic', name: 'salaries', seconds: '60' })).times).toEqual([])
     expect((await served.read('chart', { of: 'topics', seconds: '60' })).second.filter(Boolean)).toEqual([])
     await expect(served.search({ topic: 'salaries' })).rejects.toThrow('TOPIC_AUTHORIZATION_FAILED')
-    await expect(served.read('connectors')).rejects.toThrow('needs the right describe-configs')
+    await expect(served.read('connectors')).rejects.toThrow('needs the permission describe-configs')
     expect((await served.ask('/api/delete-topic', { name: 'news' })).status).toBe(403)
     expect((await served.read('audit')).rows).toMatchObject([
       {
@@ -410,7 +410,7 @@ describe('with sign-in', () => {
     await served.signIn('reader', 'reader-secret')
     expect(await register('news-value')).toContain('alter-configs on the cluster, or write on news')
     await served.signIn('lister', 'lister-secret')
-    for (const subject of ['salaries-value', 'news']) expect(await register(subject)).toContain('needs the right')
+    for (const subject of ['salaries-value', 'news']) expect(await register(subject)).toContain('needs the permission')
     // This user has the permission, so the call fails only later, because no schema registry is configured.
     expect(await register('news-value')).toContain('without a schema registry')
   })

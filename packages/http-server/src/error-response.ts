@@ -44,7 +44,7 @@ export function createErrorHandler({ errors = {}, clock, logger }: ErrorHandlerO
       // The query string is not logged, because it may contain an access token.
       const url = request.url.split('?', 1)[0]
       logger.error({ method: request.method, url, error: thrown }, 'an HTTP request failed')
-      error = new HttpError(500, 'internal error; the log of the server has it')
+      error = new HttpError(500, "internal error; see the server's log")
     }
     const { raw: response } = reply.hijack()
     if (response.headersSent) {

@@ -81,7 +81,7 @@ it('hides an internal error from the client, and logs it', async () => {
       })
     },
   })
-  expect(await ask(url)).toEqual([500, { error_code: 500, message: 'internal error; the log of the server has it' }])
+  expect(await ask(url)).toEqual([500, { error_code: 500, message: "internal error; see the server's log" }])
   expect(logged).toEqual([{ fields: { method: 'GET', url: '/', error }, message: 'an HTTP request failed' }])
 })
 

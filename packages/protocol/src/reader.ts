@@ -219,7 +219,8 @@ export class Reader {
   /** Advances by `size` bytes and returns their start position. */
   #take(size: number): number {
     const start = this.position
-    if (size > this.end - start) throw this.#error('truncated', `${size} bytes wanted, ${this.end - start} left`)
+    if (size > this.end - start)
+      throw this.#error('truncated', `expected ${size} bytes, but only ${this.end - start} are left`)
     this.position = start + size
     return start
   }
@@ -233,7 +234,7 @@ export class Reader {
   #counted(length: number, elementBytes: number): number {
     this.#fits(length, elementBytes)
     if (length > this.elementsLeft) {
-      throw this.#error('absurd-length', `${length} elements, where ${this.elementsLeft} more are accepted`)
+      throw this.#error('absurd-length', `${length} elements exceed the remaining limit of ${this.elementsLeft}`)
     }
     this.elementsLeft -= length
     return length

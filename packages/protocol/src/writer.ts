@@ -339,6 +339,6 @@ export class Writer {
 export function rejectOverlongString(value: string): never {
   const start = JSON.stringify(value.slice(0, 40))
   throw new RangeError(
-    `a string of ${Buffer.byteLength(value)} bytes, where at most ${STRING_BYTES_MAX} fit: ${start}...`,
+    `a string of ${Buffer.byteLength(value)} bytes exceeds the limit of ${STRING_BYTES_MAX}: ${start}...`,
   )
 }

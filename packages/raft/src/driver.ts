@@ -63,7 +63,7 @@ interface WaitingRequest {
 }
 
 const USING_OLDER_SNAPSHOT = 'a snapshot of the metadata is damaged; recovering from an older snapshot and the log'
-const ASKS_FOR_SNAPSHOT = 'a snapshot of the metadata is damaged; the leader of the quorum is asked for another one'
+const ASKS_FOR_SNAPSHOT = 'a snapshot of the metadata is damaged; fetching another from the quorum leader'
 
 /**
  * The node rejects incoming requests while more than this many effects (actions that the Raft core has requested) are

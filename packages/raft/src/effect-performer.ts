@@ -264,7 +264,7 @@ export class EffectPerformer {
     }
     this.#cutCount = cutCount
     this.#noteFailure('log', undefined)
-    logger.info({ ...snapshot }, 'took over a snapshot from the quorum leader')
+    logger.info({ ...snapshot }, 'installed a snapshot from the quorum leader')
     noteSituation('follower-installs-snapshot')
     take({ kind: 'snapshot-installed', snapshot, changes, keepsLog })
     feed.push({ kind: 'snapshot', snapshot })

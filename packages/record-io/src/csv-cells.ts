@@ -38,7 +38,7 @@ export function bytesOfCell(cell: string, encoding = 'text'): Buffer | null {
   const bytes = Buffer.from(cell, 'hex')
   if (encoding === 'hex' && bytes.length * 2 === cell.length) return bytes
   throw new UsageError(
-    `'${cell.slice(0, 40)}' does not fit the encoding '${encoding}'; there are text, escaped, hex and null`,
+    `'${cell.slice(0, 40)}' does not fit the encoding '${encoding}'; the encodings are text, escaped, hex and null`,
   )
 }
 

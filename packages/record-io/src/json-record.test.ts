@@ -75,11 +75,11 @@ it.each([
   ['{"value":1,"payload":2}', 'value is given twice'],
   ['{"value":"a","partition":"1"}', 'partition is "1"'],
   ['{"timestamp":9007199254740993}', 'timestamp is 9007199254740993'],
-  ['{"headers":"a"}', 'headers is neither'],
-  ['{"headers":["a"]}', 'headers is neither'],
-  ['{"headers":[{"value":"a"}]}', 'one has no key'],
+  ['{"headers":"a"}', 'headers must be an object'],
+  ['{"headers":["a"]}', 'headers must be an object'],
+  ['{"headers":[{"value":"a"}]}', 'a header has no key'],
   ['{"valueBase64":"a"}', 'not Base64'],
-  ['{"value":"\\ud83d"}', 'value: \\ud83d is half a character'],
+  ['{"value":"\\ud83d"}', 'value: \\ud83d is an unpaired surrogate'],
 ])('rejects %s with the reason', (line, why) => {
   expect(() => recordOf(line)).toThrow(UsageError)
   expect(() => recordOf(line)).toThrow(why)

@@ -61,7 +61,7 @@ function fieldsOf<Name extends string>(object: string, known: readonly Name[]): 
   for (const { name: given, text } of membersOf(object)) {
     if (originFields.includes(given) || decodedFields.includes(given)) continue
     const name = known.find((one) => one === (otherNames.get(given) ?? given))
-    if (name === undefined) throw new UsageError(`unknown field ${given}; there are ${known.join(', ')}`)
+    if (name === undefined) throw new UsageError(`unknown field ${given}; the fields are ${known.join(', ')}`)
     if (fields[name] !== undefined) throw new UsageError(`${name} is given twice`)
     fields[name] = text
   }
@@ -144,7 +144,9 @@ function headersOf(text: string): Header[] {
     elements.length % 2 !== 0 ||
     elements.some((name, at) => at % 2 === 0 && name[0] !== '"')
   ) {
-    throw new UsageError('headers is neither an object, nor a list of {"key", "value"}, nor names and values in turn')
+    throw new UsageError(
+      'headers must be an object, a list of {"key", "value"}, or a list of alternating names and values',
+    )
   }
   const headers: Header[] = []
   for (let at = 0; at < elements.length; at += 2) {
@@ -159,7 +161,7 @@ function headerOfMember({ name, text }: JsonMember): Header {
 
 function headerOfObject(object: string): Header {
   const { key, value, valueBase64 } = fieldsOf(object, headerFields)
-  if (key?.[0] !== '"') throw new UsageError('headers: one has no key')
+  if (key?.[0] !== '"') throw new UsageError('headers: a header has no key')
   const name = unquoted('headers', key).toString()
   return { key: name, value: contentOf(`header ${name}`, value, valueBase64) }
 }

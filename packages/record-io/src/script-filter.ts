@@ -122,7 +122,9 @@ export class ScriptFilter {
 
   #onThrown(record: FilterInput, { name, message }: { name: string; message: string }): false {
     if (name === 'ReferenceError') {
-      throw new UsageError(`${this.#label}: ${message}; there are ${VARIABLE_NAMES.join(', ')}, and text needs quotes`)
+      throw new UsageError(
+        `${this.#label}: ${message}; the variables are ${VARIABLE_NAMES.join(', ')}, and strings need quotes`,
+      )
     }
     if (message === 'interrupted') {
       throw new InputError(`${this.#label} took more than ${this.#limits.timeMs} ms for ${formatPosition(record)}`)

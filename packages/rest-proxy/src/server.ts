@@ -155,5 +155,5 @@ function warnOfOpenAccess({ listener, tls, sharesLogin, platform }: RestServerOp
   if (!hasLogins || sharesLogin)
     platform.logger.warn({ ...listener }, 'the REST proxy serves other machines without a login')
   else if (tls === undefined)
-    platform.logger.warn({ ...listener }, 'the REST proxy takes passwords from other machines without TLS')
+    platform.logger.warn({ ...listener }, 'the REST proxy accepts passwords from other machines without TLS')
 }

@@ -58,7 +58,7 @@ export class RemoteSchemas {
       const problem = `Invalid schema: ${address}, which it refers to, cannot be fetched: ${(cause as Error).message}`
       throw new RegistryError('invalidSchema', problem, { cause })
     }
-    throw new RegistryError('tooLarge', 'The registry has fetched as many schemas as it keeps; use references instead')
+    throw new RegistryError('tooLarge', 'The registry has reached its limit of fetched schemas; use references instead')
   }
 }
 

@@ -47,7 +47,7 @@ it('rejects a topic that would lose schemas or their order', async () => {
   await client.admin.createTopic({ name: 'deleting', partitions: 1 })
   await client.admin.createTopic({ name: 'wide', partitions: 2, configs: { 'cleanup.policy': 'compact' } })
   await expect(open('deleting')).rejects.toThrow('has cleanup.policy=delete, which deletes schemas')
-  await expect(open('wide')).rejects.toThrow('has 2 partitions; schemas need one')
+  await expect(open('wide')).rejects.toThrow('has 2 partitions, but must have exactly one')
 })
 
 it('reports once that its topic was replaced, and applies nothing from the new one', async () => {
@@ -73,7 +73,7 @@ it('reports once that its topic was replaced, and applies nothing from the new o
   await topic.caughtUpWith(1)
   await topic.close()
   expect(keys).toEqual(['old'])
-  expect(errors).toEqual([expect.stringContaining('The topic replaced was deleted under the registry')])
+  expect(errors).toEqual([expect.stringContaining('The topic replaced was deleted while the registry was running')])
 })
 
 it.each([

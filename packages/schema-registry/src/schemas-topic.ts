@@ -60,7 +60,7 @@ export class SchemasTopic {
     if (await this.#reader.waitForRecord(0, offset, READ_BACK_WITHIN_MS)) return
     throw new RegistryError(
       'storeTimedOut',
-      `What was written to ${this.#options.topic} could not be read back in time`,
+      `The records written to ${this.#options.topic} could not be read back in time`,
     )
   }
 
@@ -75,14 +75,14 @@ export class SchemasTopic {
       if (!(cause instanceof KafkaError) || cause.errorName !== 'UNKNOWN_TOPIC_OR_PARTITION') return
       throw new RegistryError(
         'storeFailed',
-        `The topic ${topic} was deleted under the registry. ${DELETED_TOPIC_ADVICE}`,
+        `The topic ${topic} was deleted while the registry was running. ${DELETED_TOPIC_ADVICE}`,
         { cause },
       )
     }
     if (id === this.id) return
     throw new RegistryError(
       'storeFailed',
-      `The topic ${topic} was deleted and recreated under the registry. ${DELETED_TOPIC_ADVICE}`,
+      `The topic ${topic} was deleted and recreated while the registry was running. ${DELETED_TOPIC_ADVICE}`,
     )
   }
 
@@ -107,7 +107,7 @@ export class SchemasTopic {
     const { topic, logger } = this.#options
     if (!this.#isReplaced(metadata) && !isNamed(metadata.errors.get(topic), 'UNKNOWN_TOPIC_OR_PARTITION')) return
     this.#stopWatching()
-    logger.error({ topic }, `The topic ${topic} was deleted under the registry. ${DELETED_TOPIC_ADVICE}`)
+    logger.error({ topic }, `The topic ${topic} was deleted while the registry was running. ${DELETED_TOPIC_ADVICE}`)
   }
 }
 
@@ -121,13 +121,16 @@ async function prepareTopic(options: SchemasTopicOptions): Promise<Uuid | undefi
   // Look the topic up first, because a principal that may use it need not have permission to create topics.
   const known = await client.topic(topic, { fresh: true }).catch((error: unknown) => {
     if (isNamed(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return undefined
-    throw rejection(error, `The topic ${topic} cannot be read, for which this login needs Read and Write on it`)
+    throw rejection(error, `The topic ${topic} cannot be read; this login needs Read and Write on it`)
   })
   // `find` retries, because a broker may learn of a new topic later than the controller.
   if (known === undefined && (await createTopic(options))) return (await find()).id
   const { id, partitions } = known ?? (await find())
   if (partitions.length !== 1) {
-    throw new RegistryError('storeFailed', `The topic ${topic} has ${partitions.length} partitions; schemas need one`)
+    throw new RegistryError(
+      'storeFailed',
+      `The topic ${topic} has ${partitions.length} partitions, but must have exactly one`,
+    )
   }
   await checkPolicy(options)
   return id

@@ -128,7 +128,7 @@ export class SchemasWriter {
       cause instanceof KafkaError &&
       (cause.errorName === 'MESSAGE_TOO_LARGE' || cause.errorName === 'RECORD_LIST_TOO_LARGE')
     ) {
-      return new RegistryError('tooLarge', `The topic ${topic} does not take a schema of this size: ${message}`, {
+      return new RegistryError('tooLarge', `The topic ${topic} does not accept a schema of this size: ${message}`, {
         cause,
       })
     }

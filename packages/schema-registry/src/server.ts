@@ -157,7 +157,7 @@ function createGuard({ allowedOrigins = [], listeners, advertised }: SchemaRegis
 async function accessOf(options: SchemaRegistryServerOptions): Promise<Access | undefined> {
   const { usersFile, tokens, brokerAcls = false, client, clock } = options
   if (usersFile === undefined && tokens === undefined) {
-    if (brokerAcls) throw new TypeError('brokerAcls needs usersFile or tokens, by which users log in')
+    if (brokerAcls) throw new TypeError('brokerAcls needs usersFile or tokens to authenticate users')
     return undefined
   }
   const listAcls = async () => {

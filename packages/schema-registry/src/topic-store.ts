@@ -119,7 +119,7 @@ export class TopicStore<State extends TopicState> {
 
   async #write<Answer>(decide: (state: State) => Change<Answer>): Promise<Answer> {
     const leadership = this.#options.leadership()
-    if (leadership?.isSelf !== true) throw new NotLeaderError('another registry leads by now')
+    if (leadership?.isSelf !== true) throw new NotLeaderError('another registry node has become the leader')
     try {
       if (!this.#hasEpoch) await this.#beginEpoch(leadership.term)
       // Call `decide` again now that the mutex is held, because earlier changes may have altered the state.
@@ -130,7 +130,7 @@ export class TopicStore<State extends TopicState> {
       if (!(error instanceof ReplacedError)) throw error
       this.#epoch = 'none'
       leadership.resign()
-      throw new NotLeaderError('another registry writes', { cause: error })
+      throw new NotLeaderError('another registry node is the leader', { cause: error })
     }
   }
 

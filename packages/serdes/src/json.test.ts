@@ -16,9 +16,9 @@ it.each([
   ['{"a":1', 'line 1, column 7: expected a comma or }'],
   ['{\n  "a": strng }', "line 2, column 8: 'strng' is not JSON"],
   ['{a:1}', 'line 1, column 2: expected a key in double quotes'],
-  ['"abc', 'line 1, column 1: this text in quotes has no end'],
-  ['"a\nb"', 'line 1, column 1: this text in quotes has a line break or an escape that JSON does not know'],
-  ['1 2', 'line 1, column 3: more text behind its end'],
+  ['"abc', 'line 1, column 1: this string has no closing quote'],
+  ['"a\nb"', 'line 1, column 1: this string has a line break or an invalid escape'],
+  ['1 2', 'line 1, column 3: unexpected text after the value'],
   ['', 'line 1, column 1: expected a value'],
   ['['.repeat(100_000), 'line 1, column 502: more than 500 levels of nesting'],
 ])('reports what is wrong with %.20j', (text, message) => {

@@ -61,8 +61,7 @@ export async function startSql(
       'statestore.cache.max.bytes': 0,
     }
     const settings = SqlSettings.parse(Object.entries(stringifySettings({ ...defaults, ...options.settings })))
-    if (settings.ignored.length > 0)
-      throw new TypeError(`the SQL server does not act on ${settings.ignored.join(', ')}`)
+    if (settings.ignored.length > 0) throw new TypeError(`the SQL server ignores ${settings.ignored.join(', ')}`)
     const server = await SqlServer.start({
       settings,
       listeners: [{ host: LOOPBACK, port: 0 }],

@@ -77,7 +77,7 @@ export class RemoteStorage {
       attempt('read', async (signal) => {
         const bytes = await objects.get(key, { position: 2, sizeBytes: 8 }, signal)
         if (Buffer.compare(bytes, content.subarray(2, 10)) === 0) return
-        throw new RemoteStorageError('corrupt', `a range of ${key} has other bytes than were written`)
+        throw new RemoteStorageError('corrupt', `a range of ${key} differs from the bytes that were written`)
       }),
     ])
     await attempt('delete', (signal) => objects.delete(key, signal))

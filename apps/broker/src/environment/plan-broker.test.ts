@@ -235,7 +235,7 @@ it("lets Bitnami's client users log in with PLAIN and SCRAM, and has no default 
 
 it('rejects a node of a cluster that names no quorum, instead of running it alone', () => {
   expect(() => plan('KAFKA_NODE_ID=2\nKAFKA_PROCESS_ROLES=broker,controller')).toThrow(
-    'process.roles is set, and no quorum is named',
+    'process.roles is set, but no controller quorum is configured',
   )
   expect(() => plan('KAFKA_CONTROLLER_QUORUM_VOTER=1@a:9093,2@b:9093,3@c:9093')).toThrow(
     'controller.quorum.voter is not a setting',

@@ -71,7 +71,7 @@ function requireQuorum(settings: Settings, file: string | undefined): void {
   if (misspelt === undefined && (file !== undefined || !settings.has('process.roles'))) return
   const cause = misspelt === undefined ? 'process.roles is set' : `${misspelt} is not a setting`
   throw new UsageError(
-    `${cause}, and no quorum is named. Set ${QUORUM_SETTINGS.join(' or ')}, for example KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:9093.`,
+    `${cause}, but no controller quorum is configured. Set ${QUORUM_SETTINGS.join(' or ')}, for example KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:9093.`,
   )
 }
 

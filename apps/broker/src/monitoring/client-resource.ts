@@ -26,7 +26,7 @@ export function withClientAttributes({ metrics, client }: ClientMetricsPush): Ui
   const isOwn = (attribute: Uint8Array) =>
     fieldsOf(attribute, KEY_VALUE.key).every((key) => !Object.hasOwn(client, Buffer.from(key).toString()))
   const resources = fieldsOf(metrics, METRICS_DATA.resourceMetrics)
-  if (resources.length > RESOURCES_MAX) throw new RangeError(`a push may have ${RESOURCES_MAX} resources`)
+  if (resources.length > RESOURCES_MAX) throw new RangeError(`a push may have at most ${RESOURCES_MAX} resources`)
   const rewritten = resources.map((resourceMetrics) => {
     const sent = fieldsOf(resourceMetrics, RESOURCE_METRICS.resource).flatMap((resource) =>
       fieldsOf(resource, RESOURCE.attributes),
@@ -51,7 +51,7 @@ function fieldReader(): (message: Uint8Array, wanted: number) => Uint8Array[] {
     const found: Uint8Array[] = []
     const reader = new BinaryReader(message)
     while (reader.pos < reader.len) {
-      if (++count > FIELDS_MAX) throw new RangeError(`a push may have ${FIELDS_MAX} fields around its metrics`)
+      if (++count > FIELDS_MAX) throw new RangeError(`a push may have at most ${FIELDS_MAX} fields around its metrics`)
       const [number, wireType] = reader.tag()
       if (number === wanted && wireType === WireType.LengthDelimited) found.push(reader.bytes())
       else reader.skip(wireType, number)

@@ -114,7 +114,7 @@ describe('ottla groups reset-offsets', () => {
     expect(out).toBe(
       '\nGROUP           TOPIC           PARTITION  NEW-OFFSET\nnew             orders          0          7\n',
     )
-    expect(err).toContain('99 is beyond the last offset of orders-0; 7 is taken')
+    expect(err).toContain('99 is beyond the last offset of orders-0; using 7')
     expect(err).toContain('nothing is changed without --execute')
   })
 

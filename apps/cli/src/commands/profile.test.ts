@@ -59,7 +59,7 @@ it("does not send the current profile's credentials to an explicitly given addre
   expect((await runOttla('topics', 'list')).code).toBe(0)
   expect((await runOttla('topics', 'list', '--profile', 'login')).code).toBe(1)
   await runOttla('profile', 'delete', 'login', '--yes')
-  expect((await runOttla('profile', 'show')).err).toContain('no profile is the current one')
+  expect((await runOttla('profile', 'show')).err).toContain('there is no current profile')
 })
 
 it("imports kcat's settings, and shows no secrets", async () => {

@@ -74,8 +74,8 @@ function resetOf(from: string): 'earliest' | 'latest' {
   const range = rangeOf(from)
   if (typeof range.from === 'string' && range.until === undefined) return range.from
   throw new UsageError(
-    'with --group, --from is earliest or latest, and applies where the group has no offset; ' +
-      'ottla groups reset-offsets moves a group',
+    'with --group, --from is earliest or latest, and applies only if the group has no offset; ottla groups ' +
+      'reset-offsets moves a group',
   )
 }
 

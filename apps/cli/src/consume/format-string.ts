@@ -59,7 +59,7 @@ function piecesOf(format: string, isTerminal: boolean): Piece[] {
     if (letter !== undefined) return fieldOf(letter, modifier ?? '', isTerminal)
     const plain = sign ?? text ?? escapes[code ?? '']
     if (plain === undefined && code === undefined) {
-      throw new UsageError(`--format: a % has no field after it; there are ${FIELDS}, and %% is a percent sign`)
+      throw new UsageError(`--format: a % has no field after it; the fields are ${FIELDS}, and %% is a percent sign`)
     }
     const bytes = plain === undefined ? Buffer.from(code!.slice(1), 'hex') : Buffer.from(plain)
     return () => bytes
@@ -116,7 +116,8 @@ function fieldOf(letter: string, modifier: string, isTerminal: boolean): Piece {
       return number(known(attributes.get(name)), known(numberModifier(form === 'number' ? '' : (form ?? ''))))
     },
   }
-  if (fields[letter] === undefined) throw new UsageError(`--format: %${letter} is not a field; there are ${FIELDS}`)
+  if (fields[letter] === undefined)
+    throw new UsageError(`--format: %${letter} is not a field; the fields are ${FIELDS}`)
   return fields[letter]()
 }
 

@@ -43,7 +43,7 @@ export async function up(options: UpOptions): Promise<void> {
         'the cluster is running with different companions: stop it with ottla dev down before you change --with',
       )
     }
-    printConnection('the cluster runs already', known, folder, options.output)
+    printConnection('the cluster is already running', known, folder, options.output)
     return
   }
   const cluster = { ...nextCluster(known, options), companions: chooseCompanions(known, options) }
@@ -65,7 +65,7 @@ export async function down({ delete: isDeleting = false, ...options }: DownOptio
   if (pid !== undefined && cluster !== undefined) {
     process.kill(pid, 'SIGTERM')
     if (!(await waitFor(() => FolderLock.holder(folder.path) === undefined, STOP_MS))) {
-      throw new InputError(`the cluster has not stopped within ${STOP_MS / 1000} s: ${folder.log} says why`)
+      throw new InputError(`the cluster has not stopped within ${STOP_MS / 1000} s: see ${folder.log}`)
     }
   }
   await waitForBrokersToExit(folder)
@@ -74,7 +74,7 @@ export async function down({ delete: isDeleting = false, ...options }: DownOptio
   const ofData = isDeleted
     ? `deleted its data in ${folder.path}`
     : `its data stays in ${folder.path}; ottla dev up starts it again`
-  const lines = [pid === undefined ? 'no cluster runs' : 'the cluster has stopped', ...(cluster ? [ofData] : [])]
+  const lines = [pid === undefined ? 'no cluster is running' : 'the cluster has stopped', ...(cluster ? [ofData] : [])]
   printOutcome(
     lines.join('\n'),
     { folder: folder.path, stopped: pid !== undefined, deleted: isDeleted },
@@ -98,7 +98,7 @@ export function status({ output, ...options }: DevOptions & { readonly output: O
   }))
   if (rows.length > 0 || output !== 'table') printRows(rows, ['broker', 'address', 'state', 'pid', 'restarts'], output)
   if (cluster === undefined) process.stderr.write('there is no cluster yet: ottla dev up creates one\n')
-  else if (!isSupervised) process.stderr.write('the cluster does not run: ottla dev up starts it with its data\n')
+  else if (!isSupervised) process.stderr.write('the cluster is not running: ottla dev up starts it with its data\n')
   else if (rows.some(({ state }) => state === 'failed')) {
     process.stderr.write(
       `a broker has exited too often: see ${folder.log}; restart with ottla dev down and ottla dev up\n`,
@@ -175,7 +175,7 @@ async function waitForBrokersToExit(folder: DevFolder): Promise<void> {
   const ids = folder.readStates().map(({ id }) => id)
   const isGone = () => ids.every((id) => FolderLock.holder(folder.dataOf(id)) === undefined)
   if (await waitFor(isGone, STOP_MS)) return
-  throw new InputError(`brokers of the last cluster still run: ${folder.log} says why they do not stop`)
+  throw new InputError(`brokers of the previous cluster are still running: see ${folder.log}`)
 }
 
 async function waitFor(condition: () => boolean, timeoutMs: number): Promise<boolean> {
@@ -199,7 +199,7 @@ async function rejectTakenPorts(cluster: DevCluster, folder: DevFolder): Promise
   if (taken.length === 0) return
   const other = cluster.port < 50_000 ? cluster.port + 10_000 : DEFAULT_PORT
   throw new InputError(
-    `another program listens on port ${taken.join(', ')}.\nStop it, or take other ports: ottla dev up --port ${other}${folder.flag}`,
+    `another program listens on port ${taken.join(', ')}.\nStop it, or use other ports: ottla dev up --port ${other}${folder.flag}`,
   )
 }
 
@@ -226,7 +226,7 @@ async function launch(folder: DevFolder): Promise<void> {
     supervisor.once('exit', (code, signal) => resolve({ failure: `it ended with ${code ?? signal}` }))
   })
   if (outcome.failure !== undefined) {
-    throw new InputError(`the cluster did not start: ${outcome.failure}\n${folder.log} says more`)
+    throw new InputError(`the cluster did not start: ${outcome.failure}\nSee ${folder.log} for details`)
   }
   supervisor.disconnect()
   supervisor.unref()

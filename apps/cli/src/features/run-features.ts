@@ -152,7 +152,7 @@ function levelsOf(operation: Operation, options: ChangeOptions): Map<string, num
   const { feature: asked = [], releaseVersion, metadata } = options
   if (releaseVersion !== undefined) {
     if (metadata !== undefined || asked.length > 0) {
-      throw new UsageError(`features ${operation}: --release-version names the level of every feature already`)
+      throw new UsageError(`features ${operation}: --release-version already sets the level of every feature`)
     }
     return releaseByName(releaseVersion)
   }

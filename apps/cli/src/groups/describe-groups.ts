@@ -71,8 +71,7 @@ export async function groupTables(
 
 export function noticeOf({ groupId, state, type }: GroupDescription): string | undefined {
   const name = `${type === 'Streams' ? type : 'Consumer'} group '${groupId}'`
-  if (state === 'NotReady')
-    return `${name} waits for topics that are missing or have other partition counts than it needs.`
+  if (state === 'NotReady') return `${name} waits for topics that are missing or have the wrong number of partitions.`
   if (state === 'Empty') return `${name} has no active members.`
   const isMoving = ['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling'].includes(state)
   return isMoving ? `${name} is rebalancing.` : undefined

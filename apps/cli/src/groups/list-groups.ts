@@ -64,7 +64,7 @@ export function namesIn(option: string, text: string | true | undefined, known: 
   if (text === undefined || text === true) return []
   return text.split(',').map((word) => {
     const name = known.find((one) => one.toLowerCase() === word.trim().toLowerCase())
-    if (name === undefined) throw new UsageError(`${option}: '${word}' is none of ${known.join(', ')}`)
+    if (name === undefined) throw new UsageError(`${option}: '${word}' is not one of ${known.join(', ')}`)
     return name
   })
 }

@@ -46,7 +46,7 @@ export function offsetLines(text: string, name: string): OffsetLine[] {
     const isWhole = fields.length === 3 || fields.length === 4
     if (!isWhole || !/^\d{1,9}$/.test(partition ?? '') || !/^\d{1,15}$/.test(offset ?? '')) {
       throw new UsageError(
-        `${name}, line ${index + 1}: '${line}' is not topic,partition,offset, with a group before it or not`,
+        `${name}, line ${index + 1}: '${line}' is not topic,partition,offset or group,topic,partition,offset`,
       )
     }
     lines.push({ group, topic: topic!, partition: Number(partition), offset: Number(offset) })

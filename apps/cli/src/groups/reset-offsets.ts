@@ -106,7 +106,7 @@ export function goalOf(options: PlanOptions): Goal {
 function checkScope({ topic = [], allTopics = false }: ResetOptions, { kind }: Goal): void {
   const isGiven = allTopics || topic.length > 0
   if (kind === 'file' ? isGiven : allTopics === topic.length > 0) {
-    throw new UsageError('groups reset-offsets: give either --topic or --all-topics, and with --from-file neither')
+    throw new UsageError('groups reset-offsets: give either --topic or --all-topics, or --from-file without them')
   }
 }
 

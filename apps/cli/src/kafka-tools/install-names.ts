@@ -33,7 +33,7 @@ export async function installKafkaNames(
     const foreign = force ? [] : names.filter((name) => isForeign(join(folder, name)))
     if (foreign.length > 0) {
       throw new InputError(
-        `${folder} has other files of these names: ${foreign.join(', ')}. Choose another folder, or add --force`,
+        `${folder} already has other files with these names: ${foreign.join(', ')}. Choose another directory, or add --force`,
       )
     }
     for (const name of names) {
@@ -46,7 +46,11 @@ export async function installKafkaNames(
     if (cause instanceof InputError) throw cause
     throw new InputError(`cannot install the names in ${folder}: ${(cause as Error).message}`, { cause })
   }
-  printOutcome(`Installed ${tools.length} tools in ${folder}. Put that folder on your PATH.`, { folder, tools }, output)
+  printOutcome(
+    `Installed ${tools.length} tools in ${folder}. Put that directory on your PATH.`,
+    { folder, tools },
+    output,
+  )
 }
 
 /** Whether the path is another program's file. A link to another Ottla installation may be replaced. */

@@ -29,7 +29,7 @@ it.each([
 ] as const)('lets %s be written to %s', (kind, name) => expect(check(kind, name)).not.toThrow())
 
 it.each([
-  ['settings', 'old', 'needed for the way back'],
+  ['settings', 'old', 'needed to undo the migration'],
   ['settings', 'node-2', 'has other content'],
   ['settings', 'commands', 'has other content'],
   ['commands', 'node-1', 'has other content'],

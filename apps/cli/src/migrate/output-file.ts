@@ -30,7 +30,7 @@ export function requireReplaceable(
   // The new file is renamed into place, which would remove a link or a device instead of writing to it.
   if (!status.isFile()) throw new UsageError(`--write: ${target} is a link or a special file; name a regular file`)
   if (inputs.map((path) => statSync(path)).some(({ dev, ino }) => dev === status.dev && ino === status.ino)) {
-    throw new UsageError(`--write would replace ${target}, which is needed for the way back; name another file`)
+    throw new UsageError(`--write would replace ${target}, which is needed to undo the migration; name another file`)
   }
   if (status.size > 0 && !isEarlierOutput(readFileSync(target, 'utf8'))) {
     throw new UsageError(`--write would replace ${target}, which has other content; name another file, or remove it`)

@@ -20,7 +20,7 @@ export async function check(options: CheckOptions): Promise<void> {
   }
   const names = obstacles.map(({ what, name }) => `${what} ${name}`)
   const more = names.length > NAMED ? ` and ${names.length - NAMED} more` : ''
-  process.stderr.write(`ottla: move no broker now; in the way: ${names.slice(0, NAMED).join(', ')}${more}\n`)
+  process.stderr.write(`ottla: do not move a broker yet; obstacles: ${names.slice(0, NAMED).join(', ')}${more}\n`)
   process.exitCode = exitCode.failed
 }
 

@@ -179,7 +179,7 @@ function report(
   else printData({ ...data, findings }, options.output)
   if (obstacles!.length > 0 || (losses!.length > 0 && !options.acceptLosses)) {
     const advice =
-      obstacles!.length > 0 ? 'remove the obstacles' : 'use --accept-losses to go on without what is listed as a loss'
+      obstacles!.length > 0 ? 'remove the obstacles' : 'use --accept-losses to continue despite the listed losses'
     process.stderr.write(`ottla: no log directory was changed; ${advice}\n`)
     process.exitCode = exitCode.failed
     return false

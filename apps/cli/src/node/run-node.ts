@@ -94,7 +94,7 @@ async function serveMetrics({ metricsListen: address }: BrokerConfig, monitored:
 function configOf(args: readonly string[]): BrokerConfig {
   const { parsed } = loadBrokerConfig(parseBrokerArguments(args))
   if (parsed.config !== undefined) return parsed.config
-  throw new InputError(`the brokers do not start with these settings:\n  ${parsed.problems.join('\n  ')}`)
+  throw new InputError(`the brokers cannot start with these settings:\n  ${parsed.problems.join('\n  ')}`)
 }
 
 function sharesOf(config: BrokerConfig, count: number): Share[] {

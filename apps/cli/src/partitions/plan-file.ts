@@ -48,7 +48,7 @@ function plannedIn(path: string, item: Record<string, unknown>): PlannedPartitio
   if (repeated !== undefined) throw reject(`has broker ${repeated} twice among its replicas`)
   if (logDirs === undefined) return { ...name, replicas }
   if (!Array.isArray(logDirs) || !logDirs.every((folder) => typeof folder === 'string')) {
-    throw reject('has "log_dirs" that are not a list of folders')
+    throw reject('has "log_dirs" that are not a list of directories')
   }
   if (logDirs.length !== replicas.length) {
     throw reject(`has ${replicas.length} replicas and ${logDirs.length} log_dirs: each replica needs one`)

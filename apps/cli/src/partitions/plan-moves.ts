@@ -24,7 +24,7 @@ export async function planMoves(client: Client, options: PlanOptions): Promise<P
   const unknown = (options.brokerIds ?? []).filter((id) => !live.includes(id))
   if (unknown.length > 0) {
     throw new InputError(
-      `${listed('broker', unknown)} cannot take replicas: the brokers that run are ${live.join(', ')}`,
+      `${listed('broker', unknown)} cannot take replicas: the running brokers are ${live.join(', ')}`,
     )
   }
   const topics = options.topics ?? (await client.admin.topics.list()).map(({ name }) => name)
@@ -42,8 +42,8 @@ function rejectOfflineBrokers(partitions: readonly PlannedPartition[], live: rea
   const missing = new Set(partitions.flatMap(({ replicas }) => replicas.filter((id) => !live.includes(id))))
   if (missing.size === 0) return
   throw new InputError(
-    `${listed('broker', [...missing])} does not run and has replicas: start it, or choose the target brokers ` +
-      'with --broker-list',
+    `${listed('broker', [...missing])} has replicas but is not running: start it, or choose the target ` +
+      'brokers with --broker-list',
   )
 }
 

@@ -38,7 +38,7 @@ export async function electUnclean(
     const candidates = await fromController('the state of the replicas', previewElection(client, partitions, leader))
     if (candidates === undefined) {
       const limit =
-        'the controller, Apache Kafka or an earlier release, elects the first live replica whatever it holds'
+        'the controller runs Apache Kafka or an earlier Ottla, which elects the first live replica without comparing logs'
       if (leader !== undefined) throw new InputError(`--leader cannot be used: ${limit}`)
       process.stderr.write(`warning: ${limit}\n`)
     } else if (dryRun) printRows(candidates, CANDIDATE_COLUMNS, output)

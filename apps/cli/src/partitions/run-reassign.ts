@@ -117,7 +117,7 @@ export async function reassign(options: OwnReassignOptions): Promise<void> {
 function rejectOtherFlags(options: ReassignOptions, action: keyof typeof flags, allowed: readonly Flag[]): void {
   const known = Object.values(flags).flatMap(({ needs, takes }) => [...needs, ...takes])
   const odd = known.find((flag) => options[flag] !== undefined && !allowed.includes(flag))
-  if (odd !== undefined) throw new UsageError(`${flagOf(odd)} does not go with ${flagOf(action)}`)
+  if (odd !== undefined) throw new UsageError(`${flagOf(odd)} cannot be used with ${flagOf(action)}`)
 }
 
 /** Converts `dryRun` to `--dry-run`. */

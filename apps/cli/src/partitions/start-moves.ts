@@ -31,15 +31,15 @@ export async function startMoves(client: Client, given: readonly PlannedPartitio
   const inFlight = await client.admin.partitions.moves()
   if (inFlight.length > 0 && options.additional !== true) {
     throw new InputError(
-      'partitions are being moved already, as --list shows: wait for them, or give --additional to begin more and to ' +
-        'change the throttle',
+      'a reassignment is already in progress (see --list): wait for it, or use --additional to start more ' +
+        'moves or change the throttle',
     )
   }
   await requireLiveBrokers(client, plan)
   const before = await currentAssignment(client, plan)
   const rollbackPlan = planText(await withLogDirs(client, before))
   process.stdout.write(`Current partition replica assignment\n\n${rollbackPlan}\n\n`)
-  process.stdout.write('Keep that line: as a --reassignment-json-file it takes everything back.\n')
+  process.stdout.write('Save that line, and use it as the --reassignment-json-file to roll back.\n')
   await setThrottles(client, copiedPartitions(plan, before, inFlight), plannedLogDirs(plan), options)
   const { disallowReplicationFactorChange = false } = options
   const begun = await client.admin.partitions.move(plan, {
@@ -64,7 +64,7 @@ async function setThrottles(
   { throttle, replicaAlterLogDirsThrottle: folderThrottle }: StartOptions,
 ): Promise<void> {
   if (throttle === undefined && folderThrottle === undefined) return
-  process.stdout.write('Warning: the throttle stays until --verify has found the moves done.\n')
+  process.stdout.write('Warning: the throttle stays until you run --verify after the moves have finished.\n')
   if (throttle !== undefined) {
     await throttleCopies(client, copies, throttle)
     process.stdout.write(`The inter-broker throttle limit was set to ${throttle} B/s\n`)
@@ -101,7 +101,7 @@ export async function moveFolders(client: Client, places: readonly ReplicaPlace[
       } else if (error.errorName === 'REPLICA_NOT_AVAILABLE') missing.add(place)
       else {
         throw new InputError(
-          `${partitionName(place)} cannot go to the folder ${directory} of broker ${brokerId}: ${explain(error).text}`,
+          `${partitionName(place)} cannot be moved to the log directory ${directory} of broker ${brokerId}: ${explain(error).text}`,
           { cause: error },
         )
       }
@@ -111,7 +111,7 @@ export async function moveFolders(client: Client, places: readonly ReplicaPlace[
     if (client.clock.monotonicMs() > deadline) {
       const names = open.map((place) => `${partitionName(place)} on broker ${place.brokerId}`)
       throw new InputError(
-        `replicas that did not come within ${timeoutMs} ms to be put into their folders: ${names.join(', ')}`,
+        `these replicas were not created within ${timeoutMs} ms, so they were not moved to their log directories: ${names.join(', ')}`,
       )
     }
     await client.clock.sleep(RETRY_MS)

@@ -83,7 +83,7 @@ async function folderStates(client: Client, places: readonly ReplicaPlace[]) {
     const onBroker = `Partition ${partitionName(place)} on broker ${brokerId}`
     if (next !== undefined) return `${onBroker} is being moved to log dir ${next} instead of ${directory}.`
     if (current === directory) return `Reassignment of replica ${name} completed successfully.`
-    if (current === undefined) return `${onBroker} is in no log dir that works.`
+    if (current === undefined) return `${onBroker} is not in any online log directory.`
     return `${onBroker} is not being moved from log dir ${current} to ${directory}.`
   })
   return { lines, isMoving }

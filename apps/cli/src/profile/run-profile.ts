@@ -100,8 +100,7 @@ export function listProfiles({ output }: Common): void {
 
 export function showProfile(named: string | undefined, { output }: Common): void {
   const name = named ?? currentProfile()
-  if (name === undefined)
-    throw new UsageError('no profile is the current one; name one, as ottla profile list shows them')
+  if (name === undefined) throw new UsageError('there is no current profile; name one (ottla profile list shows them)')
   const rows = [...readSettingsFile(existingProfile(name)).entries].map(([setting, value]) => ({
     setting,
     value: SECRET.test(setting) ? '(hidden)' : value.replace(/\/\/[^/@]*@/g, '//(hidden)@'),
@@ -115,7 +114,7 @@ export function useProfile(name: string | undefined, { none, output }: Common & 
   setCurrentProfile(name)
   printNotice(`commands without an address now use ${name ?? 'no profile'}`)
   const overriding = ['OTTLA_PROFILE', 'OTTLA_BOOTSTRAP_SERVER', 'OTTLA_COMMAND_CONFIG'].find((one) => process.env[one])
-  if (overriding !== undefined) printNotice(`${overriding} is set in this shell, and wins over the current profile`)
+  if (overriding !== undefined) printNotice(`${overriding} is set in this shell, and overrides the current profile`)
   printData({ current: name ?? null }, output)
 }
 

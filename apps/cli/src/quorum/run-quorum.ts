@@ -89,7 +89,7 @@ async function remove({
   ...access
 }: RemoveOptions): Promise<void> {
   if (!/^[A-Za-z0-9_-]{22}$/.test(controllerDirectoryId)) {
-    throw new UsageError(`--controller-directory-id: '${controllerDirectoryId}' is not an id of 22 letters`)
+    throw new UsageError(`--controller-directory-id: '${controllerDirectoryId}' is not an id of 22 characters`)
   }
   // The second space is that of Kafka 4.3's tool, and stays for scripts that match the line.
   const what = `${unregister ? '' : ' '}KRaft controller ${controllerId} with directory id ${controllerDirectoryId}`
@@ -119,9 +119,7 @@ async function controllerIn(file: string) {
     const { nodeId, isController, metadataLogDir, controllerEndpoint } = readStorageSettings(file)
     if (!isController) throw new InputError(`${file}: process.roles has no controller`)
     if (controllerEndpoint === undefined) {
-      throw new InputError(
-        `${file}: listeners and controller.listener.names do not say where the controller is reached`,
-      )
+      throw new InputError(`${file}: listeners and controller.listener.names do not define a controller endpoint`)
     }
     const directoryId = await readDirectoryId(new NodeDisk(), metadataLogDir)
     if (directoryId === undefined) {

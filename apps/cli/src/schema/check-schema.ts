@@ -164,7 +164,9 @@ async function compare(
   const type = typeOf(version)
   if (type !== file.schemaType) {
     return [
-      { text: `version ${version.version} is of type ${type}, and the file of ${file.schemaType}: use a new subject` },
+      {
+        text: `version ${version.version} is of type ${type}, but the file is of type ${file.schemaType}: use a new subject`,
+      },
     ]
   }
   const older = await parseRegistered(registry, version)

@@ -36,7 +36,9 @@ export async function diffSchemas(older: string, newer: string, options: DiffOpt
   const both = await ([older, newer].every(isFile) ? sides() : withRegistry(options, sides))
   const [before, after] = both as [Side, Side]
   if (before.schemaType !== after.schemaType) {
-    throw new InputError(`${before.name} is of type ${before.schemaType}, and ${after.name} of ${after.schemaType}`)
+    throw new InputError(
+      `${before.name} is of type ${before.schemaType}, but ${after.name} is of type ${after.schemaType}`,
+    )
   }
   const isEqual = before.text === after.text
   const patch = isEqual

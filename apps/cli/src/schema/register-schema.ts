@@ -85,7 +85,7 @@ export class Registration {
       await this.#registry.request('POST', `${pathOf(subject)}/versions${normalize}`, body).catch(reject)
     }
     const after = before ?? (await lookUp(this.#registry, subject, { body, normalize }))
-    if (after === undefined) throw new InputError(`${file.path} is registered, and the registry does not find it`)
+    if (after === undefined) throw new InputError(`${file.path} was registered, but the registry cannot find it`)
     const row = { subject, version: after.version, id: after.id, schemaType, isNew, file: file.path }
     this.rows.push(row)
     return row

@@ -30,7 +30,8 @@ export function readSettingsFile(path: string): SettingsFile {
 
 /** Warns about the settings of a file that may not mean what the user intended. */
 export function reportSettingsFile({ repeated, ambiguous }: Omit<SettingsFile, 'entries'>, logger: Logger): void {
-  if (repeated.length > 0) logger.warn({ settings: repeated }, 'settings appear twice in the file; the last one counts')
+  if (repeated.length > 0)
+    logger.warn({ settings: repeated }, 'settings appear twice in the file; the last value is used')
   if (ambiguous.length > 0)
     logger.warn({ settings: ambiguous }, 'the file is not UTF-8 and is read as Latin-1, as Kafka does')
 }

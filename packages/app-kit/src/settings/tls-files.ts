@@ -11,7 +11,7 @@ export interface TlsFiles {
 export function readTlsFiles({ tlsCertificate, tlsKey }: TlsFiles): TlsIdentity | undefined {
   if (tlsCertificate === undefined && tlsKey === undefined) return undefined
   if (tlsCertificate === undefined || tlsKey === undefined) {
-    throw new UsageError('--tls-certificate and --tls-key need each other')
+    throw new UsageError('--tls-certificate and --tls-key must be used together')
   }
   return { certificateChain: readTextFile(tlsCertificate).text, key: readTextFile(tlsKey).text }
 }

@@ -21,7 +21,7 @@ export const authorizationSettings = {
       importance: 'low',
       refusal: {
         when: (text) => text !== '' && text !== STANDARD_AUTHORIZER,
-        because: `settings load no code, and the only built-in authorizer is ${STANDARD_AUTHORIZER}`,
+        because: `Ottla loads no Java classes, and the only built-in authorizer is ${STANDARD_AUTHORIZER}`,
       },
     },
   ),

@@ -265,7 +265,7 @@ export class ReplicaFetcher {
     const facts = { topic, partition, leaderId: followed.leaderId, leaderStart }
     this.#warningLogger.warn(
       facts,
-      'the leader shows no sign of tiered storage, so its log start offset is ignored while remote records are below it',
+      'the leader does not appear to use tiered storage; ignoring its log start offset to keep the remote records below it',
     )
     return true
   }

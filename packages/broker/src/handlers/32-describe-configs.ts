@@ -111,7 +111,7 @@ function settingsOf(
       if (isBrokerId(resourceName, broker.brokerId)) return describeBrokerConfig(config, names)
       return {
         code: errorCodes.INVALID_REQUEST,
-        message: `this is broker ${broker.brokerId} and not '${resourceName}'`,
+        message: `the request is for broker '${resourceName}', but was sent to broker ${broker.brokerId}`,
       }
     case ConfigResourceType.BROKER_LOGGER:
       return describeLoggers(resourceName, names, context)

@@ -70,7 +70,7 @@ function wrongEndpoint(endpointType: number, { apiVersion, broker }: NodeContext
     errorCode: apiVersion < VERSION_WITH_TYPES ? errorCodes.INVALID_REQUEST : errorCodes.MISMATCHED_ENDPOINT_TYPE,
     errorMessage:
       broker.apis.listener === 'broker'
-        ? 'this is a broker and not a controller'
-        : 'this is a controller and not a broker',
+        ? 'the request is for a controller, but was sent to a broker'
+        : 'the request is for a broker, but was sent to a controller',
   }
 }

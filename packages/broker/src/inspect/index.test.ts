@@ -67,7 +67,7 @@ it('explains why a path has no metadata', async () => {
     const file = await disk.open('/empty/notes.txt', 'create')
     await file.close()
     const tried = (path: string) => new StoredMetadata(disk, path).image()
-    await expect(tried('/nothing')).rejects.toThrow(new StoredMetadataError('/nothing: no such file or folder'))
+    await expect(tried('/nothing')).rejects.toThrow(new StoredMetadataError('/nothing: no such file or directory'))
     await expect(tried('/empty')).rejects.toThrow('/empty has no metadata log')
     await expect(tried('/empty/notes.txt')).rejects.toThrow('is not a snapshot (.checkpoint) or a segment (.log)')
   })

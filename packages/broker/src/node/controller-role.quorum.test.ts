@@ -153,7 +153,7 @@ it('a standalone node adds a broker and a controller, and then hands over its co
     const late = await newcomer(world, 4, 'broker')
     await late.start()
     expect(await quorumOn(late)).toMatchObject({ leaderId: 3, voters: [3], observerIds: [1, 2, 4] })
-    const tookSnapshot = ({ node, message }: LogLine) => node === 'node-4' && message.startsWith('took over a snapshot')
+    const tookSnapshot = ({ node, message }: LogLine) => node === 'node-4' && message.startsWith('installed a snapshot')
     expect(world.log.lines().some(tookSnapshot)).toBe(true)
 
     async function replicaOf(id: number) {
@@ -179,7 +179,7 @@ it('a node that is new, far behind, or has a damaged snapshot gets one from the 
   }
   /** Returns the log lines about snapshots that a node installed from the leader. */
   const taken = (id: number) =>
-    world.log.lines().filter(({ node, message }) => node === `node-${id}` && message.startsWith('took over a snapshot'))
+    world.log.lines().filter(({ node, message }) => node === `node-${id}` && message.startsWith('installed a snapshot'))
   const trimmed = (id: number) => {
     const files = [...cluster.node(id).node.disk.volume.files()].map(({ path }) => path)
     return !files.includes('/data/__cluster_metadata-0/00000000000000000000.log')
@@ -207,9 +207,7 @@ it('a node that is new, far behind, or has a damaged snapshot gets one from the 
     await cluster.until('it has another snapshot', async () => taken(damaged).length > 0)
     const errors = world.log.lines().filter(({ level }) => level === 'error')
     expect(new Set(errors.map(({ node }) => node))).toEqual(new Set([`node-${damaged}`]))
-    expect(errors[0]!.message).toBe(
-      'a snapshot of the metadata is damaged; the leader of the quorum is asked for another one',
-    )
+    expect(errors[0]!.message).toBe('a snapshot of the metadata is damaged; fetching another from the quorum leader')
 
     // Both recovered nodes must count toward a majority again.
     cluster.node(leaderId).kill()

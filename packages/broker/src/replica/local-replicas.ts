@@ -439,7 +439,7 @@ export const ListOffsetsTimestamp = {
   EARLIEST_PENDING_UPLOAD: -6,
 } as const
 
-const UNOPENED = 'the log cannot be opened at the broker'
+const UNOPENED = "the broker cannot open the partition's log; see the broker's error log"
 
 const DELETE_TO_HIGH_WATERMARK = -1
 

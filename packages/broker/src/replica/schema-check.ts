@@ -15,7 +15,8 @@ export function checkBatchSchemas(
   schemas: SchemaRequirements,
   ids: SchemaIds | undefined,
 ): MaybePromise<ProduceResult | undefined> {
-  if (ids === undefined) return rejected(0, 'this broker has no schema registry to ask: confluent.schema.registry.url')
+  if (ids === undefined)
+    return rejected(0, 'cannot validate schemas, because confluent.schema.registry.url is not set on this broker')
   const batch = new BatchView(records)
   if (batch.magic < 2) return rejected(0, 'a topic with schema validation does not accept old message formats')
   const failed = (error: unknown): ProduceResult | undefined => {

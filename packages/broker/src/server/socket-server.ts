@@ -236,7 +236,7 @@ export class SocketServer {
         this.responses.heldBy(connection) >= HOLDER_BYTES_MIN
       ) {
         connection.close(
-          `${stateOf(connection)}; nothing moved for ${UNREAD_MS} ms while memory for responses was short`,
+          `${stateOf(connection)}; no bytes were transferred for ${UNREAD_MS} ms while memory for responses was short`,
         )
       } else if (silentMs >= STALL_MS && holdsMemory(connection)) {
         stalled.push(connection)
@@ -247,7 +247,9 @@ export class SocketServer {
     stalled.sort((left, right) => left.lastActiveMs - right.lastActiveMs)
     for (const connection of stalled) {
       if (!this.memory.isShort) return
-      connection.close(`${stateOf(connection)}; nothing moved for ${STALL_MS} ms while memory for requests was short`)
+      connection.close(
+        `${stateOf(connection)}; no bytes were transferred for ${STALL_MS} ms while memory for requests was short`,
+      )
     }
   }
 }
@@ -275,7 +277,7 @@ export class ListenError extends Error {
  */
 function idleReason(connection: Connection, idleMsMax: number): string | undefined {
   if (connection.unsentBytes === 0 && !connection.isInsideRequest) return undefined
-  return `${stateOf(connection)}; nothing moved for ${idleMsMax} ms`
+  return `${stateOf(connection)}; no bytes were transferred for ${idleMsMax} ms`
 }
 
 /**

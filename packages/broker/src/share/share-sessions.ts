@@ -86,7 +86,7 @@ export class ShareSessions {
     if (this.#partitionCount + added.length > PARTITIONS_MAX) {
       throw new KafkaError(
         'SHARE_SESSION_LIMIT_REACHED',
-        `Share sessions may hold ${PARTITIONS_MAX} partitions in all.`,
+        `Share sessions may hold at most ${PARTITIONS_MAX} partitions in total.`,
       )
     }
     this.#partitionCount -= partitions.size

@@ -97,7 +97,7 @@ export class ClientTelemetry {
   async push(request: PushTelemetryRequest, client: ClientProperties): Promise<void> {
     const { clientInstanceId, terminating, subscriptionId } = request
     if (clientInstanceId === ZERO_UUID || clientInstanceId === METADATA_TOPIC_ID) {
-      throw new KafkaError('INVALID_REQUEST', 'the client instance id is a reserved one')
+      throw new KafkaError('INVALID_REQUEST', 'the client instance id is reserved')
     }
     const instance = this.#instanceOf(clientInstanceId, client)
     if (instance.isTerminating) throw new KafkaError('INVALID_REQUEST', 'the client has sent its last push already')

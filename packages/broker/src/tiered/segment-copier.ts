@@ -180,7 +180,7 @@ export class SegmentCopier {
           throw new RemoteStorageError('settings', message)
         }
         if (await this.#recordEnd(segment)) return
-        throw new KafkaError('NOT_LEADER_OR_FOLLOWER', 'another broker has given up this copy')
+        throw new KafkaError('NOT_LEADER_OR_FOLLOWER', 'another broker has abandoned this copy')
       } catch (error) {
         this.#deleter.busy.delete(id)
         if (!signal.aborted) this.#noteFailure(remote)

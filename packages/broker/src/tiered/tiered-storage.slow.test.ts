@@ -54,7 +54,9 @@ it('a follower adopts the start of a leader whose records are all deleted, altho
     const [, situations] = await countSituations(async () => {
       await stage.cluster.start([3])
       await stage.settle()
-      expect(stage.world.log.lines().some(({ message }) => message.includes('no sign of tiered storage'))).toBe(true)
+      expect(stage.world.log.lines().some(({ message }) => message.includes('not appear to use tiered storage'))).toBe(
+        true,
+      )
       await stage.deleteRecords(8)
     })
     expect(situations).toHaveProperty(['follower-adopts-ignored-log-start'])
@@ -76,7 +78,7 @@ it.each([0, 3])('a follower adopts a start inside a segment that lost an unclean
       await stage.restart(3)
       await stage.cluster.start([2])
       await stage.cluster.until('the follower ignores the start', async () =>
-        stage.world.log.lines().some(({ message }) => message.includes('no sign of tiered storage')),
+        stage.world.log.lines().some(({ message }) => message.includes('not appear to use tiered storage')),
       )
       await stage.write(count)
       await stage.deleteRecords(3)

@@ -81,7 +81,7 @@ export class FrameLengthError extends Error {
   readonly length: number
 
   constructor(length: number, maximum: number) {
-    super(`a frame of ${length} bytes, where 0 to ${maximum} are accepted`)
+    super(`a frame of ${length} bytes is outside the limit of 0 to ${maximum}`)
     this.name = 'FrameLengthError'
     this.length = length
   }

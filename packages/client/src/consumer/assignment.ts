@@ -127,10 +127,7 @@ export class Assignment implements AssignmentOwner {
         await committer.commitHandled(left)
       } catch (error) {
         // The next owner starts at the last successful commit and processes some records again.
-        cluster.logger?.warn(
-          { error, partitions: left.map(String) },
-          'could not commit before partitions were given up',
-        )
+        cluster.logger?.warn({ error, partitions: left.map(String) }, 'could not commit before partitions were revoked')
       }
     }
     await handlers.onRevoked?.(left.map(toTopicPartition))

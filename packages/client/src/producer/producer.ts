@@ -389,7 +389,7 @@ export class Producer {
       if (this.#transactions?.hasTransaction) await this.#transactions.abort()
       else await this.#accumulator.flush(deadline.signal)
     } catch (error) {
-      this.#cluster.logger?.warn({ error }, 'the producer was closed before all was done')
+      this.#cluster.logger?.warn({ error }, 'the producer was closed while requests were pending')
     }
     timer?.cancel()
     for (const stop of this.#stop) stop()

@@ -191,7 +191,7 @@ function mapWriter(values: AvroType, schema: ConnectSchema, keepsNull: boolean):
 function entriesWriter(entry: RecordType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
   const [key, item] = entry.fields
   if (!isMapEntry(entry) || key === undefined || item === undefined) {
-    throw new DataError('the Avro schema has an array where the data are a map')
+    throw new DataError('the Avro schema has an array, but the data are a map')
   }
   const writeKey = avroWriter(key.type, schema.keySchema ?? null, keepsNull)
   const writeItem = avroWriter(item.type, schema.valueSchema ?? null, keepsNull)

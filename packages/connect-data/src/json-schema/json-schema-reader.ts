@@ -199,7 +199,9 @@ class JsonSchemaReader {
   #referred(reference: string, node: JsonObject, place: Place): ConnectSchema | null {
     const found = this.#references.find(reference, node)
     if (place.around.includes(found))
-      throw new DataError(`the JSON Schema has ${reference} within itself, with no object with properties in between`)
+      throw new DataError(
+        `the JSON Schema reference ${reference} leads back to itself without an object with properties in between`,
+      )
     return this.read(found, { ...place, around: [...place.around, found] })
   }
 }

@@ -128,7 +128,8 @@ export class JsonValueReader {
     const fields = (schema.fields ?? []).map(({ name, schema: field }) => ({ name, field, read: this.readerOf(field) }))
     return (node) => {
       const found = fields.find(({ field }) => fits(node, field))
-      if (found === undefined) throw new DataError(`${kindOf(node)} is none of the types that the schema allows`)
+      if (found === undefined)
+        throw new DataError(`${kindOf(node)} does not match any of the types that the schema allows`)
       return Object.fromEntries(fields.map((each) => [each.name, each === found ? found.read(node) : null]))
     }
   }

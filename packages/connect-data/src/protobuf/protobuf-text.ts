@@ -119,9 +119,10 @@ class ProtobufText {
     const { schema } = field
     const name = this.#rename(field.name)
     const item = schema.type === 'array' ? schema.valueSchema! : schema
-    if (item.type === 'array') throw new DataError(`the field ${name} is a list of lists, which Protobuf does not have`)
+    if (item.type === 'array')
+      throw new DataError(`the field ${name} is a list of lists, which Protobuf does not support`)
     if (item !== schema && item.type === 'map')
-      throw new DataError(`the field ${name} is a list of maps, which Protobuf does not have`)
+      throw new DataError(`the field ${name} is a list of maps, which Protobuf does not support`)
     const { type, definition } = this.#type(name, item, scope)
     const options = this.#optionsOf(item)
     return { definition, line: `${label}${type} ${valid(name)} = ${number}${options};\n` }
@@ -210,6 +211,6 @@ function camelCase(name: string): string {
 function valid(name: string): string {
   if (validName.test(name)) return name
   throw new DataError(
-    `${JSON.stringify(name)} is not a valid name in Protobuf: those have letters, digits and underscores. Set scrub.invalid.names=true`,
+    `${JSON.stringify(name)} is not a valid name in Protobuf: use only letters, digits and underscores. Set scrub.invalid.names=true`,
   )
 }

@@ -329,6 +329,7 @@ function dayOf(year: number, month: number, day: number): Date | null {
     const found = fromEpochDay(toEpochDay({ year, month, day }, calendar), calendar)
     return found.month === month && found.day === day
   })
-  if (!isDay) throw new DataError(`the google.type.Date with year ${year}, month ${month} and day ${day} is not a day`)
+  if (!isDay)
+    throw new DataError(`the google.type.Date with year ${year}, month ${month} and day ${day} is not a valid date`)
   return dateOf(toEpochDay({ year, month, day }) * DAY_MS)
 }

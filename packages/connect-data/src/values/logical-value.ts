@@ -16,18 +16,18 @@ export function numberOfDate(type: 'date' | 'time' | 'timestamp', value: Connect
   if (type === 'timestamp') return milliseconds
   if (type === 'time') {
     if (milliseconds >= 0 && milliseconds <= DAY_MS) return milliseconds
-    throw new DataError(`${value.toISOString()} is not a valid time of the day: those are Dates on 1970-01-01`)
+    throw new DataError(`${value.toISOString()} is not a valid time of day: expected a Date on 1970-01-01`)
   }
   const days = Number(milliseconds) / DAY_MS
   if (Number.isInteger(days)) return days
-  throw new DataError(`${value.toISOString()} is not a valid day: those are Dates at midnight UTC`)
+  throw new DataError(`${value.toISOString()} is not a valid date: expected a Date at midnight UTC`)
 }
 
 export function dateOfNumber(type: 'date' | 'time' | 'timestamp', value: number | bigint): Date {
   if (type === 'timestamp') return dateOf(value)
   if (type === 'date') return dateOf(Number(value) * DAY_MS)
   if (value >= 0 && value <= DAY_MS) return dateOf(value)
-  throw new DataError(`${value} is not a valid time of the day: those are from 0 to ${DAY_MS} milliseconds`)
+  throw new DataError(`${value} is not a valid time of day: expected 0 to ${DAY_MS} milliseconds`)
 }
 
 /** Returns the scale of a Decimal schema. Throws a DataError if it is missing or invalid. */
@@ -49,10 +49,10 @@ export function decimalOf(value: ConnectValue): Decimal {
 export function bytesOfDecimal(value: Decimal, schema: ConnectSchema): Buffer {
   const scale = scaleOf(schema)
   if (value.scale === scale) return bigintToBytes(value.unscaled)
-  throw new DataError(`the decimal ${value} has the scale ${value.scale}, and its schema ${scale}`)
+  throw new DataError(`the decimal ${value} has the scale ${value.scale}, but its schema has the scale ${scale}`)
 }
 
 export function decimalOfBytes(bytes: Uint8Array, schema: ConnectSchema): Decimal {
-  if (bytes.length === 0) throw new DataError('a decimal has to have one byte at least')
+  if (bytes.length === 0) throw new DataError('a decimal has to have at least one byte')
   return new Decimal(bigintFromBytes(bytes), scaleOf(schema))
 }

@@ -74,7 +74,7 @@ export function encodingOf(name: string): Encoding {
   } catch {
     // TextDecoder does not support this encoding. Fall through to the error below.
   }
-  throw new ConnectError(`${JSON.stringify(name)} is not an encoding that is supported`, {
+  throw new ConnectError(`${JSON.stringify(name)} is not a supported encoding`, {
     javaClass: 'org.apache.kafka.common.errors.SerializationException',
   })
 }

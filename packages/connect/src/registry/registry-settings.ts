@@ -49,7 +49,7 @@ export const registrySettings = {
     type: 'LIST',
     importance: 'HIGH',
     doc: 'The URLs of the Schema Registry nodes.',
-    check: (urls: readonly string[]) => (urls.length > 0 ? undefined : 'it has to name one address at least'),
+    check: (urls: readonly string[]) => (urls.length > 0 ? undefined : 'it has to name at least one address'),
   },
   'auto.register.schemas': {
     type: 'BOOLEAN',

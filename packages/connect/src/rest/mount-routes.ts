@@ -121,7 +121,10 @@ async function forward(
  */
 function catchUp({ herder: { parts } }: Served): Promise<void> {
   return parts.configs.refresh(CATCH_UP_MS).catch((error: unknown) => {
-    parts.platform.logger.debug({ error }, 'answered before the config topic was read')
+    parts.platform.logger.debug(
+      { error },
+      'responding before the config topic was read to its end; the response may be stale',
+    )
   })
 }
 

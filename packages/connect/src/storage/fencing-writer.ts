@@ -30,7 +30,8 @@ export class FencingWriter {
 
   write(records: readonly TextRecord[]): Promise<void> {
     return this.#exclusive(async () => {
-      if (this.#producer === undefined) throw new Error('this worker has lost the right to write the config topic')
+      if (this.#producer === undefined)
+        throw new Error('this worker was fenced and can no longer write the config topic')
       await this.#producer.transaction((transaction) => transaction.send(this.#options.topic, records))
     })
   }

@@ -28,7 +28,7 @@ const settings = {
     type: 'LIST',
     importance: 'HIGH',
     doc: 'The fields to cast, as a list of field:type, or a single type for the whole key or value. The types are int8, int16, int32, int64, float32, float64, boolean and string.',
-    check: (spec: readonly string[]) => (spec.length > 0 ? undefined : 'it has to name one type at least'),
+    check: (spec: readonly string[]) => (spec.length > 0 ? undefined : 'it has to name at least one type'),
   },
   'replace.null.with.default': replaceNull,
 } as const satisfies ConfigDef
@@ -101,6 +101,6 @@ function parseSpec(spec: readonly string[]): { whole: CastType | undefined; fiel
     else whole = type
   }
   if (whole !== undefined && spec.length > 1)
-    throw new ConfigError('spec casts the whole of the data, and has more entries')
+    throw new ConfigError('spec casts the whole key or value, so it cannot have other entries')
   return { whole, fields }
 }

@@ -76,7 +76,7 @@ function stepsOf(path: string): readonly string[] {
     step.lastIndex = position
     const [whole, name] = step.exec(path) ?? []
     if (whole === undefined || name === undefined) {
-      throw new ConfigError(`the backtick at position ${position} of the field ${JSON.stringify(path)} has no end`)
+      throw new ConfigError(`the backtick at position ${position} of the field ${JSON.stringify(path)} is never closed`)
     }
     steps.push(name.replace(/\\`(?=\.)/g, '`'))
     position += whole.length

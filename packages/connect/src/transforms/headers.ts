@@ -28,7 +28,7 @@ const dropSettings = {
     type: 'LIST',
     importance: 'HIGH',
     doc: 'The names of the headers to remove.',
-    check: (headers: readonly string[]) => (headers.length > 0 ? undefined : 'it has to name one header at least'),
+    check: (headers: readonly string[]) => (headers.length > 0 ? undefined : 'it has to name at least one header'),
   },
 } as const satisfies ConfigDef
 

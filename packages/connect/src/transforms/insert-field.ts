@@ -57,7 +57,7 @@ interface Insertion {
 export const insertField = keyAndValueTransforms('InsertField', settings, (config) => {
   const staticValue = config['static.value']
   if (config['static.field'] !== null && staticValue === null) {
-    throw new ConfigError('static.field is set, and static.value is not')
+    throw new ConfigError('static.field is set, but static.value is not')
   }
   const insertions = [
     insertion(config['topic.field'], schemas.string(), ({ topic }) => topic),
@@ -70,7 +70,8 @@ export const insertField = keyAndValueTransforms('InsertField', settings, (confi
     ),
     insertion(config['static.field'], schemas.string(), () => staticValue),
   ].filter((each) => each !== undefined)
-  if (insertions.length === 0) throw new ConfigError('no field is named that would be inserted')
+  if (insertions.length === 0)
+    throw new ConfigError('no field to insert is configured; set one such as topic.field or static.field')
   const takesDefault = config['replace.null.with.default']
   const schemaWith = memoizeBySchema((schema) =>
     withFields(schema, [...fieldsOf(schema), ...insertions.map((each) => each.field)], false),
@@ -108,5 +109,5 @@ function insertion(
 
 function offsetOf(record: ConnectRecord): number {
   if ((record as SinkRecord).kind === 'sink') return (record as SinkRecord).offset
-  throw new DataError('only records of sinks have an offset; offset.field has to be left out here')
+  throw new DataError('offset.field applies only to sink connectors; remove it')
 }

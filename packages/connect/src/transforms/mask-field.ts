@@ -29,7 +29,7 @@ const settings = {
     type: 'LIST',
     importance: 'HIGH',
     doc: 'The fields to mask.',
-    check: (fields: readonly string[]) => (fields.length > 0 ? undefined : 'it has to name one field at least'),
+    check: (fields: readonly string[]) => (fields.length > 0 ? undefined : 'it has to name at least one field'),
   },
   replacement: {
     type: 'STRING',

@@ -22,7 +22,7 @@ export const setSchemaMetadata = keyAndValueTransforms('SetSchemaMetadata', sett
   return (schema, value) => {
     if (schema === null) {
       if (value === null) return undefined
-      throw new DataError('the data have no schema that could get a name or a version')
+      throw new DataError('cannot set a schema name or version, because the data have no schema')
     }
     const updated = schemaWith(schema)
     if (value === null) return { schema: updated, value }

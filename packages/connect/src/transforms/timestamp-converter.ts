@@ -71,7 +71,7 @@ function oneOf(values: readonly string[], value: string): string | undefined {
 export const timestampConverter = keyAndValueTransforms('TimestampConverter', settings, (config) => {
   const { field: name, 'target.type': target, 'replace.null.with.default': takesDefault } = config
   if (target === 'string' && config.format === '')
-    throw new ConfigError('format has to be set where the target.type is string')
+    throw new ConfigError('format has to be set if target.type is string')
   const format = config.format === '' ? undefined : formatOf(config.format)
   const precision = config['unix.precision'] as (typeof precisions)[number]
   const typeFor = ({ optional }: ConnectSchema) =>
@@ -142,7 +142,7 @@ function readMilliseconds(
   }
   const milliseconds = format.parse(value)
   if (milliseconds !== undefined) return milliseconds
-  throw new DataError(`${JSON.stringify(value.slice(0, 100))} does not have the format of the timestamps`)
+  throw new DataError(`${JSON.stringify(value.slice(0, 100))} does not match the timestamp format`)
 }
 
 function written(

@@ -10,7 +10,9 @@ const settings = {
     importance: 'HIGH',
     doc: 'The fields of the value that become the key.',
     check: (fields: readonly string[]) =>
-      fields.length > 0 && !fields.includes('') ? undefined : 'it has to name one field at least, and no empty one',
+      fields.length > 0 && !fields.includes('')
+        ? undefined
+        : 'it has to name at least one field, and no name may be empty',
   },
   ...pathSettings,
   'replace.null.with.default': replaceNull,

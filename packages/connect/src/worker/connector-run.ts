@@ -82,7 +82,9 @@ export class ConnectorRun extends JobRun {
     const config = parseConfig(commonSettings, properties)
     const configs = await plugin.taskConfigs(properties, config['tasks.max'], context)
     if (configs.length > (config['tasks.max.enforce'] ? config['tasks.max'] : TASK_COUNT_MAX)) {
-      throw new TooManyTasksError(`${this.name} has made ${configs.length} tasks, which is more than tasks.max allows`)
+      throw new TooManyTasksError(
+        `${this.name} has generated ${configs.length} tasks, which is more than tasks.max allows`,
+      )
     }
     if (plugin.kind === 'source') return configs
     // Java's sink tasks take their subscription from the task config.

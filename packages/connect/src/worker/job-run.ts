@@ -66,7 +66,7 @@ export abstract class JobRun {
     this.stopping.abort()
     this.changes.notify()
     if (await endsWithin(platform.clock, timeoutMs, this.#ended)) return
-    platform.logger.error({ ...this.fields, timeoutMs }, 'a connector or task did not stop in time, and is cut off')
+    platform.logger.error({ ...this.fields, timeoutMs }, 'a connector or task did not stop in time, and was abandoned')
     await endsWithin(platform.clock, timeoutMs, this.cutOff())
   }
 

@@ -167,7 +167,7 @@ export class TaskRun extends JobRun {
       },
       readOffset: (partition) => offsets.get(partition),
       storeOffsets: async (stored) => {
-        if (this.#isCutOff) throw new ConnectError('the task was cut off, and its successor owns the offsets')
+        if (this.#isCutOff) throw new ConnectError('the task was abandoned, and its successor owns the offsets')
         await offsets.put(stored)
       },
       prepareOffsets: (stored) => offsets.prepare(stored),

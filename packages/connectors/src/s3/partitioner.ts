@@ -70,7 +70,9 @@ function fieldFolders(settings: S3Settings): Partitioner['folderOf'] {
     const value = fieldAt(record.value, name)
     if (value === undefined) throw new DataError(`the value does not have the field ${name} of partition.field.name`)
     if (typeof value === 'object' && value !== null && !(value instanceof Number))
-      throw new DataError(`the field ${name} is ${described(value)}; a folder needs a string, a number or a boolean`)
+      throw new DataError(
+        `the field ${name} is ${described(value)}; a directory name needs a string, a number or a boolean`,
+      )
     // Escape as Hive does, so that a slash in the data cannot select another directory.
     return `${name}=${String(value).replace(/[/\\\p{Cc}]/gu, encodeURIComponent)}`
   }

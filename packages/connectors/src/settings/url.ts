@@ -5,6 +5,6 @@ export function httpUrl(text: string): URL {
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (url === undefined || !/^https?:$/.test(url.protocol)) throw new ConfigError('it has to be an http or https URL')
   if (url.username !== '' || url.password !== '')
-    throw new ConfigError('the user and the password have settings of their own')
+    throw new ConfigError('it must not contain a user or password; use their separate settings')
   return url
 }

@@ -82,7 +82,7 @@ export class OidcFlow {
     const { token_endpoint: endpoint } = await this.#discover()
     const tokens = await fetchJson<Tokens | undefined>(SERVICE, endpoint, { method: 'POST', headers, body })
     const token = tokens?.access_token
-    if (typeof token !== 'string') throw new HttpError(502, `${SERVICE} gave no access token`)
+    if (typeof token !== 'string') throw new HttpError(502, `${SERVICE} returned no access token`)
     // Some providers replace the refresh token each time, and others keep it.
     const next = tokens?.refresh_token ?? asked.refresh_token
     const renew = next ? () => this.#grant({ grant_type: 'refresh_token', refresh_token: next }) : undefined
@@ -119,5 +119,5 @@ function userOf(token: string): string {
     // An invalid token is rejected below.
   }
   const advice = 'it may need an audience or a resource in --oidc-parameters'
-  throw new HttpError(502, `${SERVICE} gave an access token that is not a JWT with a subject; ${advice}`)
+  throw new HttpError(502, `${SERVICE} returned an access token that is not a JWT with a subject; ${advice}`)
 }

@@ -31,7 +31,7 @@ export async function keepRenewed(first: Grant, { clock, logger, signal, onToken
     if (!(await isAliveAfter(Math.max(leftMs() * WAITED_SHARE, PAUSE_MIN_MS)))) return
     try {
       const grant = await renew()
-      if (grant.user !== first.user) throw new HttpError(403, `The new token is that of ${grant.user}`)
+      if (grant.user !== first.user) throw new HttpError(403, `The new token belongs to another user, ${grant.user}`)
       if (signal.aborted) return
       onToken(grant.token)
       renew = grant.renew

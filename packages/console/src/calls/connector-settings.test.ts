@@ -11,7 +11,7 @@ it.each([
 
 it('names what is wrong with settings', () => {
   expect(() => parseSettings('{"a":')).toThrow('not valid JSON')
-  expect(() => parseSettings('{"topics":["a"]}')).toThrow('topics is not a text')
+  expect(() => parseSettings('{"topics":["a"]}')).toThrow('topics is not a string')
   expect(() => parseSettings('["a"]')).toThrow('not a JSON object')
 })
 

@@ -31,7 +31,7 @@ export function parseSettings(given: string): ConnectorSettings {
   if (Array.isArray(json)) throw new HttpError(400, 'The settings are not a JSON object')
   const settings: object = isObject(json.config) ? { ...(json.name && { name: json.name }), ...json.config } : json
   const entries = Object.entries(settings).map(([setting, value]) => {
-    if (typeof value === 'object') throw new HttpError(400, `The setting ${setting} is not a text, number or boolean`)
+    if (typeof value === 'object') throw new HttpError(400, `The setting ${setting} is not a string, number or boolean`)
     return [setting, String(value)]
   })
   return Object.fromEntries(entries)

@@ -45,7 +45,7 @@ function recordsIn(checkpoint: Uint8Array): readonly MetadataRecord[] {
  */
 export function activate(state: ControllerState, facts: ActivationFacts): Outcome<void> {
   const abort = facts.hasOpenTransaction
-    ? [metadataRecord('abortTransaction', 0, { reason: 'the controller that began it is gone' })]
+    ? [metadataRecord('abortTransaction', 0, { reason: 'the controller that began it is no longer active' })]
     : []
   // The bootstrap records include a feature level, so an image with features is already bootstrapped.
   if (facts.bootstrap === undefined || state.image.features.size > 0) return { records: abort, response: undefined }
@@ -72,7 +72,8 @@ function finalizedBy(records: readonly MetadataRecord[]): ReadonlyMap<string, nu
 
 /** Throws an error that names the first feature or feature level that this release does not support. */
 export function checkFeatures(features: MetadataImage['features']): void {
-  if (!features.has(METADATA_VERSION)) throw new MetadataError('unsupported', `the folder has no ${METADATA_VERSION}`)
+  if (!features.has(METADATA_VERSION))
+    throw new MetadataError('unsupported', `the metadata log directory has no ${METADATA_VERSION}`)
   const error = findUnsupportedFeature(features)
   if (error !== undefined) throw error
 }

@@ -55,7 +55,7 @@ export function registerBroker(
   if (existing !== undefined && isNewIncarnation && rules.isAlive(existing)) {
     throw new KafkaError(
       'DUPLICATE_BROKER_REGISTRATION',
-      `broker ${request.brokerId} is registered as incarnation ${existing.incarnationId}, which is alive`,
+      `broker ${request.brokerId} is already registered by a running process (incarnation ${existing.incarnationId})`,
     )
   }
   const brokerEpoch = isNewIncarnation ? state.nextOffset : existing.epoch
@@ -93,7 +93,7 @@ function checkRegistration(image: MetadataImage, request: BrokerRegistrationRequ
   if (request.clusterId !== rules.clusterId) {
     throw new KafkaError(
       'INCONSISTENT_CLUSTER_ID',
-      `broker ${request.brokerId} belongs to cluster ${request.clusterId} and this is ${rules.clusterId}`,
+      `broker ${request.brokerId} belongs to cluster ${request.clusterId}, but this is cluster ${rules.clusterId}`,
     )
   }
   if (request.incarnationId === ZERO_UUID) {
@@ -119,7 +119,7 @@ function checkRegistration(image: MetadataImage, request: BrokerRegistrationRequ
     if (!isSupported) {
       throw new KafkaError(
         'UNSUPPORTED_VERSION',
-        `broker ${request.brokerId} cannot run at level ${level} of ${name}, which is finalized`,
+        `broker ${request.brokerId} does not support the finalized level ${level} of ${name}`,
       )
     }
   }

@@ -175,10 +175,16 @@ function scopeOf(image: MetadataImage, { resourceType, resourceName }: Resource)
 function checkMinInsyncReplicasChange(image: MetadataImage, scope: ConfigScope, changes: ConfigChanges): void {
   if (!isElrEnabled(image.features) || !changes.has(MIN_INSYNC_REPLICAS)) return
   if (scope === 'all-brokers' && changes.get(MIN_INSYNC_REPLICAS) === null) {
-    throw new KafkaError('INVALID_CONFIG', `the cluster's ${MIN_INSYNC_REPLICAS} cannot be removed with ELR`)
+    throw new KafkaError(
+      'INVALID_CONFIG',
+      `the cluster's ${MIN_INSYNC_REPLICAS} cannot be removed while eligible leader replicas are enabled`,
+    )
   }
   if (scope === 'broker') {
-    throw new KafkaError('INVALID_CONFIG', `${MIN_INSYNC_REPLICAS} cannot be set for one broker with ELR`)
+    throw new KafkaError(
+      'INVALID_CONFIG',
+      `${MIN_INSYNC_REPLICAS} cannot be set for one broker while eligible leader replicas are enabled`,
+    )
   }
 }
 

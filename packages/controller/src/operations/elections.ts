@@ -102,7 +102,7 @@ function describeCandidates(state: ControllerState, leaderId: number) {
 const problems: ReadonlyMap<number, string> = new Map([
   [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, 'there is no such partition'],
   [errorCodes.ELECTION_NOT_NEEDED, 'no election is needed'],
-  [errorCodes.PREFERRED_LEADER_NOT_AVAILABLE, 'the first replica cannot lead'],
+  [errorCodes.PREFERRED_LEADER_NOT_AVAILABLE, 'the preferred replica is not available as leader'],
   [errorCodes.ELIGIBLE_LEADERS_NOT_AVAILABLE, 'no replica can lead'],
 ])
 

@@ -99,7 +99,7 @@ describe('updateFeatures', () => {
     ['controller 1 supports levels 0 to 2', ['share.version', 3]],
     ['controller 1 supports levels 7 to 33', ['metadata.version', 99]],
     ['controller 1 supports levels 7 to 33', ['metadata.version', 6, SAFE]],
-    ['the request does not say that it may be downgraded', ['transaction.version', 1]],
+    ['the request does not allow a downgrade', ['transaction.version', 1]],
     ['the type of upgrade 0 is unknown', ['transaction.version', 1, 0]],
     ['the type of upgrade 9 is unknown', ['transaction.version', 1, 9]],
     ['a downgrade from 30 might lose metadata', ['metadata.version', 29, SAFE]],
@@ -112,7 +112,7 @@ describe('updateFeatures', () => {
 
   it('rejects a downgrade to a higher level', () => {
     const { response } = ask(stateAt({ 'metadata.version': 30 }), [['transaction.version', 2, SAFE]])
-    expect(response.errorMessage).toContain('it is at 0, so that is no downgrade')
+    expect(response.errorMessage).toContain('it is at 0, so this is not a downgrade')
   })
 
   it('downgrades metadata.version only across versions that did not change the metadata format', () => {

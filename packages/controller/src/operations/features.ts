@@ -101,9 +101,9 @@ function validateUpdate(
   if (unable !== undefined) return unable
   const current = image.features.get(name) ?? 0
   if (level < current && upgradeType === UpgradeType.UPGRADE) {
-    return `it is at ${current}, and the request does not say that it may be downgraded`
+    return `it is at ${current}, and the request does not allow a downgrade`
   }
-  if (level > current && upgradeType !== UpgradeType.UPGRADE) return `it is at ${current}, so that is no downgrade`
+  if (level > current && upgradeType !== UpgradeType.UPGRADE) return `it is at ${current}, so this is not a downgrade`
   if (name === METADATA_VERSION) return metadataVersionProblem(current, update)
   const needed = neededRelease(name, level)
   if (needed !== undefined && needed.level > (after.get(METADATA_VERSION) ?? 0)) {

@@ -5,7 +5,7 @@ const NAME_LENGTH_MAX = 249
 /** Returns the reason why a topic name is invalid, or undefined. */
 export function topicNameProblem(name: string): string | undefined {
   if (name === '') return 'the topic name is empty'
-  if (name === '.' || name === '..') return `the topic name is '${name}', which would name a folder`
+  if (name === '.' || name === '..') return `the topic name cannot be '${name}'`
   if (name.length > NAME_LENGTH_MAX) {
     return `the topic name has ${name.length} characters and at most ${NAME_LENGTH_MAX} are allowed`
   }

@@ -126,7 +126,10 @@ class NewNames {
     }
     const other = this.#sameInMetrics(name)
     if (other !== undefined) {
-      throw new KafkaError('INVALID_TOPIC_EXCEPTION', `topic ${name} collides with topic ${other} in names of metrics`)
+      throw new KafkaError(
+        'INVALID_TOPIC_EXCEPTION',
+        `topic ${name} collides with topic ${other} in metric names, which do not distinguish '.' from '_'`,
+      )
     }
   }
 
@@ -230,10 +233,10 @@ function placedAssignments(state: ControllerState, topic: CreatableTopic): numbe
 
 function manualAssignments(image: MetadataImage, topic: CreatableTopic): number[][] {
   if (topic.replicationFactor !== -1) {
-    throw new KafkaError('INVALID_REQUEST', 'with assignments given the replication factor must be -1')
+    throw new KafkaError('INVALID_REQUEST', 'the replication factor must be -1 if replicas are assigned manually')
   }
   if (topic.numPartitions !== -1) {
-    throw new KafkaError('INVALID_REQUEST', 'with assignments given the number of partitions must be -1')
+    throw new KafkaError('INVALID_REQUEST', 'the number of partitions must be -1 if replicas are assigned manually')
   }
   const byPartition = new Map<number, number[]>()
   for (const { partitionIndex, brokerIds } of topic.assignments) {
@@ -245,7 +248,10 @@ function manualAssignments(image: MetadataImage, topic: CreatableTopic): number[
   const assignments = Array.from({ length: byPartition.size }, (_, index) => {
     const replicas = byPartition.get(index)
     if (replicas !== undefined) return replicas
-    throw new KafkaError('INVALID_REPLICA_ASSIGNMENT', `partition ${index} is missing below a higher one`)
+    throw new KafkaError(
+      'INVALID_REPLICA_ASSIGNMENT',
+      `partition ${index} is missing: partitions must be numbered consecutively from 0`,
+    )
   })
   checkAssignments(image, assignments, undefined)
   return assignments
@@ -265,11 +271,11 @@ export function checkAssignments(
   for (const replicas of assignments) {
     const expected = replicationFactor ?? assignments[0]!.length
     if (replicas.length === 0) reject('a partition is assigned to no broker')
-    if (new Set(replicas).size !== replicas.length) reject(`a broker is twice in [${replicas.join(', ')}]`)
+    if (new Set(replicas).size !== replicas.length) reject(`a broker appears twice in [${replicas.join(', ')}]`)
     const unknown = replicas.find((id) => !image.brokers.has(id))
     if (unknown !== undefined) reject(`broker ${unknown} in [${replicas.join(', ')}] is not registered`)
     if (replicas.length !== expected) {
-      reject(`[${replicas.join(', ')}] has ${replicas.length} replicas where ${expected} are needed`)
+      reject(`[${replicas.join(', ')}] has ${replicas.length} replicas, but ${expected} are needed`)
     }
     if (!replicas.some((id) => isActive(image, id))) {
       reject(`all brokers in [${replicas.join(', ')}] are fenced or in controlled shutdown`)

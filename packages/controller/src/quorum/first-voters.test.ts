@@ -36,7 +36,7 @@ it('a former sole voter stays the sole voter when bootstrap servers are added', 
 
 it('one of several voters never continues as the sole voter', async () => {
   expect(await voterIds(bootstrap('a:9093,b:9093'), [1, 2, 3])).toEqual([])
-  await expect(voterIds({}, [1, 2, 3])).rejects.toThrow('the voters were 1, 2, 3, as quorum-state says')
+  await expect(voterIds({}, [1, 2, 3])).rejects.toThrow('quorum-state lists the voters 1, 2, 3')
   await expect(voterIds({ 'controller.quorum.voters': '1@a:9093' }, [1, 2])).rejects.toThrow('has to name all of them')
   expect(await voterIds({ 'controller.quorum.voters': '1@a:9093,2@b:9093' }, [1, 2])).toEqual([1, 2])
 })

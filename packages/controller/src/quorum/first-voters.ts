@@ -39,7 +39,7 @@ export async function firstVoters({ config, endpoints, quorumState }: FirstVoter
 export function checkKnownVoters({ voters, lastVoterIds }: FirstVoters, { nodeId }: BrokerConfig): void {
   const isSame = lastVoterIds.length === 0 || (lastVoterIds.length === 1 && lastVoterIds[0] === nodeId)
   if (voters.length !== 1 || voters[0]!.id !== nodeId || isSame) return
-  const detail = `the voters were ${lastVoterIds.join(', ')}, as quorum-state says, and node ${nodeId} would be one alone`
+  const detail = `quorum-state lists the voters ${lastVoterIds.join(', ')}, but node ${nodeId} is configured as the only voter`
   throw new MetadataError('inconsistent', `${detail}: controller.quorum.voters has to name all of them`)
 }
 

@@ -24,7 +24,7 @@ it.each(['10.0.0.1', 'kafka.example.org', '127.example.org'])(
   'refuses to start with ACLs and no authorizer on %s, and names the listener',
   (address) => {
     expect(() => rejectUnguardedAcls(guarded, listeningOn(address))).toThrow(
-      `1 access rules (ACLs), which would not be enforced: it is opened on loopback listeners alone, and PLAINTEXT://${address}:9092`,
+      `1 ACLs that would not be enforced, and other hosts can reach PLAINTEXT://${address}:9092`,
     )
     expect(() => rejectUnguardedAcls(EMPTY_IMAGE, listeningOn(address))).not.toThrow()
   },
@@ -33,7 +33,7 @@ it.each(['10.0.0.1', 'kafka.example.org', '127.example.org'])(
 it('treats a listener on all interfaces as reachable from other machines', () => {
   const config = listeningOn('127.0.0.1')
   const everywhere = { ...config, listeners: [{ ...config.listeners[0]!, host: '' }] }
-  expect(() => rejectUnguardedAcls(guarded, everywhere)).toThrow('PLAINTEXT://:9092 can be reached from elsewhere')
+  expect(() => rejectUnguardedAcls(guarded, everywhere)).toThrow('other hosts can reach PLAINTEXT://:9092')
 })
 
 it('checks the controller listener on a controller-only node', () => {

@@ -23,7 +23,7 @@ export function rejectUnguardedAcls(image: MetadataImage, config: BrokerConfig):
   const names = open.map(({ name, host, port }) => `${name}://${host}:${port}`).join(', ')
   throw new MetadataError(
     'unsupported',
-    `the folder has ${image.acls.size} access rules (ACLs), which would not be enforced: it is opened on loopback listeners alone, and ${names} can be reached from elsewhere. Set authorizer.class.name=${STANDARD_AUTHORIZER} to enforce them`,
+    `the metadata has ${image.acls.size} ACLs that would not be enforced, and other hosts can reach ${names}. Set authorizer.class.name=${STANDARD_AUTHORIZER} to enforce them, or use only loopback listeners`,
   )
 }
 

@@ -137,7 +137,7 @@ async function loadAsSoleVoter({ log, config, logger }: ControllerOptions): Prom
   if (hasRecords) checkFeatures(image.features)
   if (image.acls.size > 0 && config.authorizerClassName === '') {
     rejectUnguardedAcls(image, config)
-    const message = 'the folder has access rules (ACLs) that are not enforced: authorizer.class.name is not set'
+    const message = 'the metadata has ACLs that are not enforced: authorizer.class.name is not set'
     logger.warn({ acls: image.acls.size }, message)
   }
   return { found, bootstrap: hasRecords ? undefined : firstRecords(await log.readBootstrap()) }

@@ -88,7 +88,7 @@ export class JsonReader {
   }
 
   expectEnd(): void {
-    if (!this.isAtEnd()) this.#fail('more text behind its end')
+    if (!this.isAtEnd()) this.#fail('unexpected text after the value')
   }
 
   #value(): unknown {
@@ -168,13 +168,13 @@ export class JsonReader {
     }
     end = text.indexOf('"', end)
     while (end > 0 && isEscaped(text, end)) end = text.indexOf('"', end + 1)
-    if (end < 0) this.#fail('this text in quotes has no end')
+    if (end < 0) this.#fail('this string has no closing quote')
     try {
       const value = JSON.parse(text.slice(start, end + 1)) as string
       this.#position = end + 1
       return value
     } catch {
-      return this.#fail('this text in quotes has a line break or an escape that JSON does not know')
+      return this.#fail('this string has a line break or an invalid escape')
     }
   }
 

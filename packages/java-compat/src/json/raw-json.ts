@@ -97,7 +97,7 @@ function charactersOf(text: string): string {
 /** Thrown for a lone surrogate, which remains, for example, when a string is cut in the middle of an emoji. */
 export class HalfCharacterError extends Error {
   constructor(half: string) {
-    super(`\\u${half.charCodeAt(0).toString(16)} is half a character, for which UTF-8 has no bytes`)
+    super(`\\u${half.charCodeAt(0).toString(16)} is an unpaired surrogate, which UTF-8 cannot encode`)
   }
 }
 

@@ -43,7 +43,7 @@ export interface LinearRegex {
  */
 export function compileLinearRegex(pattern: string, subject: string): LinearRegex {
   if (pattern.length > MAX_PATTERN_LENGTH) {
-    throw invalid(pattern, subject, `it has ${pattern.length} characters, and ${MAX_PATTERN_LENGTH} may be`)
+    throw invalid(pattern, subject, `it has ${pattern.length} characters, and the limit is ${MAX_PATTERN_LENGTH}`)
   }
   // Reject the pattern before compiling it only if its estimated size is more than twice the limit, because the
   // estimate ignores the prefixes that alternatives share. This check only bounds compile time; the exact size is

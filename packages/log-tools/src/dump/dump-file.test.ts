@@ -196,7 +196,7 @@ describe('damaged files', () => {
   it('stops at an invalid batch length', async () => {
     const { err } = await damaged(set(156 + 8, 0xff, 0xff, 0xff, 0xff))
     const rest = log.length - 156
-    expect(err).toContain(`position 156: a batch of -1 bytes is less than a header; ${rest} bytes are not read`)
+    expect(err).toContain(`position 156: a batch of -1 bytes is shorter than a header; ${rest} bytes are not read`)
   })
 
   it('treats a batch that extends past the end of the file as a truncated file', async () => {
@@ -242,7 +242,7 @@ describe('damaged files', () => {
       kind: 'damage',
       file: '00000000000000000000.log',
       position: 0,
-      detail: 'a batch of 0 bytes is less than a header; 20 bytes are not read',
+      detail: 'a batch of 0 bytes is shorter than a header; 20 bytes are not read',
     })
   })
 

@@ -32,7 +32,8 @@ export async function recoverQuorum(
 ): Promise<QuorumRecovery> {
   const { disk, clock } = platform
   const { nodeId, metadataLogDir, controllerEndpoint, staticVoters = [] } = settings
-  if (!settings.isController) throw new StorageToolError(`node ${nodeId} is not a controller; run this on one`)
+  if (!settings.isController)
+    throw new StorageToolError(`node ${nodeId} is not a controller; run this command on a controller`)
   const directories = await readStoredDirectories(disk, [metadataLogDir, ...from])
   const { properties } = directories[0]!
   if (properties.nodeId !== nodeId) {

@@ -244,7 +244,8 @@ export class MetadataDelta {
 
   #changeBroker(id: number, change: Partial<BrokerImage>): void {
     const broker = this.#brokers.get(id)
-    if (broker === undefined) throw new MetadataError('inconsistent', `broker ${id} is changed but not registered`)
+    if (broker === undefined)
+      throw new MetadataError('inconsistent', `a record changes broker ${id}, which is not registered`)
     this.#changedBrokers.add(id)
     this.#brokers.set(id, { ...broker, ...change })
   }
@@ -262,7 +263,7 @@ export class MetadataDelta {
   #addTopic(record: ValueOf<'topic'>): void {
     const existing = this.#topicsByName.get(record.name)
     if (existing !== undefined) {
-      throw new MetadataError('inconsistent', `topic ${record.name} is there already, with id ${existing.id}`)
+      throw new MetadataError('inconsistent', `topic ${record.name} already exists, with id ${existing.id}`)
     }
     const topic = { name: record.name, id: record.topicId, partitions: [] }
     this.#topicsByName.set(record.name, topic)
@@ -273,7 +274,8 @@ export class MetadataDelta {
 
   #removeTopic(id: Uuid): void {
     const topic = this.#topicsById.get(id)
-    if (topic === undefined) throw new MetadataError('inconsistent', `topic ${id} is removed but not there`)
+    if (topic === undefined)
+      throw new MetadataError('inconsistent', `a record removes topic ${id}, which does not exist`)
     this.#topicsById.delete(id)
     this.#topicsByName.delete(topic.name)
     this.#openTopics.delete(id)
@@ -310,7 +312,10 @@ export class MetadataDelta {
     const topic = this.#openTopic(record.topicId)
     const before = topic.partitions[record.partitionId]
     if (before === undefined) {
-      throw new MetadataError('inconsistent', `${topic.name}-${record.partitionId} is changed but not there`)
+      throw new MetadataError(
+        'inconsistent',
+        `a record changes partition ${topic.name}-${record.partitionId}, which does not exist`,
+      )
     }
     topic.partitions[record.partitionId] = changedPartition(before, record)
     this.#changed(record.topicId, record.partitionId)
@@ -325,7 +330,7 @@ export class MetadataDelta {
     }
     const topic = this.#topicsByName.get(topicName)
     if (topic === undefined)
-      throw new MetadataError('inconsistent', `topic ${topicName} has its ELR cleared but does not exist`)
+      throw new MetadataError('inconsistent', `a record clears the ELR of topic ${topicName}, which does not exist`)
     this.#clearElrOf(topic.id)
   }
 
@@ -364,7 +369,8 @@ export class MetadataDelta {
     const open = this.#openTopics.get(id)
     if (open !== undefined) return open
     const topic = this.#topicsById.get(id)
-    if (topic === undefined) throw new MetadataError('inconsistent', `topic ${id} is changed but not there`)
+    if (topic === undefined)
+      throw new MetadataError('inconsistent', `a record changes topic ${id}, which does not exist`)
     const opened = { name: topic.name, id, partitions: [...topic.partitions] }
     this.#openTopics.set(id, opened)
     return opened
@@ -372,7 +378,8 @@ export class MetadataDelta {
 
   #closeTopic(topic: OpenTopic): void {
     const hole = firstHole(topic.partitions)
-    if (hole >= 0) throw new MetadataError('inconsistent', `${topic.name}-${hole} is missing below a higher partition`)
+    if (hole >= 0)
+      throw new MetadataError('inconsistent', `${topic.name}-${hole} is missing, but a higher partition exists`)
     this.#topicsByName.set(topic.name, topic)
     this.#topicsById.set(topic.id, topic)
   }

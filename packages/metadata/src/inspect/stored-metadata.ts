@@ -54,7 +54,7 @@ export class StoredMetadata {
   async #find(): Promise<FoundFiles> {
     const path = this.#path
     const status = await this.#disk.stat(path)
-    if (status === undefined) throw new StoredMetadataError(`${path}: no such file or folder`)
+    if (status === undefined) throw new StoredMetadataError(`${path}: no such file or directory`)
     if (status.kind === 'directory') return this.#findIn(path)
     const state = String(status.sizeBytes)
     const slash = path.lastIndexOf('/')

@@ -117,7 +117,9 @@ it('reports the file and position of a corrupt batch, after a clean shutdown and
     const { file, positions } = await stoppedLog(node)
     node.disk.volume.flipBit(file, positions[1]! + 70, 1)
     const said = `${file} is damaged at position ${positions[1]}, where offset 1 should be`
-    await expect(open(node.platform)).rejects.toThrow(`${said} (wrong checksum at ${positions[1]}), and its last stop`)
+    await expect(open(node.platform)).rejects.toThrow(
+      `${said} (wrong checksum at ${positions[1]}), and the last shutdown`,
+    )
     await node.platform.disk.remove('/data/.kafka_cleanshutdown')
     await expect(open(node.restart())).rejects.toThrow(said)
   })

@@ -45,8 +45,8 @@ export async function replayLog(log: ReadableMetadataLog): Promise<Replayed> {
     const reasons = damaged.map(({ id, error }) => `; the one at ${id.offset} cannot be used: ${error.message}`)
     throw new MetadataError(
       'inconsistent',
-      `the log begins at offset ${log.startOffset}, in ${log.fileOf(log.startOffset)}, and there is no snapshot of what ` +
-        `was before${reasons.join('')}. ${REMEDY}`,
+      `the log begins at offset ${log.startOffset}, in ${log.fileOf(log.startOffset)}, and there is no ` +
+        `snapshot of the earlier records${reasons.join('')}. ${REMEDY}`,
     )
   }
   if (log.endOffset < from) {
@@ -64,13 +64,13 @@ export async function replayLog(log: ReadableMetadataLog): Promise<Replayed> {
   return { ...replay.result(), snapshot, damaged }
 }
 
-const REMEDY = 'Put a copy of its folder in its place, or that of another node'
+const REMEDY = 'Restore the metadata directory from a backup, or copy it from another controller'
 
 /** Describes a corruption for the operator: the file, and how to inspect and repair it. */
 function describeDamage(file: string, { detail }: MetadataError): string {
   return (
-    `${detail} in ${file}. ${REMEDY}; ` +
-    `"ottla dump-log --cluster-metadata-decoder --files ${file}" shows what is in it`
+    `${detail} in ${file}. ${REMEDY}; "ottla dump-log --cluster-metadata-decoder --files ${file}" shows its ` +
+    'contents'
   )
 }
 

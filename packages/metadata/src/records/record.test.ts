@@ -39,9 +39,9 @@ describe('metadata records', () => {
   it.each([
     ['frame version 2', framed(2, 12, 0)],
     ['TopicRecord version 7', framed(1, 2, 7)],
-    ['bytes too many', framed(1, 20, 0, 0, 5)],
-    ['bytes wanted', framed(1, 2, 0)],
-    ['bytes wanted', new Uint8Array(0)],
+    ['unexpected trailing bytes', framed(1, 20, 0, 0, 5)],
+    ['bytes, but only', framed(1, 2, 0)],
+    ['bytes, but only', new Uint8Array(0)],
   ])('rejects an unknown %s and names it', (name, bytes) => {
     expect(() => decodeMetadataRecord(bytes)).toThrow(MetadataError)
     expect(() => decodeMetadataRecord(bytes)).toThrow(name)

@@ -139,7 +139,8 @@ export function decodeMetadataRecord(bytes: Uint8Array): MetadataRecord {
       throw new MetadataError('unknown', `${codec.name} version ${version} is unknown. ${LATER_RELEASE_REMEDY}`)
     }
     const value = codec.read(reader, version)
-    if (reader.remaining > 0) throw new MetadataError('damaged', `${codec.name} has ${reader.remaining} bytes too many`)
+    if (reader.remaining > 0)
+      throw new MetadataError('damaged', `${codec.name} has ${reader.remaining} unexpected trailing bytes`)
     return { kind, version, value } as unknown as MetadataRecord
   } catch (cause) {
     if (cause instanceof DecodeError) throw new MetadataError('damaged', cause.message, { cause })

@@ -133,7 +133,7 @@ async function resolveTarget(
       // Clamped to 0, because ListOffsets treats a negative timestamp as a code such as "latest".
       const found = await at(Math.max(0, target.kind === 'age' ? client.clock.now() - target.ms : target.ms))
       if (found >= 0) return found
-      reset.onAdjusted?.(`${partitionName(one)} has no record that late; using its end offset`)
+      reset.onAdjusted?.(`${partitionName(one)} has no record at or after that time; using its end offset`)
       return at('latest')
     }
   }
@@ -149,7 +149,7 @@ async function clampToLog(
   const taken = Math.min(Math.max(wanted, earliest), latest)
   if (taken !== wanted) {
     const bound = wanted < earliest ? 'before the first' : 'beyond the last'
-    onAdjusted?.(`${wanted} is ${bound} offset of ${partitionName(one)}; ${taken} is taken`)
+    onAdjusted?.(`${wanted} is ${bound} offset of ${partitionName(one)}; using ${taken}`)
   }
   return taken
 }

@@ -103,7 +103,7 @@ function providerOf(prefix: string, settings: ReadonlyMap<string, string>, sourc
   const kind = CLASSES.find((name) => className === name || className === PACKAGE + name)
   if (kind === undefined) {
     const problem =
-      className === '' ? 'the setting is missing' : `${className} is not built in, and settings load no code`
+      className === '' ? 'the setting is missing' : `${className} is not built in, and Ottla loads no Java classes`
     throw new ConfigProviderError(`${prefix}.class`, `${problem}; expected ${PACKAGE}{${CLASSES.join(',')}}`)
   }
   const setting = `${prefix}.param.${kind === 'EnvVarConfigProvider' ? 'allowlist.pattern' : 'allowed.paths'}`

@@ -99,7 +99,7 @@ export async function* gzipParts(bytes: Uint8Array, { limitBytes }: DecompressOp
       end <= bytes.length &&
       readUint32(bytes, trailerAt) === checksum &&
       readUint32(bytes, trailerAt + 4) === (total - before) >>> 0
-    if (!isSound) throw new DecompressionError('corrupt', 'gzip', 'checksum or length of the content')
+    if (!isSound) throw new DecompressionError('corrupt', 'gzip', 'wrong checksum or length of the content')
   }
   if (end === 0) throw new DecompressionError('corrupt', 'gzip', 'no member')
 }

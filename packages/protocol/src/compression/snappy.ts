@@ -129,7 +129,7 @@ function decompressBlock(bytes: Uint8Array, block: Block): Uint8Array {
   } catch (error) {
     throw new DecompressionError('corrupt', 'snappy', (error as Error).message, { cause: error })
   }
-  if (result.length !== block.sizeBytes) throw corrupt('block is not of the length that it promises')
+  if (result.length !== block.sizeBytes) throw corrupt('block does not have its declared length')
   return result
 }
 
@@ -173,7 +173,8 @@ function blockAt(bytes: Uint8Array, start: number, end: number): Block {
     sizeBytes += (byte & 0x7f) * scale
     if (byte < 0x80) break
   }
-  if (sizeBytes > (end - start) * EXPANSION_MAX) throw corrupt(`block of ${end - start} bytes promises ${sizeBytes}`)
+  if (sizeBytes > (end - start) * EXPANSION_MAX)
+    throw corrupt(`block of ${end - start} bytes declares a length of ${sizeBytes}`)
   return { start, elementsStart: position + 1, end, sizeBytes }
 }
 

@@ -106,7 +106,7 @@ export class PartedRecords {
       if ((yield* this.#skipField(end)) < 0) throw this.#corrupt('bad-record', 'Header without a key')
       yield* this.#skipField(end)
     }
-    if (this.#offset !== end) throw this.#corrupt('bad-record', `Record length ${length} is not that of its fields`)
+    if (this.#offset !== end) throw this.#corrupt('bad-record', `Record length ${length} does not match its fields`)
     body.push(keySize < 0 ? 1 : 0, 1, 0)
     return Uint8Array.from([body.length * 2, ...body])
   }

@@ -184,7 +184,7 @@ export class RecordCursor implements RecordIterator {
     this.headersPosition = this.position
     if (this.headerCount !== 0) this.skipHeaders()
     if (this.position !== recordEnd) {
-      throw new CorruptBatchError('bad-record', start, `Record length ${length} is not that of its fields`)
+      throw new CorruptBatchError('bad-record', start, `Record length ${length} does not match its fields`)
     }
     this.sizeBytes = recordEnd - start
     this.remaining -= 1

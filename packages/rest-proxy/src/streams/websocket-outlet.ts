@@ -70,7 +70,7 @@ class WebSocketOutlet implements Outlet {
 
   #takeCredit(message: string): void {
     const [, digits] = /^\s*\{\s*"credit"\s*:\s*(\d{1,9})\s*\}\s*$/.exec(message) ?? []
-    if (digits === undefined) this.#webSocket.close(POLICY_VIOLATION, 'the only message of a client is {"credit": N}')
+    if (digits === undefined) this.#webSocket.close(POLICY_VIOLATION, 'a client may send only {"credit": N}')
     else this.#credit += Number(digits)
     this.#onChange()
   }

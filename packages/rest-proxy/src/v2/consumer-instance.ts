@@ -68,7 +68,7 @@ export class ConsumerInstance {
 
   async subscribe(wanted: readonly string[] | TopicPattern): Promise<void> {
     if (!this.#isSubscribed && this.assignment.length > 0) {
-      throw rejection('illegalState', 'the instance has partitions assigned by hand; delete its subscription first')
+      throw rejection('illegalState', 'the instance has partitions assigned manually; delete its subscription first')
     }
     this.#pattern = 'topicsIfDue' in wanted ? wanted : undefined
     await ('topicsIfDue' in wanted ? this.#followPattern() : this.#setTopics(wanted))

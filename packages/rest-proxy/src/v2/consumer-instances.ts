@@ -112,7 +112,7 @@ export class ConsumerInstances {
     const seconds = this.#options.limits.instanceIdleMs / 1000
     return rejection(
       'instanceNotFound',
-      `group ${group} has no instance ${name}; one ends after ${seconds} s without a request`,
+      `group ${group} has no instance ${name}; an instance expires after ${seconds} s without a request`,
     )
   }
 }

@@ -62,7 +62,7 @@ export function clusterRoute<Body, Query, Result = void>(declared: Route<Body, Q
       const { params, client } = call
       const { cluster_id: id = client.metadata.clusterId } = params
       if (id === client.metadata.clusterId) return declared.handle(call)
-      throw new HttpError(404, `there is no cluster ${id} here; /v3/clusters lists the one that there is`)
+      throw new HttpError(404, `there is no cluster ${id} here; /v3/clusters lists this proxy's cluster`)
     },
   })
 }

@@ -204,7 +204,7 @@ function parseDoc(given: unknown): { readonly doc?: string } {
 function parseNewVersion(given: unknown): number {
   if (given === undefined || given === null) return 1
   if (typeof given === 'number' && Number.isInteger(given) && given >= 1 && given <= 0x7fff_ffff) return given
-  throw invalid(`${JSON.stringify(given)} is not a valid "version"; use a number from 1 on`)
+  throw invalid(`${JSON.stringify(given)} is not a valid "version"; use a positive integer`)
 }
 
 function isText(given: unknown): given is string {

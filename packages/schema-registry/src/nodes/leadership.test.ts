@@ -98,7 +98,7 @@ it('reports that its topic was deleted, and still serves reads', async () => {
   await client.admin.topics.delete(['deleted'])
   const rejected = await ask(registry, 'POST', '/subjects/b/versions', fixed(2))
   expect(rejected).toMatchObject({ status: 500, answer: { error_code: 50001 } })
-  expect(rejected.answer.message).toMatch('The topic deleted was deleted under the registry.')
+  expect(rejected.answer.message).toMatch('The topic deleted was deleted while the registry was running.')
   expect(await ask(registry, 'GET', '/schemas/ids/1')).toMatchObject({ status: 200, answer: fixed(1) })
   await registry.stop()
 })

@@ -91,7 +91,7 @@ export class Leadership implements GroupProtocol {
     while (this.#leader === undefined) {
       const leftMs = deadline - clock.monotonicMs()
       if (leftMs <= 0) {
-        const why = this.#problem ?? 'the group of registries has not chosen one yet'
+        const why = this.#problem ?? 'the registry nodes have not elected a leader yet'
         throw new RegistryError('noLeader', `No registry can write at the moment: ${why}`)
       }
       await new Promise<void>((resolve) => {
@@ -108,7 +108,7 @@ export class Leadership implements GroupProtocol {
   /** Gives up leadership. Call it when this node's writes are fenced because another node has taken over. */
   resign(): void {
     this.#change(undefined)
-    this.#member.rejoin('another registry writes')
+    this.#member.rejoin('another registry node is the leader')
   }
 
   async close(): Promise<void> {
@@ -139,7 +139,7 @@ export class Leadership implements GroupProtocol {
 
   onAssigned(assignment: Uint8Array, { generationId }: Generation): void {
     const { leader } = decodeAssignment(assignment)
-    this.#problem = leader === undefined ? 'none of the registries may be the leader' : undefined
+    this.#problem = leader === undefined ? 'no registry node is eligible to be the leader' : undefined
     const url = leader === undefined ? undefined : urlOf(leader)
     if (url !== this.#leader?.url) {
       this.#options.logger.info({ leader: url, generationId }, 'the registry nodes have elected a leader')

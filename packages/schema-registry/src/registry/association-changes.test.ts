@@ -93,7 +93,7 @@ it('protects an associated subject from deletion, and deletes it with the associ
 it.each([
   [{ associationType: 'header' }, '"associationType" has to be key or value'],
   [{ lifecycle: 'LONG' }, '"lifecycle" has to be STRONG or WEAK'],
-  [{ lifecycle: 'WEAK', frozen: true }, '"frozen" is for the lifecycle STRONG alone'],
+  [{ lifecycle: 'WEAK', frozen: true }, '"frozen" requires the lifecycle STRONG'],
 ])('rejects an association with %j', (fields, problem) => {
   expect(() => topic('orders', { subject: 'a', ...fields })).toThrow(problem)
 })

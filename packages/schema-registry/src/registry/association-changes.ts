@@ -66,7 +66,7 @@ function parseRequestedAssociation(given: Fields, context: string): RequestedAss
   if (lifecycle !== undefined && lifecycle !== null && lifecycle !== 'STRONG' && lifecycle !== 'WEAK') {
     throw invalid('"lifecycle" has to be STRONG or WEAK')
   }
-  if (lifecycle === 'WEAK' && frozen === true) throw invalid('"frozen" is for the lifecycle STRONG alone')
+  if (lifecycle === 'WEAK' && frozen === true) throw invalid('"frozen" requires the lifecycle STRONG')
   if ((subject ?? '') !== '' && typeof subject !== 'string') throw invalid('"subject" has to be a string')
   return {
     subject: typeof subject === 'string' && subject !== '' ? checkSubject(inContext(subject, context)) : undefined,
@@ -122,7 +122,7 @@ function associationOf(
   const subject = requested.subject ?? old?.subject ?? subjectOf(request, requested)
   const isWithoutSchema = requested.schema === undefined || isRegistered
   if (isWithoutSchema && !state.versionsOf(subject).some(({ isDeleted }) => !isDeleted)) {
-    const text = `Subject ${subject} has no schema, and the association brings none`
+    const text = `Subject ${subject} has no schema, and the association does not include one`
     throw new RegistryError('noActiveVersion', text)
   }
   const frozen = requested.frozen ?? old?.frozen ?? false
@@ -144,7 +144,7 @@ function associationOf(
     return { association: old, isNew: false }
   }
   if (old !== undefined) checkUpdate(old, association, { mayUpdate, mayChangeFrozen: requested.frozen === false })
-  if (lifecycle === 'WEAK' && frozen) throw invalid('"frozen" is for the lifecycle STRONG alone')
+  if (lifecycle === 'WEAK' && frozen) throw invalid('"frozen" requires the lifecycle STRONG')
   checkOthers(state, association, isSame)
   return { association, isNew: true }
 }

@@ -100,7 +100,7 @@ function extrasOf({ metadata, ruleSet }: SchemaExtras = {}): SchemaExtras {
 
 /** Parses a stored or submitted schema together with all of its references. */
 export function parse(state: RegistryState, { subject, schemaType, schema, references }: SchemaText): Schema {
-  if (!isSchemaType(schemaType)) throw new RegistryError('invalidSchema', `Schema type ${schemaType} is not known here`)
+  if (!isSchemaType(schemaType)) throw new RegistryError('invalidSchema', `Schema type ${schemaType} is not supported`)
   const referenced = referencedSchemas(state, { subject, schemaType, references })
   return withInvalidSchemaErrors(() => schemaTypes[schemaType](schema, referenced))
 }
@@ -164,13 +164,13 @@ function referencedSchemas(
       seen.add(name)
       const found = state.version(inContextOf(subject, owner), version)
       const what = `Invalid schema: the reference ${name} names version ${version} of subject ${subject}`
-      if (found === undefined) throw new RegistryError('invalidSchema', `${what}, which is not there`)
+      if (found === undefined) throw new RegistryError('invalidSchema', `${what}, which does not exist`)
       if (found.schemaType !== schemaType) {
         throw new RegistryError('invalidSchema', `${what}, which is of type ${found.schemaType} and not ${schemaType}`)
       }
       size += found.schema.length
       if (seen.size > REFERENCED_SCHEMAS_MAX || size > REFERENCED_TEXT_MAX) {
-        throw new RegistryError('tooLarge', 'The schema refers to more schemas than can be parsed with it')
+        throw new RegistryError('tooLarge', 'The schemas that this schema references are too many or too large')
       }
       add(found.subject, found.references)
       schemas.push({ ...reference, text: found.schema })

@@ -45,7 +45,7 @@ interface Asked {
 function compareWith(state: RegistryState, version: SchemaVersion, asked: Asked): readonly string[] {
   const { parsed, schemaType } = asked.candidate
   if (version.schemaType === schemaType) return compare(parsed, parseStored(state, version), asked)
-  const text = `The new schema is of type ${schemaType}, and the old one of ${version.schemaType}`
+  const text = `The new schema is of type ${schemaType}, but the old one is of type ${version.schemaType}`
   return [`{description:'${text}; use a new subject for it'}`]
 }
 
@@ -58,7 +58,7 @@ function parseStored(state: RegistryState, version: SchemaVersion): Schema {
     return parse(state, version)
   } catch (error) {
     if (!(error instanceof RegistryError)) throw error
-    const what = `Version ${version.version} of subject ${version.subject} cannot be compared with`
+    const what = `Cannot compare with version ${version.version} of subject ${version.subject}`
     throw new RegistryError(error.errorName, `${what}: ${error.message}`, { cause: error })
   }
 }

@@ -30,7 +30,7 @@ export function checkRegistering(state: RegistryState, subject: string, hasId: b
   checkWritable(state, subject)
   if ((modeOf(state, subject) === 'IMPORT') === hasId) return
   const text = hasId
-    ? `${formatScope(subject)} is not in mode IMPORT, in which alone a schema may bring its "id"`
+    ? `${formatScope(subject)} is not in mode IMPORT, which is required to register a schema with an "id"`
     : `${formatScope(subject)} is in mode IMPORT, in which each schema needs an "id"`
   throw new RegistryError('notPermitted', text)
 }
@@ -59,7 +59,7 @@ export function changeMode(
   const versions = versionsIn(state, subject)
   const live = versions.find(({ isDeleted }) => !isDeleted)
   if (live !== undefined) {
-    const text = `${formatScope(subject)} has schemas, such as subject ${live.subject}; delete them, or ask with force=true`
+    const text = `${formatScope(subject)} has schemas, such as subject ${live.subject}; delete them, or use force=true`
     throw new RegistryError('notPermitted', text)
   }
   const deleted = new Set(versions.map((version) => version.subject))

@@ -48,7 +48,7 @@ function parseRule(given: unknown, list: (typeof ruleLists)[number]): Rule {
   const kind = oneOf(fields.kind, kinds, `kind of rule ${name}`)
   const mode = oneOf(fields.mode, modes, `mode of rule ${name}`)
   if (mode !== undefined && migrationModes.includes(mode) !== (list === 'migrationRules')) {
-    throw invalid(`rule ${name} has mode ${mode}, which does not belong into ${list}`)
+    throw invalid(`rule ${name} has mode ${mode}, which is not allowed in ${list}`)
   }
   return {
     name,

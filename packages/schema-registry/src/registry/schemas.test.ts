@@ -159,10 +159,7 @@ it('stores metadata and rules with a version, and the next version inherits what
 
 it.each([
   [{ domainRules: [{ name: '1st' }] }, '"1st" is not a valid name of a rule'],
-  [
-    { domainRules: [{ name: 'a', mode: 'UPGRADE' }] },
-    'rule a has mode UPGRADE, which does not belong into domainRules',
-  ],
+  [{ domainRules: [{ name: 'a', mode: 'UPGRADE' }] }, 'rule a has mode UPGRADE, which is not allowed in domainRules'],
   [{ migrationRules: [{ name: 'a' }, { name: 'a' }] }, 'two rules with the name a'],
   [{ migrationRules: [{ name: 'a', kind: 'FILTER' }] }, '"FILTER" is not a valid kind of rule a'],
 ])('rejects the rules %j', (ruleSet, problem) => {

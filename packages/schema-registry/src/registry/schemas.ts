@@ -289,6 +289,6 @@ export function parseVersion(version: string): number | 'latest' {
   if (version.toLowerCase() === 'latest' || version === '-1') return 'latest'
   const number = /^\d{1,10}$/.test(version) ? Number(version) : 0
   if (number >= 1 && number <= 0x7fff_ffff) return number
-  const text = `The specified version '${version}' is not a valid version id; use a number from 1 on, or "latest"`
+  const text = `The specified version '${version}' is not a valid version id; use a positive integer, or "latest"`
   throw new RegistryError('invalidVersion', text)
 }

@@ -50,7 +50,7 @@ it('keeps an ID for the first schema that had it', () => {
 
 it('reports records that it cannot parse, and continues', () => {
   const state = new RegistryState()
-  expect(state.apply({ key: 'x', value: '{}' })).toBe('it is not JSON of a registry')
+  expect(state.apply({ key: 'x', value: '{}' })).toBe('it is not a registry record in JSON')
   expect(state.apply({ key: key(1), value: '{"id":"1"}' })).toBe('its id or schema is missing')
   expect(state.apply({ key: '{"keytype":"OTHER"}', value: '{}' })).toMatch('OTHER')
 })

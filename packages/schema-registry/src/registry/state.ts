@@ -39,7 +39,7 @@ export class RegistryState {
     this.revision += 1
     const keyFields = objectOf(key)
     const valueFields = value === null ? null : objectOf(value)
-    if (keyFields === undefined || valueFields === undefined) return 'it is not JSON of a registry'
+    if (keyFields === undefined || valueFields === undefined) return 'it is not a registry record in JSON'
     const { keytype, subject = null } = keyFields
     switch (keytype) {
       case 'SCHEMA':

@@ -45,7 +45,7 @@ export function settingsOwners(subject: string | null): readonly (string | null)
 export function checkSubject(subject: string): string {
   const isReserved = subject === '__GLOBAL' || subject === '__EMPTY'
   if (isReserved || /\p{Cc}/u.test(subject)) {
-    const why = isReserved ? 'the registry uses it itself' : 'it has control characters'
+    const why = isReserved ? 'the name is reserved' : 'it has control characters'
     throw new RegistryError('invalidSubject', `${JSON.stringify(subject)} is not a valid subject: ${why}`)
   }
   return subject

@@ -42,5 +42,5 @@ export function page<T>({ offset, limit }: Call['query'], list: readonly T[], li
 function numberOf(value: unknown, otherwise: number): number {
   if (value === undefined || value === '-1') return otherwise
   if (typeof value === 'string' && /^\d{1,9}$/.test(value)) return Number(value)
-  throw new HttpError(400, `${String(value)} is not a valid offset or limit; use a number from 0 on`)
+  throw new HttpError(400, `${String(value)} is not a valid offset or limit; use a non-negative integer`)
 }

@@ -64,5 +64,5 @@ export function mayReadKek({ rights }: Call, name: string): boolean {
 }
 
 function forbidden(what: string): HttpError {
-  return new HttpError(403, `This user does not have the right to do that with ${what}`)
+  return new HttpError(403, `This user is not authorized for this operation on ${what}`)
 }

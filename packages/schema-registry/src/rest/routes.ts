@@ -68,7 +68,7 @@ async function serve(
   if (requestId !== undefined) void reply.header('x-request-id', requestId)
   const accepted = answerTypes.find((one) => accept.includes(one))
   if (accepted === undefined && accept !== '' && !/(\*|application)\/\*/.test(accept)) {
-    throw new HttpError(406, `The registry answers with ${answerTypes.join(', ')}, and not with ${accept}`)
+    throw new HttpError(406, `The registry responds with ${answerTypes.join(', ')}, not with ${accept}`)
   }
   const type = accepted ?? VENDOR_TYPE
   void reply.type(type)

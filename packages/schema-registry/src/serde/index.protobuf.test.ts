@@ -147,7 +147,7 @@ it('rejects corrupt data and unknown message indexes', async () => {
   const prefix = Buffer.from((await write(serde, 'damaged', create(OrderSchema))).subarray(0, 5)).toString('hex')
   const read = async (hex: string) => serde.deserialize(Buffer.from(hex, 'hex'), contextOf('damaged'), [])
   await expect(read(`${prefix}0212`)).rejects.toThrow('message 9')
-  await expect(read(`${prefix}01`)).rejects.toThrow('do not say which message')
+  await expect(read(`${prefix}01`)).rejects.toThrow('no valid Protobuf message index')
   await expect(read(`${prefix}02022a7f`)).rejects.toThrow()
 })
 

@@ -48,7 +48,7 @@ it("signs the client's claims, with explicit claims taking precedence", () => {
 })
 
 it('says why a key cannot sign', () => {
-  expect(() => signedAssertion({ privateKey: elliptic.privateKey }, world)).toThrow('the kind that RS256 takes')
+  expect(() => signedAssertion({ privateKey: elliptic.privateKey }, world)).toThrow('its type does not match RS256')
   expect(() => signedAssertion({ privateKey: rsa.privateKey, passphrase: 'x' }, world)).toThrow('cannot sign')
 })
 

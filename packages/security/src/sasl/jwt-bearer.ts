@@ -93,7 +93,7 @@ export function signedAssertion(
     const privateKey = createPrivateKey({ key, ...(passphrase !== undefined && { passphrase }) })
     const wanted = algorithm === 'ES256' ? 'ec' : 'rsa'
     if (privateKey.asymmetricKeyType !== wanted)
-      throw new Error(`it is not of the kind that ${algorithm} takes; check the option algorithm`)
+      throw new Error(`its type does not match ${algorithm}; check the option algorithm`)
     // JWS encodes an ECDSA signature as two concatenated numbers, not as DER.
     const signature = sign('sha256', Buffer.from(content), { key: privateKey, dsaEncoding: 'ieee-p1363' })
     return `${content}.${signature.toString('base64url')}`

@@ -30,7 +30,7 @@ it('uses the configured retriever class, or the default for the endpoint', () =>
   expect(named()).toBe('ClientCredentialsJwtRetriever')
   expect(named(undefined, 'file:///token')).toBe('FileJwtRetriever')
   expect(named('org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever')).toBe('JwtBearerJwtRetriever')
-  expect(() => named('com.example.Mine')).toThrow('Mine runs in Java alone')
+  expect(() => named('com.example.Mine')).toThrow('Mine is a Java class')
 })
 
 it('reads key, template and signed assertions from their files each time', async () => {

@@ -36,7 +36,7 @@ export function retrieverOf({ saslOauthbearerJwtRetrieverClass, ...settings }: J
   const name = (saslOauthbearerJwtRetrieverClass ?? 'DefaultJwtRetriever').replace(/^.*\./, '')
   if (!retrievers.includes(name)) {
     throw new SecurityConfigError(
-      `sasl.oauthbearer.jwt.retriever.class: ${name} runs in Java alone; expected one of ${retrievers.join(', ')}`,
+      `sasl.oauthbearer.jwt.retriever.class: ${name} is a Java class that Ottla cannot load; expected one of ${retrievers.join(', ')}`,
     )
   }
   if (name !== 'DefaultJwtRetriever') return name

@@ -12,7 +12,7 @@ it('encodes the token and its extensions', () => {
 
 it('rejects values that would inject other fields', () => {
   expect(() => tokenMessage({ value: '' })).toThrow('the token is empty')
-  expect(() => tokenMessage({ value: 'a\x01b=c' })).toThrow('characters that no token has')
+  expect(() => tokenMessage({ value: 'a\x01b=c' })).toThrow('invalid characters')
   for (const extensions of [{ auth: 'x' }, { 'a b': 'x' }, { name: 'a\x01b' }]) {
     expect(() => tokenMessage({ value: 'a', extensions })).toThrow('cannot carry the extension')
   }

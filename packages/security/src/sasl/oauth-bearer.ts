@@ -40,7 +40,7 @@ export function oauthBearerMechanism(token: TokenProvider, extensions: AccessTok
       // The broker sends its reason for a rejection as a challenge, and fails the login only after the client
       // acknowledges it.
       await send(Uint8Array.of(1))
-      throw new KafkaError('SASL_AUTHENTICATION_FAILED', `the broker does not take the token: ${Buffer.from(answer)}`)
+      throw new KafkaError('SASL_AUTHENTICATION_FAILED', `the broker rejected the token: ${Buffer.from(answer)}`)
     },
   }
 }
@@ -52,7 +52,7 @@ export function tokenMessage({ value, extensions = {} }: AccessToken): Uint8Arra
     throw new KafkaError('SASL_AUTHENTICATION_FAILED', `OAUTHBEARER cannot carry the extension ${invalid}`)
   }
   if (!/^[A-Za-z0-9._~+/-]+=*$/.test(value)) {
-    throw new KafkaError('SASL_AUTHENTICATION_FAILED', 'the token is empty, or has characters that no token has')
+    throw new KafkaError('SASL_AUTHENTICATION_FAILED', 'the token is empty, or has invalid characters')
   }
   const fields = [...Object.entries(extensions).map(([name, text]) => `${name}=${text}`), `auth=Bearer ${value}`]
   return Buffer.from(`n,,\x01${fields.map((field) => `${field}\x01`).join('')}\x01`)

@@ -16,15 +16,15 @@ it('accepts mechanism names in any case, and custom mechanisms', () => {
 })
 
 it.each([
-  [{ mechanism: 'GSSAPI' }, 'GSSAPI needs the first part'],
-  [{ mechanism: 'OTP' }, 'OTP is not a SASL mechanism that comes with the client (PLAIN, SCRAM-SHA-256'],
+  [{ mechanism: 'GSSAPI' }, 'GSSAPI needs serviceName'],
+  [{ mechanism: 'OTP' }, 'OTP is not a built-in SASL mechanism (PLAIN, SCRAM-SHA-256'],
   [{ mechanism: 'PLAIN', username: 'a' }, 'the login has no password'],
   [{ mechanism: 'SCRAM-SHA-256', username: '', password: 'b' }, 'the login has no username'],
   [{ mechanism: 'OAUTHBEARER', token: () => 'x', extensions: new Map([['a', 'b']]) }, 'must be a plain object'],
   [{ mechanism: 'OAUTHBEARER', clientId: 'a' }, 'OAUTHBEARER needs a token'],
   [
     { mechanism: 'OAUTHBEARER', tokenEndpointUrl: 'file:///etc/passwd', clientId: 'a', clientSecret: 'b' },
-    'the token endpoint is an address with https://',
+    'the token endpoint must be an https:// URL',
   ],
 ])('says what is wrong with %j', (options, problem) => {
   expect(() => make(options)).toThrow(problem)

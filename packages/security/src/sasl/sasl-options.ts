@@ -50,17 +50,15 @@ export function saslMechanism(options: SaslOptions, world: SaslWorld): SaslMecha
   if (name === 'GSSAPI') {
     const login = options as KerberosLogin
     if (login.serviceName) return gssapiMechanism(login)
-    throw new SecurityConfigError(
-      'GSSAPI needs the first part of the principal of the brokers: serviceName, often kafka',
-    )
+    throw new SecurityConfigError("GSSAPI needs serviceName, the first part of the brokers' principal (often kafka)")
   }
   warnOfUnknownOptions(name, options, world)
   if (name === 'AWS_MSK_IAM') return mskIamMechanism(options as MskIamLogin, world)
   if (name !== 'OAUTHBEARER') {
     const known = ['PLAIN', ...scramNames, 'OAUTHBEARER', 'GSSAPI', 'AWS_MSK_IAM'].join(', ')
     throw new SecurityConfigError(
-      `${options.mechanism} is not a SASL mechanism that comes with the client (${known}); ` +
-        `others are objects with a function: sasl: { mechanism, authenticate }`,
+      `${options.mechanism} is not a built-in SASL mechanism (${known}); for a custom one, use sasl: { ` +
+        'mechanism, authenticate }',
     )
   }
   const { extensions } = options as OAuthBearer
@@ -103,7 +101,7 @@ function providerTokens(credentials: ProviderLogin, world: SaslWorld): TokenProv
   }
   if (!/^https?:\/\//i.test(credentials.tokenEndpointUrl) || !URL.canParse(credentials.tokenEndpointUrl)) {
     throw new SecurityConfigError(
-      `the token endpoint is an address with https://, not ${maskUrlPasswords(credentials.tokenEndpointUrl)}`,
+      `the token endpoint must be an https:// URL, not ${maskUrlPasswords(credentials.tokenEndpointUrl)}`,
     )
   }
   if (assertion && clientAssertion) throw new SecurityConfigError('set either assertion or clientAssertion, not both')

@@ -40,10 +40,10 @@ describe('the client', () => {
 
   it('rejects a challenge with a wrong nonce, or with too few or too many iterations', () => {
     const client = () => new ScramClient('SCRAM-SHA-256', { username: 'alice' }, 'mine')
-    expect(() => client().challenge('r=other,s=c2FsdA==,i=4096')).toThrow('that of another login')
-    expect(() => client().challenge('r=mine,s=c2FsdA==,i=4096')).toThrow('that of another login')
-    expect(() => client().challenge('r=mine+,s=c2FsdA==,i=1')).toThrow('it wants 1 iterations')
-    expect(() => client().challenge('r=mine+,s=c2FsdA==,i=2000000000')).toThrow('it wants 2000000000 iterations')
+    expect(() => client().challenge('r=other,s=c2FsdA==,i=4096')).toThrow('belongs to another login')
+    expect(() => client().challenge('r=mine,s=c2FsdA==,i=4096')).toThrow('belongs to another login')
+    expect(() => client().challenge('r=mine+,s=c2FsdA==,i=1')).toThrow('it asks for 1 iterations')
+    expect(() => client().challenge('r=mine+,s=c2FsdA==,i=2000000000')).toThrow('it asks for 2000000000 iterations')
     expect(() => client().challenge('m=new,r=mine+,s=c2FsdA==,i=4096')).toThrow('cannot be read')
   })
 })

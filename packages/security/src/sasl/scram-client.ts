@@ -79,11 +79,13 @@ export class ScramClient {
     if (match === null) throw unproven('its challenge cannot be read')
     const [, nonces = '', salt = '', iterationsText] = match
     if (!nonces.startsWith(this.#nonce) || nonces.length === this.#nonce.length) {
-      throw unproven('its challenge is that of another login')
+      throw unproven('its challenge belongs to another login')
     }
     const iterations = Number(iterationsText)
     if (iterations < ITERATIONS_MIN || iterations > ITERATIONS_MAX) {
-      throw unproven(`it wants ${iterations} iterations, where ${ITERATIONS_MIN} to ${ITERATIONS_MAX} are taken`)
+      throw unproven(
+        `it asks for ${iterations} iterations, but only ${ITERATIONS_MIN} to ${ITERATIONS_MAX} are accepted`,
+      )
     }
     this.#serverFirst = serverFirst
     this.#nonces = nonces

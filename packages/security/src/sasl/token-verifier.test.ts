@@ -68,7 +68,7 @@ it.each([
   ['expired', () => rs256({ ...valid(), exp: nowMs / 1000 - 31 }), 'it has expired'],
   ['without an end', () => rs256({ ...valid(), exp: undefined }), 'it has expired'],
   ['from tomorrow', () => rs256({ ...valid(), nbf: nowMs / 1000 + 31 }), 'it is not valid yet'],
-  ['of another issuer', () => rs256({ ...valid(), iss: 'https://id.example.evil' }), 'another issuer has made it'],
+  ['of another issuer', () => rs256({ ...valid(), iss: 'https://id.example.evil' }), 'it is from another issuer'],
   ['for others', () => rs256({ ...valid(), aud: 'other' }), 'it is meant for another audience'],
   ['for nobody', () => rs256({ ...valid(), aud: undefined }), 'it is meant for another audience'],
   ['without a user', () => rs256({ ...valid(), sub: '' }), 'its claim sub names no user'],
@@ -80,10 +80,10 @@ it.each([
   [
     'without a signature',
     () => `${encode({ alg: 'none' })}.${encode(valid())}.`,
-    'tokens signed with "none" are not taken',
+    'tokens signed with "none" are not accepted',
   ],
-  ['with a secret', () => rs256(valid(), { header: { alg: 'HS256' } }), 'tokens signed with "HS256" are not taken'],
-  ['with a condition', () => rs256(valid(), { header: { crit: ['b64'] } }), 'are not taken'],
+  ['with a secret', () => rs256(valid(), { header: { alg: 'HS256' } }), 'tokens signed with "HS256" are not accepted'],
+  ['with a condition', () => rs256(valid(), { header: { crit: ['b64'] } }), 'are not accepted'],
   ['with other claims', () => rs256(valid()).replace(/\.[^.]+\./, `.${encode({ ...valid(), sub: 'eve' })}.`), 'no key'],
   ['that is none', () => 'a.b.c', 'it is not a JWT'],
 ])('rejects a token %s', async (_what, make, problem) => {

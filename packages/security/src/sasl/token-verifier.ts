@@ -100,7 +100,7 @@ export class TokenVerifier {
     if (header === undefined || claims === undefined || more.length > 0) throw new InvalidTokenError('it is not a JWT')
     const algorithm = typeof header.alg === 'string' ? algorithms[header.alg] : undefined
     if (algorithm === undefined || header.crit !== undefined) {
-      throw new InvalidTokenError(`tokens signed with ${JSON.stringify(header.alg)} are not taken`)
+      throw new InvalidTokenError(`tokens signed with ${JSON.stringify(header.alg)} are not accepted`)
     }
     const signed = { data: Buffer.from(`${head}.${body}`), signature: Buffer.from(signature, 'base64url') }
     const isSigned = (await this.#keysFor(header, algorithm)).some((key) => isSignature(signed, key, algorithm))
@@ -112,7 +112,7 @@ export class TokenVerifier {
     const { issuer, audiences, userClaim = 'sub', skewMs = SKEW_MS, clock } = this.#rules
     const { iss, aud, exp, nbf } = claims
     const now = clock.now()
-    if (issuer !== undefined && iss !== issuer) throw new InvalidTokenError('another issuer has made it')
+    if (issuer !== undefined && iss !== issuer) throw new InvalidTokenError('it is from another issuer')
     const hasAudience = aud !== undefined || audiences.length > 0
     if (
       audiences !== 'any' &&

@@ -39,7 +39,7 @@ export function readJavaKeyStore(
   if (password !== undefined) {
     const digest = createHash('sha1').update(utf16(password)).update(PHRASE).update(bytes.subarray(0, end)).digest()
     if (!timingSafeEqual(digest, bytes.subarray(end))) {
-      throw new SecurityConfigError(`${file} does not open with ${passwordSetting}, or it is damaged`)
+      throw new SecurityConfigError(`${file} cannot be decrypted with ${passwordSetting}, or it is damaged`)
     }
   }
   try {
@@ -49,7 +49,7 @@ export function readJavaKeyStore(
       }
       const key = decryptKey(locked, keyPassword)
       if (key !== undefined) return key
-      throw new SecurityConfigError(`the private key of ${file} does not open with ssl.key.password`)
+      throw new SecurityConfigError(`the private key of ${file} cannot be decrypted with ssl.key.password`)
     })
   } catch (error) {
     if (error instanceof RangeError) throw damaged(file, error)
@@ -158,5 +158,5 @@ function utf16(text: string): Buffer {
 }
 
 function damaged(file: string, cause?: unknown): SecurityConfigError {
-  return new SecurityConfigError(`${file} is a Java keystore that is damaged`, { cause })
+  return new SecurityConfigError(`${file} is a damaged Java keystore`, { cause })
 }

@@ -50,9 +50,11 @@ describe('keytool stores', () => {
     const names = { file: 'x', passwordSetting: 'ssl.truststore.password' }
     await expect(readKeyStore(stored('trust.p12'), locked, names)).rejects.toThrow('ssl.truststore.password is missing')
     await expect(readKeyStore(stored('ann.jks'), locked, names)).rejects.toThrow('ssl.truststore.password is missing')
-    await expect(read('ann.p12', 'wrong')).rejects.toThrow('ann.p12 does not open with ssl.keystore.password')
-    await expect(read('ann.jks', 'wrong')).rejects.toThrow('ann.jks does not open with ssl.keystore.password')
-    await expect(read('ann.jks')).rejects.toThrow('the private key of ann.jks does not open with ssl.key.password')
+    await expect(read('ann.p12', 'wrong')).rejects.toThrow('ann.p12 cannot be decrypted with ssl.keystore.password')
+    await expect(read('ann.jks', 'wrong')).rejects.toThrow('ann.jks cannot be decrypted with ssl.keystore.password')
+    await expect(read('ann.jks')).rejects.toThrow(
+      'the private key of ann.jks cannot be decrypted with ssl.key.password',
+    )
   })
 
   it('rejects a store that is truncated at any point, without hanging', async () => {

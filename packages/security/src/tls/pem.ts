@@ -26,7 +26,7 @@ export function identityIn(chain: string, key: string, source: string, keyPasswo
       ? 'cannot be read'
       : keyPassword === undefined
         ? 'is encrypted: ssl.key.password is missing'
-        : 'does not open with ssl.key.password'
+        : 'cannot be decrypted with ssl.key.password'
     throw new SecurityConfigError(`the private key of ${source} ${why}`, { cause: error })
   }
   return { certificateChain, key: found.pem, keyPassword }

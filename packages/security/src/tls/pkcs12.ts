@@ -24,7 +24,9 @@ export async function readPkcs12(
     opened = pkcs12.pkcs12FromAsn1(store, false, password)
   } catch (error) {
     const isMissing = password === undefined
-    const why = isMissing ? `is encrypted: ${passwordSetting} is missing` : `does not open with ${passwordSetting}`
+    const why = isMissing
+      ? `is encrypted: ${passwordSetting} is missing`
+      : `cannot be decrypted with ${passwordSetting}`
     throw new SecurityConfigError(`${file} ${why}`, { cause: error })
   }
   const bags = opened.safeContents.flatMap(({ safeBags }) => safeBags)

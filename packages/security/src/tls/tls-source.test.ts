@@ -87,7 +87,7 @@ it('accepts keytool stores with their passwords', async () => {
   expect(options.authorities).toBe(readFileSync(`${stores}authority.pem`, 'latin1').replaceAll('\r', ''))
   expect(options.identity?.key).toContain('BEGIN PRIVATE KEY')
   const locked = source({ sslTruststoreLocation: `${stores}trust.jks`, sslTruststorePassword: 'x' })
-  await expect(locked.options()).rejects.toThrow('trust.jks does not open with ssl.truststore.password')
+  await expect(locked.options()).rejects.toThrow('trust.jks cannot be decrypted with ssl.truststore.password')
   const keyless = source({ sslKeystoreLocation: `${stores}trust.jks` })
   await expect(keyless.options()).rejects.toThrow('trust.jks has no private key')
 })
@@ -101,15 +101,15 @@ it('names the invalid setting and the problem with its file', async () => {
   await expect(source({ sslTruststoreLocation: join(folder, 'none') }).options()).rejects.toThrow(
     `ssl.truststore.location=${join(folder, 'none')} cannot be read`,
   )
-  await expect(withFile(Uint8Array.of(0xfe, 0xed, 0xfe, 0xed, 0))).rejects.toThrow('is a Java keystore that is damaged')
+  await expect(withFile(Uint8Array.of(0xfe, 0xed, 0xfe, 0xed, 0))).rejects.toThrow('is a damaged Java keystore')
   await expect(withFile(Uint8Array.of(0x30, 0x82, 1, 1))).rejects.toThrow('neither PEM nor a keystore')
   const chain = { sslKeystoreCertificateChain: client.certificate }
   const key = encryptedKey(client.key, 'pw')
   await expect(source({ ...chain, sslKeystoreKey: key }).options()).rejects.toThrow('ssl.key.password is missing')
   await expect(source({ ...chain, sslKeystoreKey: key, sslKeyPassword: 'x' }).options()).rejects.toThrow(
-    'does not open with ssl.key.password',
+    'cannot be decrypted with ssl.key.password',
   )
-  expect(() => source(chain)).toThrow('belong together')
+  expect(() => source(chain)).toThrow('must be set together')
   expect(() => source({ ...chain, sslKeystoreKey: key, sslKeystoreLocation: path })).toThrow('give one of them')
   await expect(source({ sslEnabledProtocols: ['SSLv3'] }).options()).rejects.toThrow('neither TLSv1.2 nor TLSv1.3')
 })

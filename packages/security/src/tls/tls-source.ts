@@ -55,7 +55,7 @@ export class TlsSource {
       throw new SecurityConfigError('ssl.keystore.key and ssl.keystore.location: give one of them')
     }
     if ((settings.sslKeystoreKey === undefined) !== (settings.sslKeystoreCertificateChain === undefined)) {
-      throw new SecurityConfigError('ssl.keystore.key and ssl.keystore.certificate.chain belong together')
+      throw new SecurityConfigError('ssl.keystore.key and ssl.keystore.certificate.chain must be set together')
     }
     this.#settings = settings
     this.#files = files

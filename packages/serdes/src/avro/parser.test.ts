@@ -7,7 +7,7 @@ const record = (...fields: unknown[]) => ({ type: 'record', name: 'Order', field
 it.each([
   [
     { type: 'strng' },
-    '/: there is no type "strng"; define it before it is used, or name the schema that has it in the references',
+    '/: there is no type "strng"; define it before it is used, or add the schema that defines it to the references',
   ],
   [
     record({ name: 'a', type: ['null', ['int']] }),
@@ -25,7 +25,7 @@ it.each([
     '/fields/0/type: Order is defined already; use its name where it is needed again',
   ],
   [{ type: 'record', name: 'Order' }, '/: record Order needs "fields", an array'],
-  [{ type: 'array' }, '/: "items" is missing: the type of what is inside'],
+  [{ type: 'array' }, '/: "items" is missing: it must be the type of the elements'],
   [{ type: 'enum', name: 'E', symbols: ['A'], default: 'B' }, '/: the default B is not among the symbols of enum E'],
   [{ type: 'fixed', name: 'F', size: -1 }, '/: fixed F needs "size", an integer number of bytes'],
   [7, '/: 7 is not a type; use a name, an object or an array'],

@@ -80,7 +80,7 @@ export class AvroParser {
 
   #inner(json: JsonObject, key: 'items' | 'values', place: Place): AvroType {
     const inner = json.get(key)
-    if (inner === undefined) throw schemaError(place, `"${key}" is missing: the type of what is inside`)
+    if (inner === undefined) throw schemaError(place, `"${key}" is missing: it must be the type of the elements`)
     return this.#type(inner, { ...place, path: `${place.path}/${key}` })
   }
 
@@ -89,7 +89,7 @@ export class AvroParser {
     const { namespace } = place
     const found = (namespace !== '' && this.#names.get(`${namespace}.${name}`)) || this.#names.get(name)
     if (found) return found
-    const hint = 'define it before it is used, or name the schema that has it in the references'
+    const hint = 'define it before it is used, or add the schema that defines it to the references'
     throw schemaError(place, `there is no type ${stringifyJson(name)}; ${hint}`)
   }
 

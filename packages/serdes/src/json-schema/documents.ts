@@ -102,7 +102,7 @@ export class Documents {
     const document = this.#byName.get(name === '' ? uri : name) ?? this.#byUri.get(uri) ?? this.#remoteDocument(uri)
     if (document === undefined) {
       if (draftOfUri(uri) !== undefined) return undefined
-      const hint = 'name the schema that has it in the references'
+      const hint = 'add the schema that defines it to the references'
       const problem = `there is no schema ${JSON.stringify(name)} for "$ref"; ${hint}`
       throw new UnknownSchemaError(schemaError(place, problem).message, uri)
     }
@@ -110,7 +110,7 @@ export class Documents {
     const { base } = isJsonObject(document.json) ? this.enter(document.json, document.place) : document.place
     const found = fragment.startsWith('/') ? this.#follow(document, fragment) : this.#byUri.get(`${base}#${fragment}`)
     if (found !== undefined) return found
-    throw schemaError(place, `"$ref" names ${JSON.stringify(reference)}, which is not there`)
+    throw schemaError(place, `"$ref" names ${JSON.stringify(reference)}, which does not exist`)
   }
 
   #remoteDocument(address: string): Target | undefined {

@@ -55,11 +55,11 @@ it.each([
   [{ items: 5 }, '/items: 5 is not a schema; use an object, true or false'],
   [{ required: 'a' }, '/: "required" has to be an array of names of properties'],
   [{ oneOf: [] }, '/: "oneOf" has to be an array with at least one schema'],
-  [{ multipleOf: 0 }, '/: "multipleOf" is 0, and nothing is a multiple of that'],
-  [{ items: { $ref: '#/definitions/a' } }, '/items: "$ref" names "#/definitions/a", which is not there'],
+  [{ multipleOf: 0 }, '/: "multipleOf" must not be 0'],
+  [{ items: { $ref: '#/definitions/a' } }, '/items: "$ref" names "#/definitions/a", which does not exist'],
   [
     { items: { $ref: 'http://shop.test/a.json' } },
-    '/items: there is no schema "http://shop.test/a.json" for "$ref"; name the schema that has it in the references',
+    '/items: there is no schema "http://shop.test/a.json" for "$ref"; add the schema that defines it to the references',
   ],
   [{ $ref: '#' }, '/: a "$ref" refers only to itself'],
 ])('reports where %j is invalid', (schema, message) => {

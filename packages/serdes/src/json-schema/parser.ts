@@ -178,7 +178,7 @@ export class JsonSchemaParser {
       case 'integer': {
         const multipleOf = number('multipleOf')
         if (multipleOf !== undefined && Number(multipleOf.text) === 0) {
-          throw schemaError(place, '"multipleOf" is 0, and nothing is a multiple of that')
+          throw schemaError(place, '"multipleOf" must not be 0')
         }
         return { kind: 'number', notes, isInteger: type === 'integer', ...limitsOf(json, place), multipleOf }
       }

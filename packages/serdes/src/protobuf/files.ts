@@ -66,7 +66,7 @@ export class Files {
       if (this.#linked.has(one)) continue
       const known = wellKnownFile(one)
       if (known === undefined) {
-        throw new InvalidSchemaError(`there is no file ${one} to import; name the schema that has it in the references`)
+        throw new InvalidSchemaError(`there is no file ${one} to import; add it to the references`)
       }
       this.#link(one, known)
     }

@@ -188,6 +188,6 @@ function checkEnum({ enum: { constants }, fullName, file }: LinkedEnum): void {
 
 function unknownType(name: string, scope: string): never {
   const where = scope === '' ? '' : `${scope}: `
-  const hint = 'define it, or import the file that has it and name that in the references'
+  const hint = 'define it, or import the file that defines it and add that file to the references'
   throw new InvalidSchemaError(`${where}there is no type ${name}; ${hint}`)
 }

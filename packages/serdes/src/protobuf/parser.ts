@@ -236,9 +236,10 @@ class Parser {
     const { at } = lexer.next
     const number = lexer.takeInteger('the number of a field')
     if (number < 1 || number > FIELD_NUMBER_MAX) {
-      throw lexer.error(`${number} is not a number for a field; use 1 to ${FIELD_NUMBER_MAX}`, at)
+      throw lexer.error(`${number} is not a valid field number; use 1 to ${FIELD_NUMBER_MAX}`, at)
     }
-    if (number >= 19_000 && number <= 19_999) throw lexer.error(`the numbers 19000 to 19999 are Protobuf's own`, at)
+    if (number >= 19_000 && number <= 19_999)
+      throw lexer.error('the numbers 19000 to 19999 are reserved by Protobuf', at)
     return number
   }
 

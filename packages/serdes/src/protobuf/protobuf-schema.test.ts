@@ -186,11 +186,11 @@ it.each([
   ['syntax = "proto4";', 'line 1, column 10: the syntax "proto4" is not known; use proto2 or proto3'],
   [
     'message M {\n  optional Order a = 1;\n}',
-    'M: there is no type Order; define it, or import the file that has it and name that in the references',
+    'M: there is no type Order; define it, or import the file that defines it and add that file to the references',
   ],
-  ['import "a.proto";', 'there is no file a.proto to import; name the schema that has it in the references'],
+  ['import "a.proto";', 'there is no file a.proto to import; add it to the references'],
   ['message M { optional int32 a = 1; optional int32 b = 1; }', 'M: the fields a and b both have number 1'],
-  ['message M { optional int32 a = 0; }', 'line 1, column 32: 0 is not a number for a field; use 1 to 536870911'],
+  ['message M { optional int32 a = 0; }', 'line 1, column 32: 0 is not a valid field number; use 1 to 536870911'],
   ['message M {} message M {}', 'M is defined twice'],
   ['syntax = "proto3"; enum E { A = 1; }', 'E: in proto3 the first constant has to be 0'],
   [

@@ -134,7 +134,7 @@ function tokenOf(read: Settings): RegistryClientOptions['token'] {
   if (source === undefined) return undefined
   if (source === 'STATIC_TOKEN') return read.required('bearer.auth.token')
   if (source !== 'OAUTHBEARER') {
-    throw new TypeError(`bearer.auth.credentials.source is ${source}; there are STATIC_TOKEN and OAUTHBEARER`)
+    throw new TypeError(`bearer.auth.credentials.source is ${source}; expected STATIC_TOKEN or OAUTHBEARER`)
   }
   const tokens = clientCredentialsTokens(
     {
@@ -249,5 +249,5 @@ class Settings {
 
 function chosen<T>(name: string, text: string, choices: Readonly<Record<string, T>>): T {
   if (Object.hasOwn(choices, text)) return choices[text]!
-  throw new TypeError(`${name} is ${text}; there are ${Object.keys(choices).join(', ')}`)
+  throw new TypeError(`${name} is ${text}; expected one of ${Object.keys(choices).join(', ')}`)
 }

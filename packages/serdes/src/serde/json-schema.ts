@@ -113,7 +113,7 @@ class JsonEncoder implements Encoder {
 
   encode(value: unknown, output: PrefixedWriter, prefix: Uint8Array): Uint8Array {
     const text = JSON.stringify(value) as string | undefined
-    if (text === undefined) throw new TypeError(`a ${typeof value} has no form in JSON`)
+    if (text === undefined) throw new TypeError(`a ${typeof value} cannot be serialized as JSON`)
     // Validate what readers will see: a Date, or anything else with `toJSON`, changes when it is serialized.
     checked(isPlain(value) ? value : JSON.parse(text), this.#type)
     return output.copy(prefix, Buffer.from(text))

@@ -17,5 +17,5 @@ it.each([[[0, 0]], [[63]], [[64, 8191, 8192]], [[2 ** 30 - 1]], [Array.from({ le
 )
 
 it.each(['', '01', '04', '0402', '0201', '80', 'feffffff0f02', 'ffffffffffff'])('rejects the bytes "%s"', (hex) => {
-  expect(() => readMessagePath(Buffer.from(hex, 'hex'), 0)).toThrow('do not say which message')
+  expect(() => readMessagePath(Buffer.from(hex, 'hex'), 0)).toThrow('no valid Protobuf message index')
 })

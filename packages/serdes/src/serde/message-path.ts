@@ -38,7 +38,7 @@ export function readMessagePath(bytes: Uint8Array, start: number): FoundPath {
   const path: number[] = []
   if (count > 0 && count <= DEPTH_MAX) while (path.length < count && (path.at(-1) ?? 0) >= 0) path.push(next())
   if (path.length === 0 || path.at(-1)! < 0) {
-    throw new TypeError('the data do not say which message of the Protobuf file they are')
+    throw new TypeError('the data have no valid Protobuf message index')
   }
   return { path, end: position }
 }

@@ -19,7 +19,7 @@ export function schemaIdOf(bytes: Uint8Array): number {
   if (bytes.length < PREFIX_BYTES || bytes[0] !== 0) {
     const start = Buffer.from(bytes.subarray(0, PREFIX_BYTES)).toString('hex')
     throw new TypeError(
-      `the data do not begin with the id of a schema, which takes 00 and four bytes, but with "${start}"`,
+      `the data do not begin with the id of a schema (a zero byte and four id bytes), but with "${start}"`,
     )
   }
   return ((bytes[1]! << 24) | (bytes[2]! << 16) | (bytes[3]! << 8) | bytes[4]!) >>> 0

@@ -117,7 +117,7 @@ function asJson(value: unknown): Json {
 
 function asMessage(message: DescMessage, value: unknown): Message {
   if (typeof value !== 'object' || value === null) {
-    throw new TypeError(`a ${message.typeName} is an object, not ${value === null ? 'null' : `a ${typeof value}`}`)
+    throw new TypeError(`a ${message.typeName} must be an object, not ${value === null ? 'null' : `a ${typeof value}`}`)
   }
   if ('$typeName' in value) return value as Message
   rejectUnknownFields(message, value)

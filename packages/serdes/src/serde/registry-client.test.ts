@@ -61,7 +61,7 @@ it('rejects an invalid registry URL', () => {
   expect(() => new RegistryClient({ urls: 'ann:secret@registry' })).toThrow('"ann:[redacted]@registry" is not a valid')
   expect(() => new RegistryClient({ urls: 'http://ann:100%@registry' }).close()).not.toThrow()
   expect(() => new RegistryClient({ urls: 'localhost:8081' })).toThrow('"localhost:8081" is not a valid address')
-  expect(() => new RegistryClient({ urls: [] })).toThrow('names no node')
+  expect(() => new RegistryClient({ urls: [] })).toThrow('at least one registry URL')
 })
 
 it.each([

@@ -139,7 +139,7 @@ export class RegistryClient {
     const { urls, username, password = '', authorities, tls, timeoutMs = 10_000 } = options
     this.#options = options
     this.#nodes = (typeof urls === 'string' ? urls.split(',') : urls).map(nodeAt)
-    if (this.#nodes.length === 0) throw new TypeError('urls names no node of the registry')
+    if (this.#nodes.length === 0) throw new TypeError('urls must contain at least one registry URL')
     const [{ username: urlUser, password: urlPassword }] = this.#nodes as [URL]
     const login =
       username !== undefined
@@ -328,7 +328,7 @@ function nodeAt(text: string): URL {
   if (url?.protocol === 'http:' || url?.protocol === 'https:') return url
   const shown = text.includes('://') ? maskUrlPasswords(text) : text.replace(/:.*@/s, ':[redacted]@')
   throw new TypeError(
-    `${JSON.stringify(shown)} is not a valid address of a registry; it begins with http:// or https://`,
+    `${JSON.stringify(shown)} is not a valid address of a registry; it must begin with http:// or https://`,
   )
 }
 

@@ -75,7 +75,7 @@ export function compileAggregate(bound: BoundAggregate, environment: ExpressionE
       return `${emitter.code.constant(step)}(${['state', ...values].join(', ')})`
     })
   const rejectRemoval = () => {
-    throw new Error(`${bound.name} cannot take a row back, so it cannot aggregate a table.`)
+    throw new Error(`${bound.name} cannot retract a row, so it cannot aggregate a table.`)
   }
   return {
     init,

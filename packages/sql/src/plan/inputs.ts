@@ -127,7 +127,7 @@ export function planStart({ by, value: node }: StartClause, source: Source, { co
   const { functions, settings, nowMs } = context
   const bound = bindTyped(node, constantScope, functions)
   const unavailable = () => {
-    throw new Error('it must not depend on chance or on the current time')
+    throw new Error('it must not depend on random values or on the current time')
   }
   const value = evaluateConstant(
     bound,

@@ -56,7 +56,7 @@ export function checkQueryReplacement(old: QueryPlan, next: QueryPlan, position:
     throw reject('its sources, its key, its grouping or its aggregates would change.')
   if (describeRetractions(old.step) !== describeRetractions(next.step))
     throw reject(
-      'it aggregates a table, and would retract rows under another WHERE or other expressions than it added them with.',
+      'it aggregates a table, so rows that the old query added would be retracted with a different WHERE or different expressions.',
     )
 }
 

@@ -249,7 +249,9 @@ describe('a cleaning round', () => {
       const { sizeBytes } = log.segments()[1]!
       const failure = round(log, platform, 0, { segmentBytesMax: sizeBytes - 1 })
       await expect(failure).rejects.toThrow(SegmentTooLargeError)
-      await expect(failure).rejects.toThrow(`/logs/t-0: segment 3 of ${sizeBytes} bytes does not fit into one`)
+      await expect(failure).rejects.toThrow(
+        `/logs/t-0: segment 3 of ${sizeBytes} bytes would exceed the segment size limit`,
+      )
     }))
 
   test('fails if not even one batch fits in the offset map', () =>

@@ -49,7 +49,9 @@ const SEGMENT_BYTES_MAX = 0x7fffffff
 /** A cleaned segment would exceed the maximum segment size, which can happen because rewritten batches may grow. */
 export class SegmentTooLargeError extends Error {
   constructor(path: string, { baseOffset, sizeBytes }: CleanableSegment, cause: CleanedTooLargeError) {
-    super(`${path}: segment ${baseOffset} of ${sizeBytes} bytes does not fit into one when it is cleaned`, { cause })
+    super(`${path}: segment ${baseOffset} of ${sizeBytes} bytes would exceed the segment size limit after compaction`, {
+      cause,
+    })
     this.name = 'SegmentTooLargeError'
   }
 }

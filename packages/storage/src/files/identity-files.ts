@@ -65,10 +65,10 @@ export function metaPropertiesAdvice(owner: {
   readonly nodeId: number
   readonly clusterId: string | undefined
 }): string {
-  const cluster = owner.clusterId ?? 'ID, where ID is that of the other nodes; a single node may have any'
+  const cluster = owner.clusterId ?? 'ID, where ID is the cluster id of the other nodes; a single node can use any id'
   return (
-    `Put ${META_PROPERTIES} back from a copy, or write it with the lines version=1, node.id=${owner.nodeId} and ` +
-    `cluster.id=${cluster}`
+    `Restore ${META_PROPERTIES} from a backup, or create it with the lines version=1, ` +
+    `node.id=${owner.nodeId} and cluster.id=${cluster}`
   )
 }
 

@@ -84,7 +84,7 @@ describe('batchFrames', () => {
     const first = batch(0, 10)
     const { found, end } = walk(sourceOf([first, new Uint8Array(200)]))
     expect(found.length).toBe(1)
-    expect(end.damage).toEqual({ position: first.length, detail: 'a batch of 0 bytes is less than a header' })
+    expect(end.damage).toEqual({ position: first.length, detail: 'a batch of 0 bytes is shorter than a header' })
   })
 
   it('stops at a limit', () => {

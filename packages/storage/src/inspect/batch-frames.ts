@@ -73,7 +73,7 @@ export function* batchFrames(
     }
     const length = filled - at >= BATCH_PREFIX_BYTES ? readInt32(buffer, at + LENGTH_AT) : undefined
     if (length !== undefined && length < HEADER_BYTES[0] - BATCH_PREFIX_BYTES) {
-      const detail = `a batch of ${length} bytes is less than a header`
+      const detail = `a batch of ${length} bytes is shorter than a header`
       return { position, tornBytes: end - position, damage: { position, detail } }
     }
     if (size === 0 || filled - at < size) {
@@ -88,7 +88,7 @@ export function* batchFrames(
     const magic = buffer[at + MAGIC_AT]!
     const least = HEADER_BYTES[Math.min(magic, 2)]!
     if (size < least) {
-      const detail = `a batch of ${size - BATCH_PREFIX_BYTES} bytes is less than a header of magic ${magic}`
+      const detail = `a batch of ${size - BATCH_PREFIX_BYTES} bytes is shorter than a header of magic ${magic}`
       return { position, tornBytes: end - position, damage: { position, detail } }
     }
     const damage = magic > 2 ? `magic ${(magic << 24) >> 24}` : undefined

@@ -81,7 +81,7 @@ export class BackgroundWork {
       if (failure.kind === 'full') {
         this.shortageLogger.warn({ directory: directory.path, error: failure }, 'disk is full')
       } else if (failure.isPassing) {
-        this.shortageLogger.warn({ directory: directory.path, error: failure }, 'no file can be opened')
+        this.shortageLogger.warn({ directory: directory.path, error: failure }, 'out of file descriptors')
       } else this.#logs.failDirectory(directory.path, failure)
     }
   }

@@ -98,14 +98,17 @@ export class LogMoves {
     if (topicId !== undefined && log === undefined) {
       // The source log may be in an offline directory, and then this future replica could be the only data left.
       if (!this.#options.areAllOpen()) {
-        logger.warn({ path }, 'copy kept: its log is missing, and a directory is offline')
+        logger.warn(
+          { path },
+          'keeping the copy from a log move: the original is missing, and a log directory is offline',
+        )
         return
       }
       noteSituation('copy-without-its-log')
       const aside = directory.pathOf(asideFolderName(name))
       await disk.rename(path, aside)
       await directory.syncNames()
-      logger.warn({ path: aside }, 'copy without its log was set aside')
+      logger.warn({ path: aside }, 'set aside the copy from a log move, because the original is missing')
       return
     }
     const isWanted = log !== undefined && log.directory !== directory.path && !this.#moves.has(log)

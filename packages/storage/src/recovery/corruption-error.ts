@@ -12,8 +12,8 @@ export interface Damage {
 export function corruptionError({ file, position, offset, damage }: Damage, reason: string): StorageError {
   return new StorageError(
     'corrupt',
-    `${file} is damaged at position ${position}, where offset ${offset} should be (${damage}), and ${reason}. ` +
-      'Nothing was changed. Replace this directory with a backup or with a copy from another node; ' +
-      `"ottla dump-log --cluster-metadata-decoder --files ${file}" shows what is in it`,
+    `${file} is damaged at position ${position}, where offset ${offset} should be (${damage}), and ` +
+      `${reason}. Nothing was changed. Replace this directory with a backup or with a copy from another node; ` +
+      `"ottla dump-log --cluster-metadata-decoder --files ${file}" shows its contents`,
   )
 }

@@ -426,10 +426,10 @@ describe('a log that must not be truncated at corruption', () => {
   test('is rejected after a clean shutdown, or if a snapshot extends beyond its end', () =>
     afterCleanStop(async (node) => {
       await overwrite(node, nameOf(72, 'log'), (bytes) => bytes.subarray(0, bytes.length - 5))
-      await expect(open(node, { isRotRefused: true })).rejects.toThrow('its last stop was a clean one')
+      await expect(open(node, { isRotRefused: true })).rejects.toThrow('the last shutdown was clean')
       await overwriteNew(node, `${folder}/00000000000000000078-0000000000.checkpoint`)
       const before = contents(node)
-      await expect(open(node, guarded)).rejects.toThrow('a snapshot says that there was more, up to offset 78')
+      await expect(open(node, guarded)).rejects.toThrow('a snapshot shows that it had records up to offset 78')
       expect(contents(node)).toEqual(before)
     }))
 })

@@ -449,9 +449,9 @@ class LogLoader {
     whole: (BatchesAfterDamage & { segment: Segment }) | undefined,
   ): Promise<string | undefined> {
     const { path, wasCleanShutdown } = this.#options
-    if (wasCleanShutdown) return 'its last stop was a clean one'
+    if (wasCleanShutdown) return 'the last shutdown was clean'
     const newest = Math.max(0, ...(await listSnapshots(this.#environment.disk, path)).map(({ offset }) => offset))
-    if (endOffset < newest) return `a snapshot says that there was more, up to offset ${newest}`
+    if (endOffset < newest) return `a snapshot shows that it had records up to offset ${newest}`
     if (whole === undefined) return undefined
     // A torn write is confined to the last segment, because an append does not span segments and is synced before the
     // next append.

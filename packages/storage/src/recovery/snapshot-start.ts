@@ -94,7 +94,7 @@ class Check {
         continue
       }
       if (damage.offset >= end) {
-        if (wasCleanShutdown) throw corruptionError(damage, 'its last stop was a clean one')
+        if (wasCleanShutdown) throw corruptionError(damage, 'the last shutdown was clean')
         expected = damage.offset
         break
       }
@@ -199,7 +199,7 @@ async function applyPlan({ disk, logger, path }: MetadataFolder, id: SnapshotId,
   if (plan.endedAt !== undefined) {
     logger.error(
       { path, logEndOffset: plan.endedAt, snapshot },
-      'metadata log ends before its snapshot; restarted there',
+      "metadata log ends before its snapshot; restarting the log at the snapshot's end offset",
     )
   }
   const { made, removed } = plan

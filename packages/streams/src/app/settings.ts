@@ -144,7 +144,7 @@ function validate(settings: AppSettings): void {
   const { applicationId, applicationServer, commitIntervalMs } = settings
   const problems: string[] = []
   if (typeof applicationId !== 'string' || !/^[\w.-]+$/.test(applicationId) || /^\.\.?$/.test(applicationId)) {
-    problems.push(`application.id: ${JSON.stringify(applicationId)} cannot begin the name of a topic`)
+    problems.push(`application.id: ${JSON.stringify(applicationId)} is not a valid prefix for topic names`)
   }
   if (applicationServer !== undefined && settings.host === undefined) {
     problems.push(`application.server: ${JSON.stringify(applicationServer)} is not a valid host:port`)

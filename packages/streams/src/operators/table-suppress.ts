@@ -82,7 +82,7 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
           if (!isTooFull()) return
           if (emitsEarly) return sendWhile(isTooFull)
           const held = `${buffer.count} changes in ${buffer.bytes} bytes`
-          throw new StreamsError('state', `${store} is full: it holds ${held}, more than the program allows`)
+          throw new StreamsError('state', `${store} is full: it holds ${held}, which exceeds its configured limit`)
         })
       }
     })

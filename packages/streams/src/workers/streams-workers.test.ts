@@ -58,6 +58,6 @@ test.each([
 
 test('a function among the options is rejected by name', () => {
   expect(() => new StreamsWorkers(module, { workerCount: 1, processingExceptionHandler: logAndContinue })).toThrow(
-    'processingExceptionHandler cannot cross into a worker',
+    'processingExceptionHandler cannot be passed to a worker',
   )
 })

@@ -130,6 +130,6 @@ function requirePlain(name: string, value: unknown): void {
     if (value !== undefined && (name === 'client' || name === 'disk')) throw new TypeError('it is not plain data')
     structuredClone(value)
   } catch (cause) {
-    throw new StreamsError('config', `${name} cannot cross into a worker: set it in the module's options`, { cause })
+    throw new StreamsError('config', `${name} cannot be passed to a worker: set it in the module's options`, { cause })
   }
 }

@@ -44,5 +44,5 @@ export function decryptPassword(text: string, secrets: readonly string[]): strin
       cause = error
     }
   }
-  throw new Error('password.encoder.secret is missing or does not fit', { cause })
+  throw new Error('password.encoder.secret is missing or wrong', { cause })
 }

@@ -19,7 +19,7 @@ const rules: readonly Rule[] = [
     text: "Connect's Time cannot hold a time-millis outside a day",
     format: 'avro',
     step: 'read',
-    explains: failsWith(/is not a valid time of the day/),
+    explains: failsWith(/is not a valid time of day/),
   },
   {
     text: "Connect's int8 and int16 cannot hold an int that exceeds its connect.type",
@@ -52,7 +52,7 @@ const rules: readonly Rule[] = [
     text: "Connect's Date and Time cannot hold a partial or impossible google.type.Date or TimeOfDay",
     format: 'protobuf',
     step: 'read',
-    explains: failsWith(/is not a day$|is not a valid time of the day/),
+    explains: failsWith(/is not a valid date$|is not a valid time of day/),
   },
   {
     text: 'a struct does not distinguish a missing property from null',

@@ -43,7 +43,7 @@ it('starts a cluster that survives a killed broker, a killed supervisor and a re
   writer.endInput()
   expect(await writer.exitCode()).toBe(0)
 
-  expect((await dev('up')).output).toMatch(/^the cluster runs already\nconnect to /)
+  expect((await dev('up')).output).toMatch(/^the cluster is already running\nconnect to /)
   expect((await dev('up', '-n', '5')).errors).toMatch(/^ottla: the cluster runs with 3 brokers/)
 
   const before = await brokers()
@@ -61,7 +61,7 @@ it('starts a cluster that survives a killed broker, a killed supervisor and a re
   expect(read, read.errors).toMatchObject({ code: 0, output: 'kept\n' })
 
   expect((await dev('down')).output).toMatch(/^the cluster has stopped\nits data stays in /)
-  expect((await dev('down')).output).toMatch(/^no cluster runs\n/)
+  expect((await dev('down')).output).toMatch(/^no cluster is running\n/)
 })
 
 it('reports a port that is in use and suggests another', async () => {

@@ -57,7 +57,7 @@ export async function loseDisks(say: (line: string) => void): Promise<void> {
     const exitCode = await broker.ended(WITHIN_MS)
     demand(exitCode === 1, `without its metadata log the broker ended with ${exitCode}`)
     const lastLine = broker.output.trimEnd().split('\n').at(-1) ?? ''
-    demand(lastLine.startsWith(`ottla: the folder of the metadata log, ${first}, has failed`), `it said: ${lastLine}`)
+    demand(lastLine.startsWith(`ottla: the metadata log directory, ${first}, has failed`), `it said: ${lastLine}`)
     say(`the metadata log is gone: ${lastLine}`)
   } catch (error) {
     throw new Error(`the broker's last words: ${broker.output}`, { cause: error })

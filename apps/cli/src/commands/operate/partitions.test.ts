@@ -132,7 +132,7 @@ describe('ottla partitions', () => {
     )
     const rejected = await run(tool, '--execute', ...file)
     expect(rejected.code).toBe(1)
-    expect(rejected.out).toMatch(/^Error: partitions are being moved already/)
+    expect(rejected.out).toMatch(/^Error: a reassignment is already in progress/)
     expect((await run(tool, '--cancel', ...file)).out).toBe(
       'Successfully cancelled partition reassignment for: orders-3\n' +
         'None of the specified partition moves are active.Clearing broker-level throttles on brokers 1,2\n' +

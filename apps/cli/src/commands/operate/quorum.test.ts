@@ -65,7 +65,7 @@ describe('ottla quorum', () => {
     await rejected('describe', '--status', '--replication').toThrow('Only one of --status or --replication')
     await rejected('describe', '--human-readable').toThrow('only supported along with --replication')
     await rejected('add-controller').toThrow('You must supply the configuration file of the controller')
-    await rejected('remove-controller', '-i', '9', '-d', 'nonsense').toThrow('is not an id of 22 letters')
+    await rejected('remove-controller', '-i', '9', '-d', 'nonsense').toThrow('is not an id of 22 characters')
   })
 
   it('adds and removes voters only if kraft.version allows it', async () => {

@@ -80,8 +80,8 @@ async function run(flags: Flags): Promise<void> {
   if (topics === undefined) throw new UsageError('give one of --topic and --include')
   if (records === undefined) throw new UsageError('--num-records is missing')
   const dateFormat = localDateFormat(flags.dateFormat)
-  if (flags.messages !== undefined) print('--messages is an old name: use --num-records')
-  if (flags['consumer.config'] !== undefined) print('--consumer.config is an old name: use --command-config')
+  if (flags.messages !== undefined) print('--messages is deprecated: use --num-records')
+  if (flags['consumer.config'] !== undefined) print('--consumer.config is deprecated: use --command-config')
   if (!flags.hideHeader) print(`${showDetailedStats ? 'time, threadId' : 'start.time, end.time'}, ${COLUMNS}`)
   await withPerfClient(settingsOf(flags), async (client, settings) => {
     if (flags.printMetrics) client.metrics()

@@ -51,7 +51,7 @@ function kafkaEndToEndLatency(): Command {
 function positional(words: readonly string[]): Partial<Flags> {
   if (words.length !== 5 && words.length !== 6)
     throw new UsageError(`the old form has 5 or 6 arguments, not ${words.length}`)
-  print('WARNING: arguments by position are the old form: use --bootstrap-server, --topic and the other flags')
+  print('WARNING: positional arguments are deprecated: use --bootstrap-server, --topic and the other flags')
   const [bootstrapServer, topic, numRecords, producerAcks, recordSize, commandConfig] = words
   return { bootstrapServer, topic, numRecords, producerAcks, recordSize, commandConfig }
 }

@@ -91,15 +91,16 @@ function kafkaProducerPerfTest(): Command {
 
 function throughputOf(text: string): number {
   const rate = Number(text)
-  if (!Number.isFinite(rate) || rate === 0) throw new UsageError(`--throughput: '${text}' is neither above 0 nor -1`)
+  if (!Number.isFinite(rate) || rate === 0)
+    throw new UsageError(`--throughput: '${text}' must be above 0, or -1 for no limit`)
   return rate
 }
 
 async function run(flags: Flags): Promise<void> {
   const { topic, numRecords: records, throughput, warmupRecords, transactionalId, transactionDurationMs } = flags
   if (warmupRecords >= records) throw new UsageError('--warmup-records has to be less than --num-records')
-  if (flags.producerProps) print('--producer-props is an old name: use --command-property')
-  if (flags['producer.config']) print('--producer.config is an old name: use --command-config')
+  if (flags.producerProps) print('--producer-props is deprecated: use --command-property')
+  if (flags['producer.config']) print('--producer.config is deprecated: use --command-config')
   const keys = keysOf(flags)
   const payloads = payloadsOf(flags)
   const settings = {
@@ -115,8 +116,7 @@ async function run(flags: Flags): Promise<void> {
   await withPerfClient(settings, async (client, { client: connection, producer: config }) => {
     // Call `metrics()` before producing, because the client collects metrics only after the first call.
     if (flags.printMetrics) client.metrics()
-    if (warmupRecords > 0)
-      print(`The first ${warmupRecords} records warm up; a summary without them follows the whole one.`)
+    if (warmupRecords > 0) print(`The first ${warmupRecords} records are a warm-up; a second summary excludes them.`)
     const transactionMs = 'transactional.id' in config ? (transactionDurationMs ?? TRANSACTION_MS) : undefined
     const report = new Report(flags)
     const load = { topic, records, payloads, keys, transactionMs, rate: throughput > 0 ? throughput : undefined }
@@ -130,7 +130,7 @@ async function run(flags: Flags): Promise<void> {
 
 function keysOf({ keyDistribution, recordKeyRange, randomSeed }: Flags): (() => string) | undefined {
   if ((keyDistribution === 'none') !== (recordKeyRange === undefined)) {
-    throw new UsageError('--key-distribution range or random and --record-key-range need each other')
+    throw new UsageError('--key-distribution range or random and --record-key-range must be used together')
   }
   if (recordKeyRange === undefined) return undefined
   let count = 0

@@ -55,7 +55,7 @@ export function commandTool(build: () => Command, style: FailureStyle = {}): Too
       }
       process.exitCode = failureCode ?? (isWrongUse(error) ? wrongUseCode : 1)
       const text = failureText(error)
-      if (suggestsHelp && isWrongUse(error)) warn(`${text}\n(add --help for what this command takes)`)
+      if (suggestsHelp && isWrongUse(error)) warn(`${text}\n(add --help for the options of this command)`)
       else if (failuresTo === 'stdout') print(`Error: ${text}`)
       else warn(text)
     }

@@ -41,7 +41,7 @@ export const main = flagTool({
         .filter(isWanted)
         .sort(comparePartitions)
       if (wanted.length === 0) throw new InputError('no partition matches')
-      if (typeof at === 'number' && at < 0) return warn(`Skip getting offsets: ${at} is not a time that brokers know`)
+      if (typeof at === 'number' && at < 0) return warn(`Skip getting offsets: ${at} is not a valid timestamp`)
       for (const outcome of await admin.partitions.offsets(wanted, { isolation: 'read-uncommitted' })) {
         const { topic, partition } = outcome
         if (outcome.error !== undefined)

@@ -37,7 +37,7 @@ export function kafkaLeaderElection(): Command {
       if (oldConfig !== undefined && options.commandConfig !== undefined) {
         throw new UsageError('--admin.config is the old name of --command-config; give only one')
       }
-      if (oldConfig !== undefined) process.stdout.write('--admin.config is an old name: use --command-config\n')
+      if (oldConfig !== undefined) process.stdout.write('--admin.config is deprecated: use --command-config\n')
       const access = oldConfig === undefined ? options : { ...options, commandConfig: oldConfig }
       await electAsKafka(access)
     })

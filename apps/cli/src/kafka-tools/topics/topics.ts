@@ -74,7 +74,9 @@ const actions = {
   async create(client: Client, flags: Flags) {
     const name = flags.required('topic')
     if (/[._]/.test(name)) {
-      print("WARNING: metric names do not tell '.' from '_', so use only one of the two in the names of your topics.")
+      print(
+        "WARNING: metric names do not distinguish '.' from '_', so use only one of the two in the names of your topics.",
+      )
     }
     const bare = flags.all('config').find((text) => !text.includes('='))
     if (bare !== undefined) throw new FlagValueError(`--config: '${bare}' is not name=value`)
@@ -126,7 +128,7 @@ async function existing(client: Client, flags: Flags): Promise<TopicMetadata[]> 
 }
 
 async function withId(client: Client, id: string, flags: Flags): Promise<TopicMetadata[]> {
-  if (!isUuid(id)) throw new FlagValueError(`--topic-id: '${id}' is not an id of 22 letters`)
+  if (!isUuid(id)) throw new FlagValueError(`--topic-id: '${id}' is not an id of 22 characters`)
   const topics = (await client.admin.topics.list()).filter((topic) => topic.id === id)
   if (topics.length === 0 && !flags.has('if-exists')) throw new InputError(`TopicId '${id}' does not exist`)
   return topics

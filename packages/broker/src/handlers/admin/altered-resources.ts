@@ -22,7 +22,10 @@ export interface AlteredResource extends Resource {
 export function rejectOtherBroker({ resourceType, resourceName }: Resource, { broker }: NodeContext): undefined {
   if (resourceType !== ConfigResourceType.BROKER || resourceName === '' || broker.apis.listener === 'controller') return
   if (resourceName !== String(broker.brokerId)) {
-    throw new KafkaError('INVALID_REQUEST', `this is broker ${broker.brokerId} and not ${resourceName}`)
+    throw new KafkaError(
+      'INVALID_REQUEST',
+      `the request is for broker ${resourceName}, but was sent to broker ${broker.brokerId}`,
+    )
   }
 }
 

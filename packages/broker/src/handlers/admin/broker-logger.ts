@@ -70,6 +70,9 @@ function levelAfter({ name, configOperation, value }: Resource['configs'][number
 /** Throws if the resource is another node, because each node manages only its own loggers. */
 function rejectOtherLogger(resourceName: string, { broker }: NodeContext): void {
   if (!isBrokerId(resourceName, broker.brokerId)) {
-    throw new KafkaError('INVALID_REQUEST', `this is broker ${broker.brokerId} and not '${resourceName}'`)
+    throw new KafkaError(
+      'INVALID_REQUEST',
+      `the request is for broker '${resourceName}', but was sent to broker ${broker.brokerId}`,
+    )
   }
 }

@@ -134,7 +134,9 @@ it('rejects an unknown subject name strategy, and all records if the broker has 
   const other = await connect(without)
   await create(other, 'values', { 'confluent.value.schema.validation': 'true' })
   const { recordErrors } = await produce('values', [withId(7)], 'none', other)
-  expect(recordErrors).toEqual([[0, 'this broker has no schema registry to ask: confluent.schema.registry.url']])
+  expect(recordErrors).toEqual([
+    [0, 'cannot validate schemas, because confluent.schema.registry.url is not set on this broker'],
+  ])
   other.close()
   await without.stop()
 })

@@ -178,7 +178,7 @@ export class ClassicConsumer implements Membership, GroupProtocol {
       // A member that has left or was removed meanwhile owns nothing, and must take all partitions of its next assignment.
       if (this.#member.generation === undefined) return
       // Rejoining starts the rebalance in which the new owner receives the revoked partitions.
-      this.#member.rejoin('partitions were given up for other members')
+      this.#member.rejoin('partitions were revoked for other members')
     }
     this.#owned = partitions
     this.#last = { partitions, generationId }

@@ -51,7 +51,7 @@ function probeWhileWaiting(cluster: Cluster, nodeId: number, waiting: Connection
       if (!isOver) timer = probeLater()
     } catch (error) {
       if (isOver) return
-      cluster.logger?.warn({ nodeId, error }, 'the coordinator does not answer; looking for it again')
+      cluster.logger?.warn({ nodeId, error }, 'the coordinator does not respond; looking for it again')
       waiting.close()
     }
   }

@@ -138,9 +138,9 @@ it('tells the coordinator the first reason for each join, and reports no loss be
     expect(sent('JoinGroup').map(({ reason }) => reason)).toEqual([
       'the member starts',
       'the member starts',
-      'the member lost its place',
-      'the coordinator could not be asked',
-      'the group began another round',
+      'the member was removed from the group',
+      'the coordinator could not be reached',
+      'the group started another rebalance',
       'x'.repeat(255),
     ])
     expect(protocol.onLost).not.toHaveBeenCalled()

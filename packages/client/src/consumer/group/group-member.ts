@@ -309,7 +309,8 @@ export class GroupMember {
       ),
     )
     if (response?.errorCode === 0) return response.assignment
-    this.#reason ??= response === undefined ? 'the coordinator could not be asked' : 'the group began another round'
+    this.#reason ??=
+      response === undefined ? 'the coordinator could not be reached' : 'the group started another rebalance'
     if (response !== undefined) await this.#onJoinError(errorNameOf(response.errorCode))
     return undefined
   }
@@ -378,7 +379,7 @@ export class GroupMember {
     this.#generation = undefined
     this.#isLost ||= wasIn
     if (wasIn) protocol.onLost?.()
-    this.rejoin('the member lost its place')
+    this.rejoin('the member was removed from the group')
   }
 
   #stopHeartbeats(): void {

@@ -92,7 +92,7 @@ export class PositionFinder {
         }
         this.#options.group?.link.forget()
         failureCount += 1
-        this.#options.cluster.logger?.debug({ error }, 'could not find where to begin; trying again')
+        this.#options.cluster.logger?.debug({ error }, 'could not find the offset to start from; trying again')
         await this.#options.cluster.clock.sleep(backoffAfter(failureCount, this.#options.cluster.backoff))
       }
     }

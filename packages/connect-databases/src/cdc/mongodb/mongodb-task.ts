@@ -189,7 +189,7 @@ export class MongodbTask implements SourceTask {
       // A mistake in the signal's filter must not stop the task, which would run the same query after each restart.
       const error = classifyError(driver, cause)
       if (isTransient(error) || !(error instanceof ConnectError)) throw error
-      context.logger.error({ error }, 'gave up a blocking snapshot; correct the cause and signal again')
+      context.logger.error({ error }, 'abandoned a blocking snapshot; correct the cause and signal again')
       events.notifications.initial('ABORTED')
       await this.#closeReaders()
       this.#offset = finish()

@@ -281,7 +281,7 @@ describe.for([
       await expect.poll(purge, { timeout: PATIENCE_MS }).toHaveLength(1)
       const offset = await snapshot()
       await other.sql("XA COMMIT 'lost'")
-      await expect(take(await start({}, offset), 1)).rejects.toThrow('an XA transaction is committed whose changes')
+      await expect(take(await start({}, offset), 1)).rejects.toThrow('an XA transaction was committed, but its changes')
     } finally {
       other.close()
     }

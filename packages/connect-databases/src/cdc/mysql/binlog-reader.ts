@@ -196,7 +196,7 @@ export class BinlogReader {
         break
       case EventType.lostXa:
         if (this.#isFilteredOut) break
-        this.#report(event, 'an XA transaction is committed whose changes are no longer in the binlog')
+        this.#report(event, 'an XA transaction was committed, but its changes are no longer in the binlog')
         break
       case EventType.gtid: {
         const { gtid, commitMicros } = parseMysqlGtid(event)

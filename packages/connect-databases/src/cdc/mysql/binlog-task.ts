@@ -306,7 +306,7 @@ export class BinlogTask implements SourceTask {
     const events = await reader.read().catch((error: unknown) => {
       // A mistake in the signal's query must not stop the task, which would run the same query after each restart.
       if (!(error instanceof SqlError) || isTransient(error)) throw error
-      this.#capture.context.logger.error({ error }, 'gave up a blocking snapshot; correct the cause and signal again')
+      this.#capture.context.logger.error({ error }, 'abandoned a blocking snapshot; correct the cause and signal again')
       this.#capture.events.notifications.initial('ABORTED')
       reader.close()
       return []

@@ -228,7 +228,7 @@ export class CdcTask implements SourceTask {
     if (slot === undefined || slot.isLost) {
       const fate = slot === undefined ? 'is gone' : 'was invalidated by the server'
       return this.#reliesOnSlot
-        ? `the slot ${name} ${fate}, and with it the changes since the stored offset are lost. ${advice}`
+        ? `the slot ${name} ${fate}, so the changes since the stored offset are lost. ${advice}`
         : undefined
     }
     // The server would accept such a position, and skip all changes until its WAL reached it.
@@ -312,7 +312,7 @@ export class CdcTask implements SourceTask {
     } catch (error) {
       // A mistake in the signal's query must not stop the task, which would read the same signal after each restart.
       if (!(error instanceof SqlError) || isTransient(error)) throw error
-      context.logger.error({ error }, 'gave up a blocking snapshot; correct the cause and signal again')
+      context.logger.error({ error }, 'abandoned a blocking snapshot; correct the cause and signal again')
       session.events.notifications.initial('ABORTED')
       await client.query('ROLLBACK')
       connections.blockingSnapshot = undefined

@@ -162,7 +162,7 @@ export class ReplicationStream {
   #tick(intervalMs: number): void {
     const isListening = this.#pauseTimer === undefined
     if (this.#silentMs > SILENCE_MS_MAX)
-      this.#fail(new SqlError('PostgreSQL has stopped answering', { kind: 'transient' }))
+      this.#fail(new SqlError('PostgreSQL has stopped responding', { kind: 'transient' }))
     if (isListening) this.#silentMs += intervalMs
     this.#sendStatus(this.#confirmedLsn, this.#confirmedLsn, isListening)
   }

@@ -134,7 +134,7 @@ export abstract class SnapshotQueue<Chunk extends Window = Window> {
         status = error instanceof ScanError ? error.status : 'SQL_EXCEPTION'
         this.#logger.error(
           { table, error },
-          'gave up the incremental snapshot of a table; correct the cause and signal again',
+          'abandoned the incremental snapshot of a table; correct the cause and signal again',
         )
       }
       this.#notify('TABLE_SCAN_COMPLETED', {

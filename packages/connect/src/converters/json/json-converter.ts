@@ -128,7 +128,7 @@ export class JsonConverter extends DataAndHeaderConverter {
       !('payload' in envelope)
     ) {
       throw new DataError(
-        'the data are not an object with "schema" and "payload" alone; plain JSON takes schemas.enable=false',
+        'the data are not an object with only "schema" and "payload"; for plain JSON, set schemas.enable=false',
       )
     }
     const found = known(this.#readSchema(envelope.schema))

@@ -12,15 +12,21 @@ export function checkStreamsHeartbeat(request: StreamsGroupHeartbeatRequest): vo
   const { memberEpoch, topology } = request
   const lists = ROLES.map((role) => request[`${role}Tasks`])
   rejectIf(request.instanceId?.trim() === '', 'The instance id is empty.')
-  rejectIf(memberEpoch === STATIC_LEAVE_EPOCH && request.instanceId === null, 'Only a static member can leave for now.')
+  rejectIf(
+    memberEpoch === STATIC_LEAVE_EPOCH && request.instanceId === null,
+    'Only a static member can leave temporarily.',
+  )
   const hasPattern = topology?.subtopologies.some(({ sourceTopicRegex }) => sourceTopicRegex.length > 0) ?? false
-  rejectIf(hasPattern, 'Streams groups do not take patterns for source topics.')
+  rejectIf(hasPattern, 'Streams groups do not support patterns for source topics.')
   rejectIf(request.memberId.trim() === '', 'The member id is empty.')
   rejectIf(request.groupId.trim() === '', 'The group id is empty.')
   rejectIf(request.rackId?.trim() === '', 'The rack id is empty.')
   rejectIf(memberEpoch < STATIC_LEAVE_EPOCH, `${memberEpoch} is not a valid member epoch.`)
   if (memberEpoch !== JOIN_EPOCH) {
-    rejectIf(new Set(lists.map((list) => list === null)).size > 1, 'A heartbeat lists tasks of all roles or of none.')
+    rejectIf(
+      new Set(lists.map((list) => list === null)).size > 1,
+      'A heartbeat must list active, standby and warm-up tasks together, or none of them.',
+    )
     rejectIf(topology !== null, 'Only a member that joins may send a topology.')
     return
   }

@@ -26,14 +26,14 @@ describe('FolderLock', () => {
     const file = join(folder, 'file')
     writeFileSync(file, '')
     expect(() => FolderLock.take(file)).toThrow(FolderUnusableError)
-    expect(() => FolderLock.take(file)).toThrow(`${file} cannot be used as a data folder: it is not a folder`)
+    expect(() => FolderLock.take(file)).toThrow(`${file} cannot be used as a data directory: it is not a directory`)
     expect(() => FolderLock.take(join(file, 'inner'))).toThrow(FolderUnusableError)
   })
 
   it.runIf(existsSync('/proc/self'))(
     'fails instead of hanging if the parent directory allows no subdirectories',
     () => {
-      expect(() => FolderLock.take('/proc/ottla')).toThrow('/proc/ottla cannot be used as a data folder: ENOENT')
+      expect(() => FolderLock.take('/proc/ottla')).toThrow('/proc/ottla cannot be used as a data directory: ENOENT')
     },
   )
 

@@ -138,7 +138,7 @@ export class FolderInUseError extends Error {
 /** The path is not a directory, is not writable, or is on a volume that does not allow creating files. */
 export class FolderUnusableError extends Error {
   constructor(folder: string, cause: Error) {
-    super(`${folder} cannot be used as a data folder: ${cause.message}`, { cause })
+    super(`${folder} cannot be used as a data directory: ${cause.message}`, { cause })
     this.name = 'FolderUnusableError'
   }
 }
@@ -333,7 +333,7 @@ function tryLink(from: string, to: string): boolean {
 function makeFolder(path: string): void {
   const status = statSync(path, { throwIfNoEntry: false })
   if (status?.isDirectory()) return
-  if (status !== undefined) throw new Error('it is not a folder')
+  if (status !== undefined) throw new Error('it is not a directory')
   makeFolder(dirname(path))
   try {
     mkdirSync(path)

@@ -7,7 +7,7 @@ export function openReadOnlyFile(path: string): ReadOnlyFile {
   const stat = () => systemCall(() => fstatSync(descriptor))
   if (!stat().isFile()) {
     closeSync(descriptor)
-    throw new UnreadableFileError(`${path} is no file`)
+    throw new UnreadableFileError(`${path} is not a regular file`)
   }
   return {
     sizeBytes: () => stat().size,

@@ -230,7 +230,7 @@ function unexpected(json: Json, type: AvroType): Mismatch {
 
 function describeUnknownField(fields: readonly Field[], json: JsonObject): string {
   const names = new Set(fields.map(({ name }) => name))
-  return `there is no field ${[...json.keys()].find((key) => !names.has(key))}; there are ${[...names].join(', ')}`
+  return `there is no field ${[...json.keys()].find((key) => !names.has(key))}; the fields are ${[...names].join(', ')}`
 }
 
 function describeMismatch(mismatch: Mismatch): string {

@@ -169,7 +169,7 @@ export class AvroInput {
   #size(): number {
     const size = this.long()
     if (typeof size === 'number' && size >= 0) return size
-    throw this.error(`the data say that a string or bytes have the size ${size}`)
+    throw this.error(`the data have a string or bytes value with the invalid size ${size}`)
   }
 
   #byte(): number {

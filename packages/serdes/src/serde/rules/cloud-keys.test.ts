@@ -24,7 +24,7 @@ it('calls AWS in the region of the key', async () => {
   expect(Buffer.from(await keys.decrypt(kek('aws-kms', arn), encrypted))).toEqual(material)
   expect(asked).toEqual([['eu-west-1', arn]])
   const silent = awsKeys({ encrypt: async () => ({}), decrypt: async () => ({}) })
-  await expect(silent.encrypt(kek('aws-kms', arn), material)).rejects.toThrow('answered without the key')
+  await expect(silent.encrypt(kek('aws-kms', arn), material)).rejects.toThrow('response has no key')
 })
 
 it('calls Azure and Google', async () => {

@@ -178,6 +178,6 @@ function isRejected({ statusCode }: Error & { statusCode?: number }): boolean {
 }
 
 function given(bytes: Uint8Array | string | null | undefined): Uint8Array {
-  if (bytes === null || bytes === undefined) throw new Error('the service answered without the key')
+  if (bytes === null || bytes === undefined) throw new Error("the key service's response has no key")
   return typeof bytes === 'string' ? Buffer.from(bytes, 'base64') : bytes
 }

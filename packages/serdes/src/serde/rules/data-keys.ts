@@ -142,7 +142,8 @@ export class DataKeys {
   async #use(kek: Kek, run: (service: KeyService, key: KeyEncryptionKey) => Promise<Uint8Array>): Promise<Uint8Array> {
     const { kmsType, kmsKeyId, kmsProps = {} } = kek
     const service = this.#options.services[kmsType]
-    if (service === undefined) throw new RuleError(`key ${kek.name} is in ${kmsType}; name it: rules: { keyServices }`)
+    if (service === undefined)
+      throw new RuleError(`key ${kek.name} is in ${kmsType}; configure that service with rules: { keyServices }`)
     const others = kmsProps['encrypt.alternate.kms.key.ids']?.split(',').map((id) => id.trim()) ?? []
     let failure: unknown
     for (const id of [kmsKeyId, ...others]) {

@@ -69,7 +69,7 @@ class Crypt {
     const expiryDays = Number(parameter('dek.expiry.days') ?? 0)
     if (!kekName) throw new RuleError('encrypt.kek.name is missing')
     if (algorithm === undefined)
-      throw new RuleError(`encrypt.dek.algorithm is ${given}; there are ${algorithms.join(', ')}`)
+      throw new RuleError(`encrypt.dek.algorithm is ${given}; expected one of ${algorithms.join(', ')}`)
     if (!(expiryDays >= 0)) throw new RuleError('encrypt.dek.expiry.days is not a number of days')
     this.#isWriting = place.mode === 'WRITE'
     this.#hasVersions = expiryDays > 0

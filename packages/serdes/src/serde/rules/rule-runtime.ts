@@ -32,7 +32,9 @@ export class RuleRuntime implements RuleDependencies {
     return once(async () => {
       const load = Object.hasOwn(factories, rule.type ?? '') ? factories[rule.type!] : undefined
       if (load === undefined) {
-        throw new RuleError(`its type is ${rule.type ?? 'missing'}; there are ${Object.keys(factories).join(', ')}`)
+        throw new RuleError(
+          `its type is ${rule.type ?? 'missing'}; expected one of ${Object.keys(factories).join(', ')}`,
+        )
       }
       return (await load(this))(rule, place)
     })

@@ -75,7 +75,7 @@ export function planAggregation(
   if (streamOnly !== undefined && input.type === 'TABLE' && planning.mode !== 'pull') {
     throw new SqlError(
       'invalid-aggregate',
-      `${streamOnly.name} cannot aggregate a table, because it cannot take back a row that has changed.`,
+      `${streamOnly.name} cannot aggregate a table, because it cannot retract a row that has changed.`,
       {
         position: streamOnly.position,
         hint: 'Aggregate a stream instead.',

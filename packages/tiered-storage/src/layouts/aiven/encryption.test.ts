@@ -58,5 +58,5 @@ it('stores no plain records, reads several chunks, and rejects changed bytes', a
 it('rejects a key pair that is too short or does not match', async () => {
   const short = generateKeyPairSync('rsa', { modulusLength: 512 })
   await expect(open(short)).rejects.toMatchObject({ kind: 'settings' })
-  await expect(open({ ...pair, publicKey: short.publicKey })).rejects.toThrow('do not belong together')
+  await expect(open({ ...pair, publicKey: short.publicKey })).rejects.toThrow('does not match the private key')
 })

@@ -73,7 +73,8 @@ export class KeyRing {
       try {
         const publicKey = createPublicKey(Buffer.from(await disk.readFile(publicKeyFile)))
         const privateKey = createPrivateKey(Buffer.from(await disk.readFile(privateKeyFile)))
-        if (!createPublicKey(privateKey).equals(publicKey)) throw new Error('the two keys do not belong together')
+        if (!createPublicKey(privateKey).equals(publicKey))
+          throw new Error('the public key does not match the private key')
         privateDecrypt(
           { key: privateKey, ...OAEP },
           publicEncrypt({ key: publicKey, ...OAEP }, new Uint8Array(KEY_BYTES)),
