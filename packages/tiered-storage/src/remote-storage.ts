@@ -135,7 +135,7 @@ export class RemoteStorage {
 
   /** Deletes all objects of a segment, even of an incomplete one. Succeeds if they do not exist. */
   async deleteSegment(segment: RemoteSegment, signal?: AbortSignal): Promise<void> {
-    // The object that marks a copy as complete goes first, so that a restore never takes a partly deleted segment.
+    // Delete the object that marks the copy as complete first, so that a restore never uses a partly deleted segment.
     const keys = this.layout.keysOf(segment)
     const [marker, ...others] = keys
     await this.objects.delete(marker!, signal)

@@ -16,9 +16,9 @@ export class FollowedPartition {
   leaderHighWatermark = 0
   /** The number of consecutive errors. */
   failureCount = 0
-  /** Whether the origin of the log start offset that this leader began with has been checked. */
+  /** Whether the first log start offset from this leader has been checked. See `ignoredStartOffset`. */
   isStartChecked = false
-  /** That offset, if it is only the local start of a leader that knows nothing of the remote records. */
+  /** The leader's log start offset, if it must be ignored because the leader is unaware of the remote records. */
   ignoredStartOffset: number | undefined
   /** The timer after which `ignoredStartOffset` is checked again. */
   startCheck: Timer | undefined

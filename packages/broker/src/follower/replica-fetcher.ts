@@ -242,7 +242,10 @@ export class ReplicaFetcher {
     return this.#finishWork(followed, this.#append(followed, data, data.records, memory))
   }
 
-  /** Within a leader epoch, only retention and DeleteRecords move the leader's start, so only the first is checked. */
+  /**
+   * Whether the leader's log start offset must be checked before it is adopted. One check per leader epoch is enough,
+   * because later changes come only from retention and DeleteRecords.
+   */
   #mustCheckStart(followed: FollowedPartition, leaderStart: number): boolean {
     const { log } = followed
     followed.isStartChecked ||= log.config.isTiered !== true || leaderStart <= log.retainedStartOffset
@@ -271,10 +274,9 @@ export class ReplicaFetcher {
   }
 
   /**
-   * A leader with tiered storage shows no sign of it either after all its records were deleted. That leader goes on to
-   * delete the remote segments, and then adopting its start loses nothing. This needs a timer, because the responses of
-   * a fetch session leave out an idle partition. Unfinished copies and deletions, which can stay for long, do not count:
-   * no replica relies on them for its records.
+   * Adopts an ignored log start offset once no finished remote segment is below it. A leader whose records were all
+   * deleted looks like one without tiered storage, but it does delete the remote segments. This polls with a timer,
+   * because the responses of a fetch session omit idle partitions.
    */
   #adoptStartOnceDeleted(followed: FollowedPartition, leaderStart: number): void {
     followed.startCheck = this.#options.clock.setTimer(START_CHECK_MS, async () => {
@@ -304,13 +306,15 @@ export class ReplicaFetcher {
     return this.#options.remote?.()?.mayHaveRecordsBelow(partition, offset) ?? true
   }
 
-  /** Whether the leader shows any sign of a remote part. Returns `undefined` after an error, like `#leaderOffset`. */
+  /**
+   * Whether the leader reports any records in remote storage. Returns `undefined` after an error, like `#leaderOffset`.
+   */
   async #isLeaderTiering(followed: FollowedPartition): Promise<boolean | undefined> {
     for (const timestamp of [EARLIEST_PENDING_UPLOAD, LATEST_TIERED]) {
       const offset = await this.#leaderOffset(followed, timestamp)
       if (offset !== -1) return offset === undefined ? undefined : true
     }
-    // A leader that is still loading its remote metadata knows neither offset, but it has two starts.
+    // A leader that is still loading its remote metadata knows neither offset, so compare its log start offsets.
     const localStart = await this.#leaderOffset(followed, EARLIEST_LOCAL)
     const start = localStart === undefined ? undefined : await this.#leaderOffset(followed, EARLIEST)
     return localStart === undefined || start === undefined ? undefined : start < localStart

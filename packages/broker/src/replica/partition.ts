@@ -10,7 +10,7 @@ import { ProduceWaits } from './produce-waits.ts'
 import type { DeleteRecordsResult, ProduceResult } from './replicas.ts'
 import { isThrottled } from './replication-quota.ts'
 
-/** How long a failed write is reported. After that, it no longer says anything about the disk. */
+/** How long `writeFailure` reports a failed write. The disk may have recovered since an older failure. */
 const WRITE_FAILURE_MS = 300_000
 
 /**
@@ -122,7 +122,7 @@ export class Partition {
 
   /**
    * Whether this replica is elected, but does not lead until `finishRestore`. Its log is empty, so as a leader it would
-   * accept records at old offsets and would take the old topic's remote segments for garbage.
+   * accept records at old offsets and would delete the old topic's remote segments as obsolete.
    */
   get awaitsRestore(): boolean {
     return this.#awaitsRestore && !this.#isGone
@@ -298,7 +298,7 @@ export class Partition {
     // A follower that is ahead of the leader has diverged, so its offset says nothing about this log.
     if (leading === undefined || fetchOffset > logEndOffset) return
     leading.noteFetch(brokerId, { fetchOffset, brokerEpoch, logEndOffset, logStartOffset })
-    // Every fetch comes here for all partitions of its session, and most of them are idle.
+    // Skip idle partitions, because every fetch calls this method for all partitions of its session.
     if (this.log.highWatermark < logEndOffset) this.#advanceHighWatermark(leading)
     this.#settleDeletions(leading)
     if (leading.isInSync(brokerId)) return

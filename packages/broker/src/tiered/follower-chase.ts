@@ -3,9 +3,9 @@ import { type Clock, noteSituation } from '@ottla/platform'
 export const HEAD_START_MS = 30_000
 
 /**
- * Detects a follower that chases its leader's local log start. The follower needs several requests to restart its log
- * there, and if local retention deletes a segment in less time, it never receives a record. The leader then keeps its
- * local segments for a while. A follower that is stuck at one offset cannot extend that time.
+ * Detects a follower that keeps falling behind its leader's local log start offset. The follower needs several requests
+ * to restart its log there, and if local retention deletes a segment in less time, it never receives a record. The
+ * leader then keeps its local segments for a while. A follower that is stuck at one offset cannot extend that time.
  */
 export class FollowerChase {
   readonly #clock: Clock

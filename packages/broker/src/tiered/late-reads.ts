@@ -5,8 +5,8 @@ const BYTES_MAX = 32 * 1024 * 1024
 const AGE_MS_MAX = 60_000
 
 /**
- * The remote reads that finished after their fetch had been answered. A consumer's next fetch takes them. Otherwise it
- * would queue the same read again behind all others, and a slow store would never deliver.
+ * Keeps the remote reads that finished after their fetch had timed out, for the consumer's next fetch. Otherwise that
+ * fetch would queue the same read again, and a consumer of a slow store would never get records.
  */
 export class LateReads {
   readonly #clock: Clock

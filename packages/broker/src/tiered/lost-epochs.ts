@@ -27,8 +27,8 @@ export async function restoreLostEpochs({ storage, logger }: TieringContext, rem
   if (!log.areRemoteEpochsLost || log.logStartOffset !== offset + 1) return
   log.restoreRemoteEpochs(epochs ?? [])
   log.incrementLogStartOffset(Math.min(saved?.logStartOffset ?? 0, log.logStartOffset))
-  // A start inside a local segment is either that of DeleteRecords or the local start of another replica. The latter
-  // has whole remote segments before it, and no gap.
+  // A log start offset inside a local segment comes either from DeleteRecords or from another replica's local log start
+  // offset. In the second case, whole remote segments precede it without a gap.
   const [oldest] = remote.matching({})
   const hasSegmentsBefore = oldest !== undefined && best !== undefined && oldest.segment.endOffset <= offset
   if (log.logStartOffset > log.firstSegmentOffset && !hasSegmentsBefore) log.incrementLogStartOffset(log.logStartOffset)

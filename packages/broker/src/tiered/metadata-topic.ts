@@ -197,7 +197,7 @@ export class MetadataTopic {
     return { disk, path: `${directory}/remote-log-metadata-${number}.snapshot`, metadataTopicId: topicId }
   }
 
-  /** `startOffset` is the position of the state from before the end was requested, if the snapshot was loaded then. */
+  /** `startOffset` is the shard's read position before its end offset was requested, if its snapshot was loaded. */
   async #readToEnd(shard: Shard, startOffset: number | undefined, end: number | ErrorName): Promise<void> {
     if (typeof end === 'string') throw new KafkaError(end)
     await shard.lane.runExclusive(async () => {

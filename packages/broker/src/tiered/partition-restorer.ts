@@ -138,7 +138,7 @@ export class PartitionRestorer {
     }
   }
 
-  /** The markers of these transactions were lost with the old cluster, and no coordinator will ever end them. */
+  /** Aborts the transactions that were open in the lost cluster, because no coordinator will ever end them. */
   async #abortOldTransactions({ partition, log }: RemoteLog): Promise<void> {
     const firstEpoch = partition.restoredFrom?.leaderEpoch ?? 0
     const endOffset = log.epochs.find(({ epoch }) => epoch >= firstEpoch)?.startOffset ?? 0
@@ -167,7 +167,7 @@ function statesOf({ segments }: RemoteLog): SegmentStates {
 
 /**
  * Reads the producer state at the end of a remote segment. The cluster that restores a topic may hand out the same
- * producer ids as the cluster that wrote it, and would take a new producer's first batch for a duplicate. A restored
+ * producer ids as the cluster that wrote it, and would mistake a new producer's first batch for a duplicate. A restored
  * segment therefore keeps only its open transactions, without epochs and sequence numbers.
  */
 export async function readProducerSnapshot(storage: RemoteStorage, segment: RemoteSegment): Promise<Uint8Array> {

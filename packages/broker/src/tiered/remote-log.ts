@@ -29,8 +29,8 @@ export class RemoteLog {
   readonly id: TopicIdPartition
   readonly chase: FollowerChase
   /**
-   * False for a while on a follower after tiering was turned off and on. Its metadata may still list segments that the
-   * leader has deleted in between, and it must not delete local segments because of those.
+   * Whether this follower may delete local segments that the metadata lists as copied. It is false for a while after
+   * tiering was turned off and on, because the leader may have deleted those copies in between.
    */
   isTrusted = true
   /** Whether `remote.copy.lag.*` held back the next segment when the copier last checked it. */

@@ -188,7 +188,7 @@ export class RemoteRequests {
     })
     isAnswered = true
     if (!isInTime) this.#expiredFetches.add(1)
-    // Local records make room only for remote records that have arrived, so a failing store cannot displace them.
+    // Drop local records from the response only for remote records that have arrived, in case the store fails.
     leftBytes = request.maxBytes
     for (const [index, asked] of request.partitions.entries()) {
       const remote = remotes.get(index)
@@ -292,7 +292,7 @@ export class RemoteRequests {
     }
   }
 
-  /** A broker that was cut off may not know that it was replaced as leader, nor what its successor has deleted. */
+  /** Confirms with the controller that this broker still leads. A new leader may have deleted remote segments. */
   async #confirmLeadership({ partition }: RemoteLog): Promise<void> {
     noteSituation('deposed-leader-misses-object')
     const isLeader = await this.#context.checks.isLeader(partition).catch((cause: unknown) => {

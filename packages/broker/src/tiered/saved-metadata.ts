@@ -19,7 +19,7 @@ export interface SavedScope {
 }
 
 const { BROKER, GROUP, CLIENT_METRICS, TOPIC } = ConfigResourceType
-/** Throttles and drains describe the machines of this cluster, and not those of its successor. */
+/** Settings that are not saved: throttles and drains apply only to the brokers of this cluster. */
 const OF_THESE_BROKERS = /\.replication\.throttled\.|^balancer\.drain\.brokers$/
 
 /** The topics whose records belong in the snapshot. */

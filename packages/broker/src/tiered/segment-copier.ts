@@ -152,7 +152,7 @@ export class SegmentCopier {
     this.#failures.set(remote, { count, retryMs })
   }
 
-  /** Records the start, writes the objects and records the end. The metadata thus knows of every object in the store. */
+  /** Records `copy-started`, uploads, and records `copy-finished`, so that the metadata lists every stored object. */
   async #upload(
     remote: RemoteLog,
     started: RemoteSegment,
@@ -184,7 +184,7 @@ export class SegmentCopier {
       } catch (error) {
         this.#deleter.busy.delete(id)
         if (!signal.aborted) this.#noteFailure(remote)
-        // At shutdown the end may have been recorded without a response. The next leader sees which it is.
+        // At shutdown, `copy-finished` may have been recorded without a response. The next leader cleans up if not.
         if (!this.#context.signal.aborted) await this.#deleter.discard(segment)
         throw error
       }

@@ -4,7 +4,7 @@ import { logFailure, type TieringContext } from './tiering-context.ts'
 
 const MARKS_PER_BATCH = 500
 const DELETES_TOGETHER = 8
-/** How long another broker's copy may stay unfinished after it was first seen, if that broker is fenced, and if not. */
+/** How long to wait before another broker's unfinished copy counts as abandoned. A fenced broker gets less time. */
 const FENCED_GRACE_MS = 5_000
 const GRACE_MS = 60_000
 /** An aborted upload can still create objects after they were deleted, so they are deleted again after this time. */
@@ -18,7 +18,7 @@ interface Deletion {
   /** Whether an earlier attempt has succeeded. */
   isCleared: boolean
   failureCount: number
-  /** The time at which a copy that was given up turned out to have finished. */
+  /** The time at which this broker found that the abandoned copy had finished after all. */
   sparedMs?: number
 }
 
@@ -45,8 +45,8 @@ export class SegmentDeleter {
   }
 
   /**
-   * Whether a segment in the state `copy-started` will never be finished. A former leader may be about to record its
-   * end, so it gets some time to do that, or to clean up by itself.
+   * Whether a `copy-started` segment will never be finished. A former leader gets a grace period in which to finish or
+   * delete its copy.
    */
   isAbandoned(segment: RemoteSegment): boolean {
     const { clock, brokerId, image } = this.#context
@@ -110,9 +110,9 @@ export class SegmentDeleter {
   }
 
   /**
-   * An object of an unfinished copy can appear late: an object store may apply a request after its sender gave up, and
-   * a broker that is cut off from the cluster may go on uploading. Such a segment stays in the metadata until a second
-   * deletion. A deletion that another process has started may be of that kind too.
+   * Starts a deletion. Objects of an unfinished copy can appear later: the store may apply a request that has timed
+   * out, and a disconnected broker may keep uploading. Such a segment stays in the metadata until it is deleted a
+   * second time. So does a segment whose deletion another process started, because its copy may have been unfinished.
    */
   #begin(segment: RemoteSegment, nowMs: number): Deletion {
     const { storage, brokerId } = this.#context
@@ -158,8 +158,8 @@ export class SegmentDeleter {
       counts.deleteErrors += some.length - cleared.length
       for (const outcome of outcomes) if (outcome.status === 'rejected') errors.push(outcome.reason)
       for (const deletion of some) if (!cleared.includes(deletion)) deletion.failureCount += 1
-      // Segments that cannot be deleted must not keep the others, so they come last next time. There is no point in
-      // trying all in an outage, nor in trying all those again that the store has rejected before.
+      // If the store rejected this whole group for the first time, try the next group. Stop in an outage, or on
+      // reaching segments that have failed before, which are sorted last so that they do not block the others.
       const error = errors.at(-1)
       const isRejected = error instanceof RemoteStorageError && error.kind !== 'unavailable'
       if (cleared.length === 0 && isRejected && some[0]!.failureCount === 1) continue
@@ -172,7 +172,7 @@ export class SegmentDeleter {
     if (errors.length > 0) throw errors[0]
   }
 
-  /** Records a state of those segments that the metadata still has in an earlier state. */
+  /** Writes `state` to the metadata for each segment that is still listed in an earlier state. */
   async #record(deletions: readonly Deletion[], state: SegmentState): Promise<void> {
     const { metadata, brokerId, clock } = this.#context
     const partition = deletions[0]?.segment.partition

@@ -14,7 +14,7 @@ import { SECOND_DELETE_MS, type SegmentDeleter } from './segment-deleter.ts'
 import { TaskPool } from './task-pool.ts'
 import { logFailure, type TieringContext } from './tiering-context.ts'
 
-/** Stands for the leader epoch of a partition whose topic is deleted. */
+/** The placeholder for the leader epoch of a partition whose topic is deleted. */
 const NO_EPOCH = -1
 
 /**
@@ -52,7 +52,7 @@ export class SegmentExpiry {
     })
   }
 
-  /** Applies total retention to a leader's log start offset. That needs no store, so it does not wait for the pool. */
+  /** Advances a leader's log start offset for total retention. It does not use the store, so it bypasses the pool. */
   #advanceStart(remote: RemoteLog): void {
     const { clock, logger, metadata } = this.#context
     const { log } = remote
@@ -76,7 +76,7 @@ export class SegmentExpiry {
       )
   }
 
-  /** Cleans up after the deleted topics of one metadata partition. `isLeader` is whether this broker leads that. */
+  /** Cleans up after the deleted topics of one metadata partition. `isLeader` is whether this broker leads it. */
   async deleteRemovedTopics(state: RemoteMetadata, isLeader: boolean): Promise<void> {
     const { image, checks } = this.#context
     const { topicsById } = image()
@@ -99,7 +99,7 @@ export class SegmentExpiry {
     await Promise.all(removed.map((segments) => this.#run(segments.partition, () => clean(segments))))
   }
 
-  /** Whether a partition that should have nothing in the store needs work now. A former leader can add segments late. */
+  /** Whether a deleted or untiered partition needs cleaning up now. A former leader can still add segments to it. */
   #hasRemains(segments: RemotePartition, leaderEpoch: number): boolean {
     const deleted = this.#undescribed.get(segments)
     if (segments.segmentCount > 0 || deleted?.leaderEpoch !== leaderEpoch) return true
@@ -141,7 +141,7 @@ export class SegmentExpiry {
   async #deleteObsolete(remote: RemoteLog): Promise<void> {
     const { clock, checks, brokerId } = this.#context
     const obsolete = findObsolete(remote, clock.now())
-    // The new start must be durable before any object goes.
+    // The new log start offset must be durable before any object is deleted.
     if (obsolete.length > 0) await remote.log.checkpointLogStart()
     await this.#saveForRestore(remote)
     // The `copy-finished` of an abandoned copy can still arrive just before the `delete-started`. A follower that reads
@@ -150,7 +150,7 @@ export class SegmentExpiry {
       (remote.segments === undefined ? [] : this.#settledOf(remote.segments, true)).filter(
         (segment) => segment.state !== 'copy-started' || !remote.wouldDependOn(segment),
       )
-    // Another broker's unfinished copy may be that of a newer leader.
+    // Another broker's unfinished copy may belong to a newer leader, so confirm leadership before deleting it.
     const isForeign = (segment: RemoteSegment) => segment.state === 'copy-started' && segment.brokerId !== brokerId
     const isLeader = findUnfinished().some(isForeign) && (await checks.isLeader(remote.partition))
     await this.#deleter.delete([...obsolete, ...findUnfinished().filter((segment) => isLeader || !isForeign(segment))])
@@ -183,7 +183,7 @@ export class SegmentExpiry {
     return settled
   }
 
-  /** A failure does not stop the deletions, because a store that is full accepts writes only after them. */
+  /** Saves the partition's description. A failure is only logged, because a full store needs the deletions to go on. */
   async #saveForRestore({ id, log }: RemoteLog): Promise<void> {
     const { storage, image, signal } = this.#context
     const { topicsById, configs } = image()

@@ -49,7 +49,7 @@ const FAILURE_LOG_INTERVAL_MS = 60_000
 /** How long a start waits for the check of the store. An unreachable store must not keep the broker from serving. */
 const CHECK_WAIT_MS = 5_000
 const STOP_WAIT_MS = 5_000
-/** The time between two rounds at most while metadata cannot be read, and at least when something asks for a round. */
+/** The delay before retrying a round that could not read the metadata, and the minimum time between rounds. */
 const RETRY_MS = 1_000
 const ROUND_GAP_MS = 50
 /** Brokers start at different times, so the metadata topic may be missing for this long before that is an error. */
@@ -75,7 +75,7 @@ export class TieredStorage implements RemoteRecords {
   readonly #requests: RemoteRequests
   readonly #followerPool: TaskPool
   readonly #logs = new WeakMap<Partition, RemoteLog>()
-  /** The last time at which each distrusting replica was seen with tiering off. */
+  /** For each replica whose `isTrusted` is false, the last time that its tiering was seen turned off. */
   readonly #disabledMs = new WeakMap<RemoteLog, number>()
   readonly #tasks = new Set<Promise<void>>()
   readonly #stop = new AbortController()

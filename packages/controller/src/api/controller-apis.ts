@@ -211,7 +211,7 @@ function heartbeatInSession(
 ): Outcome<BrokerHeartbeatResponse> {
   const { brokerId, brokerEpoch } = request
   const { image, replicaLogs } = state
-  // The report comes first, because unfencing the broker can elect it.
+  // Store the log report first, because unfencing the broker can trigger an election that needs it.
   if (image.brokers.get(brokerId)?.epoch === brokerEpoch) {
     replicaLogs?.record(brokerId, brokerEpoch, extensionIn(logEndReport, request))
   }

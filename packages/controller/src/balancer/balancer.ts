@@ -25,7 +25,9 @@ export interface BalancerOptions {
 
 /** The time between two checks of the brokers and of the moves in flight. */
 const ROUND_MS = 1_000
-/** The number of `balancer.interval.ms` for which a partition stays put after its move was overridden or timed out. */
+/**
+ * The number of `balancer.interval.ms` for which a partition is not moved after its move was overridden or timed out.
+ */
 const POSTPONED_INTERVALS = 10
 
 /**
@@ -37,13 +39,13 @@ export class Balancer {
   readonly #options: BalancerOptions
   readonly #watch = new BrokerWatch()
   readonly #diskUse = new DiskUse()
-  /** The time until which each postponed partition stays put, by `partitionKey`. */
+  /** The time until which each postponed partition is not moved, by `partitionKey`. */
   readonly #postponedUntilMs = new Map<string, number>()
   /** The current plan, or `undefined` if a new one is needed. */
   #plan: Plan | undefined
   /** The number of the plan's moves that were started or dropped. */
   #takenCount = 0
-  /** Whether moves have been in flight since the plan was made, so that their end calls for a new plan. */
+  /** Whether any move of this plan has started. If so, a new plan is made when the moves end. */
   #hasStartedMoves = false
   /** The brokers' states and the settings that the plan was made for. */
   #conditions = ''
@@ -194,7 +196,9 @@ export class Balancer {
     this.#noteMoves(result, view.config)
   }
 
-  /** A drain outlives its broker, so a broker that returns under the same id would stay empty unnoticed. */
+  /**
+   * Warns about running brokers that are marked as draining, since the mark also applies to a new broker with that id.
+   */
   #noteDrains({ image, statuses }: View): void {
     const running = brokersWith(statuses, 'draining').filter((id) => !image.brokers.get(id)!.isFenced)
     for (const brokerId of running.filter((id) => !this.#drainedIds.includes(id))) {

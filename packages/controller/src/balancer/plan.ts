@@ -24,7 +24,7 @@ export interface Plan {
   readonly moves: readonly Move[]
   /** The number of partitions with a replica that should leave its broker but cannot. */
   readonly blockedCount: number
-  /** Sentences for the operator on what the balancer cannot do now. */
+  /** Messages for the operator that explain why the balancer cannot make progress. */
   readonly obstacles: readonly string[]
 }
 

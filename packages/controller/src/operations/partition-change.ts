@@ -164,7 +164,7 @@ function nextState(
       ? before.leader
       : before.replicas.find((id) => isr.includes(id) && canLead(id))
   const byLog = (ids: readonly number[]) => ids.toSorted((one, other) => compareLogs(logOf(one), logOf(other)))
-  // The broker that is next in line may have come back without some or all of its records.
+  // The replica that would be elected may have restarted without some or all of its records.
   const findLonger = (id: number) =>
     byLog(liveReplicas(before, change.canLead).filter((other) => isExtensionOf(logOf(other), logOf(id))))[0]
   if (isrLeader !== undefined) {

@@ -5,7 +5,7 @@ import type { LogEndReport } from '@ottla/protocol/records'
 export type ReportedLog = LogEndReport['logs'][number]
 
 /**
- * What a broker has said about its replica. Apache Kafka's brokers and earlier releases are `silent`: they never report.
+ * A broker's report on its replica's log. Apache Kafka's brokers and earlier releases are `silent`: they never report.
  */
 export type ReplicaLog = ReportedLog | 'pending' | 'silent'
 
@@ -20,7 +20,9 @@ interface BrokerReport {
  * compares them (KIP-966).
  */
 export class ReplicaLogs {
-  /** Whether an election may be waiting for a report. At first, one that an earlier controller has put off may be. */
+  /**
+   * Whether an election may be waiting for a report. Initially true: the previous controller may have postponed one.
+   */
   isAwaited = true
   readonly #brokers = new Map<number, BrokerReport>()
 

@@ -149,8 +149,8 @@ export class TransactionShard implements Shard {
     const known = this.#entries.get(transactionalId)
     if (known === undefined) return answered('INVALID_PRODUCER_ID_MAPPING')
     const { transaction } = known
-    // An uncommitted transition is no obstacle: this one follows it in the log, and the response waits for both. The
-    // leaders of a transaction's partitions all add them at the same time.
+    // An uncommitted transition does not block this request: the new record follows it in the log, and the response
+    // waits for both. The leaders of a transaction's partitions all add them at the same time.
     if (isPrepared(transaction.state)) return answered('CONCURRENT_TRANSACTIONS')
     const rejection = validateProducer(transaction, producerId, producerEpoch)
     if (rejection !== undefined) return answered(rejection)

@@ -33,9 +33,9 @@ export interface Backup {
   readonly partitions: readonly {
     readonly topic: string
     readonly partition: number
-    /** The directories that have its log: the leader's first, and then those of the ISR. */
+    /** The directories that have the partition's log: the leader's first, and then those of the ISR. */
     readonly directories: readonly StoredDirectory[]
-    /** The nodes of the backup that should have its log, but do not. */
+    /** The nodes of the backup that should have the partition's log, but do not. */
     readonly lackingNodeIds: readonly number[]
   }[]
 }
@@ -65,7 +65,7 @@ export async function readBackup(disk: Disk, paths: readonly string[]): Promise<
   return { clusterId: properties.clusterId, image, partitions }
 }
 
-/** Reads every batch of a backup. `problems` lose records in a restore, and `notes` do not. */
+/** Reads every batch of a backup. Returns `problems`, which would lose records in a restore, and harmless `notes`. */
 export async function verifyBackup(disk: Disk, { image, partitions }: Backup) {
   const problems: string[] = []
   const notes: string[] = []
@@ -85,7 +85,7 @@ export async function verifyBackup(disk: Disk, { image, partitions }: Backup) {
     if (directories.length === 0) row.missing += 1
     for (const id of lackingNodeIds)
       problems.push(`node ${id} has a replica of ${topic}-${partition}, but its log is missing`)
-    // Compaction leaves gaps, so only in another topic does one show that a segment is missing.
+    // An offset gap means a missing segment only if the topic is not compacted.
     const policy =
       image.configs.get(configKey(ConfigResourceType.TOPIC, topic))?.get('cleanup.policy') ??
       image.configs.get(configKey(ConfigResourceType.BROKER, ''))?.get('log.cleanup.policy')
@@ -127,7 +127,7 @@ export async function verifyBackup(disk: Disk, { image, partitions }: Backup) {
   return { topics: [...topics.values()], problems, notes }
 }
 
-/** Nothing expires or is copied to remote storage, and one replica is enough. */
+/** Settings that preserve a backup's records: no retention, no tiering, and only one required replica. */
 const KEPT_AS_IT_IS = {
   'retention.ms': '-1',
   'retention.bytes': '-1',

@@ -17,7 +17,7 @@ export interface QuorumRecovery {
   readonly otherVoterIds: readonly number[]
 }
 
-/** The lost controllers may have held elections that no surviving log shows. A broker would ignore a lower epoch. */
+/** Added to the epoch, because the lost controllers may have held later elections and brokers ignore lower epochs. */
 const EPOCH_MARGIN = 1_000
 const CONNECT_TIMEOUT_MS = 2_000
 
@@ -95,7 +95,7 @@ export async function recoverQuorum(
   return recovery
 }
 
-/** A voter that still runs could be part of a second quorum, or have a newer log. */
+/** Throws if another voter is running, because it could form a second quorum or have a newer log. */
 async function requireStopped(
   { network }: Pick<Platform, 'network'>,
   { id, host, port }: { readonly id: number; readonly host: string; readonly port: number },
@@ -113,7 +113,7 @@ async function requireStopped(
   )
 }
 
-/** Keeps the previous log as a `-stray` directory. The copy has a name that a start deletes until it is complete. */
+/** Replaces the metadata log, and keeps the old one as `-stray`. The next startup deletes an incomplete copy. */
 async function replaceMetadataLog({ disk, random }: Pick<Platform, 'disk' | 'random'>, from: string, to: string) {
   const draft = joinPath(to, deletedFolderName(METADATA_TOPIC, 0, random))
   const path = joinPath(to, METADATA_FOLDER)

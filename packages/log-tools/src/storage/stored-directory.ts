@@ -39,7 +39,7 @@ async function readImage(disk: Disk, folder: string): Promise<MetadataImage | un
   return image.features.size === 0 ? undefined : image
 }
 
-/** Returns the directory whose metadata log would win an election. Of equal ones, it is the first. */
+/** Returns the directory whose metadata log would win an election. The first one wins a tie. */
 export function findNewestMetadata(
   directories: readonly StoredDirectory[],
 ): StoredDirectory & { image: MetadataImage } {

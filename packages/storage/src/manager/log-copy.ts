@@ -251,8 +251,9 @@ export class LogCopy {
   }
 
   /**
-   * Tells an empty copy about the open transactions that began in deleted records. The last stable offsets in its
-   * transaction indexes and its producer snapshots depend on them. A remote part comes with its own producer state.
+   * Initializes an empty future replica with the open transactions that began in deleted records. The last stable
+   * offsets in its transaction indexes and its producer snapshots depend on them. A remote part comes with its own
+   * producer state.
    */
   async #carryOpenTransactions(): Promise<void> {
     const future = this.#openFuture

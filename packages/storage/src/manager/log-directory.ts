@@ -192,7 +192,7 @@ export class LogDirectoryState {
   readonly logs = new Set<PartitionLog>()
   /** The future replicas that are being copied to this directory. */
   readonly copies = new Set<PartitionLog>()
-  /** Logs of other directories that are about to switch to their copies here, and whose start offsets must come along. */
+  /** Logs that are about to move into this directory. Its checkpoint must include their log start offsets. */
   readonly arriving = new Set<PartitionLog>()
   logsBeingMade = 0
   readonly recoveryPoints: CheckpointFile

@@ -33,7 +33,7 @@ export async function deleteOldSegments(state: LogState, actions: RetentionActio
     return deleteOldSegments(state, actions)
   }
   if (breach !== undefined && config.tiering?.isCopying) {
-    // An active segment that is past local retention is rolled, so that it gets copied. Only copied segments go.
+    // Only copied segments are deleted, so roll an active segment that is past local retention to get it copied.
     if (segments[breach.count - 1]?.isActive) await actions.roll()
     const endOffset = deletableEnd(state, actions)
     const count = segments.slice(0, breach.count).filter((each) => each.endOffset <= endOffset).length
@@ -95,7 +95,7 @@ async function remove(state: LogState, found: readonly Segment[], actions: Reten
   if (count === 0) return 0
   const { baseOffset } = segments.get(count)
   if (state.config.tiering?.isCopying) state.moveLocalStart(baseOffset)
-  // Removing segments that were already below the local start says nothing about the remote records before them.
+  // If the segments were already below the local log start offset, keep the remote records before them.
   else if (baseOffset > state.logStartOffset) state.moveStart(baseOffset)
   await state.environment.onLogStartMoved(state.directory)
   let removed = 0

@@ -92,8 +92,8 @@ export class LogWriter {
   }
 
   /**
-   * For a recovered log. The process may have been killed between truncating the last segment and syncing it. A power
-   * loss would then restore the truncated records, at offsets that newer records have taken.
+   * Makes the next write of a recovered log sync first. The process may have been killed after a truncation but before
+   * its sync. A power loss would then restore the truncated records, at offsets that newer records use.
    */
   syncBeforeNextWrite(): void {
     this.#mustSyncFirst = true
@@ -192,7 +192,7 @@ export class LogWriter {
       resolve(result)
       return
     }
-    // A formerly compacted topic has gaps. Keep them inside a segment, or recovery would take them for lost records.
+    // A formerly compacted topic has gaps. Keep them inside a segment, or recovery would mistake them for lost records.
     const mustAdjoin = !state.config.isCompacted && endOffset - state.nextOffset <= OFFSET_SPAN_MAX
     const rollOffset = mustAdjoin ? state.nextOffset : baseOffset
     state.nextOffset = endOffset

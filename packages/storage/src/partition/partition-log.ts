@@ -252,7 +252,7 @@ export class PartitionLog {
   setConfig(config: LogConfig): void {
     const wasTiered = this.#state.config.isTiered === true
     this.#state.config = config
-    // Turning tiering off gives up the remote records.
+    // Turning tiering off discards the remote records.
     if (wasTiered && config.isTiered !== true) this.incrementLogStartOffset(this.logStartOffset)
     // Without a checkpoint entry, the next start would look for the records below the local log in remote storage.
     if (!wasTiered && config.isTiered === true && this.logStartOffset > 0) void this.checkpointLogStart()
@@ -563,7 +563,7 @@ export class PartitionLog {
     await this.#state.syncFolder()
   }
 
-  /** Spares the first write the wait for `syncFolder`. Does nothing if the log has been closed, deleted or moved. */
+  /** Runs `syncFolder` ahead of the first write. Does nothing if the log has been closed, deleted or moved. */
   syncFolderEarly(): Promise<void> {
     const state = this.#state
     // A deletion waits for this queue. Otherwise the topic ID could be written into the directory of a later topic

@@ -7,7 +7,7 @@ import type { LogState } from './log-state.ts'
 
 /**
  * Keeps the records that one truncation removes, in files beside the partition directories. Whole segments are renamed,
- * which needs no space. A full disk never fails the truncation: what does not fit is given up.
+ * which needs no space. A full disk never fails the truncation: records that do not fit are discarded.
  */
 export class TruncatedRecords {
   /** The names of the files that were written. */

@@ -64,7 +64,7 @@ export class RemotePartition {
     return this.#finishedBytes
   }
 
-  /** Whether the objects belong to another cluster. A takeover changes the first segment last, so that one decides. */
+  /** Whether the objects belong to another cluster. Checks the first segment, which a takeover changes last. */
   get isBorrowed(): boolean {
     return this.#table.count > 0 && this.#table.segmentAt(0).brokerId === BORROWED_BROKER_ID
   }
@@ -102,7 +102,7 @@ export class RemotePartition {
     }
   }
 
-  /** Returns the finished segment that has `offset` in the leader epoch `epoch`. Of several, it is the latest copy. */
+  /** Returns the finished segment that has `offset` in the leader epoch `epoch`. The latest copy wins. */
   find(epoch: number, offset: number): RemoteSegment | undefined {
     const table = this.#table
     let found: RemoteSegment | undefined

@@ -28,7 +28,7 @@ export class DirectoryObjectStore implements ObjectStore {
   async put(key: string, content: ObjectContent, signal?: AbortSignal): Promise<void> {
     const path = this.#pathOf(key)
     const parents = this.#parentsOf(key)
-    // The content reads a local log, and a failure of that disk must reach the caller as it is.
+    // Wrap only the store's errors. An error from reading the local log must reach the caller unchanged.
     const guard = <T>(work: Promise<T>) => work.catch((error) => Promise.reject(translate(error, 'write', key)))
     const file = await guard(this.#create(path + PARTIAL_SUFFIX, parents[0] ?? this.location))
     try {

@@ -14,7 +14,7 @@ interface Entry<Value> {
   readonly value: Promise<Value>
   weight: number
   usedMs: number
-  /** True while a reader is expected to come for this entry. */
+  /** True while a reader is expected to request this entry. */
   isAwaited: boolean
 }
 
@@ -62,8 +62,8 @@ export class LoadingCache<Value> {
   }
 
   /**
-   * Makes room for `weight` without dropping an entry that a reader will still come for, and returns whether that was
-   * possible. With plain LRU, many sequential readers would evict each other's prefetched data before it is used.
+   * Makes room for `weight` without dropping an entry that a reader still needs, and returns whether that was possible.
+   * With plain LRU, many sequential readers would evict each other's prefetched data before it is used.
    */
   makeRoom(weight: number): boolean {
     const staleMs = this.#clock.monotonicMs() - AWAITED_MS

@@ -34,9 +34,9 @@ const SEEK_BYTES = 16 * 1024
 const SCAN_BYTES = 1024 * 1024
 /** The estimated memory of a cache entry itself, so that empty indexes count too. */
 const ENTRY_BYTES = 400
-/** The size in a batch's header has no checksum. Above this, it is compared with the index before memory is allocated. */
+/** A batch's size field has no checksum, so a larger size is checked against the index before allocating memory. */
 const TRUSTED_BATCH_BYTES = 4 * 1024 * 1024
-/** How long a read that has found corruption twice fails without asking the store. */
+/** After a read has found corruption twice, it fails for this long without contacting the store. */
 const CORRUPT_BACKOFF_MS = 5_000
 
 interface Corruption {

@@ -41,7 +41,7 @@ export interface SavedMetadata {
     readonly storedKey: Base64
     readonly serverKey: Base64
   }[]
-  /** Noun phrases for the things that the cluster had and that were not saved. */
+  /** Descriptions of the cluster's state that the snapshot does not include, for messages to the operator. */
   readonly omitted: readonly string[]
 }
 

@@ -8,7 +8,7 @@ import type { RemoteStorage } from '../remote-storage.ts'
 
 const CONCURRENT_READS = 16
 
-/** What a partition consists of after a restore. */
+/** The segments and offsets that a partition will have after a restore. */
 export interface RestorePlan {
   readonly partition: TopicIdPartition
   /** The object that the partition's last leader wrote. A store that Kafka wrote has none. */

@@ -100,7 +100,8 @@ export async function verifyRemoteStorage(
     if (after.partition(segment.partition)?.get(segment.id)?.state === 'copy-finished')
       report(problem, segment.partition, detail)
   }
-  // The local start from before the metadata was read, and the log start from after it, exclude what changed in between.
+  // Use the local log start offset from before the metadata was read and the log start offset from after it, so that
+  // offsets that were copied or deleted in between are not reported.
   const localStarts = new Map(rangesBefore.map((range) => [topicIdPartitionKey(range), range.localStartOffset]))
   for (const range of rangesAfter) {
     const end = localStarts.get(topicIdPartitionKey(range)) ?? 0

@@ -11,8 +11,8 @@ import {
 import { MigrationError } from '../findings.ts'
 
 /**
- * What a migration has replaced in one log directory. It is written before any other file, and `--undo` removes it
- * last. See docs/formats/meta-properties.md.
+ * The original state that a migration has replaced in one log directory. It is written before any other file, and
+ * `--undo` removes it last. See docs/formats/meta-properties.md.
  */
 export interface Journal {
   readonly version: 1

@@ -462,7 +462,7 @@ export class ConsumerProtocol {
       if (regex !== '' && subscription.membersOf(regex) === 0) records.push(regexTombstone(groupId, regex))
     }
     records.push(groupEpochRecord(groupId, group.epoch + 1, this.#hashes.ofAll(subscription.topics())))
-    // An empty group has nothing to assign. The time 0 spares its next member the assignment interval.
+    // An empty group has nothing to assign. With timestamp 0, its next member skips the assignment interval.
     if (members.length === group.members.size) records.push(targetEpochRecord(groupId, group.epoch + 1, 0))
     const committed = () => {
       for (const { memberId } of members) this.sessions.forget(groupId, memberId)
