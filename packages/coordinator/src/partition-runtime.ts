@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@ottla/platform'
+import { assert, type Clock, type Logger } from '@ottla/platform'
 import { type ErrorName, joinBytes, KafkaError } from '@ottla/protocol'
 import {
   BATCH_HEADER_BYTES,
@@ -319,6 +319,7 @@ export class PartitionRuntime<State extends Shard> {
     appending.then(
       (errorName) => {
         if (incarnation !== this.#incarnation) return
+        assert(this.#writing === write, 'a coordinator partition has one write in flight')
         this.#writing = undefined
         if (errorName !== 'NONE') {
           for (const waiter of write.waiters) waiter.fail(new KafkaError(toClientError(errorName)))

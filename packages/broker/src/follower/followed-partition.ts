@@ -1,4 +1,4 @@
-import type { Timer } from '@ottla/platform'
+import { assert, type Timer } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import type { PartitionLog } from '@ottla/storage'
 import type { Partition } from '../replica/partition.ts'
@@ -52,6 +52,7 @@ export class FollowedPartition {
 
   /** Adopts the offsets in a fetch response, after `sizeBytes` of it were appended. */
   adopt(response: { readonly highWatermark: number; readonly logStartOffset: number }, sizeBytes = 0): void {
+    assert(!this.#isOver, 'a follower takes the high watermark only from its current leader')
     const isIgnored = response.logStartOffset === this.ignoredStartOffset
     this.partition.follow(isIgnored ? { ...response, logStartOffset: 0 } : response, sizeBytes)
   }

@@ -228,7 +228,8 @@ export class ReplicaFetcher {
     }
     if (this.#mustCheckStart(followed, data.logStartOffset)) {
       const checkAndApply = async () => {
-        if (await this.#checkStart(followed, data.logStartOffset)) await this.#apply(followed, data, memory)
+        const isChecked = await this.#checkStart(followed, data.logStartOffset)
+        if (isChecked && !followed.isOver) await this.#apply(followed, data, memory)
       }
       return this.#finishWork(followed, checkAndApply())
     }
@@ -341,6 +342,7 @@ export class ReplicaFetcher {
    * this disk work, but never for a response from the leader.
    */
   async #change<Result>(followed: FollowedPartition, change: () => Promise<Result>): Promise<Result> {
+    assert(!followed.isOver, 'a follower appends and truncates only for its current leader')
     const changing = change()
     const ended = () => {
       followed.work = undefined
@@ -445,6 +447,7 @@ export class ReplicaFetcher {
     const leaderStart = await this.#leaderOffset(followed, EARLIEST)
     if (leaderStart === undefined || followed.isOver || leaderStart <= log.logEndOffset) return
     if (this.#mustCheckStart(followed, leaderStart) && !(await this.#checkStart(followed, leaderStart))) return
+    if (followed.isOver) return
     const { topic, partition: index } = partition
     const facts = { topic, partition: index, offset: leaderStart, logEndOffset: log.logEndOffset }
     this.#options.logger.info(facts, "restarting a log at the leader's log start offset")

@@ -1,4 +1,5 @@
 import { type PartitionImage, replicaDirectory } from '@ottla/metadata'
+import { assert } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 
 /** The follower's state as reported by one fetch. */
@@ -246,6 +247,7 @@ export class LeaderState {
   }
 
   #propose(isr: readonly number[]): IsrProposal {
+    assert(this.#proposal === undefined, 'a leader has at most one pending ISR change')
     const { brokers } = this.#options
     this.#proposal = {
       leaderEpoch: this.leaderEpoch,

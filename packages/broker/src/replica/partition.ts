@@ -303,7 +303,9 @@ export class Partition {
     this.#settleDeletions(leading)
     if (leading.isInSync(brokerId)) return
     const { highWatermark } = this.log
-    this.#propose(leading.proposeToAdd(brokerId, { highWatermark, epochStartOffset: this.#epochStartOffset }))
+    const proposal = leading.proposeToAdd(brokerId, { highWatermark, epochStartOffset: this.#epochStartOffset })
+    assert(proposal === undefined || fetchOffset >= highWatermark, 'a new ISR member has all committed records')
+    this.#propose(proposal)
   }
 
   /**
@@ -453,6 +455,7 @@ export class Partition {
   }
 
   #advanceHighWatermark(leading: LeaderState): void {
+    assert(leading.leaderEpoch === this.leaderEpoch, 'only fetches of the current leader epoch commit records')
     // The high watermark does not advance while the ISR is smaller than `min.insync.replicas`. A replica that leaves
     // the ISR during that time therefore has every record that consumers have seen (KIP-966).
     if (!leading.hasEnoughReplicas(this.#settings.minInsyncReplicas)) return
@@ -506,6 +509,7 @@ export class Partition {
   }
 
   #replicated(result: AppendResult): ProduceResult {
+    assert(result.lastOffset < this.log.highWatermark, 'acks=all succeeds only for records below the high watermark')
     return this.#hasEnoughReplicas ? result : failedProduce('NOT_ENOUGH_REPLICAS_AFTER_APPEND')
   }
 

@@ -1,5 +1,5 @@
 import { windowsOf } from '@ottla/metadata/quota'
-import { backoffAfter, noteSituation } from '@ottla/platform'
+import { assert, backoffAfter, noteSituation } from '@ottla/platform'
 import { KafkaError, newUuid } from '@ottla/protocol'
 import type { ClosedSegment } from '@ottla/storage'
 import { changeState, type RemoteSegment, RemoteStorageError } from '@ottla/tiered-storage'
@@ -97,6 +97,7 @@ export class SegmentCopier {
     signal.throwIfAborted()
     const closed = this.#nextOf(remote)
     if (closed === undefined) return
+    assert(closed.endOffset <= remote.log.lastStableOffset, 'only records below the last stable offset are copied')
     const { topic, partition } = remote.id
     const { baseOffset, sizeBytes } = closed
     this.#quota.record(sizeBytes)
@@ -160,6 +161,7 @@ export class SegmentCopier {
     signal: AbortSignal,
   ): Promise<void> {
     const { metadata, config } = this.#context
+    assert(remote.isLeader && !remote.isBorrowed, 'only a leader that owns the remote objects starts a copy')
     const { id } = started
     let segment = started
     this.#deleter.busy.add(id)

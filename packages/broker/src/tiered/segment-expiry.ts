@@ -1,4 +1,5 @@
 import { ConfigResourceType, configKey } from '@ottla/metadata'
+import { assert } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import {
   type RemoteMetadata,
@@ -141,6 +142,8 @@ export class SegmentExpiry {
   async #deleteObsolete(remote: RemoteLog): Promise<void> {
     const { clock, checks, brokerId } = this.#context
     const obsolete = findObsolete(remote, clock.now())
+    const isReadable = (segment: RemoteSegment) => remote.matchingEndOf(segment) > remote.log.servedStartOffset
+    assert(!obsolete.some(isReadable), 'a remote segment is deleted only if consumers cannot read it')
     // The new log start offset must be durable before any object is deleted.
     if (obsolete.length > 0) await remote.log.checkpointLogStart()
     await this.#saveForRestore(remote)

@@ -12,6 +12,7 @@ import {
   recordVersions,
   type TopicImage,
 } from '@ottla/metadata'
+import { assert } from '@ottla/platform'
 import type { MessageInput, Uuid } from '@ottla/protocol'
 import type { PartitionChangeRecord } from '@ottla/protocol/records'
 import { compareLogs, isExtensionOf, liveReplicas, type ReplicaLog, type ReplicaLogs } from './replica-logs.ts'
@@ -89,6 +90,7 @@ export function changedFields(
   const logOf = (id: number) =>
     (index === undefined ? undefined : change.replicaLogs?.find(change.image, topic, index, id)) ?? 'silent'
   const after = nextState(topic, before, change, logOf)
+  checkInvariants(before, after, change)
   return {
     ...(sameIds(after.isr, before.isr) ? {} : { isr: [...after.isr] }),
     ...(after.leader === before.leader ? {} : { leader: after.leader }),
@@ -192,6 +194,21 @@ function nextState(
   const lastKnownElr =
     hasElr && isr.length === 0 && before.leader !== NO_LEADER ? [before.leader] : hasElr ? before.lastKnownElr : []
   return { ...clean, leader: NO_LEADER, lastKnownElr }
+}
+
+/** Asserts that a change loses no committed records unnoticed. It assumes nothing about `before`, which is stored data. */
+function checkInvariants(before: PartitionImage, after: PartitionState, change: Change): void {
+  const { leader, isr, elr } = after
+  for (const id of elr) {
+    assert(!isr.includes(id), 'no replica is in both the ISR and the ELR')
+    assert(id !== change.uncleanShutdown && id !== change.emptied, 'a replica that may lack records leaves the ELR')
+  }
+  if (leader === NO_LEADER) return
+  assert(isr.includes(leader), 'the leader is in the ISR')
+  if (leader === before.leader) return
+  assert(liveReplicas(before, change.canLead).includes(leader), 'only a live replica is elected')
+  const isClean = [before.isr, before.eligibleLeaderReplicas, change.leaderIsr].some((ids) => ids?.includes(leader))
+  assert(isClean || after.recoveryState === LeaderRecoveryState.RECOVERING, 'an unclean election is marked as one')
 }
 
 function electedAlone(leader: number, recoveryState: number, elr: readonly number[]): PartitionState {

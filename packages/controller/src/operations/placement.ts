@@ -1,5 +1,5 @@
 import type { BrokerImage, MetadataImage } from '@ottla/metadata'
-import type { Random } from '@ottla/platform'
+import { assert, type Random } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 
 export interface PlaceableBroker {
@@ -82,6 +82,7 @@ function replicasOf({ order, fenced, start, replicationFactor }: Places): number
       replicas.push(...candidates.splice(farthestFrom(replicas, candidates), 1))
     }
   }
+  assert(new Set(replicas).size >= replicationFactor, 'the replicas of a partition are on different brokers')
   return replicas.map(({ id }) => id)
 }
 

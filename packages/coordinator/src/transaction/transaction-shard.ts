@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@ottla/platform'
+import { assert, type Clock, type Logger } from '@ottla/platform'
 import { coordinatorRecordType, type ErrorName } from '@ottla/protocol'
 import type { CoordinatorRecord, Outcome, ReplayedRecord, Shard } from '../shard.ts'
 import type { ShardTimers } from '../shard-timers.ts'
@@ -369,6 +369,9 @@ export class TransactionShard implements Shard {
   }
 
   #recordOf(transaction: Transaction): CoordinatorRecord {
+    const { transactionalId, producerEpoch } = transaction
+    const lastEpoch = this.#entries.get(transactionalId)?.transaction.producerEpoch ?? NO_EPOCH
+    assert(producerEpoch >= lastEpoch || producerEpoch === 0, 'a producer epoch decreases only when it rolls over')
     const record = transactionRecord(transaction, this.#config().transactionVersion)
     this.#decided.set(record.key, transaction)
     return record
@@ -377,11 +380,14 @@ export class TransactionShard implements Shard {
   #settled(transactionalId: string): void {
     const entry = this.#entries.get(transactionalId)
     if (entry === undefined) return
+    assert(entry.pendingTransitions > 0, 'each state transition of a transaction is committed once')
     this.#entries.set(transactionalId, { ...entry, pendingTransitions: entry.pendingTransitions - 1 })
   }
 
   #writeMarkers(transaction: Transaction): void {
     const { transactionalId, producerId, producerEpoch, state, partitions, clientVersion } = transaction
+    const isCommitted = this.#entries.get(transactionalId)?.pendingTransitions === 0
+    assert(isPrepared(state) && isCommitted, 'markers are written only after the decision is committed')
     this.#effects.writeMarkers({
       transactionalId,
       producerId,

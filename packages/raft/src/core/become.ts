@@ -67,6 +67,7 @@ function roleAfter(node: RaftNode, move: Move): Role {
       node.elect({ epoch: election.epoch + 1, leaderId: NO_LEADER, vote: node.self })
       return new Candidate(node)
     case 'lead':
+      assert(election.vote?.id === node.self.id, 'raft: a node leads only an epoch in which it voted for itself')
       node.elect({ ...election, leaderId: node.self.id }, node.options.endpoints)
       noteSituation('removed-voter-wins-election', !node.isVoter)
       return new Leader(node)

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import type { Peer } from './effects.ts'
 import type { Exchange } from './exchanges.ts'
 import type { LogView } from './log-view.ts'
@@ -121,6 +122,7 @@ function fits({ log, epoch }: RaftNode, { baseOffset, endOffset, epochs }: Recor
 }
 
 function fetchRequest(node: RaftNode): FetchRequest {
+  assert(node.log.isSynced, 'raft: a fetch acknowledges only synced records')
   const { epoch, self, committedOffset, config } = node
   return {
     kind: 'fetch',

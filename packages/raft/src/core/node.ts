@@ -267,6 +267,7 @@ export class RaftNode {
 
   /** Appends control records and returns the new log end offset. */
   writeControl(records: readonly ControlRecord[]): number {
+    assert(this.role.name === 'leader', 'raft: only the leader writes control records')
     const { epoch } = this
     const baseOffset = this.log.endOffset
     this.log.append({

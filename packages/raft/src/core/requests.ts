@@ -1,6 +1,8 @@
+import { assert } from '@ottla/platform'
 import type { ErrorName } from '@ottla/protocol'
 import { become } from './become.ts'
 import { learn } from './leader-info.ts'
+import { isUpToDate } from './log-view.ts'
 import type {
   AddVoterRequest,
   BeginQuorumEpochRequest,
@@ -84,10 +86,12 @@ function handleVote(node: RaftNode, request: VoteRequest): VoteOutcome {
   if (!isAddressedToSelf(node, request.voter)) return rejected('INVALID_VOTER_KEY')
   if (!mayVoteFor(node, request)) return rejected('NONE')
   if (!isPreVote && node.election.vote === undefined) {
+    assert(isUpToDate(end, node.log.end), 'raft: a node votes only for a candidate whose log is up to date')
     node.elect({ ...node.election, vote: candidate })
     // Restart the election timer to give the candidate time to win.
     become(node, { to: 'give-up', deadlineMs: node.randomElectionDeadlineMs() })
   }
+  assert(isPreVote || node.election.vote?.id === candidate.id, 'raft: a node grants one vote per epoch')
   return { error: 'NONE', isGranted: true }
 }
 

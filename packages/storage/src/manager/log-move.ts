@@ -155,6 +155,7 @@ export class LogMove {
     const { topic, partition } = this.log
     await this.#copy.copyAll(this.#abort.signal)
     const { logEndOffset } = this.#copy
+    assert(logEndOffset === this.log.logEndOffset, 'a future replica replaces its log only when it has all records')
     this.#copy.keepRemotePart()
     await this.#copy.keepStart()
     await this.#copy.close()

@@ -59,6 +59,7 @@ export class AppendQueue {
 
   /** Blocks admission until `work` has finished. */
   async hold<T>(work: () => Promise<T>): Promise<T> {
+    assert(this.#held === undefined, 'only one operation at a time blocks the appends to a log')
     this.#held = []
     try {
       return await work()

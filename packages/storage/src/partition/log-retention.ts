@@ -94,6 +94,7 @@ async function remove(state: LogState, found: readonly Segment[], actions: Reten
   }
   if (count === 0) return 0
   const { baseOffset } = segments.get(count)
+  assert(baseOffset <= state.highWatermark, 'retention deletes only committed records')
   if (state.config.tiering?.isCopying) state.moveLocalStart(baseOffset)
   // If the segments were already below the local log start offset, keep the remote records before them.
   else if (baseOffset > state.logStartOffset) state.moveStart(baseOffset)

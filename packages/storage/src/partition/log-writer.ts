@@ -396,6 +396,7 @@ export class LogWriter {
     const last = group.at(-1)
     assert(first !== undefined && last !== undefined, 'a write has at least one append')
     const { segment } = first
+    assert(last.segment === segment && segment.isCreated, 'a write goes to one segment, whose file exists')
     const state = this.#state
     const gathered = gather(group, state.environment.pool, state.recent.isCaching)
     if (gathered.length > 0) {

@@ -1,4 +1,4 @@
-import { Lane, noteSituation, type SharedMemory } from '@ottla/platform'
+import { assert, Lane, noteSituation, type SharedMemory } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import { BatchCursor, CorruptBatchError } from '@ottla/protocol/record'
 import { type AppendOptions, type AppendResult, failedAppend, failedByDisk } from '../batches/append.ts'
@@ -668,6 +668,7 @@ export class PartitionLog {
           await finishRemoval(state)
           await lowerRecoveryPoint(state, offset)
           hasBegun = true
+          assert(this.#writer.queuedBytes === 0, 'no append is queued during a truncation')
           this.cutCount += 1
           this.#writer.forgetFlushes()
           this.cutting = work(state).finally(() => {
@@ -805,6 +806,7 @@ export class PartitionLog {
 }
 
 async function cutAt(state: LogState, offset: number, aside?: TruncatedRecords): Promise<void> {
+  assert(state.recoveryPoint <= offset, 'the recovery point is lowered before a truncation')
   if (offset >= state.logEndOffset) state.epochs.truncateFromEnd(offset)
   else if (offset < state.segments.first.baseOffset) await restartAt(state, offset, aside)
   else await truncateTo(state, offset, aside)

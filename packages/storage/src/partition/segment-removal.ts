@@ -37,6 +37,8 @@ export function isRemovable({ segments, failure }: LogState): boolean {
  */
 export async function removeFirst(state: LogState): Promise<void> {
   assert(isRemovable(state), `the first segment of ${state.path} may be removed`)
+  const startOffset = Math.max(state.logStartOffset, state.retainedStartOffset)
+  assert(state.segments.get(1).baseOffset <= startOffset, 'only segments below the log start offset are removed')
   if (state.leavingSegment !== undefined) await finishRemoval(state)
   state.leavingSegment = state.segments.removeFirst()
   state.leavingSegment.leave()

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import type { SegmentUpdated } from './events.ts'
 import { epochRangeIn, type Lineage } from './lineage.ts'
@@ -184,6 +185,7 @@ export class RemotePartition {
 
   #countFinished(sizeBytes: number, sign: 1 | -1): void {
     this.#finishedCount += sign
+    assert(this.#finishedCount >= 0 && this.#finishedCount <= this.#table.count, 'a finished copy is counted once')
     this.#finishedBytes += sign * sizeBytes
   }
 }

@@ -140,6 +140,7 @@ export class Rebalancing {
       decision.records.push(groupMetadataRecord(groupId, { ...value, currentStateTimestamp: nowMs }))
       return
     }
+    assert(leaderId !== null && members.has(leaderId), 'the leader of a generation is one of its members')
     const profiles = membersForLeader(group)
     for (const member of members.values()) {
       this.#answerJoin(group, member, decision, {
@@ -148,7 +149,7 @@ export class Rebalancing {
         generationId: generation,
         protocolType,
         protocolName,
-        leader: leaderId!,
+        leader: leaderId,
         members: member.memberId === leaderId ? profiles : [],
       })
       this.resetSession(group, member)
