@@ -9,7 +9,6 @@ export { DiskError, SMALL_WRITE_BYTES_MAX } from './disk/disk.ts'
 export { MemoryDisk } from './disk/memory-disk.ts'
 export { type ReadOnlyFile, UnreadableFileError } from './disk/read-only-file.ts'
 export { overwriteContent, replaceContent } from './disk/replace-content.ts'
-export { Lane } from './lane.ts'
 export type { Part } from './lifecycle.ts'
 export { Lifecycle } from './lifecycle.ts'
 export type { LogFields, Logger, LogLevel } from './logger.ts'
@@ -28,6 +27,8 @@ export type {
   Metrics,
 } from './metrics/metrics.ts'
 export { defineMetrics } from './metrics/metrics.ts'
+/** @deprecated Use `Mutex`. */
+export { Mutex, Mutex as Lane } from './mutex.ts'
 export type {
   ConnectOptions,
   Endpoint,

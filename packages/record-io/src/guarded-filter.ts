@@ -1,6 +1,6 @@
 import { on } from 'node:events'
 import { compileFunction } from 'node:vm'
-import { type Clock, Lane } from '@ottla/platform'
+import { type Clock, Mutex } from '@ottla/platform'
 import { startModuleThread } from '@ottla/platform/node'
 import { type FilterInput, filterInputOf, variablesIn } from './filter-input.ts'
 import type { FilterAnswer, FilterFailures, FilterThreadData } from './filter-thread.ts'
@@ -36,7 +36,7 @@ export class GuardedFilter {
   readonly #names: readonly string[]
   readonly #thread: ReturnType<typeof startModuleThread>
   readonly #answers: AsyncIterator<unknown[]>
-  readonly #mutex = new Lane()
+  readonly #mutex = new Mutex()
   readonly #ended = new AbortController()
   #portionRecords = 16
 

@@ -1,5 +1,5 @@
 import type { Client } from '@ottla/client'
-import { type Clock, Lane, type Logger, type Timer } from '@ottla/platform'
+import { type Clock, type Logger, Mutex, type Timer } from '@ottla/platform'
 import type { Leadership } from './nodes/leadership.ts'
 import type { Change, TopicRecord } from './registry/records.ts'
 import { SchemasTopic } from './schemas-topic.ts'
@@ -38,7 +38,7 @@ export class TopicStore<State extends TopicState> {
   readonly #options: TopicStoreOptions<State>
   #topic!: SchemasTopic
   #writer!: SchemasWriter
-  readonly #changes = new Lane()
+  readonly #changes = new Mutex()
   /**
    * The status of this node's producer epoch. `none`: another node may have written since. `uncertain`: a write by this
    * node failed but may still be in the topic. `current`: this node is the only writer and has read all records.

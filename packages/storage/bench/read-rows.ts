@@ -75,7 +75,7 @@ function readThrough(log: PartitionLog): Promise<Used> {
       })
       bytes += read.sizeBytes
       offset += (read.sizeBytes / template.length) * recordCount
-      read.letGo()
+      read.release()
     }
     return bytes
   })
@@ -114,7 +114,7 @@ async function lookupRows({ isWanted, onRow }: Bench, log: PartitionLog, segment
     const options = { offset: random() * recordCount + 7, maxBytes, minOneBatch: true, upTo: 'log-end' } as const
     const read = await log.read(options)
     if (read.sizeBytes === 0) throw new Error('no batch was found')
-    read.letGo()
+    read.release()
   }
   const time = async () => {
     const found = await log.offsetForTimestamp(startMs + random())

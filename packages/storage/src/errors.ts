@@ -35,41 +35,52 @@ export class StorageError extends Error {
     super(message, options)
     this.name = 'StorageError'
     this.kind = kind
-    const { remedy } = words[kind]
+    const { remedy } = messagesByKind[kind]
     if (remedy !== undefined) this.remedy = remedy
   }
 
   /** The message for clients, which must not see the broker's paths. */
-  get told(): string {
-    return words[this.kind].told
+  get clientMessage(): string {
+    return messagesByKind[this.kind].clientMessage
   }
 
   /** Whether the error is a transient shortage of disk space or file descriptors. */
-  get isPassing(): boolean {
+  get isTransient(): boolean {
     return this.kind === 'full' || this.kind === 'too-many-files'
+  }
+
+  /** @deprecated Use `clientMessage`. */
+  get told(): string {
+    return this.clientMessage
+  }
+
+  /** @deprecated Use `isTransient`. */
+  get isPassing(): boolean {
+    return this.isTransient
   }
 }
 
-const words: Readonly<Record<StorageErrorKind, { readonly told: string; readonly remedy?: string }>> = {
-  full: {
-    told: 'the disk of the broker is full',
-    remedy: 'free disk space, or lower retention.ms or retention.bytes; writes resume automatically',
-  },
-  'too-many-files': {
-    told: 'the broker has run out of file descriptors',
-    remedy: 'raise the open file limit (ulimit -n) and restart the broker',
-  },
-  io: {
-    told: 'the disk of the broker has failed',
-    remedy: 'check the disk and the permissions of the log directory, then restart the broker',
-  },
-  corrupt: { told: 'files of the broker are damaged' },
-  'wrong-cluster': { told: "the broker's log directory belongs to another cluster" },
-  'wrong-node': { told: "the broker's log directory belongs to another node" },
-  'not-formatted': { told: "the broker's log directory is not formatted" },
-  'duplicate-directory': { told: "two of the broker's log directories have the same id" },
-  offline: { told: 'the log is offline at the broker' },
-}
+const messagesByKind: Readonly<Record<StorageErrorKind, { readonly clientMessage: string; readonly remedy?: string }>> =
+  {
+    full: {
+      clientMessage: 'the disk of the broker is full',
+      remedy: 'free disk space, or lower retention.ms or retention.bytes; writes resume automatically',
+    },
+    'too-many-files': {
+      clientMessage: 'the broker has run out of file descriptors',
+      remedy: 'raise the open file limit (ulimit -n) and restart the broker',
+    },
+    io: {
+      clientMessage: 'the disk of the broker has failed',
+      remedy: 'check the disk and the permissions of the log directory, then restart the broker',
+    },
+    corrupt: { clientMessage: 'files of the broker are damaged' },
+    'wrong-cluster': { clientMessage: "the broker's log directory belongs to another cluster" },
+    'wrong-node': { clientMessage: "the broker's log directory belongs to another node" },
+    'not-formatted': { clientMessage: "the broker's log directory is not formatted" },
+    'duplicate-directory': { clientMessage: "two of the broker's log directories have the same id" },
+    offline: { clientMessage: 'the log is offline at the broker' },
+  }
 
 /** Maps each kind of storage failure to its Kafka error code. */
 export const storageErrorNames: Readonly<Record<StorageErrorKind, ErrorName>> = {

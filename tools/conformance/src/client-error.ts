@@ -24,8 +24,8 @@ export async function whileCoordinatorMoves<T>(ask: () => Promise<T>): Promise<T
     try {
       return await ask()
     } catch (error) {
-      const isPassing = error instanceof ClientError && COORDINATOR_MOVES.includes(error.code ?? 0)
-      if (!isPassing || attempt === ATTEMPTS) throw error
+      const isTransient = error instanceof ClientError && COORDINATOR_MOVES.includes(error.code ?? 0)
+      if (!isTransient || attempt === ATTEMPTS) throw error
       await delay(200)
     }
   }

@@ -7,7 +7,7 @@ import {
   type MetadataImage,
   type MetadataPublisher,
 } from '@ottla/metadata'
-import { assert, Lane, type Platform, type Timer } from '@ottla/platform'
+import { assert, Mutex, type Platform, type Timer } from '@ottla/platform'
 import type { ListenerSecurity } from '../server/authenticator.ts'
 import type { AuthenticationHooks } from './authentication-hooks.ts'
 import type { Peers } from './node-login.ts'
@@ -32,7 +32,7 @@ export class NodeSecurity {
   readonly #config: BrokerConfig
   readonly #hooks: AuthenticationHooks
   readonly #listeners = new Map<string, SecuredListener>()
-  readonly #refreshes = new Lane()
+  readonly #refreshes = new Mutex()
   #timer: Timer | undefined
   #isStopped = false
 

@@ -65,7 +65,7 @@ export class ReplicaLog implements CoordinatorLog {
   }
 
   async #readCommitted(offset: number, maxWaitMs: number): Promise<readonly Uint8Array[]> {
-    this.#replicas.giveBack(this.#lent)
+    this.#replicas.release(this.#lent)
     this.#lent = []
     const results = await this.#replicas.fetch({
       maxWaitMs,

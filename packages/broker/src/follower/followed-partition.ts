@@ -22,7 +22,7 @@ export class FollowedPartition {
   ignoredStartOffset: number | undefined
   /** The timer after which `ignoredStartOffset` is checked again. */
   startCheck: Timer | undefined
-  #isOver = false
+  #isStopped = false
 
   constructor(partition: Partition) {
     this.partition = partition
@@ -46,19 +46,19 @@ export class FollowedPartition {
   /**
    * Whether this broker has stopped following this leader. From then on, no records from this leader may be appended.
    */
-  get isOver(): boolean {
-    return this.#isOver
+  get isStopped(): boolean {
+    return this.#isStopped
   }
 
   /** Adopts the offsets in a fetch response, after `sizeBytes` of it were appended. */
   adopt(response: { readonly highWatermark: number; readonly logStartOffset: number }, sizeBytes = 0): void {
-    assert(!this.#isOver, 'a follower takes the high watermark only from its current leader')
+    assert(!this.#isStopped, 'a follower takes the high watermark only from its current leader')
     const isIgnored = response.logStartOffset === this.ignoredStartOffset
     this.partition.follow(isIgnored ? { ...response, logStartOffset: 0 } : response, sizeBytes)
   }
 
   end(): void {
-    this.#isOver = true
+    this.#isStopped = true
     this.retry?.cancel()
     this.startCheck?.cancel()
   }

@@ -130,7 +130,7 @@ export class ReplicaFetcher {
   #begin(followed: FollowedPartition): void {
     // Do not fetch for a failed log, which can go offline while its directory stays online. The fetch offset would tell
     // the leader that this replica has records that it cannot serve.
-    if (followed.isOver || followed.log.failure !== undefined) return
+    if (followed.isStopped || followed.log.failure !== undefined) return
     void this.#retryOnFailure(followed, this.#prepare(followed))
   }
 
@@ -140,10 +140,10 @@ export class ReplicaFetcher {
     await log.whenWritten()
     // Without a leader epoch, divergence cannot be detected. Truncate to the high watermark, below which both logs are
     // the same.
-    if (!followed.isOver && log.leaderEpoch === -1 && log.highWatermark < log.logEndOffset) {
+    if (!followed.isStopped && log.leaderEpoch === -1 && log.highWatermark < log.logEndOffset) {
       await this.#truncate(followed, log.highWatermark)
     }
-    if (followed.isOver) return
+    if (followed.isStopped) return
     this.#session.add(followed)
     this.#wake?.()
   }
@@ -190,7 +190,7 @@ export class ReplicaFetcher {
     for (const { topicId, partitions } of response.responses) {
       for (const data of partitions) {
         const followed = this.#session.asked(topicId, data.partitionIndex)
-        if (followed === undefined || followed.isOver) {
+        if (followed === undefined || followed.isStopped) {
           this.#session.missed(topicId, data.partitionIndex)
           continue
         }
@@ -229,7 +229,7 @@ export class ReplicaFetcher {
     if (this.#mustCheckStart(followed, data.logStartOffset)) {
       const checkAndApply = async () => {
         const isChecked = await this.#checkStart(followed, data.logStartOffset)
-        if (isChecked && !followed.isOver) await this.#apply(followed, data, memory)
+        if (isChecked && !followed.isStopped) await this.#apply(followed, data, memory)
       }
       return this.#finishWork(followed, checkAndApply())
     }
@@ -260,7 +260,7 @@ export class ReplicaFetcher {
    */
   async #checkStart(followed: FollowedPartition, leaderStart: number): Promise<boolean> {
     const isTiering = await this.#isLeaderTiering(followed)
-    if (isTiering === undefined || followed.isOver) return false
+    if (isTiering === undefined || followed.isStopped) return false
     followed.isStartChecked = true
     if (isTiering || !this.#mayHaveRemoteRecordsBelow(followed, leaderStart)) return true
     followed.ignoredStartOffset = leaderStart
@@ -282,7 +282,7 @@ export class ReplicaFetcher {
   #adoptStartOnceDeleted(followed: FollowedPartition, leaderStart: number): void {
     followed.startCheck = this.#options.clock.setTimer(START_CHECK_MS, async () => {
       const isDeleted = await this.#isDeletedRemotely(followed, leaderStart)
-      if (followed.isOver) return
+      if (followed.isStopped) return
       if (!isDeleted) return this.#adoptStartOnceDeleted(followed, leaderStart)
       noteSituation('follower-adopts-ignored-log-start')
       followed.ignoredStartOffset = undefined
@@ -342,7 +342,7 @@ export class ReplicaFetcher {
    * this disk work, but never for a response from the leader.
    */
   async #change<Result>(followed: FollowedPartition, change: () => Promise<Result>): Promise<Result> {
-    assert(!followed.isOver, 'a follower appends and truncates only for its current leader')
+    assert(!followed.isStopped, 'a follower appends and truncates only for its current leader')
     const changing = change()
     const ended = () => {
       followed.work = undefined
@@ -367,16 +367,16 @@ export class ReplicaFetcher {
       return
     }
     let appended = await this.#change(followed, () => log.appendAsFollower(batches, memory))
-    if (appended.errorName === 'OFFSET_OUT_OF_RANGE' && !followed.isOver) {
+    if (appended.errorName === 'OFFSET_OUT_OF_RANGE' && !followed.isStopped) {
       // The follower's log ends in the middle of the first fetched batch, so truncate it to the start of that batch.
       // This happens if the log was truncated or restarted at such an offset: after DeleteRecords, the leader's log
       // start offset can be in the middle of a batch.
       await this.#change(followed, () => log.truncateTo(new BatchView(batches).baseOffset))
-      if (followed.isOver) return
+      if (followed.isStopped) return
       appended = await this.#change(followed, () => log.appendAsFollower(batches, memory))
     }
     const { errorName, errorMessage } = appended
-    if (followed.isOver) return
+    if (followed.isStopped) return
     if (errorName !== 'NONE') {
       this.#retryLater(followed, errorName, errorMessage)
       return
@@ -424,7 +424,7 @@ export class ReplicaFetcher {
         throw new KafkaError('OFFSET_MOVED_TO_TIERED_STORAGE', 'tiered storage is not turned on for this replica')
       }
       const base = await remote.findFollowerBase(partition)
-      if (followed.isOver) return
+      if (followed.isStopped) return
       const facts = { topic: partition.topic, partition: partition.partition, offset: base.endOffset }
       this.#options.logger.info(facts, 'restarting a log after its records in remote storage')
       await this.#change(followed, () => log.restartAfterRemote(base))
@@ -439,15 +439,15 @@ export class ReplicaFetcher {
   async #handleOutOfRange(followed: FollowedPartition): Promise<void> {
     const { log, partition } = followed
     const leaderEnd = await this.#leaderOffset(followed, LATEST)
-    if (leaderEnd === undefined || followed.isOver) return
+    if (leaderEnd === undefined || followed.isStopped) return
     if (leaderEnd < log.logEndOffset) {
       await this.#truncate(followed, leaderEnd)
       return
     }
     const leaderStart = await this.#leaderOffset(followed, EARLIEST)
-    if (leaderStart === undefined || followed.isOver || leaderStart <= log.logEndOffset) return
+    if (leaderStart === undefined || followed.isStopped || leaderStart <= log.logEndOffset) return
     if (this.#mustCheckStart(followed, leaderStart) && !(await this.#checkStart(followed, leaderStart))) return
-    if (followed.isOver) return
+    if (followed.isStopped) return
     const { topic, partition: index } = partition
     const facts = { topic, partition: index, offset: leaderStart, logEndOffset: log.logEndOffset }
     this.#options.logger.info(facts, "restarting a log at the leader's log start offset")
@@ -483,7 +483,7 @@ export class ReplicaFetcher {
    * learn of an election a few milliseconds before the new leader does.
    */
   #retryLater(followed: FollowedPartition, errorName: ErrorName, detail: string | null = null): void {
-    if (followed.isOver) return
+    if (followed.isStopped) return
     const { clock, config } = this.#options
     const { topic, partition } = followed.partition
     const isTransient = TRANSIENT_ERRORS.includes(errorName)

@@ -30,9 +30,9 @@ export const handler = defineHandler<ProduceRequest, ProduceResponse>({
   api: produceApi,
 
   handle(request, context) {
-    const asked = partitionsOf(request, context)
-    validateBatchHeaders(asked, request)
-    return append(asked, request, context)
+    const requested = partitionsOf(request, context)
+    validateBatchHeaders(requested, request)
+    return append(requested, request, context)
   },
 
   failed(request, errorCode) {
@@ -51,8 +51,8 @@ export const handler = defineHandler<ProduceRequest, ProduceResponse>({
 type Outcome = MessageInput<ProduceResponse> | typeof NO_RESPONSE
 
 /** Fails the whole request if any partition's records do not start with a valid batch header. */
-function validateBatchHeaders(asked: readonly RequestedPartition[], { acks }: ProduceRequest): void {
-  for (const { name, index, records } of asked) {
+function validateBatchHeaders(requested: readonly RequestedPartition[], { acks }: ProduceRequest): void {
+  for (const { name, index, records } of requested) {
     const rejection = records === null ? undefined : rejectionOfFirstBatch(records)
     if (rejection === undefined) continue
     const detail = `the records for ${name}-${index} do not start with a valid batch`
@@ -65,17 +65,25 @@ function partitionsOf(request: ProduceRequest, context: RequestContext): Request
   const { topics } = context.access
   const byId = context.apiVersion >= 13
   // The arrays on this path get their exact length, because the first `push` would reserve 17 elements.
-  const asked = new Array<RequestedPartition>(request.topicData.reduce(addPartitionCount, 0))
+  const requested = new Array<RequestedPartition>(request.topicData.reduce(addPartitionCount, 0))
   let position = 0
   for (const { name, topicId, partitionData } of request.topicData) {
     const found = byId ? topics.withId('WRITE', topicId) : topics.named('WRITE', name)
     const topic = typeof found === 'string' ? undefined : found
-    const absence = typeof found === 'string' ? found : undefined
+    const topicError = typeof found === 'string' ? found : undefined
     for (const { index, records } of partitionData) {
-      asked[position++] = { name: topic?.name ?? name, topicId, index, topic, absence, records, result: undefined }
+      requested[position++] = {
+        name: topic?.name ?? name,
+        topicId,
+        index,
+        topic,
+        topicError,
+        records,
+        result: undefined,
+      }
     }
   }
-  return asked.length > 1 ? withoutRepeats(asked) : asked
+  return requested.length > 1 ? mergeDuplicates(requested) : requested
 }
 
 function addPartitionCount(sum: number, { partitionData }: ProduceRequest['topicData'][number]): number {
@@ -83,15 +91,15 @@ function addPartitionCount(sum: number, { partitionData }: ProduceRequest['topic
 }
 
 /** Merges duplicate partitions. Each is appended and reported once, with the last records given for it. */
-function withoutRepeats(asked: RequestedPartition[]): RequestedPartition[] {
+function mergeDuplicates(requested: RequestedPartition[]): RequestedPartition[] {
   const byPartition = new Map<string, RequestedPartition>()
-  for (const partition of asked) {
+  for (const partition of requested) {
     const key = `${partition.topicId} ${partition.name} ${partition.index}`
     const earlier = byPartition.get(key)
     if (earlier === undefined) byPartition.set(key, partition)
     else earlier.records = partition.records
   }
-  return byPartition.size === asked.length ? asked : [...byPartition.values()]
+  return byPartition.size === requested.length ? requested : [...byPartition.values()]
 }
 
 /**
@@ -99,39 +107,39 @@ function withoutRepeats(asked: RequestedPartition[]): RequestedPartition[] {
  * soon as the order of the records in the logs is fixed.
  */
 function append(
-  asked: readonly RequestedPartition[],
+  requested: readonly RequestedPartition[],
   request: ProduceRequest,
   context: RequestContext,
 ): Promise<Outcome> {
-  const wholeRejection = rejectionOfRequest(asked, request, context.access.rights)
-  for (const partition of asked) {
-    const rejection = wholeRejection ?? rejectionOf(partition, context)
+  const wholeRejection = validateRequest(requested, request, context.access.rights)
+  for (const partition of requested) {
+    const rejection = wholeRejection ?? validatePartition(partition, context)
     if (rejection !== undefined) partition.result = failedProduce(rejection)
   }
-  const checked = checkSchemas(asked, context)
-  if (checked !== undefined) return checked.then(() => admitAndAppend(asked, request, context))
-  return admitAndAppend(asked, request, context)
+  const checked = checkSchemas(requested, context)
+  if (checked !== undefined) return checked.then(() => admitAndAppend(requested, request, context))
+  return admitAndAppend(requested, request, context)
 }
 
 function admitAndAppend(
-  asked: readonly RequestedPartition[],
+  requested: readonly RequestedPartition[],
   request: ProduceRequest,
   context: RequestContext,
 ): Promise<Outcome> {
-  const admitted = admitTransaction(asked, request.transactionalId, context)
-  if (admitted === undefined) return appendAdmitted(asked, request, context)
-  return admitted.then(() => appendAdmitted(asked, request, context))
+  const admitted = admitTransaction(requested, request.transactionalId, context)
+  if (admitted === undefined) return appendAdmitted(requested, request, context)
+  return admitted.then(() => appendAdmitted(requested, request, context))
 }
 
 /**
  * Appends the admitted records. Every partition's log receives its records synchronously, before this function returns.
  */
 function appendAdmitted(
-  asked: readonly RequestedPartition[],
+  requested: readonly RequestedPartition[],
   request: ProduceRequest,
   context: RequestContext,
 ): Promise<Outcome> {
-  const admitted = asked.every(isAdmitted) ? asked : asked.filter(isAdmitted)
+  const admitted = requested.every(isAdmitted) ? requested : requested.filter(isAdmitted)
   const partitions = admitted.map(takeRecords)
   const acks = request.acks as -1 | 0 | 1
   // The request is fully decoded, so the logs may take ownership of the frame's memory.
@@ -144,7 +152,7 @@ function appendAdmitted(
       partition.result = results[position++]
       if (partition.guard !== undefined) reportEndedTransaction(partition, context.apiVersion)
     }
-    return acks === 0 ? outcomeWithoutAcks(asked) : responseOf(asked, context)
+    return acks === 0 ? outcomeWithoutAcks(requested) : responseOf(requested, context)
   })
 }
 
@@ -159,31 +167,31 @@ function takeRecords(partition: RequestedPartition): WithAuthorizedIds<ProducedR
   return { topicId: topic!.id, partition: index, records: records!, guard }
 }
 
-function outcomeWithoutAcks(asked: readonly RequestedPartition[]): typeof NO_RESPONSE {
-  const failed = asked.find(({ result }) => result!.errorName !== 'NONE')
+function outcomeWithoutAcks(requested: readonly RequestedPartition[]): typeof NO_RESPONSE {
+  const failed = requested.find(({ result }) => result!.errorName !== 'NONE')
   if (failed === undefined) return NO_RESPONSE
   // With acks=0 the producer reads no response, so closing the connection is the only way to report the failure.
   const { name, index, result } = failed
   throw new CloseConnection(`Produce with acks=0 to ${name}-${index} failed: ${result!.errorName}`)
 }
 
-function rejectionOfRequest(
-  asked: readonly RequestedPartition[],
+function validateRequest(
+  requested: readonly RequestedPartition[],
   { acks, transactionalId }: ProduceRequest,
   rights: Rights,
 ): ErrorName | undefined {
   const mayBeTransactional = transactionalId !== null && rights.may('WRITE', 'TRANSACTIONAL_ID', transactionalId)
-  if (!mayBeTransactional && asked.some(({ records }) => records !== null && isTransactional(records))) {
+  if (!mayBeTransactional && requested.some(({ records }) => records !== null && isTransactional(records))) {
     return 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED'
   }
   return acks === 0 || acks === 1 || acks === -1 ? undefined : 'INVALID_REQUIRED_ACKS'
 }
 
-function rejectionOf(
-  { topic, absence, index, records }: RequestedPartition,
+function validatePartition(
+  { topic, topicError, index, records }: RequestedPartition,
   context: RequestContext,
 ): ErrorName | undefined {
-  if (topic === undefined) return absence
+  if (topic === undefined) return topicError
   if (topic.partitions[index] === undefined) return 'UNKNOWN_TOPIC_OR_PARTITION'
   const badRecords = rejectionOfRecords(records, context.apiVersion)
   if (badRecords !== undefined) return badRecords
@@ -191,11 +199,11 @@ function rejectionOf(
   return undefined
 }
 
-function responseOf(asked: readonly RequestedPartition[], context: RequestContext): MessageInput<ProduceResponse> {
+function responseOf(requested: readonly RequestedPartition[], context: RequestContext): MessageInput<ProduceResponse> {
   const hints = new LeaderHints(context)
   let responses: (MessageInput<ProduceResponse['responses'][number]> & { partitionResponses: unknown[] })[] = []
   let last: RequestedPartition | undefined
-  for (const partition of asked) {
+  for (const partition of requested) {
     const response = partitionResponseOf(partition, hints, context.apiVersion)
     if (last !== undefined && last.name === partition.name && last.topicId === partition.topicId) {
       responses[responses.length - 1]!.partitionResponses.push(response)

@@ -26,9 +26,9 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
     const reader = readerOf(request, context)
     const fetch = beginSession(request, context)
     if (typeof fetch === 'string') return { errorCode: errorCodes[fetch] }
-    const asked = fetch.partitions.map((partition) => askedOf(partition, request, context))
-    const readable = asked.filter(({ early }) => early === undefined)
-    if (readable.length === 0) return responseOf(fetch, asked, request, context)
+    const requested = fetch.partitions.map((partition) => resolvePartition(partition, request, context))
+    const readable = requested.filter(({ earlyError }) => earlyError === undefined)
+    if (readable.length === 0) return responseOf(fetch, requested, request, context)
     const memoryBytes = reader.kind === 'follower' ? Number.POSITIVE_INFINITY : context.recordBytesMax
     if (memoryBytes === 0) {
       const backoffMs = Math.max(0, Math.min(request.maxWaitMs, MEMORY_BACKOFF_MS))
@@ -40,7 +40,7 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
     const allowedBytes = Math.min(request.maxBytes, context.broker.config.fetchMaxBytes, quotaBytes)
     return replicas
       .fetch({
-        maxWaitMs: context.connection.isClosing || asked.some(isUrgentError) ? 0 : request.maxWaitMs,
+        maxWaitMs: context.connection.isClosing || requested.some(isUrgentError) ? 0 : request.maxWaitMs,
         minBytes: Math.min(request.minBytes, request.maxBytes, quotaBytes, memoryBytes),
         maxBytes: Math.min(allowedBytes, RESPONSE_BYTES_MAX, memoryBytes),
         maxBytesWithRanges: allowedBytes,
@@ -51,13 +51,13 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
         partitions: readable.map(({ toReplica }) => toReplica!),
       })
       .then((results) => {
-        context.whenSent(() => replicas.giveBack(results))
+        context.whenSent(() => replicas.release(results))
         if (Number.isFinite(quotaBytes) && !chargeQuota(results, context)) return withoutRecords(fetch)
         for (const [index, result] of results.entries()) readable[index]!.result = result
         const converted = convertForOldConsumer(readable, context)
         return converted instanceof Promise
-          ? converted.then(() => responseOf(fetch, asked, request, context))
-          : responseOf(fetch, asked, request, context)
+          ? converted.then(() => responseOf(fetch, requested, request, context))
+          : responseOf(fetch, requested, request, context)
       })
   },
 
@@ -80,11 +80,11 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
 })
 
 /** The state of one partition while a fetch is being handled. */
-interface AskedFetch {
+interface RequestedPartition {
   readonly session: SessionPartition
   readonly topic: AuthorizedTopic | undefined
   /** An error that was determined without reading the replica. */
-  readonly early: ErrorName | undefined
+  readonly earlyError: ErrorName | undefined
   readonly toReplica: WithAuthorizedIds<FetchFromReplicas['partitions'][number]> | undefined
   result: FetchResult | undefined
 }
@@ -114,8 +114,8 @@ function readerOf(request: FetchRequest, context: RequestContext): Reader {
   // From version 11, any replica may serve a consumer (KIP-392). The replica selector only decides whether the leader
   // redirects the consumer to a follower.
   if (context.apiVersion < 11) return { kind: 'consumer', isolation }
-  const isSent = request.rackId !== '' && context.broker.config.replicaSelectorClass === RACK_AWARE_SELECTOR
-  return { kind: 'consumer', isolation, mayUseFollower: true, ...(isSent ? { rack: request.rackId } : {}) }
+  const mayRedirect = request.rackId !== '' && context.broker.config.replicaSelectorClass === RACK_AWARE_SELECTOR
+  return { kind: 'consumer', isolation, mayUseFollower: true, ...(mayRedirect ? { rack: request.rackId } : {}) }
 }
 
 function beginSession(request: FetchRequest, context: RequestContext): FetchContext | ErrorName {
@@ -154,7 +154,11 @@ function replicaIdOf(request: FetchRequest, context: RequestContext): number {
   return context.apiVersion >= 15 ? request.replicaState.replicaId : request.replicaId
 }
 
-function askedOf(session: SessionPartition, request: FetchRequest, context: RequestContext): AskedFetch {
+function resolvePartition(
+  session: SessionPartition,
+  request: FetchRequest,
+  context: RequestContext,
+): RequestedPartition {
   const { target } = session
   const { topics } = context.access
   const operation = replicaIdOf(request, context) >= 0 ? 'CLUSTER_ACTION' : 'READ'
@@ -162,12 +166,12 @@ function askedOf(session: SessionPartition, request: FetchRequest, context: Requ
   const topic = byId ? topics.withId(operation, target.topicId) : topics.named(operation, target.topic)
   if (typeof topic === 'string') {
     const isGone = topic === 'UNKNOWN_TOPIC_ID' && session.topicName !== undefined
-    const early = isGone ? errorForDeletedTopic(topics.named(operation, session.topicName!)) : topic
-    return { session, topic: undefined, early, toReplica: undefined, result: undefined }
+    const earlyError = isGone ? errorForDeletedTopic(topics.named(operation, session.topicName!)) : topic
+    return { session, topic: undefined, earlyError, toReplica: undefined, result: undefined }
   }
   if (byId) session.topicName = topic.name
-  const early = earlyOutcome(topic, session, request)
-  if (early !== undefined) return { session, topic, early, toReplica: undefined, result: undefined }
+  const earlyError = validatePartition(topic, session, request)
+  if (earlyError !== undefined) return { session, topic, earlyError, toReplica: undefined, result: undefined }
   const toReplica = {
     topicId: topic.id,
     partition: target.partition,
@@ -178,7 +182,7 @@ function askedOf(session: SessionPartition, request: FetchRequest, context: Requ
     logStartOffset: target.logStartOffset,
     maxBytes: target.partitionMaxBytes,
   }
-  return { session, topic, early, toReplica, result: undefined }
+  return { session, topic, earlyError, toReplica, result: undefined }
 }
 
 /**
@@ -189,7 +193,7 @@ function errorForDeletedTopic(named: AuthorizedTopic | ErrorName): ErrorName {
   return typeof named === 'string' ? named : 'INCONSISTENT_TOPIC_ID'
 }
 
-function earlyOutcome(
+function validatePartition(
   topic: AuthorizedTopic,
   { target }: SessionPartition,
   request: FetchRequest,
@@ -201,7 +205,7 @@ function earlyOutcome(
 
 function responseOf(
   fetch: FetchContext,
-  asked: readonly AskedFetch[],
+  requested: readonly RequestedPartition[],
   request: FetchRequest,
   context: RequestContext,
 ): MessageInput<FetchResponse> {
@@ -210,9 +214,9 @@ function responseOf(
   // Followers get no leader endpoints, because they have them from the metadata log.
   const isReplica = replicaIdOf(request, context) >= 0
   const responses: { topic: string; topicId: string; partitions: PartitionData[] }[] = []
-  for (const [index, partition] of asked.entries()) {
-    const { session, result, early } = partition
-    const errorName = early ?? result!.errorName
+  for (const [index, partition] of requested.entries()) {
+    const { session, result, earlyError } = partition
+    const errorName = earlyError ?? result!.errorName
     const sizeBytes = result === undefined ? 0 : fetchedBytesOf(result)
     const mustInclude = fetch.mustInclude(index, {
       hasRecords: sizeBytes > 0,
@@ -236,7 +240,7 @@ function responseOf(
 }
 
 function partitionDataOf(
-  { session, topic, result }: AskedFetch,
+  { session, topic, result }: RequestedPartition,
   errorName: ErrorName,
   hints: LeaderHints,
   context: RequestContext,
@@ -267,7 +271,7 @@ function partitionDataOf(
     lastStableOffset,
     logStartOffset,
     abortedTransactions,
-    records: range === undefined ? result.records : context.blankFor(range),
+    records: range === undefined ? result.records : context.placeholderFor(range),
     // Check the version, because `divergingEpoch` needs version 12 and a client can continue a fetch session with an
     // older version than the one that opened it.
     ...(divergingEpoch === undefined || context.apiVersion < 12 ? {} : { divergingEpoch }),
@@ -279,8 +283,8 @@ function partitionDataOf(
  * Whether a partition's error must be returned without waiting. As in Kafka, an unknown or unauthorized topic does not
  * end the wait.
  */
-function isUrgentError({ early }: AskedFetch): boolean {
-  return early !== undefined && !isUnknownOrDenied(early)
+function isUrgentError({ earlyError }: RequestedPartition): boolean {
+  return earlyError !== undefined && !isUnknownOrDenied(earlyError)
 }
 
 /**

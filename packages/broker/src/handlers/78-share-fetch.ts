@@ -136,7 +136,7 @@ async function fetchRecords(
   }
   context.recordBytes += sizeBytes
   const lent = [...outcomes.values()].flatMap((outcome) => (outcome instanceof KafkaError ? [] : outcome.results))
-  context.whenSent(() => access.topics.replicas.giveBack(lent))
+  context.whenSent(() => access.topics.replicas.release(lent))
   // The records are already acquired, so they are sent even if they exceed the quota.
   context.throttle(broker.quotas.chargeSent(context, sizeBytes))
 }

@@ -1,4 +1,4 @@
-import { inTurns, Lane, type Platform } from '@ottla/platform'
+import { inTurns, Mutex, type Platform } from '@ottla/platform'
 import {
   type Chart,
   type ChartSpan,
@@ -43,9 +43,9 @@ export class LagHistory {
   readonly #options: LagHistoryOptions
   readonly #history: History
   readonly #file: HistoryFile
-  readonly #writes = new Lane()
+  readonly #writes = new Mutex()
   /** Serializes reads, because a chart of many groups holds memory while it yields to the event loop. */
-  readonly #reads = new Lane()
+  readonly #reads = new Mutex()
   #saved: { readonly atMs: number; readonly changes: number }
   #hasUnsaved = false
 

@@ -101,7 +101,7 @@ export class LeaderReads {
 
   #ledHere({ topicId, partition }: PartitionId) {
     const replica = this.#options.replicas.get(topicId, partition)
-    return replica?.rejectionOf(-1) === undefined && !replica?.isBehindLastLeader ? replica : undefined
+    return replica?.isOnlineLeader && !replica.hasStaleHighWatermark ? replica : undefined
   }
 
   async #readHere(partition: LedPartition, offset: number): Promise<NextRecord | undefined> {
@@ -116,7 +116,7 @@ export class LeaderReads {
     try {
       return nextRecordIn(joinBytes(read.chunks), offset)
     } finally {
-      read.letGo()
+      read.release()
     }
   }
 

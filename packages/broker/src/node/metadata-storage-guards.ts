@@ -20,7 +20,7 @@ const PROBE_FILE = '.space-probe'
  */
 export function abortStartWithoutStorage(storage: MetadataStorage, start: AbortController): () => void {
   return storage.watch(START_GRACE_MS, (cause) => {
-    const told = cause instanceof StorageError ? `${cause.told} (${cause.message})` : cause.message
+    const told = cause instanceof StorageError ? `${cause.clientMessage} (${cause.message})` : cause.message
     const message = `the node cannot start, because it cannot store the metadata log: ${told}`
     start.abort(new StorageError(cause instanceof StorageError ? cause.kind : 'io', message, { cause }))
   })
@@ -82,7 +82,7 @@ export function probeForRoom(storage: MetadataStorage, logs: LogManager, isOnlyV
   let endWatch = () => {}
   const probe = async () => {
     const { failure } = storage
-    isProbing = failure instanceof StorageError && failure.isPassing
+    isProbing = failure instanceof StorageError && failure.isTransient
     if (!isProbing) return
     try {
       if (isOnlyVoter()) {

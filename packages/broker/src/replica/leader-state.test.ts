@@ -35,7 +35,7 @@ class Scene {
   }
 
   staying(logEndOffset = 7): number[] | undefined {
-    return this.leader.proposeWithoutLaggards(logEndOffset)?.isr.map((member) => member.brokerId)
+    return this.leader.proposeToShrink(logEndOffset)?.isr.map((member) => member.brokerId)
   }
 }
 

@@ -215,9 +215,9 @@ export class LeaderState {
   }
 
   /** Proposes to remove the followers that have lagged for too long. Returns `undefined` if there are none. */
-  proposeWithoutLaggards(logEndOffset: number): IsrProposal | undefined {
+  proposeToShrink(logEndOffset: number): IsrProposal | undefined {
     if (this.#proposal !== undefined) return undefined
-    const isr = this.#isr.filter((id) => id === this.#brokerId || !this.#isLaggard(id, logEndOffset))
+    const isr = this.#isr.filter((id) => id === this.#brokerId || !this.#isLagging(id, logEndOffset))
     return isr.length === this.#isr.length ? undefined : this.#propose(isr)
   }
 
@@ -275,7 +275,7 @@ export class LeaderState {
    * Whether an in-sync follower has lagged for too long. At the start of an epoch, every follower gets the full lag
    * time.
    */
-  #isLaggard(id: number, logEndOffset: number): boolean {
+  #isLagging(id: number, logEndOffset: number): boolean {
     const { nowMs, lagMaxMs } = this.#options
     const follower = this.#followers.get(id)
     if (follower?.endOffset === logEndOffset) return false

@@ -58,7 +58,7 @@ export class LocalReplicas implements Replicas {
       memory: options.memory,
       leaderQuota: options.leaderQuota,
       counters: options.counters,
-      find: (topicId, partition) => this.get(topicId, partition) ?? this.#absenceOf(topicId, partition),
+      find: (topicId, partition) => this.get(topicId, partition) ?? this.#missingPartitionError(topicId, partition),
     })
     this.#pool = options.pool
     this.#clock = options.clock
@@ -159,8 +159,8 @@ export class LocalReplicas implements Replicas {
   ): Promise<ProduceResult> {
     const found = this.get(topicId, partition)
     if (found === undefined) {
-      const absence = this.#absenceOf(topicId, partition)
-      return Promise.resolve(failedProduce(absence, absence === 'KAFKA_STORAGE_ERROR' ? UNOPENED : null))
+      const errorName = this.#missingPartitionError(topicId, partition)
+      return Promise.resolve(failedProduce(errorName, errorName === 'KAFKA_STORAGE_ERROR' ? UNOPENED : null))
     }
     const count = this.#meter?.producing(found.topic, records)
     const appended = found.append(records, { acks, timeoutMs, memory, origin, raisesEpoch, guard, leaderEpoch })
@@ -179,9 +179,9 @@ export class LocalReplicas implements Replicas {
       const isUrgent = remote === undefined ? hasEarlyResult : await remote.completeFetch(request, results)
       // If a size limit truncated the response, waiting cannot make it larger.
       const isEnough = isUrgent || sizeBytes >= request.minBytes || (sizeBytes > 0 && hasMore)
-      if (isLast || isEnough || leftMs <= 0 || results.length === 0) return this.#counted(request, results)
+      if (isLast || isEnough || leftMs <= 0 || results.length === 0) return this.#recordFetchMetrics(request, results)
       const needsRecheck = await this.#wait(request, leftMs, results, sizeBytes)
-      this.giveBack(results)
+      this.release(results)
       isLast = !needsRecheck
       if (needsRecheck) leftMs = request.maxWaitMs - (this.#clock.monotonicMs() - startedMs)
     }
@@ -197,8 +197,8 @@ export class LocalReplicas implements Replicas {
     }
   }
 
-  giveBack(results: readonly FetchResult[]): void {
-    for (const result of results) if (result instanceof FetchedRecords) result.letGo()
+  release(results: readonly FetchResult[]): void {
+    for (const result of results) if (result instanceof FetchedRecords) result.release()
   }
 
   endWaits(ownerId: number): void {
@@ -227,7 +227,7 @@ export class LocalReplicas implements Replicas {
       requests.map(({ topicId, partition, currentLeaderEpoch, leaderEpoch }) => {
         const found = this.get(topicId, partition)
         const errorName =
-          found === undefined ? this.#absenceOf(topicId, partition) : found.rejectionOf(currentLeaderEpoch)
+          found === undefined ? this.#missingPartitionError(topicId, partition) : found.requestError(currentLeaderEpoch)
         if (found === undefined || errorName !== undefined) {
           return { errorName: errorName ?? 'NONE', leaderEpoch: -1, endOffset: -1 }
         }
@@ -241,7 +241,8 @@ export class LocalReplicas implements Replicas {
     return Promise.all(
       requests.map(({ topicId, partition: number, offset }) => {
         const partition = this.get(topicId, number)
-        if (partition === undefined) return { errorName: this.#absenceOf(topicId, number), lowWatermark: -1 }
+        if (partition === undefined)
+          return { errorName: this.#missingPartitionError(topicId, number), lowWatermark: -1 }
         const wanted = offset === DELETE_TO_HIGH_WATERMARK ? partition.log.highWatermark : offset
         return partition.deleteRecords(wanted, timeoutMs)
       }),
@@ -253,7 +254,7 @@ export class LocalReplicas implements Replicas {
       requests.map(({ topicId, partition }) => {
         const found = this.get(topicId, partition)
         const rejection =
-          found === undefined ? this.#absenceOf(topicId, partition) : found.rejectionOf(-1, mayUseFollower)
+          found === undefined ? this.#missingPartitionError(topicId, partition) : found.requestError(-1, mayUseFollower)
         if (found === undefined || rejection !== undefined) return { errorName: rejection ?? 'NONE', producers: [] }
         const producers = found.log.producers().map((entry) => ({
           producerId: entry.producerId,
@@ -303,7 +304,7 @@ export class LocalReplicas implements Replicas {
     }))
   }
 
-  #counted({ partitions, reader }: FetchFromReplicas, results: FetchResult[]): FetchResult[] {
+  #recordFetchMetrics({ partitions, reader }: FetchFromReplicas, results: FetchResult[]): FetchResult[] {
     if (this.#meter === undefined) return results
     for (const [index, { topicId, partition }] of partitions.entries()) {
       const found = this.get(topicId, partition)
@@ -312,7 +313,7 @@ export class LocalReplicas implements Replicas {
     return results
   }
 
-  #absenceOf(topicId: Uuid, partition: number): ErrorName {
+  #missingPartitionError(topicId: Uuid, partition: number): ErrorName {
     return this.#offline.get(topicId)?.has(partition) ? 'KAFKA_STORAGE_ERROR' : 'UNKNOWN_TOPIC_OR_PARTITION'
   }
 
@@ -370,12 +371,12 @@ export class LocalReplicas implements Replicas {
     const partition = this.get(request.topicId, request.partition)
     const rejection =
       partition === undefined
-        ? this.#absenceOf(request.topicId, request.partition)
-        : partition.rejectionOf(request.currentLeaderEpoch, request.mayUseFollower)
+        ? this.#missingPartitionError(request.topicId, request.partition)
+        : partition.requestError(request.currentLeaderEpoch, request.mayUseFollower)
     if (partition === undefined || rejection !== undefined) return noOffset(rejection)
     const { log } = partition
     const endOffset = endOffsetFor(log, LIMITS[request.isolation])
-    const isEndUnknown = request.isolation !== 'log-end' && partition.isBehindLastLeader
+    const isEndUnknown = request.isolation !== 'log-end' && partition.hasStaleHighWatermark
     switch (request.timestampMs) {
       case ListOffsetsTimestamp.LATEST:
         if (isEndUnknown) return noOffset('OFFSET_NOT_AVAILABLE')

@@ -15,7 +15,7 @@ export interface ReadMemory {
 type AskedPartition = FetchFromReplicas['partitions'][number]
 
 /** The most partitions of one fetch that are read from disk concurrently. Appends use the same thread pool. */
-const READS_TOGETHER_MAX = 4
+const CONCURRENT_READS_MAX = 4
 
 export interface PartitionReadsOptions {
   readonly memory: ReadMemory
@@ -43,7 +43,7 @@ export class PartitionReads {
     for (const asked of partitions) {
       const partition = this.#options.find(asked.topicId, asked.partition)
       // A fetch offset counts only if the follower's log has not diverged from the leader's.
-      if (typeof partition === 'string' || beforeRead(partition, asked, reader) !== undefined) continue
+      if (typeof partition === 'string' || resultWithoutRead(partition, asked, reader) !== undefined) continue
       partition.noteFetch(reader.brokerId, asked.fetchOffset, reader.brokerEpoch, asked.logStartOffset)
     }
   }
@@ -72,19 +72,19 @@ export class PartitionReads {
     request: FetchFromReplicas,
     start: number,
     round: ReadRound,
-    togetherMax = READS_TOGETHER_MAX,
+    concurrency = CONCURRENT_READS_MAX,
   ): ReadRound | Promise<ReadRound> {
     const { partitions, reader } = request
     const upTo = readLimitOf(reader)
-    const readings: Promise<PlacedRead>[] = []
+    const readings: Promise<IndexedRead>[] = []
     let readingBytes = 0
     let index = start
-    for (; index < partitions.length && readings.length < togetherMax; index += 1) {
+    for (; index < partitions.length && readings.length < concurrency; index += 1) {
       const asked = partitions[index]!
-      const leftBytes = roomOf(request, round) - readingBytes
+      const leftBytes = remainingBytes(request, round) - readingBytes
       if (readings.length > 0 && leftBytes < asked.maxBytes) break
       const partition = this.#options.find(asked.topicId, asked.partition)
-      const early = typeof partition === 'string' ? failedFetch(partition) : beforeRead(partition, asked, reader)
+      const early = typeof partition === 'string' ? failedFetch(partition) : resultWithoutRead(partition, asked, reader)
       if (early !== undefined || typeof partition === 'string') {
         round.hasEarlyResult = true
         round.results[index] = early!
@@ -92,7 +92,7 @@ export class PartitionReads {
       }
       // Most partitions of a follower's fetch session are idle, so this case must be cheap.
       const { logEndOffset } = partition.log
-      if (reader.kind === 'follower' && (asked.fetchOffset === logEndOffset || this.#isHeldBack(partition, reader))) {
+      if (reader.kind === 'follower' && (asked.fetchOffset === logEndOffset || this.#isThrottled(partition, reader))) {
         round.results[index] = withoutRecordsOf(partition, reader, logEndOffset)
         continue
       }
@@ -118,32 +118,32 @@ export class PartitionReads {
     return Promise.all(readings).then((placed) => {
       for (const each of placed) {
         // Check again: leadership may have changed during the read, and the records may have been truncated.
-        const late = reader.kind === 'follower' && beforeRead(each.partition, partitions[each.index]!, reader)
+        const late = reader.kind === 'follower' && resultWithoutRead(each.partition, partitions[each.index]!, reader)
         if (!late) {
           this.#addRead(request, round, each)
           continue
         }
-        if (each.read.errorName === 'NONE') each.read.letGo()
+        if (each.read.errorName === 'NONE') each.read.release()
         round.hasEarlyResult = true
         round.results[each.index] = late
       }
       // Only the first partition that returns records may exceed the size limit with its first batch. If the concurrent
       // reads returned nothing, that exception belongs to a later partition, so repeat the reads one at a time.
-      const needsSerialReads = round.sizeBytes === 0 && togetherMax > 1 && index > start + 1
+      const needsSerialReads = round.sizeBytes === 0 && concurrency > 1 && index > start + 1
       return needsSerialReads ? this.#readFrom(request, start, round, 1) : this.#readFrom(request, index, round)
     })
   }
 
-  #isHeldBack(partition: Partition, reader: Reader): boolean {
+  #isThrottled(partition: Partition, reader: Reader): boolean {
     const { leaderQuota } = this.#options
     if (leaderQuota === undefined || reader.kind !== 'follower') return false
     return partition.isThrottledFor(reader.brokerId) && leaderQuota.waitMs > 0
   }
 
-  #addRead(request: FetchFromReplicas, round: ReadRound, { index, partition, read: found }: PlacedRead): void {
+  #addRead(request: FetchFromReplicas, round: ReadRound, { index, partition, read: found }: IndexedRead): void {
     const { reader, partitions } = request
     // An oversized first batch may have used up the space of the partitions that were read concurrently.
-    const hasRoom = round.sizeBytes === 0 || found.sizeBytes <= roomOf(request, round)
+    const hasRoom = round.sizeBytes === 0 || found.sizeBytes <= remainingBytes(request, round)
     const read = hasRoom ? found : withoutRecords(found)
     round.sizeBytes += read.sizeBytes
     if (read.range !== undefined) round.rangeBytes += read.sizeBytes
@@ -201,20 +201,20 @@ export class FetchedRecords implements FetchResult {
     return this.#read.hasMore
   }
 
-  letGo(): void {
-    this.#read.letGo()
+  release(): void {
+    this.#read.release()
   }
 
   /** Releases the records, and returns the same result without them. */
   withoutRecords(): FetchResult {
     const { highWatermark, lastStableOffset, logStartOffset, leaderEpoch, abortedTransactions } = this
-    this.letGo()
+    this.release()
     const offsets = { highWatermark, lastStableOffset, logStartOffset, leaderEpoch }
     return { ...failedFetch('NONE'), ...offsets, abortedTransactions: abortedTransactions && [] }
   }
 }
 
-interface PlacedRead {
+interface IndexedRead {
   /** The partition's index in the request. */
   readonly index: number
   readonly partition: Partition
@@ -235,13 +235,13 @@ export interface ReadRound {
 }
 
 /** Returns how many bytes the next partition may add. It is negative after an oversized first batch. */
-function roomOf({ maxBytes, maxBytesWithRanges = maxBytes }: FetchFromReplicas, round: ReadRound): number {
+function remainingBytes({ maxBytes, maxBytesWithRanges = maxBytes }: FetchFromReplicas, round: ReadRound): number {
   return Math.min(maxBytes + round.rangeBytes, maxBytesWithRanges) - round.sizeBytes
 }
 
 function withoutRecords(read: ReadResult): ReadResult {
   if (read.errorName !== 'NONE') return read
-  read.letGo()
+  read.release()
   return new ReadResult(read, { hasMore: read.hasMore })
 }
 
@@ -249,10 +249,10 @@ function withoutRecords(read: ReadResult): ReadResult {
  * Returns the result for a partition that needs no log read (an error, a redirect or a divergence), or else
  * `undefined`.
  */
-function beforeRead(partition: Partition, asked: AskedPartition, reader: Reader): FetchResult | undefined {
+function resultWithoutRead(partition: Partition, asked: AskedPartition, reader: Reader): FetchResult | undefined {
   const rack = reader.kind === 'consumer' ? reader.rack : undefined
   const mayUseFollower = reader.kind === 'consumer' && reader.mayUseFollower === true
-  const rejection = partition.rejectionOf(asked.currentLeaderEpoch, rack !== undefined || mayUseFollower)
+  const rejection = partition.requestError(asked.currentLeaderEpoch, rack !== undefined || mayUseFollower)
   if (rejection !== undefined) return failedFetch(rejection)
   if (reader.kind === 'follower' && !partition.hasFollower(reader.brokerId, reader.brokerEpoch)) {
     return failedFetch('NOT_LEADER_OR_FOLLOWER')

@@ -156,7 +156,7 @@ describe('Partition', () => {
       expect((await waiting).errorName).toBe('NOT_LEADER_OR_FOLLOWER')
       expect((await beingWritten).errorName).toBe('NOT_LEADER_OR_FOLLOWER')
       expect(told).toEqual(['changed'])
-      const rejection = partition.rejectionOf(-1)
+      const rejection = partition.requestError()
       expect(rejection).toBeDefined()
       expect((await partition.append(batch(), all)).errorName).toBe(rejection)
     }),
@@ -164,14 +164,14 @@ describe('Partition', () => {
 
   it("validates the client's leader epoch, if there is one", () =>
     withPartition(image(), async (partition) => {
-      expect(partition.rejectionOf(-1)).toBeUndefined()
-      expect(partition.rejectionOf(3)).toBeUndefined()
-      expect(partition.rejectionOf(2)).toBe('FENCED_LEADER_EPOCH')
-      expect(partition.rejectionOf(4)).toBe('UNKNOWN_LEADER_EPOCH')
+      expect(partition.requestError()).toBeUndefined()
+      expect(partition.requestError(3)).toBeUndefined()
+      expect(partition.requestError(2)).toBe('FENCED_LEADER_EPOCH')
+      expect(partition.requestError(4)).toBe('UNKNOWN_LEADER_EPOCH')
       partition.update(image({ leader: OTHER, leaderEpoch: 4 }))
-      expect(partition.rejectionOf(4)).toBe('NOT_LEADER_OR_FOLLOWER')
+      expect(partition.requestError(4)).toBe('NOT_LEADER_OR_FOLLOWER')
       partition.leave()
-      expect(partition.rejectionOf(-1)).toBe('UNKNOWN_TOPIC_OR_PARTITION')
+      expect(partition.requestError()).toBe('UNKNOWN_TOPIC_OR_PARTITION')
     }))
 
   it('commits records that followers fetch, and notifies consumers of commits and followers of appends', () =>
@@ -226,9 +226,9 @@ describe('Partition', () => {
       partition.watch({ onNewBytes: (_partition, size) => sizes.push(size), onChanged: () => {} }, 'high-watermark')
       partition.update(image({ isr: [BROKER, OTHER], leaderEpoch: 5 }))
       expect([partition.log.highWatermark, partition.log.epochs.at(-1)]).toEqual([0, { epoch: 5, startOffset: 1 }])
-      expect(partition.isBehindLastLeader).toBe(true)
+      expect(partition.hasStaleHighWatermark).toBe(true)
       partition.noteFetch(OTHER, 1, -1)
-      expect([partition.log.highWatermark, partition.isBehindLastLeader]).toEqual([1, false])
+      expect([partition.log.highWatermark, partition.hasStaleHighWatermark]).toEqual([1, false])
       expect(sizes).toHaveLength(1)
       expect(sizes[0]).toBeGreaterThan(0)
     }))
@@ -324,7 +324,7 @@ describe('Partition', () => {
       await partition.append(batch(), once)
       world.node('broker').disk.faults.add({ operations: ['write'], kind: 'io' })
       expect((await partition.append(batch(), once)).errorName).toBe('KAFKA_STORAGE_ERROR')
-      expect(partition.rejectionOf(-1)).toBe('KAFKA_STORAGE_ERROR')
+      expect(partition.requestError()).toBe('KAFKA_STORAGE_ERROR')
       partition.update(image({ leader: OTHER, leaderEpoch: 4 }))
       expect((await waiting).errorName).toBe('KAFKA_STORAGE_ERROR')
     }))

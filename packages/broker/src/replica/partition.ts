@@ -110,6 +110,11 @@ export class Partition {
     return this.#leading !== undefined
   }
 
+  /** Whether this replica leads and can serve requests: it has not been removed, and its log is online. */
+  get isOnlineLeader(): boolean {
+    return this.requestError() === undefined
+  }
+
   /** The topic of a lost cluster that this topic continues, if there is one. */
   get restoredFrom(): RestoreSource | undefined {
     return parseRestoreSource(this.#settings.remoteLogRestoreFrom)
@@ -174,7 +179,7 @@ export class Partition {
    * Whether this leader's high watermark is still below the start of its epoch. Until followers have fetched, it may be
    * lower than the one that consumers saw on the previous leader (KIP-207).
    */
-  get isBehindLastLeader(): boolean {
+  get hasStaleHighWatermark(): boolean {
     return this.isLeader && this.log.highWatermark < this.#epochStartOffset
   }
 
@@ -200,16 +205,16 @@ export class Partition {
 
   /**
    * Returns the error if this replica cannot serve a request with `currentLeaderEpoch`, where -1 skips the epoch check.
-   * With `isFollowerEnough`, a follower may serve it too.
+   * With `mayUseFollower`, a follower may serve it too.
    */
-  rejectionOf(currentLeaderEpoch: number, isFollowerEnough = false): ErrorName | undefined {
+  requestError(currentLeaderEpoch = -1, mayUseFollower = false): ErrorName | undefined {
     if (this.#isGone) return 'UNKNOWN_TOPIC_OR_PARTITION'
     if (this.log.failure !== undefined) return 'KAFKA_STORAGE_ERROR'
     const { leaderEpoch } = this.#image
     if (currentLeaderEpoch !== -1 && currentLeaderEpoch !== leaderEpoch) {
       return currentLeaderEpoch < leaderEpoch ? 'FENCED_LEADER_EPOCH' : 'UNKNOWN_LEADER_EPOCH'
     }
-    if (!this.isLeader && !(isFollowerEnough && this.leaderId >= 0)) return 'NOT_LEADER_OR_FOLLOWER'
+    if (!this.isLeader && !(mayUseFollower && this.leaderId >= 0)) return 'NOT_LEADER_OR_FOLLOWER'
     return undefined
   }
 
@@ -229,8 +234,8 @@ export class Partition {
     const { acks, timeoutMs, memory, guard, origin = 'client', raisesEpoch } = options
     const { leaderEpoch: expectedEpoch = -1 } = options
     const rejection =
-      this.rejectionOf(expectedEpoch) ?? (acks === -1 && !this.#hasEnoughReplicas ? 'NOT_ENOUGH_REPLICAS' : undefined)
-    if (rejection !== undefined) return Promise.resolve(failedProduce(rejection, this.log.failure?.told))
+      this.requestError(expectedEpoch) ?? (acks === -1 && !this.#hasEnoughReplicas ? 'NOT_ENOUGH_REPLICAS' : undefined)
+    if (rejection !== undefined) return Promise.resolve(failedProduce(rejection, this.log.failure?.clientMessage))
     const { leaderEpoch } = this.#image
     const sizeBytes = records.length
     return this.log.append(records, { leaderEpoch, origin, memory, raisesEpoch, guard }).then((result) => {
@@ -247,7 +252,7 @@ export class Partition {
 
   /** Deletes the records before an offset, and waits until the replicas on live brokers have done the same. */
   deleteRecords(offset: number, timeoutMs: number): DeleteRecordsResult | Promise<DeleteRecordsResult> {
-    const rejection = this.rejectionOf(-1)
+    const rejection = this.requestError()
     const leading = this.#leading
     if (rejection !== undefined || leading === undefined) {
       return { errorName: rejection ?? 'NOT_LEADER_OR_FOLLOWER', lowWatermark: -1 }
@@ -321,7 +326,7 @@ export class Partition {
     }
     this.#advanceHighWatermark(leading)
     this.#settleDeletions(leading)
-    this.#propose(leading.proposeWithoutLaggards(this.log.logEndOffset))
+    this.#propose(leading.proposeToShrink(this.log.logEndOffset))
   }
 
   /** Called when the controller did not apply a proposed ISR change. */
@@ -435,7 +440,7 @@ export class Partition {
    * whole log directory.
    */
   #resign(): void {
-    if (this.log.failure?.isPassing === false || this.backoffRemainingMs > 0) return
+    if (this.log.failure?.isTransient === false || this.backoffRemainingMs > 0) return
     const proposal = this.#leading?.proposeToResign(this.#settings.minInsyncReplicas)
     if (proposal === undefined) return
     this.#backoffUntilMs = this.#clock.monotonicMs() + RESIGN_BACKOFF_MS
@@ -515,7 +520,7 @@ export class Partition {
 
   #notifyChange(): void {
     const errorName = this.log.failure === undefined ? 'NOT_LEADER_OR_FOLLOWER' : 'KAFKA_STORAGE_ERROR'
-    this.#produceWaits.fail(failedProduce(errorName, this.log.failure?.told))
+    this.#produceWaits.fail(failedProduce(errorName, this.log.failure?.clientMessage))
     this.#deleteWaits.fail({ errorName, lowWatermark: -1 })
     for (const watcher of [...this.#consumers, ...this.#followers]) watcher.onChanged(this)
   }

@@ -158,9 +158,9 @@ export class ReplicaMetadata {
       replicas.addOffline(topic.id, number)
       if (this.#isStopped) return
       this.#resignWithoutLog(topic, number, image, config)
-      if (error.isPassing) logs.later(RETRY_MS, () => this.#tryAgain(topic.id, number))
+      if (error.isTransient) logs.later(RETRY_MS, () => this.#tryAgain(topic.id, number))
       const fields = { topic: topic.name, partition: number, error }
-      if (error.isPassing) this.#retryLogger.error(fields, 'log cannot be opened')
+      if (error.isTransient) this.#retryLogger.error(fields, 'log cannot be opened')
       else logger.error(fields, 'log cannot be opened')
     }
   }

@@ -33,7 +33,7 @@ export interface Replicas {
    * Releases the records of results from `fetch`, so that their memory can be reused. Omitting the call only costs
    * performance.
    */
-  giveBack(results: readonly FetchResult[]): void
+  release(results: readonly FetchResult[]): void
   /** Returns the producer states of the partitions. */
   describeProducers(requests: readonly PartitionId[], mayUseFollower?: boolean): Promise<DescribeProducersResult[]>
   /** Starts moving replicas to other log directories. */
@@ -117,7 +117,7 @@ export interface FetchResult {
   /** A closer replica that has the records, and from which the consumer should fetch instead. */
   readonly preferredReadReplica?: number
   readonly abortedTransactions: readonly { readonly producerId: number; readonly firstOffset: number }[] | null
-  /** Complete batches exactly as stored, or empty if there is nothing to read. Invalid after `giveBack`. */
+  /** Complete batches exactly as stored, or empty if there is nothing to read. Invalid after `release`. */
   readonly records: readonly Uint8Array[]
   /** The batches' position in the segment file, if they were not read into memory. `records` is then empty. */
   readonly range?: FileRange | undefined

@@ -26,7 +26,7 @@ export interface RequestContext extends NodeContext {
    * Returns a placeholder byte array that stands for a range of a log file until the response is encoded. See
    * `FileRanges`.
    */
-  blankFor(range: FileRange): Uint8Array
+  placeholderFor(range: FileRange): Uint8Array
 }
 
 /** The context of a handler that can also run on a controller-only node. */

@@ -8,7 +8,7 @@ export type ResponsePart = Uint8Array | FileRange
  * The buffer that backs all placeholders for file ranges. It is never read or written, so the operating system
  * allocates no pages for it.
  */
-let blank = new Uint8Array(0)
+let placeholder = new Uint8Array(0)
 
 /**
  * The ranges of log files that one response sends without reading them into memory. Message encoders accept only bytes,
@@ -17,21 +17,21 @@ let blank = new Uint8Array(0)
  */
 export class FileRanges {
   sizeBytes = 0
-  readonly #byBlank = new Map<Uint8Array, FileRange>()
+  readonly #byPlaceholder = new Map<Uint8Array, FileRange>()
 
-  blankFor(range: FileRange): Uint8Array {
-    if (blank.length < range.length) blank = new Uint8Array(2 * range.length)
-    const bytes = blank.subarray(0, range.length)
-    this.#byBlank.set(bytes, range)
+  placeholderFor(range: FileRange): Uint8Array {
+    if (placeholder.length < range.length) placeholder = new Uint8Array(2 * range.length)
+    const bytes = placeholder.subarray(0, range.length)
+    this.#byPlaceholder.set(bytes, range)
     this.sizeBytes += range.length
     return bytes
   }
 
   /** Replaces the placeholders with their file ranges. */
   partsOf(chunks: readonly Uint8Array[]): ResponsePart[] {
-    const parts = chunks.map((chunk) => this.#byBlank.get(chunk) ?? chunk)
+    const parts = chunks.map((chunk) => this.#byPlaceholder.get(chunk) ?? chunk)
     const count = parts.filter((part) => !(part instanceof Uint8Array)).length
-    assert(count === this.#byBlank.size, 'an encoder must not copy a file range placeholder')
+    assert(count === this.#byPlaceholder.size, 'an encoder must not copy a file range placeholder')
     return parts
   }
 }

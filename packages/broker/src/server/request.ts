@@ -98,9 +98,9 @@ export class Request implements RequestContext {
     return this.connection.recordBytesMax
   }
 
-  blankFor(range: FileRange): Uint8Array {
+  placeholderFor(range: FileRange): Uint8Array {
     this.#ranges ??= new FileRanges()
-    return this.#ranges.blankFor(range)
+    return this.#ranges.placeholderFor(range)
   }
 
   /** The memory that the response holds until it is sent. */

@@ -37,8 +37,8 @@ const OWN_ENTRIES = 1_000
 
 /**
  * The pending records of a share partition whose group uses delivery delays or priorities. Each available record is
- * read once and sorted: it goes into the queue ("lane") of its priority, or, if it is delayed, into a heap until it is
- * due. Consumers are served from the lanes. Only offsets are kept and nothing is persisted, so a new leader sorts the
+ * read once and sorted: it goes into the queue of its priority, or, if it is delayed, into a heap until it is
+ * due. Consumers are served from the queues. Only offsets are kept and nothing is persisted, so a new leader sorts the
  * unfinished records again.
  */
 export class Backlog {
@@ -48,7 +48,7 @@ export class Backlog {
   /**
    * One queue per priority. A queue holds ranges of consecutive offsets, each with the delivery count of its records.
    */
-  readonly #lanes: readonly OffsetRuns[]
+  readonly #queues: readonly OffsetRuns[]
   /**
    * The delayed records, as ranges of consecutive offsets, each with its priority. No delivery count is needed, since a
    * delayed record has never been delivered.
@@ -63,7 +63,7 @@ export class Backlog {
     this.#options = options
     this.rules = options.rules
     this.prefetcher = options.prefetcher
-    this.#lanes = Array.from({ length: options.rules.lowestPriority + 1 }, () => new OffsetRuns())
+    this.#queues = Array.from({ length: options.rules.lowestPriority + 1 }, () => new OffsetRuns())
   }
 
   get waitingCount(): number {
@@ -71,16 +71,16 @@ export class Backlog {
   }
 
   /** The highest-priority queue that is not empty. */
-  get firstLane(): OffsetRuns | undefined {
-    return this.#lanes.find((lane) => lane.runCount > 0)
+  get firstQueue(): OffsetRuns | undefined {
+    return this.#queues.find((queue) => queue.runCount > 0)
   }
 
   /**
    * Whether records that have not been read and queued by priority yet could have a higher priority than those in
-   * `firstLane`.
+   * `firstQueue`.
    */
   get mayBeOvertaken(): boolean {
-    return this.#lanes[0]!.runCount === 0
+    return this.#queues[0]!.runCount === 0
   }
 
   /**
@@ -137,7 +137,7 @@ export class Backlog {
    * `Backlog` entries, so that delivered records no longer count against its limit.
    */
   trim(): void {
-    for (const lane of this.#lanes) lane.delete(0, this.#options.deliveries.startOffset - 1)
+    for (const queue of this.#queues) queue.delete(0, this.#options.deliveries.startOffset - 1)
     this.#count()
   }
 
@@ -150,8 +150,8 @@ export class Backlog {
       const { first, last } = this.#waiting.pop()
       available.set(first, last, 0)
     }
-    for (const lane of this.#lanes)
-      for (const { first, last, value } of lane.within()) available.set(first, last, value)
+    for (const queue of this.#queues)
+      for (const { first, last, value } of queue.within()) available.set(first, last, value)
     available.delete(0, startOffset - 1)
     this.close()
   }
@@ -166,7 +166,7 @@ export class Backlog {
   #place(run: OffsetRun, priority: number, dueMs: number): void {
     const { first, last, value } = run
     this.#options.deliveries.available.delete(first, last)
-    if (dueMs === 0) this.#lanes[priority]!.set(first, last, value)
+    if (dueMs === 0) this.#queues[priority]!.set(first, last, value)
     else this.#waiting.push(dueMs, { first, last, value: priority })
   }
 
@@ -178,7 +178,7 @@ export class Backlog {
 
   /** Counts the entries of this `Backlog`, updates the broker-wide total in `budget`, and returns the count. */
   #count(): number {
-    const count = this.#lanes.reduce((sum, lane) => sum + lane.runCount, this.#waiting.size)
+    const count = this.#queues.reduce((sum, queue) => sum + queue.runCount, this.#waiting.size)
     this.#options.budget.usedCount += count - this.#countedEntries
     this.#countedEntries = count
     return count
@@ -198,7 +198,7 @@ export class Backlog {
     this.#timer = undefined
     while (this.#waiting.nextDueMs <= nowMs) {
       const { first, last, value: priority } = this.#waiting.pop()
-      this.#lanes[priority]!.set(first, last, 0)
+      this.#queues[priority]!.set(first, last, 0)
     }
     this.prefetcher.lookAt(this.#waiting, nowMs)
     this.trim()

@@ -61,7 +61,7 @@ export async function sendDeadLetters(
       }
     }
   } finally {
-    source.reader.giveBack(read)
+    source.reader.release(read)
   }
   const partition = source.partition % topic.partitions.length
   const sent = { count: 0, sizeBytes: 0 }

@@ -70,7 +70,7 @@ export class Dispenser {
     if (partition.log.servedStartOffset > deliveries.startOffset) return true
     const backlog = this.#backlog
     if (backlog === undefined) return looksAhead(config()) || this.#canTakeFrom(deliveries.available)
-    return !backlog.rules.follows(config()) || this.#canSort(backlog) || this.#canTakeFrom(backlog.firstLane)
+    return !backlog.rules.follows(config()) || this.#canSort(backlog) || this.#canTakeFrom(backlog.firstQueue)
   }
 
   /**
@@ -89,7 +89,7 @@ export class Dispenser {
       })
       if (isCutOff && backlog.mayBeOvertaken && this.#canSort(backlog)) return portion
     }
-    const source = backlog === undefined ? deliveries.available : backlog.firstLane
+    const source = backlog === undefined ? deliveries.available : backlog.firstQueue
     try {
       if (source !== undefined) await this.#fill(portion, source, limits)
     } catch (error) {
@@ -134,12 +134,12 @@ export class Dispenser {
     // Only the first batch that a fetch gets from this partition may exceed the size limit.
     const fits = portion.count === 0 || (read.spans.at(-1)?.bytes?.length ?? 0) <= leftBytes
     if (this.#isClosed || limits.isAbandoned() || read.spans.length === 0 || !fits) {
-      reader.giveBack(read)
+      reader.release(read)
       return FULL
     }
     const { runs, isFull } = this.#acquire(portion, source, read.spans, limits)
     if (add(portion, runs, read.spans)) portion.results.push(read.result)
-    else reader.giveBack(read)
+    else reader.release(read)
     return isFull ? FULL : read.spans.at(-1)!.last + 1
   }
 
@@ -244,7 +244,7 @@ export class Dispenser {
       }
     }
     const isCutOff = (read.spans.at(-1)?.last ?? first) + 1 < read.result.endOffset
-    reader.giveBack(read)
+    reader.release(read)
     return isCutOff
   }
 }

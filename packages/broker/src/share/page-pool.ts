@@ -21,7 +21,7 @@ export class PagePool {
     return this.#free.pop() ?? new Uint8Array(PAGE_BYTES)
   }
 
-  giveBack(pages: readonly Uint8Array[]): void {
+  release(pages: readonly Uint8Array[]): void {
     this.#takenCount -= pages.length
     this.#free = this.#takenCount === 0 ? [] : this.#free.concat(pages)
   }

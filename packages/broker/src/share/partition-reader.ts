@@ -35,7 +35,7 @@ export class RemoteReadPending extends KafkaError {
 
 /** Reads the log for one share partition, sizing each read to the number of records wanted. */
 export class PartitionReader {
-  readonly #replicas: Pick<Replicas, 'fetch' | 'giveBack'>
+  readonly #replicas: Pick<Replicas, 'fetch' | 'release'>
   readonly #partition: Partition
   readonly #leaderEpoch: number
   readonly #isReadCommitted: () => boolean
@@ -44,7 +44,7 @@ export class PartitionReader {
   /** Remembers that compaction removed the last batches, so there is nothing from `offset` on until the log grows. */
   #emptyTail = { offset: 0, endOffset: -1 }
 
-  constructor(replicas: Pick<Replicas, 'fetch' | 'giveBack'>, partition: Partition, isReadCommitted: () => boolean) {
+  constructor(replicas: Pick<Replicas, 'fetch' | 'release'>, partition: Partition, isReadCommitted: () => boolean) {
     this.#replicas = replicas
     this.#partition = partition
     this.#leaderEpoch = partition.leaderEpoch
@@ -86,8 +86,8 @@ export class PartitionReader {
     return { spans, result }
   }
 
-  giveBack({ result }: LogRead): void {
-    this.#replicas.giveBack([result])
+  release({ result }: LogRead): void {
+    this.#replicas.release([result])
   }
 
   get #endOffset(): number {

@@ -113,7 +113,7 @@ export class PrefetchWindow {
   close(): void {
     this.#next = this.#offsets.length
     this.#sizes.fill(0)
-    this.#pool.giveBack(this.#pages.splice(0))
+    this.#pool.release(this.#pages.splice(0))
   }
 
   #indexOf(offset: number): number | undefined {

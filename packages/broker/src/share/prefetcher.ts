@@ -10,7 +10,7 @@ import type { LoneRecord } from './thin-batch.ts'
 
 export interface PrefetcherOptions {
   readonly clock: Pick<Clock, 'setTimer'>
-  readonly reader: Pick<PartitionReader, 'read' | 'giveBack'>
+  readonly reader: Pick<PartitionReader, 'read' | 'release'>
   readonly logStartOffset: () => number
   readonly decode: ShareParts['decode']
   readonly pool: PagePool
@@ -73,14 +73,14 @@ export class Prefetcher {
   }
 
   /**
-   * Returns the prefetched records of the priority queue `lane`, from `offset` up to the first record that is not
+   * Returns the prefetched records of the priority `queue`, from `offset` up to the first record that is not
    * prefetched. Their bytes are valid until `forget` is called.
    */
-  leading(lane: OffsetRuns, offset: number, countMax: number, bytesMax: number): LoneRecord[] {
+  leading(queue: OffsetRuns, offset: number, countMax: number, bytesMax: number): LoneRecord[] {
     const found: LoneRecord[] = []
     if (this.#windows.size === 0) return found
     let leftBytes = bytesMax
-    for (const { first, last } of lane.within(offset)) {
+    for (const { first, last } of queue.within(offset)) {
       for (let next = first; next <= last; next += 1) {
         const record = found.length < countMax ? this.#find(next) : undefined
         if (record === undefined) return found
@@ -133,7 +133,7 @@ export class Prefetcher {
         const startOffset = logStartOffset()
         window.skipTo(startOffset > offset ? startOffset : Number.POSITIVE_INFINITY)
       } finally {
-        reader.giveBack(read)
+        reader.release(read)
       }
     }
   }

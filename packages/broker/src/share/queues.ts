@@ -167,12 +167,12 @@ export class Queues implements ShareService {
     )
     const isolation = this.configOf(session.groupId).isReadCommitted ? 'read-committed' : 'read-uncommitted'
     const reader = { kind: 'consumer', isolation } as const
-    replicas.giveBack(await replicas.fetch({ maxWaitMs, minBytes, maxBytes: minBytes, reader, ownerId, partitions }))
+    replicas.release(await replicas.fetch({ maxWaitMs, minBytes, maxBytes: minBytes, reader, ownerId, partitions }))
   }
 
   #led({ topicId, partition: number }: PartitionId) {
     const partition = this.#isStopped ? undefined : this.#context.parts.replicas.get(topicId, number)
-    const rejection = partition?.rejectionOf(-1)
+    const rejection = partition?.requestError()
     if (partition === undefined || rejection !== undefined) throw new KafkaError(rejection ?? 'NOT_LEADER_OR_FOLLOWER')
     return partition
   }

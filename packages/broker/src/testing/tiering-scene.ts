@@ -35,8 +35,17 @@ function createScene(world: World) {
       log.servedStartOffset = Math.max(log.servedStartOffset, offset)
     },
   }
-  const rejectionOf = (): string | undefined => (partition.isLeader ? undefined : 'NOT_LEADER_OR_FOLLOWER')
-  const partition = { ...ORDERS, log, leaderEpoch: 5, isLeader: true, rejectionOf }
+  const requestError = (): string | undefined => (partition.isLeader ? undefined : 'NOT_LEADER_OR_FOLLOWER')
+  const partition = {
+    ...ORDERS,
+    log,
+    leaderEpoch: 5,
+    isLeader: true,
+    requestError,
+    get isOnlineLeader(): boolean {
+      return this.requestError() === undefined
+    },
+  }
   const metadata = {
     isLoaded: () => true,
     mayLackRecords: () => false,

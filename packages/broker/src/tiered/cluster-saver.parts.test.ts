@@ -24,7 +24,7 @@ function setUp({ context, config, storage, image }, batch) {
   const replicas = {
     listOffsets: vi.fn(async ([{ timestampMs }]) => [{ errorName: 'NONE', offset: timestampMs === -1 ? 4 : 1 }]),
     fetch: vi.fn(async () => [{ errorName: 'NONE', records: [batch.slice()] }]),
-    giveBack: vi.fn(([{ records }]) => records[0].fill(0)),
+    release: vi.fn(([{ records }]) => records[0].fill(0)),
   }
   const offsets = [
     ['copied', 0],
@@ -86,7 +86,7 @@ it('saves the parts that it leads, one round at a time and once per interval', (
     ])
     expect([
       readGroups.mock.calls,
-      replicas.giveBack.mock.calls.length,
+      replicas.release.mock.calls.length,
       logged,
       (await read('offsets-1')).length,
     ]).toEqual([[[1], [1]], 1, [], 1])

@@ -22,7 +22,7 @@ export async function findFollowerBase(
   remote: RemoteLog,
 ): Promise<RemoteBase> {
   const { config, metadata, storage } = context
-  const leader = new LeaderQuestions(context.brokerId, others, remote.partition)
+  const leader = new LeaderClient(context.brokerId, others, remote.partition)
   const skipsCopied = config().followerFetchLastTieredOffsetEnable && remote.log.sizeBytes === 0
   const startOffset = await leader.listOffset(EARLIEST)
   for (const timestamp of skipsCopied ? [EARLIEST_PENDING_UPLOAD, EARLIEST_LOCAL] : [EARLIEST_LOCAL]) {
@@ -46,7 +46,7 @@ export async function findFollowerBase(
 async function findSegmentBefore(
   remote: RemoteLog,
   offset: number,
-  leader: LeaderQuestions,
+  leader: LeaderClient,
 ): Promise<RemoteSegment | undefined> {
   const candidates: RemoteSegment[] = []
   for (const segment of remote.segments?.segments({ state: 'copy-finished', fromOffset: offset - 1 }) ?? []) {
@@ -65,12 +65,12 @@ async function findSegmentBefore(
  * has tiered storage. An empty log cannot show that, but a copy that reaches beyond the leader's log has lost an unclean
  * election, and the leader has deleted no local records because of it.
  */
-export async function mayStartInsideCopy(leader: LeaderQuestions, lastOffset: number): Promise<boolean> {
+export async function mayStartInsideCopy(leader: LeaderClient, lastOffset: number): Promise<boolean> {
   return (await leader.listOffset(EARLIEST_PENDING_UPLOAD)) >= 0 || (await leader.listOffset(LATEST)) <= lastOffset
 }
 
 /** A follower's requests to its leader. They reject with a `KafkaError`. */
-export class LeaderQuestions {
+export class LeaderClient {
   readonly #replicaId: number
   readonly #others: Pick<OtherBrokers, 'ask'>
   readonly #partition: Partition

@@ -6,7 +6,7 @@ import type { Replicas } from '../replica/replicas.ts'
 
 export interface LeaderAccess {
   readonly brokerId: number
-  readonly replicas: Pick<Replicas, 'fetch' | 'giveBack' | 'listOffsets' | 'produce'>
+  readonly replicas: Pick<Replicas, 'fetch' | 'release' | 'listOffsets' | 'produce'>
   readonly others: Pick<OtherBrokers, 'ask'>
 }
 
@@ -80,7 +80,7 @@ export async function readAtLeader(
     const { errorName, records } = results[0]!
     if (errorName !== 'NONE') throw new KafkaError(errorName)
     const bytes = new Uint8Array(joinBytes(records))
-    replicas.giveBack(results)
+    replicas.release(results)
     return bytes
   }
   const topics = [{ topic: name, topicId, partitions: [{ ...asked, partitionMaxBytes: READ_BYTES }] }]

@@ -1,5 +1,5 @@
 import type { MetadataImage, TopicImage } from '@ottla/metadata'
-import { type Clock, type Disk, DiskError, Lane, type Logger, nextTurn } from '@ottla/platform'
+import { type Clock, type Disk, DiskError, type Logger, Mutex, nextTurn } from '@ottla/platform'
 import { type ErrorName, KafkaError, type Uuid } from '@ottla/protocol'
 import { BatchCursor, RecordBatchBuilder } from '@ottla/protocol/record'
 import type { Codecs } from '@ottla/storage'
@@ -33,7 +33,7 @@ export interface MetadataTopicOptions extends LeaderAccess {
 interface Shard {
   readonly topicId: Uuid
   readonly number: number
-  readonly lane: Lane
+  readonly mutex: Mutex
   /** Undefined until the snapshot is loaded. */
   state: RemoteMetadata | undefined
   /** Whether the state has reached the partition's end at least once since this broker started. */
@@ -138,7 +138,7 @@ export class MetadataTopic {
     const batch = new RecordBatchBuilder()
     for (const event of events) batch.append(this.#options.clock.now(), null, encodeRemoteMetadata(event))
     const baseOffset = await appendToLeader(this.#options, topic, shard.number, batch.buildSync())
-    await shard.lane.runExclusive(() => this.#readUpTo(shard, baseOffset + events.length))
+    await shard.mutex.runExclusive(() => this.#readUpTo(shard, baseOffset + events.length))
   }
 
   /** Writes a snapshot of each partition that has changed enough, or that has changed at all if `isFinal`. */
@@ -165,7 +165,7 @@ export class MetadataTopic {
       const shard = {
         topicId: topic.id,
         number,
-        lane: new Lane(),
+        mutex: new Mutex(),
         state: undefined,
         isLoaded: false,
         mayLackRecords: false,
@@ -200,7 +200,7 @@ export class MetadataTopic {
   /** `startOffset` is the shard's read position before its end offset was requested, if its snapshot was loaded. */
   async #readToEnd(shard: Shard, startOffset: number | undefined, end: number | ErrorName): Promise<void> {
     if (typeof end === 'string') throw new KafkaError(end)
-    await shard.lane.runExclusive(async () => {
+    await shard.mutex.runExclusive(async () => {
       const position = shard.state === undefined ? (await this.#loadSnapshot(shard)).nextOffset : (startOffset ?? 0)
       if (position > end) {
         const fields = { partition: shard.number, offset: position, endOffset: end }

@@ -59,7 +59,7 @@ export class RemoteLog {
   }
 
   get isLeader(): boolean {
-    return this.partition.rejectionOf(-1) === undefined
+    return this.partition.isOnlineLeader
   }
 
   get segments(): RemotePartition | undefined {

@@ -69,7 +69,7 @@ export async function readRemote(parts: ReadParts, remote: RemoteLog, options: R
   }
   if (local.errorName !== 'NONE') throw new KafkaError(local.errorName)
   const chunks = [new Uint8Array(joinBytes(local.chunks))]
-  local.letGo()
+  local.release()
   return new ReadResult(log, { chunks, sizeBytes: local.sizeBytes, abortedTransactions: local.abortedTransactions })
 }
 

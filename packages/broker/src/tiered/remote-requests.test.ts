@@ -196,7 +196,7 @@ it.each([
   ['lost epochs', (one) => Object.assign(one.log, { areRemoteEpochsLost: true }), 'REPLICA_NOT_AVAILABLE'],
   [
     'a failed disk',
-    (one) => vi.spyOn(one.remote.partition, 'refusalOf').mockReturnValue('KAFKA_STORAGE_ERROR'),
+    (one) => vi.spyOn(one.remote.partition, 'requestError').mockReturnValue('KAFKA_STORAGE_ERROR'),
     'KAFKA_STORAGE_ERROR',
   ],
   [
@@ -252,7 +252,7 @@ it('continues in the local log after a gap, also if that segment leaves the disk
       errorName: 'NONE',
       chunks: [batchAt(31, 0)],
       sizeBytes: 100,
-      letGo: vi.fn(() => found.chunks[0].fill(0)),
+      release: vi.fn(() => found.chunks[0].fill(0)),
     }
     storage.readBatches.mockResolvedValueOnce(gap).mockResolvedValueOnce(gap).mockResolvedValueOnce(gap)
     remote.partition.isRemote = (offset) => offset < log.logStartOffset
@@ -269,7 +269,7 @@ it('continues in the local log after a gap, also if that segment leaves the disk
       ['KAFKA_STORAGE_ERROR'],
       [[30, 31]],
     ])
-    expect(found.letGo).toHaveBeenCalledOnce()
+    expect(found.release).toHaveBeenCalledOnce()
   }))
 
 it.each([

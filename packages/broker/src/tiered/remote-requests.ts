@@ -276,7 +276,7 @@ export class RemoteRequests {
           if (remote.isLeader) remote.log.incrementLogStartOffset(findFirstStoredOffset(remote))
           continue
         }
-        const rejection = remote.partition.rejectionOf(-1)
+        const rejection = remote.partition.requestError()
         if (
           isMissing &&
           rejection !== undefined &&

@@ -42,7 +42,7 @@ function setUp({ node, context, image, remote, log }, settings = {}) {
     partitions: () => [remote.partition],
     listOffsets: vi.fn(async () => [{ errorName: 'NONE', offset: segments.length }]),
     fetch: async () => [{ errorName: 'NONE', records: [builder.buildSync()] }],
-    giveBack: vi.fn(),
+    release: vi.fn(),
   }
   const objects = Object.assign(new MemoryObjectStore(), { close: vi.fn() })
   const [createTopics, requireFeature] = [vi.fn(), vi.fn()]

@@ -16,7 +16,7 @@ import type { RemoteRecords } from '../replica/remote-records.ts'
 import type { FetchFromReplicas, FetchResult, ListOffset } from '../replica/replicas.ts'
 import { ClusterSaver, type ClusterSources } from './cluster-saver.ts'
 import { ControllerChecks } from './controller-checks.ts'
-import { findFollowerBase, LeaderQuestions, mayStartInsideCopy } from './follower-base.ts'
+import { findFollowerBase, LeaderClient, mayStartInsideCopy } from './follower-base.ts'
 import { restoreLostEpochs } from './lost-epochs.ts'
 import { MetadataTopic } from './metadata-topic.ts'
 import { describeMetadataTopic } from './metadata-topic-settings.ts'
@@ -242,9 +242,7 @@ export class TieredStorage implements RemoteRecords {
     await metadata.refresh(partition)
     const lastOffset = findLowestEnd()
     if (lastOffset === undefined) return true
-    return (
-      lastOffset >= offset && mayStartInsideCopy(new LeaderQuestions(brokerId, this.#others, partition), lastOffset)
-    )
+    return lastOffset >= offset && mayStartInsideCopy(new LeaderClient(brokerId, this.#others, partition), lastOffset)
   }
 
   describeTopics(): TieringReport['topics'] {

@@ -1,5 +1,5 @@
 import { RetriableError } from '@ottla/connect-data'
-import { type Clock, endsWithin, Lane } from '@ottla/platform'
+import { type Clock, endsWithin, Mutex } from '@ottla/platform'
 
 /** Sleeps for `delayMs`, or until the signal is aborted. An abort does not cause a rejection. */
 export async function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
@@ -35,18 +35,18 @@ export class Changes {
 
 /** A mutex per key. Work with the same key runs in order, and work with different keys runs concurrently. */
 export class KeyedMutex {
-  readonly #lanes = new Map<string, { readonly lane: Lane; count: number }>()
+  readonly #mutexes = new Map<string, { readonly mutex: Mutex; count: number }>()
 
   async run<T>(key: string, work: () => Promise<T>): Promise<T> {
-    const entry = this.#lanes.get(key) ?? { lane: new Lane(), count: 0 }
-    this.#lanes.set(key, entry)
+    const entry = this.#mutexes.get(key) ?? { mutex: new Mutex(), count: 0 }
+    this.#mutexes.set(key, entry)
     entry.count += 1
     try {
       // Start one tick later, so that the work can itself queue more work under the same key.
-      return await entry.lane.runExclusive(() => Promise.resolve().then(work))
+      return await entry.mutex.runExclusive(() => Promise.resolve().then(work))
     } finally {
       entry.count -= 1
-      if (entry.count === 0) this.#lanes.delete(key)
+      if (entry.count === 0) this.#mutexes.delete(key)
     }
   }
 }

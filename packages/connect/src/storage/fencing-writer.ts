@@ -1,5 +1,5 @@
 import type { Client, Producer } from '@ottla/client'
-import { Lane } from '@ottla/platform'
+import { Mutex } from '@ottla/platform'
 import type { TextRecord } from './record-log.ts'
 
 export interface FencingWriterOptions {
@@ -11,7 +11,7 @@ export interface FencingWriterOptions {
 /** Writes to the config topic in transactions, so that a new leader fences the previous one (KIP-618). */
 export class FencingWriter {
   readonly #options: FencingWriterOptions
-  readonly #lane = new Lane()
+  readonly #mutex = new Mutex()
   #producer: Producer | undefined
 
   constructor(options: FencingWriterOptions) {
@@ -42,7 +42,7 @@ export class FencingWriter {
   }
 
   #exclusive(work: () => Promise<void>): Promise<void> {
-    return this.#lane.runExclusive(() =>
+    return this.#mutex.runExclusive(() =>
       work().catch((error: unknown) => {
         this.release()
         throw error

@@ -1,5 +1,5 @@
 import { parseExactJson, stringifyExactJson } from '@ottla/java-compat/json'
-import { Lane } from '@ottla/platform'
+import { Mutex } from '@ottla/platform'
 import type { PlaceOffset } from '../define/connector.ts'
 import type { SourcePosition } from '../record.ts'
 import { OffsetTable } from './offset-table.ts'
@@ -19,7 +19,7 @@ export interface OffsetStore {
 export class TextOffsetStore implements OffsetStore {
   readonly #table = new OffsetTable()
   readonly #save: (text: string) => Promise<void>
-  readonly #saves = new Lane()
+  readonly #saves = new Mutex()
 
   /** `text` is the string last passed to `save`, or empty for a new store. */
   constructor(text: string, save: (text: string) => Promise<void>) {

@@ -32,7 +32,7 @@ const LEADER_KEY = ''
 /** Performs the config topic writes that only the leader may make. */
 export class Leader implements LeaderRequests {
   readonly #parts: WorkerParts
-  readonly #lanes = new KeyedMutex()
+  readonly #mutexes = new KeyedMutex()
   #duties: Timer | undefined
   #isStopped = false
 
@@ -50,7 +50,7 @@ export class Leader implements LeaderRequests {
   /** Runs one change per connector at a time, after reading the config topic to the end. */
   exclusive<T>(name: string, change: () => Promise<T>): Promise<T> {
     const { membership, fencingWriter, configs } = this.#parts
-    return this.#lanes.run(name, async () => {
+    return this.#mutexes.run(name, async () => {
       if (membership.isLeader) await fencingWriter?.claim()
       await configs.refresh()
       return change()

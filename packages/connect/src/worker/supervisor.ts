@@ -25,7 +25,7 @@ export class Supervisor {
   readonly startups = { connector: { successes: 0, failures: 0 }, task: { successes: 0, failures: 0 } }
   readonly #parts: WorkerParts
   readonly #leader: LeaderRequests
-  readonly #lanes = new KeyedMutex()
+  readonly #mutexes = new KeyedMutex()
   #blockCheck: Timer | undefined
   #isStopped = false
 
@@ -101,7 +101,7 @@ export class Supervisor {
   }
 
   #sync(job: Job, { isRestart = false } = {}): Promise<void> {
-    return this.#lanes.run(job, async () => {
+    return this.#mutexes.run(job, async () => {
       const run = this.runs.get(job)
       if (run?.isCurrent && this.#isWanted(job) && !isRestart) return run.update()
       if (run !== undefined) {

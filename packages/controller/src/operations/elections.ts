@@ -63,7 +63,7 @@ function uncleanChange(state: ControllerState, leaderId: number): Change {
     ...change,
     canLead: (id, directory) => (leaderId < 0 || id === leaderId) && change.canLead(id, directory),
     isUncleanElectionAllowed: () => true,
-    isImpatient: true,
+    skipsPendingReports: true,
   }
 }
 

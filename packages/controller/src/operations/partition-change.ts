@@ -32,7 +32,7 @@ export interface Change {
   readonly isUncleanElectionAllowed: (topic: string) => boolean
   readonly replicaLogs?: ReplicaLogs | undefined
   /** Whether an unclean election goes ahead although live replicas have not reported their logs yet. */
-  readonly isImpatient?: boolean
+  readonly skipsPendingReports?: boolean
   /** A broker to remove from the ISR of all its partitions. */
   readonly leavingIsr?: number
   /** A broker that may have lost unsynced records. It is removed from both the ISR and the ELR. */
@@ -186,7 +186,8 @@ function nextState(
   if (change.isUncleanElectionAllowed(topic)) {
     const live = liveReplicas(before, change.canLead)
     const candidates = live.length > 1 ? live.filter((id) => id !== change.emptied) : live
-    const mustWait = candidates.length > 1 && !change.isImpatient && candidates.some((id) => logOf(id) === 'pending')
+    const mustWait =
+      candidates.length > 1 && !change.skipsPendingReports && candidates.some((id) => logOf(id) === 'pending')
     const [best] = byLog(candidates)
     if (mustWait && change.replicaLogs !== undefined) change.replicaLogs.isAwaited = true
     else if (best !== undefined) return electedAlone(best, LeaderRecoveryState.RECOVERING, [])

@@ -22,7 +22,7 @@ export class MetadataStorage {
   get reason(): string | undefined {
     const failure = this.#failure
     if (failure === undefined) return undefined
-    return `the metadata log cannot be stored${failure instanceof StorageError ? `: ${failure.told}` : ''}`
+    return `the metadata log cannot be stored${failure instanceof StorageError ? `: ${failure.clientMessage}` : ''}`
   }
 
   /** Records the result of a write: its error, or `undefined` if it succeeded. */

@@ -163,7 +163,7 @@ const HAND_OVER_MS = 5_000
 function withReason(error: KafkaError): KafkaError {
   const { cause } = error
   return cause instanceof StorageError
-    ? new KafkaError(error.errorName, `${error.message}: ${cause.told}`, { cause })
+    ? new KafkaError(error.errorName, `${error.message}: ${cause.clientMessage}`, { cause })
     : error
 }
 

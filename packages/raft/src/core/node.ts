@@ -294,7 +294,7 @@ export class RaftNode {
   }
 
   /** Pauses fetching after a disk failure. */
-  rest(): void {
+  startDiskBackoff(): void {
     this.diskBackoffUntilMs = this.nowMs + DISK_BACKOFF_MS
   }
 

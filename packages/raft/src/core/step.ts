@@ -82,7 +82,7 @@ function take(node: RaftNode, raftEvent: RaftEvent): void {
       return
     case 'write-failed':
       node.cut(raftEvent.offset)
-      node.rest()
+      node.startDiskBackoff()
       if (node.role instanceof Leader) node.role.writeFailed(node)
       return
     case 'snapshot-installed':
@@ -99,7 +99,7 @@ function take(node: RaftNode, raftEvent: RaftEvent): void {
       return
     case 'snapshot-failed':
       node.snapshotFetch = undefined
-      node.rest()
+      node.startDiskBackoff()
       return
     case 'snapshot-written':
       node.log.noteSnapshot(raftEvent.snapshot)

@@ -1,7 +1,7 @@
 import type { ConsumerOptions } from '@ottla/client'
 import type { Caller } from '@ottla/http-logins'
 import type { HttpError } from '@ottla/http-server'
-import { type Clock, Lane, type Logger, type Timer } from '@ottla/platform'
+import { type Clock, type Logger, Mutex, type Timer } from '@ottla/platform'
 import { rejection } from '../errors.ts'
 import type { RestLimits } from '../limits.ts'
 import { Quota } from '../quota.ts'
@@ -23,7 +23,7 @@ export interface InstancesOptions {
 
 interface Entry {
   readonly instance: ConsumerInstance
-  readonly lane: Lane
+  readonly mutex: Mutex
   readonly release: () => void
   requestCount: number
   expiry: Timer | undefined
@@ -49,7 +49,7 @@ export class ConsumerInstances {
     this.#quota.take()
     try {
       const instance = new ConsumerInstance(caller.client, settings, this.#options.logger)
-      const entry = { instance, lane: new Lane(), release: caller.hold(), requestCount: 0, expiry: undefined }
+      const entry = { instance, mutex: new Mutex(), release: caller.hold(), requestCount: 0, expiry: undefined }
       this.#entries.set(key, entry)
       this.#expireLater(key, entry)
     } catch (error) {
@@ -70,7 +70,7 @@ export class ConsumerInstances {
     entry.expiry?.cancel()
     entry.requestCount += 1
     try {
-      return await entry.lane.runExclusive(async () => {
+      return await entry.mutex.runExclusive(async () => {
         if (isDeleted()) throw this.#notFound(named)
         return work(entry.instance, isDeleted)
       })
@@ -90,11 +90,11 @@ export class ConsumerInstances {
   }
 
   async #remove(key: string): Promise<void> {
-    const { instance, lane, release, expiry } = this.#entries.get(key)!
+    const { instance, mutex, release, expiry } = this.#entries.get(key)!
     this.#entries.delete(key)
     expiry?.cancel()
     try {
-      await lane.runExclusive(() => instance.close())
+      await mutex.runExclusive(() => instance.close())
     } finally {
       release()
       this.#quota.release()

@@ -1,4 +1,4 @@
-import { Lane } from '@ottla/platform'
+import { Mutex } from '@ottla/platform'
 import { type GssBuffer, type GssFunction, gssFunctions, type Handle } from './gss-functions.ts'
 
 /** The local identity in a Kerberos login. */
@@ -27,7 +27,7 @@ const FLAGS = { mutual: 2, sequence: 8, integrity: 32, anonymous: 64 }
  * One mutex for the client side and one for the server side. GSS-API calls that read files or contact the KDC run on
  * libuv's thread pool, one at a time per side, so that threads stay free for disk I/O.
  */
-const lanes = { client: new Lane(), server: new Lane() }
+const mutexes = { client: new Mutex(), server: new Mutex() }
 
 /** One Kerberos login, on either side. The caller has to close it. */
 export class GssContext {
@@ -101,7 +101,7 @@ export class GssContext {
   close(): void {
     if (this.#isClosed) return
     this.#isClosed = true
-    void lanes[this.#side].runExclusive(async () => {
+    void mutexes[this.#side].runExclusive(async () => {
       if (this.#context[0]) this.#gss.deleteContext([0], this.#context, null)
       if (this.#credential[0]) this.#gss.releaseCredential([0], this.#credential)
       for (const name of this.#names.splice(0)) if (name[0]) this.#gss.releaseName([0], name)
@@ -109,7 +109,7 @@ export class GssContext {
   }
 
   #exclusively<Result>(work: () => Promise<Result>): Promise<Result> {
-    return lanes[this.#side].runExclusive(async () => {
+    return mutexes[this.#side].runExclusive(async () => {
       if (this.#isClosed) throw new Error('the login has ended')
       return work()
     })

@@ -59,7 +59,7 @@ export const NO_RECORD_ERRORS: readonly RecordError[] = Object.freeze([])
 
 /** Builds the result of an append that failed with a storage error. */
 export function failedByDisk(error: StorageError): AppendResult {
-  return { ...failedAppend(storageErrorNames[error.kind], error.told), failure: error }
+  return { ...failedAppend(storageErrorNames[error.kind], error.clientMessage), failure: error }
 }
 
 export function failedAppend(

@@ -187,7 +187,7 @@ function validateCompressed(view: BatchView, context: ValidationContext): MaybeP
   const { codecs, pool } = context
   let room: Uint8Array | undefined
   let inflated: Uint8Array | undefined
-  const giveBack = () => {
+  const releaseBuffers = () => {
     if (room !== undefined) pool.give(room)
     if (inflated !== undefined) letGo(inflated.buffer as ArrayBuffer)
     room = undefined
@@ -200,12 +200,12 @@ function validateCompressed(view: BatchView, context: ValidationContext): MaybeP
     if (view.compression === 'gzip' && bytes.length >= FREED_BYTES_MIN && bytes.buffer !== room?.buffer)
       inflated = bytes
     const validated = checkRecords(view, cursor, context)
-    if (validated instanceof Promise) return validated.finally(giveBack)
-    giveBack()
+    if (validated instanceof Promise) return validated.finally(releaseBuffers)
+    releaseBuffers()
     return validated
   }
   const failed = (error: unknown): MaybePromise<Validated> => {
-    giveBack()
+    releaseBuffers()
     return isTooLarge(error) ? validateLarge(view, context).catch(rejectionOf) : rejectionOf(error)
   }
   try {

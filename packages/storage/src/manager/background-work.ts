@@ -80,7 +80,7 @@ export class BackgroundWork {
       const failure = storageErrorOf(error, `background work in ${directory.path}`)
       if (failure.kind === 'full') {
         this.shortageLogger.warn({ directory: directory.path, error: failure }, 'disk is full')
-      } else if (failure.isPassing) {
+      } else if (failure.isTransient) {
         this.shortageLogger.warn({ directory: directory.path, error: failure }, 'out of file descriptors')
       } else this.#logs.failDirectory(directory.path, failure)
     }

@@ -127,7 +127,7 @@ export class LogCopy {
       if (copied === logEndOffset) return
       const result = await log.read({ offset: copied, maxBytes: CHUNK_BYTES, minOneBatch: true, upTo: 'log-end' })
       const bytes = this.#ofOneSegment(joined(result.chunks))
-      result.letGo()
+      result.release()
       if (log.cutCount !== this.#cutCount) continue
       if (result.errorName === 'OFFSET_OUT_OF_RANGE') {
         await this.#restart()
@@ -325,8 +325,8 @@ export class LogCopy {
     const read = { offset: endOffset - 1, maxBytes: 1, minOneBatch: true, upTo: 'log-end' } as const
     const [own, wanted] = await Promise.all([future.read(read), log.read(read)])
     const isSame = areEqual(joined(own.chunks), joined(wanted.chunks))
-    own.letGo()
-    wanted.letGo()
+    own.release()
+    wanted.release()
     return isSame
   }
 

@@ -135,7 +135,7 @@ export class LogCreator {
     const name = partitionFolderName(topic, partition)
     const path = directory.pathOf(name)
     const rejected = this.#opener.rejectionOf(path)
-    if (rejected?.isPassing) return this.#opener.openRejected(directory, path, options)
+    if (rejected?.isTransient) return this.#opener.openRejected(directory, path, options)
     if (rejected !== undefined) throw rejected
     await this.#whenDeleted(path)
     try {

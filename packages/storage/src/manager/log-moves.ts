@@ -136,7 +136,7 @@ export class LogMoves {
         this.#options.compactionMoved(log, from)
         if (target.failure !== undefined) log.takeOffline(target.failure)
       },
-      letGo: (from, oldPath) => this.#letGo(log, this.#logs.directoryAt(from), oldPath),
+      retireSource: (from, oldPath) => this.#retireSource(log, this.#logs.directoryAt(from), oldPath),
       abandonCopy: () => this.#markSuperseded(log, target),
     })
     this.#moves.set(log, move)
@@ -150,7 +150,7 @@ export class LogMoves {
    * Marks a moved log's old partition directory for deletion. The checkpoints of the new log directory are written
    * first, so that they include the log before the old files are gone.
    */
-  async #letGo(log: PartitionLog, from: LogDirectoryState, oldPath: string): Promise<void> {
+  async #retireSource(log: PartitionLog, from: LogDirectoryState, oldPath: string): Promise<void> {
     const { disk, random } = this.#environment
     const to = this.#logs.directoryOf(log)
     const path = from.pathOf(deletedFolderName(log.topic, log.partition, random))

@@ -80,7 +80,7 @@ export class LogOpener {
    * must not be marked clean.
    */
   hasUnopened(directory: LogDirectoryState): boolean {
-    return [...this.#rejected].some(([path, { isPassing }]) => isPassing && path.startsWith(directory.pathOf('')))
+    return [...this.#rejected].some(([path, { isTransient }]) => isTransient && path.startsWith(directory.pathOf('')))
   }
 
   /** Opens the logs in all directories. A log that fails to open is reported and left untouched. */

@@ -153,7 +153,7 @@ export class CleanablePartition implements CleanableLog {
     const { disk } = state.environment
     const path = joinPath(state.path, segmentFileName(baseOffset, 'log') + SWAP_SUFFIX)
     const isPromoted = (await disk.stat(path)) !== undefined
-    if (isPromoted || !error.isPassing) {
+    if (isPromoted || !error.isTransient) {
       state.fail(error)
       return
     }

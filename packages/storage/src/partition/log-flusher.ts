@@ -215,7 +215,7 @@ export class LogFlusher {
     const state = this.#state
     const failure = storageErrorOf(error, `${what} ${state.path}`)
     const isSync = error instanceof DiskError && error.operation.startsWith('sync')
-    if (!failure.isPassing || isSync) state.fail(failure)
+    if (!failure.isTransient || isSync) state.fail(failure)
     return failure
   }
 }

@@ -1,4 +1,4 @@
-import { Lane } from '@ottla/platform'
+import { Mutex } from '@ottla/platform'
 import { RecentBatches } from '../batches/recent-batches.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
@@ -34,7 +34,7 @@ export class LogState {
    * moves. Work in this queue must never wait for the log writer: the writer of a compacted log waits for a flush when
    * it rolls, so the two could deadlock. Reads do not use this queue.
    */
-  readonly fileWork = new Lane()
+  readonly fileWork = new Mutex()
   config: LogConfig
   /** The first offset that can be read from the local segments. Kafka calls it the local log start offset. */
   logStartOffset: number

@@ -124,9 +124,9 @@ export class LogWriter {
       resolve(success({ baseOffset: -1, lastOffset: -1, logAppendTimeMs, logStartOffset: state.servedStartOffset }))
       return
     }
-    const verdict = this.#verdictOn(view, options)
+    const verdict = this.#checkProducerState(view, options)
     if (verdict?.kind === 'duplicate') {
-      this.#answerDuplicate(verdict.batch, resolve)
+      this.#completeDuplicate(verdict.batch, resolve)
       return
     }
     if (verdict?.kind === 'rejected') {
@@ -138,13 +138,13 @@ export class LogWriter {
     const logStartOffset = state.servedStartOffset
     const lastOffset = state.nextOffset - 1
     const result = success({ baseOffset, lastOffset, logAppendTimeMs, logStartOffset })
-    this.#place(bytes, maxTimestamp, { memory: options.memory, result, resolve })
+    this.#enqueueBatches(bytes, maxTimestamp, { memory: options.memory, result, resolve })
     // Coordinators combine their records and markers before they append, so a second wait would only add latency.
     if (options.origin === 'coordinator' && !this.#isWorking) void this.#work()
   }
 
   /** Checks the batches against the producer state. Returns undefined if there is nothing to reject or deduplicate. */
-  #verdictOn(view: BatchView, { origin, guard, raisesEpoch }: AppendOptions): ProducerVerdict | undefined {
+  #checkProducerState(view: BatchView, { origin, guard, raisesEpoch }: AppendOptions): ProducerVerdict | undefined {
     const { producers } = this.#state
     // A client's append is always a single batch.
     if (origin === 'client') return view.producerId >= 0 ? producers.check(view, guard) : undefined
@@ -196,7 +196,7 @@ export class LogWriter {
     const mustAdjoin = !state.config.isCompacted && endOffset - state.nextOffset <= OFFSET_SPAN_MAX
     const rollOffset = mustAdjoin ? state.nextOffset : baseOffset
     state.nextOffset = endOffset
-    this.#place(bytes, maxTimestamp, { memory: memory?.share(), result, resolve }, rollOffset)
+    this.#enqueueBatches(bytes, maxTimestamp, { memory: memory?.share(), result, resolve }, rollOffset)
   }
 
   /** Assigns offsets and the leader epoch in place, and returns the batches' maximum timestamp. */
@@ -214,7 +214,7 @@ export class LogWriter {
   }
 
   /** Assigns a segment and position to batches that already have offsets, and queues them for writing. */
-  #place(
+  #enqueueBatches(
     bytes: Uint8Array,
     maxTimestampMs: number,
     { memory, result, resolve }: Pick<PendingAppend, 'result' | 'resolve'> & Pick<AppendOptions, 'memory'>,
@@ -297,7 +297,7 @@ export class LogWriter {
   }
 
   /** Completes a duplicate append. If the original is still queued, the duplicate waits for it. */
-  #answerDuplicate(batch: ProducerBatch, resolve: Resolve): void {
+  #completeDuplicate(batch: ProducerBatch, resolve: Resolve): void {
     const { servedStartOffset: logStartOffset, logEndOffset, recoveryPoint, segments } = this.#state
     const { lastOffset } = batch
     const baseOffset = lastOffset - batch.offsetDelta
@@ -306,7 +306,7 @@ export class LogWriter {
       isDuplicate: true,
     }
     if (lastOffset < logEndOffset) {
-      if (lastOffset >= recoveryPoint && this.#isFlushDue()) this.#answerFlushed([{ result, resolve }])
+      if (lastOffset >= recoveryPoint && this.#isFlushDue()) this.#completeAfterFlush([{ result, resolve }])
       else resolve(result)
       return
     }
@@ -367,7 +367,7 @@ export class LogWriter {
       const written = await step
       if (this.#queue[0]?.kind === 'roll' || this.#shouldWriteNow) step = this.#step()
       else this.#isWorking = false
-      if (written.length > 0) this.#answer(written)
+      if (written.length > 0) this.#complete(written)
     }
     if (this.#queue.length > 0) this.#workAfterTurn()
     else if (this.#idleWaiters.length > 0) for (const resolve of this.#idleWaiters.splice(0)) resolve()
@@ -427,8 +427,8 @@ export class LogWriter {
     return group
   }
 
-  #answer(group: readonly PendingAppend[]): void {
-    if (this.#isFlushDue()) this.#answerFlushed(group)
+  #complete(group: readonly PendingAppend[]): void {
+    if (this.#isFlushDue()) this.#completeAfterFlush(group)
     else for (const { resolve, result } of group) resolve(result)
   }
 
@@ -451,7 +451,7 @@ export class LogWriter {
    * Completes the appends after a flush. Writing continues meanwhile, and all writes that finish during one fsync share
    * the next fsync.
    */
-  #answerFlushed(group: readonly Pick<PendingAppend, 'resolve' | 'result'>[]): void {
+  #completeAfterFlush(group: readonly Pick<PendingAppend, 'resolve' | 'result'>[]): void {
     // With `flush.messages=1`, every append must wait for a flush that starts after its write.
     if (this.#state.config.flushMessages > 1) this.#flushingTo = this.#state.logEndOffset
     this.#actions.flush().then(
@@ -542,7 +542,7 @@ export class LogWriter {
     state.epochs.truncateFromEnd(state.logEndOffset + 1)
     this.#report(error, failed.length)
     this.#hasPartialWrite = true
-    if (error.isPassing) await this.#cutFiles(failed)
+    if (error.isTransient) await this.#cutFiles(failed)
     else state.fail(error)
     const result = failedByDisk(error)
     for (const pending of failed) {
@@ -553,7 +553,7 @@ export class LogWriter {
 
   #report(error: StorageError, appends: number): void {
     const { environment, path } = this.#state
-    const logger = error.isPassing ? environment.shortageLogger : environment.logger
+    const logger = error.isTransient ? environment.shortageLogger : environment.logger
     logger.warn({ path, kind: error.kind, error, appends }, 'write failed')
   }
 
@@ -571,7 +571,7 @@ export class LogWriter {
       const failure = storageErrorOf(error, `truncate ${state.path} after a failed write`)
       // If the file could not be opened for lack of descriptors, the next append retries the truncation.
       const isOpen = error instanceof DiskError && error.operation === 'open'
-      if (!failure.isPassing || !isOpen) state.fail(failure)
+      if (!failure.isTransient || !isOpen) state.fail(failure)
     }
   }
 }

@@ -529,7 +529,7 @@ describe('pooled memory', () => {
         if (held.length > 5) {
           const [read] = held.splice(random.integer(held.length), 1)
           check(read!.chunks)
-          if (random.chance(0.9)) read!.letGo()
+          if (random.chance(0.9)) read!.release()
         }
       }
       await Promise.all(appends)

@@ -1,4 +1,4 @@
-import { assert, Lane, noteSituation, type SharedMemory } from '@ottla/platform'
+import { assert, Mutex, noteSituation, type SharedMemory } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import { BatchCursor, CorruptBatchError } from '@ottla/protocol/record'
 import { type AppendOptions, type AppendResult, failedAppend, failedByDisk } from '../batches/append.ts'
@@ -94,7 +94,7 @@ export class PartitionLog {
    * retention deletes no segment of a log that is being copied.
    */
   copiedEndOffset: (() => number) | undefined
-  readonly #changes = new Lane()
+  readonly #changes = new Mutex()
 
   static async open(environment: LogEnvironment, options: OpenLogOptions): Promise<PartitionLog> {
     try {
@@ -292,7 +292,7 @@ export class PartitionLog {
    */
   appendAsFollower(records: Uint8Array, memory?: SharedMemory): Promise<AppendResult> {
     if (this.#appendQueue.isHeld) return this.#appendQueue.afterHold(() => this.appendAsFollower(records, memory))
-    const damage = damageOf(records)
+    const damage = findCorruption(records)
     if (damage !== undefined) return Promise.resolve(failedAppend('CORRUPT_MESSAGE', damage))
     return new Promise((resolve) => this.#writer.appendAsFollower(records, resolve, memory))
   }
@@ -428,7 +428,7 @@ export class PartitionLog {
 
   /** Removes all local records, and continues the log after records that are in remote storage. */
   restartAfterRemote(base: RemoteBase): Promise<void> {
-    return this.#cut(base.startOffset, (state) => restartAfterRemote(state, base))
+    return this.#truncate(base.startOffset, (state) => restartAfterRemote(state, base))
   }
 
   /** Deletes the segments that are entirely below the log start offset. */
@@ -453,7 +453,7 @@ export class PartitionLog {
    * occurred before anything changed; then the call can be retried.
    */
   truncateTo(offset: number): Promise<void> {
-    return this.#cut(offset, (state) => cutAt(state, offset))
+    return this.#truncate(offset, (state) => cutAt(state, offset))
   }
 
   /**
@@ -473,7 +473,7 @@ export class PartitionLog {
     const lower = Math.min(offset, servedStartOffset)
     let aside: TruncatedRecords | undefined
     let hasBegun = false
-    await this.#cut(isRemote ? lower : offset, (state) => {
+    await this.#truncate(isRemote ? lower : offset, (state) => {
       hasBegun = true
       aside = isWanted ? new TruncatedRecords(state, { topic, partition, timeMs: clock.now(), isCommitted }) : undefined
       const base = { startOffset: lower, endOffset: lower, epochs: [] }
@@ -503,7 +503,7 @@ export class PartitionLog {
 
   /** Removes all records and restarts the log at `offset`, typically the leader's log start offset. */
   truncateFullyAndStartAt(offset: number): Promise<void> {
-    return this.#cut(offset, (state) => restartAt(state, offset))
+    return this.#truncate(offset, (state) => restartAt(state, offset))
   }
 
   /**
@@ -516,12 +516,12 @@ export class PartitionLog {
 
   /** Rolls a new segment, unless the active segment is empty. Rejects with a `StorageError`. */
   roll(): Promise<void> {
-    return this.#canRoll ? this.#writer.roll() : Promise.reject(this.#busy())
+    return this.#canRoll ? this.#writer.roll() : Promise.reject(this.#busyError())
   }
 
   /** Advances the log end offset across a gap, for a copy of a log whose last records were compacted away. */
   skipTo(offset: number): Promise<void> {
-    return this.#canRoll ? this.#writer.skipTo(offset) : Promise.reject(this.#busy())
+    return this.#canRoll ? this.#writer.skipTo(offset) : Promise.reject(this.#busyError())
   }
 
   /**
@@ -658,10 +658,10 @@ export class PartitionLog {
   }
 
   /** Runs one truncation at a time. Queued appends are written first, and new appends wait. */
-  #cut(offset: number, work: (state: LogState) => Promise<void>): Promise<void> {
+  #truncate(offset: number, work: (state: LogState) => Promise<void>): Promise<void> {
     return this.#changes.runExclusive(async () => {
       const state = this.#state
-      if (this.#closing !== undefined || state.failure !== undefined) throw state.failure ?? this.#busy()
+      if (this.#closing !== undefined || state.failure !== undefined) throw state.failure ?? this.#busyError()
       let hasBegun = false
       try {
         const cut = async () => {
@@ -678,11 +678,11 @@ export class PartitionLog {
         }
         // Abort any compaction of this log before entering the `fileWork` queue, because the compaction may be using
         // that queue.
-        await this.#environment.whileCut(this.cleanable, offset, () => this.#holding(cut))
+        await this.#environment.whileCut(this.cleanable, offset, () => this.#withAppendsHeld(cut))
       } catch (error) {
         const failure = storageErrorOf(error, `truncate ${state.path}`)
         // A truncation that has started leaves the files inconsistent, so even a transient error takes the log offline.
-        if (!failure.isPassing) state.fail(failure)
+        if (!failure.isTransient) state.fail(failure)
         else if (hasBegun) state.giveUp(failure)
         throw failure
       }
@@ -698,12 +698,12 @@ export class PartitionLog {
   handOver(prepare: () => Promise<PartitionLog>, onSwitched: () => Promise<void>): Promise<void> {
     return this.#changes.runExclusive(async () => {
       const old = this.#state
-      if (this.#closing !== undefined || old.failure !== undefined) throw old.failure ?? this.#busy()
-      const goOn = async () => {
+      if (this.#closing !== undefined || old.failure !== undefined) throw old.failure ?? this.#busyError()
+      const switchFiles = async () => {
         const other = await prepare()
         if (this.#closing !== undefined) {
           await other.discard()
-          throw this.#busy()
+          throw this.#busyError()
         }
         const { highWatermark, config } = old
         // Carry over the producer state, the leader epochs and the log start offset to the moved log. The future
@@ -732,11 +732,11 @@ export class PartitionLog {
         await switched
       }
       // Flush first, so that appends waiting for an fsync of the old files complete.
-      await this.#holding(goOn, () => this.flush())
+      await this.#withAppendsHeld(switchFiles, () => this.flush())
     })
   }
 
-  #holding<T>(work: () => Promise<T>, prepare?: () => Promise<void>): Promise<T> {
+  #withAppendsHeld<T>(work: () => Promise<T>, prepare?: () => Promise<void>): Promise<T> {
     return this.#appendQueue.hold(async () => {
       await this.#writer.idle()
       await prepare?.()
@@ -759,13 +759,13 @@ export class PartitionLog {
     return !this.#appendQueue.isHeld && this.#closing === undefined
   }
 
-  #busy(): StorageError {
+  #busyError(): StorageError {
     return new StorageError('offline', `${this.#state.path} is closed or being changed`)
   }
 
   #admit(validated: Validated, options: AppendOptions, resolve: (result: AppendResult) => void): void {
     if (this.#closing !== undefined) {
-      resolve(failedByDisk(this.#busy()))
+      resolve(failedByDisk(this.#busyError()))
     } else if (validated.isValid) {
       this.#writer.append(validated, options, resolve)
     } else {
@@ -812,7 +812,7 @@ async function cutAt(state: LogState, offset: number, aside?: TruncatedRecords):
   else await truncateTo(state, offset, aside)
 }
 
-function damageOf(records: Uint8Array): string | undefined {
+function findCorruption(records: Uint8Array): string | undefined {
   const cursor = new BatchCursor(records)
   try {
     while (cursor.moveNext()) if (!cursor.view.isCrcValid()) return `wrong checksum at ${cursor.view.position}`

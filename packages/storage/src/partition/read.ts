@@ -24,7 +24,7 @@ export interface LogOffsets {
   readonly logEndOffset: number
 }
 
-/** The result of a read. The chunks are accessible only until `letGo` is called; the other fields stay valid. */
+/** The result of a read. The chunks are accessible only until `release` is called; the other fields stay valid. */
 export class ReadResult implements LogOffsets {
   /** `NONE`, `OFFSET_OUT_OF_RANGE` or `KAFKA_STORAGE_ERROR`. */
   readonly errorName: ErrorName
@@ -81,10 +81,15 @@ export class ReadResult implements LogOffsets {
   }
 
   /** Releases the chunks so that their memory can be reused. Calling it is optional. */
-  letGo(): void {
+  release(): void {
     assert(this.#chunks !== undefined, 'the chunks of a read are released only once')
     this.#chunks = undefined
     for (const memory of this.#memory) memory.release()
+  }
+
+  /** @deprecated Use `release`. */
+  letGo(): void {
+    this.release()
   }
 }
 

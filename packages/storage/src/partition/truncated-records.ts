@@ -63,7 +63,7 @@ export class TruncatedRecords {
       await environment.disk.syncDirectory(directory)
     } catch (error) {
       const failure = storageErrorOf(error, `write ${joinPath(directory, name)}`)
-      if (!failure.isPassing) throw failure
+      if (!failure.isTransient) throw failure
     }
     if (keptBytes > 0) this.files.push(name)
     this.lostBytes += sizeBytes - keptBytes

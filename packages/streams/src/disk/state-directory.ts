@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import { type Clock, type Disk, Lane, type Logger, type Random } from '@ottla/platform'
+import { type Clock, type Disk, type Logger, Mutex, type Random } from '@ottla/platform'
 import { StreamsError } from '../errors.ts'
 import { BlockCache } from './block-cache.ts'
 import { claimFolder, type InstanceFolder, lockFolder } from './instance-folder.ts'
@@ -41,7 +41,7 @@ export class StateDirectory {
   readonly #cache: BlockCache
   readonly #writeBuffers: WriteBuffers
   /** A mutex that keeps cleanup from deleting a task while it is being opened. */
-  readonly #mutex = new Lane()
+  readonly #mutex = new Mutex()
   readonly #open = new Map<string, TaskState>()
   readonly #closedAtMs = new Map<string, number>()
   readonly #startMs: number

@@ -1,4 +1,4 @@
-import { type Disk, type DiskFile, Lane } from '@ottla/platform'
+import { type Disk, type DiskFile, Mutex } from '@ottla/platform'
 import type { BlockCache } from './block-cache.ts'
 import { filesOf, MANIFEST_FILE, type Manifest, writeManifest } from './manifest.ts'
 import { type FileSummary, SortedFile } from './sorted-file.ts'
@@ -13,7 +13,7 @@ export class TaskFiles {
   isClosed = false
   readonly #disk: Disk
   readonly #cache: BlockCache
-  readonly #mutex = new Lane()
+  readonly #mutex = new Mutex()
   readonly #background = new Set<Promise<void>>()
   readonly #handles = new Map<number, DiskFile>()
   #checkpointed = new Set<number>()

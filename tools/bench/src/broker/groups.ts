@@ -4,7 +4,7 @@ import { findCoordinatorApi, listGroupsApi, offsetCommitApi, offsetFetchApi } fr
 import { BrokerProcess } from '@ottla/rig'
 import { type Contestant, makeTopic, measured, withContestants } from '../contest.ts'
 import { type BenchMember, ClassicMember, ConsumerMember } from '../load/group-members.ts'
-import { framed, Lane, throwIfFailed, untilServed } from '../load/lane.ts'
+import { framed, Pipeline, throwIfFailed, untilServed } from '../load/pipeline.ts'
 import { type CommonOptions, inTurn, settingsOf } from '../options.ts'
 import type { Column, Round } from '../report.ts'
 import { Latencies } from '../statistics.ts'
@@ -32,7 +32,7 @@ const listVersion = 4
 const topics = 10
 const partitionsPerTopic = 100
 const offsetsPerGroup = 10
-const lanes = 10
+const pipelines = 10
 const inFlight = 10
 
 const allSettings = {
@@ -54,10 +54,10 @@ interface Row {
 export async function benchGroups(options: GroupsOptions, onRound: (round: Round) => void): Promise<void> {
   const contest = async (contestants: readonly Contestant[]) => {
     for (const { target } of contestants) {
-      const lane = await Lane.open(target)
-      const asked = () => lane.ask(findCoordinatorApi, 4, { keyType: 0, coordinatorKeys: ['bench'] })
+      const pipeline = await Pipeline.open(target)
+      const asked = () => pipeline.ask(findCoordinatorApi, 4, { keyType: 0, coordinatorKeys: ['bench'] })
       await untilServed(asked, ({ coordinators }) => coordinators[0]!.errorCode)
-      lane.close()
+      pipeline.close()
     }
     for (const { name, run, restarts } of rows(options)) {
       if (!(options.only?.some((part) => name.includes(part)) ?? true)) continue
@@ -100,7 +100,7 @@ function warmUp(options: GroupsOptions): GroupsOptions {
   return { ...options, commits: options.commits / 2 }
 }
 
-type MemberKind = new (lane: Lane, plan: ConstructorParameters<typeof ClassicMember>[1]) => BenchMember
+type MemberKind = new (pipeline: Pipeline, plan: ConstructorParameters<typeof ClassicMember>[1]) => BenchMember
 
 /** Measures the time from the last member's arrival until the group is stable and all partitions are assigned. */
 async function settle(
@@ -110,8 +110,8 @@ async function settle(
 ): Promise<{ settledMs: number }> {
   const names = await topicsOf(contestant)
   const plan = { group: `settle-${randomUUID()}`, topics: names, partitionsPerTopic }
-  const opened = await Promise.all(Array.from({ length: count }, () => Lane.open(contestant.target)))
-  const members = opened.map((lane) => new Member(lane, plan))
+  const opened = await Promise.all(Array.from({ length: count }, () => Pipeline.open(contestant.target)))
+  const members = opened.map((pipeline) => new Member(pipeline, plan))
   let isOver = false
   let fail: (error: unknown) => void = () => {}
   const failed = new Promise<never>((_, reject) => {
@@ -142,7 +142,7 @@ async function settle(
   } finally {
     isOver = true
     await Promise.allSettled(lives)
-    for (const lane of opened) lane.close()
+    for (const pipeline of opened) pipeline.close()
   }
 }
 
@@ -166,16 +166,16 @@ async function topicsOf(contestant: Contestant): Promise<string[]> {
 async function commits(contestant: Contestant, { commits: wanted }: GroupsOptions) {
   const [topic] = await topicsOf(contestant)
   const latencies = new Latencies()
-  const opened = await Promise.all(Array.from({ length: lanes }, () => Lane.open(contestant.target)))
+  const opened = await Promise.all(Array.from({ length: pipelines }, () => Pipeline.open(contestant.target)))
   let left = wanted
   const startedAt = performance.now()
-  const drive = (lane: Lane, group: string) =>
+  const drive = (pipeline: Pipeline, group: string) =>
     new Promise<void>((resolve, reject) => {
       const frame = framed(offsetCommitApi, commitVersion, commitOf(group, topic!, 1))
       const next = () => {
         if (left-- <= 0) return resolve()
         const sentAt = performance.now()
-        lane.send(frame, (answer) => {
+        pipeline.send(frame, (answer) => {
           latencies.add(performance.now() - sentAt)
           const { topics } = decodeResponse(offsetCommitApi, commitVersion, answer)
           const { errorCode } = topics[0]!.partitions[0]!
@@ -188,16 +188,16 @@ async function commits(contestant: Contestant, { commits: wanted }: GroupsOption
   try {
     await Promise.race([
       Promise.all(
-        opened.flatMap((lane, index) =>
-          Array.from({ length: inFlight }, (_, place) => drive(lane, `commits-${index}-${place}`)),
+        opened.flatMap((pipeline, index) =>
+          Array.from({ length: inFlight }, (_, place) => drive(pipeline, `commits-${index}-${place}`)),
         ),
       ),
-      ...opened.map((lane) => lane.failed),
+      ...opened.map((pipeline) => pipeline.failed),
     ])
     const seconds = (performance.now() - startedAt) / 1000
     return { perSecond: wanted / seconds, ...latencies.summary() }
   } finally {
-    for (const lane of opened) lane.close()
+    for (const pipeline of opened) pipeline.close()
   }
 }
 
@@ -218,33 +218,33 @@ async function fillGroups(contestant: Contestant, groups: number): Promise<void>
   if (filled.has(contestant)) return
   filled.add(contestant)
   const [topic] = await topicsOf(contestant)
-  const lane = await Lane.open(contestant.target)
+  const pipeline = await Pipeline.open(contestant.target)
   const pending: Promise<void>[] = []
   for (let group = 0; group < groups; group++) {
     const request = commitOf(`filled-${group}`, topic!, offsetsPerGroup)
-    const answered = lane.ask(offsetCommitApi, commitVersion, request)
+    const answered = pipeline.ask(offsetCommitApi, commitVersion, request)
     pending.push(answered.then(({ topics: [one] }) => throwIfFailed(one!.partitions[0]!.errorCode, 'OffsetCommit')))
     if (pending.length === 100) await Promise.all(pending.splice(0))
   }
   await Promise.all(pending)
-  lane.close()
+  pipeline.close()
 }
 
 async function list(contestant: Contestant, { groups }: GroupsOptions) {
   await fillGroups(contestant, groups)
-  const lane = await Lane.open(contestant.target)
+  const pipeline = await Pipeline.open(contestant.target)
   const latencies = new Latencies()
   try {
     for (let times = 0; times < 20; times++) {
       const startedAt = performance.now()
-      const answer = await lane.ask(listGroupsApi, listVersion, { statesFilter: [] })
+      const answer = await pipeline.ask(listGroupsApi, listVersion, { statesFilter: [] })
       latencies.add(performance.now() - startedAt)
       throwIfFailed(answer.errorCode, 'ListGroups')
       if (answer.groups.length < groups) throw new Error(`${answer.groups.length} groups of ${groups}`)
     }
     return latencies.summary()
   } finally {
-    lane.close()
+    pipeline.close()
   }
 }
 
@@ -256,13 +256,13 @@ async function load(contestant: Contestant, { groups }: GroupsOptions) {
   await target.kill()
   await target.start()
   const startedAt = performance.now()
-  const lane = await Lane.open(target)
+  const pipeline = await Pipeline.open(target)
   try {
     // Query a sample of the groups. The broker returns a retriable error while a group's offsets partition is loading.
     for (let group = 0; group < groups; group += 97) {
       const asked = { groups: [{ groupId: `filled-${group}`, topics: null }] }
       const answer = await untilServed(
-        () => lane.ask(offsetFetchApi, fetchVersion, asked),
+        () => pipeline.ask(offsetFetchApi, fetchVersion, asked),
         (found) => found.groups[0]!.errorCode,
       )
       const found = answer.groups[0]!.topics[0]?.partitions.length ?? 0
@@ -270,6 +270,6 @@ async function load(contestant: Contestant, { groups }: GroupsOptions) {
     }
     return { loadedMs: performance.now() - startedAt }
   } finally {
-    lane.close()
+    pipeline.close()
   }
 }

@@ -7,7 +7,7 @@ import { produceApi, saslAuthenticateApi, saslHandshakeApi } from '@ottla/protoc
 import { type BrokerProgram, memoryOf, RawConnection, runProgram, workspaceFolder } from '@ottla/rig'
 import { AclPolicy, bindingOf } from '@ottla/security/acl'
 import { type Contestant, makeTopic, measured } from '../contest.ts'
-import { framed, Lane, throwIfFailed } from '../load/lane.ts'
+import { framed, Pipeline, throwIfFailed } from '../load/pipeline.ts'
 import { runProduceLoad } from '../load/produce-load.ts'
 import { buildBatches, workloads } from '../load/workload.ts'
 import { brokersOf, type CommonOptions, inTurn, parentFolderOf, programsOf, settingsOf } from '../options.ts'
@@ -181,12 +181,12 @@ async function failLogins(
     timeoutMs: 30_000,
     topicData: [{ name: topic, partitionData: [{ records: batch!.bytes }] }],
   }
-  const lane = await Lane.open(contestant.target)
+  const pipeline = await Pipeline.open(contestant.target)
   const produce = async () => {
     const latencies = new Latencies()
     for (const endMs = performance.now() + seconds * 1000; performance.now() < endMs; await delay(1)) {
       const sentMs = performance.now()
-      const { responses } = await lane.ask(produceApi, 7, request)
+      const { responses } = await pipeline.ask(produceApi, 7, request)
       latencies.add(performance.now() - sentMs)
       throwIfFailed(responses[0]!.partitionResponses[0]!.errorCode, topic)
     }
@@ -211,5 +211,5 @@ async function failLogins(
     const beside = await produceBesideLogins(saslPort)
     if (round > 0) tell('a producer beside wrong passwords', { ...beside, quietP99Ms, elsewhereP99Ms })
   }
-  lane.close()
+  pipeline.close()
 }

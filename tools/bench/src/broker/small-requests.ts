@@ -4,7 +4,7 @@ import { fetchApi, findCoordinatorApi, heartbeatApi, offsetCommitApi } from '@ot
 import { orderEvent } from '../connect/order-events.ts'
 import { type Contestant, makeTopic, measured, withContestants } from '../contest.ts'
 import { ClassicMember } from '../load/group-members.ts'
-import { framed, Lane, throwIfFailed, untilServed } from '../load/lane.ts'
+import { framed, Pipeline, throwIfFailed, untilServed } from '../load/pipeline.ts'
 import { type CommonOptions, inTurn, settingsOf } from '../options.ts'
 import type { Column, Round } from '../report.ts'
 
@@ -22,7 +22,7 @@ export const smallRequestsColumns: readonly Column[] = [
 ]
 
 /** Sets a benchmark up on its connections, and returns a function that sends `count` requests on each of them. */
-type Prepare = (contestant: Contestant, lanes: readonly Lane[]) => Promise<(count: number) => Promise<unknown>>
+type Prepare = (contestant: Contestant, pipelines: readonly Pipeline[]) => Promise<(count: number) => Promise<unknown>>
 
 const rows: Readonly<Record<string, Prepare>> = { heartbeat: heartbeats, commit: commits, fetch: waitingFetches }
 export const smallRequestsRows = Object.keys(rows)
@@ -40,9 +40,9 @@ export async function benchSmallRequests(
   const count = Math.ceil(options.requests / options.clients)
   const total = count * options.clients
   const run = async (contestant: Contestant, prepare: Prepare) => {
-    const lanes = await Promise.all(Array.from({ length: options.clients }, () => Lane.open(contestant.target)))
+    const pipelines = await Promise.all(Array.from({ length: options.clients }, () => Pipeline.open(contestant.target)))
     try {
-      const send = await prepare(contestant, lanes)
+      const send = await prepare(contestant, pipelines)
       const { result: seconds, use } = await measured(contestant, async () => {
         const startMs = performance.now()
         await send(count)
@@ -51,7 +51,7 @@ export async function benchSmallRequests(
       const cpuUs = use.cpuSeconds === undefined ? undefined : (use.cpuSeconds * 1e6) / total
       return { perSecond: total / seconds, cpuUs, residentMb: use.residentMb }
     } finally {
-      for (const lane of lanes) lane.close()
+      for (const pipeline of pipelines) pipeline.close()
     }
   }
   const contest = async (contestants: readonly Contestant[]) => {
@@ -69,7 +69,12 @@ export async function benchSmallRequests(
 }
 
 /** Sends a request `count` times, each after the previous response. `check` throws if a response is wrong. */
-function repeat(lane: Lane, count: number, next: () => readonly Uint8Array[], check: (frame: Uint8Array) => void) {
+function repeat(
+  pipeline: Pipeline,
+  count: number,
+  next: () => readonly Uint8Array[],
+  check: (frame: Uint8Array) => void,
+) {
   const done = new Promise<void>((resolve, reject) => {
     let left = count
     const onResponse = (frame: Uint8Array) => {
@@ -77,45 +82,45 @@ function repeat(lane: Lane, count: number, next: () => readonly Uint8Array[], ch
         check(frame)
         left -= 1
         if (left === 0) resolve()
-        else lane.send(next(), onResponse)
+        else pipeline.send(next(), onResponse)
       } catch (error) {
         reject(error)
       }
     }
-    lane.send(next(), onResponse)
+    pipeline.send(next(), onResponse)
   })
-  return Promise.race([done, lane.failed])
+  return Promise.race([done, pipeline.failed])
 }
 
 /** Makes each connection the only member of a new classic group. */
-function joinGroups(lanes: readonly Lane[], topic: string) {
+function joinGroups(pipelines: readonly Pipeline[], topic: string) {
   return Promise.all(
-    lanes.map(async (lane) => {
+    pipelines.map(async (pipeline) => {
       const group = `billing-${randomUUID()}`
-      const find = () => lane.ask(findCoordinatorApi, 4, { keyType: 0, coordinatorKeys: [group] })
+      const find = () => pipeline.ask(findCoordinatorApi, 4, { keyType: 0, coordinatorKeys: [group] })
       await untilServed(find, ({ coordinators }) => coordinators[0]?.errorCode ?? -1)
-      const member = new ClassicMember(lane, { group, topics: [topic], partitionsPerTopic: PARTITIONS_PER_COMMIT })
-      return { lane, identity: await member.join() }
+      const member = new ClassicMember(pipeline, { group, topics: [topic], partitionsPerTopic: PARTITIONS_PER_COMMIT })
+      return { pipeline, identity: await member.join() }
     }),
   )
 }
 
-async function heartbeats(contestant: Contestant, lanes: readonly Lane[]) {
-  const members = await joinGroups(lanes, await makeTopic(contestant, PARTITIONS_PER_COMMIT))
+async function heartbeats(contestant: Contestant, pipelines: readonly Pipeline[]) {
+  const members = await joinGroups(pipelines, await makeTopic(contestant, PARTITIONS_PER_COMMIT))
   const check = (frame: Uint8Array) =>
     throwIfFailed(decodeResponse(heartbeatApi, HEARTBEAT_VERSION, frame).errorCode, 'Heartbeat')
   return (count: number) =>
     Promise.all(
-      members.map(({ lane, identity }) => {
+      members.map(({ pipeline, identity }) => {
         const request = framed(heartbeatApi, HEARTBEAT_VERSION, identity)
-        return repeat(lane, count, () => request, check)
+        return repeat(pipeline, count, () => request, check)
       }),
     )
 }
 
-async function commits(contestant: Contestant, lanes: readonly Lane[]) {
+async function commits(contestant: Contestant, pipelines: readonly Pipeline[]) {
   const name = await makeTopic(contestant, PARTITIONS_PER_COMMIT)
-  const members = await joinGroups(lanes, name)
+  const members = await joinGroups(pipelines, name)
   const check = (frame: Uint8Array) => {
     const partitions = decodeResponse(offsetCommitApi, COMMIT_VERSION, frame).topics[0]?.partitions ?? []
     if (partitions.length !== PARTITIONS_PER_COMMIT) throw new Error('OffsetCommit returned the wrong partitions')
@@ -128,16 +133,16 @@ async function commits(contestant: Contestant, lanes: readonly Lane[]) {
   }))
   return (count: number) =>
     Promise.all(
-      members.map(({ lane, identity: { groupId, memberId, generationId } }) => {
+      members.map(({ pipeline, identity: { groupId, memberId, generationId } }) => {
         const commit = { groupId, memberId, generationIdOrMemberEpoch: generationId, topics: [{ name, partitions }] }
         const request = framed(offsetCommitApi, COMMIT_VERSION, commit)
-        return repeat(lane, count, () => request, check)
+        return repeat(pipeline, count, () => request, check)
       }),
     )
 }
 
 /** All consumers wait at the end of one partition. The next record is produced when all have received the last one. */
-async function waitingFetches(contestant: Contestant, lanes: readonly Lane[]) {
+async function waitingFetches(contestant: Contestant, pipelines: readonly Pipeline[]) {
   const topic = await makeTopic(contestant, 1)
   const producer = contestant.client.producer({ lingerMs: 0 })
   return async (count: number) => {
@@ -150,7 +155,7 @@ async function waitingFetches(contestant: Contestant, lanes: readonly Lane[]) {
         throwIfFailed(found?.errorCode ?? -1, 'Fetch')
         if (found?.highWatermark !== fetchOffset + 1 || !found.records?.length) throw new Error('Fetch missed a record')
       }
-      const fetches = lanes.map((lane) => repeat(lane, 1, () => request, check))
+      const fetches = pipelines.map((pipeline) => repeat(pipeline, 1, () => request, check))
       await Promise.all([producer.send(topic, { value: orderEvent(fetchOffset) }), ...fetches])
     }
     await producer.close()

@@ -10,7 +10,7 @@ import {
 } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { type Contestant, makeTopic, measured, settleDisk, withContestants } from '../contest.ts'
-import { framed, Lane, throwIfFailed, untilServed } from '../load/lane.ts'
+import { framed, Pipeline, throwIfFailed, untilServed } from '../load/pipeline.ts'
 import { SequencedBatch } from '../load/sequenced-batch.ts'
 import { type BuiltBatch, buildBatches } from '../load/workload.ts'
 import { type CommonOptions, inTurn } from '../options.ts'
@@ -39,17 +39,17 @@ export const transactionsColumns: readonly Column[] = [
 const versions = { init: 4, add: 3, produce: 7, end: 3 } as const
 const partitions = 8
 const transactionMs = 100
-const lanesOfStream = 4
+const pipelinesOfStream = 4
 const inFlight = 5
 
 export async function benchTransactions(options: TransactionsOptions, onRound: (round: Round) => void): Promise<void> {
   const isChosen = (name: string) => options.only?.some((part) => name.includes(part)) ?? true
   await withContestants(options, async (contestants) => {
     for (const { target } of contestants) {
-      const lane = await Lane.open(target)
-      const asked = () => lane.ask(findCoordinatorApi, 4, { keyType: 1, coordinatorKeys: ['bench'] })
+      const pipeline = await Pipeline.open(target)
+      const asked = () => pipeline.ask(findCoordinatorApi, 4, { keyType: 1, coordinatorKeys: ['bench'] })
       await untilServed(asked, ({ coordinators }) => coordinators[0]!.errorCode)
-      lane.close()
+      pipeline.close()
     }
     const small = `${options.producers} producers, one record of 100 B each`
     if (isChosen(small)) {
@@ -88,18 +88,18 @@ export async function benchTransactions(options: TransactionsOptions, onRound: (
 /** Measures one-record transactions. Each producer adds a partition, writes, commits and repeats. */
 async function smallTransactions(contestant: Contestant, { producers, transactions }: TransactionsOptions) {
   const topic = await makeTopic(contestant, partitions)
-  const opened = await Promise.all(Array.from({ length: producers }, () => Lane.open(contestant.target)))
+  const opened = await Promise.all(Array.from({ length: producers }, () => Pipeline.open(contestant.target)))
   const run = randomUUID()
   const prepared = await Promise.all(
-    opened.map(async (lane, index) => {
+    opened.map(async (pipeline, index) => {
       const transactionalId = `${run}-${index}`
-      return { lane, transactionalId, ...(await init(lane, transactionalId)), partition: index % partitions }
+      return { pipeline, transactionalId, ...(await init(pipeline, transactionalId)), partition: index % partitions }
     }),
   )
   const latencies = new Latencies()
   let left = transactions
   const startedAt = performance.now()
-  const drive = ({ lane, transactionalId, producerId, partition }: (typeof prepared)[number]) =>
+  const drive = ({ pipeline, transactionalId, producerId, partition }: (typeof prepared)[number]) =>
     new Promise<void>((resolve, reject) => {
       const add = addFrame(topic, [partition], transactionalId, producerId)
       const end = endFrame(transactionalId, producerId)
@@ -109,25 +109,25 @@ async function smallTransactions(contestant: Contestant, { producers, transactio
       const next = () => {
         if (left-- <= 0) return resolve()
         begunAt = performance.now()
-        lane.send(add, onAdded)
+        pipeline.send(add, onAdded)
       }
       const onAdded = (frame: Uint8Array) => {
         const { resultsByTopicV3AndBelow: found } = decodeResponse(addPartitionsToTxnApi, versions.add, frame)
         const code = found[0]!.resultsByPartition[0]!.partitionErrorCode
         // Retry, as a client would, while the previous transaction's markers are in flight.
         if (code === CONCURRENT_TRANSACTIONS && again++ < 1_000) {
-          setTimeout(() => lane.send(add, onAdded), 1)
+          setTimeout(() => pipeline.send(add, onAdded), 1)
           return
         }
         again = 0
         if (code !== 0) return reject(new Error(`AddPartitionsToTxn: ${code}`))
-        lane.send(batch.next(producerId), onProduced)
+        pipeline.send(batch.next(producerId), onProduced)
       }
       const onProduced = (frame: Uint8Array) => {
         const { responses } = decodeResponse(produceApi, versions.produce, frame)
         const { errorCode } = responses[0]!.partitionResponses[0]!
         if (errorCode !== 0) return reject(new Error(`Produce: ${errorCode}`))
-        lane.send(end, onEnded)
+        pipeline.send(end, onEnded)
       }
       const onEnded = (frame: Uint8Array) => {
         const { errorCode } = decodeResponse(endTxnApi, versions.end, frame)
@@ -138,10 +138,10 @@ async function smallTransactions(contestant: Contestant, { producers, transactio
       next()
     })
   try {
-    await Promise.race([Promise.all(prepared.map(drive)), ...opened.map((lane) => lane.failed)])
+    await Promise.race([Promise.all(prepared.map(drive)), ...opened.map((pipeline) => pipeline.failed)])
     return { perSecond: transactions / ((performance.now() - startedAt) / 1000), ...latencies.summary() }
   } finally {
-    for (const lane of opened) lane.close()
+    for (const pipeline of opened) pipeline.close()
     succeeded(await contestant.client.admin.topics.delete([topic]))
   }
 }
@@ -156,14 +156,14 @@ async function stream(
   isTransactional: boolean,
 ): Promise<number> {
   const topic = await makeTopic(contestant, partitions)
-  const opened = await Promise.all(Array.from({ length: lanesOfStream }, () => Lane.open(contestant.target)))
+  const opened = await Promise.all(Array.from({ length: pipelinesOfStream }, () => Pipeline.open(contestant.target)))
   const run = randomUUID()
   let bytes = 0
   const startedAt = performance.now()
   const isOver = () => performance.now() - startedAt > seconds * 1000
-  const drive = async (lane: Lane, index: number) => {
+  const drive = async (pipeline: Pipeline, index: number) => {
     const transactionalId = `${run}-${index}`
-    const producerId = isTransactional ? (await init(lane, transactionalId)).producerId : -1
+    const producerId = isTransactional ? (await init(pipeline, transactionalId)).producerId : -1
     const mine = Array.from({ length: partitions }, (_, partition) => partition)
     const add = addFrame(topic, mine, transactionalId, producerId)
     const end = endFrame(transactionalId, producerId)
@@ -175,7 +175,7 @@ async function stream(
     })
     let turn = index
     while (!isOver()) {
-      if (isTransactional) await added(lane, add)
+      if (isTransactional) await added(pipeline, add)
       const until = performance.now() + transactionMs
       await new Promise<void>((resolve, reject) => {
         let onTheirWay = 0
@@ -186,7 +186,7 @@ async function stream(
           }
           const source = sources[turn++ % sources.length]!
           onTheirWay++
-          lane.send(source.next(), (frame) => {
+          pipeline.send(source.next(), (frame) => {
             onTheirWay--
             const { responses } = decodeResponse(produceApi, versions.produce, frame)
             const { errorCode } = responses[0]!.partitionResponses[0]!
@@ -198,27 +198,27 @@ async function stream(
         for (let count = 0; count < inFlight; count++) next()
       })
       if (isTransactional) {
-        const frame = await sent(lane, end)
+        const frame = await sent(pipeline, end)
         throwIfFailed(decodeResponse(endTxnApi, versions.end, frame).errorCode, 'EndTxn')
       }
     }
   }
   try {
-    await Promise.race([Promise.all(opened.map(drive)), ...opened.map((lane) => lane.failed)])
+    await Promise.race([Promise.all(opened.map(drive)), ...opened.map((pipeline) => pipeline.failed)])
     return bytes / 1e6 / ((performance.now() - startedAt) / 1000)
   } finally {
-    for (const lane of opened) lane.close()
+    for (const pipeline of opened) pipeline.close()
     succeeded(await contestant.client.admin.topics.delete([topic]))
   }
 }
 
-function sent(lane: Lane, chunks: readonly Uint8Array[]): Promise<Uint8Array> {
-  return new Promise((resolve) => lane.send(chunks, (frame) => resolve(frame.slice())))
+function sent(pipeline: Pipeline, chunks: readonly Uint8Array[]): Promise<Uint8Array> {
+  return new Promise((resolve) => pipeline.send(chunks, (frame) => resolve(frame.slice())))
 }
 
-async function added(lane: Lane, chunks: readonly Uint8Array[]): Promise<void> {
+async function added(pipeline: Pipeline, chunks: readonly Uint8Array[]): Promise<void> {
   for (;;) {
-    const frame = await sent(lane, chunks)
+    const frame = await sent(pipeline, chunks)
     const { resultsByTopicV3AndBelow: found } = decodeResponse(addPartitionsToTxnApi, versions.add, frame)
     const code = found[0]!.resultsByPartition[0]!.partitionErrorCode
     if (code === 0) return
@@ -227,10 +227,10 @@ async function added(lane: Lane, chunks: readonly Uint8Array[]): Promise<void> {
   }
 }
 
-function init(lane: Lane, transactionalId: string) {
+function init(pipeline: Pipeline, transactionalId: string) {
   const request = { transactionalId, transactionTimeoutMs: 60_000 }
   return untilServed(
-    () => lane.ask(initProducerIdApi, versions.init, request),
+    () => pipeline.ask(initProducerIdApi, versions.init, request),
     ({ errorCode }) => errorCode,
   )
 }

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { type Client, connect, succeeded } from '@ottla/client'
 import { type BrokerProcess, cpuSecondsOf } from '@ottla/rig'
 import { settleDisk } from '../contest.ts'
-import { Lane } from '../load/lane.ts'
+import { Pipeline } from '../load/pipeline.ts'
 import { type LoadResult, runProduceLoad } from '../load/produce-load.ts'
 import { type BuiltBatch, buildBatches } from '../load/workload.ts'
 import { type CommonOptions, inTurn, settingsOf } from '../options.ts'
@@ -158,16 +158,16 @@ async function fill({ cluster, client, batches }: Stage, parts: readonly Part[],
 async function stopLeader(stage: Stage, count: number): Promise<Measures> {
   const { cluster } = stage
   const topic = await topicOn(stage, count, [THIRD, FIRST])
-  const lane = await Lane.open(brokerOf(cluster, FIRST))
+  const pipeline = await Pipeline.open(brokerOf(cluster, FIRST))
   const stopping = brokerOf(cluster, THIRD)
   const startedAt = performance.now()
   const stopped = stopping.stop()
-  await untilAll(lane, topic, ({ leaderId }) => leaderId === FIRST)
+  await untilAll(pipeline, topic, ({ leaderId }) => leaderId === FIRST)
   const tookMs = performance.now() - startedAt
   await stopped
   await stopping.start()
-  await untilAll(lane, topic, ({ isrNodes }) => isrNodes.length === 2)
-  lane.close()
+  await untilAll(pipeline, topic, ({ isrNodes }) => isrNodes.length === 2)
+  pipeline.close()
   // Restore the preferred leaders for the next round.
   await stage.client.admin.partitions.electLeaders('preferred')
   return { tookMs }
@@ -177,15 +177,15 @@ async function stopLeader(stage: Stage, count: number): Promise<Measures> {
 async function restartFollower(stage: Stage): Promise<Measures> {
   const { cluster, options } = stage
   const topic = await topicOn(stage, options.followed, [FIRST, THIRD])
-  const lane = await Lane.open(brokerOf(cluster, FIRST))
+  const pipeline = await Pipeline.open(brokerOf(cluster, FIRST))
   const follower = brokerOf(cluster, THIRD)
   await follower.stop()
-  await untilAll(lane, topic, ({ isrNodes }) => isrNodes.length === 1)
+  await untilAll(pipeline, topic, ({ isrNodes }) => isrNodes.length === 1)
   const startedAt = performance.now()
   await follower.start()
-  await untilAll(lane, topic, ({ isrNodes }) => isrNodes.length === 2)
+  await untilAll(pipeline, topic, ({ isrNodes }) => isrNodes.length === 2)
   const tookMs = performance.now() - startedAt
-  lane.close()
+  pipeline.close()
   return { tookMs }
 }
 
@@ -218,9 +218,14 @@ async function topicOn({ client, cluster, topics }: Stage, count: number, ids: r
       await client.admin.topics.createPartitions([{ topic: name, count: made, assignment: assignmentOf(more) }]),
     )
   }
-  const lane = await Lane.open(brokerOf(cluster, FIRST))
-  await untilAll(lane, name, ({ isrNodes, leaderId }) => isrNodes.length === ids.length && leaderId === ids[0], count)
-  lane.close()
+  const pipeline = await Pipeline.open(brokerOf(cluster, FIRST))
+  await untilAll(
+    pipeline,
+    name,
+    ({ isrNodes, leaderId }) => isrNodes.length === ids.length && leaderId === ids[0],
+    count,
+  )
+  pipeline.close()
   topics.set(key, name)
   return name
 }

@@ -11,7 +11,7 @@ import {
 } from '@ottla/protocol/messages'
 import type { BrokerProcess, BrokerTarget } from '@ottla/rig'
 import { runConsumeLoad } from '../load/consume-load.ts'
-import { Lane, throwIfFailed, untilServed } from '../load/lane.ts'
+import { Pipeline, throwIfFailed, untilServed } from '../load/pipeline.ts'
 import { runProduceLoad } from '../load/produce-load.ts'
 import { buildBatches } from '../load/workload.ts'
 import type { Meter } from './meter.ts'
@@ -39,10 +39,10 @@ export async function writePartitions(meter: Meter, count: number): Promise<stri
   const partitionData = numbers(PARTITIONS_PER_TOPIC).map((index) => ({ index, records: batch!.bytes }))
   await meter.step('create', () => createTopics(broker, topics, PARTITIONS_PER_TOPIC))
   await meter.step('a first record in each', () =>
-    withLane(broker, async (lane) => {
+    withPipeline(broker, async (pipeline) => {
       for (const name of topics) {
         const request = { acks: 1, timeoutMs: 600_000, topicData: [{ name, partitionData }] }
-        const { responses } = await lane.ask(produceApi, 7, request)
+        const { responses } = await pipeline.ask(produceApi, 7, request)
         for (const { errorCode } of responses[0]!.partitionResponses) throwIfFailed(errorCode, name)
       }
     }),
@@ -51,19 +51,19 @@ export async function writePartitions(meter: Meter, count: number): Promise<stri
 }
 
 export async function manyConnections(meter: Meter, count: number): Promise<void> {
-  const lanes: Lane[] = []
-  const greet = (lane: Lane) => lane.ask(apiVersionsApi, 0, {})
+  const pipelines: Pipeline[] = []
+  const greet = (pipeline: Pipeline) => pipeline.ask(apiVersionsApi, 0, {})
   const open = async () => {
-    const lane = await Lane.open(meter.broker)
-    lanes.push(lane)
-    await greet(lane)
+    const pipeline = await Pipeline.open(meter.broker)
+    pipelines.push(pipeline)
+    await greet(pipeline)
   }
   try {
     await meter.step('open', () => inGroups(count, open))
-    await meter.step('a request on each', () => Promise.all(lanes.map(greet)))
+    await meter.step('a request on each', () => Promise.all(pipelines.map(greet)))
     await meter.idle()
   } finally {
-    for (const lane of lanes) lane.close()
+    for (const pipeline of pipelines) pipeline.close()
   }
 }
 
@@ -72,21 +72,21 @@ export async function manyGroups(meter: Meter, count: number): Promise<void> {
   const { broker } = meter
   await createTopics(broker, ['read'], 1)
   const topics = [{ name: 'read', partitions: [{ partitionIndex: 0, committedOffset: 0 }] }]
-  const listAll = (lane: Lane) =>
-    until(async () => (await lane.ask(listGroupsApi, 4, {})).groups.length === count, `${count} groups are listed`)
-  await withLane(broker, async (lane) => {
-    const find = () => lane.ask(findCoordinatorApi, 3, { key: 'group', keyType: 0 })
+  const listAll = (pipeline: Pipeline) =>
+    until(async () => (await pipeline.ask(listGroupsApi, 4, {})).groups.length === count, `${count} groups are listed`)
+  await withPipeline(broker, async (pipeline) => {
+    const find = () => pipeline.ask(findCoordinatorApi, 3, { key: 'group', keyType: 0 })
     await untilServed(find, ({ errorCode }) => errorCode)
     const commit = (number: number) =>
       untilServed(
-        () => lane.ask(offsetCommitApi, 8, { groupId: `group-${number}`, generationIdOrMemberEpoch: -1, topics }),
+        () => pipeline.ask(offsetCommitApi, 8, { groupId: `group-${number}`, generationIdOrMemberEpoch: -1, topics }),
         (answer) => answer.topics[0]!.partitions[0]!.errorCode,
       )
     await meter.step('a commit of each', () => inGroups(count, commit))
-    await meter.step('list', () => listAll(lane))
+    await meter.step('list', () => listAll(pipeline))
   })
   await meter.idle()
-  await meter.restart('stop', () => withLane(broker, listAll))
+  await meter.restart('stop', () => withPipeline(broker, listAll))
 }
 
 /** Measures a fixed amount of data in records of the given size. */
@@ -118,15 +118,15 @@ async function createTopics(broker: BrokerProcess, topics: readonly string[], pa
 /** Waits until all partitions have leaders. Apache Kafka responds to CreateTopics before it has created the logs. */
 export function untilLed(broker: BrokerTarget, topics: readonly string[], partitionCount: number): Promise<void> {
   const partitions = numbers(partitionCount).map((partitionIndex) => ({ partitionIndex, timestamp: LATEST }))
-  const isLed = async (lane: Lane, name: string) => {
-    const answer = await lane.ask(listOffsetsApi, 5, { replicaId: -1, topics: [{ name, partitions }] })
+  const isLed = async (pipeline: Pipeline, name: string) => {
+    const answer = await pipeline.ask(listOffsetsApi, 5, { replicaId: -1, topics: [{ name, partitions }] })
     const errors = answer.topics[0]!.partitions.flatMap(({ errorCode }) => KafkaError.fromCode(errorCode, name) ?? [])
     const lasting = errors.find(({ retriable }) => !retriable)
     if (lasting !== undefined) throw lasting
     return errors.length === 0
   }
-  return withLane(broker, async (lane) => {
-    for (const name of topics) await until(() => isLed(lane, name), `${name} is led`)
+  return withPipeline(broker, async (pipeline) => {
+    for (const name of topics) await until(() => isLed(pipeline, name), `${name} is led`)
   })
 }
 
@@ -138,12 +138,12 @@ async function until(holds: () => Promise<boolean>, what: string): Promise<void>
   }
 }
 
-async function withLane(broker: BrokerTarget, work: (lane: Lane) => Promise<void>): Promise<void> {
-  const lane = await Lane.open(broker)
+async function withPipeline(broker: BrokerTarget, work: (pipeline: Pipeline) => Promise<void>): Promise<void> {
+  const pipeline = await Pipeline.open(broker)
   try {
-    await work(lane)
+    await work(pipeline)
   } finally {
-    lane.close()
+    pipeline.close()
   }
 }
 

@@ -25,8 +25,8 @@ export interface ConsumeLoad {
 export async function runConsumeLoad(target: BrokerTarget, load: ConsumeLoad): Promise<LoadResult> {
   const { passes = 1 } = load
   const latencies = new Latencies()
-  const lanes: ReplayConnection[] = []
-  const runLane = async (own: number[]): Promise<void> => {
+  const pipelines: ReplayConnection[] = []
+  const runPipeline = async (own: number[]): Promise<void> => {
     const positions = new Map(own.map((partition) => [partition, 0]))
     let passesLeft = passes
     let sentAt = 0
@@ -44,9 +44,9 @@ export async function runConsumeLoad(target: BrokerTarget, load: ConsumeLoad): P
         return
       }
       sentAt = performance.now()
-      lane.send(fetchRequest(load, wanted, positions))
+      pipeline.send(fetchRequest(load, wanted, positions))
     }
-    const lane: ReplayConnection = await ReplayConnection.open(target, (frame) => {
+    const pipeline: ReplayConnection = await ReplayConnection.open(target, (frame) => {
       latencies.add(performance.now() - sentAt)
       try {
         advance(positions, frame)
@@ -55,13 +55,13 @@ export async function runConsumeLoad(target: BrokerTarget, load: ConsumeLoad): P
       }
       askNext()
     })
-    lanes.push(lane)
+    pipelines.push(pipeline)
     askNext()
-    await Promise.race([finished, lane.failed])
+    await Promise.race([finished, pipeline.failed])
   }
   const startedAt = performance.now()
   try {
-    await Promise.all(shares(load.partitions, load.connections).map(runLane))
+    await Promise.all(shares(load.partitions, load.connections).map(runPipeline))
     const records = passes * load.endOffsets.reduce((total, offset) => total + offset, 0)
     return {
       seconds: (performance.now() - startedAt) / 1000,
@@ -70,14 +70,14 @@ export async function runConsumeLoad(target: BrokerTarget, load: ConsumeLoad): P
       latencies,
     }
   } finally {
-    for (const lane of lanes) lane.close()
+    for (const pipeline of pipelines) pipeline.close()
   }
 }
 
 /** Distributes the partitions among `count` connections. */
 function shares(partitions: number, count: number): number[][] {
   const all = Array.from({ length: partitions }, (_, partition) => partition)
-  return Array.from({ length: Math.min(count, partitions) }, (_, lane) => all.filter((p) => p % count === lane))
+  return Array.from({ length: Math.min(count, partitions) }, (_, pipeline) => all.filter((p) => p % count === pipeline))
 }
 
 function fetchRequest(load: ConsumeLoad, partitions: readonly number[], positions: Map<number, number>): Uint8Array[] {

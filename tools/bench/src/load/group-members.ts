@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { KafkaError, Writer } from '@ottla/protocol'
 import { consumerGroupHeartbeatApi, heartbeatApi, joinGroupApi, syncGroupApi } from '@ottla/protocol/messages'
 import { consumerProtocolSubscription } from '@ottla/protocol/records'
-import type { Lane } from './lane.ts'
+import type { Pipeline } from './pipeline.ts'
 
 const joinVersion = 9
 const syncVersion = 5
@@ -30,20 +30,20 @@ export interface BenchMember {
 /** A classic-protocol member that joins, acts as leader if elected, and rejoins on each rebalance. */
 export class ClassicMember implements BenchMember {
   owned: number | undefined
-  readonly #lane: Lane
+  readonly #pipeline: Pipeline
   readonly #plan: MemberPlan
   #memberId = ''
   #generationId = -1
 
-  constructor(lane: Lane, plan: MemberPlan) {
-    this.#lane = lane
+  constructor(pipeline: Pipeline, plan: MemberPlan) {
+    this.#pipeline = pipeline
     this.#plan = plan
   }
 
   async live(isOver: () => boolean): Promise<void> {
     await this.join()
     while (!isOver()) {
-      const { errorCode } = await this.#lane.ask(heartbeatApi, heartbeatVersion, this.#facts())
+      const { errorCode } = await this.#pipeline.ask(heartbeatApi, heartbeatVersion, this.#facts())
       if (errorCode !== 0) {
         this.owned = undefined
         await this.join()
@@ -54,7 +54,7 @@ export class ClassicMember implements BenchMember {
   /** Joins the group, and returns the fields that identify this member in later requests. */
   async join(): Promise<{ groupId: string; generationId: number; memberId: string }> {
     for (;;) {
-      const joined = await this.#lane.ask(joinGroupApi, joinVersion, {
+      const joined = await this.#pipeline.ask(joinGroupApi, joinVersion, {
         groupId: this.#plan.group,
         memberId: this.#memberId,
         protocolType: 'consumer',
@@ -69,7 +69,7 @@ export class ClassicMember implements BenchMember {
       if (name !== undefined) throw new KafkaError(name, 'JoinGroup')
       this.#generationId = joined.generationId
       const members = joined.leader === this.#memberId ? joined.members.map(({ memberId }) => memberId) : []
-      const synced = await this.#lane.ask(syncGroupApi, syncVersion, {
+      const synced = await this.#pipeline.ask(syncGroupApi, syncVersion, {
         ...this.#facts(),
         protocolType: 'consumer',
         protocolName: 'range',
@@ -98,12 +98,12 @@ export class ClassicMember implements BenchMember {
 /** A consumer-protocol member that accepts and acknowledges assignments immediately. */
 export class ConsumerMember implements BenchMember {
   owned: number | undefined
-  readonly #lane: Lane
+  readonly #pipeline: Pipeline
   readonly #plan: MemberPlan
   readonly #memberId = randomUUID()
 
-  constructor(lane: Lane, plan: MemberPlan) {
-    this.#lane = lane
+  constructor(pipeline: Pipeline, plan: MemberPlan) {
+    this.#pipeline = pipeline
     this.#plan = plan
   }
 
@@ -114,7 +114,7 @@ export class ConsumerMember implements BenchMember {
     let memberEpoch = 0
     while (!isOver()) {
       const asked = { groupId, memberId: this.#memberId, memberEpoch, ...facts }
-      const answer = await this.#lane.ask(consumerGroupHeartbeatApi, consumerVersion, asked)
+      const answer = await this.#pipeline.ask(consumerGroupHeartbeatApi, consumerVersion, asked)
       const name = KafkaError.fromCode(answer.errorCode)?.errorName
       if (name !== undefined) throw new KafkaError(name, answer.errorMessage ?? 'ConsumerGroupHeartbeat')
       memberEpoch = answer.memberEpoch

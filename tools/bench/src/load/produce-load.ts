@@ -39,8 +39,8 @@ export async function runProduceLoad(target: BrokerTarget, load: ProduceLoad): P
   let valueBytes = 0
   let turn = 0
   const frames = framesOf(load)
-  const lanes: ReplayConnection[] = []
-  const startLane = async (producerId: number): Promise<Promise<void>> => {
+  const pipelines: ReplayConnection[] = []
+  const startPipeline = async (producerId: number): Promise<Promise<void>> => {
     const sentAt: number[] = []
     const sequences = new Int32Array(load.partitions)
     let finish: () => void = () => {}
@@ -54,30 +54,30 @@ export async function runProduceLoad(target: BrokerTarget, load: ProduceLoad): P
       records += frame.batch.recordCount
       valueBytes += frame.batch.valueBytes
       sentAt.push(performance.now())
-      lane.send(load.isIdempotent ? sequencedChunks(frame, producerId, sequences) : frame.chunks)
+      pipeline.send(load.isIdempotent ? sequencedChunks(frame, producerId, sequences) : frame.chunks)
     }
     let failure: unknown
-    const lane: ReplayConnection = await ReplayConnection.open(target, (frame) => {
+    const pipeline: ReplayConnection = await ReplayConnection.open(target, (frame) => {
       latencies.add(performance.now() - sentAt.shift()!)
       failure ??= errorIn(frame)
       sendNext()
       if (sentAt.length === 0) finish()
     })
-    lanes.push(lane)
+    pipelines.push(pipeline)
     for (let count = 0; count < load.inFlight; count++) sendNext()
-    return Promise.race([finished, lane.failed]).then(() => {
+    return Promise.race([finished, pipeline.failed]).then(() => {
       if (failure !== undefined) throw failure
     })
   }
   const startedAt = performance.now()
   const running = await Promise.all(
-    Array.from({ length: load.connections }, async (_, lane) => ({ done: await startLane(1_000 + lane) })),
+    Array.from({ length: load.connections }, async (_, pipeline) => ({ done: await startPipeline(1_000 + pipeline) })),
   )
   try {
     await Promise.all(running.map(({ done }) => done))
     return { seconds: (performance.now() - startedAt) / 1000, records, valueBytes, latencies }
   } finally {
-    for (const lane of lanes) lane.close()
+    for (const pipeline of pipelines) pipeline.close()
   }
 }
 

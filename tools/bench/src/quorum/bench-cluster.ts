@@ -1,6 +1,6 @@
 import { describeClusterApi } from '@ottla/protocol/messages'
 import { BrokerProcess, type ClusterNodeOptions, freePorts, kafkaNode, ottlaNode } from '@ottla/rig'
-import { Lane } from '../load/lane.ts'
+import { Pipeline } from '../load/pipeline.ts'
 
 export interface BenchClusterOptions {
   /** The Apache Kafka version, or undefined for Ottla. */
@@ -60,19 +60,19 @@ export class BenchCluster {
   /** Waits until a controller other than `except` reports a leader other than `except`. */
   async leader(except = -1): Promise<number> {
     const asked = [...this.controllers].filter(([id]) => id !== except).map(([, node]) => node)
-    const lanes = await Promise.all(asked.map((node) => Lane.open(node)))
+    const pipelines = await Promise.all(asked.map((node) => Pipeline.open(node)))
     let found = -1
-    const askUntilFound = async (lane: Lane) => {
+    const askUntilFound = async (pipeline: Pipeline) => {
       while (found === -1) {
-        const { controllerId } = await lane.ask(describeClusterApi, 1, { endpointType: CONTROLLERS })
+        const { controllerId } = await pipeline.ask(describeClusterApi, 1, { endpointType: CONTROLLERS })
         if (controllerId !== -1 && controllerId !== except) found = controllerId
       }
     }
     try {
-      await Promise.race(lanes.map(askUntilFound))
+      await Promise.race(pipelines.map(askUntilFound))
       return found
     } finally {
-      for (const lane of lanes) lane.close()
+      for (const pipeline of pipelines) pipeline.close()
     }
   }
 

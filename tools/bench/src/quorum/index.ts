@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { type Client, connect, succeeded } from '@ottla/client'
 import { incrementalAlterConfigsApi, metadataApi } from '@ottla/protocol/messages'
 import { memoryOf, ToolError } from '@ottla/rig'
-import { Lane } from '../load/lane.ts'
+import { Pipeline } from '../load/pipeline.ts'
 import { type CommonOptions, inTurn, settingsOf } from '../options.ts'
 import type { Column, Measures, Round } from '../report.ts'
 import { Latencies } from '../statistics.ts'
@@ -124,7 +124,7 @@ async function createOneByOne(cluster: BenchCluster, { topics }: QuorumOptions):
 }
 
 const ALTER_VERSION = 1
-const ALTER_LANES = 100
+const ALTER_PIPELINES = 100
 const TOPIC = 2
 const SET = 0
 
@@ -133,25 +133,27 @@ async function alter(cluster: BenchCluster, { changes }: QuorumOptions): Promise
   return withClient(cluster, async (client) => {
     const name = randomUUID()
     succeeded(await client.admin.topics.create([{ name, partitions: 1, replicationFactor: 1 }]))
-    const lanes = await Promise.all(Array.from({ length: ALTER_LANES }, () => Lane.open(cluster.brokers[0]!)))
+    const pipelines = await Promise.all(
+      Array.from({ length: ALTER_PIPELINES }, () => Pipeline.open(cluster.brokers[0]!)),
+    )
     const latencies = new Latencies()
     let count = 0
     const startedAt = performance.now()
-    const run = async (lane: Lane) => {
+    const run = async (pipeline: Pipeline) => {
       while (count < changes) {
         count += 1
         const configs = [{ name: 'retention.ms', configOperation: SET, value: String(1_000_000 + count) }]
         const askedAt = performance.now()
-        const { responses } = await lane.ask(incrementalAlterConfigsApi, ALTER_VERSION, {
+        const { responses } = await pipeline.ask(incrementalAlterConfigsApi, ALTER_VERSION, {
           resources: [{ resourceType: TOPIC, resourceName: name, configs }],
         })
         if (responses[0]?.errorCode !== 0) throw new Error(`a setting was rejected: ${responses[0]?.errorMessage}`)
         latencies.add(performance.now() - askedAt)
       }
     }
-    await Promise.all(lanes.map(run))
+    await Promise.all(pipelines.map(run))
     const seconds = (performance.now() - startedAt) / 1000
-    for (const lane of lanes) lane.close()
+    for (const pipeline of pipelines) pipeline.close()
     succeeded(await client.admin.topics.delete([name]))
     return { perSecond: changes / seconds, ...latencies.summary() }
   })
@@ -164,7 +166,7 @@ const LEARN_COUNT = 100
 async function learn(cluster: BenchCluster): Promise<Measures> {
   const [first, second] = cluster.brokers
   const client = await connect({ bootstrapServers: first!.bootstrap })
-  const lane = await Lane.open(second!)
+  const pipeline = await Pipeline.open(second!)
   const latencies = new Latencies()
   try {
     for (let index = 0; index < LEARN_COUNT; index += 1) {
@@ -173,14 +175,14 @@ async function learn(cluster: BenchCluster): Promise<Measures> {
       const answeredAt = performance.now()
       for (;;) {
         const asked = { topics: [{ name }], allowAutoTopicCreation: false }
-        const { topics } = await lane.ask(metadataApi, METADATA_VERSION, asked)
+        const { topics } = await pipeline.ask(metadataApi, METADATA_VERSION, asked)
         if (topics[0]?.errorCode === 0) break
       }
       latencies.add(performance.now() - answeredAt)
     }
     return latencies.summary()
   } finally {
-    lane.close()
+    pipeline.close()
     await client.close()
   }
 }

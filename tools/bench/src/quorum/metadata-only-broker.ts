@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { errorCodes } from '@ottla/protocol'
 import { apiVersionsApi, brokerHeartbeatApi, brokerRegistrationApi, createTopicsApi } from '@ottla/protocol/messages'
 import type { BrokerTarget } from '@ottla/rig'
-import { Lane, throwIfFailed, untilServed } from '../load/lane.ts'
+import { Pipeline, throwIfFailed, untilServed } from '../load/pipeline.ts'
 
 const BROKER_ID = 101
 const DIRECTORY = 'bWV0YWRhdGEtb25seS1kMQ'
@@ -16,13 +16,13 @@ const TOPICS_PER_REQUEST = 95
 
 /** A fake broker that only registers with the controller. It has no logs, so partitions cost only metadata. */
 export class MetadataOnlyBroker {
-  readonly #lane: Lane
+  readonly #pipeline: Pipeline
 
   static async register(controller: BrokerTarget, clusterId: string): Promise<MetadataOnlyBroker> {
-    const lane = await Lane.open(controller)
+    const pipeline = await Pipeline.open(controller)
     // Claim support for the cluster's current feature levels.
     const { finalizedFeatures } = await untilServed(
-      () => lane.ask(apiVersionsApi, 3, { clientSoftwareName: 'bench', clientSoftwareVersion: '1' }),
+      () => pipeline.ask(apiVersionsApi, 3, { clientSoftwareName: 'bench', clientSoftwareVersion: '1' }),
       ({ errorCode, finalizedFeatures }) =>
         errorCode || (finalizedFeatures.length === 0 ? errorCodes.NOT_CONTROLLER : 0),
     )
@@ -33,7 +33,7 @@ export class MetadataOnlyBroker {
     }))
     const { brokerEpoch } = await untilServed(
       () =>
-        lane.ask(brokerRegistrationApi, 2, {
+        pipeline.ask(brokerRegistrationApi, 2, {
           brokerId: BROKER_ID,
           clusterId,
           incarnationId: INCARNATION,
@@ -53,25 +53,25 @@ export class MetadataOnlyBroker {
       wantShutDown: false,
     }
     await untilServed(
-      () => lane.ask(brokerHeartbeatApi, 1, beat),
+      () => pipeline.ask(brokerHeartbeatApi, 1, beat),
       ({ errorCode, isFenced }) => errorCode || (isFenced ? errorCodes.NOT_CONTROLLER : 0),
     )
-    return new MetadataOnlyBroker(lane)
+    return new MetadataOnlyBroker(pipeline)
   }
 
   /** Waits until the controller has loaded its metadata and is active. */
   static async untilKnown(controller: BrokerTarget, topic: string): Promise<void> {
-    const lane = await Lane.open(controller)
+    const pipeline = await Pipeline.open(controller)
     const topics = [{ name: topic, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }]
-    const ask = () => lane.ask(createTopicsApi, CREATE_VERSION, { topics, timeoutMs: 10_000, validateOnly: true })
+    const ask = () => pipeline.ask(createTopicsApi, CREATE_VERSION, { topics, timeoutMs: 10_000, validateOnly: true })
     await untilServed(ask, ({ topics: [found] }) =>
       found?.errorCode === errorCodes.TOPIC_ALREADY_EXISTS ? 0 : errorCodes.NOT_CONTROLLER,
     )
-    lane.close()
+    pipeline.close()
   }
 
-  private constructor(lane: Lane) {
-    this.#lane = lane
+  private constructor(pipeline: Pipeline) {
+    this.#pipeline = pipeline
   }
 
   /** Creates topics with `count` partitions in total, and returns the name of one of them. */
@@ -85,7 +85,7 @@ export class MetadataOnlyBroker {
         assignments: [],
         configs: [],
       }))
-      const answer = await this.#lane.ask(createTopicsApi, CREATE_VERSION, {
+      const answer = await this.#pipeline.ask(createTopicsApi, CREATE_VERSION, {
         topics,
         timeoutMs: 60_000,
         validateOnly: false,
@@ -104,6 +104,6 @@ export class MetadataOnlyBroker {
   }
 
   close(): void {
-    this.#lane.close()
+    this.#pipeline.close()
   }
 }

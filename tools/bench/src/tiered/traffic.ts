@@ -5,7 +5,7 @@ import { batches } from '@ottla/protocol/record'
 import { memoryOf } from '@ottla/rig'
 import { type Contestant, measured, settleDisk } from '../contest.ts'
 import { runConsumeLoad } from '../load/consume-load.ts'
-import { framed, Lane, throwIfFailed } from '../load/lane.ts'
+import { framed, Pipeline, throwIfFailed } from '../load/pipeline.ts'
 import { runProduceLoad } from '../load/produce-load.ts'
 import { buildBatches } from '../load/workload.ts'
 import type { Measures } from '../report.ts'
@@ -119,7 +119,7 @@ async function writeSteadily(
   { target }: Contestant,
   { topic, records, perSecond, seconds }: { topic: string; records: Uint8Array; perSecond: number; seconds: number },
 ): Promise<Latencies> {
-  const lane = await Lane.open(target)
+  const pipeline = await Pipeline.open(target)
   const request = { acks: -1, timeoutMs: 30_000, topicData: [{ name: topic, partitionData: [{ index: 0, records }] }] }
   const frame = framed(produceApi, PRODUCE_VERSION, request)
   const latencies = new Latencies()
@@ -128,15 +128,15 @@ async function writeSteadily(
     for (let sent = 0; sent < perSecond * seconds; await delay(1)) {
       for (; sent < ((performance.now() - startedMs) / 1000) * perSecond; sent += 1) {
         const sentMs = performance.now()
-        lane.send(frame, () => latencies.add(performance.now() - sentMs))
+        pipeline.send(frame, () => latencies.add(performance.now() - sentMs))
       }
     }
     // Responses arrive in order, so this one follows all others.
-    const { responses } = await lane.ask(produceApi, PRODUCE_VERSION, request)
+    const { responses } = await pipeline.ask(produceApi, PRODUCE_VERSION, request)
     throwIfFailed(responses[0]!.partitionResponses[0]!.errorCode, topic)
     return latencies
   } finally {
-    lane.close()
+    pipeline.close()
   }
 }
 
@@ -147,12 +147,12 @@ async function readSteadily(
   endOffset: number,
   { seconds, backgroundRate }: TrafficOptions,
 ): Promise<void> {
-  const lane = await Lane.open(target)
+  const pipeline = await Pipeline.open(target)
   const startedMs = performance.now()
   try {
     for (let fetchOffset = 0, readBytes = 0; performance.now() - startedMs < seconds * 1000; ) {
       const topics = [{ topic, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: FETCH_BYTES }] }]
-      const { responses } = await lane.ask(fetchApi, FETCH_VERSION, {
+      const { responses } = await pipeline.ask(fetchApi, FETCH_VERSION, {
         maxWaitMs: 500,
         minBytes: 1,
         maxBytes: FETCH_BYTES,
@@ -167,6 +167,6 @@ async function readSteadily(
       await delay(Math.max(0, startedMs + (readBytes / backgroundRate) * 1000 - performance.now()))
     }
   } finally {
-    lane.close()
+    pipeline.close()
   }
 }

@@ -105,12 +105,12 @@ function outOfOrder(writes: readonly Write[], { byId }: Log): string[] {
   for (const write of writes) {
     const record = write.fate === 'acknowledged' ? byId.get(idOf(write)) : undefined
     if (record === undefined) continue
-    const lane = `${write.writer} ${write.partition}`
-    const before = last.get(lane)
+    const writerPartition = `${write.writer} ${write.partition}`
+    const before = last.get(writerPartition)
     if (before !== undefined && before.offset > record.offset) {
       lines.push(`${record.id} at ${placeOf(record)} was sent after ${before.id} at ${placeOf(before)}`)
     }
-    last.set(lane, record)
+    last.set(writerPartition, record)
   }
   return lines
 }

@@ -34,7 +34,7 @@ export class Writer {
     const isPlain = this.#kind === 'plain'
     const producer = this.#open(isPlain ? { enableIdempotence: false, retries: 0 } : {})
     // Keep several idempotent sends in flight per partition, to test that retries preserve their order.
-    const lanes = isPlain ? PARTITIONS : [...PARTITIONS, ...PARTITIONS, ...PARTITIONS]
+    const targets = isPlain ? PARTITIONS : [...PARTITIONS, ...PARTITIONS, ...PARTITIONS]
     const writeTo = async (partition: number) => {
       while (!signal.aborted) {
         const writes = this.#nextWrites(partition)
@@ -42,10 +42,10 @@ export class Writer {
           () => settle(writes, 'acknowledged'),
           (error: unknown) => this.#failed(error, isPlain && recoveryOf(error) === 'retriable'),
         )
-        await delay((PAUSE_MS * lanes.length * 2 * Math.random()) / PARTITIONS.length)
+        await delay((PAUSE_MS * targets.length * 2 * Math.random()) / PARTITIONS.length)
       }
     }
-    await Promise.all(lanes.map(writeTo))
+    await Promise.all(targets.map(writeTo))
     await producer.close()
   }
 

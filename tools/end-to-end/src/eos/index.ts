@@ -95,8 +95,8 @@ class ExactlyOnceRun {
     const { bootstrap } = broker
     const partitions = Array.from({ length: PARTITIONS }, (_, partition) => partition)
     this.#producers = partitions.map((partition) => {
-      const lane = { bootstrap, topic: INPUT, partition, isIdempotent: true, acks: -1, pauseMs: 20 } as const
-      return new LoadProducer(`input-${partition}`, { ...lane, recordsMax: options.recordsPerPartition })
+      const load = { bootstrap, topic: INPUT, partition, isIdempotent: true, acks: -1, pauseMs: 20 } as const
+      return new LoadProducer(`input-${partition}`, { ...load, recordsMax: options.recordsPerPartition })
     })
     const stages = [
       { group: 'eos-first', from: INPUT, to: MIDDLE, isFirst: true },

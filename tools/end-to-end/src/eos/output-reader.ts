@@ -79,8 +79,8 @@ export class OutputReader {
         const from = (this.polled.at(-1)?.offset ?? -1) + 1
         for (const record of await readCommitted(client, this.#topic, this.#partition, from)) this.polled.push(record)
       } catch (error) {
-        const isPassing = error instanceof ConnectionError || (error instanceof KafkaError && error.retriable)
-        if (!isPassing) throw error
+        const isTransient = error instanceof ConnectionError || (error instanceof KafkaError && error.retriable)
+        if (!isTransient) throw error
         await client?.close()
         client = undefined
       }

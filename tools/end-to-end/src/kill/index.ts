@@ -30,7 +30,7 @@ const TOPIC = 'killed'
  * The producers and their partitions. Plain and idempotent producers share some partitions and have others to
  * themselves.
  */
-const lanes = [
+const loads = [
   { name: 'plain-leader', partition: 0, isIdempotent: false, acks: 1 },
   { name: 'plain-all', partition: 0, isIdempotent: false, acks: -1 },
   { name: 'idempotent-a', partition: 0, isIdempotent: true, acks: -1 },
@@ -52,7 +52,7 @@ export async function killUnderLoad(options: KillOptions): Promise<KillReport> {
     settings: { 'log.retention.ms': '-1', 'log.segment.bytes': '1048576', 'log.index.interval.bytes': '512' },
   })
   const { bootstrap } = broker
-  const producers = lanes.map(({ name, ...lane }) => new LoadProducer(name, { bootstrap, topic: TOPIC, ...lane }))
+  const producers = loads.map(({ name, ...load }) => new LoadProducer(name, { bootstrap, topic: TOPIC, ...load }))
   let kcat: KcatProducer | undefined
   try {
     await withClient(bootstrap, (client) =>

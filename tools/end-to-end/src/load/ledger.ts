@@ -3,7 +3,7 @@ import type { LoadProducer } from './load-producer.ts'
 import { readLoadValue } from './load-record.ts'
 import { type ReadRecord, readPartition } from './read-partition.ts'
 
-interface Lane {
+interface ProducerProgress {
   readonly name: string
   readonly isIdempotent: boolean
   /** The next expected record number. A plain producer's unacknowledged records may be missing. */
@@ -22,13 +22,13 @@ export class PartitionLedger {
   readonly partition: number
   /** The producer and number of each record, by offset. */
   readonly #places: string[] = []
-  readonly #lanes = new Map<string, Lane>()
+  readonly #progressByProducer = new Map<string, ProducerProgress>()
 
   constructor(topic: string, partition: number, idempotentOutsiders: readonly string[] = []) {
     this.topic = topic
     this.partition = partition
     for (const name of idempotentOutsiders)
-      this.#lanes.set(name, { name, isIdempotent: true, next: 0, checkedCount: 0 })
+      this.#progressByProducer.set(name, { name, isIdempotent: true, next: 0, checkedCount: 0 })
   }
 
   get recordCount(): number {
@@ -40,7 +40,7 @@ export class PartitionLedger {
    * record count.
    */
   countOf(name: string): number {
-    return this.#lanes.get(name)?.next ?? 0
+    return this.#progressByProducer.get(name)?.next ?? 0
   }
 
   /**
@@ -50,8 +50,8 @@ export class PartitionLedger {
   async check(client: Client, producers: readonly LoadProducer[]): Promise<number> {
     const own = producers.filter(({ options }) => options.topic === this.topic && options.partition === this.partition)
     for (const { name, options } of own) {
-      if (!this.#lanes.has(name)) {
-        this.#lanes.set(name, { name, isIdempotent: options.isIdempotent, next: 0, checkedCount: 0 })
+      if (!this.#progressByProducer.has(name)) {
+        this.#progressByProducer.set(name, { name, isIdempotent: options.isIdempotent, next: 0, checkedCount: 0 })
       }
     }
     const { records, end } = await readPartition(client, this.topic, this.partition, this.#places.length)
@@ -81,23 +81,23 @@ export class PartitionLedger {
 
   #note({ offset, value }: ReadRecord): void {
     const { producer, number } = readLoadValue(value)
-    const lane = this.#lanes.get(producer)
-    if (lane === undefined) throw new Error(`${this.#place(offset)}: ${producer} does not write here`)
-    if (number < lane.next)
-      throw new Error(`${this.#place(offset)}: ${producer} ${number} comes after ${lane.next - 1}`)
-    if (lane.isIdempotent && number > lane.next) {
+    const progress = this.#progressByProducer.get(producer)
+    if (progress === undefined) throw new Error(`${this.#place(offset)}: ${producer} does not write here`)
+    if (number < progress.next)
+      throw new Error(`${this.#place(offset)}: ${producer} ${number} comes after ${progress.next - 1}`)
+    if (progress.isIdempotent && number > progress.next) {
       throw new Error(
-        `${this.#place(offset)}: ${producer} ${number} follows ${lane.next - 1}, the records in between are missing`,
+        `${this.#place(offset)}: ${producer} ${number} follows ${progress.next - 1}, the records in between are missing`,
       )
     }
-    lane.next = number + 1
+    progress.next = number + 1
     this.#places.push(`${producer} ${number}`)
   }
 
   #checkAcknowledged({ name, acknowledged }: LoadProducer): number {
-    const lane = this.#lanes.get(name)!
+    const progress = this.#progressByProducer.get(name)!
     let count = 0
-    for (const { firstNumber, count: size, offset } of acknowledged.slice(lane.checkedCount)) {
+    for (const { firstNumber, count: size, offset } of acknowledged.slice(progress.checkedCount)) {
       for (let index = 0; index < size; index += 1) {
         const held = this.#places[offset + index]
         const wanted = `${name} ${firstNumber + index}`
@@ -107,7 +107,7 @@ export class PartitionLedger {
       }
       count += size
     }
-    lane.checkedCount = acknowledged.length
+    progress.checkedCount = acknowledged.length
     return count
   }
 

@@ -6,7 +6,7 @@ import { initProducerIdApi, produceApi } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { loadValue } from './load-record.ts'
 
-export interface LaneOptions {
+export interface LoadProducerOptions {
   readonly bootstrap: string
   readonly topic: string
   readonly partition: number
@@ -42,7 +42,7 @@ const WINDOW = 4
  */
 export class LoadProducer {
   readonly name: string
-  readonly options: LaneOptions
+  readonly options: LoadProducerOptions
   readonly acknowledged: Acknowledgement[] = []
   /** Counts of the broker's error responses. */
   readonly errors = new Map<ErrorName, number>()
@@ -53,7 +53,7 @@ export class LoadProducer {
   #isStopped = false
   #running: Promise<void> = Promise.resolve()
 
-  constructor(name: string, options: LaneOptions) {
+  constructor(name: string, options: LoadProducerOptions) {
     this.name = name
     this.options = options
   }
@@ -121,7 +121,7 @@ export class LoadProducer {
       return 'acknowledged'
     } catch (error) {
       if (error instanceof KafkaError) return this.#rejected(error, isFirst)
-      if (!isPassing(error)) throw error
+      if (!isTransient(error)) throw error
       await this.#disconnect()
       return 'unknown'
     }
@@ -144,7 +144,7 @@ export class LoadProducer {
         if (error !== undefined) throw error
         this.#producer = { producerId: answer.producerId, producerEpoch: answer.producerEpoch }
       } catch (error) {
-        if (!isPassing(error)) throw error
+        if (!isTransient(error)) throw error
         await this.#disconnect()
         await delay(5)
       }
@@ -167,6 +167,6 @@ export class LoadProducer {
 }
 
 /** Whether the error is transient, because the broker is down or not ready. */
-function isPassing(error: unknown): boolean {
+function isTransient(error: unknown): boolean {
   return error instanceof ConnectionError || (error instanceof KafkaError && error.retriable)
 }

@@ -72,7 +72,7 @@ async function readCommitted(
       if (!view.isVisible || view.lastOffset >= limit) continue
       for (const record of view.records) if (record.offset >= from) seen.push(record)
     }
-    result.letGo()
+    result.release()
   }
   return seen
 }

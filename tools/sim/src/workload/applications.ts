@@ -1,6 +1,6 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
 import { Client, succeeded, valueAsString } from '@ottla/client'
-import { Lane } from '@ottla/platform'
+import { Mutex } from '@ottla/platform'
 import { demand } from '../checkers/violation.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { BROKER } from './applications/application.ts'
@@ -36,7 +36,7 @@ async function runApplications(seed: number, options: RunOptions = {}): Promise<
   options.onPlan?.(plan)
   const broker = await SimulatedBroker.prepare(world, { settings })
   const random = world.random.fork('events')
-  const restarts = new Lane()
+  const restarts = new Mutex()
   const restart = async () => {
     if (random.chance(0.5)) await broker.stop()
     else broker.kill()

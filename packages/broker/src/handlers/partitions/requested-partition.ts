@@ -9,7 +9,7 @@ export interface RequestedPartition {
   readonly index: number
   readonly topic: AuthorizedTopic | undefined
   /** The error if the topic is unknown or unauthorized. */
-  readonly absence: ErrorName | undefined
+  readonly topicError: ErrorName | undefined
   records: Uint8Array | null
   result: ProduceResult | undefined
   /** The log's verification guard, for transactional records. */

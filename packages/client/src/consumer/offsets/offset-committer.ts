@@ -1,4 +1,4 @@
-import { Lane } from '@ottla/platform'
+import { Mutex } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import type { Cluster } from '../../cluster.ts'
 import { ClientError, isRetriableError } from '../../errors.ts'
@@ -30,7 +30,7 @@ const betweenGenerations: ReadonlySet<ErrorName> = new Set(['ILLEGAL_GENERATION'
 /** Commits offsets for a consumer, one request at a time, so that an older offset never overwrites a newer one. */
 export class OffsetCommitter {
   readonly #options: OffsetCommitterOptions
-  readonly #commits = new Lane()
+  readonly #commits = new Mutex()
 
   constructor(options: OffsetCommitterOptions) {
     this.#options = options

@@ -1,4 +1,4 @@
-import { Lane } from '@ottla/platform'
+import { Mutex } from '@ottla/platform'
 import type { Client } from '../../client.ts'
 import type { ClientPlatform } from '../../client-platform.ts'
 import type { Producer as CoreProducer } from '../../producer/producer.ts'
@@ -57,7 +57,7 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     observer: requestEvents(emitter, events, platform.clock),
   })
   /** Orders `connect` and `disconnect`, so that the last call decides the state. */
-  const lane = new Lane()
+  const mutex = new Mutex()
   let pendingDisconnects = 0
   const client = (): Client => {
     if (pendingDisconnects > 0)
@@ -122,14 +122,14 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     events,
     on: (name, listener) => emitter.on(name, listener as (event: unknown) => void),
     async connect() {
-      // The attempt only starts in the lane, so that concurrent calls share it.
-      const { attempt } = await lane.runExclusive(async () => ({ attempt: link.connect() }))
+      // The mutex is held only to start the attempt, so that concurrent calls share it.
+      const { attempt } = await mutex.runExclusive(async () => ({ attempt: link.connect() }))
       await attempt
       emitter.emit(events.CONNECT)
     },
     async disconnect() {
       pendingDisconnects += 1
-      await lane.runExclusive(disconnect)
+      await mutex.runExclusive(disconnect)
       emitter.emit(events.DISCONNECT)
     },
     isIdempotent: () => idempotent,

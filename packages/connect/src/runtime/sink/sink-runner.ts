@@ -1,6 +1,6 @@
 import { type ConsumedRecord, type Consumer, type ConsumerOptions, isRetriableError } from '@ottla/client'
 import { RetriableError } from '@ottla/connect-data'
-import { backoffAfter, Lane, nextTurn } from '@ottla/platform'
+import { backoffAfter, Mutex, nextTurn } from '@ottla/platform'
 import { parseConfig } from '../../config/config-def.ts'
 import type { PartitionOffset, SinkContext, SinkPlugin, SinkTask, TopicPartition } from '../../define/connector.ts'
 import { JavaPattern } from '../../java-formats.ts'
@@ -30,7 +30,7 @@ export class SinkRunner {
   readonly #intake: SinkIntake
   readonly #partitions = new SinkPartitions()
   readonly #committer: SinkCommitter
-  readonly #mutex = new Lane()
+  readonly #mutex = new Mutex()
   #task!: SinkTask
   #consumer!: Consumer
   /** Records that `put` has not accepted yet. */

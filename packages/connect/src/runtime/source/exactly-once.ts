@@ -1,5 +1,5 @@
 import type { Producer } from '@ottla/client'
-import { Lane } from '@ottla/platform'
+import { Mutex } from '@ottla/platform'
 import type { Properties } from '../../config/config-def.ts'
 import { parseConfig } from '../../config/config-def.ts'
 import type { PlaceOffset, SourceTask, TransactionContext } from '../../define/connector.ts'
@@ -24,7 +24,7 @@ export class ExactlyOnce implements Delivery {
   readonly #sender: BatchSender
   readonly #boundary: string
   readonly #intervalMs: number
-  readonly #lane = new Lane()
+  readonly #mutex = new Mutex()
   readonly #afterRecord = new WeakMap<SourceRecordInput, Outcome>()
   #afterBatch: Outcome | undefined
   #task!: SourceTask
@@ -115,7 +115,7 @@ export class ExactlyOnce implements Delivery {
   }
 
   #step(work: () => Promise<void>): Promise<void> {
-    return this.#lane.runExclusive(async () => {
+    return this.#mutex.runExclusive(async () => {
       try {
         if (!this.#isBroken) await work()
       } catch (error) {

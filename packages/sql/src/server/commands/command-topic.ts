@@ -1,6 +1,6 @@
 import { type Client, ClientError, type ConsumedRecord, type Producer, recoveryOf } from '@ottla/client'
 import { CompactedTopicReader } from '@ottla/client/parts'
-import { backoffAfter, Lane, type Logger, messageOf, noteIfInterrupted } from '@ottla/platform'
+import { backoffAfter, type Logger, Mutex, messageOf, noteIfInterrupted } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { SWAP_VERSION } from '../../catalog/command.ts'
 import { ensureTopic } from '../cluster/kafka-cluster.ts'
@@ -36,7 +36,7 @@ export class CommandTopic implements CommandStore {
   readonly #options: CommandTopicOptions
   readonly #topic: string
   readonly #reader: CompactedTopicReader
-  readonly #mutex = new Lane()
+  readonly #mutex = new Mutex()
   #producer: Producer | undefined
   /** The write in progress. `offset` is set once the reader has applied its record. */
   #pending: { readonly id: string; offset?: number } | undefined

@@ -38,7 +38,7 @@ export async function readLog(
         offset = view.lastOffset + 1
       }
     }
-    result.letGo()
+    result.release()
   }
 }
 

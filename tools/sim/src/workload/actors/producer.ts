@@ -5,11 +5,11 @@ import { demand } from '../../checkers/violation.ts'
 import { demandExcuse } from '../excuse.ts'
 import { hasDiskFaults, type ProducerPlan } from '../produce-plan.ts'
 import type { Scene } from '../scene.ts'
+import { BatchQueue, type Identity, type QueuedBatch } from './batch-queue.ts'
 import { ClientMachine, type Session } from './client-machine.ts'
-import { type Identity, Lane, type QueuedBatch } from './lane.ts'
 
 interface Sent {
-  readonly lane: Lane
+  readonly batchQueue: BatchQueue
   readonly queued: QueuedBatch
 }
 
@@ -22,7 +22,7 @@ export class Producer {
   readonly #scene: Scene
   readonly #plan: ProducerPlan
   readonly #producerIds: Set<number>
-  readonly #lanes = new Map<string, Lane>()
+  readonly #batchQueues = new Map<string, BatchQueue>()
   #identity: Identity | undefined
   #madeCount = 0
 
@@ -53,7 +53,7 @@ export class Producer {
   }
 
   get #isDone(): boolean {
-    return this.#scene.isEnding && [...this.#lanes.values()].every(({ queue }) => queue.length === 0)
+    return this.#scene.isEnding && [...this.#batchQueues.values()].every(({ queue }) => queue.length === 0)
   }
 
   async #newIdentity(session: Session): Promise<Identity> {
@@ -109,56 +109,59 @@ export class Producer {
   async #prepare(session: Session): Promise<Sent[]> {
     const { random } = this.#machine
     const sent: Sent[] = []
-    for (const lane of this.#lanes.values()) {
-      if (!lane.topic.isLive) lane.queue = []
-      if (lane.isRewinding && lane.inFlightCount === 0) lane.rewind()
-      const queued = lane.next()
-      if (queued !== undefined) sent.push({ lane, queued })
+    for (const batchQueue of this.#batchQueues.values()) {
+      if (!batchQueue.topic.isLive) batchQueue.queue = []
+      if (batchQueue.isRewinding && batchQueue.inFlightCount === 0) batchQueue.rewind()
+      const queued = batchQueue.next()
+      if (queued !== undefined) sent.push({ batchQueue, queued })
     }
     if (sent.length > 0) return sent.slice(0, this.#plan.partitionsMax)
     if (this.#scene.isEnding) return []
     if (this.#plan.isIdempotent) this.#identity ??= await this.#newIdentity(session)
     const targets = random.shuffled(this.#scene.topics.live().flatMap(targetsOf)).slice(0, this.#plan.partitionsMax)
     for (const { topic, partition } of targets) {
-      const lane = this.#laneTo(topic, partition)
-      if (lane.isRewinding) continue
-      lane.identity ??= this.#identity
+      const batchQueue = this.#batchQueueTo(topic, partition)
+      if (batchQueue.isRewinding) continue
+      batchQueue.identity ??= this.#identity
       this.#madeCount += 1
-      sent.push({ lane, queued: lane.make(this.#madeCount, this.#machine.now()) })
+      sent.push({ batchQueue, queued: batchQueue.make(this.#madeCount, this.#machine.now()) })
     }
     return sent
   }
 
-  #laneTo(topic: Lane['topic'], partition: number): Lane {
+  #batchQueueTo(topic: BatchQueue['topic'], partition: number): BatchQueue {
     const key = keyOf(topic, partition)
-    let lane = this.#lanes.get(key)
-    if (lane === undefined) {
+    let batchQueue = this.#batchQueues.get(key)
+    if (batchQueue === undefined) {
       const { random, name } = this.#machine
-      lane = new Lane({ producer: name, topic, partition }, { plan: this.#plan, scene: this.#scene, random })
-      this.#lanes.set(key, lane)
+      batchQueue = new BatchQueue(
+        { producer: name, topic, partition },
+        { plan: this.#plan, scene: this.#scene, random },
+      )
+      this.#batchQueues.set(key, batchQueue)
     }
-    return lane
+    return batchQueue
   }
 
   #sendAndForget({ connection }: Session, sent: readonly Sent[]): void {
     connection.sendWithoutResponse(produceApi, this.#requestOf(sent))
-    for (const { lane, queued } of sent) lane.drop(queued)
+    for (const { batchQueue, queued } of sent) batchQueue.drop(queued)
   }
 
   async #send(session: Session, sent: readonly Sent[]): Promise<void> {
     const { connection, machineLife } = session
     const response = await connection.send(produceApi, this.#requestOf(sent))
     let isRejected = false
-    for (const { lane, queued } of sent) {
-      const answer = answerFor(response, lane)
-      demand(answer !== undefined, () => `Produce has no response for ${lane.name}`)
+    for (const { batchQueue, queued } of sent) {
+      const answer = answerFor(response, batchQueue)
+      demand(answer !== undefined, () => `Produce has no response for ${batchQueue.name}`)
       if (answer.errorCode === 0) {
-        this.#onAcknowledged(lane, queued, answer.baseOffset, machineLife)
+        this.#onAcknowledged(batchQueue, queued, answer.baseOffset, machineLife)
         continue
       }
       isRejected = true
       queued.state = 'refused'
-      this.#onRejected(session, lane, queued, errorNameOf(answer.errorCode))
+      this.#onRejected(session, batchQueue, queued, errorNameOf(answer.errorCode))
     }
     if (isRejected) await this.#machine.sleep(10)
   }
@@ -168,41 +171,41 @@ export class Producer {
     return {
       acks: this.#plan.acks,
       timeoutMs: 5_000,
-      topicData: sent.map(({ lane, queued }) => ({
-        name: lane.topic.name,
-        topicId: lane.topic.id,
+      topicData: sent.map(({ batchQueue, queued }) => ({
+        name: batchQueue.topic.name,
+        topicId: batchQueue.topic.id,
         // Copy the batch, because the simulated network passes the buffer itself and the broker modifies it.
-        partitionData: [{ index: lane.partition, records: queued.bytes.slice() }],
+        partitionData: [{ index: batchQueue.partition, records: queued.bytes.slice() }],
       })),
     }
   }
 
-  #onAcknowledged(lane: Lane, queued: QueuedBatch, baseOffset: number, machineLife: number): void {
-    const index = lane.queue.indexOf(queued)
+  #onAcknowledged(batchQueue: BatchQueue, queued: QueuedBatch, baseOffset: number, machineLife: number): void {
+    const index = batchQueue.queue.indexOf(queued)
     // A broker that has lost a producer's state accepts any sequence number. If one batch then fails on a full disk,
     // the next batch in flight may succeed.
     const mayGoOnAnywhere = this.#scene.lives.machine > 0 && hasDiskFaults(this.#scene.plan)
     if (this.#plan.isIdempotent && !mayGoOnAnywhere) {
-      demand(index <= 0, () => `${queued.batch.name} was acknowledged before ${lane.queue[0]!.batch.name}`)
+      demand(index <= 0, () => `${queued.batch.name} was acknowledged before ${batchQueue.queue[0]!.batch.name}`)
     }
-    lane.drop(queued)
-    lane.topic.partitions[lane.partition]!.acknowledge(queued.batch, baseOffset, machineLife)
+    batchQueue.drop(queued)
+    batchQueue.topic.partitions[batchQueue.partition]!.acknowledge(queued.batch, baseOffset, machineLife)
     this.#scene.counts.acknowledged += 1
   }
 
-  #onRejected(session: Session, lane: Lane, queued: QueuedBatch, errorName: ErrorName): void {
+  #onRejected(session: Session, batchQueue: BatchQueue, queued: QueuedBatch, errorName: ErrorName): void {
     this.#scene.counts.refused += 1
-    if (!lane.topic.isLive) {
-      lane.queue = []
+    if (!batchQueue.topic.isLive) {
+      batchQueue.queue = []
       return
     }
     if (errorName === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && this.#plan.isIdempotent) {
-      this.#onOutOfOrder(lane, queued)
+      this.#onOutOfOrder(batchQueue, queued)
       return
     }
-    demandExcuse(this.#scene, session, errorName, `Produce to ${lane.name}`)
-    if (!this.#plan.isIdempotent && !this.#plan.sendsAgain) lane.drop(queued)
-    else lane.isRewinding = true
+    demandExcuse(this.#scene, session, errorName, `Produce to ${batchQueue.name}`)
+    if (!this.#plan.isIdempotent && !this.#plan.sendsAgain) batchQueue.drop(queued)
+    else batchQueue.isRewinding = true
   }
 
   /**
@@ -210,44 +213,44 @@ export class Producer {
    * only if the broker lost producer state: either the log's tail was lost, or the broker restarted from a snapshot,
    * which holds only each producer's last batch.
    */
-  #onOutOfOrder(lane: Lane, queued: QueuedBatch): void {
-    const isOldest = lane.queue[0] === queued
-    if (!isOldest || lane.isRewinding) {
-      lane.isRewinding = true
+  #onOutOfOrder(batchQueue: BatchQueue, queued: QueuedBatch): void {
+    const isOldest = batchQueue.queue[0] === queued
+    if (!isOldest || batchQueue.isRewinding) {
+      batchQueue.isRewinding = true
       return
     }
     const { lives } = this.#scene
     const hasForgotten = lives.machine > 0 || (this.#plan.inFlightMax > 1 && queued.firstProcessLife < lives.process)
     demand(hasForgotten, () => `${queued.batch.name} with sequence ${queued.baseSequence} came out of order`)
     // The batches in flight may or may not be in the log. Abandon them and continue as a new producer.
-    lane.queue = []
-    this.#lanes.delete(keyOf(lane.topic, lane.partition))
+    batchQueue.queue = []
+    this.#batchQueues.delete(keyOf(batchQueue.topic, batchQueue.partition))
     this.#identity = undefined
   }
 
   #onConnectionLost(): void {
-    for (const lane of this.#lanes.values()) {
-      if (!lane.topic.isLive) lane.queue = []
+    for (const batchQueue of this.#batchQueues.values()) {
+      if (!batchQueue.topic.isLive) batchQueue.queue = []
       else if (!this.#plan.isIdempotent && !this.#plan.sendsAgain) {
-        lane.queue = lane.queue.filter(({ state }) => state === 'waiting')
+        batchQueue.queue = batchQueue.queue.filter(({ state }) => state === 'waiting')
       }
-      lane.rewind()
+      batchQueue.rewind()
     }
   }
 }
 
-function keyOf(topic: Lane['topic'], partition: number): string {
+function keyOf(topic: BatchQueue['topic'], partition: number): string {
   return `${topic.id} ${partition}`
 }
 
-function targetsOf(topic: Lane['topic']): { topic: Lane['topic']; partition: number }[] {
+function targetsOf(topic: BatchQueue['topic']): { topic: BatchQueue['topic']; partition: number }[] {
   return topic.partitions.map((_, partition) => ({ topic, partition }))
 }
 
-function answerFor({ responses }: ProduceResponse, lane: Lane) {
+function answerFor({ responses }: ProduceResponse, batchQueue: BatchQueue) {
   return responses
     .find(({ topicId, partitionResponses }) => {
-      return topicId === lane.topic.id && partitionResponses.some(({ index }) => index === lane.partition)
+      return topicId === batchQueue.topic.id && partitionResponses.some(({ index }) => index === batchQueue.partition)
     })
-    ?.partitionResponses.find(({ index }) => index === lane.partition)
+    ?.partitionResponses.find(({ index }) => index === batchQueue.partition)
 }

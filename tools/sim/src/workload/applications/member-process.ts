@@ -1,5 +1,5 @@
 import { recoveryOf, type TopicPartition } from '@ottla/client'
-import { Lane, type Platform } from '@ottla/platform'
+import { Mutex, type Platform } from '@ottla/platform'
 import type { SeededRandom, World } from '@ottla/platform/simulated'
 import { demand, Violation } from '../../checkers/violation.ts'
 import { type Application, type ApplicationHost, type Billing, InjectedFailure, type Transact } from './application.ts'
@@ -39,7 +39,7 @@ export class MemberProcess implements ApplicationHost {
   readonly exited: Promise<void>
   readonly #scene: ApplicationsScene
   readonly #application: Application
-  readonly #transactions = new Lane()
+  readonly #transactions = new Mutex()
   readonly #handlerErrors = new Set<unknown>()
   /** The positions whose last call failed. Further attempts belong to the same delivery. */
   readonly #failed = new Set<string>()

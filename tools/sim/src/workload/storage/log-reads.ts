@@ -38,7 +38,7 @@ export class LogReads {
       demand(offset < log.logStartOffset || offset > before.end, () => {
         return `${model.name}: offset ${offset} is out of range, and ${log.logStartOffset} to ${before.end} is there`
       })
-      result.letGo()
+      result.release()
       return
     }
     demand(offset >= before.start, () => `${model.name}: read below its start ${before.start}, at ${offset}`)
@@ -76,7 +76,7 @@ export class LogReads {
       for (const view of found)
         demand(view.isCrcValid(), () => `${model.name}: bytes of a read changed while they were held`)
     }
-    result.letGo()
+    result.release()
   }
 
   #demandEmpty(model: LogModel, read: { offset: number; limit: number; maxBytes: number; minOneBatch: boolean }): void {

@@ -22,7 +22,7 @@ export interface QueuedBatch {
 }
 
 /** One producer's ordered queue of unacknowledged batches for one partition. */
-export class Lane {
+export class BatchQueue {
   readonly topic: KnownTopic
   readonly partition: number
   readonly #producer: string

@@ -5,15 +5,15 @@ import { ReplayConnection } from './replay-connection.ts'
 const client = { correlationId: 1, clientId: 'bench' }
 
 /** A pipelined connection that passes each response to the caller of its request. */
-export class Lane {
+export class Pipeline {
   readonly #connection: ReplayConnection
   readonly #waiting: ((frame: Uint8Array) => void)[] = []
 
-  static async open(target: BrokerTarget): Promise<Lane> {
-    let lane: Lane | undefined
-    const connection = await ReplayConnection.open(target, (frame) => lane!.#waiting.shift()!(frame))
-    lane = new Lane(connection)
-    return lane
+  static async open(target: BrokerTarget): Promise<Pipeline> {
+    let pipeline: Pipeline | undefined
+    const connection = await ReplayConnection.open(target, (frame) => pipeline!.#waiting.shift()!(frame))
+    pipeline = new Pipeline(connection)
+    return pipeline
   }
 
   private constructor(connection: ReplayConnection) {

@@ -3,7 +3,7 @@
  *
  * It is not reentrant: a task that awaits another task on the same mutex deadlocks.
  */
-export class Lane {
+export class Mutex {
   #last: Promise<void> | undefined
 
   get isBusy(): boolean {
