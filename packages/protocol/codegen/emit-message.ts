@@ -25,9 +25,10 @@ export function codecNameOf(name: string): string {
   return name[0]!.toLowerCase() + name.slice(1)
 }
 
-function emitCodec({ name, apiKey, versions, flexibleFrom }: MessageModel): string {
+function emitCodec({ name, kind, apiKey, versions, flexibleFrom }: MessageModel): string {
+  const keyType = kind === 'coordinator-key' && apiKey !== undefined ? ' & { readonly apiKey: number }' : ''
   return [
-    `export const ${codecNameOf(name)}: MessageCodec<${name}> = {`,
+    `export const ${codecNameOf(name)}: MessageCodec<${name}>${keyType} = {`,
     `  name: '${name}',`,
     ...(apiKey === undefined ? [] : [`  apiKey: ${apiKey},`]),
     `  lowestVersion: ${versions.lowest},`,

@@ -10,7 +10,7 @@ import { checkBroker } from './directories/check-broker.ts'
 import { convertDirectories } from './directories/rewrite.ts'
 import { type Finding, Findings } from './findings.ts'
 import { type MigrationRequest, readLocalBrokers } from './request.ts'
-import { readStoredCluster } from './source/stored-cluster.ts'
+import { readStoredCluster, type StoredCluster } from './source/stored-cluster.ts'
 import { deriveUuid } from './source/znode-json.ts'
 
 export interface MigrationPlan {
@@ -44,18 +44,7 @@ export async function planMigration(
   const { clusterId, controllerEpoch } = cluster
   const brokers = await readLocalBrokers(request)
 
-  const canDelete = request.files.every(
-    ({ resolved }) => resolved.get('delete.topic.enable')?.trim().toLowerCase() !== 'false',
-  )
-  const topics = new Map(cluster.topics)
-  for (const { name, isMarkedForDeletion } of cluster.topics.values()) {
-    if (!isMarkedForDeletion) continue
-    if (canDelete) topics.delete(name)
-    findings.note(
-      `topic ${name}`,
-      `it is marked for deletion and is ${canDelete ? 'left out' : 'kept, because delete.topic.enable is false'}`,
-    )
-  }
+  const topics = selectTopics(cluster, request, findings)
   const records = toFirstRecords(cluster, [...topics.values()], findings)
 
   const nodes = brokers.map(({ nodeId, file, directories }) => {
@@ -110,4 +99,21 @@ export async function planMigration(
       }
     },
   }
+}
+
+/** Returns the topics to migrate, which exclude those that Kafka was about to delete. */
+function selectTopics(cluster: StoredCluster, request: MigrationRequest, findings: Findings): StoredCluster['topics'] {
+  const canDelete = request.files.every(
+    ({ resolved }) => resolved.get('delete.topic.enable')?.trim().toLowerCase() !== 'false',
+  )
+  const topics = new Map(cluster.topics)
+  for (const { name, isMarkedForDeletion } of cluster.topics.values()) {
+    if (!isMarkedForDeletion) continue
+    if (canDelete) topics.delete(name)
+    findings.note(
+      `topic ${name}`,
+      `it is marked for deletion and is ${canDelete ? 'left out' : 'kept, because delete.topic.enable is false'}`,
+    )
+  }
+  return topics
 }

@@ -9,7 +9,7 @@ import {
 } from '@ottla/broker-config'
 import type { ConnectionProtection } from '@ottla/client/connection'
 import { hasOthers } from '@ottla/controller'
-import type { Clock, Platform } from '@ottla/platform'
+import { assert, type Clock, type Platform } from '@ottla/platform'
 import { type SaslMechanism, SecurityConfigError } from '@ottla/security'
 import { certificateMapping, type NameMapping, subjectOf } from '@ottla/security/server'
 import type { AuthenticatingConnection, Authenticator, ListenerSecurity } from '../server/authenticator.ts'
@@ -85,28 +85,33 @@ export class SecuredListener implements ListenerSecurity, SessionListener {
     this.hooks = hooks
     this.pending = new PendingConnections(options.config.queuedMaxRequestBytes)
     this.reporter = new AuthenticationReporter(name, platform, hooks)
-    this.tls = hasTls(protocol) ? () => this.#loaded!.certificates!.server! : undefined
+    this.tls = hasTls(protocol) ? () => this.#current.certificates!.server! : undefined
     this.outbound = {
-      ...(hasTls(protocol) && { tls: async () => this.#loaded!.certificates!.client }),
-      ...(hasSasl(protocol) && { authenticate: nodeLogin(() => this.#loaded!.ownMechanism(), platform) }),
+      ...(hasTls(protocol) && { tls: async () => this.#current.certificates!.client }),
+      ...(hasSasl(protocol) && { authenticate: nodeLogin(() => this.#current.ownMechanism(), platform) }),
     }
   }
 
+  get #current(): Loaded {
+    assert(this.#loaded !== undefined, 'a listener is used only after `open` has loaded its settings')
+    return this.#loaded
+  }
+
   get settings(): BrokerSettings {
-    return this.#loaded!.settings.values
+    return this.#current.settings.values
   }
 
   get mechanisms(): ReadonlyMap<string, ServerMechanism> {
-    return this.#loaded!.mechanisms
+    return this.#current.mechanisms
   }
 
   get userOfSubject(): NameMapping {
-    return this.#loaded!.userOfSubject
+    return this.#current.userOfSubject
   }
 
   /** The user name under which other nodes see this node, if its own settings determine that. */
   get ownUser(): string | undefined {
-    const { settings, certificates, userOfSubject } = this.#loaded!
+    const { settings, certificates, userOfSubject } = this.#current
     if (hasSasl(this.protocol)) {
       const options = settings.loginFor(settings.values.saslMechanismControllerProtocol)?.options
       return options?.get('username') ?? options?.get('principal')

@@ -73,27 +73,15 @@ export class Coordinators {
     const groupConfig = deriveOnce(config, image, groupConfigOf)
     const topicView = deriveOnce(config, image, (_config, current) => topicViewOf(current))
     const transactionConfig = deriveOnce(config, image, transactionConfigOf)
+    const decode: ShareParts['decode'] = (batch) => codecs.decode(batch, BATCH_BYTES_MAX)
+    const host = { brokerId, clock, logger, replicas, config, image, decode }
     this.groups = new CoordinatorHost<GroupShard>({
       topic: CONSUMER_OFFSETS,
-      brokerId,
-      clock,
-      logger,
-      replicas,
-      config,
-      image,
+      ...host,
       appendTimeoutMs: () => config().offsetsCommitTimeoutMs,
       meter: runtimeMeter(metrics, 'group'),
-      decode: (batch) => codecs.decode(batch, BATCH_BYTES_MAX),
       makeShard: (_partition, timers) =>
-        new GroupShard({
-          timers,
-          clock,
-          random,
-          logger,
-          meter,
-          config: groupConfig,
-          topics: topicView,
-        }),
+        new GroupShard({ timers, clock, random, logger, meter, config: groupConfig, topics: topicView }),
     })
     const markers = new TransactionMarkers({
       clock,
@@ -107,15 +95,9 @@ export class Coordinators {
     const routes = new MarkerRoutes({ brokerId, image, here: markers, others: this.others, clock })
     this.#transactionHost = new CoordinatorHost<TransactionShard>({
       topic: TRANSACTION_STATE,
-      brokerId,
-      clock,
-      logger,
-      replicas,
-      config,
-      image,
+      ...host,
       appendTimeoutMs: () => config().requestTimeoutMs,
       meter: runtimeMeter(metrics, 'transaction'),
-      decode: (batch) => codecs.decode(batch, BATCH_BYTES_MAX),
       makeShard: (partition, timers, leaderEpoch) =>
         new TransactionShard({
           timers,
@@ -143,7 +125,6 @@ export class Coordinators {
       meter: verificationMeter(metrics),
     })
     const { groups, topics, others } = this
-    const decode: ShareParts['decode'] = (batch) => codecs.decode(batch, BATCH_BYTES_MAX)
     this.shares = new ShareHost({ ...options, image, decode, groups, topics, others })
     observeCoordinators(metrics, clock, {
       group: groups,

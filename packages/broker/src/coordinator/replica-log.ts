@@ -60,8 +60,8 @@ export class ReplicaLog implements CoordinatorLog {
       { ...asked, isolation: 'read-uncommitted' },
       { ...asked, isolation: 'log-end' },
     ])
-    if (written!.errorName !== 'NONE') throw new KafkaError(written!.errorName)
-    return committed!.errorName === 'NONE' && committed!.offset === written!.offset
+    if (written.errorName !== 'NONE') throw new KafkaError(written.errorName)
+    return committed.errorName === 'NONE' && committed.offset === written.offset
   }
 
   async #readCommitted(offset: number, maxWaitMs: number): Promise<readonly Uint8Array[]> {
@@ -118,8 +118,8 @@ export class ReplicaLog implements CoordinatorLog {
   async #offsetAt(timestampMs: number): Promise<number> {
     const asked = { ...this.#partition, currentLeaderEpoch: this.#leaderEpoch, timestampMs }
     const [found] = await this.#replicas.listOffsets([{ ...asked, isolation: 'read-uncommitted' }])
-    if (found!.errorName !== 'NONE') throw new KafkaError(found!.errorName)
-    return found!.offset
+    if (found.errorName !== 'NONE') throw new KafkaError(found.errorName)
+    return found.offset
   }
 }
 

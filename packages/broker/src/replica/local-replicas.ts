@@ -19,6 +19,7 @@ import type {
   ListOffset,
   ListOffsetResult,
   LogDirDescription,
+  OnePerRequest,
   PartitionId,
   ProducedRecords,
   ProduceResult,
@@ -218,8 +219,11 @@ export class LocalReplicas implements Replicas {
     return count
   }
 
-  listOffsets(requests: readonly ListOffset[]): Promise<ListOffsetResult[]> {
-    return Promise.all(requests.map((request) => this.#listOffset(request)))
+  listOffsets<const Requests extends readonly ListOffset[]>(
+    requests: Requests,
+  ): Promise<OnePerRequest<Requests, ListOffsetResult>> {
+    const results = Promise.all(requests.map((request) => this.#listOffset(request)))
+    return results as Promise<OnePerRequest<Requests, ListOffsetResult>>
   }
 
   endOffsetsForEpochs(requests: readonly EndOffsetForEpoch[]): Promise<EndOffsetForEpochResult[]> {

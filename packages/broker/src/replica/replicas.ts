@@ -23,7 +23,9 @@ export interface Replicas {
   produce(request: ProduceToReplicas): Promise<ProduceResult[]>
   /** Reads several partitions, waiting up to `maxWaitMs` for `minBytes`. */
   fetch(request: FetchFromReplicas): Promise<FetchResult[]>
-  listOffsets(requests: readonly ListOffset[]): Promise<ListOffsetResult[]>
+  listOffsets<const Requests extends readonly ListOffset[]>(
+    requests: Requests,
+  ): Promise<OnePerRequest<Requests, ListOffsetResult>>
   endOffsetsForEpochs(requests: readonly EndOffsetForEpoch[]): Promise<EndOffsetForEpochResult[]>
   /** Deletes records, and resolves when the followers have deleted them too, or at the timeout. */
   deleteRecords(requests: readonly DeleteRecords[], timeoutMs: number): Promise<DeleteRecordsResult[]>
@@ -196,3 +198,6 @@ export interface LogDirDescription {
     readonly isFuture: boolean
   })[]
 }
+
+/** One result for each request, in the same order. */
+export type OnePerRequest<Requests extends readonly unknown[], Result> = { [Index in keyof Requests]: Result }

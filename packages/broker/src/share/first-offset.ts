@@ -14,8 +14,8 @@ export async function firstOffsetOf(
 ): Promise<number> {
   const offsetAt = async (timestampMs: number) => {
     const [found] = await replicas.listOffsets([{ ...partition, timestampMs, isolation: 'read-uncommitted' }])
-    if (found!.errorName !== 'NONE') throw new KafkaError(found!.errorName)
-    return found!.offset
+    if (found.errorName !== 'NONE') throw new KafkaError(found.errorName)
+    return found.offset
   }
   if (reset === 'earliest') return offsetAt(ListOffsetsTimestamp.EARLIEST)
   // Get the latest offset first, so that a record that arrives during the timestamp search is not skipped.

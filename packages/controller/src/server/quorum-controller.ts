@@ -82,29 +82,10 @@ export async function startController(options: ControllerOptions): Promise<Runni
   const firstEpoch = new Promise<KafkaError | undefined>((resolve) => {
     began = resolve
   })
-  /**
-   * Runs at the start of a leader epoch, without waiting for a client request. It submits this controller's
-   * registration, which also makes the controller's activation operation run first.
-   */
-  const begin = async (epoch: number) => {
-    try {
-      await runner.run('begin an epoch', (state) =>
-        state.image.controllers.get(nodeId)?.incarnationId === registration.incarnationId
-          ? { records: [], response: undefined }
-          : registerController(state, registrationRequest(registration)),
-      )
-      logger.info({ epoch }, 'active controller')
-      began()
-    } catch (error) {
-      if (!(error instanceof KafkaError)) throw error
-      logger.warn({ epoch, error }, 'this controller lost leadership before it became active')
-      began(error)
-    }
-  }
   metadata.start({
     becameLeader(epoch) {
       active.becameLeader(epoch)
-      void begin(epoch)
+      void beginEpoch(epoch, { runner, registration, logger }, began)
     },
     resigned: (reason) => active.resigned(reason),
   })
@@ -119,6 +100,30 @@ export async function startController(options: ControllerOptions): Promise<Runni
   const submit: Submit = (row, request, context) =>
     isForQuorum(row, request) ? quorumRequests.answer(row, request, context) : active.submit(row, request, context)
   return { submit, controller: controllerBehind(submit), registration, metadata: loader.published, stop }
+}
+
+/**
+ * Runs at the start of a leader epoch, without waiting for a client request. It submits this controller's
+ * registration, which also makes the controller's activation operation run first.
+ */
+async function beginEpoch(
+  epoch: number,
+  { runner, registration, logger }: { runner: OperationRunner; registration: ControllerRegistration; logger: Logger },
+  began: (error?: KafkaError) => void,
+): Promise<void> {
+  try {
+    await runner.run('begin an epoch', (state) =>
+      state.image.controllers.get(registration.controllerId)?.incarnationId === registration.incarnationId
+        ? { records: [], response: undefined }
+        : registerController(state, registrationRequest(registration)),
+    )
+    logger.info({ epoch }, 'active controller')
+    began()
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error
+    logger.warn({ epoch, error }, 'this controller lost leadership before it became active')
+    began(error)
+  }
 }
 
 interface Found {

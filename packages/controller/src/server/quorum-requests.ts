@@ -117,8 +117,8 @@ const VERSION_WITH_NODES = 2
 
 function isForMetadataLog({ topics }: DescribeQuorumRequest): boolean {
   const [topic] = topics
-  const isOne = topics.length === 1 && topic!.partitions.length === 1
-  return isOne && topic!.topicName === CLUSTER_METADATA_TOPIC && topic!.partitions[0]!.partitionIndex === 0
+  const isOne = topics.length === 1 && topic?.partitions.length === 1
+  return isOne && topic.topicName === CLUSTER_METADATA_TOPIC && topic.partitions[0]?.partitionIndex === 0
 }
 
 /** As in Kafka, a request for anything other than the metadata partition gets UNKNOWN_TOPIC_OR_PARTITION. */

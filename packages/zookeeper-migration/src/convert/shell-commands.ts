@@ -30,22 +30,7 @@ export async function toShellCommands(
     Number(producerIdBlock.kraft_offset) > image.offset
   )
     return []
-  const commands: string[] = []
-  const removed: string[] = []
-  const exists = async (path: string) =>
-    !removed.some((root) => `${path}/`.startsWith(`${root}/`)) && (await znodes.read(path)) !== undefined
-  const remove = async (path: string) => {
-    if (await exists(path)) commands.push(`deleteall ${chroot}${path}`)
-    removed.push(path)
-  }
-  const ensure = async (path: string) => {
-    if (!(await exists(path))) commands.push(`create ${chroot}${path}`)
-  }
-  // The shell splits its input at spaces, so those in strings are escaped.
-  const put = async (path: string, json: object) =>
-    commands.push(
-      `${(await exists(path)) ? 'set' : 'create'} ${chroot}${path} ${JSON.stringify(json).replaceAll(' ', '\\u0020')}`,
-    )
+  const { commands, remove, ensure, put } = createScript(znodes, chroot)
 
   const kept = new Map(cluster.topics)
   for (const stored of cluster.topics.values()) {
@@ -87,6 +72,27 @@ export async function toShellCommands(
   const block = { version: 1, broker: 0, block_start: `${next - PRODUCER_IDS_PER_BLOCK}`, block_end: `${next - 1}` }
   await put(PRODUCER_ID_BLOCK, { ...block, kraft_controller_epoch: controllerEpoch, kraft_offset: image.offset })
   return commands
+}
+
+/** Collects shell commands, choosing each by whether its znode will exist when the command runs. */
+function createScript(znodes: ZnodeReader, chroot: string) {
+  const commands: string[] = []
+  const removed: string[] = []
+  const exists = async (path: string) =>
+    !removed.some((root) => `${path}/`.startsWith(`${root}/`)) && (await znodes.read(path)) !== undefined
+  const remove = async (path: string) => {
+    if (await exists(path)) commands.push(`deleteall ${chroot}${path}`)
+    removed.push(path)
+  }
+  const ensure = async (path: string) => {
+    if (!(await exists(path))) commands.push(`create ${chroot}${path}`)
+  }
+  // The shell splits its input at spaces, so those in strings are escaped.
+  const put = async (path: string, json: object) =>
+    commands.push(
+      `${(await exists(path)) ? 'set' : 'create'} ${chroot}${path} ${JSON.stringify(json).replaceAll(' ', '\\u0020')}`,
+    )
+  return { commands, remove, ensure, put }
 }
 
 function isSameSettings(left: ReadonlyMap<string, string>, right: ReadonlyMap<string, string>): boolean {

@@ -25,13 +25,13 @@ import {
 type Replay = (group: ConsumerGroup, record: CoordinatorRecord) => boolean
 
 const replayByType: ReadonlyMap<number, Replay> = new Map<number, Replay>([
-  [consumerGroupMetadataKey.apiKey!, replayEpoch],
-  [consumerGroupPartitionMetadataKey.apiKey!, replayPartitionMetadata],
-  [consumerGroupMemberMetadataKey.apiKey!, replayMember],
-  [consumerGroupTargetAssignmentMetadataKey.apiKey!, replayTargetEpoch],
-  [consumerGroupTargetAssignmentMemberKey.apiKey!, replayTarget],
-  [consumerGroupCurrentMemberAssignmentKey.apiKey!, replayCurrentAssignment],
-  [consumerGroupRegularExpressionKey.apiKey!, replayRegex],
+  [consumerGroupMetadataKey.apiKey, replayEpoch],
+  [consumerGroupPartitionMetadataKey.apiKey, replayPartitionMetadata],
+  [consumerGroupMemberMetadataKey.apiKey, replayMember],
+  [consumerGroupTargetAssignmentMetadataKey.apiKey, replayTargetEpoch],
+  [consumerGroupTargetAssignmentMemberKey.apiKey, replayTarget],
+  [consumerGroupCurrentMemberAssignmentKey.apiKey, replayCurrentAssignment],
+  [consumerGroupRegularExpressionKey.apiKey, replayRegex],
 ])
 
 /** Returns the replay function for a record type, or `undefined` if it is not a consumer group record. */

@@ -20,12 +20,12 @@ import { tasksOf } from './tasks.ts'
 type Replay = (group: StreamsGroup, record: CoordinatorRecord) => void
 
 const replayByType: ReadonlyMap<number, Replay> = new Map<number, Replay>([
-  [streamsGroupMetadataKey.apiKey!, replayEpoch],
-  [streamsGroupTopologyKey.apiKey!, replayTopology],
-  [streamsGroupMemberMetadataKey.apiKey!, replayMember],
-  [streamsGroupTargetAssignmentMetadataKey.apiKey!, replayTargetEpoch],
-  [streamsGroupTargetAssignmentMemberKey.apiKey!, replayTarget],
-  [streamsGroupCurrentMemberAssignmentKey.apiKey!, replayCurrentAssignment],
+  [streamsGroupMetadataKey.apiKey, replayEpoch],
+  [streamsGroupTopologyKey.apiKey, replayTopology],
+  [streamsGroupMemberMetadataKey.apiKey, replayMember],
+  [streamsGroupTargetAssignmentMetadataKey.apiKey, replayTargetEpoch],
+  [streamsGroupTargetAssignmentMemberKey.apiKey, replayTarget],
+  [streamsGroupCurrentMemberAssignmentKey.apiKey, replayCurrentAssignment],
 ])
 
 export function isStreamsRecord(recordType: number): boolean {

@@ -12,7 +12,7 @@ export interface ConsumerGroupMetadataKey {
   groupId: string
 }
 
-export const consumerGroupMetadataKey: MessageCodec<ConsumerGroupMetadataKey> = {
+export const consumerGroupMetadataKey: MessageCodec<ConsumerGroupMetadataKey> & { readonly apiKey: number } = {
   name: 'ConsumerGroupMetadataKey',
   apiKey: 3,
   lowestVersion: 0,
@@ -115,7 +115,7 @@ export interface ConsumerGroupPartitionMetadataKey {
   groupId: string
 }
 
-export const consumerGroupPartitionMetadataKey: MessageCodec<ConsumerGroupPartitionMetadataKey> = {
+export const consumerGroupPartitionMetadataKey: MessageCodec<ConsumerGroupPartitionMetadataKey> & { readonly apiKey: number } = {
   name: 'ConsumerGroupPartitionMetadataKey',
   apiKey: 4,
   lowestVersion: 0,
@@ -317,7 +317,7 @@ export interface ConsumerGroupMemberMetadataKey {
   memberId: string
 }
 
-export const consumerGroupMemberMetadataKey: MessageCodec<ConsumerGroupMemberMetadataKey> = {
+export const consumerGroupMemberMetadataKey: MessageCodec<ConsumerGroupMemberMetadataKey> & { readonly apiKey: number } = {
   name: 'ConsumerGroupMemberMetadataKey',
   apiKey: 5,
   lowestVersion: 0,
@@ -590,7 +590,7 @@ export interface ConsumerGroupTargetAssignmentMetadataKey {
   groupId: string
 }
 
-export const consumerGroupTargetAssignmentMetadataKey: MessageCodec<ConsumerGroupTargetAssignmentMetadataKey> = {
+export const consumerGroupTargetAssignmentMetadataKey: MessageCodec<ConsumerGroupTargetAssignmentMetadataKey> & { readonly apiKey: number } = {
   name: 'ConsumerGroupTargetAssignmentMetadataKey',
   apiKey: 6,
   lowestVersion: 0,
@@ -702,7 +702,7 @@ export interface ConsumerGroupTargetAssignmentMemberKey {
   memberId: string
 }
 
-export const consumerGroupTargetAssignmentMemberKey: MessageCodec<ConsumerGroupTargetAssignmentMemberKey> = {
+export const consumerGroupTargetAssignmentMemberKey: MessageCodec<ConsumerGroupTargetAssignmentMemberKey> & { readonly apiKey: number } = {
   name: 'ConsumerGroupTargetAssignmentMemberKey',
   apiKey: 7,
   lowestVersion: 0,
@@ -845,7 +845,7 @@ export interface ConsumerGroupCurrentMemberAssignmentKey {
   memberId: string
 }
 
-export const consumerGroupCurrentMemberAssignmentKey: MessageCodec<ConsumerGroupCurrentMemberAssignmentKey> = {
+export const consumerGroupCurrentMemberAssignmentKey: MessageCodec<ConsumerGroupCurrentMemberAssignmentKey> & { readonly apiKey: number } = {
   name: 'ConsumerGroupCurrentMemberAssignmentKey',
   apiKey: 8,
   lowestVersion: 0,
@@ -1063,7 +1063,7 @@ export interface ConsumerGroupRegularExpressionKey {
   regularExpression: string
 }
 
-export const consumerGroupRegularExpressionKey: MessageCodec<ConsumerGroupRegularExpressionKey> = {
+export const consumerGroupRegularExpressionKey: MessageCodec<ConsumerGroupRegularExpressionKey> & { readonly apiKey: number } = {
   name: 'ConsumerGroupRegularExpressionKey',
   apiKey: 16,
   lowestVersion: 0,

@@ -14,7 +14,7 @@ export interface LegacyOffsetCommitKey {
   partition: number
 }
 
-export const legacyOffsetCommitKey: MessageCodec<LegacyOffsetCommitKey> = {
+export const legacyOffsetCommitKey: MessageCodec<LegacyOffsetCommitKey> & { readonly apiKey: number } = {
   name: 'LegacyOffsetCommitKey',
   apiKey: 0,
   lowestVersion: 0,
@@ -98,7 +98,7 @@ export interface OffsetCommitKey {
   partition: number
 }
 
-export const offsetCommitKey: MessageCodec<OffsetCommitKey> = {
+export const offsetCommitKey: MessageCodec<OffsetCommitKey> & { readonly apiKey: number } = {
   name: 'OffsetCommitKey',
   apiKey: 1,
   lowestVersion: 0,
@@ -235,7 +235,7 @@ export interface GroupMetadataKey {
   group: string
 }
 
-export const groupMetadataKey: MessageCodec<GroupMetadataKey> = {
+export const groupMetadataKey: MessageCodec<GroupMetadataKey> & { readonly apiKey: number } = {
   name: 'GroupMetadataKey',
   apiKey: 2,
   lowestVersion: 0,

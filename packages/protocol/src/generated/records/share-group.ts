@@ -56,7 +56,7 @@ export interface ShareGroupPartitionMetadataKey {
   groupId: string
 }
 
-export const shareGroupPartitionMetadataKey: MessageCodec<ShareGroupPartitionMetadataKey> = {
+export const shareGroupPartitionMetadataKey: MessageCodec<ShareGroupPartitionMetadataKey> & { readonly apiKey: number } = {
   name: 'ShareGroupPartitionMetadataKey',
   apiKey: 9,
   lowestVersion: 0,
@@ -241,7 +241,7 @@ export interface ShareGroupMemberMetadataKey {
   memberId: string
 }
 
-export const shareGroupMemberMetadataKey: MessageCodec<ShareGroupMemberMetadataKey> = {
+export const shareGroupMemberMetadataKey: MessageCodec<ShareGroupMemberMetadataKey> & { readonly apiKey: number } = {
   name: 'ShareGroupMemberMetadataKey',
   apiKey: 10,
   lowestVersion: 0,
@@ -346,7 +346,7 @@ export interface ShareGroupMetadataKey {
   groupId: string
 }
 
-export const shareGroupMetadataKey: MessageCodec<ShareGroupMetadataKey> = {
+export const shareGroupMetadataKey: MessageCodec<ShareGroupMetadataKey> & { readonly apiKey: number } = {
   name: 'ShareGroupMetadataKey',
   apiKey: 11,
   lowestVersion: 0,
@@ -427,7 +427,7 @@ export interface ShareGroupTargetAssignmentMetadataKey {
   groupId: string
 }
 
-export const shareGroupTargetAssignmentMetadataKey: MessageCodec<ShareGroupTargetAssignmentMetadataKey> = {
+export const shareGroupTargetAssignmentMetadataKey: MessageCodec<ShareGroupTargetAssignmentMetadataKey> & { readonly apiKey: number } = {
   name: 'ShareGroupTargetAssignmentMetadataKey',
   apiKey: 12,
   lowestVersion: 0,
@@ -539,7 +539,7 @@ export interface ShareGroupTargetAssignmentMemberKey {
   memberId: string
 }
 
-export const shareGroupTargetAssignmentMemberKey: MessageCodec<ShareGroupTargetAssignmentMemberKey> = {
+export const shareGroupTargetAssignmentMemberKey: MessageCodec<ShareGroupTargetAssignmentMemberKey> & { readonly apiKey: number } = {
   name: 'ShareGroupTargetAssignmentMemberKey',
   apiKey: 13,
   lowestVersion: 0,
@@ -679,7 +679,7 @@ export interface ShareGroupCurrentMemberAssignmentKey {
   memberId: string
 }
 
-export const shareGroupCurrentMemberAssignmentKey: MessageCodec<ShareGroupCurrentMemberAssignmentKey> = {
+export const shareGroupCurrentMemberAssignmentKey: MessageCodec<ShareGroupCurrentMemberAssignmentKey> & { readonly apiKey: number } = {
   name: 'ShareGroupCurrentMemberAssignmentKey',
   apiKey: 14,
   lowestVersion: 0,
@@ -836,7 +836,7 @@ export interface ShareGroupStatePartitionMetadataKey {
   groupId: string
 }
 
-export const shareGroupStatePartitionMetadataKey: MessageCodec<ShareGroupStatePartitionMetadataKey> = {
+export const shareGroupStatePartitionMetadataKey: MessageCodec<ShareGroupStatePartitionMetadataKey> & { readonly apiKey: number } = {
   name: 'ShareGroupStatePartitionMetadataKey',
   apiKey: 15,
   lowestVersion: 0,

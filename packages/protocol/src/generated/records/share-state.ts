@@ -13,7 +13,7 @@ export interface ShareSnapshotKey {
   partition: number
 }
 
-export const shareSnapshotKey: MessageCodec<ShareSnapshotKey> = {
+export const shareSnapshotKey: MessageCodec<ShareSnapshotKey> & { readonly apiKey: number } = {
   name: 'ShareSnapshotKey',
   apiKey: 0,
   lowestVersion: 0,
@@ -220,7 +220,7 @@ export interface ShareUpdateKey {
   partition: number
 }
 
-export const shareUpdateKey: MessageCodec<ShareUpdateKey> = {
+export const shareUpdateKey: MessageCodec<ShareUpdateKey> & { readonly apiKey: number } = {
   name: 'ShareUpdateKey',
   apiKey: 1,
   lowestVersion: 0,

@@ -10,7 +10,7 @@ export interface StreamsGroupMetadataKey {
   groupId: string
 }
 
-export const streamsGroupMetadataKey: MessageCodec<StreamsGroupMetadataKey> = {
+export const streamsGroupMetadataKey: MessageCodec<StreamsGroupMetadataKey> & { readonly apiKey: number } = {
   name: 'StreamsGroupMetadataKey',
   apiKey: 17,
   lowestVersion: 0,
@@ -234,7 +234,7 @@ export interface StreamsGroupMemberMetadataKey {
   memberId: string
 }
 
-export const streamsGroupMemberMetadataKey: MessageCodec<StreamsGroupMemberMetadataKey> = {
+export const streamsGroupMemberMetadataKey: MessageCodec<StreamsGroupMemberMetadataKey> & { readonly apiKey: number } = {
   name: 'StreamsGroupMemberMetadataKey',
   apiKey: 19,
   lowestVersion: 0,
@@ -471,7 +471,7 @@ export interface StreamsGroupTargetAssignmentMetadataKey {
   groupId: string
 }
 
-export const streamsGroupTargetAssignmentMetadataKey: MessageCodec<StreamsGroupTargetAssignmentMetadataKey> = {
+export const streamsGroupTargetAssignmentMetadataKey: MessageCodec<StreamsGroupTargetAssignmentMetadataKey> & { readonly apiKey: number } = {
   name: 'StreamsGroupTargetAssignmentMetadataKey',
   apiKey: 20,
   lowestVersion: 0,
@@ -583,7 +583,7 @@ export interface StreamsGroupTargetAssignmentMemberKey {
   memberId: string
 }
 
-export const streamsGroupTargetAssignmentMemberKey: MessageCodec<StreamsGroupTargetAssignmentMemberKey> = {
+export const streamsGroupTargetAssignmentMemberKey: MessageCodec<StreamsGroupTargetAssignmentMemberKey> & { readonly apiKey: number } = {
   name: 'StreamsGroupTargetAssignmentMemberKey',
   apiKey: 21,
   lowestVersion: 0,
@@ -741,7 +741,7 @@ export interface StreamsGroupCurrentMemberAssignmentKey {
   memberId: string
 }
 
-export const streamsGroupCurrentMemberAssignmentKey: MessageCodec<StreamsGroupCurrentMemberAssignmentKey> = {
+export const streamsGroupCurrentMemberAssignmentKey: MessageCodec<StreamsGroupCurrentMemberAssignmentKey> & { readonly apiKey: number } = {
   name: 'StreamsGroupCurrentMemberAssignmentKey',
   apiKey: 22,
   lowestVersion: 0,
@@ -1005,7 +1005,7 @@ export interface StreamsGroupTopologyKey {
   groupId: string
 }
 
-export const streamsGroupTopologyKey: MessageCodec<StreamsGroupTopologyKey> = {
+export const streamsGroupTopologyKey: MessageCodec<StreamsGroupTopologyKey> & { readonly apiKey: number } = {
   name: 'StreamsGroupTopologyKey',
   apiKey: 23,
   lowestVersion: 0,

@@ -17,7 +17,7 @@ export interface TransactionLogKey {
   transactionalId: string
 }
 
-export const transactionLogKey: MessageCodec<TransactionLogKey> = {
+export const transactionLogKey: MessageCodec<TransactionLogKey> & { readonly apiKey: number } = {
   name: 'TransactionLogKey',
   apiKey: 0,
   lowestVersion: 0,
