@@ -94,7 +94,7 @@ export class SerdeKeyValueStore<K, E> extends SerdeStore<K, K, E> implements Key
     return this.rows.rows.size
   }
 
-  protected override partitionKey(rowKey: RowKey): K {
+  protected override lookupKeyOf(rowKey: RowKey): K {
     return this.keyOf(rowKey)
   }
 

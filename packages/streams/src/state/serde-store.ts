@@ -17,17 +17,17 @@ export interface SerdeStoreParts<K, E> {
   readonly form: ValueForm<E>
 }
 
-export interface StoreChange<Place, E> {
-  readonly key: Place
+export interface StoreChange<LookupKey, E> {
+  readonly key: LookupKey
   readonly newEntry: E | null
   readonly oldEntry: E | null
 }
 
 /**
- * The base class of stores that serialize their entries to bytes. `Place` is the type of the lookup key: a plain or a
+ * The base class of stores that serialize their entries to bytes. `LookupKey` is a plain or a
  * windowed key.
  */
-export abstract class SerdeStore<K, Place, E> implements StateStore {
+export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
   readonly name: string
   readonly isPersistent: boolean
   isOpen = true
@@ -74,15 +74,15 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
   /** Reports each write when it leaves the cache. Returns a function that removes the watcher. */
   watch(watcher: StoreWatcher): () => void {
     const onRow = (key: RowKey, row: Uint8Array | null) =>
-      watcher(() => ({ key: this.partitionKey(key), entry: this.entryOf(row ?? undefined) }))
+      watcher(() => ({ key: this.lookupKeyOf(key), entry: this.entryOf(row ?? undefined) }))
     this.rows.watchers.add(onRow)
     return () => this.rows.watchers.delete(onRow)
   }
 
   /** Sets the listener for the changes that the cache flushes. */
-  onChange(listener: (change: StoreChange<Place, E>, record: RecordContext) => MaybePromise<void>): void {
+  onChange(listener: (change: StoreChange<LookupKey, E>, record: RecordContext) => MaybePromise<void>): void {
     this.rows.onChange = ({ key, newRow, oldRow }, record) =>
-      listener({ key: this.partitionKey(key), newEntry: this.entryOf(newRow), oldEntry: this.entryOf(oldRow) }, record)
+      listener({ key: this.lookupKeyOf(key), newEntry: this.entryOf(newRow), oldEntry: this.entryOf(oldRow) }, record)
   }
 
   flush(): MaybePromise<void> {
@@ -124,7 +124,7 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
 
   protected abstract readonly kind: 'keyValue' | 'window' | 'session'
 
-  protected abstract partitionKey(rowKey: RowKey): Place
+  protected abstract lookupKeyOf(rowKey: RowKey): LookupKey
 
   /**
    * Iterates over the serialized entries of a window or session store in a key range. Both bounds are inclusive, and

@@ -120,13 +120,13 @@ export class SerdeSessionStore<K, E> extends SerdeStore<K, Windowed<K>, E> imple
   }
 
   *all(): Iterable<readonly [Windowed<K>, E]> {
-    for (const [rowKey, row] of this.rows.rows.range({})) yield [this.partitionKey(rowKey), this.entryOf(row)]
+    for (const [rowKey, row] of this.rows.rows.range({})) yield [this.lookupKeyOf(rowKey), this.entryOf(row)]
   }
 
   /** Iterates over the sessions that end between `fromMs` and `toMs`, earliest end first. */
   *endingBetween(fromMs: number, toMs: number): Iterable<readonly [Windowed<K>, E]> {
     this.rows.stage()
-    for (const [rowKey, row] of this.#times.byTime(fromMs, toMs)) yield [this.partitionKey(rowKey), this.entryOf(row)]
+    for (const [rowKey, row] of this.#times.byTime(fromMs, toMs)) yield [this.lookupKeyOf(rowKey), this.entryOf(row)]
   }
 
   *#ofKeys(
@@ -135,7 +135,7 @@ export class SerdeSessionStore<K, E> extends SerdeStore<K, Windowed<K>, E> imple
     latestStartMs: number,
   ): Iterable<readonly [Windowed<K>, E]> {
     for (const [rowKey, row] of this.rowsOfKeys(keys, keyOfSessionRow, range)) {
-      if (sessionStartOf(rowKey) <= latestStartMs) yield [this.partitionKey(rowKey), this.entryOf(row)]
+      if (sessionStartOf(rowKey) <= latestStartMs) yield [this.lookupKeyOf(rowKey), this.entryOf(row)]
     }
   }
 
@@ -156,11 +156,11 @@ export class SerdeSessionStore<K, E> extends SerdeStore<K, Windowed<K>, E> imple
       // Skip the entries of other keys. If a longer key starts with this key, its entries can sort between this key's
       // entries.
       if (found.length !== range.from.length || sessionStartOf(found) > latestStartMs) continue
-      yield [this.partitionKey(found), this.entryOf(row)]
+      yield [this.lookupKeyOf(found), this.entryOf(row)]
     }
   }
 
-  protected override partitionKey(rowKey: RowKey): Windowed<K> {
+  protected override lookupKeyOf(rowKey: RowKey): Windowed<K> {
     return new Windowed(this.keyOf(keyOfSessionRow(rowKey)), sessionStartOf(rowKey), sessionEndOf(rowKey))
   }
 }

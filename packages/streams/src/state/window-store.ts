@@ -135,7 +135,7 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     const { times } = this.#parts
     this.rows.stage()
     for (const [rowKey, row] of times.byTime(includesExpired ? fromMs : Math.max(fromMs, times.expiredBefore), toMs)) {
-      yield [this.partitionKey(rowKey), this.entryOf(row)]
+      yield [this.lookupKeyOf(rowKey), this.entryOf(row)]
     }
   }
 
@@ -181,10 +181,10 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
       const sign = range.isReverse ? -1 : 1
       rows = [...rows].sort(([a], [b]) => sign * (windowStartOf(a) - windowStartOf(b)))
     }
-    for (const [rowKey, row] of rows) yield [this.partitionKey(rowKey), this.entryOf(row)]
+    for (const [rowKey, row] of rows) yield [this.lookupKeyOf(rowKey), this.entryOf(row)]
   }
 
-  protected override partitionKey(rowKey: RowKey): Windowed<K> {
+  protected override lookupKeyOf(rowKey: RowKey): Windowed<K> {
     return this.windowed(this.keyOf(keyOfWindowRow(rowKey)), windowStartOf(rowKey))
   }
 }
