@@ -185,8 +185,8 @@ export function atCoordinators<Item>(
     const found = await findCoordinators(await router.anyConnection(), kind, keys)
     const isKnown = (id: number | KafkaError) => id instanceof KafkaError || router.metadata.brokers.has(id)
     if (!found.every(isKnown)) await router.metadata.refresh(await router.anyConnection(), [])
-    const partitionKey = (id: number | KafkaError) => (isKnown(id) ? id : goneCoordinator(id as number))
-    const byKey = new Map(keys.map((key, index) => [key, partitionKey(found[index]!)]))
+    const checkCoordinator = (id: number | KafkaError) => (isKnown(id) ? id : goneCoordinator(id as number))
+    const byKey = new Map(keys.map((key, index) => [key, checkCoordinator(found[index]!)]))
     return items.map((item) => byKey.get(keyOf(item))!)
   }
 }

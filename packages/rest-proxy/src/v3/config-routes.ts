@@ -65,7 +65,7 @@ interface Owner {
   /** The name and schema of the response field that identifies the resource to which a config belongs. */
   readonly field: readonly [name: string, shape: z.ZodType]
   valueOf(resource: ConfigResource): unknown
-  partitionKey(cluster: ResourceLocation, resource: ConfigResource, setting: string): ResourceLocation
+  locate(cluster: ResourceLocation, resource: ConfigResource, setting: string): ResourceLocation
   named(call: Call): Promise<ConfigResource>
   /** The route that lists the configs of all resources of this kind. */
   readonly all?: { readonly path: string; resources(call: Call): Promise<ConfigResource[]> }
@@ -77,7 +77,7 @@ const topicOwner: Owner = {
   path: `${TOPIC}/configs`,
   field: ['topic_name', z.string()],
   valueOf: ({ name }) => name,
-  partitionKey: (cluster, { name }, setting) => cluster.child('topics', name).child('configs', setting),
+  locate: (cluster, { name }, setting) => cluster.child('topics', name).child('configs', setting),
   named: async ({ params }) => ({ type: 'topic', name: params.topic_name! }),
   all: {
     path: `${CLUSTER}/topics/-/configs`,
@@ -94,7 +94,7 @@ const owners: readonly Owner[] = [
     path: `${CLUSTER}/brokers/{broker_id}/configs`,
     field: ['broker_id', z.int()],
     valueOf: ({ name }) => Number(name),
-    partitionKey: (cluster, { name }, setting) => cluster.child('brokers', name).child('configs', setting),
+    locate: (cluster, { name }, setting) => cluster.child('brokers', name).child('configs', setting),
     named: async (call) => ({ type: 'broker', name: String((await namedBroker(call)).id) }),
     all: {
       path: `${CLUSTER}/brokers/-/configs`,
@@ -107,7 +107,7 @@ const owners: readonly Owner[] = [
     path: `${CLUSTER}/broker-configs`,
     field: ['config_type', z.literal('BROKER')],
     valueOf: () => 'BROKER',
-    partitionKey: (cluster, _resource, setting) => cluster.child('broker-configs', setting),
+    locate: (cluster, _resource, setting) => cluster.child('broker-configs', setting),
     named: async () => ({ type: 'broker', name: '' }),
   },
 ]
@@ -228,7 +228,7 @@ function rowsOf(call: Call, owner: Owner, resource: ConfigResource, settings: re
   return settings
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     .map((setting) => ({
-      ...owner.partitionKey(cluster, resource, setting.name).head(owner.kind),
+      ...owner.locate(cluster, resource, setting.name).head(owner.kind),
       [owner.field[0]]: owner.valueOf(resource),
       ...fieldsOf(setting),
     }))

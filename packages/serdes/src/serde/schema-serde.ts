@@ -38,7 +38,7 @@ interface Reader {
 }
 
 /** The cached writers and readers for the keys or the values of one topic. */
-interface Place {
+interface TopicCodecs {
   readonly context: SerdeContext
   /** True for a state store. Stores keep no headers, so their values always have the id prefix. */
   readonly isStore?: boolean
@@ -62,13 +62,13 @@ export class SchemaSerde<T> implements Serde<T> {
   readonly #format: Format
   readonly #options: SerdeOptions
   readonly #subjects: SubjectNames
-  readonly #places = { key: new Map<string, Place>(), value: new Map<string, Place>() }
+  readonly #codecs = { key: new Map<string, TopicCodecs>(), value: new Map<string, TopicCodecs>() }
   readonly #output = new PrefixedWriter()
   /**
    * The most recently used set of cached writers and readers. It is kept at hand because consecutive records usually
    * belong to the same topic.
    */
-  #last: Place | undefined
+  #last: TopicCodecs | undefined
 
   constructor(format: Format, options: SerdeOptions) {
     this.#format = format
@@ -78,17 +78,17 @@ export class SchemaSerde<T> implements Serde<T> {
 
   /** Encodes a value with its schema id, or adds the schema's GUID to `headers`. */
   serialize(value: T, context: SerdeContext, headers: RecordHeader[]): Uint8Array | Promise<Uint8Array> {
-    const place = this.#placeOf(context)
+    const codecs = this.#codecsOf(context)
     const typeName = this.#format.typeNameOf(value)
-    const writer = place.writers.known(typeName)
+    const writer = codecs.writers.known(typeName)
     if (writer !== undefined) return this.#write(value, writer, headers)
-    const found = place.writers.find(typeName, () => this.#findWriter(place, typeName))
+    const found = codecs.writers.find(typeName, () => this.#findWriter(codecs, typeName))
     return found.then((one) => this.#write(value, one, headers))
   }
 
   /** Decodes a value with the schema that its prefix or header identifies. */
   deserialize(bytes: Uint8Array, context: SerdeContext, headers: readonly RecordHeader[]): T | Promise<T> {
-    const place = this.#placeOf(context)
+    const codecs = this.#codecsOf(context)
     const header = schemaHeaderIn(headers, context.part)
     const id = header === undefined ? schemaIdOf(bytes) : guidOf(header)
     let start = header === undefined ? PREFIX_BYTES : 0
@@ -99,10 +99,10 @@ export class SchemaSerde<T> implements Serde<T> {
       if (header === undefined) start = found.end
     }
     const key = readerKeyOf(id, path)
-    const reader = place.readers.known(key)
+    const reader = codecs.readers.known(key)
     if (reader !== undefined && reader.rules === undefined) return reader.decoder.decode(bytes, start) as T
-    return place.readers
-      .find(key, () => this.#findReader(place, id, path))
+    return codecs.readers
+      .find(key, () => this.#findReader(codecs, id, path))
       .then(({ decoder, rules }) => {
         return (
           rules === undefined ? decoder.decode(bytes, start) : readByRules({ bytes, start, headers, decoder, rules })
@@ -115,22 +115,22 @@ export class SchemaSerde<T> implements Serde<T> {
    * They stay cached until the next call, regardless of `latestTtlMs`.
    */
   async prepare(context: SerdeContext): Promise<void> {
-    const place = { ...this.#newPlace(context, undefined), isStore: true }
+    const codecs = { ...this.#createCodecs(context, undefined), isStore: true }
     for (const typeName of (await this.#format.typeNames?.()) ?? ['']) {
-      const writer = await place.writers.find(typeName, () => this.#findWriter(place, typeName))
+      const writer = await codecs.writers.find(typeName, () => this.#findWriter(codecs, typeName))
       if (writer.rules !== undefined)
         throw new TypeError(`${writer.subject}: a state store cannot use a schema with rules`)
-      await this.#loadReaders(place, writer)
+      await this.#loadReaders(codecs, writer)
     }
-    this.#places[context.part].set(context.topic, place)
+    this.#codecs[context.part].set(context.topic, codecs)
     this.#last = undefined
   }
 
-  async #loadReaders(place: Place, { subject, id, prefix }: Writer): Promise<void> {
+  async #loadReaders(codecs: TopicCodecs, { subject, id, prefix }: Writer): Promise<void> {
     const { registry } = this.#options
     const path = this.#format.hasPath ? readMessagePath(prefix, PREFIX_BYTES).path : FIRST_MESSAGE
     const load = (schemaId: number) =>
-      place.readers.find(readerKeyOf(schemaId, path), () => this.#findReader(place, schemaId, path))
+      codecs.readers.find(readerKeyOf(schemaId, path), () => this.#findReader(codecs, schemaId, path))
     await load(id)
     const route = `/subjects/${encodeURIComponent(subject)}/versions`
     for (const version of await registry.request<number[]>('GET', `${route}?deleted=true`)) {
@@ -169,26 +169,26 @@ export class SchemaSerde<T> implements Serde<T> {
     return bytes
   }
 
-  #placeOf(context: SerdeContext): Place {
+  #codecsOf(context: SerdeContext): TopicCodecs {
     const last = this.#last
     if (last !== undefined && last.context.topic === context.topic && last.context.part === context.part) return last
-    const places = this.#places[context.part]
-    let place = places.get(context.topic)
-    if (place === undefined) {
-      place = this.#newPlace(context, this.#options.latestTtlMs)
-      places.set(context.topic, place)
+    const places = this.#codecs[context.part]
+    let codecs = places.get(context.topic)
+    if (codecs === undefined) {
+      codecs = this.#createCodecs(context, this.#options.latestTtlMs)
+      places.set(context.topic, codecs)
     }
-    this.#last = place
-    return place
+    this.#last = codecs
+    return codecs
   }
 
-  #newPlace(context: SerdeContext, ttlMs: number | undefined): Place {
+  #createCodecs(context: SerdeContext, ttlMs: number | undefined): TopicCodecs {
     const { clock, failureTtlMs } = this.#options.registry
     const options = { clock, failureTtlMs, countMax: TYPES_MAX, ...(ttlMs !== undefined && { ttlMs }) }
     return { context, writers: new Lookups(options), readers: new Lookups(options) }
   }
 
-  async #findWriter({ context, isStore }: Place, typeName: string): Promise<Writer> {
+  async #findWriter({ context, isStore }: TopicCodecs, typeName: string): Promise<Writer> {
     const { schemaIdIn } = this.#options
     const given = this.#format.given(typeName)
     const own = writesGiven(this.#options) ? await given?.encoder() : undefined
@@ -210,7 +210,7 @@ export class SchemaSerde<T> implements Serde<T> {
     return { ...common, prefix: NOTHING, header: headerOf(schema.guid, encoder.path, part) }
   }
 
-  async #findReader({ context }: Place, id: number | string, path: MessagePath): Promise<Reader> {
+  async #findReader({ context }: TopicCodecs, id: number | string, path: MessagePath): Promise<Reader> {
     const { registry, useLatest = false, latestWith, rules: ruleOptions = {} } = this.#options
     const written = await (typeof id === 'string'
       ? registry.schemaOfGuid(id)
@@ -222,30 +222,30 @@ export class SchemaSerde<T> implements Serde<T> {
     // Few schemas have rules, so the rule engine is imported only when needed.
     const [{ migrationsOf, readRulesOf }, { RuleRuntime }] = await loadRules()
     const runtime = new RuleRuntime(registry, ruleOptions)
-    const place = { ...context, subject }
+    const codecs = { ...context, subject }
     if (!wantsLatest)
-      return { decoder, rules: readRulesOf({ written }, place, { values: decoder, migrations: [], runtime }) }
+      return { decoder, rules: readRulesOf({ written }, codecs, { values: decoder, migrations: [], runtime }) }
     const target = await (latestWith === undefined
       ? registry.latest(subject)
       : registry.latestWith(subject, latestWith))
-    const migrations = await migrationsOf({ written, target }, place, runtime)
+    const migrations = await migrationsOf({ written, target }, codecs, runtime)
     const isMigrated = migrations.length > 0
     const latest = await this.#format.decoder(written, path, { schema: target, isMigrated })
     return {
       decoder: latest,
-      rules: readRulesOf({ written, target }, place, { values: latest, migrations, runtime }),
+      rules: readRulesOf({ written, target }, codecs, { values: latest, migrations, runtime }),
     }
   }
 
   async #writeRules(
     schema: StoredSchema,
-    place: SerdeContext & { readonly subject: string },
+    codecs: SerdeContext & { readonly subject: string },
     encoder: Encoder,
   ): Promise<WriteRules | undefined> {
     if (schema.ruleSet === undefined) return undefined
     const [{ writeRulesOf }, { RuleRuntime }] = await loadRules()
     const { registry, rules = {} } = this.#options
-    return writeRulesOf(schema, place, encoder, new RuleRuntime(registry, rules))
+    return writeRulesOf(schema, codecs, encoder, new RuleRuntime(registry, rules))
   }
 }
 

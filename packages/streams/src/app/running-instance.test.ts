@@ -595,10 +595,10 @@ describe('a backlog that is in time order in each partition', () => {
   async function writeBacklog({ client }: Scene, name: string, { isKeyed = false } = {}): Promise<void> {
     for (let start = 0; start < COUNT; start += 100) {
       const ids = Array.from({ length: 100 }, (_, index) => start + index)
-      const partitionKey = (id: number) => (isKeyed ? { key: `${id}` } : { key: 'k', partition: id % (PARTITIONS - 1) })
+      const routingOf = (id: number) => (isKeyed ? { key: `${id}` } : { key: 'k', partition: id % (PARTITIONS - 1) })
       await client.produce(
         name,
-        ids.map((id) => ({ ...partitionKey(id), value: `${id}`, timestampMs: 1000 * id })),
+        ids.map((id) => ({ ...routingOf(id), value: `${id}`, timestampMs: 1000 * id })),
       )
     }
   }
