@@ -192,6 +192,9 @@ catalogs:
     pg:
       specifier: 8.23.1
       version: 8.23.1
+    pino:
+      specifier: 10.4.0
+      version: 10.4.0
     playwright-core:
       specifier: 1.66.1
       version: 1.66.1
@@ -386,6 +389,9 @@ importers:
       pg:
         specifier: 8.23.1
         version: 8.23.1
+      pino:
+        specifier: 10.4.0
+        version: 10.4.0
       preact:
         specifier: 11.3.0
         version: 11.3.0
@@ -1018,6 +1024,9 @@ importers:
       '@ottla/security':
         specifier: workspace:*
         version: link:../security
+      pino:
+        specifier: 'catalog:'
+        version: 10.4.0
       prom-client:
         specifier: 'catalog:'
         version: 15.1.3
@@ -1697,6 +1706,9 @@ importers:
       koffi:
         specifier: 'catalog:'
         version: 3.3.6
+      pino:
+        specifier: 'catalog:'
+        version: 10.4.0
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))

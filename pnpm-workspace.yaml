@@ -69,6 +69,7 @@ catalog:
   node-forge: 1.4.5
   nx: 24.1.1
   pg: 8.23.1
+  pino: 10.4.0
   playwright-core: 1.66.1
   preact: 11.3.0
   prom-client: 15.1.3

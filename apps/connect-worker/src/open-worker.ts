@@ -1,12 +1,11 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
+import { createProcessLogger, logLevel } from '@ottla/app-kit/log-level'
 import { InputError } from '@ottla/app-kit/user-errors'
 import { ConnectError, type Properties } from '@ottla/connect'
 import { guardProcess, type RunningWorker, startWorker, type WorkerOptions } from '@ottla/connect/worker'
 import { ConfigProviderError, MetricRegistry, NetworkError, type Platform } from '@ottla/platform'
-import { createLogger, exposeMetrics, nodePlatform } from '@ottla/platform/node'
+import { exposeMetrics, nodePlatform } from '@ottla/platform/node'
 import { loadPlugins } from './load-plugins.ts'
-
-const LEVELS = ['error', 'warn', 'info', 'debug', 'trace'] as const
 
 type ProgramOptions = Omit<WorkerOptions, 'properties'> & { readonly platform: Platform }
 
@@ -25,13 +24,9 @@ export async function openInProgram<T>(
   properties: Properties,
   start: (options: ProgramOptions) => Promise<T>,
 ): Promise<T> {
-  const wanted = process.env.OTTLA_LOG_LEVEL
-  const isSilent = wanted === 'silent'
+  const level = logLevel()
   // The worker filters by level itself, because its REST API can change levels.
-  const logger = createLogger({
-    level: isSilent ? 'silent' : 'trace',
-    format: process.stderr.isTTY ? 'plain' : 'json',
-  })
+  const logger = createProcessLogger({ level: level === 'silent' ? level : 'trace' })
   const ofConnectors = new MetricRegistry()
   const guard = guardProcess((error) => {
     logger.error({ error }, 'the worker failed and exits')
@@ -41,7 +36,7 @@ export async function openInProgram<T>(
     return await start({
       plugins: await loadPlugins(properties, logger),
       platform: nodePlatform({ logger, metrics: ofConnectors }),
-      logLevel: LEVELS.find((level) => level === wanted),
+      logLevel: level === 'silent' ? undefined : level,
       taskModule: new URL('./connect-task.js', import.meta.url),
       guard,
       exposeMetrics: (ofWorker) => metricsText([ofWorker, ofConnectors]),

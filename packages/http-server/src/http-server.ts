@@ -1,9 +1,10 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import type { Clock, Endpoint, Logger, TlsClientOptions, TlsIdentity } from '@ottla/platform'
+import type { Clock, Endpoint, TlsClientOptions, TlsIdentity } from '@ottla/platform'
 import { findWildcardAddress, networkError } from '@ottla/platform/node'
 import fastify, { type FastifyInstance } from 'fastify'
 import { createErrorHandler, discardBody, type ErrorFormat } from './error-response.ts'
+import { type HttpLogger, shareLogger } from './fastify-logging.ts'
 import { HttpError } from './http-error.ts'
 import type { Http2Connections } from './http2.ts'
 import { routeWebSockets, WebSocketAwareMessage } from './websockets.ts'
@@ -29,7 +30,8 @@ export interface HttpServerOptions {
   /** How errors are sent, unless the API of the route has a format of its own. */
   readonly errors?: ErrorFormat
   readonly clock: Clock
-  readonly logger: Pick<Logger, 'error'>
+  /** Also receives the lines of Fastify and of `request.log`. */
+  readonly logger: HttpLogger
   /** A larger body is rejected with 413. */
   readonly bodyBytesMax?: number
   /** How long `stop` waits for in-flight requests. */
@@ -133,6 +135,7 @@ function createServer(options: HttpServerOptions): FastifyInstance {
     ...(tls === undefined
       ? { http: messages }
       : { https: { ...httpsOptions(tls, options.tlsRules), ...protocols, ...messages } }),
+    ...shareLogger(options.logger),
     bodyLimit: bodyBytesMax,
     // Fastify's default limit of 100 characters is shorter than the longest topic name.
     routerOptions: { maxParamLength: PARAMETER_LENGTH_MAX },

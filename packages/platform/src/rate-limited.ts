@@ -1,5 +1,5 @@
 import type { Clock } from './clock.ts'
-import type { LogFields, Logger, LogLevel } from './logger.ts'
+import { defineLogger, type LogFields, type Logger, type LogLevel } from './logger.ts'
 
 /**
  * Returns a logger that writes each distinct message at most once per `intervalMs`. When the message is next written,
@@ -18,7 +18,6 @@ interface Repeats {
 
 function limit(logger: Logger, clock: Clock, intervalMs: number, repeats: Map<string, Repeats>): Logger {
   const write = (level: LogLevel, fields: LogFields, message: string) => {
-    if (!logger.isEnabled(level)) return
     const nowMs = clock.monotonicMs()
     const key = `${level} ${message}`
     const last = repeats.get(key)
@@ -34,13 +33,9 @@ function limit(logger: Logger, clock: Clock, intervalMs: number, repeats: Map<st
       logger[level](suppressed === 0 ? fields : { ...fields, suppressed }, message)
     }
   }
-  return {
-    error: (fields, message) => write('error', fields, message),
-    warn: (fields, message) => write('warn', fields, message),
-    info: (fields, message) => write('info', fields, message),
-    debug: (fields, message) => write('debug', fields, message),
-    trace: (fields, message) => write('trace', fields, message),
+  return defineLogger({
+    write,
     isEnabled: (level) => logger.isEnabled(level),
     child: (fields) => limit(logger.child(fields), clock, intervalMs, repeats),
-  }
+  })
 }

@@ -1,7 +1,8 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
+import { createProcessLogger } from '@ottla/app-kit/log-level'
 import { chooseFeatures, formatCluster } from '@ottla/broker/format'
 import { FolderLock } from '@ottla/platform/folder-lock'
-import { createLogger, NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
+import { NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
 import { isAnyFormatted } from '@ottla/storage/format'
 import { InputError } from '../errors/report.ts'
 import { launchBroker, type Member } from '../node/broker-process.ts'
@@ -21,7 +22,7 @@ export async function superviseCluster({ folder: path }: { readonly folder?: str
   const cluster = folder.readCluster()
   if (cluster === undefined) throw new InputError('there is no cluster yet: ottla dev up creates one')
   const lock = FolderLock.take(folder.path)
-  const logger = createLogger({ format: 'plain' })
+  const logger = createProcessLogger({ level: 'info', format: 'plain' })
   const clock = new NodeClock()
   const processes = new BrokerProcesses({
     clock,

@@ -2,12 +2,13 @@ import { existsSync, statSync } from 'node:fs'
 import { totalmem } from 'node:os'
 import { dirname } from 'node:path'
 import { exitCode } from '@ottla/app-kit/exit-code'
+import { createProcessLogger } from '@ottla/app-kit/log-level'
 import { onStopSignal } from '@ottla/app-kit/signal-listener'
 import type { BrokerConfig } from '@ottla/broker'
 import { formatCluster } from '@ottla/broker/format'
 import type { HttpServer } from '@ottla/http-server'
 import { type Logger, NetworkError } from '@ottla/platform'
-import { availableCores, createLogger, NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
+import { availableCores, NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
 import { isAnyFormatted, readMetaProperties } from '@ottla/storage/format'
 import { loadBrokerConfig } from 'ottla-broker/broker-config'
 import type { Monitored } from 'ottla-broker/metrics-server'
@@ -32,7 +33,7 @@ export async function runNode(file: string | undefined, { override = [], brokers
   const args = [...(file === undefined ? [] : [file]), ...override.flatMap((text) => ['--override', text])]
   const config = configOf(args)
   const shares = sharesOf(config, brokers ?? availableCores())
-  const logger = createLogger({ format: process.stderr.isTTY ? 'plain' : 'json' })
+  const logger = createProcessLogger({ level: 'info' })
   const clock = new NodeClock()
   const processes = new BrokerProcesses({
     clock,

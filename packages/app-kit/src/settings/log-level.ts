@@ -1,5 +1,6 @@
 import type { Logger, LogLevel } from '@ottla/platform'
-import { createLogger } from '@ottla/platform/node'
+import { createLogger, type LogOptions } from '@ottla/platform/node'
+import pino from 'pino'
 
 export const logLevels: readonly string[] = ['error', 'warn', 'info', 'debug', 'trace', 'silent']
 
@@ -9,7 +10,7 @@ export function logLevel(): LogLevel | 'silent' {
   return asked !== undefined && logLevels.includes(asked) ? (asked as LogLevel | 'silent') : 'info'
 }
 
-/** Creates a logger that writes plain lines to a terminal, and JSON otherwise. */
-export function createProcessLogger(): Logger {
-  return createLogger({ level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
+/** Creates the pino logger of a server. It writes plain lines to a terminal, and JSON otherwise. */
+export function createProcessLogger(options: LogOptions = {}): Logger {
+  return createLogger({ pino, level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json', ...options })
 }

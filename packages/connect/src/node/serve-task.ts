@@ -1,11 +1,12 @@
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { ConnectError } from '@ottla/connect-data'
+import { defineLogger } from '@ottla/platform'
 import type { Properties } from '../config/config-def.ts'
 import { defaultPlatform } from '../define/context.ts'
 import { Clients } from '../runtime/clients.ts'
 import { launchTask } from '../runtime/launch-task.ts'
 import { type AnyPlugin, Plugins } from '../runtime/plugins.ts'
-import { loggerOf, redactFields, traceOf } from '../runtime/redaction.ts'
+import { redactFields, traceOf } from '../runtime/redaction.ts'
 import type { TaskHost } from '../runtime/task.ts'
 import { TaskCounters } from '../runtime/task-counters.ts'
 import type { FromThread, ThreadData, ToThread } from './thread-message.ts'
@@ -21,7 +22,7 @@ export async function serveTask(
   if (port === null) throw new ConnectError('serveTask runs only in a thread that a Connect worker has started')
   const { spec, counters, levels } = workerData as ThreadData
   const send = (message: FromThread) => port.postMessage(message)
-  const logger = loggerOf({
+  const logger = defineLogger({
     isEnabled: (level) => levels.includes(level),
     write: (level, fields, message) =>
       send({ type: 'log', level, fields: redactFields(fields, spec.secrets), message }),

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
+import { defineLogger } from '@ottla/platform'
 import { HttpForwarder } from '@ottla/platform/node'
 import { TestAuthority } from '@ottla/platform/testing'
 import { Validator } from '@seriousme/openapi-schema-validator'
@@ -12,7 +13,6 @@ import type { Properties } from '../config/config-def.ts'
 import { originalSetting } from '../config/original-settings.ts'
 import { defaultPlatform } from '../define/context.ts'
 import { defineSink, defineSource } from '../define/define.ts'
-import { loggerOf } from '../runtime/redaction.ts'
 import { countingSource } from '../testing/counting-source.ts'
 import { clusterSettings, smallBroker, textConverters } from '../testing/simulated-connect.ts'
 import { type RunningWorker, startWorker } from '../worker/start-worker.ts'
@@ -56,7 +56,7 @@ let follower: RunningWorker
 
 function start(properties: Properties): Promise<RunningWorker> {
   const platform = defaultPlatform(
-    loggerOf({ isEnabled: () => true, write: (...line) => log.push(inspect(line, { depth: 9 })) }),
+    defineLogger({ isEnabled: () => true, write: (...line) => log.push(inspect(line, { depth: 9 })) }),
   )
   const common = { 'bootstrap.servers': broker.bootstrap, listeners: 'http://127.0.0.1:0', ...textConverters }
   return startWorker({ plugins: [counting.plugin, leaky, ported], platform, properties: { ...common, ...properties } })

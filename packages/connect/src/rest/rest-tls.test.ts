@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { defineLogger } from '@ottla/platform'
 import { TestAuthority } from '@ottla/platform/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { defaultPlatform } from '../define/context.ts'
-import { loggerOf } from '../runtime/redaction.ts'
 import { tlsSource } from './rest-tls.ts'
 
 test('reloads a renewed certificate, but keeps the valid one if the new one has expired', async () => {
@@ -13,7 +13,7 @@ test('reloads a renewed certificate, but keeps the valid one if the new one has 
   const path = join(folder, 'worker.pem')
   const authority = new TestAuthority()
   const logged: string[] = []
-  const logger = loggerOf({ isEnabled: () => true, write: (_level, _fields, message) => logged.push(message) })
+  const logger = defineLogger({ isEnabled: () => true, write: (_level, _fields, message) => logged.push(message) })
   const platform = defaultPlatform(logger)
   const source = tlsSource({ 'ssl.keystore.location': path }, platform.disk, platform)
   let version = 0

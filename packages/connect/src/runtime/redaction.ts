@@ -1,5 +1,5 @@
 import { isPlainObject } from '@ottla/connect-data'
-import { type LogFields, type Logger, type LogLevel, messageOf } from '@ottla/platform'
+import { defineLogger, type LogFields, type Logger, messageOf } from '@ottla/platform'
 
 const HIDDEN = '[hidden]'
 const DEPTH_MAX = 8
@@ -22,34 +22,13 @@ export function traceOf(error: unknown, secrets: readonly string[]): string {
   return redact(parts.join('\nCaused by: '), secrets).slice(0, TRACE_LENGTH_MAX)
 }
 
-export interface LogTarget {
-  isEnabled(level: LogLevel): boolean
-  write(level: LogLevel, fields: LogFields, message: string): void
-}
-
-/** Builds a Logger on top of a single write function. */
-export function loggerOf(target: LogTarget, bound: LogFields = {}): Logger {
-  const at = (level: LogLevel) => (fields: LogFields, message: string) => {
-    if (target.isEnabled(level)) target.write(level, { ...bound, ...fields }, message)
-  }
-  return {
-    error: at('error'),
-    warn: at('warn'),
-    info: at('info'),
-    debug: at('debug'),
-    trace: at('trace'),
-    isEnabled: (level) => target.isEnabled(level),
-    child: (fields) => loggerOf(target, { ...bound, ...fields }),
-  }
-}
-
 /**
  * Wraps a logger to redact secrets from everything that a connector logs. Drivers often put connection strings in their
  * errors.
  */
 export function redactingLogger(logger: Logger, secrets: readonly string[]): Logger {
   if (secrets.length === 0) return logger
-  return loggerOf({
+  return defineLogger({
     isEnabled: (level) => logger.isEnabled(level),
     write: (level, fields, message) => logger[level](redactFields(fields, secrets), redact(String(message), secrets)),
   })

@@ -1,5 +1,4 @@
-import type { Clock, Logger, LogLevel } from '@ottla/platform'
-import { loggerOf } from '../runtime/redaction.ts'
+import { type Clock, defineLogger, type Logger, type LogLevel } from '@ottla/platform'
 
 /** Log4j's levels, from least to most verbose. */
 const levels = ['OFF', 'FATAL', 'ERROR', 'WARN', 'INFO', 'DEBUG', 'TRACE', 'ALL']
@@ -33,7 +32,7 @@ export class Loggers {
     this.#add(name)
     const isWanted = (level: LogLevel) =>
       levels.indexOf(level.toUpperCase()) <= levels.indexOf(this.levels.get(name)!.level)
-    return loggerOf({
+    return defineLogger({
       isEnabled: (level) => isWanted(level) && this.#target.isEnabled(level),
       write: (level, fields, message) => this.#target[level](fields, message),
     })

@@ -7,7 +7,10 @@ export interface LineWriter {
 
 const FULL_PIPE_WAIT_MS = 10
 
-/** Writes synchronously to a file descriptor, or appends to a file, whose directory it creates. */
+/**
+ * Writes synchronously to a file descriptor, or appends to a file, whose directory it creates. `pino.destination` is
+ * not used, because it throws if the disk is full.
+ */
 export function openLineWriter(destination: number | string): LineWriter {
   if (typeof destination === 'string') mkdirSync(dirname(destination), { recursive: true })
   const descriptor = typeof destination === 'string' ? openSync(destination, 'a') : destination

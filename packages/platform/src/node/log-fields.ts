@@ -1,33 +1,34 @@
 import type { LogFields } from '../logger.ts'
+import { maskUrlPasswords } from '../text/url-passwords.ts'
 
-/** Formats fields as JSON members, each with a leading comma. It accepts errors, cycles and 64-bit integers. */
-export function formatFields(fields: LogFields): string {
-  return formatMembers(fields, [], true)
+/**
+ * Copies log fields as plain data, without cycles and without the passwords of URLs. pino's serializers are not enough,
+ * because they find an error only under a fixed field name.
+ */
+export function toPlainFields(fields: object, parents: readonly object[] = [], hasStack = true): LogFields {
+  const entries = Object.entries(fields)
+  return Object.fromEntries(entries.map(([name, value]) => [maskString(name), toPlainValue(value, parents, hasStack)]))
 }
 
-function formatMembers(object: object, parents: readonly object[], hasStack: boolean): string {
-  let members = ''
-  for (const [name, value] of Object.entries(object)) {
-    const json = formatValue(value, parents, hasStack)
-    if (json !== undefined) members += `,${JSON.stringify(name)}:${json}`
-  }
-  return members
+/** Masks the JSON form of a string, in which a quote does not end a password. */
+export function maskString(text: string): string {
+  return /@|:\/\//.test(text) ? JSON.parse(maskUrlPasswords(JSON.stringify(text))) : text
 }
 
-function formatValue(value: unknown, parents: readonly object[], hasStack: boolean): string | undefined {
-  if (typeof value === 'bigint') return String(value)
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value)
-  if (parents.includes(value)) return '"[Circular]"'
+function toPlainValue(value: unknown, parents: readonly object[], hasStack: boolean): unknown {
+  if (typeof value === 'string') return maskString(value)
+  if (typeof value !== 'object' || value === null) return value
+  if (parents.includes(value)) return '[Circular]'
   const path = [...parents, value]
   if (isError(value)) {
     // Only errors that indicate a bug are logged with a stack. An error with a `remedy` property is an expected
     // failure, and its log line is meant for an operator.
     const showsStack = hasStack && !('remedy' in value)
-    return `{${formatMembers(fieldsOfError(value, showsStack), path, showsStack).slice(1)}}`
+    return toPlainFields(fieldsOfError(value, showsStack), path, showsStack)
   }
-  if ('toJSON' in value && typeof value.toJSON === 'function') return formatValue(value.toJSON(), path, hasStack)
-  if (Array.isArray(value)) return `[${value.map((item) => formatValue(item, path, hasStack) ?? 'null').join(',')}]`
-  return `{${formatMembers(value, path, hasStack).slice(1)}}`
+  if ('toJSON' in value && typeof value.toJSON === 'function') return toPlainValue(value.toJSON(), path, hasStack)
+  if (Array.isArray(value)) return value.map((item) => toPlainValue(item, path, hasStack))
+  return toPlainFields(value, path, hasStack)
 }
 
 /** Errors from another realm, such as a `vm` context, fail `instanceof`. */

@@ -1,14 +1,22 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import pino from 'pino'
 import { expect, it } from 'vitest'
 import { Secret } from '../settings/config.ts'
 import { createLogger, type LogOptions } from './logger.ts'
+import { fromPino } from './pino-logger.ts'
 
+/** Returns the lines that pino writes, and checks that they are the same without pino. */
 function written(options: LogOptions, use: (logger: ReturnType<typeof createLogger>) => void): string[] {
-  const lines: string[] = []
-  use(createLogger({ ...options, destination: { write: (line) => lines.push(line) } }))
-  return lines
+  const [lines, fallback] = [{ pino }, {}].map((library) => {
+    const all: string[] = []
+    use(createLogger({ ...options, ...library, destination: { write: (line) => all.push(line) } }))
+    return all
+  })
+  const removeTime = (line: string) => line.replace(/[\dT-]+:\d\d:[\d.]+/, '')
+  expect(fallback!.map(removeTime)).toEqual(lines!.map(removeTime))
+  return lines!
 }
 
 it('writes one object per line, with the fields of the parents', () => {
@@ -83,4 +91,25 @@ it('appends to a file in a directory that it creates', ({ onTestFinished }) => {
 
 it('rejects an unknown level', () => {
   expect(() => createLogger({ level: 'loud' as 'info' })).toThrow('loud is not a log level')
+})
+
+it('redacts fields by name, also those of a child logger, without changing the logged object', () => {
+  let line = ''
+  const headers = { authorization: 'Basic hunter2', host: 'shop' }
+  const logger = createLogger({ pino, destination: { write: (text) => (line = text) } })
+  logger.child({ token: 'hunter2' }).info({ headers, none: null }, '100%s')
+  expect(line).toContain(
+    '"token":"[redacted]","headers":{"authorization":"[redacted]","host":"shop"},"none":null,"msg":"100%s"',
+  )
+  expect(headers.authorization).toBe('Basic hunter2')
+})
+
+it("writes to an application's pino logger, with errors, masked URLs and a level of its own", () => {
+  const lines: unknown[] = []
+  const logger = fromPino(pino({ redact: ['user'] }, { write: (line) => void lines.push(JSON.parse(line)) }))
+  logger.withLevel!('debug').debug({ user: 'ann', cause: new Error('https://ann:hun"ter2@db is down') }, 'failed')
+  logger.debug({}, 'below the level')
+  expect(lines).toMatchObject([
+    { level: 20, user: '[Redacted]', cause: { message: 'https://ann:[redacted]@db is down' } },
+  ])
 })

@@ -1,7 +1,8 @@
-import type { LogFields, Logger, LogLevel } from '../logger.ts'
+import { defineLogger, type LogFields, type Logger, type LogLevel } from '../logger.ts'
 import { maskUrlPasswords } from '../text/url-passwords.ts'
 import { type LineWriter, openLineWriter } from './line-writer.ts'
-import { formatFields } from './log-fields.ts'
+import { toPlainFields } from './log-fields.ts'
+import { fromPino, type PinoLogger, pinoOptions } from './pino-logger.ts'
 
 export type { LineWriter }
 
@@ -12,46 +13,48 @@ export interface LogOptions {
   format?: 'json' | 'plain'
   /** A file descriptor, a path to append to, or a line writer. Defaults to stderr. */
   destination?: number | string | LineWriter
-  /** @deprecated The logger does not use pino. */
+  /**
+   * The default export of `pino`, which all servers pass. This package cannot import it, because the client would then
+   * install it. Without it the lines have the same format, but fields are not redacted by name.
+   */
   pino?: object
 }
 
-const ranks = { trace: 0, debug: 1, info: 2, warn: 3, error: 4, fatal: 5, silent: 6 } as const
+const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent']
 
 /**
  * Creates a logger that writes each line synchronously, so that the last lines before a crash are not lost. That is
  * affordable because nothing is logged per record.
  */
 export function createLogger(options: LogOptions = {}): Logger {
-  const { level = 'info', format = 'json', destination = 2 } = options
+  const { format = 'json', destination = 2 } = options
+  const level = String(options.level ?? 'info').toLowerCase()
+  if (!levels.includes(level)) {
+    throw new RangeError(`${options.level} is not a log level: expected trace, debug, info, warn, error or silent`)
+  }
   const writer = typeof destination === 'object' ? destination : openLineWriter(destination)
-  const write = (line: string) => writer.write(maskUrlPasswords(format === 'plain' ? plainLine(line) : line))
-  return loggerWith(write, rankOf(level), '')
+  const lines = { write: (line: string) => writer.write(maskUrlPasswords(format === 'plain' ? plainLine(line) : line)) }
+  const pino = options.pino as ((options: object, lines: LineWriter) => PinoLogger) | undefined
+  return pino ? fromPino(pino({ ...pinoOptions, level }, lines)) : createFallbackLogger(lines, level, {})
 }
 
-function rankOf(level: string): number {
-  const name = String(level).toLowerCase()
-  if (Object.hasOwn(ranks, name)) return ranks[name as keyof typeof ranks]
-  throw new RangeError(`${level} is not a log level: expected trace, debug, info, warn, error or silent`)
+function createFallbackLogger(lines: LineWriter, levelMin: string, bound: LogFields): Logger {
+  const logger = defineLogger({
+    isEnabled: (level) => levels.indexOf(level) >= levels.indexOf(levelMin),
+    write: (level, fields, msg) =>
+      lines.write(`${toJson(toPlainFields({ level, time: new Date(), ...bound, ...fields, msg }))}\n`),
+    child: (fields) => createFallbackLogger(lines, levelMin, { ...bound, ...fields }),
+  })
+  return { ...logger, withLevel: (level) => createFallbackLogger(lines, level, bound) }
 }
 
-/** Creates a logger. `bound` holds the preformatted fields of its parent loggers. */
-function loggerWith(write: (line: string) => void, rankMin: number, bound: string): Logger {
-  const at = (level: LogLevel) => (fields: LogFields, message: string) => {
-    if (ranks[level] < rankMin) return
-    const time = new Date().toISOString()
-    write(`{"level":"${level}","time":"${time}"${bound}${formatFields(fields)}${formatFields({ msg: message })}}\n`)
-  }
-  return {
-    error: at('error'),
-    warn: at('warn'),
-    info: at('info'),
-    debug: at('debug'),
-    trace: at('trace'),
-    isEnabled: (level) => ranks[level] >= rankMin,
-    child: (fields) => loggerWith(write, rankMin, bound + formatFields(fields)),
-    withLevel: (level) => loggerWith(write, rankOf(level), bound),
-  }
+/** Like `JSON.stringify` for plain data, but writes a bigint as a number. */
+function toJson(value: unknown): string | undefined {
+  if (typeof value === 'bigint') return String(value)
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value)
+  if (Array.isArray(value)) return `[${value.map((item) => toJson(item) ?? 'null')}]`
+  const members = Object.entries(value).map(([name, member]) => [JSON.stringify(name), toJson(member)])
+  return `{${members.filter(([, json]) => json !== undefined).map((member) => member.join(':'))}}`
 }
 
 /**

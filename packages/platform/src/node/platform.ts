@@ -4,11 +4,12 @@ import type { Platform } from '../platform.ts'
 import { NodeClock } from './clock.ts'
 import { NodeDisk, type NodeDiskOptions } from './disk/disk.ts'
 import { NodeNetwork } from './network/network.ts'
+import { fromPino, type PinoLogger } from './pino-logger.ts'
 import { NodeRandom } from './random.ts'
 import { NodeWorkers, type NodeWorkersOptions } from './workers.ts'
 
 export interface NodePlatformOptions {
-  logger: Logger
+  logger: Logger | PinoLogger
   metrics: Metrics
   disk?: NodeDiskOptions
   workers?: NodeWorkersOptions
@@ -18,7 +19,8 @@ export interface NodePlatformOptions {
  * Creates the real platform. This is cheap, because threads start on first use. The caller supplies the logger and
  * metrics, which depend on its settings.
  */
-export function nodePlatform({ logger, metrics, disk, workers }: NodePlatformOptions): Platform {
+export function nodePlatform({ logger: given, metrics, disk, workers }: NodePlatformOptions): Platform {
+  const logger = given && 'isLevelEnabled' in given ? fromPino(given) : given
   return Object.freeze({
     clock: new NodeClock(),
     random: new NodeRandom(),

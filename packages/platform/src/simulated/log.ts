@@ -1,4 +1,4 @@
-import type { LogFields, Logger, LogLevel } from '../logger.ts'
+import { defineLogger, type LogFields, type Logger, type LogLevel } from '../logger.ts'
 import type { Incarnation } from './incarnation.ts'
 import type { Scheduler } from './scheduler.ts'
 
@@ -45,7 +45,12 @@ export class MemoryLog {
   }
 
   loggerOf(incarnation: Incarnation): Logger {
-    return new MemoryLogger(this, incarnation, {})
+    return defineLogger({
+      isEnabled: (level) => this.isEnabled(level),
+      write: (level, fields, message) => {
+        if (!incarnation.isOver) this.add({ node: incarnation.node, level, message, fields })
+      },
+    })
   }
 
   isEnabled(level: LogLevel): boolean {
@@ -57,51 +62,6 @@ export class MemoryLog {
     this.#lines.push(timed)
     if (line.level === 'error' && this.#errors.length < this.#linesMax) this.#errors.push(timed)
     if (this.#lines.length > this.#linesMax * 2) this.#lines = this.#lines.slice(-this.#linesMax)
-  }
-}
-
-class MemoryLogger implements Logger {
-  readonly #log: MemoryLog
-  readonly #incarnation: Incarnation
-  readonly #fields: LogFields
-
-  constructor(log: MemoryLog, incarnation: Incarnation, fields: LogFields) {
-    this.#log = log
-    this.#incarnation = incarnation
-    this.#fields = fields
-  }
-
-  error(fields: LogFields, message: string): void {
-    this.#write('error', fields, message)
-  }
-
-  warn(fields: LogFields, message: string): void {
-    this.#write('warn', fields, message)
-  }
-
-  info(fields: LogFields, message: string): void {
-    this.#write('info', fields, message)
-  }
-
-  debug(fields: LogFields, message: string): void {
-    this.#write('debug', fields, message)
-  }
-
-  trace(fields: LogFields, message: string): void {
-    this.#write('trace', fields, message)
-  }
-
-  isEnabled(level: LogLevel): boolean {
-    return this.#log.isEnabled(level)
-  }
-
-  child(fields: LogFields): Logger {
-    return new MemoryLogger(this.#log, this.#incarnation, { ...this.#fields, ...fields })
-  }
-
-  #write(level: LogLevel, fields: LogFields, message: string): void {
-    if (this.#incarnation.isOver || !this.#log.isEnabled(level)) return
-    this.#log.add({ node: this.#incarnation.node, level, message, fields: { ...this.#fields, ...fields } })
   }
 }
 

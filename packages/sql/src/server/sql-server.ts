@@ -2,7 +2,7 @@ import { type Client, type ClientOptions, type ClientPlatform, connect } from '@
 import { type Caller, Callers, callerSettingsOf } from '@ottla/http-logins'
 import { type FastifyInstance, HttpServer, WebGuard } from '@ottla/http-server'
 import { type Call, mountApi, type Route } from '@ottla/http-server/api'
-import { type Endpoint, isLoopback, type Logger, type Metrics, type TlsIdentity } from '@ottla/platform'
+import { defineLogger, type Endpoint, isLoopback, type Logger, type Metrics, type TlsIdentity } from '@ottla/platform'
 import type { RegistryClient } from '@ottla/serdes'
 import type { HostInfo } from '@ottla/streams'
 import { SqlError } from '../errors.ts'
@@ -262,15 +262,10 @@ export function connectService(settings: SqlSettings, platform: SqlServerOptions
 
 /** Streams warns about every record that it skips. The processing log reports the same records, at a limited rate. */
 function withoutSkippedRecords(logger: Logger): Logger {
-  const warn: Logger['warn'] = (fields, message) =>
-    logger[/skipp(ed|ing) the record/.test(message) ? 'debug' : 'warn'](fields, message)
-  return {
-    warn,
-    error: (fields, message) => logger.error(fields, message),
-    info: (fields, message) => logger.info(fields, message),
-    debug: (fields, message) => logger.debug(fields, message),
-    trace: (fields, message) => logger.trace(fields, message),
+  return defineLogger({
+    write: (level, fields, message) =>
+      logger[level === 'warn' && /skipp(ed|ing) the record/.test(message) ? 'debug' : level](fields, message),
     isEnabled: (level) => logger.isEnabled(level),
     child: (fields) => withoutSkippedRecords(logger.child(fields)),
-  }
+  })
 }

@@ -1,21 +1,11 @@
-import type { LogFields, Logger } from '@ottla/platform'
+import { defineLogger, type LogFields } from '@ottla/platform'
 import { printLine } from '@ottla/platform/node'
 
 /** The fallback for a client without a logger, so that a failed thread or a skipped record is still reported. */
-export const consoleLogger = createConsoleLogger({})
-
-function createConsoleLogger(bound: LogFields): Logger {
-  const ignore = () => {}
-  return {
-    error: (fields, message) => printLine('error', lineOf(message, { ...bound, ...fields })),
-    warn: (fields, message) => printLine('warn', lineOf(message, { ...bound, ...fields })),
-    info: ignore,
-    debug: ignore,
-    trace: ignore,
-    isEnabled: (level) => level === 'error' || level === 'warn',
-    child: (fields) => createConsoleLogger({ ...bound, ...fields }),
-  }
-}
+export const consoleLogger = defineLogger({
+  isEnabled: (level) => level === 'error' || level === 'warn',
+  write: (level, fields, message) => printLine(level === 'error' ? level : 'warn', lineOf(message, fields)),
+})
 
 function lineOf(message: string, fields: LogFields): string {
   const given = Object.entries(fields).filter(([, value]) => value !== undefined)

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util'
-import type { LogFields, Logger, LogLevel } from '@ottla/platform'
+import { defineLogger, type LogFields, type Logger, type LogLevel } from '@ottla/platform'
 
 /** One log entry of a test broker. */
 export interface LogLine {
@@ -26,21 +26,12 @@ export class LogBook {
   logger(own: LogFields = {}): Logger {
     const printedRank = this.#printed === undefined ? -1 : LEVELS.indexOf(this.#printed)
     const isEnabled = (level: LogLevel) => LEVELS.indexOf(level) <= Math.max(printedRank, LEVELS.indexOf('warn'))
-    const at = (level: LogLevel) => (fields: LogFields, message: string) => {
-      if (!isEnabled(level)) return
-      const line = { level, message, fields: { ...own, ...fields } }
+    const write = (level: LogLevel, fields: LogFields, message: string) => {
+      const line = { level, message, fields }
       if (this.lines.push(line) > LINES_MAX) this.lines.shift()
       if (LEVELS.indexOf(level) > printedRank) return
       process.stderr.write(`[kafka] ${level} ${message} ${inspect(line.fields, { breakLength: Infinity })}\n`)
     }
-    return {
-      error: at('error'),
-      warn: at('warn'),
-      info: at('info'),
-      debug: at('debug'),
-      trace: at('trace'),
-      isEnabled,
-      child: (fields) => this.logger({ ...own, ...fields }),
-    }
+    return defineLogger({ isEnabled, write }, own)
   }
 }
