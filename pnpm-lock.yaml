@@ -1916,6 +1916,9 @@ importers:
       aws-msk-iam-sasl-signer-js:
         specifier: 'catalog:'
         version: 1.0.3
+      jose:
+        specifier: 'catalog:'
+        version: 6.3.1
       koffi:
         specifier: 'catalog:'
         version: 3.3.6

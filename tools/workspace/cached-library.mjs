@@ -124,6 +124,8 @@ function bundledCopies(library, shared) {
   const setup = ({ onResolve, onLoad }) => {
     onResolve({ filter: /^[^./]/ }, ({ path, importer, kind }) => {
       if (isBuiltin(path) || shared.has(importer)) return { path, external: true }
+      // @ottla/security bundles jose instead of installing it.
+      if (path.startsWith('jose/')) return undefined
       const [, name, entry] = /^(@ottla\/[^/]+)(.*)$/.exec(path) ?? []
       if (name === undefined)
         return { path, namespace: 'installed', pluginData: memberAt(importer), sideEffects: false }

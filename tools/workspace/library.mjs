@@ -9,7 +9,9 @@
  * Node uses the ES modules for both `import` and `require` (the `module-sync` condition), so each class is loaded only
  * once. .pnpmfile.cjs writes the matching `exports`.
  */
+
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { dirname, join, posix } from 'node:path'
 import { build, transform } from 'esbuild'
 import { buildCachedLibrary } from './cached-library.mjs'
@@ -48,6 +50,10 @@ const fewerModules = {
       const entry = inlinedEntry(path)
       return entry && { path: join(javaCompatFolder, entry.source), sideEffects: false }
     })
+    // jose has no CommonJS build for jest, and most of it would be unused in an installation of the client.
+    onResolve({ filter: /^jose\// }, ({ path, importer }) =>
+      'jose' in devDependencies ? { path: createRequire(importer).resolve(path), sideEffects: false } : undefined,
+    )
   },
 }
 

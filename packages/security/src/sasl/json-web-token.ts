@@ -1,10 +1,14 @@
 /** Returns a token's claims without verifying them, or `undefined` if it is not a JSON Web Token. */
 export function claimsOf(token: string): Readonly<Record<string, unknown>> | undefined {
   const parts = token.split('.')
-  if (parts.length !== 3) return undefined
+  return parts.length === 3 ? objectIn(parts[1]!) : undefined
+}
+
+/** The JSON object in one part of a JWT. */
+export function objectIn(part: string): Readonly<Record<string, unknown>> | undefined {
   try {
-    const claims: unknown = JSON.parse(Buffer.from(parts[1]!, 'base64url').toString())
-    return typeof claims === 'object' && claims !== null ? (claims as Record<string, unknown>) : undefined
+    const value: unknown = JSON.parse(Buffer.from(part, 'base64url').toString())
+    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined
   } catch {
     return undefined
   }

@@ -92,6 +92,15 @@ it.each([
   await expect(rejected).rejects.toThrow(problem)
 })
 
+it('tries every key for a token without a key id, except short RSA keys', async () => {
+  const short = generateKeyPairSync('rsa', { modulusLength: 1024 })
+  const lax = { ...jwk(rsa.publicKey, 'a'), alg: null, use: null }
+  published = [{ kty: 'unknown' }, jwk(short.publicKey, 'x'), jwk(stranger.publicKey, 'y'), lax]
+  const header = { kid: undefined }
+  expect(await verifier().userOf(rs256(valid(), { header }))).toBe('ann')
+  await expect(verifier().userOf(rs256(valid(), { header, key: short.privateKey }))).rejects.toThrow('no key')
+})
+
 it('reloads the keys for an unknown key id, at a limited rate', async () => {
   const tokens = verifier()
   expect(await tokens.userOf(rs256(valid()))).toBe('ann')

@@ -1,5 +1,6 @@
-import { constants, createPublicKey, type KeyObject, verify } from 'node:crypto'
 import type { Clock } from '@ottla/platform'
+import { objectIn } from './json-web-token.ts'
+import type { parseKeySet } from './token-signature.ts'
 
 export interface TokenRules {
   /**
@@ -31,34 +32,10 @@ export interface VerifiedToken {
 export class InvalidTokenError extends Error {}
 
 /** The supported asymmetric signature algorithms, by JWS name. */
-const algorithms: Readonly<Record<string, Algorithm>> = {
-  ...Object.fromEntries([256, 384, 512].map((bits) => [`RS${bits}`, { hash: `sha${bits}`, keyType: 'rsa' }])),
-  ...Object.fromEntries(
-    [256, 384, 512].map((bits) => [`PS${bits}`, { hash: `sha${bits}`, keyType: 'rsa', isPss: true }]),
-  ),
-  ES256: { hash: 'sha256', keyType: 'ec', curve: 'prime256v1' },
-  ES384: { hash: 'sha384', keyType: 'ec', curve: 'secp384r1' },
-  ES512: { hash: 'sha512', keyType: 'ec', curve: 'secp521r1' },
-  EdDSA: { hash: undefined, keyType: 'ed25519' },
-}
-
-interface Algorithm {
-  readonly hash: string | undefined
-  readonly keyType: string
-  readonly isPss?: boolean
-  readonly curve?: string
-}
-
-interface ProviderKey {
-  readonly id: unknown
-  /** The only algorithm that the key is for, if the provider names one. */
-  readonly alg: unknown
-  readonly key: KeyObject
-}
+const ALGORITHM = /^([RPE]S(256|384|512)|EdDSA)$/
 
 /** The default allowance for clock skew. */
 const SKEW_MS = 30_000
-const KEYS_MAX = 100
 const KEYS_LIVE_MS = 60 * 60 * 1000
 /** The minimum interval between key set reloads, because unauthenticated clients can name keys that do not exist. */
 const RELOAD_INTERVAL_MIN_MS = 10_000
@@ -66,7 +43,7 @@ const RELOAD_INTERVAL_MIN_MS = 10_000
 /** Verifies an identity provider's JWTs: signature, issuer, audience and validity period. */
 export class TokenVerifier {
   readonly #rules: TokenRules
-  #keys: readonly ProviderKey[] = []
+  #checkSignature: ReturnType<typeof parseKeySet> = async () => 'unknown-key'
   /** When the key set was last requested. */
   #requestedMs = Number.NEGATIVE_INFINITY
   #reloading: Promise<unknown> = Promise.resolve()
@@ -94,20 +71,18 @@ export class TokenVerifier {
 
   /** Like `userOf`, with the token's expiry. */
   async verify(token: string): Promise<VerifiedToken> {
-    const [head = '', body = '', signature = '', ...more] = token.split('.')
+    const [head = '', body = '', , ...more] = token.split('.')
     const header = objectIn(head)
     const claims = objectIn(body)
     if (header === undefined || claims === undefined || more.length > 0) throw new InvalidTokenError('it is not a JWT')
-    const algorithm = typeof header.alg === 'string' ? algorithms[header.alg] : undefined
-    if (algorithm === undefined || header.crit !== undefined) {
+    if (typeof header.alg !== 'string' || !ALGORITHM.test(header.alg) || header.crit !== undefined) {
       throw new InvalidTokenError(`tokens signed with ${JSON.stringify(header.alg)} are not accepted`)
     }
-    const signed = { data: Buffer.from(`${head}.${body}`), signature: Buffer.from(signature, 'base64url') }
-    const isSigned = (await this.#keysFor(header, algorithm)).some((key) => isSignature(signed, key, algorithm))
-    if (!isSigned) throw new InvalidTokenError('no key of the identity provider has signed it')
+    if (!(await this.#isSigned(token))) throw new InvalidTokenError('no key of the identity provider has signed it')
     return this.#checked(claims)
   }
 
+  /** Checks Kafka's rules. jose's cannot require that `aud` is absent, and round the time to seconds. */
   #checked(claims: Readonly<Record<string, unknown>>): VerifiedToken {
     const { issuer, audiences, userClaim = 'sub', skewMs = SKEW_MS, clock } = this.#rules
     const { iss, aud, exp, nbf } = claims
@@ -130,19 +105,18 @@ export class TokenVerifier {
     return { user, expiresAtMs: exp * 1000 }
   }
 
-  /** Returns the keys that may have signed the token, reloading the key set if necessary. */
-  async #keysFor({ kid, alg }: Readonly<Record<string, unknown>>, algorithm: Algorithm): Promise<readonly KeyObject[]> {
-    const isNamed = (one: ProviderKey) => (kid === undefined || one.id === kid) && (one.alg ?? alg) === alg
-    const known = () => this.#keys.filter((one) => isNamed(one) && isFor(one.key, algorithm)).map(({ key }) => key)
-    const { clock } = this.#rules
-    const ageMs = clock.monotonicMs() - this.#requestedMs
-    const isKnown = known().length > 0
+  /** Checks the signature, reloading the key set if necessary. */
+  async #isSigned(token: string): Promise<boolean> {
+    const result = await this.#checkSignature(token)
+    const isKnown = result !== 'unknown-key'
+    const ageMs = this.#rules.clock.monotonicMs() - this.#requestedMs
     if (ageMs >= (isKnown ? KEYS_LIVE_MS : RELOAD_INTERVAL_MIN_MS)) this.#startReload()
     // Known keys are used without waiting for a reload, so logins survive an outage of the provider.
-    if (isKnown) return known()
+    if (isKnown) return result === 'valid'
     await this.#reloading
-    if (known().length === 0 && this.#problem !== undefined) throw this.#problem
-    return known()
+    const second = await this.#checkSignature(token)
+    if (second === 'unknown-key' && this.#problem !== undefined) throw this.#problem
+    return second === 'valid'
   }
 
   #startReload(): void {
@@ -158,43 +132,7 @@ export class TokenVerifier {
   }
 
   async #load(): Promise<void> {
-    const { keys } = (JSON.parse(await this.#rules.keySet()) ?? {}) as { readonly keys?: unknown }
-    if (!Array.isArray(keys)) throw new Error('the response is not a JSON Web Key Set')
-    this.#keys = keys.slice(0, KEYS_MAX).flatMap((one: Readonly<Record<string, unknown>> | null) => {
-      if (one === null || (one.use ?? 'sig') !== 'sig' || one.kty === 'oct') return []
-      try {
-        return [{ id: one.kid, alg: one.alg, key: createPublicKey({ key: one, format: 'jwk' }) }]
-      } catch {
-        // Skip a key type that this Node version does not support.
-        return []
-      }
-    })
-  }
-}
-
-function isFor({ asymmetricKeyType, asymmetricKeyDetails }: KeyObject, { keyType, curve }: Algorithm): boolean {
-  return asymmetricKeyType === keyType && (curve === undefined || asymmetricKeyDetails?.namedCurve === curve)
-}
-
-function isSignature(
-  { data, signature }: { readonly data: Buffer; readonly signature: Buffer },
-  key: KeyObject,
-  { hash, isPss, keyType }: Algorithm,
-): boolean {
-  const padding = isPss === true && {
-    padding: constants.RSA_PKCS1_PSS_PADDING,
-    saltLength: constants.RSA_PSS_SALTLEN_DIGEST,
-  }
-  const encoding = keyType === 'ec' && { dsaEncoding: 'ieee-p1363' as const }
-  return verify(hash, data, { key, ...padding, ...encoding }, signature)
-}
-
-/** The JSON object in one part of a JWT. */
-export function objectIn(part: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(Buffer.from(part, 'base64url').toString())
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined
-  } catch {
-    return undefined
+    const json = await this.#rules.keySet()
+    this.#checkSignature = (await import('./token-signature.ts')).parseKeySet(json)
   }
 }

@@ -1,5 +1,6 @@
 import type { Clock } from '@ottla/platform'
-import { InvalidTokenError, objectIn } from '../sasl/token-verifier.ts'
+import { objectIn } from '../sasl/json-web-token.ts'
+import { InvalidTokenError } from '../sasl/token-verifier.ts'
 import { SecurityConfigError } from '../security-config-error.ts'
 import { type BearerVerifier, MissingScopeError } from './oauth-bearer-acceptor.ts'
 
