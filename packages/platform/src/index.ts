@@ -28,6 +28,7 @@ export type {
   Metrics,
 } from './metrics/metrics.ts'
 export { defineMetrics } from './metrics/metrics.ts'
+export { formatMetricFamily } from './metrics/prometheus-text.ts'
 /** @deprecated Use `Mutex`. */
 export { Mutex, Mutex as Lane } from './mutex.ts'
 export type {
