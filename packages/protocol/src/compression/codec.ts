@@ -53,3 +53,13 @@ export interface Codec {
   compressSync(bytes: Uint8Array, options: CompressOptions): Uint8Array
   decompressSync(bytes: Uint8Array, options: DecompressOptions): Uint8Array
 }
+
+/** `node:zlib` requires a limit between 1 and the maximum buffer size. */
+export function maxOutputLength(limitBytes: number): number {
+  return Math.min(Math.max(limitBytes, 1), 0x7fffffff)
+}
+
+/** Reads a little-endian integer. Bytes outside the array count as zero. */
+export function readUint32(bytes: Uint8Array, at: number): number {
+  return (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0
+}

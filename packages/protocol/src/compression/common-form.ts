@@ -1,3 +1,4 @@
+import { readUint32 } from './codec.ts'
 import type { CompressionType } from './compression-type.ts'
 
 /**
@@ -86,10 +87,4 @@ function isOneFrame(bytes: Uint8Array, contentBytes: number): boolean {
     position += length + rest
   }
   return position + ((flags & LZ4_CONTENT_CHECKSUM) === 0 ? 0 : 4) === bytes.length
-}
-
-function readUint32(bytes: Uint8Array, position: number): number {
-  return (
-    (bytes[position]! | (bytes[position + 1]! << 8) | (bytes[position + 2]! << 16) | (bytes[position + 3]! << 24)) >>> 0
-  )
 }

@@ -20,3 +20,7 @@ export class DecompressionError extends Error {
     this.codec = codec
   }
 }
+
+export function tooLarge(codec: CompressionType, limitBytes: number, cause?: unknown): DecompressionError {
+  return new DecompressionError('too-large', codec, `output is over the limit of ${limitBytes} bytes`, { cause })
+}

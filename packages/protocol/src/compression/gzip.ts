@@ -1,7 +1,14 @@
 import { constants, createInflateRaw, gunzip, gunzipSync, gzip as gzipAsync, gzipSync, inflateRawSync } from 'node:zlib'
 import { crc32 } from '../hashes/crc32.ts'
-import { type Codec, type CompressOptions, type DecompressOptions, SPARE_TIME_BYTES_MAX } from './codec.ts'
-import { DecompressionError } from './decompression-error.ts'
+import {
+  type Codec,
+  type CompressOptions,
+  type DecompressOptions,
+  maxOutputLength,
+  readUint32,
+  SPARE_TIME_BYTES_MAX,
+} from './codec.ts'
+import { DecompressionError, tooLarge } from './decompression-error.ts'
 import { reusedGunzip } from './gzip-context.ts'
 import { PART_BYTES } from './parts.ts'
 
@@ -86,7 +93,7 @@ export async function* gzipParts(bytes: Uint8Array, { limitBytes }: DecompressOp
     try {
       for await (const part of content as AsyncIterable<Uint8Array>) {
         total += part.length
-        if (total > limitBytes) throw tooLarge(limitBytes)
+        if (total > limitBytes) throw tooLarge('gzip', limitBytes)
         checksum = crc32(part, checksum)
         yield part
       }
@@ -117,9 +124,7 @@ export function gzipContentBytes(bytes: Uint8Array): number {
  * round trip and a final concatenation. One spare byte lets zlib find the end within the same chunk.
  */
 function outputOptions(bytes: Uint8Array, limitBytes: number) {
-  const at = bytes.length - 4
-  const given = (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0
-  const possible = Math.min(given, bytes.length * EXPANSION_MAX, limitBytes)
+  const possible = Math.min(gzipContentBytes(bytes), limitBytes)
   return {
     chunkSize: Math.max(possible + 1, bytes.length, PIECE_BYTES_MIN),
     maxOutputLength: maxOutputLength(limitBytes),
@@ -207,26 +212,11 @@ function levelOf(options: CompressOptions): number {
   return options.level ?? constants.Z_DEFAULT_COMPRESSION
 }
 
-// zlib requires a limit between 1 and the maximum buffer size.
-function maxOutputLength(limitBytes: number): number {
-  return Math.min(Math.max(limitBytes, 1), 0x7fffffff)
-}
-
 function decompressionErrorOf(error: unknown, limitBytes: number): DecompressionError {
   const { code, message } = error as { code?: string; message: string }
   if (code === 'ERR_BUFFER_TOO_LARGE') {
-    return tooLarge(limitBytes, error)
+    return tooLarge('gzip', limitBytes, error)
   }
   const isDataError = code === 'Z_DATA_ERROR' || code === 'Z_BUF_ERROR' || code === 'Z_NEED_DICT'
   return new DecompressionError(isDataError ? 'corrupt' : 'unknown', 'gzip', message, { cause: error })
-}
-
-function tooLarge(limitBytes: number, cause?: unknown): DecompressionError {
-  return new DecompressionError('too-large', 'gzip', `output is over the limit of ${limitBytes} bytes`, { cause })
-}
-
-function readUint32(bytes: Uint8Array, position: number): number {
-  return (
-    (bytes[position]! | (bytes[position + 1]! << 8) | (bytes[position + 2]! << 16) | (bytes[position + 3]! << 24)) >>> 0
-  )
 }

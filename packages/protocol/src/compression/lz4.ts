@@ -1,7 +1,7 @@
 import { requireLibrary, requireNative, withFallback } from '../native-library.ts'
 import { type BlockDecoders, blockDecoders } from './block-decoders.ts'
-import type { Codec, CompressOptions, DecompressOptions } from './codec.ts'
-import { DecompressionError } from './decompression-error.ts'
+import { type Codec, type CompressOptions, type DecompressOptions, readUint32 } from './codec.ts'
+import { DecompressionError, tooLarge } from './decompression-error.ts'
 import { decompressBlock, decompressedBlockSize, type Lz4BlockInput, rejectLateCopies } from './lz4-block.ts'
 import { compressLz4Block } from './lz4-compressor.ts'
 import { PART_BYTES } from './parts.ts'
@@ -279,7 +279,7 @@ function outputSizeMax(bytes: Uint8Array, frame: Frame, limitBytes: number): num
     bound += Math.min(decompressedBlockSize(bytes, lastStart, lastEnd), frame.blockBytesMax) - lastBound
   if (bound <= limitBytes) return bound
   const exact = measureBlocks(bytes, frame)
-  if (exact > limitBytes) throw tooLarge(limitBytes)
+  if (exact > limitBytes) throw tooLarge('lz4', limitBytes)
   return exact
 }
 
@@ -330,12 +330,6 @@ function headerChecksum(bytes: Uint8Array, start: number, end: number): number {
   return (xxhash32(bytes, start, end) >>> 8) & 0xff
 }
 
-function readUint32(bytes: Uint8Array, position: number): number {
-  return (
-    (bytes[position]! | (bytes[position + 1]! << 8) | (bytes[position + 2]! << 16) | (bytes[position + 3]! << 24)) >>> 0
-  )
-}
-
 function writeUint32(bytes: Uint8Array, position: number, value: number): void {
   bytes[position] = value
   bytes[position + 1] = value >>> 8
@@ -345,8 +339,4 @@ function writeUint32(bytes: Uint8Array, position: number, value: number): void {
 
 function corrupt(detail: string): DecompressionError {
   return new DecompressionError('corrupt', 'lz4', detail)
-}
-
-function tooLarge(limitBytes: number): DecompressionError {
-  return new DecompressionError('too-large', 'lz4', `output is over the limit of ${limitBytes} bytes`)
 }

@@ -1,7 +1,13 @@
 import * as zlib from 'node:zlib'
 import { requireLibrary, requireNative, withFallback } from '../native-library.ts'
-import type { Codec, CompressOptions, DecompressOptions, MaybePromise } from './codec.ts'
-import { DecompressionError } from './decompression-error.ts'
+import {
+  type Codec,
+  type CompressOptions,
+  type DecompressOptions,
+  type MaybePromise,
+  maxOutputLength,
+} from './codec.ts'
+import { DecompressionError, tooLarge } from './decompression-error.ts'
 import { PART_BYTES } from './parts.ts'
 import { boundZstd, type ZstdBounds } from './zstd-frame.ts'
 import { systemZstd } from './zstd-system.ts'
@@ -78,7 +84,7 @@ export async function* zstdParts(bytes: Uint8Array, options: DecompressOptions):
   const bounds = boundWithin(bytes, options)
   if (!hasNodeZstd) {
     // Finding the real size would require decompressing everything, so reject by the upper bound.
-    if (bounds.most > limitBytes) throw tooLarge(limitBytes)
+    if (bounds.most > limitBytes) throw tooLarge('zstd', limitBytes)
     const leave = await acquireLargeContentLock()
     try {
       yield await decompressNatively(bytes, options)
@@ -94,7 +100,7 @@ export async function* zstdParts(bytes: Uint8Array, options: DecompressOptions):
     try {
       for await (const part of content) {
         total += part.length
-        if (total > limitBytes) throw tooLarge(limitBytes)
+        if (total > limitBytes) throw tooLarge('zstd', limitBytes)
         yield part
       }
     } catch (error) {
@@ -207,7 +213,7 @@ function wasmOrThrow(): WasmZstd {
 
 function boundWithin(bytes: Uint8Array, { limitBytes }: DecompressOptions): ZstdBounds {
   const bounds = boundZstd(bytes)
-  if (bounds.least > limitBytes) throw tooLarge(limitBytes)
+  if (bounds.least > limitBytes) throw tooLarge('zstd', limitBytes)
   return bounds
 }
 
@@ -236,7 +242,7 @@ function decompressFrames(
   for (const { start, end, most } of bounds.frames) {
     const part = decompressFrame(bytes.subarray(start, end), limitBytes - total, most)
     total += part.length
-    if (total > limitBytes) throw tooLarge(limitBytes)
+    if (total > limitBytes) throw tooLarge('zstd', limitBytes)
     parts.push(part)
   }
   if (parts.length === 1) return parts[0]!
@@ -272,14 +278,9 @@ function nodeParams({ level }: CompressOptions): object {
   return { params: { 100: level ?? DEFAULT_LEVEL } }
 }
 
-// zlib requires a limit between 1 and the maximum buffer size.
-function maxOutputLength(limitBytes: number): number {
-  return Math.min(Math.max(limitBytes, 1), 0x7fffffff)
-}
-
 function nodeErrorOf(error: unknown, limitBytes: number): DecompressionError {
   const { code, message } = error as { code?: string; message: string }
-  if (code === 'ERR_BUFFER_TOO_LARGE') return tooLarge(limitBytes, error)
+  if (code === 'ERR_BUFFER_TOO_LARGE') return tooLarge('zstd', limitBytes, error)
   return new DecompressionError('corrupt', 'zstd', message, { cause: error })
 }
 
@@ -290,23 +291,19 @@ const TOO_SMALL = -70
 
 function decompressByWasm(frame: Uint8Array, limitBytes: number, most: number): Uint8Array {
   const room = Math.min(most, limitBytes)
-  if (room > WASM_ROOM_MAX) throw tooLarge(WASM_ROOM_MAX)
+  if (room > WASM_ROOM_MAX) throw tooLarge('zstd', WASM_ROOM_MAX)
   const library = wasmOrThrow()
   try {
     // The library treats a zero-byte allocation as a failure.
     return library.decompress(frame, { defaultHeapSize: Math.max(room, 1) })
   } catch (error) {
     const { message } = error as Error
-    if (message.endsWith(`code ${TOO_SMALL}`)) throw tooLarge(limitBytes, error)
+    if (message.endsWith(`code ${TOO_SMALL}`)) throw tooLarge('zstd', limitBytes, error)
     throw new DecompressionError('corrupt', 'zstd', message, { cause: error })
   }
 }
 
 function within(bytes: Uint8Array, limitBytes: number): Uint8Array {
-  if (bytes.length > limitBytes) throw tooLarge(limitBytes)
+  if (bytes.length > limitBytes) throw tooLarge('zstd', limitBytes)
   return bytes
-}
-
-function tooLarge(limitBytes: number, cause?: unknown): DecompressionError {
-  return new DecompressionError('too-large', 'zstd', `output is over the limit of ${limitBytes} bytes`, { cause })
 }
