@@ -4,7 +4,7 @@ import { clientSettings, withoutEffect } from '../src/config/client-settings.ts'
 import { camelCase } from '../src/config/parse-settings.ts'
 import { producerSettings } from '../src/config/producer-settings.ts'
 import { securitySettings } from '../src/config/security-settings.ts'
-import type { SettingTable } from '../src/config/setting.ts'
+import type { ClientSettingTable } from '../src/config/setting.ts'
 import { consumerSettings } from '../src/consumer/consumer-settings.ts'
 import { shareConsumerSettings } from '../src/share/share-settings.ts'
 
@@ -70,7 +70,7 @@ ${ignored.map((name) => `\`${name}\``).join(', ')}.
 `
 }
 
-function table(settings: SettingTable): string {
+function table(settings: ClientSettingTable): string {
   const rows = Object.entries(settings).map(
     ([name, { text, expected, defaultValue }]) =>
       `| \`${name}\` | \`${camelCase(name)}\` | ${text.replaceAll('|', '\\|')} | ${shown(defaultValue)} | ${expected} |`,

@@ -1,19 +1,19 @@
 import { measureEditDistance } from '@ottla/platform'
 import type { CamelCase } from '@ottla/platform/config'
 import { ClientError } from '../errors.ts'
-import type { Setting, SettingTable } from './setting.ts'
+import type { ClientSetting, ClientSettingTable } from './setting.ts'
 
-type ValueOf<One> = One extends Setting<infer Value> ? Value : never
+type ValueOf<One> = One extends ClientSetting<infer Value> ? Value : never
 
 /** The parsed, frozen values for a set of setting definitions, keyed by camelCase name. */
-export type ConfigOf<Table extends SettingTable> = {
+export type ConfigOf<Table extends ClientSettingTable> = {
   readonly [Name in keyof Table & string as CamelCase<Name>]: ValueOf<Table[Name]>
 }
 
 /**
  * The options that a caller may pass: each setting in camelCase, or under its dotted name with a typed or string value.
  */
-export type OptionsOf<Table extends SettingTable> = {
+export type OptionsOf<Table extends ClientSettingTable> = {
   readonly [Name in keyof Table & string as CamelCase<Name>]?: ValueOf<Table[Name]> | undefined
 } & {
   readonly [Name in keyof Table & string]?: ValueOf<Table[Name]> | string | undefined
@@ -34,7 +34,7 @@ export interface ParseOptions {
  * Parses options into a config. Throws one `ClientError` that lists all problems, and suggests the closest known name
  * for an unknown one.
  */
-export function parseSettings<Table extends SettingTable>(
+export function parseSettings<Table extends ClientSettingTable>(
   table: Table,
   options: object,
   { owner, others = [], elsewhere = {}, withoutEffect = () => false }: ParseOptions,

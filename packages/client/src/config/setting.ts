@@ -1,8 +1,8 @@
 /**
- * The definition of one client setting: its type, limits, default and description. This is deliberately minimal, so
- * that an application that only produces records loads no validation library.
+ * The definition of one client setting: its type, limits, default and description. Unlike the broker's `Setting`, it
+ * reads typed values from a program as well as strings.
  */
-export interface Setting<Value> {
+export interface ClientSetting<Value> {
   /** A phrase that describes the valid values, such as "true or false". */
   readonly expected: string
   /** The description on the reference page. */
@@ -15,7 +15,7 @@ export interface Setting<Value> {
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: a setting of any value; `unknown` is not assignable both ways
-export type SettingTable = Readonly<Record<string, Setting<any>>>
+export type ClientSettingTable = Readonly<Record<string, ClientSetting<any>>>
 
 export interface Limits {
   readonly min?: number
@@ -25,7 +25,7 @@ export interface Limits {
 }
 
 /** Defines an integer setting. */
-export function whole(defaultValue: number, limits: Limits, text: string): Setting<number> {
+export function whole(defaultValue: number, limits: Limits, text: string): ClientSetting<number> {
   const { min = Number.MIN_SAFE_INTEGER, max = Number.MAX_SAFE_INTEGER, or } = limits
   return {
     expected: `an integer${boundsText(limits)}`,
@@ -43,7 +43,7 @@ export function whole(defaultValue: number, limits: Limits, text: string): Setti
 }
 
 /** Defines a boolean setting. */
-export function flag(defaultValue: boolean, text: string): Setting<boolean> {
+export function flag(defaultValue: boolean, text: string): ClientSetting<boolean> {
   return {
     expected: 'true or false',
     text,
@@ -61,7 +61,7 @@ export function choice<const Choice extends string>(
   choices: readonly Choice[],
   defaultValue: NoInfer<Choice>,
   text: string,
-): Setting<Choice> {
+): ClientSetting<Choice> {
   return {
     expected: `one of ${choices.join(', ')}`,
     text,
@@ -71,7 +71,7 @@ export function choice<const Choice extends string>(
 }
 
 /** Defines an optional non-empty string setting. */
-export function optionalText(text: string): Setting<string | undefined> {
+export function optionalText(text: string): ClientSetting<string | undefined> {
   return {
     expected: 'a non-empty string',
     text,
@@ -81,17 +81,17 @@ export function optionalText(text: string): Setting<string | undefined> {
 }
 
 /** Defines an optional string setting whose value never appears in messages. */
-export function secretText(text: string): Setting<string | undefined> {
+export function secretText(text: string): ClientSetting<string | undefined> {
   return { ...optionalText(text), isSecret: true }
 }
 
 /** Defines an optional integer setting. */
-export function optionalWhole(limits: Limits, text: string): Setting<number | undefined> {
+export function optionalWhole(limits: Limits, text: string): ClientSetting<number | undefined> {
   return { ...whole(0, limits, text), defaultValue: undefined }
 }
 
 /** Defines a list setting, given as an array or a comma-separated string. */
-export function list(defaultValue: readonly string[], text: string): Setting<readonly string[]> {
+export function list(defaultValue: readonly string[], text: string): ClientSetting<readonly string[]> {
   return {
     expected: 'an array or a comma-separated string',
     text,
@@ -104,7 +104,7 @@ export function list(defaultValue: readonly string[], text: string): Setting<rea
   }
 }
 
-export function plainText(defaultValue: string, text: string): Setting<string> {
+export function plainText(defaultValue: string, text: string): ClientSetting<string> {
   return {
     expected: 'a string',
     text,

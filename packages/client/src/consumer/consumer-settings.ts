@@ -1,4 +1,4 @@
-import { choice, flag, optionalText, plainText, type Setting, whole } from '../config/setting.ts'
+import { type ClientSetting, choice, flag, optionalText, plainText, whole } from '../config/setting.ts'
 import { type Assignor, assignorOf, assignors } from './assignors/index.ts'
 import { type OffsetResetText, parseOffsetReset } from './offsets/offset-reset.ts'
 
@@ -44,7 +44,7 @@ export const consumerSettings = {
     text: 'Where to start if the group has no committed offset or the offset is out of range.',
     defaultValue: 'latest',
     read: (input) => (parseOffsetReset(input) === undefined ? undefined : (input as OffsetResetText)),
-  } as Setting<OffsetResetText>,
+  } as ClientSetting<OffsetResetText>,
   'isolation.level': choice(
     ['read_uncommitted', 'read_committed'],
     'read_uncommitted',
@@ -76,7 +76,7 @@ export const consumerSettings = {
   ),
 } as const
 
-function assignorList(defaultValue: readonly Assignor[], text: string): Setting<readonly (Assignor | string)[]> {
+function assignorList(defaultValue: readonly Assignor[], text: string): ClientSetting<readonly (Assignor | string)[]> {
   return {
     expected: `a list of ${Object.keys(assignors).join(', ')} or custom assignors`,
     text,

@@ -1,4 +1,5 @@
 import { ConfigError, javaTrim } from '@ottla/connect-data'
+import { boolean, int16, int32, int64, UNREADABLE } from '@ottla/platform/config'
 
 /** Unparsed settings, as they appear in a properties file or a REST request. */
 export type Properties = Readonly<Record<string, string | undefined>>
@@ -84,18 +85,21 @@ const typeNames: Readonly<Record<ConfigType, string>> = {
   PASSWORD: 'a password',
 }
 
+const brokerTypes = { BOOLEAN: boolean(), INT: int32(), SHORT: int16(), LONG: int64() }
+
 /** Parses a setting's value, ignoring surrounding whitespace. Returns undefined if it is not valid for the type. */
 function parseValue(type: ConfigType, given: string): unknown {
   const text = javaTrim(given)
   switch (type) {
     case 'BOOLEAN':
-      return /^true$/i.test(text) ? true : /^false$/i.test(text) ? false : undefined
     case 'INT':
-      return wholeNumber(text, 2 ** 31)
     case 'SHORT':
-      return wholeNumber(text, 2 ** 15)
-    case 'LONG':
-      return wholeNumber(text, 2 ** 63)
+    case 'LONG': {
+      const value = brokerTypes[type].read(text)
+      if (value === UNREADABLE) return undefined
+      // The broker reads a very large long as Infinity, which a plug-in could not store again.
+      return type === 'LONG' ? Number(text) : value
+    }
     case 'DOUBLE':
       return text === '' || Number.isNaN(Number(text)) ? undefined : Number(text)
     case 'LIST':
@@ -105,11 +109,6 @@ function parseValue(type: ConfigType, given: string): unknown {
     case 'PASSWORD':
       return text
   }
-}
-
-function wholeNumber(text: string, limit: number): number | undefined {
-  const value = /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN
-  return value >= -limit && value < limit ? value : undefined
 }
 
 function quoted(value: unknown): string {
