@@ -1,5 +1,6 @@
+import { splitList } from '@ottla/platform'
+
 /** Lenient readers of the listener settings, for choosing defaults. The broker's own parser reports malformed values afterwards. */
-import { splitList } from '@ottla/app-kit/given-settings'
 
 export const PROTOCOL_MAP = 'listener.security.protocol.map'
 const DEFAULT_MAP = 'PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL'

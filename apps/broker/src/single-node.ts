@@ -1,6 +1,5 @@
-import { splitList } from '@ottla/app-kit/given-settings'
 import { singleNodeSettings } from '@ottla/broker'
-import { isLoopback } from '@ottla/platform'
+import { isLoopback, splitList } from '@ottla/platform'
 import { listenersOf, PROTOCOL_MAP, protocolMapOf } from './listener-settings.ts'
 
 /** Returns the default settings of a single node, except for its listeners and log directory. */

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { defaultHost, type Environment, isContainer } from '@ottla/app-kit/environment'
-import { addDefaults, splitList, takeOptions } from '@ottla/app-kit/given-settings'
+import { addDefaults, takeOptions } from '@ottla/app-kit/given-settings'
 import { addJaasClientLogin } from '@ottla/app-kit/jaas-login'
 import { JAAS_PROPERTY, readSystemProperties } from '@ottla/app-kit/jvm-variables'
 import { bracketIpv6 } from '@ottla/app-kit/listen-address'
@@ -8,6 +8,7 @@ import type { StartContext } from '@ottla/app-kit/serve-app'
 import { readTextFile } from '@ottla/app-kit/text-file'
 import type { Properties } from '@ottla/connect'
 import { findUnknownSettings } from '@ottla/connect/worker'
+import { splitList } from '@ottla/platform'
 import { defaultConverters, defaultGroup } from './default-settings.ts'
 
 /**

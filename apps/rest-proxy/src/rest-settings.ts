@@ -1,11 +1,11 @@
-import { ORIGINS_SETTING, parseOrigins } from '@ottla/app-kit/allowed-origins'
+import { ORIGINS_SETTING } from '@ottla/app-kit/allowed-origins'
 import { type ClusterAccess, LOCAL_BROKER } from '@ottla/app-kit/cluster-access'
 import { callerRestrictions, KEYSTORE_SETTING, rejectRestrictions } from '@ottla/app-kit/confluent-settings'
 import { bracketIpv6, parseListenAddress } from '@ottla/app-kit/listen-address'
 import { isRegistrySetting } from '@ottla/app-kit/registry-settings'
 import { UsageError } from '@ottla/app-kit/user-errors'
 import { settingsByOwner } from '@ottla/client'
-import type { Endpoint } from '@ottla/platform'
+import { type Endpoint, splitList } from '@ottla/platform'
 import { defaultLimits, type RestLimits, type RestServerOptions } from '@ottla/rest-proxy'
 
 export interface RestOptions extends Partial<ClusterAccess> {
@@ -72,7 +72,7 @@ export function restSettingsOf(options: RestOptions, file: Settings, clientFile:
     [...file, ...withoutPrefix(file, 'client.'), ...clientFile].filter(([name]) => isRegistrySetting(name)),
   )
   if (options.registry !== undefined) registry.set('schema.registry.url', options.registry)
-  const origins = parseOrigins(clientFile.get(ORIGINS_SETTING) ?? file.get(ORIGINS_SETTING))
+  const origins = splitList(clientFile.get(ORIGINS_SETTING) ?? file.get(ORIGINS_SETTING))
   const isUsed = (name: string) =>
     own.includes(name) || isRegistrySetting(name) || restrictions.has(name) || (isHttps && KEYSTORE_SETTING.test(name))
   const has = (settings: object, name: string) => Object.hasOwn(settings, name.slice(name.indexOf('.') + 1))

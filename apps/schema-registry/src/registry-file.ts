@@ -1,7 +1,8 @@
-import { ORIGINS_SETTING, parseOrigins } from '@ottla/app-kit/allowed-origins'
+import { ORIGINS_SETTING } from '@ottla/app-kit/allowed-origins'
 import { bracketIpv6, parseListenAddress } from '@ottla/app-kit/listen-address'
 import { UsageError } from '@ottla/app-kit/user-errors'
 import { type ClientOptions, settingsByOwner } from '@ottla/client'
+import { splitList } from '@ottla/platform'
 
 /** The settings of a `schema-registry.properties` file, under the names of the command's options. */
 export interface RegistryFile {
@@ -40,7 +41,7 @@ export function parseRegistrySettings(entries: ReadonlyMap<string, string>, path
   const { 'bootstrap.servers': servers, ...others } = client
   const listen = listenerOf(entries.get('listeners'), path)
   const port = listen === undefined ? 8081 : parseListenAddress(listen)!.port
-  const allowOrigin = parseOrigins(entries.get(ORIGINS_SETTING))
+  const allowOrigin = splitList(entries.get(ORIGINS_SETTING))
   const host = entries.get('host.name')
   const [topic, group, eligibility] = ['kafkastore.topic', 'schema.registry.group.id', 'leader.eligibility'].map(
     (name) => entries.get(name),

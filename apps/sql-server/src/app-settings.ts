@@ -1,10 +1,11 @@
-import { ORIGINS_SETTING, parseOrigins } from '@ottla/app-kit/allowed-origins'
+import { ORIGINS_SETTING } from '@ottla/app-kit/allowed-origins'
 import { LOCAL_BROKER } from '@ottla/app-kit/cluster-access'
 import { callerRestrictions, KEYSTORE_SETTING, rejectRestrictions } from '@ottla/app-kit/confluent-settings'
-import { splitList, takeOptions } from '@ottla/app-kit/given-settings'
+import { takeOptions } from '@ottla/app-kit/given-settings'
 import { parseListenAddress } from '@ottla/app-kit/listen-address'
 import type { TlsFiles } from '@ottla/app-kit/tls-files'
 import { UsageError } from '@ottla/app-kit/user-errors'
+import { splitList } from '@ottla/platform'
 import { SqlError } from '@ottla/sql'
 import { type SqlServerOptions, SqlSettings } from '@ottla/sql/server'
 
@@ -63,7 +64,7 @@ export function parseAppSettings(given: Settings): AppSettings {
   )
   take((name) => name === 'ksql.streams.bootstrap.servers')
   const settings = explainSqlError(() => SqlSettings.parse(rest.set('bootstrap.servers', servers)))
-  const allowedOrigins = parseOrigins(own.get(ORIGINS_SETTING))
+  const allowedOrigins = splitList(own.get(ORIGINS_SETTING))
   const server = {
     settings,
     listeners,

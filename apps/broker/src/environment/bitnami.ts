@@ -2,14 +2,16 @@
  * The variables that Bitnami's image supports in addition to `KAFKA_CFG_*`. Its start script would translate them to
  * settings.
  */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Environment } from '@ottla/app-kit/environment'
-import { addDefaults, parseBoolean, splitList } from '@ottla/app-kit/given-settings'
+import { addDefaults, parseBoolean } from '@ottla/app-kit/given-settings'
 import { formatJaasLogin } from '@ottla/app-kit/jaas-login'
 import { JAAS_PROPERTY } from '@ottla/app-kit/jvm-variables'
 import { readTextFile } from '@ottla/app-kit/text-file'
 import { UsageError } from '@ottla/app-kit/user-errors'
+import { splitList } from '@ottla/platform'
 import { listenersOf, protocolMapOf } from '../listener-settings.ts'
 import { readSecret } from './secret-files.ts'
 

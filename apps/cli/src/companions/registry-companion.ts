@@ -1,6 +1,7 @@
-import { ORIGINS_SETTING, parseOrigins } from '@ottla/app-kit/allowed-origins'
+import { ORIGINS_SETTING } from '@ottla/app-kit/allowed-origins'
 import { reachableAddressOf } from '@ottla/app-kit/listen-address'
 import { connect, settingsByOwner } from '@ottla/client'
+import { splitList } from '@ottla/platform'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
 import type { Companion, CompanionContext } from './companion.ts'
 import { createBrokerUsers } from './registry-users.ts'
@@ -16,7 +17,7 @@ export async function startRegistryCompanion(context: CompanionContext): Promise
     const registry = await SchemaRegistryServer.start({
       client,
       listeners: [listener],
-      allowedOrigins: parseOrigins(access.settings[ORIGINS_SETTING]),
+      allowedOrigins: splitList(access.settings[ORIGINS_SETTING]),
       ...(users && { authenticate: users.authenticate }),
       clock,
       logger,

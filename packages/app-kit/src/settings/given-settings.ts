@@ -1,3 +1,4 @@
+import { splitList } from '@ottla/platform'
 import type { ServerArguments } from '../server-arguments.ts'
 import { UsageError } from '../user-errors.ts'
 import type { Environment } from './environment.ts'
@@ -31,13 +32,6 @@ export function mergeSettings(
 /** Adds each default whose setting is not set yet. */
 export function addDefaults(settings: Map<string, string>, defaults: Iterable<readonly [string, string]>): void {
   for (const [name, value] of defaults) if (!settings.has(name)) settings.set(name, value)
-}
-
-export function splitList(text = ''): string[] {
-  return text
-    .split(',')
-    .map((item) => item.trim())
-    .filter((item) => item !== '')
 }
 
 export function parseBoolean(name: string, text: string): boolean {

@@ -1,3 +1,4 @@
+import { splitList } from '@ottla/platform'
 import { StorageToolError } from './storage-tool-error.ts'
 
 /** The settings from server.properties that formatting needs. The broker validates the rest at startup. */
@@ -38,18 +39,18 @@ export function storageSettings(
   entries: ReadonlyMap<string, string>,
   { hostname, expandPath = (path) => path }: Machine,
 ): StorageSettings {
-  const logDirs = listOf(entries.get('log.dirs') ?? entries.get('log.dir') ?? DEFAULT_LOG_DIR).map((path) =>
+  const logDirs = splitList(entries.get('log.dirs') ?? entries.get('log.dir') ?? DEFAULT_LOG_DIR).map((path) =>
     expandPath(path),
   )
   if (logDirs.length === 0) throw new StorageToolError('log.dirs must contain at least one directory')
-  const roles = listOf(entries.get('process.roles') ?? '')
+  const roles = splitList(entries.get('process.roles') ?? '')
   return {
     logDirs,
     metadataLogDir: expandPath(entries.get('metadata.log.dir')?.trim() || logDirs[0]!),
     nodeId: nodeIdOf(entries),
     isController: roles.includes('controller'),
-    hasStaticVoters: listOf(entries.get('controller.quorum.voters') ?? '').length > 0,
-    staticVoters: listOf(entries.get('controller.quorum.voters') ?? '').flatMap((voter) => {
+    hasStaticVoters: splitList(entries.get('controller.quorum.voters') ?? '').length > 0,
+    staticVoters: splitList(entries.get('controller.quorum.voters') ?? '').flatMap((voter) => {
       const [, id, host, port] = /^(\d+)@\[?(.*?)\]?:(\d+)$/.exec(voter) ?? []
       return host === undefined ? [] : { id: Number(id), host, port: Number(port) }
     }),
@@ -71,10 +72,10 @@ function nodeIdOf(entries: ReadonlyMap<string, string>): number {
 }
 
 function controllerEndpointOf(entries: ReadonlyMap<string, string>, hostname: string): ControllerEndpoint | undefined {
-  const [listenerName] = listOf(entries.get('controller.listener.names') ?? '')
+  const [listenerName] = splitList(entries.get('controller.listener.names') ?? '')
   if (listenerName === undefined) return undefined
   for (const setting of ['advertised.listeners', 'listeners']) {
-    for (const listener of listOf(entries.get(setting) ?? '')) {
+    for (const listener of splitList(entries.get(setting) ?? '')) {
       const match = /^([^:]+):\/\/\[?(.*?)\]?:(\d+)$/.exec(listener)
       if (match === null || match[1]!.toUpperCase() !== listenerName.toUpperCase()) continue
       const host = match[2] === '' || match[2] === '0.0.0.0' ? hostname : match[2]!
@@ -82,11 +83,4 @@ function controllerEndpointOf(entries: ReadonlyMap<string, string>, hostname: st
     }
   }
   return undefined
-}
-
-function listOf(text: string): string[] {
-  return text
-    .split(',')
-    .map((item) => item.trim())
-    .filter((item) => item !== '')
 }

@@ -1,4 +1,5 @@
 import { parseProperties } from '@ottla/java-compat/properties'
+import { splitList } from './split-list.ts'
 
 /**
  * Access to files and environment variables for config providers. The file functions throw if a path cannot be read.
@@ -59,7 +60,7 @@ export class ConfigProviders {
 
   /** Reads `config.providers` and `config.providers.NAME.*`. Throws `ConfigProviderError`. */
   constructor(settings: ReadonlyMap<string, string>, sources: ProviderSources) {
-    for (const name of listOf(settings.get('config.providers'))) {
+    for (const name of splitList(settings.get('config.providers'))) {
       this.#providers.set(name, providerOf(`config.providers.${name}`, settings, sources))
     }
   }
@@ -147,7 +148,7 @@ function inDirectory(read: ReadFile, path: string, key: string): Lookup {
 }
 
 function allowedFiles(setting: string, allowList: string | undefined, sources: ProviderSources): ReadFile {
-  const roots = listOf(allowList).map((root) => sources.absolutePath(root))
+  const roots = splitList(allowList).map((root) => sources.absolutePath(root))
   const rejected = { problem: `${setting} does not allow the path` }
   return (path) => {
     try {
@@ -169,8 +170,4 @@ function allowedFiles(setting: string, allowList: string | undefined, sources: P
 
 function isWithin(path: string, root: string): boolean {
   return path === root || path.startsWith(root.endsWith('/') ? root : `${root}/`)
-}
-
-function listOf(text = ''): string[] {
-  return text.split(',').flatMap((item) => item.trim() || [])
 }

@@ -1,4 +1,5 @@
 import * as zlib from 'node:zlib'
+import { joinBytes, NO_BYTES } from '../bytes-input.ts'
 import { requireLibrary, requireNative, withFallback } from '../native-library.ts'
 import {
   type Codec,
@@ -42,6 +43,7 @@ export const zstd: Codec = {
   },
 
   decompressSync(bytes, options) {
+    // Java's reader also accepts empty input.
     if (bytes.length === 0) return NO_BYTES
     const bounds = boundWithin(bytes, options)
     if (bounds.most === 0) return new Uint8Array(0)
@@ -127,8 +129,6 @@ export async function loadZstdSync(): Promise<void> {
   if (!hasNodeZstd) await loadWasm()
 }
 
-/** The result for empty input, which Java's reader also accepts. */
-const NO_BYTES = new Uint8Array(0)
 /** Kafka's default level, and that of the library. */
 const DEFAULT_LEVEL = 3
 /** Smaller input is processed synchronously, which is faster than a round trip to another thread. */
@@ -245,14 +245,7 @@ function decompressFrames(
     if (total > limitBytes) throw tooLarge('zstd', limitBytes)
     parts.push(part)
   }
-  if (parts.length === 1) return parts[0]!
-  const result = new Uint8Array(total)
-  let position = 0
-  for (const part of parts) {
-    result.set(part, position)
-    position += part.length
-  }
-  return result
+  return joinBytes(parts)
 }
 
 function decompressByNodeSync(frame: Uint8Array, limitBytes: number): Uint8Array {

@@ -1,3 +1,4 @@
+import { joinBytes } from '../bytes-input.ts'
 import type { MaybePromise } from '../compression/codec.ts'
 import type { CompressionType } from '../compression/compression-type.ts'
 import { type BatchView, batches } from './batch.ts'
@@ -96,12 +97,12 @@ export function downConvert(bytes: Uint8Array, options: DownConvertOptions): May
     if (records instanceof Promise) return records.then((decoded) => rewrite(source, decoded).build())
     return rewrite(source, records).build()
   })
-  return parts instanceof Promise ? parts.then(concatenate) : concatenate(parts)
+  return parts instanceof Promise ? parts.then(joinBytes) : joinBytes(parts)
 }
 
 /** The synchronous form of `downConvert`. */
 export function downConvertSync(bytes: Uint8Array, options: DownConvertOptions): Uint8Array {
-  return concatenate(
+  return joinBytes(
     convertible(bytes, options).map((batch) => {
       if (batch.magic <= options.toMagic) return batch.batchBytes
       return rewrite(sourceOf(batch, options), batch.decodedRecordsSync(options.limitBytes)).buildSync()
@@ -171,17 +172,4 @@ function mapInTurn<T, R>(items: readonly T[], work: (item: T) => MaybePromise<R>
     results.push(result)
   }
   return results
-}
-
-function concatenate(parts: readonly Uint8Array[]): Uint8Array {
-  if (parts.length === 1) return parts[0]!
-  let size = 0
-  for (const part of parts) size += part.length
-  const bytes = new Uint8Array(size)
-  let position = 0
-  for (const part of parts) {
-    bytes.set(part, position)
-    position += part.length
-  }
-  return bytes
 }
