@@ -45,7 +45,7 @@ test('accepts and rejects the same lz4 blocks as the TypeScript decoder, for all
       for (const [at, value] of changes) block[at % block.length] = value
       const limitBytes = Math.max(0, bytes.length + 8 - shortage)
       const expected = readInTypeScript(block, limitBytes)
-      counts[expected === undefined ? 'refused' : 'taken'] += 1
+      counts[expected === undefined ? 'rejected' : 'taken'] += 1
       expect(hexOf(readInWasm('lz4', block, limitBytes))).toBe(hexOf(expected))
     }),
     { seed: 11, numRuns: 2_000 },
