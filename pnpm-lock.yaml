@@ -132,9 +132,6 @@ catalogs:
     github-slugger:
       specifier: 2.0.0
       version: 2.0.0
-    highlight.js:
-      specifier: 11.12.0
-      version: 11.12.0
     hyparquet:
       specifier: 1.35.0
       version: 1.35.0
@@ -231,6 +228,9 @@ catalogs:
     snappy-wasm:
       specifier: 0.3.0
       version: 0.3.0
+    stemmer:
+      specifier: 2.0.1
+      version: 2.0.1
     sucrase:
       specifier: 3.35.1
       version: 3.35.1
@@ -2450,15 +2450,9 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
-      esbuild:
-        specifier: 'catalog:'
-        version: 0.28.2
       github-slugger:
         specifier: 'catalog:'
         version: 2.0.0
-      highlight.js:
-        specifier: 'catalog:'
-        version: 11.12.0
       markdown-it:
         specifier: 'catalog:'
         version: 15.0.3
@@ -2468,9 +2462,9 @@ importers:
       sirv:
         specifier: 'catalog:'
         version: 3.0.2
-      typescript:
+      stemmer:
         specifier: 'catalog:'
-        version: 7.0.2
+        version: 2.0.1
     devDependencies:
       vitest:
         specifier: 'catalog:'
@@ -4943,10 +4937,6 @@ packages:
     resolution: {integrity: sha512-lanF8Fty4Q28Mg8A6FVPhBTgtEb+grzFhwLyc2VzWqHUN7/i1BAeObw7ChDB4aN+hSQJmF+w+53wYpuEV851lg==}
     engines: {node: '>=18.0.0'}
 
-  highlight.js@11.12.0:
-    resolution: {integrity: sha512-nbfWpyRMcMrPMmDwJB+dhX/eiaPKtc2RB+0QZskqJ3WjRA/FDS0e9hZrx8EC/lbEv8gXy98FcDbNa/dspAaJMg==}
-    engines: {node: '>=12.0.0'}
-
   hono@4.13.28:
     resolution: {integrity: sha512-LasKPaq2ZPkVTAOZj374th7lD1UXJx3Pl6dBmGzMi1KAoLd9JIiRABP8mlA3oKKF5JQmVD3EtBMUjVY6CtCwtw==}
     engines: {node: '>=16.9.0'}
@@ -5935,6 +5925,10 @@ packages:
 
   std-env@4.3.0:
     resolution: {integrity: sha512-OtU/EgQ1kIm5KwqQpBC6ZEMXrZRui11w8zgfTWp8cdO9B8OaPsbA8bTHO2P+HNo1VlUTGMVBwPhydu6poeXiag==}
+
+  stemmer@2.0.1:
+    resolution: {integrity: sha512-bkWvSX2JR4nSZFfs113kd4C6X13bBBrg4fBKv2pVdzpdQI2LA5pZcWzTFNdkYsiUNl13E4EzymSRjZ0D55jBYg==}
+    hasBin: true
 
   streamsearch@0.1.2:
     resolution: {integrity: sha512-jos8u++JKm0ARcSUTAZXOVC0mSox7Bhn6sBgty73P1f3JGf7yG2clTbBNHUdde/kdvP2FESam+vM6l8jBrNxHA==}
@@ -8501,8 +8495,6 @@ snapshots:
 
   helmet@8.3.1: {}
 
-  highlight.js@11.12.0: {}
-
   hono@4.13.28: {}
 
   http-assert@1.5.0:
@@ -9581,6 +9573,8 @@ snapshots:
   statuses@2.0.2: {}
 
   std-env@4.3.0: {}
+
+  stemmer@2.0.1: {}
 
   streamsearch@0.1.2: {}
 

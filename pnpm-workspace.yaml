@@ -49,7 +49,6 @@ catalog:
   fastify: 5.12.10
   fzstd: 0.1.1
   github-slugger: 2.0.0
-  highlight.js: 11.12.0
   hyparquet: 1.35.0
   hyparquet-writer: 0.17.0
   iconv-lite: 0.7.3
@@ -82,6 +81,7 @@ catalog:
   sirv: 3.0.2
   snappy: 7.4.4
   snappy-wasm: 0.3.0
+  stemmer: 2.0.1
   sucrase: 3.35.1
   turbo: 2.11.14
   typescript: 7.0.2

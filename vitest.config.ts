@@ -18,8 +18,7 @@ const compiledSources: Plugin = {
   enforce: 'pre',
   async resolveId(id, importer, options) {
     const source = await this.resolve(id, importer, { ...options, skipSelf: true })
-    // The site's generator bundles styles and scripts that are beside its sources.
-    if (source === null || /\.test\.ts$|\/tools\/site\//.test(source.id)) return source
+    if (source === null || source.id.endsWith('.test.ts')) return source
     const compiled = source.id.replace(/^(.*\/(?:packages|apps|tools)\/[\w-]+)\/src\/(.*)\.ts$/, '$1/dist/$2.js')
     return compiled !== source.id && existsSync(compiled) ? compiled : source
   },

@@ -1,15 +1,13 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { fileURLToPath, pathToFileURL } from 'node:url'
 import { chromiumPath, launchBrowser, workspaceFolder } from '@ottla/rig'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { PUBLIC_MODULES } from './api/public-modules.ts'
 import { buildSite } from './build-site.ts'
-import { SearchIndex } from './search.ts'
+import { readManual } from './manual/manual-pages.ts'
 import { serveSite } from './serve-site.ts'
 
-const FENCE = '```'
+const BASE = '/base/path/'
 const REPOSITORY = {
   'README.md': '# Shop\n\nRead [the manual](docs).\n\n![Chart](docs/chart.png)\n',
   'docs/chart.png': '\0PNG',
@@ -26,53 +24,13 @@ const REPOSITORY = {
 
 ## \`acks=all\` & the ISR
 
-Set min.insync.replicas, and min.insync.replicas again. See [the script](../.ci/run#L2). <script src="//example.com/a.js"></script>
+See [the script](../.ci/run#L2).
 
 ## \`acks=all\` & the ISR
-
-| name | description |
-|---|---|
-| \`min.insync.replicas\` | The minimum<br>for a write. |
-
-| code | name |
-|---|---|
-| 19 | NOT_ENOUGH_REPLICAS |
-
-## ottla topics create
-
-${FENCE}ts file=src/a.ts
-const a = '<b>'
-${FENCE}
 `,
   'docs/formats/segment.md': '# A segment\n',
   '.ci/run': 'set -e\nnpm test\n',
-  'tsconfig.base.json': JSON.stringify({ compilerOptions: { strict: true, lib: ['ES5'], module: 'NodeNext' } }),
   'packages/client/README.md': '# The client\n',
-  'packages/client/package.json': JSON.stringify({ exports: { '.': { source: './src/index.ts' } } }),
-  'packages/client/src/index.ts': `
-class TopicAdmin {
-  /** Creates a topic. */
-  create(name: string) { return name.length }
-}
-export class Client {
-  readonly topics = new TopicAdmin()
-  private secret = 1
-  /** @internal */
-  reset(): void {}
-}
-/**
- * Opens a {@link Client}.
- *
- * @example
- * ${FENCE}ts
- * connect('localhost:9092')
- * ${FENCE}
- */
-export function connect(servers: string): Client
-/** @deprecated Pass a string. */
-export function connect(servers: string[]): Client
-export function connect(implementation: unknown): Client { return new Client() }
-`,
 }
 
 const directory = mkdtempSync(join(tmpdir(), 'site-test-'))
@@ -92,69 +50,24 @@ function findDeadLinks(out: string): string[] {
   const files = readdirSync(out, { encoding: 'utf8', recursive: true }).filter((name) => name.endsWith('.html'))
   const pages = new Map(files.map((name) => [join(out, name), readFileSync(join(out, name), 'utf8')]))
   return [...pages].flatMap(([file, html]) =>
-    [...html.matchAll(/<(\w+) [^>]*?(?:href|src)="([^"]*)"/g)].flatMap(([, tag, href]) => {
+    [...html.matchAll(/<(a|img|link|script) [^>]*?(?:href|src)="([^"]*)"/g)].flatMap(([, tag, href]) => {
       if (tag === 'a' && /^https?:/.test(href!)) return []
-      const url = new URL(href!, pathToFileURL(file))
-      const target = url.protocol === 'file:' ? fileURLToPath(url) : ''
-      const exists = target.startsWith(out) && (pages.has(target) || existsSync(target))
+      const url = new URL(href!, `http://site${BASE}${file.slice(out.length + 1)}`)
+      const target = join(out, url.pathname.replace(/\/$/, '/index.html').slice(BASE.length))
+      const exists = url.href.startsWith(`http://site${BASE}`) && (pages.has(target) || existsSync(target))
       const hasAnchor = url.hash === '' || pages.get(target)?.includes(`id="${decodeURIComponent(url.hash.slice(1))}"`)
       return exists && hasAnchor ? [] : [`${file}: ${href}`]
     }),
   )
 }
 
-describe('a small repository', () => {
-  const { root, out } = writeRepository()
-  const read = (url: string) => readFileSync(join(out, url), 'utf8')
-  const readText = (url: string) => read(url).replace(/<[^>]*>/g, '')
-  beforeAll(async () => {
-    await buildSite({ root, out, modules: [{ name: '@ottla/client', summary: '', guide: 'packages/client' }] })
-  })
-
-  test('has only relative links to files and anchors that exist', () => {
-    expect(findDeadLinks(out)).toEqual([])
-  })
-
-  test.each([
-    ["gives headings GitHub's anchors", 'docs/settings.html', '<h2 id="acksall--the-isr-1">'],
-    ['shows embedded HTML as text', 'docs/settings.html', '&lt;script src=&quot;//example.com'],
-    ['keeps line breaks in tables', 'docs/settings.html', 'minimum<br>for'],
-    ['highlights code whose fence has marks', 'docs/settings.html', '"hljs-string">&#x27;&lt;b&gt;'],
-    ['links to a page for a source file', 'docs/settings.html', 'href="../source/dot-ci/run.html#L2"'],
-    ['lists a directory by titles', 'docs/formats/index.html', 'segment.html">A segment</a>'],
-    ['takes the navigation from the index', 'packages/client/index.html', 'aria-current="page">The client</a>'],
-    ['links a name in a comment', 'api/client/function-connect.html', 'class-Client.html"><code class="short">Client'],
-    ['links an inferred type that is not exported', 'api/client/class-Client.html', 'class-TopicAdmin.html"'],
-  ])('%s', (_, url, html) => {
-    expect(read(url)).toContain(html)
-  })
-
-  test('documents overloads, examples and inferred types, and leaves out what callers cannot use', () => {
-    const connect = readText('api/client/function-connect.html')
-    expect(connect).toMatch(/connect\(servers: string\): Client.*Example.*localhost:9092.*Deprecated\. Pass a string/s)
-    expect(connect).not.toContain('implementation')
-    expect(readText('api/client/class-TopicAdmin.html')).toContain('create(name: string): number\nCreates a topic.')
-    expect(readText('api/client/class-Client.html')).not.toMatch(/secret|reset/)
-  })
-
-  test.each([
-    ['min.insync.replicas', 'docs/settings.html#row:min-insync-replicas'],
-    ['NOT_ENOUGH_REPLICAS', 'docs/settings.html#row:not_enough_replicas'],
-    ['code 19', 'docs/settings.html#row:not_enough_replicas'],
-    ['topics create', 'docs/settings.html#ottla-topics-create'],
-    ['admin create', 'api/client/class-TopicAdmin.html#create'],
-    ['conect', 'api/client/function-connect.html'],
-  ])('finds %s', async (query, url) => {
-    const index = await SearchIndex.create(JSON.parse(read('assets/search-entries.js').replace(/^.*?= /, '')))
-    expect(index.find(query, 1)).toMatchObject([{ url }])
-  })
-
-  test('is served on loopback, and a port that is in use is reported', async () => {
-    const { url, close } = await serveSite(out, 0)
-    onTestFinished(close)
-    expect(await (await fetch(url)).text()).toContain('<title>Shop</title>')
-    await expect(serveSite(out, Number(new URL(url).port))).rejects.toThrow(/EADDRINUSE.*--port/)
-  })
+test('collects linked files and directories, and takes the navigation from the index', () => {
+  const { pages, copies, sidebar } = readManual(writeRepository().root)
+  const find = (path: string) => pages.find((page) => page.path === path)
+  expect(find('docs/settings.md')?.hrefs).toEqual({ '../.ci/run#L2': '../source/dot-ci/run.html#L2' })
+  expect(find('docs/formats')?.content).toContain('[A segment]')
+  expect(copies).toMatchObject([{ url: 'docs/chart.png' }])
+  expect(sidebar[0]?.items?.[0]?.items).toContainEqual({ text: 'The client', link: '/packages/client/index.html' })
 })
 
 test.each([
@@ -167,49 +80,75 @@ test.each([
   ['![a](https://example.com/a.png)', 'https://example.com/a.png is an image on another host'],
 ])('fails on %s and writes nothing', async (link, problem) => {
   const { root, out } = writeRepository({ 'docs/new.md': `# New\n\nOne line,\nand ${link}.\n` })
-  await expect(buildSite({ root, out, modules: [] })).rejects.toThrow(`docs/new.md:4: ${problem}`)
+  await expect(buildSite({ root, out, base: '/' })).rejects.toThrow(`docs/new.md:4: ${problem}`)
   expect(existsSync(out)).toBe(false)
 })
 
-test('replaces an earlier site, but not a directory with other files', async () => {
-  const { root, out } = writeRepository({ 'site/.ottla-site': '', 'site/old.html': '' })
-  await buildSite({ root, out, modules: [] })
-  expect(existsSync(join(out, 'old.html'))).toBe(false)
-  await expect(buildSite({ root, out: join(root, 'docs'), modules: [] })).rejects.toThrow('not from an earlier build')
+test('does not replace a directory with other files', async () => {
+  const { root } = writeRepository()
+  await expect(buildSite({ root, out: join(root, 'docs'), base: '/' })).rejects.toThrow('not from an earlier build')
 })
 
 describe('the real site', () => {
-  const out = join(directory, 'base', 'path')
-  let building: Promise<number> | undefined
-  const buildOnce = () => {
-    building ??= buildSite({ root: workspaceFolder(), out, modules: PUBLIC_MODULES })
-    return building
-  }
+  const { out } = writeRepository({ 'site/.ottla-site': '', 'site/old.html': '' })
+  const read = (url: string) => readFileSync(join(out, url), 'utf8')
+  let home: string
+  beforeAll(async () => {
+    await buildSite({ root: workspaceFolder(), out, base: BASE })
+    const { url, close } = await serveSite(out, 0, BASE)
+    home = url
+    return close
+  }, 1_800_000)
 
-  test('builds without a dead link', async () => {
-    await buildOnce()
+  test('replaces the earlier site, and has no dead link', () => {
+    expect(existsSync(join(out, 'old.html'))).toBe(false)
     expect(findDeadLinks(out)).toEqual([])
   })
 
-  test('can be searched with the keyboard, when it is opened from disk', async ({ skip }) => {
+  test.each([
+    ["shows HTML and Vue's syntax as text", 'CONTRIBUTING.html', '&lt;T&gt;</code> and {{ name }}'],
+    ['keeps line breaks in tables', 'docs/reference/sql-functions.html', '</code><br><code>'],
+    ['highlights code whose fence has marks', 'docs/develop/schemas.html', /--shiki[^>]*>import</],
+    ['gives anchors to the lines of a source file', 'source/dot-ci/run.html', 'id="L2"'],
+    ['lists the pages for language models', 'llms.txt', `[Managing topics](${BASE}docs/operate/topics.md)`],
+    ['publishes their Markdown', 'docs/operate/topics.md', '# Managing topics'],
+    ['shows the examples of the API', 'api/client/function-connect.html', 'Example'],
+    ['links the types of members', 'api/client/class-Admin.html', 'class-TopicAdmin.html"'],
+    ['shows public constructors', 'api/streams/class-KafkaStreams.html', 'id="constructor"'],
+  ])('%s', (_, url, expected) => {
+    expect(read(url)).toMatch(expected)
+  })
+
+  test('hides internal constructors and members', () => {
+    expect(read('api/client/class-Producer.html')).not.toContain('id="constructor"')
+    expect(read('api/testing/class-TestTopic.html')).not.toContain('containsRecord')
+  })
+
+  test('reports a port that is in use', async () => {
+    await expect(serveSite(out, Number(new URL(home).port))).rejects.toThrow(/EADDRINUSE.*--port/)
+  })
+
+  test('has a table of contents and a search on a phone', async ({ skip }) => {
     skip(chromiumPath() === undefined, 'Chromium is not installed')
-    await buildOnce()
     const browser = await launchBrowser()
     onTestFinished(() => browser.close())
-    const page = await browser.newPage()
+    const page = await browser.newPage({ viewport: { width: 390, height: 800 } })
     page.setDefaultTimeout(0)
-    for (const [query, url] of [
-      ['min.insync.replicas', /reference\/config\.html#row:min-insync-replicas/],
-      ['NOT_LEADER_OR_FOLLOWER', /reference\/errors\.html#row:not_leader_or_follower/],
-      ['topics create', /reference\/cli\.html#ottla-topics-create/],
-      ['startBroker', /api\/testing\/function-startBroker\.html/],
+    await page.goto(`${home}docs/operate/topics.html`)
+    await page.getByRole('button', { name: 'On this page' }).click()
+    await page.getByRole('link', { name: 'Delete a topic', exact: true }).click()
+    await page.waitForURL(/#delete-a-topic$/)
+
+    for (const [query, url, title] of [
+      ['how do I add a brokr', 'docs/operate/scaling.html#add-a-broker', 'Scaling a cluster'],
+      ['startBroker', 'api/testing/function-startBroker.html', 'startBroker'],
     ] as const) {
-      const home = pathToFileURL(join(out, 'index.html')).href
-      await page.goto(home)
-      await page.keyboard.type(`/${query}`)
-      for (const key of ['ArrowDown', 'ArrowUp', 'Enter']) await page.keyboard.press(key)
-      await page.waitForURL(({ href }) => href !== home)
-      expect(page.url()).toMatch(url)
+      await page.getByRole('button', { name: 'Search', exact: true }).click()
+      await page.getByRole('searchbox').fill(query)
+      await page.locator(`.result.selected[href="${BASE}${url}"]`).waitFor()
+      await page.keyboard.press('Enter')
+      await page.getByRole('heading', { level: 1, name: title }).waitFor()
+      expect(page.url()).toBe(home + url)
     }
   })
 })

@@ -1,7 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, posix } from 'node:path'
-import type { MarkdownLink } from '../markdown/render-markdown.ts'
-import { linkTo } from '../page.ts'
+import type { MarkdownLink } from './markdown.ts'
 
 /** A file or directory of the repository that is part of the site. */
 export interface Target {
@@ -9,12 +8,6 @@ export interface Target {
   url: string
   /** A `source` is a text file that gets a page. A `copy` is an image or another file that is published unchanged. */
   kind: 'markdown' | 'directory' | 'source' | 'copy'
-}
-
-/** The file that contains a link, and the page on which the link appears. */
-export interface Origin {
-  path: string
-  url: string
 }
 
 const MAX_SOURCE_BYTES = 256 * 1024
@@ -56,7 +49,7 @@ export class Links {
   }
 
   /** Returns the address that a link has on its page. */
-  resolve(origin: Origin, { href, line, isImage }: MarkdownLink): string {
+  resolve(origin: Target, { href, line, isImage }: MarkdownLink): string {
     const describe = (reason: string) => `${origin.path}:${line}: ${href} ${reason}`
     if (isExternal(href)) {
       if (isImage) this.#problems.push(describe('is an image on another host; add it to the repository'))
@@ -105,6 +98,10 @@ export class Links {
 /** Whether a file is text that is small enough to be shown as a page. */
 export function isSource(file: string): boolean {
   return !file.endsWith('.svg') && statSync(file).size <= MAX_SOURCE_BYTES && !readFileSync(file).includes(0)
+}
+
+function linkTo(fromUrl: string, toUrl: string): string {
+  return posix.relative(`/${posix.dirname(fromUrl)}`, `/${toUrl}`)
 }
 
 function isExternal(href: string): boolean {

@@ -1,85 +1,84 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
-import { highlight } from '../markdown/highlight.ts'
-import { renderMarkdown } from '../markdown/render-markdown.ts'
-import { escapeHtml, linkTo, type Page } from '../page.ts'
-import { isSource, type Links, type Target } from './links.ts'
+import { ToolError } from '@ottla/rig'
+import { isSource, Links, type Target } from './links.ts'
+import { markdown, markPassages, type Passage, rewriteLinks } from './markdown.ts'
+import { INDEX, readSidebar, type SidebarItem } from './navigation.ts'
 
-/** Renders the Markdown files at the root and in `docs/`, and everything that they link to, directly or indirectly. */
-export function renderManual(root: string, links: Links): { pages: Page[]; copies: Target[] } {
+export interface Page extends Target {
+  /** The Markdown that VitePress renders. */
+  content: string
+  /** The address on the site for each link in `content`. */
+  hrefs: Record<string, string>
+  passages: Passage[]
+}
+
+export interface Manual {
+  pages: Page[]
+  copies: Target[]
+  sidebar: SidebarItem[]
+}
+
+/**
+ * Reads the Markdown files at the root and in `docs/`, and everything that they link to, directly or indirectly.
+ * Throws if a link is broken. VitePress's own check would miss anchors and links to source files.
+ */
+export function readManual(root: string): Manual {
+  const links = new Links(root)
   const inDocs = readdirSync(join(root, 'docs'), { encoding: 'utf8', recursive: true })
   const paths = [...readdirSync(root), ...inDocs.map((name) => `docs/${name.replaceAll('\\', '/')}`)]
   for (const path of paths.filter((name) => name.endsWith('.md')).sort()) links.add(path)
 
-  const pages: Page[] = []
-  const copies: Target[] = []
+  const manual: Manual = { pages: [], copies: [], sidebar: readSidebar(readDocument(join(root, INDEX)), links) }
   for (const target of links.targets.values()) {
-    if (target.kind === 'copy') copies.push(target)
-    else pages.push(renderers[target.kind](join(root, target.path), target, links))
+    if (target.kind === 'copy') manual.copies.push(target)
+    else manual.pages.push(parsePage(readers[target.kind](join(root, target.path), target.path), target, links))
   }
-  return { pages, copies }
+  const problems = links.findProblems()
+  if (problems.length > 0) throw new ToolError(`Fix these links:\n${problems.join('\n')}`)
+  return manual
 }
 
-const renderers = { markdown: renderDocument, directory: renderDirectory, source: renderSource }
-
-function renderDocument(file: string, target: Target, links: Links): Page {
-  const { path, url } = target
-  const { html, headings, passages } = renderMarkdown(readFileSync(file, 'utf8'), (link) => links.resolve(target, link))
-  links.setAnchors(
-    path,
-    headings.map(({ id }) => id),
-  )
-  const title = headings[0]?.text ?? path
-  const entries = passages.map((passage) => {
-    const isTop = passage.id === headings[0]?.id
-    return {
-      title: passage.title || title,
-      context: isTop ? path : contextOf(title, passage.section),
-      text: passage.text.trim(),
-      url: isTop ? url : `${url}#${passage.id}`,
-      weight: weightOf(path) * (isTop ? 1.4 : 1),
-    }
+function parsePage(content: string, target: Target, links: Links): Page {
+  const tokens = markdown.parse(content, {})
+  const hrefs: Page['hrefs'] = {}
+  rewriteLinks(tokens, (link) => {
+    hrefs[link.href] = links.resolve(target, link)
+    return link.href
   })
-  return { url, title, html, headings, entries, source: path, parent: `${posix.dirname(url)}/index.html` }
+  const passages = markPassages(tokens)
+  const lines = target.kind === 'source' ? tokens.at(-1)!.content.trimEnd().split('\n') : undefined
+  // Rows have no anchors on a git host, so links to them are not accepted.
+  const headings = passages.map(({ id }) => id).filter((id) => !id.startsWith('row:'))
+  links.setAnchors(target.path, lines?.map((_, index) => `L${index + 1}`) ?? headings)
+  return { ...target, content, hrefs, passages: target.kind === 'markdown' ? passages : [] }
 }
 
-function contextOf(title: string, section: string | undefined): string {
-  return section === undefined || section === title ? title : `${title} › ${section}`
-}
+const readers = { markdown: readDocument, directory: listDirectory, source: quoteSource }
 
-function weightOf(path: string): number {
-  // A setting of the broker comes before a connector's or a client's setting of the same name.
-  if (path === 'docs/reference/config.md') return 1.3
-  if (path.startsWith('docs/reference/')) return 1.2
-  return /^(docs\/(internals|formats|decisions)|tools)\//.test(path) ? 0.6 : 1
+/** Removes comments, and keeps the line numbers. */
+function readDocument(file: string): string {
+  return readFileSync(file, 'utf8').replace(/^<!--.*?-->/gms, (comment) => comment.replace(/./g, ''))
 }
 
 /** Lists a directory. Only its text files get pages, so that a link to test data does not publish a whole tree. */
-function renderDirectory(directory: string, { path, url }: Target, links: Links): Page {
+function listDirectory(directory: string, path: string): string {
   const items = readdirSync(directory, { withFileTypes: true })
     .filter(({ name }) => !name.startsWith('.') && name !== 'node_modules' && name !== 'dist')
     .sort((a, b) => a.name.localeCompare(b.name, 'en'))
     .map((entry) => {
       const file = join(directory, entry.name)
-      const name = `<code>${escapeHtml(entry.name)}${entry.isDirectory() ? '/' : ''}</code>`
-      if (!entry.isFile() || !isSource(file)) return `<li>${name}</li>`
+      const name = `\`${entry.name}${entry.isDirectory() ? '/' : ''}\``
+      if (!entry.isFile() || !isSource(file)) return `- ${name}`
       const title = entry.name.endsWith('.md') ? /^# (.+)/m.exec(readFileSync(file, 'utf8'))?.[1] : undefined
-      const label = title === undefined ? name : escapeHtml(title.replaceAll('`', ''))
-      return `<li><a href="${linkTo(url, links.add(`${path}/${entry.name}`).url)}">${label}</a></li>`
+      return `- [${title ?? name}](</${path}/${entry.name}>)`
     })
-  const title = /^docs\/[a-z]+$/.test(path) ? path.charAt(5).toUpperCase() + path.slice(6) : `${path}/`
-  const html = `<h1>${escapeHtml(title)}</h1>\n<ul class="listing">${items.join('\n')}</ul>`
-  return { url, title, html, headings: [], entries: [] }
+  const title = /^docs\/[a-z]+$/.test(path) ? path.charAt(5).toUpperCase() + path.slice(6) : `\`${path}/\``
+  return `# ${title}\n\n${items.join('\n')}\n`
 }
 
-/** Shows a source file with the line anchors that git hosts use, such as `#L12`. */
-function renderSource(file: string, { path, url }: Target, links: Links): Page {
-  const code = readFileSync(file, 'utf8').trimEnd()
-  const lines = code.split('\n').map((_, index) => `L${index + 1}`)
-  links.setAnchors(path, lines)
-  const numbers = lines.map((id) => `<span id="${id}">${id.slice(1)}</span>`).join('\n')
-  const html = `<h1 class="path">${escapeHtml(path)}</h1>
-<div class="code numbered"><pre class="numbers" aria-hidden="true">${numbers}</pre>
-<pre tabindex="0"><code>${highlight(code, posix.extname(path).slice(1))}</code></pre></div>`
-  return { url, title: path, html, headings: [], entries: [] }
+function quoteSource(file: string, path: string): string {
+  const language = posix.extname(path).slice(1).replace('mjs', 'js').replace('service', 'ini') || 'text'
+  const fence = '`'.repeat(10)
+  return `# \`${path}\`\n\n${fence}${language}:line-numbers anchors\n${readFileSync(file, 'utf8').trimEnd()}\n${fence}\n`
 }

@@ -1,5 +1,5 @@
 import type { Token } from 'markdown-it'
-import { plainText } from './tokens.ts'
+import { plainText } from './plain-text.ts'
 
 /** A table row. `name` is set if the row describes one named thing, such as a setting or an error. */
 export interface Row {
@@ -18,21 +18,15 @@ export function readTable(tokens: Token[]): Row[] {
     if (token.type === 'td_open') {
       const { cells } = rows.at(-1)!
       token.attrSet('data-label', labels[cells.length] ?? '')
-      if (tokens[index + 1]!.content.length > PROSE_LENGTH) token.attrSet('class', 'prose')
       cells.push(tokens[index + 1]!)
     }
   })
-  const hasProse = rows.some(({ cells }) => cells.some(({ content }) => content.length > PROSE_LENGTH))
   const described = rows.map(({ token, cells }) => ({ token, ...describeRow(cells, labels) }))
   // The tables of settings and metrics have too many columns for any screen, so they are always shown as cards.
   const isCatalog = labels.length > 4 && /^name$/i.test(labels[0]!) && described.every(({ name }) => name !== undefined)
-  if (isCatalog) tokens[0]!.attrSet('class', 'cards catalog')
-  else if (hasProse) tokens[0]!.attrSet('class', labels.length > 2 ? 'cards' : 'cards pairs')
+  if (isCatalog) tokens[0]!.attrSet('class', 'cards')
   return described
 }
-
-/** A cell with more characters than this needs a wide column. */
-const PROSE_LENGTH = 60
 
 function describeRow(cells: Token[], labels: string[]): Omit<Row, 'token'> {
   const texts = cells.map(({ children }) => plainText(children))

@@ -28,3 +28,9 @@ export const PUBLIC_MODULES: PublicModule[] = modules.map(([name, summary, guide
   summary,
   guide,
 }))
+
+/** The classes that applications create with `new`, besides errors. The reference hides all other constructors. */
+export const CONSTRUCTED_CLASSES = [
+  ...['Kafka', 'RegistryClient', 'SqlClient', 'Decimal', 'FarDate', 'PreciseDate', 'Struct', 'TypedNumber'],
+  ...['KafkaStreams', 'StreamRecord', 'StreamsBuilder', 'StreamsWorkers', 'Topology', 'TopologyTestDriver', 'Windowed'],
+]
