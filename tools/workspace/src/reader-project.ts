@@ -9,8 +9,8 @@ const root = workspaceFolder()
 
 /** The default port of each server that `--with` starts. */
 const COMPANION_PORTS = { console: 8080, 'schema-registry': 8081, rest: 8082, connect: 8083, sql: 8088 }
-/** The ports of the broker, of its metrics and of the Streams example. */
-const OTHER_PORTS = [9092, 9404, 7001]
+/** The ports of the broker, a second broker, a controller, the metrics and the Streams example. */
+const OTHER_PORTS = [9092, 9192, 9193, 9404, 7001]
 
 /** A shell command that was started in a `ReaderProject`. */
 export interface ShellCommand {
