@@ -1,10 +1,12 @@
 import { Command } from 'commander'
 import { expect, it } from 'vitest'
 import { program } from '../src/program/all-commands.ts'
-import { cliPage } from './cli-page.ts'
+import { cliPages } from './cli-page.ts'
 
 it('has a section for every runnable command', () => {
-  const page = cliPage(program())
+  const page = cliPages(program())
+    .map(({ content }) => content)
+    .join('')
   expect(page).toContain('## ottla broker start\n')
   expect(page).toContain('ottla topics describe [topics...] [options]')
   expect(page).toContain(
@@ -17,7 +19,9 @@ it('shows examples, choices and optional arguments of a command', () => {
   const root = new Command('tool')
   const child = root.command('go').description('Goes.').argument('[where]', 'a | place')
   child.option('-f, --fast').addHelpText('after', '\nExamples:\n  tool go home')
-  const page = cliPage(root)
+  const [index, { path, content: page } = {}] = cliPages(root)
+  expect(index?.content).toContain('| [`tool go`](cli/go.md) | Goes. |')
+  expect(path).toBe('docs/reference/cli/go.md')
   expect(page).toContain('## tool go\n\nGoes.\n\n```\ntool go [where] [options]\n```')
   expect(page).toContain('| `[where]` | a \\| place |  |')
   expect(page).toContain('```\nExamples:\n  tool go home\n```')

@@ -2,32 +2,39 @@ import type { Argument, Command, Option } from 'commander'
 
 const GENERATED = '<!-- generated, do not edit: `pnpm --filter @ottla/cli generate` writes it -->'
 
-const INTRODUCTION = `Every command, as \`ottla COMMAND --help\` shows it. From a clone the program is \`node apps/cli/bin/ottla.js\`. What a
-command reads goes to standard output, what it did and what went wrong to standard error.`
+const INTRODUCTION = `These pages show the same text as \`ottla COMMAND --help\`. In a clone, run \`node apps/cli/bin/ottla.js\` instead of \`ottla\`.
+Commands print data to standard output, and progress and errors to standard error.`
 
-/** Renders `docs/reference/cli.md`, which lists every command with its arguments and options. */
-export function cliPage(program: Command): string {
-  const sections = findRunnableCommands(program, []).map(({ command, path }) => section(command, path))
-  const exitCodes = afterHelp(program).replace(/^[\s\S]*?(?=Exit codes:)/, '')
-  return `${[
-    GENERATED,
-    '# The command line',
-    '',
-    INTRODUCTION,
-    '',
-    ...sections.flatMap((text) => [text, '']),
-    '## Exit codes',
-    '',
-    '```',
-    ...exitCodes.split('\n').slice(1),
-    '```',
-  ].join('\n')}\n`
+/** Renders the index `docs/reference/cli.md`, and a page for each top-level command with its subcommands. */
+export function cliPages(program: Command): { path: string; content: string }[] {
+  const page = (name: string, parts: string[]) => ({
+    path: `docs/reference/${name}.md`,
+    content: `${GENERATED}\n${parts.join('\n\n')}\n`,
+  })
+  const nameOf = (command: Command) => `\`${program.name()} ${command.name()}\``
+  const rows = program.commands.map((top) => [`[${nameOf(top)}](cli/${top.name()}.md)`, top.description()])
+  const exitCodes = afterHelp(program).replace(/^[\s\S]*?Exit codes:.*\n/, '')
+  return [
+    page('cli', [
+      '# The command line',
+      INTRODUCTION,
+      table(['command', 'description'], rows),
+      '## Exit codes',
+      fenced(exitCodes),
+    ]),
+    ...program.commands.map((top) =>
+      page(`cli/${top.name()}`, [
+        `# [Commands](../cli.md): ${top.name()}`,
+        ...findRunnableCommands(top, [program.name()]).map(({ command, path }) => section(command, path)),
+      ]),
+    ),
+  ]
 }
 
 /** Returns the commands that have no subcommands or have options of their own, each with its full name. */
 function findRunnableCommands(command: Command, before: readonly string[]): { command: Command; path: string }[] {
   const path = [...before, command.name()]
-  const isRunnable = command.commands.length === 0 || (before.length > 0 && command.options.length > 0)
+  const isRunnable = command.commands.length === 0 || command.options.length > 0
   const children = command.commands.flatMap((child) => findRunnableCommands(child, path))
   return isRunnable ? [{ command, path: path.join(' ') }, ...children] : children
 }

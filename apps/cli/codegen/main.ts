@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { program } from '../src/program/all-commands.ts'
-import { cliPage } from './cli-page.ts'
+import { cliPages } from './cli-page.ts'
 import { connectorsPage, connectPage, mirrorPage } from './connect-page.ts'
 import { remoteStoragePage } from './remote-storage-page.ts'
 import { sqlSettingsPage } from './sql-settings-page.ts'
@@ -10,7 +10,7 @@ import { toolsPage } from './tools-page.ts'
 /** Writes the reference pages, or with `--check` verifies that they are current. Returns the exit code. */
 export function main(root: string, args: readonly string[]): number {
   const pages = [
-    { path: 'docs/reference/cli.md', content: cliPage(program()) },
+    ...cliPages(program()),
     { path: 'docs/reference/connect-worker.md', content: connectPage() },
     { path: 'docs/reference/connectors.md', content: connectorsPage() },
     { path: 'docs/reference/kafka-tools.md', content: toolsPage() },
