@@ -32,8 +32,9 @@ export function namePartitions(partitions: readonly TopicPartition[]): string {
 const STATE_TOPICS = { groups: '__consumer_offsets', transactions: '__transaction_state' } as const
 
 /**
- * Collects the groups or transactions of the brokers that respond. No broker lists those whose partition of the state
- * topic has no leader, so that is a gap too. A caller that has listed all topics passes them, which saves a request.
+ * Lists the groups or transactions on the brokers that respond. The result is also reported as incomplete if a
+ * partition of the coordinators' state topic has no leader. A caller that already has the list of topics can pass it to
+ * save a request.
  */
 export async function listAtCoordinators<Item>(
   admin: Admin,

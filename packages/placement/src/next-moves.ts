@@ -39,8 +39,8 @@ export interface NextMoves<One> {
 }
 
 /**
- * Plans the moves for the most important goal that is not met. Call it again when they are complete, until it returns
- * none. No plan undoes the work for a more important goal, so that sequence ends.
+ * Plans the moves for the most important unmet goal. Call it again after the moves complete, until it returns no moves.
+ * This loop ends, because a plan never undoes progress on a more important goal.
  */
 export function* planNextMoves<One extends MovablePartition>(request: PlanRequest<One>): Steps<NextMoves<One>> {
   const { partitions, targets, others, goals, countTolerance } = request

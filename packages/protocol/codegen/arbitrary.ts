@@ -4,7 +4,7 @@ import { uuidFromBytes } from '../src/uuid.ts'
 import { type FieldModel, isFlexible, type MessageModel, type StructModel } from './model.ts'
 import { covers } from './version-range.ts'
 
-/** Random values of a message at a version, as the schema allows them. Fields that the version lacks are left out. */
+/** Generates random messages that are valid for a version. Fields that the version lacks are omitted. */
 export function arbitraryMessage(message: MessageModel, version: number): Arbitrary<object> {
   return arbitraryStruct(message.structs.at(-1)!, version)
 }
@@ -40,7 +40,7 @@ function integer(min: number, max: number): Arbitrary<number> {
 
 const bytes = fc.oneof(
   { weight: 8, arbitrary: fc.uint8Array({ maxLength: 40 }) },
-  // Long enough to be carried by reference.
+  // Large enough that the writer references the bytes instead of copying them.
   fc.integer({ min: 4000, max: 5000 }).map((size) => new Uint8Array(size).fill(size)),
 )
 

@@ -1,4 +1,4 @@
-// Bundles the generator, or another program over the schema, for a Node that cannot run TypeScript.
+// Bundles a script, such as the generator, together with the schema files, because Node 20 cannot run TypeScript.
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -30,7 +30,7 @@ export async function importWithSchema(file) {
   }
 }
 
-/** An object expression that holds the exports of every schema file of a folder, and the imports it needs. */
+/** Generates imports of all schema files in a directory, and an object literal with their exports. */
 function schemaFiles(folder, prefix) {
   const names = readdirSync(join(schemaFolder, folder))
     .filter((name) => name.endsWith('.ts') && !['notation.ts', 'errors.ts'].includes(name))

@@ -2,7 +2,7 @@ import { defaultOf, typeOf } from './emit-types.ts'
 import { type FieldModel, isFlexible, leastBytes, plainFields, type StructModel, taggedFields } from './model.ts'
 import { conditionOf } from './version-range.ts'
 
-/** The function that reads a struct. */
+/** Generates the function that reads a struct. */
 export function emitRead(struct: StructModel, isRoot: boolean): string {
   const { typeName } = struct
   const tagged = taggedFields(struct)
@@ -127,7 +127,7 @@ function readExpression(field: FieldModel, struct: StructModel): string {
   if ('struct' in element) {
     const read = `read${element.struct.typeName}(reader, version)`
     if (field.nullable === undefined) return read
-    // Kafka marks an absent struct with -1 among the plain fields, and with a varint of 0 inside a tagged one.
+    // Kafka encodes a null struct as -1 in a regular field, and as the varint 0 in a tagged field.
     return field.tag === undefined
       ? `reader.int8() < 0 ? null : ${read}`
       : `reader.unsignedVarint() <= 0 ? null : ${read}`

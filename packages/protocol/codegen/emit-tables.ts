@@ -12,7 +12,7 @@ export function exportNameOf(api: Api): string {
   return api.name[0]!.toLowerCase() + api.name.slice(1)
 }
 
-/** The versions that can be decoded, and those of them that are offered. */
+/** Returns the versions that Ottla can decode, and the subset that it advertises. */
 export function offeredVersions(api: Api): { decoded: VersionRange; offered: VersionRange } {
   const decoded = parseVersions(api.versions)!
   const unstable = api.unstable === undefined ? undefined : parseVersions(api.unstable)

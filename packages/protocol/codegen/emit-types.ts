@@ -38,7 +38,7 @@ export function elementTypeOf({ element }: FieldModel): string {
   }
 }
 
-/** The value of a field that the caller leaves out, as an expression. */
+/** Generates the expression for a field's default value. */
 export function defaultOf(field: FieldModel): string {
   if (field.default === null) return 'null'
   if (field.isArray) return '[]'

@@ -3,7 +3,7 @@ import { defaultOf } from './emit-types.ts'
 import { type FieldModel, isFlexible, plainFields, type StructModel, taggedFields } from './model.ts'
 import { conditionOf, covers, negationOf, type VersionRange } from './version-range.ts'
 
-/** The function that writes a struct. */
+/** Generates the function that writes a struct. */
 export function emitWrite(struct: StructModel, isRoot: boolean): string {
   const { typeName } = struct
   const flexible = isFlexible(struct)
@@ -97,7 +97,10 @@ function unknownBetween(from: number, to: string): string {
   return `if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, ${from}, ${to})`
 }
 
-/** Declares whether a tagged field will be written: it is in this version and not at its default. */
+/**
+ * Generates the check for whether to write a tagged field: the version must have it, and its value must not be the
+ * default.
+ */
 function presence(field: FieldModel, within: VersionRange, struct: StructModel): string[] {
   const condition = conditionOf(field.versions, within)
   const name = presenceName(field)
@@ -131,7 +134,7 @@ function rejectLoss(field: FieldModel, struct: StructModel, condition = differs(
   return `if (${condition}) throw new UnsupportedFieldError('${struct.messageName}', '${pathOf(field, struct)}', version)`
 }
 
-/** Throws for null in a version of the field that does not allow it. */
+/** Generates code that throws if the field is null in a version in which it is not nullable. */
 function rejectNull(field: FieldModel, struct: StructModel): string[] {
   if (field.nullable === undefined) return []
   const condition = conditionOf(field.nullable, field.versions)

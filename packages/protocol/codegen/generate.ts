@@ -116,7 +116,7 @@ function messageFile(messages: readonly MessageModel[], api: Api | undefined): s
         '}',
       ].join('\n'),
     )
-    // The codecs are constants, so the API comes after them.
+    // Move the API's declaration to the end, because it refers to the codec constants.
     parts.push(parts.shift()!)
   }
   const code = parts.join('\n\n')

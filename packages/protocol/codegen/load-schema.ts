@@ -2,7 +2,10 @@ import { readdirSync } from 'node:fs'
 import { errors } from '../schema/errors.ts'
 import type { Schema } from './generate.ts'
 
-/** Reads all schema files; for programs that can import TypeScript, which the tests can. `generate.mjs` bundles them. */
+/**
+ * Imports all schema files. This works only in tests, which can import TypeScript; `generate.mjs` bundles the files
+ * instead.
+ */
 export async function loadSchema(): Promise<Schema> {
   return { apis: await load(''), records: await load('records/'), errors }
 }

@@ -31,7 +31,9 @@ export type ElementType = { primitive: Primitive } | { struct: StructModel }
 
 export interface FieldModel {
   readonly name: string
-  /** The name of the local variable: the field's own, unless the generated code needs that name. */
+  /**
+   * The name of the local variable. It is the field's name, unless that would clash with a name in the generated code.
+   */
   readonly local: string
   readonly isArray: boolean
   readonly element: ElementType
@@ -115,7 +117,7 @@ class StructBuilder {
   #field(field: Field, within: VersionRange, path: readonly string[]): FieldModel[] {
     const where = `${this.#source.name}.${[...path.slice(1), field.name].join('.')}`
     const versions = intersect(within, parseVersions(field.versions))
-    // A struct that is shared is built once for each of its uses; the last one sees all versions.
+    // A shared struct is rebuilt for each field that uses it. The last build covers the versions of all those fields.
     if (versions === undefined) return []
     const isArray = field.type.startsWith('[]')
     const elementName = isArray ? field.type.slice(2) : field.type
@@ -184,7 +186,7 @@ const PRIMITIVE_BYTES: Record<Primitive, number> = {
   records: 4,
 }
 
-/** The fewest bytes that an element takes, over all versions that are flexible, or all that are not. */
+/** Returns the minimum encoded size of an array element, in either the flexible or the non-flexible versions. */
 export function leastBytes(element: ElementType, flexible: boolean): number {
   if ('primitive' in element) {
     const { primitive } = element

@@ -22,7 +22,7 @@ export function intersect(left: VersionRange, right: VersionRange | undefined): 
   return lowest > highest ? undefined : { lowest, highest }
 }
 
-/** The smallest range that holds both. */
+/** Returns the smallest range that contains both ranges. */
 export function span(left: VersionRange, right: VersionRange): VersionRange {
   return { lowest: Math.min(left.lowest, right.lowest), highest: Math.max(left.highest, right.highest) }
 }

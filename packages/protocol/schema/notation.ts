@@ -48,7 +48,7 @@ export interface Field extends FieldOptions {
   name: string
   type: FieldType
   versions: Versions
-  /** The fields of the struct, unless it is one of the `structs` of its message. */
+  /** The fields of the struct. Omitted if the message declares the struct in `structs`. */
   fields?: readonly Field[]
 }
 
@@ -122,7 +122,9 @@ export function record(schema: RecordSchema): RecordSchema {
   return schema
 }
 
-/** One field; a struct that only this field uses gets its fields as the last argument. */
+/**
+ * Declares a field. If its type is a struct that no other field uses, pass the struct's fields as the last argument.
+ */
 export function field(
   name: string,
   type: FieldType,

@@ -1,4 +1,4 @@
-/** Bytes to write: in one piece, or in several that are written one after the other without being joined. */
+/** Bytes to write: one buffer, or a list of buffers that are written in order without being concatenated. */
 export type BytesInput = Uint8Array | readonly Uint8Array[]
 
 export const NO_BYTES: Uint8Array = new Uint8Array(0)

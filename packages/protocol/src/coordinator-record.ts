@@ -42,7 +42,7 @@ export function coordinatorRecordType(key: Uint8Array): number {
   return new Reader(key).int16()
 }
 
-/** Reads a key whose type is that of the codec. */
+/** Decodes a record key. Its record type must match the codec. */
 export function decodeCoordinatorKey<Key>(codec: MessageCodec<Key>, key: Uint8Array): Key {
   const reader = new Reader(key)
   const type = reader.int16()

@@ -155,7 +155,7 @@ export class Reader {
     return size < 0 ? null : this.view(size)
   }
 
-  /** The next `size` bytes, not copied. */
+  /** Returns a view of the next `size` bytes, without copying them. */
   view(size: number): Uint8Array {
     const start = this.#take(size)
     return new Uint8Array(this.source.buffer, this.source.byteOffset + start, size)

@@ -17,7 +17,7 @@ export function recordToJson<T extends object>(codec: MessageCodec<T>, value: T,
   return structToJson(fields, value as Record<string, unknown>, version)
 }
 
-/** `JSON.stringify` without spaces, for values with bigints in them. */
+/** Like `JSON.stringify`, but also accepts bigints. */
 export function jsonText(value: Json): string {
   if (typeof value === 'bigint') return value.toString()
   if (Array.isArray(value)) return `[${value.map(jsonText).join(',')}]`

@@ -1,6 +1,5 @@
 /**
- * A uuid as Kafka prints it: 16 bytes in base64url without padding, 22 characters. A value like any
- * other, so it can be compared with `===` and be the key of a map.
+ * A UUID as Kafka prints it: 22 characters of base64url. It is a string so that it works with `===` and as a map key.
  */
 export type Uuid = string
 
@@ -35,7 +34,7 @@ export function isUuid(text: string): text is Uuid {
   return (bits & INVALID) === 0 && (sextetAt(text, UUID_CHARACTERS - 1) & 0xf) === 0
 }
 
-/** The uuid in the 16 bytes from `position` on; the caller has made sure that they are there. */
+/** Reads a UUID at `position`. The caller must check that 16 bytes are available. */
 export function uuidFromBytes(bytes: Uint8Array, position = 0): Uuid {
   const slot = bytes[position + UUID_BYTES - 1]!
   const cachedAt = slot * UUID_BYTES

@@ -21,8 +21,8 @@ const UNIT_NAME =
 const UNIT = new RegExp(`^([[(][^\\d].*[)\\]]|(${UNIT_NAME})(/(${UNIT_NAME}))?)$`, 'u')
 
 /**
- * Finds the rows that a spreadsheet has besides its data: units under the header, totals, and the real header under a
- * title. A row that might be one is held back until the next row, or the end of the file, decides it.
+ * Detects spreadsheet rows that are not data: units under the header, totals, and the real header under a title. A
+ * suspect row is buffered until the next row or the end of the file shows whether it is data.
  */
 export class SummaryRows {
   readonly #isSkipping: boolean

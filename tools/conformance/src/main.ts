@@ -431,7 +431,7 @@ const ownClientOnly = {
   parallel: 1,
 }
 
-/** Runs each client through the failover scenarios, and then through the others on the same cluster. */
+/** Runs each client through the failover scenarios, and then through the remaining scenarios on the same cluster. */
 async function judgeThroughFailover(options: ClientsOptions): Promise<number> {
   const cluster = await FailoverCluster.launch(options.broker === 'ottla' ? undefined : options.kafkaVersion)
   try {

@@ -37,7 +37,7 @@ export class OwnClient implements ForeignClient {
   #patience = patience
   #sessionTimeoutMs = 10_000
   readonly #members = new Map<string, Consumer>()
-  /** Producers by the name that the scenario gave them if they are transactional, otherwise by their options. */
+  /** The open producers. The key is the scenario's name for a transactional producer, and the options for any other. */
   readonly #producers = new Map<string, Producer>()
 
   lacks(ability: Ability): string | undefined {

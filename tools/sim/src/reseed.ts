@@ -28,8 +28,8 @@ export function reseedCommand(print: ReseedOptions['print'], onFailed: () => voi
 }
 
 /**
- * Replays a workload's regression seeds, and replaces those that miss their situations. A seed that fails is kept,
- * because it has found a fault. Returns whether all situations have a seed and no run has failed.
+ * Replays a workload's regression seeds, and replaces each seed that no longer triggers its rare situation. A failing
+ * seed is kept, because it has found a bug. Returns whether all situations have a seed and no run has failed.
  */
 export async function reseed(workload: Workload, { from, count, path, print }: ReseedOptions): Promise<boolean> {
   const entries = failedSeeds(path).filter((entry) => entry.workload === workload.name)

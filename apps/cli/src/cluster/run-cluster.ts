@@ -66,7 +66,10 @@ export function showHealth(options: ClusterOptions): Promise<void> {
   })
 }
 
-/** A drain outlives its broker, so a broker that returns under the same id would stay empty unnoticed. */
+/**
+ * A drain stays in effect after the broker is removed. Report it, or a new broker with that id would silently stay
+ * empty.
+ */
 async function printDrained(client: Client): Promise<void> {
   for (const id of await findDrainedBrokers(client)) printNotice(formatDrained(id))
 }

@@ -7,7 +7,7 @@ import type { ClusterAccess } from './cluster-access.ts'
 
 const WAIT_MS = 5_000
 
-/** Shortens the timeouts of a command that only describes. Operators run those during an outage, and cannot wait it out. */
+/** Shortens the timeouts of a read-only command, because operators need a quick result during an outage. */
 export function impatient<Access extends ClusterAccess>(access: Access): Access {
   const timeouts = { 'request.timeout.ms': WAIT_MS, 'socket.connection.setup.timeout.ms': WAIT_MS }
   return { ...access, clientDefaults: { ...timeouts, retryTimeoutMs: WAIT_MS } }

@@ -92,7 +92,7 @@ async function laterSettings(admin: AskedAdmin): Promise<Obstacle[]> {
     if (described.error !== undefined)
       return [{ what: type, name: owner, why: `its settings cannot be checked: ${described.error.message}` }]
     return described.settings.flatMap(({ name, value, source }) => {
-      // Kafka hides the values of the settings that it does not know either, such as those of plug-ins.
+      // Kafka hides the value of any setting that it does not recognize, such as a plug-in's setting.
       const isSet = type === 'broker' ? source !== 'default' && value !== null : source === type
       if (!isSet || type === 'broker-logger' || isUnderstood(type, name, value)) return []
       const why = `${type} ${owner} has ${name}=${value}, which Ottla would keep but not apply; delete it, or upgrade Ottla`

@@ -91,7 +91,7 @@ async function remove({
   if (!/^[A-Za-z0-9_-]{22}$/.test(controllerDirectoryId)) {
     throw new UsageError(`--controller-directory-id: '${controllerDirectoryId}' is not an id of 22 characters`)
   }
-  // The second space is that of Kafka 4.3's tool, and stays for scripts that match the line.
+  // Kafka 4.3's tool prints two spaces here. Keep them, because scripts may match the line.
   const what = `${unregister ? '' : ' '}KRaft controller ${controllerId} with directory id ${controllerDirectoryId}`
   const data = {
     action: 'remove',

@@ -31,7 +31,7 @@ export interface ClusterPlan extends Omit<SavedMetadata, 'topics'> {
   readonly losses: readonly string[]
 }
 
-/** Finds the snapshot to restore. `ownId` is that of the new cluster, which saves its own state too. */
+/** Finds the snapshot to restore. `ownId` is the id of the new cluster, which writes snapshots to the same store. */
 export async function chooseSnapshot(
   storage: RemoteStorage,
   ownId: string,

@@ -35,8 +35,9 @@ const SOURCE_SETTING = 'remote.log.restore.from'
 const TAKEOVER_SETTING = 'remote.log.restore.takeover'
 
 /**
- * Creates the topic with its old id and with `remote.log.restore.from`. The partitions' leaders do the rest, because only
- * they can keep clients out until the log is in place. This command plans the same restore, to show it and to check it.
+ * Creates the topic with its old id and with `remote.log.restore.from`. The partition leaders then restore the logs,
+ * because only a leader can block clients until its log is ready. This command computes the restore plan only to show
+ * and validate it.
  */
 export async function restore(topic: string, options: RestoreOptions): Promise<void> {
   const { topicId, plans } = await withStore(options, (storage) => planTopic(storage, topic, options.topicId))

@@ -48,7 +48,10 @@ const theme = EditorView.theme({
   '.cm-tooltip-autocomplete ul li[aria-selected]': { background: 'var(--accent)', color: 'var(--page)' },
 })
 
-/** Lists all streams and tables, and the columns of those that the text names, or of all if it names none. */
+/**
+ * Lists all streams and tables, and the columns of each one that `text` mentions. If it mentions none, lists all
+ * columns.
+ */
 function listNames(sources: ResultOf<'sql-sources'>, text: string): Completion[] {
   const upper = text.toUpperCase()
   const named = sources.filter(({ name }) => upper.includes(name.toUpperCase()))

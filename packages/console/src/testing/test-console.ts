@@ -10,7 +10,7 @@ import { type RunningConsole, startConsole } from '../console-server.ts'
 
 type Headers = Record<string, string>
 
-/** A console on a free port, and one visitor of it. */
+/** A console on a free port, with a client that acts as one user. */
 export class TestConsole {
   readonly running: RunningConsole
   /** Sent with each request. */

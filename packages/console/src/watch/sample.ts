@@ -2,7 +2,7 @@ import type { DescribedBroker, LogDirectory, PartitionMetadata, TopicTiering } f
 import type { HealthFinding } from '@ottla/operations'
 import type { RateMeter } from './rate-meter.ts'
 
-/** What a user sees of a cluster at one moment. */
+/** A snapshot of the cluster, limited to the resources that one user may see. */
 export interface Sample {
   readonly atMs: number
   readonly clusterId: string

@@ -22,7 +22,7 @@ interface Continuation {
   readonly rest: SearchEvent['rest']
 }
 
-/** Creates the tools that read records. Each server has its own, because they remember the cursors of its searches. */
+/** Creates the tools that read records. They store search cursors, so servers must not share them. */
 export function recordTools(): Tool[] {
   const cursors = new Cursors()
   const limit = z.number().int().min(1).max(50).default(10).describe('The most records to return')

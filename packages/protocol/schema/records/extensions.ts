@@ -1,4 +1,6 @@
-/** What Ottla's clients and brokers add to Kafka's messages, in a tagged field that Kafka skips. See `src/extension.ts`. */
+/**
+ * Ottla's extensions to Kafka's messages. They are sent in a tagged field that Kafka ignores. See `src/extension.ts`.
+ */
 import { field, record } from '../notation.ts'
 
 const extension = { kind: 'data', versions: '0', flexible: '0+' } as const

@@ -11,7 +11,10 @@ beforeAll(loadSyncCodecs)
 const LIMIT = 64 * 1024 * 1024
 const packing = compressionById.filter((type) => type !== 'none')
 
-/** Text with repetitions near and far, so that every codec has both literals and copies to write. */
+/**
+ * Returns text with repetitions at short and long distances, so that every codec emits both literals and
+ * back-references.
+ */
 function wordy(sizeBytes: number): Uint8Array {
   const bytes = new Uint8Array(sizeBytes)
   let state = 12345

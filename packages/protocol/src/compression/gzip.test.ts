@@ -6,7 +6,7 @@ import { gzip, gzipParts } from './gzip.ts'
 const limit = { limitBytes: 1_000_000 }
 const rest = Buffer.from('0102030405', 'hex')
 
-/** A member with every optional part of a header: extra field, name, comment, checksum. */
+/** Returns a gzip member whose header has all optional parts: extra field, name, comment and checksum. */
 function withFullHeader(content: Buffer): Buffer {
   const member = gzipSync(content)
   const header = Buffer.from(member.subarray(0, 10))

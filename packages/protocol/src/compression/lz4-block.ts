@@ -30,8 +30,8 @@ const LOOP_BYTES_MAX = 64
 const LATE_COPY = 'a copy is too close to the end of its block'
 
 /**
- * Decompresses the block from `start` to `end` of the source to `position` in the target and returns the position
- * after it. Nothing is written at or after `limit`, and no copy reaches back before `historyStart`.
+ * Decompresses the source bytes from `start` to `end` into the target at `position`, and returns the end position. The
+ * output must end by `limit`, and back-references must not point before `historyStart`.
  */
 export function decompressBlock(
   input: Lz4BlockInput,

@@ -124,7 +124,7 @@ async function acquireLargeContentLock(): Promise<() => void> {
   return leave
 }
 
-/** Loads what `compressSync` and `decompressSync` need for zstd. To be awaited once before them. */
+/** Loads the zstd library for `compressSync` and `decompressSync`. Await it once before calling them. */
 export async function loadZstdSync(): Promise<void> {
   if (!hasNodeZstd) await loadWasm()
 }
@@ -135,7 +135,7 @@ const DEFAULT_LEVEL = 3
 const SYNC_BYTES_MAX = 16 * 1024
 const SYNC_OUTPUT_BYTES_MAX = 256 * 1024
 
-/** The part of `node:zlib` that Node 20, whose types we compile with, does not have. */
+/** The zstd functions of `node:zlib`. They are declared here because Node 20's types lack them. */
 interface NodeZstd {
   zstdCompressSync(bytes: Uint8Array, options: object): Uint8Array
   zstdDecompressSync(bytes: Uint8Array, options: object): Uint8Array

@@ -37,12 +37,12 @@ export const PRODUCER_EPOCH_AT = 51
 export const BASE_SEQUENCE_AT = 53
 export const RECORD_COUNT_AT = 57
 
-/** Bytes of a whole batch header of magic 2. */
+/** The size of a batch header in message format (magic) 2. */
 export const BATCH_HEADER_BYTES = 61
 /** The size of the base offset and length fields, which are needed to determine a batch's size. */
 export const BATCH_PREFIX_BYTES = 12
 
-/** Where the fields of a message of magic 0 and 1 are. */
+/** The byte positions of the fields in message formats (magic) 0 and 1. */
 export const LEGACY_CRC_AT = 12
 export const LEGACY_ATTRIBUTES_AT = 17
 export const LEGACY_TIMESTAMP_AT = 18
@@ -64,7 +64,7 @@ export const NO_PRODUCER_EPOCH = -1
 export const NO_SEQUENCE = -1
 export const NO_LEADER_EPOCH = -1
 
-/** The codec that the attributes name, or undefined for an id that no codec has. */
+/** Returns the compression codec in a batch's attributes, or `undefined` if its id is unknown. */
 export function compressionOf(attributes: number): CompressionType | undefined {
   return compressionById[attributes & CODEC_BITS]
 }

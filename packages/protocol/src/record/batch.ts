@@ -237,7 +237,7 @@ export class BatchView {
     return new RecordCursor(bytes, position + BATCH_HEADER_BYTES, position + this.sizeBytes, this.recordContext())
   }
 
-  /** The records of an uncompressed batch of magic 2, as objects that may be kept. */
+  /** Iterates over an uncompressed batch of magic 2. Each record is a separate object, so the caller may keep it. */
   records(): IterableIterator<RecordView> {
     return this.recordCursor()[Symbol.iterator]()
   }

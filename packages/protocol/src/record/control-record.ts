@@ -83,7 +83,7 @@ export function encodeControlRecordKey(type: ControlRecordType): Uint8Array {
   return key
 }
 
-/** Reads the value of an ABORT or COMMIT. Throws a `CorruptBatchError` if it is not one. */
+/** Decodes the value of an ABORT or COMMIT marker. Throws a `CorruptBatchError` if it is malformed. */
 export function decodeEndTransactionMarker(value: Uint8Array | null): EndTransactionMarker {
   if (value === null || value.length < END_TRANSACTION_BYTES) {
     throw new CorruptBatchError('bad-control-record', 0, `End of transaction of ${value?.length ?? 'no'} bytes`)

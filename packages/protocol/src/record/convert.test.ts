@@ -71,7 +71,7 @@ describe('down-conversion, as Kafka 3.9.1 does it', () => {
       return builder.buildSync()
     }
     const oldBytes = old.buildSync()
-    // The gzip batch is large enough to be decompressed on another thread, between two that are not.
+    // Only the middle batch, with gzip, is large enough to be decompressed on another thread.
     const bytes = new Uint8Array([
       ...oldBytes,
       ...young('none', 2, 3),

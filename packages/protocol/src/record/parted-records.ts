@@ -9,7 +9,7 @@ import { type RecordContext, RecordCursor } from './record.ts'
 export class PartedRecords {
   /** The total size of the parts so far. */
   sizeBytes = 0
-  /** The largest length field of a record that spans chunks. Its cursor shows it without its content. */
+  /** The largest declared size of a record that spans chunks. The cursor omits the content of such a record. */
   largestSplitBytes = 0
   readonly #context: RecordContext
   #recordCount = 0

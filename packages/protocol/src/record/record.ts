@@ -99,13 +99,13 @@ export class RecordCursor implements RecordIterator {
   timestamp = -1
   attributes = 0
   offsetDelta = 0
-  /** Where key and value begin in `bytes`, and how long they are; -1 for null. */
+  /** The start positions in `bytes`, and the sizes, of the key and the value. A size of -1 means null. */
   keyPosition = 0
   keySize = -1
   valuePosition = 0
   valueSize = -1
   headerCount = 0
-  /** The whole record in bytes, its length field included. */
+  /** The size of the record, including its length field. */
   sizeBytes = 0
   /** The largest timestamp delta among the records that the last `moveOverOrdinary` skipped. */
   largestDelta = Number.NEGATIVE_INFINITY

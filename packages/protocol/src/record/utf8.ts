@@ -2,7 +2,7 @@
 
 const encoder = new TextEncoder()
 
-/** Bytes that `text` takes in UTF-8. */
+/** Returns the size of `text` in UTF-8 bytes. */
 export function sizeOfUtf8(text: string): number {
   let size = text.length
   for (let index = 0; index < text.length; index += 1) {

@@ -1,21 +1,20 @@
 /**
- * Zigzag varints as records use them: seven bits a byte, lowest first, the top bit says that more follow.
- *
- * The functions size and write; the reading side lives in `RecordCursor`, where the position is a field.
- * A varlong is given as two int32 halves, because the difference of two timestamps may need all 64 bits.
+ * Measures and writes the zigzag varints of records; `RecordCursor` reads them. Each byte holds seven bits, lowest
+ * first, and its top bit is set if more bytes follow. A varlong is passed as two int32 halves, because a timestamp
+ * delta may need all 64 bits.
  */
 
-/** Bytes that `value`, taken as an uint32, needs without zigzag. */
+/** Returns the encoded size in bytes of a uint32 as an unsigned varint. */
 export function sizeOfUnsignedVarint(value: number): number {
   return value === 0 ? 1 : ((38 - Math.clz32(value)) / 7) | 0
 }
 
-/** Bytes that the int32 `value` needs as a zigzag varint. */
+/** Returns the encoded size in bytes of an int32 as a zigzag varint. */
 export function sizeOfVarint(value: number): number {
   return sizeOfUnsignedVarint((value << 1) ^ (value >> 31))
 }
 
-/** Bytes that an int64 needs as a zigzag varlong. */
+/** Returns the encoded size in bytes of an int64 as a zigzag varlong. */
 export function sizeOfVarlong(high: number, low: number): number {
   const sign = high >> 31
   const zigzagHigh = ((high << 1) | (low >>> 31)) ^ sign

@@ -18,7 +18,10 @@ function identityOf({ partition, key, offset }: ConsumedRecord): string {
   return [partition, key.length, bytes.toString('latin1')].join(':')
 }
 
-/** The offset of the latest record of each key. A snapshot reads its records twice and keeps only this, not their values. */
+/**
+ * The offset of the latest record of each key. A snapshot reads the records twice, so that it need not keep their
+ * values in memory.
+ */
 export class LatestOffsets {
   readonly #offsets = new Map<string, number>()
   readonly #quota: Quota

@@ -35,7 +35,7 @@ export class EventReader {
     return events
   }
 
-  /** The records before the next event of that name. */
+  /** Reads until the next event called `name`, and returns the records before it. */
   async recordsUntil(name: string): Promise<ReadEvent[]> {
     return (await this.until(name)).filter((event) => event.name === 'message')
   }

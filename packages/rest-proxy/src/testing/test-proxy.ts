@@ -17,7 +17,7 @@ export interface Answered {
   readonly json: any
 }
 
-/** A proxy on a free port, and requests to it. */
+/** A proxy on a free port, with methods that send requests to it. */
 export class TestProxy {
   readonly server: RestServer
   readonly url: string
@@ -82,7 +82,7 @@ export async function startKafka(
   return { bootstrap, platform, client, stop: () => client.close().then(stop) }
 }
 
-/** The keys and values that a partition has, as text. */
+/** Returns the keys and values in a partition as strings. */
 export async function storedIn({ client }: TestKafka, topic: string, partition = 0): Promise<(string | null)[][]> {
   const stored: (string | null)[][] = []
   for await (const { key, value } of client.read({ topic, partition, from: 'earliest', until: 'end' })) {

@@ -154,7 +154,7 @@ it('keeps the records of a read whose caller has disconnected', async () => {
   await valuesOf(uri)
   const gone = request(`${uri}/records?timeout=60000`, { agent: false }).on('error', () => {})
   await new Promise((resolve) => gone.end(() => resolve(undefined)))
-  // A request on another connection is answered only after the proxy has read the one before it.
+  // The proxy responds on this second connection only after it has read the previous request.
   await proxy.ask('GET /brokers')
   gone.destroy()
   await proxy.ask('GET /brokers')

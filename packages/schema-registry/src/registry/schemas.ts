@@ -66,7 +66,7 @@ function importVersion(
 ): Change<SchemaVersion> {
   const candidate = parseCandidate(state, subject, request)
   const [holder] = state.byId(contextOf(subject), id)
-  // The other registry may have given one ID to the same text as two schema types.
+  // The other registry may have used one ID for two schemas with the same text but different types.
   const guids = [candidate.guid, guidOf(candidate.schema, candidate.references, candidate)]
   if (holder !== undefined && !guids.includes(holder.guid)) {
     const text = `Id ${id} belongs to another schema, that of version ${holder.version} of subject ${holder.subject}`

@@ -6,8 +6,8 @@ export type Outcome =
   /** The broker neither responded nor closed the connection within the timeout. */
   | { readonly kind: 'silence' }
   /**
-   * The broker accepted the request, and no response is compared. If the request is one that gets no response,
-   * acceptance means that the next request on the same connection got one.
+   * The broker accepted the request, and no response is compared. A request that has no response counts as accepted if
+   * the broker responds to the next request on the same connection.
    */
   | { readonly kind: 'taken' }
   /** The case could not continue, because an earlier response lacked required data. */

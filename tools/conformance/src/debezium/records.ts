@@ -58,7 +58,9 @@ export interface ComparisonRules {
   readonly corrections: Readonly<Record<string, Correction>>
   /** Removes the intended differences from the records of both sides. */
   readonly normalize?: Correction
-  /** Hides the values that change from run to run, beyond those that all connectors have. */
+  /**
+   * Masks this connector's own values that change between runs. Values common to all connectors are masked separately.
+   */
   mask?(json: string): string
 }
 

@@ -21,7 +21,10 @@ interface Line {
   readonly deadLetters?: readonly Recorded[]
 }
 
-/** Replays the cases in which Kafka 4.4 wrote a dead letter. In the others it lost the letter, which Ottla must not. */
+/**
+ * Replays the cases in which Kafka 4.4 wrote a dead letter. Cases in which Kafka lost it are skipped, because Ottla
+ * must not copy that fault.
+ */
 export async function replayDeadLetters(file: string): Promise<boolean> {
   const tally = new Tally()
   const disk = await startSecured({

@@ -15,7 +15,9 @@ const FIRST_REFERENCE_ID = 10_000
 const CREATE_WITH_COLUMNS =
   /^\s*CREATE\s+(?:OR\s+REPLACE\s+)?(?:SOURCE\s+)?(?:STREAM|TABLE)\s+(?:IF\s+NOT\s+EXISTS\s+)?(?:`[^`]*`|"[^"]*"|[^\s(]+)\s*\(/i
 
-/** Returns the topics that a case lists, those of its CREATE statements with columns, and those of its inputs. */
+/**
+ * Returns the topics that a test case lists, declares in a CREATE statement with columns, or writes input records to.
+ */
 export function listInitialTopics({ topics = [], statements, inputs = [] }: SqlCase): InitialTopic[] {
   const found = new Map<string, InitialTopic>()
   const add = (name: string | undefined, partitions = DEFAULT_PARTITIONS, replicas = 1) => {

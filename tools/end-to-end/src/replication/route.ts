@@ -21,7 +21,7 @@ export type Rows = ReadonlyMap<string, Readonly<Record<string, string>>>
 
 /** The source or the target of one seed. */
 export interface Side {
-  /** The settings of its connector, without those for topics. */
+  /** The connector's settings, except for the topic settings. */
   readonly settings: Settings
   /** Returns no rows if the table does not exist yet. */
   read(table: Table): Promise<Rows>

@@ -23,7 +23,7 @@ export interface SqlFlavor {
   sideEffect(): string
 }
 
-/** Generates SQL that is valid whichever rows exist, so that it needs no model of them. */
+/** Generates SQL that is valid for any table contents, so that the generator need not track the rows. */
 export class SqlWorkload {
   readonly tables: readonly SqlTable[] = ['t0', 't1'].map((name) => ({ name, columns: [{ name: 'n', type: 'int' }] }))
   readonly #dice: Dice

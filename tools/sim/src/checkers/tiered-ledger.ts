@@ -15,7 +15,7 @@ export class TieredLedger {
   deletedBelow = 0
   /** Retention may have deleted the records that are older than this. */
   expiredBeforeMs = 0
-  /** The records by offset. An offset has none until a client learns which record it holds. */
+  /** The records by offset. An entry is `undefined` until a client has learned which record is at that offset. */
   readonly #records: (KnownRecord | undefined)[] = []
 
   constructor(name: string) {

@@ -49,7 +49,7 @@ export class Results {
   }
 }
 
-/** What is kept of `Results` between runs. */
+/** The part of `Results` that is saved between runs. */
 export type Outcome = Pick<Results, 'passed' | 'seconds' | 'failures' | 'skips' | 'retries'>
 
 export function formatOutcome(name: string, { passed, seconds, failures, skips }: Outcome): string {

@@ -1,6 +1,6 @@
 import type { Outcome } from './results.ts'
 
-/** What `npm test` remembers about the first tier. */
+/** The state that `npm test` saves after a run of the first tier. */
 export interface LastRun {
   readonly nodeVersion: string
   /** A hash of each file that git does not ignore. */

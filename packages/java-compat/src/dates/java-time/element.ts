@@ -18,7 +18,10 @@ export interface Parsed {
 
 /** One part of a pattern, such as `yyyy`, a literal or an optional section. */
 export interface Element {
-  /** The number of digits, if the element always has that many. A number before it leaves those digits unread. */
+  /**
+   * The number of digits, if it is fixed. The parser of a directly preceding number leaves that many digits for this
+   * element.
+   */
   readonly fixedDigits?: number | undefined
   print(printed: Printed): string
   /** Returns the position after the element, or -1 if the text does not match. */

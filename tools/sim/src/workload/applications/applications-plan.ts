@@ -18,7 +18,10 @@ export type ApplicationEvent = (typeof orderlyEvents)[number] | (typeof faults)[
 export type ApplicationsPlan = ReturnType<typeof drawApplicationsPlan>
 export type MemberPlan = ApplicationsPlan['members'][number]
 
-/** Draws the parameters of a run. Each seed enables only some events, so that none of them hides another. */
+/**
+ * Picks random parameters for a run. Each seed enables only some kinds of events, because one kind can mask the bugs
+ * that another triggers.
+ */
 export function drawApplicationsPlan(random: SeededRandom) {
   const family = random.pick(['core', 'core', 'onFailure', 'onFailure', 'share', 'kafkajs'] as const)
   const isTransactional = family !== 'share' && random.chance(0.4)

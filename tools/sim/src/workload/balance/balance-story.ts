@@ -135,8 +135,8 @@ export class BalanceStory {
   }
 
   /**
-   * Repairs the faults, and lets the balancer work without expecting progress. The clients and the ISR watch go on checking
-   * safety, and the rest of the story shows that no record was lost once the dead broker has returned.
+   * Repairs the faults, and lets the balancer run without expecting progress. The clients and the ISR watcher keep
+   * checking safety. Later steps check that no record was lost, after the dead broker has returned.
    */
   async #endure(): Promise<void> {
     const stage = this.#stage

@@ -47,7 +47,7 @@ export class ClusterStage {
     this.history = new ReplicatedHistory(this.partitionIndexes.length)
   }
 
-  /** Whether all brokers have all metadata that any controller has. */
+  /** Whether every broker has caught up with the newest metadata on any controller. */
   get isMetadataKnown(): boolean {
     const end = this.metadataEnd
     return end !== undefined && this.plan.brokerIds.every((id) => this.knowsMetadata(id, end))

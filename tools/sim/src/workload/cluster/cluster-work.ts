@@ -3,7 +3,7 @@ import { ConnectionError } from '@ottla/client/connection'
 import { KafkaError } from '@ottla/protocol'
 import type { ClusterStage } from './cluster-stage.ts'
 
-/** An application that runs alongside the plain clients and does its own checks. */
+/** An application that runs alongside the simulator's own low-level clients, and does its own checks. */
 export interface ClusterWork {
   /** The topics that the application needs, with their settings. */
   readonly topics: readonly { readonly name: string; readonly configs?: Readonly<Record<string, string>> }[]

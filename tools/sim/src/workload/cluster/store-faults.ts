@@ -56,7 +56,8 @@ export class StoreFaults {
         act(id)
       })
     }
-    // A failed remote read is UNKNOWN_SERVER_ERROR, which ends an application's consumer. Only the plain clients retry.
+    // A failed remote read returns UNKNOWN_SERVER_ERROR, which would stop an application's consumer. Only the
+    // simulator's own low-level clients retry it.
     if (operation === 'get' && plan.work !== undefined) return { delayMs }
     if (this.#state === 'down') return { delayMs, outcome: 'fail' }
     if (this.#state !== 'flaky' || random.chance(0.7)) return { delayMs }

@@ -13,7 +13,7 @@ export function canHold({ disorderMs }: Drawing, holds: number): boolean {
 
 const isColumn = ({ sql }: Expression) => /^\w+\.\w+$/.test(sql)
 
-/** Draws a join of any kind that its sides allow. Returns undefined if there is none. */
+/** Picks a random join that is valid for the two inputs. Returns `undefined` if no join is valid. */
 export function drawJoin(drawing: Drawing, left: From, right: From): From | undefined {
   const { random } = drawing
   const isWindowed = right.type === 'STREAM'

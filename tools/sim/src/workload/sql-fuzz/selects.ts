@@ -75,7 +75,7 @@ export const explode: DrawSelect = (drawing, from) => {
   return { ...result, ...code`SELECT ${withTime(items, from.time)} ${rows}` }
 }
 
-/** Any one of a set of duplicates may pass, so the query selects only what they have in common. */
+/** Deduplication may keep any of the duplicate rows, so the query selects only the columns in which they are equal. */
 export const deduplicate: DrawSelect = (drawing, from) => {
   const { random } = drawing
   if (from.windowBytes > 0 || from.inputs.length > 1) return undefined
@@ -93,7 +93,7 @@ export const deduplicate: DrawSelect = (drawing, from) => {
   return { ...result, ...select(`${from.time} / ${slotMs}`), sql, isTimed: slotMs === 1 }
 }
 
-/** Rows that tie have the same values, because the query sorts by all that it selects. */
+/** The query sorts by every selected column, so tied rows are identical and their order does not matter. */
 export const rank: DrawSelect = (drawing, from) => {
   const { random } = drawing
   const [by, values] = [random.chance(0.2) ? [] : drawList(drawing, from, 2), drawList(drawing, from, 3)]

@@ -22,7 +22,7 @@ export interface TieredTurn {
   readonly faults: readonly TieredFault[]
 }
 
-/** What happens in a short run. */
+/** The script of a short run. */
 export interface TieredScript {
   readonly turns: readonly TieredTurn[]
   /** The action that must empty the store at the end. */

@@ -110,7 +110,9 @@ export class TieredStory {
     }
   }
 
-  /** Stops a broker while the others go on copying, and then makes it the leader with what it has. */
+  /**
+   * Stops a broker while the other brokers keep copying, and then elects it as the leader although its log is stale.
+   */
   async #electUncleanly(faults: readonly TieredFault[]): Promise<void> {
     const { world, plan, cluster, machines } = this.#stage
     await this.#steps.makePeace()
