@@ -9,6 +9,7 @@ import {
   ReflectionKind as Kind,
   KindRouter,
   makeRecursiveVisitor,
+  TypeScript,
 } from 'typedoc'
 
 const readJson = (file) => JSON.parse(readFileSync(file, 'utf8'))
@@ -44,16 +45,23 @@ const app = await Application.bootstrapWithPlugins({
   groupOrder: ['Main entry points', 'Constructors', 'Functions', 'Classes', '*', 'Not exported'],
   useFirstParagraphOfCommentAsSummary: true,
   includeHierarchySummary: false,
+  navigation: { includeGroups: true, includeFolders: false },
   navigationLinks: { Manual: `${base}docs/` },
   favicon: 'icon.svg',
 })
 
+/** The ids of all classes. TypeDoc reports a class as an interface if only its type is exported. */
+const classes = new Set()
+
 /** Gives pages addresses such as `client/class-Producer.html`. */
 class Router extends KindRouter {
-  getIdealBaseName({ kind, name, parent }) {
+  getIdealBaseName({ id, kind, name, parent }) {
     if (kind === Kind.Module) return `${name.replace('@ottla/', '')}/index`
     const prefix = { [Kind.TypeAlias]: 'type', [Kind.Variable]: 'constant' }[kind] ?? Kind[kind].toLowerCase()
-    return this.getIdealBaseName(parent).replace(/[^/]*$/, `${prefix}-${name}`)
+    const start = parent.kindOf(Kind.Module)
+      ? this.getIdealBaseName(parent).replace(/index$/, '')
+      : `${this.getIdealBaseName(parent)}.`
+    return `${start}${classes.has(id) ? 'class' : prefix}-${name}`
   }
 }
 const router = new Router(app)
@@ -63,8 +71,9 @@ const commentOf = (symbol) => symbol.comment ?? symbol.signatures?.[0]?.comment 
 const listSymbols = (project) => project.children.flatMap((module) => module.children ?? [])
 
 app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, symbol) => {
-  const file = context.getSymbolFromReflection(symbol)?.declarations?.[0]?.fileName
-  const module = modules[files.indexOf(file)]
+  const declaration = context.getSymbolFromReflection(symbol)?.declarations?.[0]
+  if (declaration && TypeScript.isClassDeclaration(declaration)) classes.add(symbol.id)
+  const module = modules[files.indexOf(declaration?.fileName)]
   if (module === undefined) return
   symbol.name = module.name
   symbol.comment = new Comment([{ kind: 'text', text: `${module.summary} [Read the guide](${module.guide}) first.` }])

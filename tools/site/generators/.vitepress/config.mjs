@@ -68,7 +68,7 @@ export default {
       { text: 'Manual', link: '/docs/' },
       { text: 'API reference', link: '/api/', target: '_self' },
     ],
-    sidebar,
+    sidebar: { '/source/': [], '/': sidebar },
     outline: [2, 3],
     search: { provider: 'local', options: { detailedView: false, _render: () => '' } },
   },

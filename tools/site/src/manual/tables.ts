@@ -22,9 +22,9 @@ export function readTable(tokens: Token[]): Row[] {
     }
   })
   const described = rows.map(({ token, cells }) => ({ token, ...describeRow(cells, labels) }))
-  // The tables of settings and metrics have too many columns for any screen, so they are always shown as cards.
+  // The tables of settings, metrics and flags are too wide for most screens, so they are shown as cards.
   const isCatalog = labels.length > 4 && /^name$/i.test(labels[0]!) && described.every(({ name }) => name !== undefined)
-  if (isCatalog) tokens[0]!.attrSet('class', 'cards')
+  if (isCatalog || labels[0] === 'argument or option') tokens[0]!.attrSet('class', 'cards')
   return described
 }
 

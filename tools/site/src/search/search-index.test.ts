@@ -17,6 +17,8 @@ const QUERIES = {
   'operate/security': 'ssl, enable mTLS, authentification, permissions, kerberos, rotate certificates',
   'develop/schema-evolution': 'schema evolution, backward compatibility, incompatible schmea',
   'operate/troubleshooting': "can't connect, NOT_ENOUGH_REPLICAS, OffsetOutOfRangeException, advertised.listeners",
+  'operate/tuning': 'compression, linger.ms, how many partitions, rack awareness',
+  'packages/client': 'commit offsets manually, retry failed messages, poison pill',
   'operate/groups': 'reset offsets, delete consumer group',
   'operate/monitor': 'consumer lag, prometheus, grafana dashboards',
   'operate/kubernetes': 'k8s, helm chart, kuberntes',
