@@ -23,8 +23,9 @@ const SYNONYM_WEIGHT = 0.8
 /** MiniSearch's typical score for a word in a heading. */
 const HEADING_SCORE = 25
 const ROW_WEIGHT = 0.5
-/** The first pattern that matches a page's URL applies. Guides come before the reference and the internals. */
+/** The first pattern that matches a page's URL applies. The broker's main guides come first, and the API last. */
 const PAGE_WEIGHTS: [RegExp, number][] = [
+  [/^docs\/operate\/(security|upgrade|topics|brokers|groups|monitor)\./, 1.15],
   [/^docs\/(start|concepts|develop|operate)\/|^packages\/(client|testing|streams|serdes|schema-registry)\//, 1],
   [/^docs\/(migrate\/|reference\/(sql|performance|compatibility)\.)|^index/, 0.9],
   [/^docs\/reference\/(config|errors)\./, 0.55],
@@ -141,10 +142,10 @@ export default class SearchIndex {
 
   /** Replaces an unknown word with the likeliest known word that completes it or is spelled almost the same. */
   #correct(word: string): string {
-    const isInflected = /(s|ed|ing)$/.test(word) && this.#find(stemmer(word)).length > 0
+    const candidates = [...this.#counts.atPrefix(word)]
+    const isInflected = candidates.length === 0 && /(s|ed|ing)$/.test(word) && this.#find(stemmer(word)).length > 0
     if (this.#counts.has(word) || isInflected || findSynonyms(stemmer(word)).length > 0) return word
     const letters = (text: string) => [...text].sort().join('')
-    const candidates = [...this.#counts.atPrefix(word)]
     for (const [known, [count, distance]] of this.#counts.fuzzyGet(word, 2)) {
       // Two swapped letters count as one mistake.
       const mistakes = letters(known) === letters(word) ? 1 : distance
