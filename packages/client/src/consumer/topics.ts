@@ -23,7 +23,7 @@ export type RecordOf<Selection, K, V> = Selection extends readonly [AnyTopic, An
 type NamedRecordOf<One> =
   One extends Topic<infer K, infer V, infer Name> ? ConsumedRecord<K, V> & { readonly topic: Name } : never
 
-/** A record that may come from a retry topic, so that its `topic` does not tell its types. */
+/** A record that may come from a retry topic. Its key and value types therefore cannot be narrowed by `topic`. */
 export type RetriedRecord<R> = R extends ConsumedRecord<infer K, infer V> ? ConsumedRecord<K, V> : never
 
 export interface TopicDeserializers {

@@ -233,7 +233,7 @@ export class Sender {
       sizeBytes += bytes.length
       queue.send(batch, connection, identity.current!)
       batches.push(batch)
-      // Move the partition to the end, so that those that did not fit go first next time.
+      // Move the partition to the end, so that partitions that did not fit into this request go first next time.
       this.#due.delete(queue)
       if (queue.waiting[0]?.isDue) this.#due.add(queue)
     }
@@ -377,7 +377,7 @@ export class Sender {
     }
   }
 
-  /** A transaction that fails with its first rejected record has no use for the others. */
+  /** If one rejected record fails the whole transaction, there is no point in resending the batch's other records. */
   #mayHaveValidRecords({ isSettled, recordCount }: QueuedBatch, { errorName }: KafkaError): boolean {
     const { gate, failsWholeBatch } = this.#options
     return (

@@ -7,7 +7,7 @@ import { DEFAULT_PLACEHOLDER } from '../sql/unavailable-value.ts'
 
 const PACKAGE = 'com.mongodb.kafka.connect.sink'
 
-/** A setting that names one of the original's classes. The first one is the default. */
+/** Declares a setting whose value is a class name of the Java connector. The first name is the default. */
 function classChoice(subpackage: string, names: readonly string[]) {
   const classes = names.map((name) => name && `${PACKAGE}.${subpackage}.${name}`)
   return choice(classes, classes[0]!)

@@ -66,7 +66,7 @@ export interface OriginalSettingsCheck {
   readonly problems: Readonly<Record<string, string>>
   /** The reason why a setting has no effect, for each such setting. */
   readonly withoutEffect: Readonly<Record<string, string>>
-  /** The settings that neither the plug-in, nor its original, nor the worker knows. */
+  /** The settings that are unknown to the plug-in, to the Java plug-in that it replaces, and to the worker. */
   readonly unknown: readonly string[]
 }
 

@@ -27,7 +27,7 @@ export interface TimestampColumn {
 /** A stream or a table. It is plain data, so that it can be stored in a plan. */
 export interface Source {
   readonly name: string
-  /** The name that it was created with, if SWAP WITH has renamed it. Its generated schemas keep that name. */
+  /** The source's original name, if SWAP WITH has renamed it. Generated schemas keep the original name. */
   readonly originalName?: string | undefined
   readonly type: SourceType
   readonly columns: readonly Column[]

@@ -6,7 +6,7 @@ import type { Expression } from '../syntax/expression.ts'
 import { formatExpression } from '../syntax/format-expression.ts'
 import type { Value } from '../types/value.ts'
 
-/** What an expression without columns needs to be evaluated. */
+/** The environment for evaluating an expression that refers to no columns. */
 export type ConstantEnvironment = Omit<ExpressionEnvironment, 'onError'>
 
 /** The scope of an expression that has no input row. */

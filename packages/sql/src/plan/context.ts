@@ -3,7 +3,7 @@ import { SqlError } from '../errors.ts'
 import type { FunctionCatalog } from '../functions/catalog.ts'
 import type { Override } from '../syntax/statement.ts'
 
-/** What a statement is planned against. */
+/** The inputs of the planner, besides the statement itself. */
 export interface PlanContext {
   readonly catalog: Catalog
   readonly functions: FunctionCatalog

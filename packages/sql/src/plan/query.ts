@@ -11,7 +11,7 @@ import type { Relation } from './relation.ts'
 import { projectForClient, projectForRecords, type Result } from './result.ts'
 import { planSelect } from './select.ts'
 
-/** Where the rows of a query go. */
+/** The destination of a query's rows. */
 export type Destination =
   | { readonly kind: 'client' | 'subquery' }
   | { readonly kind: 'topic'; readonly targetColumns?: readonly Field[] | undefined }

@@ -39,7 +39,7 @@ export function isSameEncoding(a: KeyEncoding, b: KeyEncoding): boolean {
 export function repartition(step: Step, relation: Relation, name: string, key: KeyEncoding): Step {
   if (relation.type === 'STREAM') return { kind: 'repartition', input: step, name, key }
   const { width } = relation
-  // A table that was just read from its topic is moved before it is stored, so that it needs only one store.
+  // Repartition a source table before materializing it, so that it needs only one store.
   if (step.kind === 'toTable') return { ...step, input: { kind: 'repartition', input: step.input, name, key }, key }
   return {
     kind: 'toTable',

@@ -256,8 +256,8 @@ function readValue(): Value {
 export const rowSerde: Serde<Row> = { isImmediate: true, serialize: encodeRow, deserialize: decodeRow }
 
 /**
- * The serde for the states of aggregates, which are never changed in place. Streams may keep those that have only numbers,
- * such as counts and sums. A string could be a slice that keeps its whole record in memory.
+ * The serde for aggregate states, which are immutable. Streams may cache a state unserialized if it has only numbers,
+ * such as counts and sums. Strings are excluded, because a slice can keep its whole record in memory.
  */
 export const stateSerde: RetainingSerde<Row> = { ...rowSerde, canRetain: (state) => state.every(isNumeric) }
 

@@ -267,7 +267,7 @@ export class SqlService {
     await logs.start()
     await createLogStream(this.#parts, this.ownCaller)
     if (statements !== undefined) await runHeadless(this.#parts, statements, this.ownCaller)
-    // Queries start only now, so that those that later commands replace or terminate never run.
+    // Start queries only after the replay, so that a query never runs if a later command replaces or terminates it.
     isReplayed = true
     this.#reconcile()
     this.#sweeper = new LeftoverSweeper(context, commands, (id) => this.#push.running.has(id))

@@ -9,7 +9,7 @@ import type { StatementText } from './split.ts'
 import type { ColumnDefinition, Property, SourceType, Statement } from './statement.ts'
 import { TokenReader } from './token-reader.ts'
 
-/** What the meaning of a statement's text depends on. */
+/** Options that affect how a statement is parsed. */
 export interface ParseOptions {
   /** The values of `${name}`. The letter case of a name does not matter. */
   readonly variables?: ReadonlyMap<string, string> | undefined

@@ -25,7 +25,7 @@ export interface SqlTestOptions {
   /** Server settings under their full names, such as `ksql.persistence.default.format.value`. */
   readonly settings?: Readonly<Record<string, string>>
   readonly functions?: readonly UserFunction[]
-  /** The wall-clock time, which stands still. It is also the default timestamp of records. Default: 0. */
+  /** The wall-clock time, which does not advance. It is also the default timestamp of records. Default: 0. */
   readonly nowMs?: number
 }
 

@@ -119,7 +119,8 @@ export class TopicPlanner {
     }
     for (const [topic, size] of this.fixedRepartitionSizes()) sizes.set(topic, size)
     const fixed = new Set(sizes.keys())
-    // A repartition topic keeps its size when partitions are added upstream, so that its keys stay with their state.
+    // A repartition topic keeps its partition count when partitions are added upstream, so that each key stays on the
+    // task with its state.
     for (const [topic, size] of existing)
       if (this.sources.isRepartition(topic) && !fixed.has(topic)) sizes.set(topic, size)
     this.#deriveRepartitionSizes(sizes)

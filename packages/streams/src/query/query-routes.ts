@@ -61,7 +61,7 @@ export function routeQuery(
   return routes
 }
 
-/** Reads the instances one after the other, so that the caller's pace limits the memory that results take. */
+/** Queries the instances one at a time, so that results do not pile up in memory if the caller is slow. */
 export async function* queryInstances<T>(view: InstanceView, query: DistributedQuery<T>): AsyncGenerator<T> {
   rejectMisspelt('queryInstances', query, ['store', 'partitions', 'staleStores', 'read'])
   const failed: (HostInfo | undefined)[] = []

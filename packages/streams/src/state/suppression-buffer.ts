@@ -20,7 +20,7 @@ export interface SuppressionBufferOptions<K, V> {
 }
 
 interface Buffered {
-  /** The time that determines when the key is emitted: that of its first update since it was last emitted. */
+  /** The timestamp of the key's first update since it was last emitted. It determines when the key is emitted next. */
   readonly time: number
   /** The value that the key had before it was buffered. */
   readonly prior: Uint8Array | null

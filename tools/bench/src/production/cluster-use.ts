@@ -7,7 +7,10 @@ interface Process {
 }
 
 export interface ClusterUse {
-  /** The CPU time of all nodes, without that of the JVMs' compiler threads, which a long-running broker does not spend. */
+  /**
+   * The CPU time of all nodes. The JVMs' JIT compiler threads are excluded, because they are idle in a long-running
+   * broker.
+   */
   readonly cpuSeconds: number
   readonly compilerSeconds: number
   readonly residentMb: number

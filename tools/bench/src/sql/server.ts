@@ -98,7 +98,10 @@ function loadHttp2(port: number, seconds: number, lookups: readonly Lookup[]): R
   })
 }
 
-/** Measures a server of a new service, which also creates its command topic, until it has run its first statement. */
+/**
+ * Measures the time from the start of a new SQL service to its first completed statement, including the creation of the
+ * command topic.
+ */
 async function measureReady(stage: Stage, name: string): Promise<Measures> {
   // The first call of `fetch` loads Node's HTTP client, which must not count.
   await fetch('data:,')

@@ -89,8 +89,9 @@ export class OffsetCommitter {
     const { cluster, link, groupId, timeoutMs, membership, assigned } = this.#options
     const member = membership()
     let missing = offsets
-    // A cooperative member keeps its partitions while it joins, so a commit can race with the new generation. It is
-    // retried only if no other member can have owned them since, or it could overwrite that member's offsets.
+    // A cooperative member keeps its partitions while it joins, so a commit can race with the new generation. Retry
+    // only if no other member can have owned the partitions meanwhile. Otherwise the retry could overwrite that
+    // member's offsets.
     const owned = offsets.map((one) => assigned(one))
     const ownsAll = () => owned.every((one) => one !== undefined && !one.isLost && assigned(one) === one)
     let raceError: KafkaError | undefined

@@ -34,8 +34,9 @@ export class GroupReaders {
   }
 
   /**
-   * Runs a handler. If a stalled one is still working on the same partition, the new one gets an async context, by which
-   * `memberFor` tells them apart. Other handlers get none, because a context slows down every promise of the process.
+   * Runs a handler. If a stalled handler is still working on the same partition, the new handler gets an async context,
+   * so that `memberFor` can distinguish the two. Contexts are otherwise avoided, because they slow down every promise
+   * in the process.
    */
   async track(handler: RunningHandler, handle: () => Promise<void>): Promise<void> {
     const hasRival = this.#findCaller(handler.groupId, handler) !== undefined

@@ -56,7 +56,10 @@ export class BinlogSession {
     return new Catalog(variables.get('character_set_server')!, Number(variables.get('lower_case_table_names')))
   }
 
-  /** Whether offsets have GTIDs. Debezium's connector for MySQL cannot read those of MariaDB, so it gets none. */
+  /**
+   * Whether offsets include GTIDs. Debezium's MySQL connector cannot read MariaDB's GTIDs, so that combination omits
+   * them.
+   */
   get tracksGtids(): boolean {
     const { isMariadb, variables } = this.server
     return isMariadb ? this.capture.connector === 'mariadb' : variables.get('gtid_mode') === 'ON'

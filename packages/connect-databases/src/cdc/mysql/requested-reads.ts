@@ -33,8 +33,9 @@ export class RequestedReads implements SnapshotDatabase<Cell>, LogProbe {
   }
 
   /**
-   * Returns the definition with which a table is read now. The history's is preferred, so that records have the same
-   * schema as the streamed ones. It is outdated if the binlog has DDL that the connector has not reached.
+   * Returns the table definition to use for a read. Prefers the definition in the schema history, so that the records
+   * have the same schema as streamed records. That definition is outdated if the binlog has DDL that the connector has
+   * not reached.
    */
   async describe(id: TableId): Promise<Table | undefined> {
     const { control, catalog } = this.#session

@@ -48,8 +48,8 @@ export function parseCdcOffset(stored: SourcePosition): CdcOffset {
 }
 
 /**
- * Debezium stores the position of its last change, but not how many records it wrote there. One record is certain, so
- * only that one is skipped.
+ * Debezium stores the position of its last change, but not how many records it wrote for that change. It wrote at least
+ * one, so only the first record is skipped.
  */
 function partialOfDebezium({ txId, messageType }: SourcePosition, lsn: bigint): PartialTransaction | undefined {
   const isChange = ['INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'MESSAGE'].includes(String(messageType))

@@ -3,7 +3,7 @@ import type { CapturedTable } from '../events/captured-table.ts'
 import type { RowChange } from '../events/change-events.ts'
 import type { Row } from '../events/struct-reader.ts'
 
-/** What is left under the key that a change takes from a row: no row, the row written last, or maybe some row. */
+/** The state of a row's old key after a change: no row has it, the last written row has it, or it is unknown. */
 export type OldKeyState = 'free' | 'taken' | 'unknown'
 
 const KEYS_MAX = 100_000

@@ -39,7 +39,10 @@ export interface RowPlan {
   readonly casts: readonly string[]
   /** The indexes of the columns that an existing row keeps. */
   readonly kept?: readonly number[]
-  /** The table's number of columns, if the plan clears those without a field. A new column outdates such a plan. */
+  /**
+   * The table's column count, if the plan clears columns that the record has no field for. Adding a column invalidates
+   * such a plan.
+   */
   readonly tableWidth: number | undefined
   /** Returns the plan for one record. It differs from this plan if the record has placeholders for unchanged values. */
   planFor(record: SinkRecord): RowPlan

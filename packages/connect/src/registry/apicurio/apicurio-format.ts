@@ -5,7 +5,7 @@ import type { SchemaId } from './apicurio-registry.ts'
 export type Write = (value: ConnectValue, headers: RecordHeader[]) => Uint8Array
 export type Read = (payload: Buffer) => SchemaAndValue
 
-/** The bytes of one of Apicurio's converters. `stored` is a schema from the registry, after those that it refers to. */
+/** The wire format of an Apicurio converter. `stored` lists a schema's dependencies, followed by the schema itself. */
 export interface ApicurioFormat {
   readonly artifactType: string
   readonly idKind: SchemaId['kind']

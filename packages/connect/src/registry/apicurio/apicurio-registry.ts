@@ -43,7 +43,7 @@ export class ApicurioRegistry {
     return { kind, id }
   }
 
-  /** Returns a schema after all those that it refers to. */
+  /** Returns a schema's dependencies, followed by the schema itself. */
   async fetchSchemas({ kind, id }: SchemaId): Promise<string[]> {
     const paths = new Set<string>()
     const schemas = new Set<string>()

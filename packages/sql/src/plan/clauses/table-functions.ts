@@ -6,7 +6,10 @@ import { type Call, distinctCalls, rejectSetFunctions } from '../calls.ts'
 import type { Planning } from '../planning.ts'
 import type { Relation } from '../relation.ts'
 
-/** Plans the table functions of a SELECT list. Returns the relation with their results, and the scope that finds those. */
+/**
+ * Plans the table functions of a SELECT list. Returns the relation with their result columns, and a scope that resolves
+ * those columns.
+ */
 export function planTableFunctions(
   input: Relation,
   inputScope: Scope,

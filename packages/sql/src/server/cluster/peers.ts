@@ -19,7 +19,7 @@ export interface QueryWatermark {
   readonly heldBy: { readonly topic: string; readonly partition: number } | null
 }
 
-/** Returns the earliest watermark. One that waits for no partition counts only if none does. */
+/** Returns the earliest watermark. Watermarks that wait for no partition are ignored, unless there are no others. */
 export function slowestWatermark(all: readonly (QueryWatermark | undefined)[]): QueryWatermark | undefined {
   const known = all.filter((one) => one !== undefined).sort((a, b) => (a.timestamp ?? -1) - (b.timestamp ?? -1))
   return known.find(({ heldBy }) => heldBy !== null) ?? known.findLast(({ timestamp }) => timestamp !== null)

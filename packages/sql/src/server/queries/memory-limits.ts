@@ -66,7 +66,7 @@ export function measureCache(step: Step, settings: SqlSettings): number {
   return listSteps(step).some(({ kind }) => STEPS_WITH_STORES.includes(kind)) ? settings.get(CACHE_SETTING) : 0
 }
 
-/** Throws if the record cache of a new query does not fit beside those of the other queries of its kind. */
+/** Throws if a new query's record cache would exceed the total cache limit for that kind of query. */
 export function checkCacheRoom(
   settings: SqlSettings,
   kind: 'persistent' | 'transient',

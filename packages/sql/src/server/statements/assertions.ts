@@ -73,7 +73,7 @@ async function hasSchema(
   }
 }
 
-/** Repeats `findProblem` until it finds none, and fails with its last problem when the time is over. */
+/** Calls `findProblem` until it reports no problem. Throws the last problem at the timeout. */
 async function retryUntilTrue(
   clock: Clock,
   { timeoutMs, signal }: { timeoutMs: number; signal: AbortSignal },

@@ -61,7 +61,7 @@ export class StatementRunner {
     this.#executor = new CommandExecutor(parts)
   }
 
-  /** Runs the statements in order. If one would fail after the earlier ones, and that can be foreseen, none runs. */
+  /** Runs the statements in order. If validation shows that any of them would fail, no statement runs. */
   async run(): Promise<Entity[]> {
     const { settings, client } = this.#parts.context
     const texts = splitStatements(this.#request.text)

@@ -133,7 +133,10 @@ export class CommittedEvents {
     this.#closeArchive()
   }
 
-  /** Finds where a transaction was prepared. It reads whole files, from that of the commit backwards. */
+  /**
+   * Finds the position at which a transaction was prepared. Searches whole binlog files backwards, starting with the
+   * commit's file.
+   */
   *#search(xid: string, commit: BinlogEvent): Steps<LoggedTransaction | undefined> {
     let files: string[] = []
     yield async () => {

@@ -40,8 +40,8 @@ const PROGRAM_OBJECTS = ['TRIGGER', 'PROCEDURE', 'FUNCTION', 'EVENT', 'PACKAGE']
 export function applyStatement(catalog: Catalog, sql: string, database: string, mode: SqlMode = []): StatementEffect {
   const effect = new Statement(catalog, new Tokens(sql, mode), database).apply()
   if (effect.failure !== undefined && sql.includes('\\')) {
-    // The mode is not always the one that parsed the statement: Debezium's history has none, and MariaDB logs the mode
-    // that SET STATEMENT has set.
+    // The server may have parsed the statement with another `sql_mode`: Debezium's history stores no mode, and MariaDB
+    // logs the mode from SET STATEMENT.
     const others = mode.filter((flag) => flag !== 'NO_BACKSLASH_ESCAPES')
     const opposite: SqlMode = others.length < mode.length ? others : [...mode, 'NO_BACKSLASH_ESCAPES']
     const retried = new Statement(catalog, new Tokens(sql, opposite), database).apply()

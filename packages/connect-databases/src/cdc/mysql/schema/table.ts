@@ -48,7 +48,7 @@ export interface Column {
 /** A table's definition. It is never changed: DDL replaces it with a new object. */
 export interface Table extends TableId {
   readonly columns: readonly Column[]
-  /** The columns of the primary key. Without one, they are those of the first unique key that has no nulls. */
+  /** The columns of the primary key, or else of the first unique key without nullable columns. */
   readonly keyNames: readonly string[]
   /** Whether a unique key may be too long for an index, so that MariaDB keeps its hash in a hidden column. */
   readonly mayHaveHashColumns: boolean
