@@ -29,8 +29,11 @@ export type {
 } from './metrics/metrics.ts'
 export { defineMetrics } from './metrics/metrics.ts'
 export { formatMetricFamily } from './metrics/prometheus-text.ts'
-/** @deprecated Use `Mutex`. */
-export { Mutex, Mutex as Lane } from './mutex.ts'
+export {
+  Mutex,
+  /** @deprecated Use `Mutex`. */
+  Mutex as Lane,
+} from './mutex.ts'
 export type {
   ConnectOptions,
   Endpoint,

@@ -197,7 +197,7 @@ export class Router {
 
   /** Handles a bug in the broker by rethrowing outside any promise, so that it becomes an uncaught exception. */
   #fatal(request: Request, error: unknown): void {
-    request.closeConnection("the request failed unexpectedly; see the broker's log")
+    request.closeConnection('the broker failed')
     queueMicrotask(() => {
       throw error
     })

@@ -386,7 +386,8 @@ export class TransactionShard implements Shard {
 
   #writeMarkers(transaction: Transaction): void {
     const { transactionalId, producerId, producerEpoch, state, partitions, clientVersion } = transaction
-    const isCommitted = this.#entries.get(transactionalId)?.pendingTransitions === 0
+    const logged = this.#entries.get(transactionalId)
+    const isCommitted = logged?.transaction.state === state && logged.pendingTransitions === 0
     assert(isPrepared(state) && isCommitted, 'markers are written only after the decision is committed')
     this.#effects.writeMarkers({
       transactionalId,

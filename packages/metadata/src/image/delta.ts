@@ -4,7 +4,7 @@ import { ControlType } from '../records/control-type.ts'
 import { MetadataError } from '../records/errors.ts'
 import type { MetadataRecord, ValueOf } from '../records/record.ts'
 import { ChangedMap } from './changed-map.ts'
-import { UNASSIGNED_DIRECTORY } from './directories.ts'
+import { replicaDirectory, UNASSIGNED_DIRECTORY } from './directories.ts'
 import {
   type AclImage,
   type BrokerImage,
@@ -414,7 +414,7 @@ export function changedPartition(before: PartitionImage, change: ValueOf<'partit
     directories:
       change.directories !== null
         ? directoriesOf(change.directories, replicas.length)
-        : replicas.map((replica) => directoryOf(before, replica)),
+        : replicas.map((replica) => replicaDirectory(before, replica)),
     isr: change.isr ?? before.isr,
     removingReplicas: change.removingReplicas ?? before.removingReplicas,
     addingReplicas: change.addingReplicas ?? before.addingReplicas,
@@ -438,10 +438,6 @@ export const NO_RECOVERY_STATE_CHANGE = -1
  */
 function directoriesOf(directories: readonly Uuid[], replicaCount: number): readonly Uuid[] {
   return directories.length === replicaCount ? directories : new Array(replicaCount).fill(UNASSIGNED_DIRECTORY)
-}
-
-function directoryOf(partition: PartitionImage, replica: number): Uuid {
-  return partition.directories[partition.replicas.indexOf(replica)] ?? UNASSIGNED_DIRECTORY
 }
 
 function endpointImage(endpoint: EndpointImage): EndpointImage {
