@@ -21,7 +21,5 @@ it.each([
 })
 
 it('does not default the controller listener to PLAINTEXT when another listener is secured', () => {
-  expect(parse({ listeners: 'SSL://:9094,CONTROLLER://:9095' }).problems.join()).toContain(
-    'which protocol CONTROLLER speaks',
-  )
+  expect(parse({ listeners: 'SSL://:9094,CONTROLLER://:9095' }).problems.join()).toContain('the protocol of CONTROLLER')
 })

@@ -106,7 +106,7 @@ it('rejects a change that would not work, and keeps its listeners', async () => 
       { listeners: fromStart.listeners!.replace('OLD://127.0.0.1:0', 'OLD://127.0.0.1:1') },
       'cannot change its address',
     ],
-    [{ listeners: `${fromStart.listeners},NEW://127.0.0.1:0` }, 'which protocol NEW speaks'],
+    [{ listeners: `${fromStart.listeners},NEW://127.0.0.1:0` }, 'the protocol of NEW'],
     [withListener('OLD://127.0.0.1:0', 'PLAINTEXT'), 'the same name or address'],
     [withListener('NEW://0.0.0.0:0', 'PLAINTEXT'), 'allow.insecure.listeners=false'],
     [withListener('NEW://127.0.0.1:0', 'SSL'), 'listener NEW:'],

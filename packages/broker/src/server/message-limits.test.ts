@@ -31,7 +31,9 @@ describe('requests', () => {
 
   it('have a lower element limit if each element is expensive', () => {
     const names = times(100_001, () => 'a')
-    expect(() => decode(messages.findCoordinatorApi, 4, { coordinatorKeys: names })).toThrow('where 100000 more')
+    expect(() => decode(messages.findCoordinatorApi, 4, { coordinatorKeys: names })).toThrow(
+      'remaining limit of 100000',
+    )
     expect(decode(messages.metadataApi, 9, { topics: names.map((name) => ({ name })) }).topics).toHaveLength(100_001)
   })
 

@@ -89,7 +89,7 @@ describe('compileLinearRegex', () => {
     expect(compileLinearRegex(names, 'Pattern').matches('topic-449')).toBe(true)
     expect(compileLinearRegex('a'.repeat(4_998), 'Pattern').matches('a')).toBe(false)
     const tooLong = rejection('a'.repeat(MAX_PATTERN_LENGTH + 1))
-    expect(tooLong).toContain('it has 10001 characters, and 10000 may be')
+    expect(tooLong).toContain('it has 10001 characters, and the limit is 10000')
     expect(tooLong.length).toBeLessThan(400)
   })
 })

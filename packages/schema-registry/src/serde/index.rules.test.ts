@@ -218,7 +218,7 @@ it('times out rules that never finish, and reports invalid ones', { tags: 'slow'
     [{ type: 'JSONATA', expr: `$match("${'a'.repeat(50)}b", /^(a+)+$/)` }, 'timed out'],
     [{ type: 'CEL', expr: 'message.' }, 'rule rule of'],
     [{ type: 'JSONATA', expr: '{' }, 'rule rule of'],
-    [{ type: 'PERL', expr: '' }, 'its type is PERL; there are CEL, CEL_FIELD'],
+    [{ type: 'PERL', expr: '' }, 'its type is PERL; expected one of CEL, CEL_FIELD'],
     [{ type: 'ENCRYPT', params: {} }, 'encrypt.kek.name is missing'],
   ] as const
   for (const [index, [fields, message]] of cases.entries()) {

@@ -62,7 +62,7 @@ it('reports the path of an invalid value', () => {
   expect(problem('{"a":[1,2147483648],"b":null}')).toThrow('/a/1: 2147483648 is not a value of type int')
   expect(problem('{"a":[]}')).toThrow('/b: the field is missing, and it has no default')
   expect(problem('{"a":[],"b":5}')).toThrow('/b: 5 is not a value of type string')
-  expect(problem('{"a":[],"c":5}')).toThrow('/: there is no field c; there are a, b')
+  expect(problem('{"a":[],"c":5}')).toThrow('/: there is no field c; the fields are a, b')
   expect(problem('[]')).toThrow('/: [] is not a record a.R')
 })
 

@@ -179,11 +179,11 @@ it('puts the GUID into a header, as configured for keys and values', async () =>
 
 it.each([
   [{ 'schema.registry.url': undefined }, 'schema.registry.url is missing'],
-  [{ 'auto.register.schemas': 'yes' }, 'auto.register.schemas is YES; there are TRUE, FALSE'],
+  [{ 'auto.register.schemas': 'yes' }, 'auto.register.schemas is YES; expected one of TRUE, FALSE'],
   [{ 'max.retries': 'many' }, 'max.retries is many, not an integer'],
   [
     { 'value.subject.name.strategy': 'com.acme.MyStrategy' },
-    'value.subject.name.strategy is MyStrategy; there are Topic',
+    'value.subject.name.strategy is MyStrategy; expected one of Topic',
   ],
   [{ 'basic.auth.credentials.source': 'USER_INFO' }, 'basic.auth.user.info is missing'],
   [{ 'use.latest.with.metadata': 'major' }, 'use.latest.with.metadata is major, not name=value'],

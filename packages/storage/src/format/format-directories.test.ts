@@ -85,7 +85,7 @@ describe('formatDirectories', () => {
       await disk.makeDirectory('/b/orders-0')
       await (await disk.open('/b/orders-0/00000000000000000000.log', 'create')).close()
       await expect(formatDirectories(optionsOn(disk))).rejects.toThrow(
-        '/b holds the log orders-0 and has no meta.properties. Put meta.properties back',
+        '/b holds the log orders-0 and has no meta.properties. Restore meta.properties from a backup',
       )
       expect(await disk.stat('/deep/a')).toBeUndefined()
     })

@@ -112,7 +112,7 @@ describe('directory ownership', () => {
         await damageFile(node.platform.disk, '/a/meta.properties', damage)
         const alone = openManager(node, { directories: ['/a'] })
         const message =
-          /^\/a\/meta.properties: version is missing. Put meta.properties back .* node.id=1 and cluster.id=ID,/
+          /^\/a\/meta.properties: version is missing. Restore meta.properties from a .* node.id=1 and cluster.id=ID,/
         await expect(alone).rejects.toMatchObject({ kind: 'corrupt', message: expect.stringMatching(message) })
         const second = await openManager(node, { unformatted: 'refuse' })
         expect([second.clusterId, second.isNewlyFormatted]).toEqual([clusterId, false])

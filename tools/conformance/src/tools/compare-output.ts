@@ -69,7 +69,7 @@ function linesOf(text: string): string[] {
     (line) =>
       SENTENCE.exec(line)?.[0] ??
       line
-        .replace(/^(Save this to use|Keep that line).*/, 'how to roll back')
+        .replace(/^(Save this to use|Save that line).*/, 'how to roll back')
         .replace(/^ (?=\t\(principal=)/, '')
         .replace(/(?<=\tIsr: )[\d,]+/, (list) => sorted(list, ','))
         .replace(/\b([Ee]rror: ).*/, '$1')
