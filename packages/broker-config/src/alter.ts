@@ -1,4 +1,4 @@
-import { maskUrlPasswords } from '@ottla/platform'
+import { maskUrlPasswords, splitList } from '@ottla/platform'
 import type { Setting, SettingTexts } from '@ottla/platform/config'
 import type { ErrorName } from '@ottla/protocol'
 import type { BrokerConfig } from './broker-config.ts'
@@ -10,7 +10,7 @@ import {
   topicDefinition,
 } from './definitions.ts'
 import { nearestOf } from './known-names.ts'
-import { parseConnectionOverrides, splitList } from './listeners.ts'
+import { parseConnectionOverrides } from './listeners.ts'
 import { openListeners, openListenersProblem } from './open-listeners.ts'
 import { withDynamicConfigs } from './parse-broker-config.ts'
 import { hasReference } from './references.ts'

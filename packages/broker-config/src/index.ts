@@ -1,3 +1,4 @@
+export { splitList } from '@ottla/platform'
 export { ipAddress } from '@ottla/security/acl'
 export {
   applyIncremental,
@@ -49,7 +50,6 @@ export {
   type QuorumVoter,
   type SecurityProtocol,
   type ServerAddress,
-  splitList,
 } from './listeners.ts'
 export { OPEN_LISTENERS_WARNING, openListeners } from './open-listeners.ts'
 export {

@@ -1,3 +1,5 @@
+import { splitList } from '@ottla/platform'
+
 /**
  * Parsers for the settings that contain addresses.
  *
@@ -105,11 +107,4 @@ export function parseConnectionOverrides(text: string): Map<string, number> | { 
 
 export function formatListener({ name, host, port }: { name: string; host: string; port: number }): string {
   return `${name}://${host.includes(':') ? `[${host}]` : host}:${port}`
-}
-
-export function splitList(text: string): string[] {
-  return text
-    .split(',')
-    .map((part) => part.trim())
-    .filter((part) => part !== '')
 }

@@ -1,8 +1,8 @@
 /** Worker internals that Ottla's own connector packages use. They are not a stable API. */
 
-export { messageOf } from '@ottla/platform'
+export { messageOf, splitList as listOf } from '@ottla/platform'
 export { atLeast, notEmpty, oneOf, positiveOrDefault } from './config/checks.ts'
-export { definedEntries, listOf, sameProperties, withPrefix } from './config/properties.ts'
+export { definedEntries, sameProperties, withPrefix } from './config/properties.ts'
 export { withOriginal } from './define/with-original.ts'
 export { JavaPattern } from './java-formats.ts'
 export { BUILT_IN_VERSION } from './runtime/plugins.ts'

@@ -8,7 +8,8 @@ import {
   type SourceTask,
   schemas,
 } from '@ottla/connect'
-import { listOf, pause } from '@ottla/connect/parts'
+import { pause } from '@ottla/connect/parts'
+import { splitList } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { type Flow, offsetSyncsPlace } from '../flow.ts'
 import { followInternalTopic, readInternalTopic } from '../internal-topic-reader.ts'
@@ -40,7 +41,7 @@ export class CheckpointTask implements SourceTask {
   #dueAtMs = 0
 
   constructor(flow: Flow<CheckpointConfig>, context: SourceContext) {
-    const groupIds = listOf(flow.context.properties[ASSIGNED_GROUPS]).map(groupIdOf)
+    const groupIds = splitList(flow.context.properties[ASSIGNED_GROUPS]).map(groupIdOf)
     this.#flow = flow
     this.#checkpoints = new Map(groupIds.map((groupId) => [groupId, new Map()]))
     this.#unpublish = publish(context, groupMetrics, () => this.#measures.values())

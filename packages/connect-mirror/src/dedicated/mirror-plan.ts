@@ -1,6 +1,7 @@
 import { settingsByOwner } from '@ottla/client'
 import { ConfigError, type Properties, type SourcePlugin } from '@ottla/connect'
-import { definedEntries, listOf, settingsOf, withPrefix } from '@ottla/connect/parts'
+import { definedEntries, settingsOf, withPrefix } from '@ottla/connect/parts'
+import { splitList } from '@ottla/platform'
 import { mirrorConnectors } from '../connectors.ts'
 import { mirrorHeartbeatConnector } from '../heartbeat-connector.ts'
 
@@ -40,7 +41,7 @@ const ACCEPTED = ['clusters', 'dedicated.mode.enable.internal.rest']
  * these clusters.
  */
 export function planMirrorMaker(properties: Properties, targets: readonly string[] = []): MirrorPlan {
-  const aliases = [...new Set(listOf(properties.clusters))]
+  const aliases = [...new Set(splitList(properties.clusters))]
   checkAliases(properties, aliases, targets)
   const pairs = aliases.flatMap((source) =>
     aliases.filter((target) => target !== source).map((target) => ({ source, target })),

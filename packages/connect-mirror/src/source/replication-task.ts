@@ -17,7 +17,8 @@ import {
   type SourceTask,
   schemas,
 } from '@ottla/connect'
-import { listOf, messageOf } from '@ottla/connect/parts'
+import { messageOf } from '@ottla/connect/parts'
+import { splitList } from '@ottla/platform'
 import type { Flow } from '../flow.ts'
 import { type PartitionMeasures, partitionMetrics, publish, Timing } from '../metrics.ts'
 import type { SourceConfig } from '../settings.ts'
@@ -49,7 +50,7 @@ export class ReplicationTask implements SourceTask {
   #unpublish: (() => void) | undefined
 
   static async start(flow: Flow<SourceConfig>, context: SourceContext): Promise<ReplicationTask> {
-    const task = new ReplicationTask(flow, listOf(flow.context.properties[ASSIGNED_PARTITIONS]).map(parsePartition))
+    const task = new ReplicationTask(flow, splitList(flow.context.properties[ASSIGNED_PARTITIONS]).map(parsePartition))
     const partitions = [...task.#byName.values()]
     const stored = await Promise.all(partitions.map(({ sourcePartition }) => context.offsetOf(sourcePartition)))
     await task.#consumer.assign(partitions.map(({ topic, partition }) => ({ topic, partition })))

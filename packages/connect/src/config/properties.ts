@@ -10,13 +10,6 @@ export function definedEntries(properties: Properties): [name: string, value: st
   return Object.entries(properties).filter((entry): entry is [string, string] => typeof entry[1] === 'string')
 }
 
-export function listOf(text: string | undefined): string[] {
-  return (text ?? '')
-    .split(',')
-    .map((part) => part.trim())
-    .filter((part) => part !== '')
-}
-
 export function sameProperties(one: Properties, other: Properties): boolean {
   return Object.keys({ ...one, ...other }).every((name) => one[name] === other[name])
 }

@@ -1,10 +1,10 @@
 import { ConfigError } from '@ottla/connect-data'
 import type { HttpServerOptions } from '@ottla/http-server'
-import type { Disk, Platform } from '@ottla/platform'
+import { type Disk, type Platform, splitList } from '@ottla/platform'
 import { TlsSource } from '@ottla/security'
 import { oneOf } from '../config/checks.ts'
 import { type Properties, parseConfig } from '../config/config-def.ts'
-import { listOf, withPrefix } from '../config/properties.ts'
+import { withPrefix } from '../config/properties.ts'
 import { optional } from '../settings/setting.ts'
 
 const clientAuth = {
@@ -40,8 +40,8 @@ export function tlsSource(settings: Properties, disk: Disk, platform?: Pick<Plat
     sslKeystorePassword: settings['ssl.keystore.password'],
     sslKeyPassword: settings['ssl.key.password'],
     sslEndpointIdentificationAlgorithm: settings['ssl.endpoint.identification.algorithm'] ?? 'https',
-    sslEnabledProtocols: listOf(settings['ssl.enabled.protocols'] ?? 'TLSv1.2,TLSv1.3'),
-    sslCipherSuites: listOf(settings['ssl.cipher.suites']),
+    sslEnabledProtocols: splitList(settings['ssl.enabled.protocols'] ?? 'TLSv1.2,TLSv1.3'),
+    sslCipherSuites: splitList(settings['ssl.cipher.suites']),
   }
   const onUnusable = (error: unknown) =>
     platform?.logger.warn({ error }, 'certificates have changed and cannot be used')

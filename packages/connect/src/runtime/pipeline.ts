@@ -1,11 +1,11 @@
 import type { ConsumedRecord } from '@ottla/client'
 import type { SchemaAndValue } from '@ottla/connect-data'
 import { ConfigError } from '@ottla/connect-data'
-import type { Logger } from '@ottla/platform'
+import { type Logger, splitList } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import { checkOriginalSettings } from '../config/original-settings.ts'
-import { listOf, withPrefix } from '../config/properties.ts'
+import { withPrefix } from '../config/properties.ts'
 import type { Converter, HeaderConverter, Plugin, Predicate, Transformation, TransformationPlugin } from '../plugin.ts'
 import type { ConnectRecord, SinkRecord } from '../record.ts'
 import { conditionSettings } from '../settings/connector-settings.ts'
@@ -72,8 +72,8 @@ export class Pipeline {
     this.#key = step('KEY_CONVERTER', 'key.converter', plugins.converters)
     this.#value = step('VALUE_CONVERTER', 'value.converter', plugins.converters)
     this.#headers = step('HEADER_CONVERTER', 'header.converter', plugins.headerConverters)
-    this.#chain = listOf(connector.transforms).map((alias) => linkOf(plugins, connector, alias, logger))
-    for (const prefix of listOf(connector.transforms).map((alias) => `transforms.${alias}.`))
+    this.#chain = splitList(connector.transforms).map((alias) => linkOf(plugins, connector, alias, logger))
+    for (const prefix of splitList(connector.transforms).map((alias) => `transforms.${alias}.`))
       this.#noteSettings(knownPlugin(plugins.transformations, prefix, connector[`${prefix}type`]), connector, prefix)
     this.stage = this.#key
   }
@@ -192,6 +192,6 @@ function linkOf(plugins: Plugins, connector: Properties, alias: string, logger: 
 
 function predicateOf(plugins: Plugins, connector: Properties, alias: string): Predicate {
   const { type, ...properties } = withPrefix(connector, `predicates.${alias}.`)
-  if (!listOf(connector.predicates).includes(alias)) throw new ConfigError(`predicates does not name ${alias}`)
+  if (!splitList(connector.predicates).includes(alias)) throw new ConfigError(`predicates does not name ${alias}`)
   return knownPlugin(plugins.predicates, `predicates.${alias}.type`, type).create(properties)
 }

@@ -1,8 +1,8 @@
-import { messageOf } from '@ottla/platform'
+import { messageOf, splitList } from '@ottla/platform'
 import { answerConfig } from '../config/config-answer.ts'
 import { type ConfigDef, type ConfigKey, type Properties, validateConfig } from '../config/config-def.ts'
 import { checkOriginalSettings, rejectUnsupportedSettings } from '../config/original-settings.ts'
-import { definedEntries, listOf, withPrefix } from '../config/properties.ts'
+import { definedEntries, withPrefix } from '../config/properties.ts'
 import type { SettingProblems, SourcePlugin } from '../define/connector.ts'
 import { JavaPattern } from '../java-formats.ts'
 import type { Plugin } from '../plugin.ts'
@@ -118,7 +118,7 @@ class Validation {
 
   #chain(title: 'Transforms' | 'Predicates', known: ReadonlyMap<string, Plugin<{ close?(): void }>>): void {
     const list = title.toLowerCase()
-    const aliases = [...new Set(listOf(this.#properties[list]))]
+    const aliases = [...new Set(splitList(this.#properties[list]))]
     // Transform and predicate aliases appear in the validation response, so they must not come from a config provider.
     if (aliases.length > 0 && this.#given[list] !== this.#properties[list]) {
       this.#add(list, `${list} cannot come from a config provider`)
@@ -149,7 +149,7 @@ class Validation {
   }
 
   #subscription(): void {
-    const topics = listOf(this.#properties.topics)
+    const topics = splitList(this.#properties.topics)
     const pattern = this.#properties['topics.regex']?.trim() ?? ''
     const queue = this.#properties['errors.deadletterqueue.topic.name']?.trim() ?? ''
     const loop = `the sink must not read its own dead letter queue ${queue}`

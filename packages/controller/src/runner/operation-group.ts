@@ -5,8 +5,9 @@ import {
   type MetadataImage,
   type MetadataRecord,
 } from '@ottla/metadata'
-import { concatenated, encodeRecords, type PreparedImage } from '@ottla/metadata/log'
+import { encodeRecords, type PreparedImage } from '@ottla/metadata/log'
 import { unreachable } from '@ottla/platform'
+import { joinBytes } from '@ottla/protocol'
 import type { AppendEnd } from '@ottla/raft'
 import type { QueuedOperation } from './operation-queue.ts'
 
@@ -39,7 +40,7 @@ export class OperationGroup {
   }
 
   get prepared(): PreparedImage {
-    const batches = this.#batches.length === 0 ? NOTHING : concatenated(this.#batches)
+    const batches = this.#batches.length === 0 ? NOTHING : joinBytes(this.#batches)
     return { batches, image: this.image, delta: this.#delta }
   }
 

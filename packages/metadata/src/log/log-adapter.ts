@@ -1,5 +1,6 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 import { assert, type Disk } from '@ottla/platform'
+import { joinBytes } from '@ottla/protocol'
 import {
   DEFAULT_LOG_CONFIG,
   type LogConfig,
@@ -14,7 +15,7 @@ import {
   writeSnapshot,
 } from '@ottla/storage'
 import type { MetadataLog } from './metadata-log.ts'
-import { concatenated, lastOffsetIn } from './record-batch.ts'
+import { lastOffsetIn } from './record-batch.ts'
 import { decodeCheckpoint } from './snapshot.ts'
 
 /**
@@ -103,7 +104,7 @@ async function* readLog(log: PartitionLog, from: number): AsyncIterable<Uint8Arr
       throw new StorageError('corrupt', message)
     }
     if (result.sizeBytes === 0) return
-    const bytes = concatenated(result.chunks)
+    const bytes = joinBytes(result.chunks)
     yield bytes
     offset = lastOffsetIn(bytes) + 1
   }

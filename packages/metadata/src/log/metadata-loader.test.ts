@@ -1,11 +1,12 @@
 import { World } from '@ottla/platform/simulated'
+import { joinBytes } from '@ottla/protocol'
 import { expect, it } from 'vitest'
 import { MetadataDelta } from '../image/delta.ts'
 import { EMPTY_IMAGE, type MetadataImage } from '../image/image.ts'
 import { type MetadataRecord, metadataRecord } from '../records/record.ts'
 import { MemoryMetadataLog } from '../testing/memory-metadata-log.ts'
 import { MetadataLoader } from './metadata-loader.ts'
-import { concatenated, encodeRecords } from './record-batch.ts'
+import { encodeRecords } from './record-batch.ts'
 import { type Replayed, replayLog } from './replay.ts'
 import { snapshotBatches } from './snapshot.ts'
 
@@ -95,7 +96,7 @@ it('reuses the image that the leader prepared if its batches are committed next'
 it('restores a snapshot and publishes its differences from the previous image', async () => {
   const ahead = setUp().loader
   ahead.committed(batch(0, feature('a'), feature('b')))
-  const snapshot = concatenated([...snapshotBatches(ahead.image, 1)])
+  const snapshot = joinBytes([...snapshotBatches(ahead.image, 1)])
   const { loader } = setUp()
   loader.committed(batch(0, feature('old'), begin))
   loader.restore({ offset: 2, epoch: 3 }, snapshot)

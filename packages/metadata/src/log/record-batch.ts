@@ -1,4 +1,4 @@
-import { KafkaError, Reader, Writer } from '@ottla/protocol'
+import { joinBytes, KafkaError, Reader, Writer } from '@ottla/protocol'
 import { type BatchView, batches, CorruptBatchError, RecordBatchBuilder } from '@ottla/protocol/record'
 import { type LeaderChangeMessage, leaderChangeMessage } from '@ottla/protocol/records'
 import type { ImagePosition } from '../image/delta.ts'
@@ -43,7 +43,7 @@ export function encodeRecords(records: readonly MetadataRecord[], options: Encod
   const begin = encodeMetadataRecord(metadataRecord('beginTransaction', 0, {}))
   const end = encodeMetadataRecord(metadataRecord('endTransaction', 0, {}))
   const parts = [...encodeValues([begin, ...values, end], options, batchBytesMax)]
-  return { bytes: concatenated(parts.map(({ bytes }) => bytes)), recordCount: values.length + 2 }
+  return { bytes: joinBytes(parts.map(({ bytes }) => bytes)), recordCount: values.length + 2 }
 }
 
 /**
@@ -166,17 +166,6 @@ export function decodeLeaderChange(value: Uint8Array): LeaderChangeMessage {
   // LeaderChangeMessage stores its version in its first field.
   const version = new Reader(value).int16()
   return leaderChangeMessage.read(new Reader(value), Math.min(version, leaderChangeMessage.highestVersion))
-}
-
-export function concatenated(parts: readonly Uint8Array[]): Uint8Array {
-  if (parts.length === 1) return parts[0]!
-  const joined = new Uint8Array(parts.reduce((size, part) => size + part.length, 0))
-  let position = 0
-  for (const part of parts) {
-    joined.set(part, position)
-    position += part.length
-  }
-  return joined
 }
 
 /** Returns the last offset of the last batch in `bytes`. */

@@ -1,4 +1,4 @@
-import { Reader, Writer } from '@ottla/protocol'
+import { joinBytes, Reader, Writer } from '@ottla/protocol'
 import { batches, CorruptBatchError } from '@ottla/protocol/record'
 import { snapshotFooterRecord, snapshotHeaderRecord } from '@ottla/protocol/records'
 import { type ImagePosition, MetadataDelta } from '../image/delta.ts'
@@ -7,7 +7,7 @@ import { imageRecords } from '../image/image-records.ts'
 import { ControlType } from '../records/control-type.ts'
 import { MetadataError } from '../records/errors.ts'
 import type { MetadataRecord } from '../records/record.ts'
-import { type ControlRecord, concatenated, decodeBatches, encodeBatches, encodeControlRecord } from './record-batch.ts'
+import { type ControlRecord, decodeBatches, encodeBatches, encodeControlRecord } from './record-batch.ts'
 
 /**
  * A `.checkpoint` file: metadata records between a header and a footer, in batches like those of the log.
@@ -57,7 +57,7 @@ export function* checkpointBatches(
 
 /** Encodes records as the content of `bootstrap.checkpoint`. */
 export function encodeCheckpoint(records: readonly MetadataRecord[], nowMs: number): Uint8Array {
-  return concatenated([...checkpointBatches(records, { epoch: 0, lastContainedLogTimestampMs: 0, nowMs })])
+  return joinBytes([...checkpointBatches(records, { epoch: 0, lastContainedLogTimestampMs: 0, nowMs })])
 }
 
 export function decodeCheckpoint(bytes: Uint8Array): MetadataRecord[] {

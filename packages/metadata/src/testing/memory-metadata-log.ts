@@ -1,7 +1,7 @@
+import { joinBytes } from '@ottla/protocol'
 import { batches } from '@ottla/protocol/record'
 import type { SnapshotFile, SnapshotId } from '@ottla/storage'
 import type { MetadataLog } from '../log/metadata-log.ts'
-import { concatenated } from '../log/record-batch.ts'
 
 /** An in-memory metadata log for tests. It can lose unflushed appends and inject failures. */
 export class MemoryMetadataLog implements MetadataLog {
@@ -33,7 +33,7 @@ export class MemoryMetadataLog implements MetadataLog {
   }
 
   get bytes(): Uint8Array {
-    return this.appended.length === 0 ? new Uint8Array(0) : concatenated(this.appended)
+    return this.appended.length === 0 ? new Uint8Array(0) : joinBytes(this.appended)
   }
 
   fileOf(): string {
@@ -97,7 +97,7 @@ export class MemoryMetadataLog implements MetadataLog {
     }
     const failure = this.snapshotFailures.shift()
     if (failure !== undefined) throw failure
-    this.snapshots.push({ ...id, bytes: concatenated(written) })
+    this.snapshots.push({ ...id, bytes: joinBytes(written) })
   }
 
   async deleteBefore(id: SnapshotId): Promise<void> {

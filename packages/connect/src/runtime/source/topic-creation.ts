@@ -1,7 +1,8 @@
 import type { TopicToCreate } from '@ottla/client'
+import { splitList } from '@ottla/platform'
 import { positiveOrDefault } from '../../config/checks.ts'
 import { type Properties, parseConfig } from '../../config/config-def.ts'
-import { listOf, withPrefix } from '../../config/properties.ts'
+import { withPrefix } from '../../config/properties.ts'
 import { JavaPattern } from '../../java-formats.ts'
 import { required } from '../../settings/setting.ts'
 
@@ -13,7 +14,7 @@ const count = required('INT', 'The partition count or replication factor of a ne
  */
 export function topicCreation(connector: Properties): ((name: string) => TopicToCreate) | undefined {
   const { groups: groupNames, ...rules } = withPrefix(connector, 'topic.creation.')
-  const names = listOf(groupNames).filter((name) => name !== 'default')
+  const names = splitList(groupNames).filter((name) => name !== 'default')
   if (names.length === 0 && Object.keys(withPrefix(rules, 'default.')).length === 0) return undefined
   const fallback = groupOf(connector, 'default')
   const groups = names.map((name) => groupOf(connector, name))
@@ -42,6 +43,6 @@ function groupOf(connector: Properties, group: string) {
 }
 
 function matcherOf(list: string | undefined): (name: string) => boolean {
-  const patterns = listOf(list).map((pattern) => new JavaPattern(pattern))
+  const patterns = splitList(list).map((pattern) => new JavaPattern(pattern))
   return (name) => patterns.some((pattern) => pattern.matches(name))
 }
