@@ -32,7 +32,7 @@ it('plans a reset without committing it, and reports a target outside the log', 
     onAdjusted,
   })
   expect(plan.map(({ newOffset }) => newOffset)).toEqual([1, 0])
-  expect(notices).toEqual(['1 is beyond the last offset of orders-1; 0 is taken'])
+  expect(notices).toEqual(['1 is beyond the last offset of orders-1; using 0'])
   expect(await client.admin.groups.committed('billing')).toEqual([])
 
   await applyOffsetReset(client, 'billing', plan)

@@ -56,7 +56,7 @@ test('ignores trailing bytes and detects corruption when decompressing in parts'
   for (const at of [members.length - 1, members.length - 5]) {
     const damaged = Buffer.from(members)
     damaged[at]! ^= 1
-    await expect(contentOf(damaged)).rejects.toThrow('gzip: checksum or length')
+    await expect(contentOf(damaged)).rejects.toThrow('gzip: wrong checksum or length')
   }
   await expect(contentOf(members.subarray(0, members.length - 1))).rejects.toThrow(DecompressionError)
   await expect(contentOf(rest)).rejects.toThrow('gzip: no member')
