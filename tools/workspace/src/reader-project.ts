@@ -176,6 +176,7 @@ export function linkPackages(folder: string): void {
     vitest: 'node_modules/vitest',
     zod: 'packages/connect/node_modules/zod',
     libsql: 'apps/cli/node_modules/libsql',
+    pino: 'packages/app-kit/node_modules/pino',
     ...Object.fromEntries(readdirSync(join(root, 'packages')).map((name) => [`@ottla/${name}`, `packages/${name}`])),
   }
   for (const name of ['@ottla', '.bin']) mkdirSync(join(folder, 'node_modules', name), { recursive: true })
