@@ -21,12 +21,18 @@ export async function loseSomeFiles(
   disk: Disk,
   volume: Volume,
   random: SeededRandom,
+  hasLostPower = false,
 ): Promise<Map<string, FileDamage>> {
   const lost = new Map<string, FileDamage>()
-  for (const path of [...volume.files()].map((each) => each.path)) {
+  const paths = [...volume.files()].map((each) => each.path)
+  const hasUnsyncedRolls = paths.some((path) => path.endsWith('/unsynced-rolls.tmp'))
+  for (const path of paths) {
     const damages = DAMAGES.find(([name]) => name.test(path))?.[1]
     if (damages === undefined || !random.chance(0.2) || volume.find(path) === undefined) continue
     const damage = random.pick(damages)
+    // Without its recovery point, a log cannot tell a gap that the power loss has made from one of compaction. It
+    // keeps the gap, as Kafka does. docs/operate/log-directory.md states this limit.
+    if (hasUnsyncedRolls && hasLostPower && path.endsWith('recovery-point-offset-checkpoint')) continue
     await damageFile(disk, path, damage)
     lost.set(path, damage)
     // Operators remove all indexes of a segment to have them rebuilt.

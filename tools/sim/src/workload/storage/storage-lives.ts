@@ -111,7 +111,7 @@ export class StorageLives {
     const { workers, ...platform } = node.restart()
     // Skip the index check in runs that damage files, because a lost index may not be rebuilt until a read needs it.
     if (plan.losesFiles) {
-      const lost = await loseSomeFiles(platform.disk, node.disk.volume, this.#losses)
+      const lost = await loseSomeFiles(platform.disk, node.disk.volume, this.#losses, this.#hasCrashed)
       tell(this.#stage, 'lose', undefined, Object.fromEntries(lost))
     } else for (const model of models) checkTrustedFiles(node.disk.volume, plan.directories, model)
     this.#foundAtStart = new Set(leftoversIn(node.disk.volume, plan.directories))
