@@ -18,7 +18,7 @@ const START_MS_MAX = 120_000
 export async function startFlink(
   broker: BrokerProcess,
   { flinkVersion, flinkConnectorVersion }: FlinkVersions,
-): Promise<Engine & { readonly process: AppProcess }> {
+): Promise<{ readonly engines: readonly Engine[]; readonly process: AppProcess }> {
   const [{ java }, jars] = [await findJava(), await flinkJars(flinkVersion, flinkConnectorVersion)]
   const name = `flink ${flinkVersion}`
   const app = new AppProcess(name, java, [
@@ -33,11 +33,10 @@ export async function startFlink(
     const text = await response.text()
     if (!response.ok) throw new Error(`${name} failed: ${text}`)
   }
-  return {
+  const withBackend = (name: string, backend: string): Engine => ({
     name,
-    process: app,
     async start(query, run) {
-      const settings = Object.entries(chooseSettings(query, join(broker.folder, `${run}-state`)))
+      const settings = Object.entries(chooseSettings(query, backend, join(broker.folder, `${run}-state`)))
       const script = [
         settings.map((setting) => setting.join('=')).join('\n'),
         ...query.sources.map((source) => declareSource(source, query, run, broker.bootstrap)),
@@ -47,14 +46,16 @@ export async function startFlink(
       await post('/start', script.join(';'))
       return { process: app, stop: () => post('/stop', '') }
     },
-  }
+  })
+  return { engines: [withBackend(name, 'hashmap'), withBackend(`${name}, RocksDB`, 'rocksdb')], process: app }
 }
 
-function chooseSettings({ results, usesEventTime }: Query, stateDir: string): Options {
+function chooseSettings({ results, usesEventTime }: Query, backend: string, stateDir: string): Options {
   return {
     'parallelism.default': '1',
     'pipeline.object-reuse': 'true',
-    'state.backend.type': 'hashmap',
+    'state.backend.type': backend,
+    'execution.checkpointing.incremental': String(backend === 'rocksdb'),
     'execution.checkpointing.mode': 'AT_LEAST_ONCE',
     'execution.checkpointing.interval': `${COMMIT_INTERVAL_MS} ms`,
     'execution.checkpointing.dir': pathToFileURL(stateDir).href,

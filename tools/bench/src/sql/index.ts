@@ -65,9 +65,9 @@ async function compareEngines(stage: Stage, options: SqlOptions, onRound: (round
   const flink = options.peer === undefined ? undefined : await startFlink(stage.broker, options)
   try {
     if (flink !== undefined) {
-      engines.push(flink)
+      engines.push(...flink.engines)
       // A new JVM needs more than the warm-up of one row to compile the code that all queries share.
-      await measureThroughput(flink, works[0]!, stage)
+      await measureThroughput(flink.engines[0]!, works[0]!, stage)
     }
     for (let round = 0; round < options.rounds; round++) {
       for (const work of works) {
