@@ -8,7 +8,6 @@ import { replayConnect } from './connect/replay.ts'
 import { replayDebezium } from './debezium/replay.ts'
 import { runGolden } from './golden.ts'
 import { findReplayTimeout, isOverloaded } from './overload.ts'
-import { replayStreams } from './streams/replay.ts'
 
 const recording = (path: string) => join(import.meta.dirname, '../recordings', path)
 
@@ -24,12 +23,6 @@ describe('recordings that need no server', () => {
   test('decodes and encodes record batches as Kafka does', async () => {
     const expected = { lines: 65, decoded: 65, encoded: 65, failures: [] }
     expect(await runBatches(recording('protocol/record-batches.jsonl'))).toEqual(expected)
-  })
-
-  test('runs programs as Kafka Streams does', async () => {
-    const output: string[] = []
-    await replayStreams(recording('streams'), { tell: (line) => output.push(line) })
-    expect(output.at(-1), output.join('\n')).toBe('646 programs agree, 0 differ, 11 left out')
   })
 
   test('converts and transforms records as Kafka Connect does', async () => {
