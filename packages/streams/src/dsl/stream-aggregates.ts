@@ -211,6 +211,7 @@ export function aggregateTogether<K, KOut, A>(
     sendOldValues: (mayAddStore) => operators.map((one) => one.sendOldValues(mayAddStore)).every(Boolean),
   }
   const sources = new Set(keyed.flatMap((part) => [...part.sources]))
+  graph.copartition(sources)
   const { key, graceMs } = kind
   return { graph, node, key, value: options.value, sources, operator, store: options.store, graceMs }
 }
