@@ -6,8 +6,10 @@ import { compactVerify } from 'jose/jws/compact/verify'
 
 const KEYS_MAX = 100
 
+export type SignatureResult = 'valid' | 'invalid' | 'unknown-key' | 'short-key'
+
 /** Parses a JSON Web Key Set, and returns a function that checks the signature of a token against it. */
-export function parseKeySet(json: string): (token: string) => Promise<'valid' | 'invalid' | 'unknown-key'> {
+export function parseKeySet(json: string): (token: string) => Promise<SignatureResult> {
   const { keys } = JSON.parse(json) ?? {}
   if (!Array.isArray(keys)) throw new Error('the response is not a JSON Web Key Set')
   const publicKeys = keys.slice(0, KEYS_MAX).flatMap((key) => {
@@ -27,6 +29,7 @@ export function parseKeySet(json: string): (token: string) => Promise<'valid' | 
       return 'valid'
     } catch (error) {
       if (error instanceof JWKSNoMatchingKey) return 'unknown-key'
+      if (error instanceof TypeError && error.message.includes('modulusLength')) return 'short-key'
       if (!(error instanceof JWKSMultipleMatchingKeys)) return toInvalid(error)
       for await (const key of error)
         if ((await compactVerify(token, key).catch(toInvalid)) !== 'invalid') return 'valid'

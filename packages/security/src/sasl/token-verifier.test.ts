@@ -99,6 +99,8 @@ it('tries every key for a token without a key id, except short RSA keys', async 
   const header = { kid: undefined }
   expect(await verifier().userOf(rs256(valid(), { header }))).toBe('ann')
   await expect(verifier().userOf(rs256(valid(), { header, key: short.privateKey }))).rejects.toThrow('no key')
+  const withKeyId = rs256(valid(), { header: { kid: 'x' }, key: short.privateKey })
+  await expect(verifier().userOf(withKeyId)).rejects.toThrow('its RSA key has fewer than 2048 bits')
 })
 
 it('reloads the keys for an unknown key id, at a limited rate', async () => {

@@ -1,6 +1,6 @@
 import type { Clock } from '@ottla/platform'
 import { objectIn } from './json-web-token.ts'
-import type { parseKeySet } from './token-signature.ts'
+import type { parseKeySet, SignatureResult } from './token-signature.ts'
 
 export interface TokenRules {
   /**
@@ -78,7 +78,9 @@ export class TokenVerifier {
     if (typeof header.alg !== 'string' || !ALGORITHM.test(header.alg) || header.crit !== undefined) {
       throw new InvalidTokenError(`tokens signed with ${JSON.stringify(header.alg)} are not accepted`)
     }
-    if (!(await this.#isSigned(token))) throw new InvalidTokenError('no key of the identity provider has signed it')
+    const signature = await this.#verifySignature(token)
+    if (signature === 'short-key') throw new InvalidTokenError('its RSA key has fewer than 2048 bits')
+    if (signature !== 'valid') throw new InvalidTokenError('no key of the identity provider has signed it')
     return this.#checked(claims)
   }
 
@@ -106,17 +108,17 @@ export class TokenVerifier {
   }
 
   /** Checks the signature, reloading the key set if necessary. */
-  async #isSigned(token: string): Promise<boolean> {
+  async #verifySignature(token: string): Promise<SignatureResult> {
     const result = await this.#checkSignature(token)
     const isKnown = result !== 'unknown-key'
     const ageMs = this.#rules.clock.monotonicMs() - this.#requestedMs
     if (ageMs >= (isKnown ? KEYS_LIVE_MS : RELOAD_INTERVAL_MIN_MS)) this.#startReload()
     // Known keys are used without waiting for a reload, so logins survive an outage of the provider.
-    if (isKnown) return result === 'valid'
+    if (isKnown) return result
     await this.#reloading
     const second = await this.#checkSignature(token)
     if (second === 'unknown-key' && this.#problem !== undefined) throw this.#problem
-    return second === 'valid'
+    return second
   }
 
   #startReload(): void {
