@@ -16,6 +16,13 @@ process.env.DO_NOT_TRACK = '1'
 process.env.NX_DAEMON = 'false'
 
 const args = process.argv.slice(2)
+if (['--help', '-h'].includes(args[0])) {
+  console.log(`npm test                       run the checks, and the quick tests of what has changed
+npm test -- --all              run the checks, and all quick tests
+npm test -- PATH [-t TITLE]    run the matching tests of either tier; takes vitest's options
+npm run test:all -- --help     list the suites of the second tier`)
+  process.exit(0)
+}
 await install()
 if (args.length > 0 && !['--second-tier', '--all'].includes(args[0])) {
   await bundleProgram()
