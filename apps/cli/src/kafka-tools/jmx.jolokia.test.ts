@@ -30,5 +30,5 @@ it('is read by kafka-jmx through a JMX service URL or an HTTP URL', async () => 
   const named = await jmx(url, `--object-name ${name} --reporting-interval -1 --report-format tsv --date-format 'now'`)
   expect(named.out).toBe(`time\tnow\n${name}:Value\t1\n`)
   expect(await jmx(url, '--object-name a:b=c --one-time')).toMatchObject({ code: 1, out: '' })
-  expect((await jmx(`${url}s`, '--one-time')).err).toContain('does not answer as Jolokia does')
+  expect((await jmx(`${url}s`, '--one-time')).err).toContain('did not return a Jolokia response')
 })

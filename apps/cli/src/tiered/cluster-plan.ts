@@ -38,7 +38,10 @@ export async function chooseSnapshot(
   wantedId?: string,
 ): Promise<ClusterSnapshot> {
   const others = (await ClusterSnapshot.list(storage)).filter(({ id }) => id !== ownId)
-  if (others.length === 0) throw new InputError(`${storage.objects.location} has no snapshot of another cluster`)
+  if (others.length === 0)
+    throw new InputError(
+      `${storage.objects.location} has no snapshot of another cluster to restore; check that the lost cluster used this location`,
+    )
   const found = others.filter(({ id }) => id === (wantedId ?? id))
   if (found.length === 1) return new ClusterSnapshot(storage, found[0]!.id)
   const choices = others.map(({ id, modifiedMs }) => `${id} (saved ${new Date(modifiedMs).toISOString()})`)

@@ -80,7 +80,10 @@ function planRowEvent(record: SinkRecord, op: ConnectValue, settings: MongoSinkS
     .filter((field) => placeholderTest(field.schema, placeholder)?.(valueAt(row, field.name)))
     .map(({ name }) => name)
   for (const name of [...id.keys(), ...kept]) document.delete(name)
-  if (document.has('_id')) throw new DataError('the column _id is not part of the key; rename it with a transform')
+  if (document.has('_id'))
+    throw new DataError(
+      'the column _id conflicts with the document ID, which comes from the record key; rename it with a transform',
+    )
   if (kept.length === 0) return { kind: 'replace', id, document: document.set('_id', id) }
   if (op !== 'u' || [...document.keys()].some((name) => name.includes('.')))
     throw new DataError(

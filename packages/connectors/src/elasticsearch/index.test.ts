@@ -98,7 +98,7 @@ describe('with scripted responses', () => {
     [[[429], [429]], 'after 1 of max.retries'],
     [[401], '401 Unauthorized'],
     [[[403]], 'offset 0: the server answered 403'],
-    [[200], 'did not answer as Elasticsearch does'],
+    [[200], 'did not return an Elasticsearch response'],
   ])('fails on %j, even if malformed documents are ignored', async (answers, message) => {
     const task = await start((await scripted(...answers)).url, {
       'max.retries': '1',

@@ -61,7 +61,7 @@ export class SearchClient {
     const response = await this.#send('POST', '_bulk?filter_path=items.*.status,items.*.error', actions.join(''))
     const items = itemsOf(response)
     if (items?.length === actions.length) return items
-    throw new ConnectError(`connection.url did not answer as Elasticsearch does: ${responseText(response)}`)
+    throw new ConnectError(`connection.url did not return an Elasticsearch response: ${responseText(response)}`)
   }
 
   /** Waits before a retry, or throws if no retries are left. */

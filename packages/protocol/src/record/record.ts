@@ -9,7 +9,7 @@ export interface RecordHeader {
 /** One record as a reader sees it. Key, value and header values are views into the bytes of the batch. */
 export interface RecordView {
   readonly offset: number
-  /** The record's timestamp rounded to the nearest number, or the batch's timestamp with LogAppendTime. */
+  /** The record's timestamp, or the batch's if its type is LogAppendTime. Values beyond 2^53 are rounded. */
   readonly timestamp: number
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null

@@ -60,11 +60,14 @@ export class SubjectNames {
     const { subject } = await this.#associated.find(`${part} ${topic}`, async () => {
       const found = await registry.associatedSubjects({ topic, part, ...(kafkaClusterId && { kafkaClusterId }) })
       if (found.length > 1)
-        throw new TypeError(`several subjects belong to the ${part}s of ${topic}: ${found.join(', ')}`)
+        throw new TypeError(
+          `the registry associates several subjects with the ${part}s of topic ${topic}: ${found.join(', ')}`,
+        )
       return { subject: found[0] }
     })
     if (subject !== undefined) return { subject }
-    if (subjectsOtherwise === 'None') throw new TypeError(`no subject belongs to the ${part}s of ${topic}`)
+    if (subjectsOtherwise === 'None')
+      throw new TypeError(`the registry associates no subject with the ${part}s of topic ${topic}`)
     return subjectsOtherwise
   }
 }

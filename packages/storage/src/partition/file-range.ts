@@ -114,7 +114,7 @@ class Headers {
     return true
   }
 
-  /** Moves to the first batch from position `from` on that ends at or after `offset`, and returns its position. */
+  /** Scans from the byte position `from` to the first batch with `lastOffset >= offset`, and returns its position. */
   seek(from: number, offset: number): number | undefined {
     for (let position = from; this.moveTo(position); position += this.sizeBytes) {
       if (this.view.lastOffset >= offset) return position

@@ -128,7 +128,7 @@ function readEvent(reader: Reader): RemoteMetadataEvent {
       state: toState(record.remoteLogSegmentState),
     }
   }
-  if (type !== 2) throw new RangeError(`unknown record type ${type}`)
+  if (type !== 2) throw new RangeError(`unknown record type ${type} in the remote log metadata`)
   const record = remotePartitionDeleteMetadataRecord.read(reader, version)
   const { brokerId, eventTimestampMs, remotePartitionDeleteState: state } = record
   return {

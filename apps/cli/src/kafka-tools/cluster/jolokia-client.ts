@@ -51,7 +51,7 @@ export class JolokiaClient {
     })
     const text = await response.text()
     if (!response.ok || !text.trimStart().startsWith('[')) {
-      throw new InputError(`${this.address} does not answer as Jolokia does (HTTP status ${response.status})`)
+      throw new InputError(`${this.address} did not return a Jolokia response (HTTP status ${response.status})`)
     }
     return new Map(
       (JSON.parse(text) as Answer[]).flatMap(({ status, error, value }, index): [string, Attributes][] => {

@@ -130,7 +130,7 @@ export class MongodbTask implements SourceTask {
       await pause(context, settings['snapshot.delay.ms'])
       const isWanted = nameFilter(settings['snapshot.include.collection.list'], [])
       const names = (await this.#deployment.listCollections()).filter((name) => isWanted(name))
-      if (names.length === 0) context.logger.warn({}, 'the settings capture no existing collection')
+      if (names.length === 0) context.logger.warn({}, 'no collection matches the include and exclude lists')
       this.#snapshot = new CollectionSnapshot(
         this.#deployment,
         names.map((table) => ({ table })),

@@ -215,7 +215,7 @@ export class BinlogTask implements SourceTask {
     const captured = schemas.tables.filter(hasTable).map((id) => session.catalog.find(id)!)
     if (captured.length === 0) {
       const advice = 'table.include.list needs the form database.table, and the user needs SELECT to see a table'
-      context.logger.warn({ advice }, 'the settings capture no existing table')
+      context.logger.warn({ advice }, 'no table matches the include and exclude lists')
     }
     const readsRows = this.#mode !== 'no_data' && this.#mode !== 'schema_only'
     const tables = (readsRows ? orderForSnapshot(settings, captured) : [])

@@ -123,7 +123,7 @@ export class CdcTask implements SourceTask {
     if (changes === undefined || blockingSnapshot !== undefined) return []
     const offset = changes.offsetBetweenTransactions
     const previous = this.#offset?.stored
-    // A signal from a topic or a file has no record, so its effect is stored at once.
+    // A signal from a topic or a file changes the offset without a record to carry it, so report the offset at once.
     const hasNewSignal = [
       'signal_topic_offset',
       'incremental_snapshot_collections',

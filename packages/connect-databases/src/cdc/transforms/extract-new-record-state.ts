@@ -186,8 +186,8 @@ class Unwrapper {
 }
 
 /**
- * Whether a record comes from a source connector that writes Debezium's bytes. The deletes of other records become plain
- * tombstones, because the consumers of a connector with `record.format=legacy` and sink connectors rely on that.
+ * Whether a record comes from a source connector that uses Debezium's format. If not, a delete becomes a plain
+ * tombstone, which sink connectors and consumers of `record.format=legacy` expect.
  */
 function hasDebeziumFormat(record: ConnectRecord): boolean {
   const { kind, sourceOffset } = record as Partial<SourceRecord>

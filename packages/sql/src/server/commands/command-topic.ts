@@ -202,7 +202,7 @@ export class CommandTopic implements CommandStore {
       return
     }
     if (settings.get('ksql.commands.skip.offsets').includes(String(offset))) {
-      logger.warn({ topic: this.#topic, offset }, 'skipping a command, as ksql.commands.skip.offsets says')
+      logger.warn({ topic: this.#topic, offset }, 'skipping a command that is listed in ksql.commands.skip.offsets')
       return
     }
     const subject = `The command at offset ${offset} of ${this.#topic}`
