@@ -15,6 +15,8 @@ const QUERIES = {
   'operate/topics': 'delete topic, retension, purge a topic, increase partitons, max message size, retention.ms',
   'operate/scaling': 'how do I add a broker, increase replication factor, remove a node, replicaton factor',
   'operate/security': 'ssl, enable mTLS, authentification, permissions, kerberos, rotate certificates',
+  'operate/security.html#set-up-oauth': 'oauth broker setup, keycloak, jwks',
+  'operate/troubleshooting.html#too-many': 'too many open files, ulimit',
   'develop/schema-evolution': 'schema evolution, backward compatibility, incompatible schmea',
   'operate/troubleshooting': "can't connect, NOT_ENOUGH_REPLICAS, OffsetOutOfRangeException, advertised.listeners",
   'operate/tuning': 'compression, linger.ms, how many partitions, rack awareness',
