@@ -13,7 +13,7 @@ import {
   type Topology,
 } from '../index.ts'
 import { toPrometheus } from '../rest/prometheus.ts'
-import { concatenation, Scene, text } from '../testing/scene.ts'
+import { concatenation, group, Scene, text } from '../testing/scene.ts'
 
 type Options = Partial<KafkaStreamsOptions>
 

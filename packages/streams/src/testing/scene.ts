@@ -6,7 +6,8 @@ import { expect } from 'vitest'
 import { KafkaStreams, type KafkaStreamsOptions, StreamsBuilder, type Topology } from '../index.ts'
 
 export const text = { key: string(), value: string() }
-const group = { sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000, fetchMaxWaitMs: 500 }
+/** The consumer options of every instance in a scene. */
+export const group = { sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000, fetchMaxWaitMs: 500 }
 
 /** A simulated broker with the topics `in`, `out`, `table` and `dead`. All waiting is in virtual time. */
 export class Scene {
