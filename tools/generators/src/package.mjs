@@ -27,12 +27,7 @@ export default async function generatePackage(tree, { name, layer, purpose }) {
     },
     dependencies: {},
   }
-  const config = {
-    extends: '../../tsconfig.base.json',
-    compilerOptions: { rootDir: 'src', outDir: 'dist', tsBuildInfoFile: 'dist/.tsbuildinfo', types: ['node'] },
-    include: ['src'],
-    references: [],
-  }
+  const config = { extends: '../../tsconfig.package.json', references: [] }
   tree.write(`${folder}/package.json`, json(manifest))
   tree.write(`${folder}/tsconfig.json`, json(config))
   tree.write(
