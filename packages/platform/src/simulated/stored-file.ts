@@ -39,10 +39,6 @@ export class StoredFile {
     return this.#content.allocatedBytes
   }
 
-  get hasUnsafeChanges(): boolean {
-    return this.#changes.length > 0
-  }
-
   fittingBytes(position: number, length: number, usableBytes: number): number {
     return this.#content.fittingBytes(position, length, usableBytes)
   }

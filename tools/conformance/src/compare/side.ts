@@ -37,10 +37,6 @@ export class Side {
     this.target = target
   }
 
-  get offeredKeys(): number[] {
-    return [...this.#versions.keys()]
-  }
-
   serves(apiKey: number, version: number): boolean {
     const range = this.#versions.get(apiKey)
     if (range === undefined || version < range.min || version > range.max) return false

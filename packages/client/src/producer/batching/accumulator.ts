@@ -90,11 +90,6 @@ export class Accumulator {
     return this.#topics.keys()
   }
 
-  get hasBlockedSends(): boolean {
-    for (const { blocked } of this.#topics.values()) if (blocked.length > 0) return true
-    return false
-  }
-
   send(
     topic: Topic<unknown, unknown>,
     records: readonly RecordToSend<unknown, unknown>[],

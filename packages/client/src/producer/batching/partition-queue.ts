@@ -217,13 +217,6 @@ export class PartitionQueue {
     return this.waiting.splice(0, this.waiting.findIndex(isLast) + 1)
   }
 
-  /** Removes and returns the batches whose outcome is unknown. */
-  takeUnknownOutcomes(): QueuedBatch[] {
-    const all = [...this.failed.splice(0), ...this.waiting.splice(0)]
-    this.waiting.push(...all.filter(({ hasUnknownOutcome }) => !hasUnknownOutcome))
-    return all.filter(({ hasUnknownOutcome }) => hasUnknownOutcome)
-  }
-
   /** Marks a gap in the sequence: the broker rejected the oldest batch's sequence and does not have that batch. */
   markSequenceGap(): void {
     this.#isBroken = true

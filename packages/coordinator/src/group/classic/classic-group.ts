@@ -49,11 +49,6 @@ export class ClassicGroup {
     return this.protocolType === CONSUMER_PROTOCOL_TYPE
   }
 
-  /** Whether the group exists only because of offset commits, and has no group metadata record. */
-  get isSimple(): boolean {
-    return this.state === 'Empty' && this.protocolType === null && this.pendingJoins.size === 0
-  }
-
   transition(event: ClassicGroupEvent, nowMs: number): void {
     const next = nextState(this.state, event)
     this.previousState = this.state
