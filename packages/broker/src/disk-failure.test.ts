@@ -15,7 +15,8 @@ import {
   produceApi,
 } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
-import { DEFAULT_LOG_CONFIG, DEFAULT_STORAGE_CONFIG, LogManager, synchronousCodecs } from '@ottla/storage'
+import { DEFAULT_LOG_CONFIG } from '@ottla/storage'
+import { openTestManager } from '@ottla/storage/testing'
 import { describe, expect, it } from 'vitest'
 import { logStoreOn, SimulatedBroker, SimulatedCluster } from './testing/index.ts'
 
@@ -88,19 +89,9 @@ async function inWorld(
 
 /** Edits a stopped broker's metadata log as if the controller had never received the directory assignments. */
 async function forgetAssignments(simulated: SimulatedBroker, topicId: Uuid): Promise<void> {
-  const { disk, clock, random, logger } = simulated.node.restart()
-  const logs = await LogManager.open({
-    disk,
-    clock,
-    random,
-    logger,
-    directories: ['/data', '/other'],
-    nodeId: 1,
-    clusterId: undefined,
-    unformatted: 'refuse',
-    config: DEFAULT_STORAGE_CONFIG,
-    codecs: synchronousCodecs,
-  })
+  const platform = simulated.node.restart()
+  const { disk, clock } = platform
+  const logs = await openTestManager(platform, { directories: ['/data', '/other'], unformatted: 'refuse' })
   const store = logStoreOn({ log: await logs.openMetadataLog(DEFAULT_LOG_CONFIG), disk })
   const records = Array.from({ length: PARTITIONS }, (_, partitionId) =>
     metadataRecord('partitionChange', 2, { topicId, partitionId, directories: [UNASSIGNED_DIRECTORY] }),

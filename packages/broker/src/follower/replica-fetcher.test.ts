@@ -10,16 +10,12 @@ import {
   type ListOffsetsRequest,
   listOffsetsResponse,
 } from '@ottla/protocol/messages'
-import {
-  DEFAULT_LOG_CONFIG,
-  DEFAULT_STORAGE_CONFIG,
-  LogManager,
-  type PartitionLog,
-  synchronousCodecs,
-} from '@ottla/storage'
+import { DEFAULT_LOG_CONFIG, type PartitionLog } from '@ottla/storage'
+import { openTestManager } from '@ottla/storage/testing'
 import { expect, it } from 'vitest'
 import { Partition } from '../replica/partition.ts'
 import { ReplicationQuota } from '../replica/replication-quota.ts'
+import { partitionImage } from '../testing/partition-image.ts'
 import { batchOf, type Conversation, RecordedLeader } from '../testing/recorded-leader.ts'
 import { TestInSync } from '../testing/test-in-sync.ts'
 import { testConfig } from '../testing/test-settings.ts'
@@ -93,37 +89,15 @@ async function withFollower(
 ): Promise<void> {
   const world = new World('fetcher')
   await world.run(async () => {
-    const { disk, clock, random, logger } = world.node('broker').platform
-    const logs = await LogManager.open({
-      disk,
-      clock,
-      random,
-      logger,
-      directories: ['/data'],
-      nodeId: 1,
-      clusterId: undefined,
-      unformatted: 'format',
-      config: DEFAULT_STORAGE_CONFIG,
-      codecs: synchronousCodecs,
-    })
+    const { platform } = world.node('broker')
+    const { clock, logger } = platform
+    const logs = await openTestManager(platform, { directories: ['/data'] })
     const fetchers: ReplicaFetcher[] = []
     await body({
       world,
       async follow(topicId, leaderEpoch) {
         const log = await logs.createLog({ topic: `t${topicId}`, topicId, partition: 0, config: DEFAULT_LOG_CONFIG })
-        const image = {
-          replicas: [1, LEADER],
-          directories: [],
-          isr: [1, LEADER],
-          removingReplicas: [],
-          addingReplicas: [],
-          eligibleLeaderReplicas: [],
-          lastKnownElr: [],
-          leader: LEADER,
-          leaderRecoveryState: 0,
-          leaderEpoch,
-          partitionEpoch: 0,
-        }
+        const image = partitionImage([1, LEADER], { leader: LEADER, leaderEpoch })
         const settings = { minInsyncReplicas: 1 }
         return new FollowedPartition(
           new Partition({ log, brokerId: 1, clock, image, settings, inSync: new TestInSync() }),

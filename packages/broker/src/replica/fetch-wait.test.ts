@@ -1,14 +1,10 @@
 import { MemoryPool } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 import { endTransactionBatch, RecordBatchBuilder } from '@ottla/protocol/record'
-import {
-  DEFAULT_LOG_CONFIG,
-  DEFAULT_STORAGE_CONFIG,
-  LogManager,
-  type ReadLimit,
-  synchronousCodecs,
-} from '@ottla/storage'
+import { DEFAULT_LOG_CONFIG, type ReadLimit } from '@ottla/storage'
+import { openTestManager } from '@ottla/storage/testing'
 import { describe, expect, it } from 'vitest'
+import { partitionImage } from '../testing/partition-image.ts'
 import { TestInSync } from '../testing/test-in-sync.ts'
 import { FetchWait } from './fetch-wait.ts'
 import { LocalReplicas } from './local-replicas.ts'
@@ -20,19 +16,7 @@ const BROKER = 1
 const topicId = '62CVufFbAod23_ZEY5Iqlg'
 const MAX_WAIT_MS = 1_000
 
-const image = {
-  replicas: [BROKER],
-  directories: [],
-  isr: [BROKER],
-  removingReplicas: [],
-  addingReplicas: [],
-  eligibleLeaderReplicas: [],
-  lastKnownElr: [],
-  leader: BROKER,
-  leaderRecoveryState: 0,
-  leaderEpoch: 0,
-  partitionEpoch: 0,
-}
+const image = partitionImage([BROKER])
 
 /** A test fixture with a partition, a producer and a consumer. */
 class Bench {
@@ -134,19 +118,9 @@ class Bench {
 async function withBench(body: (bench: Bench) => Promise<void>, replicaIds = [BROKER]): Promise<void> {
   const world = new World('fetch wait')
   await world.run(async () => {
-    const { disk, clock, random, logger } = world.node('broker').platform
-    const logs = await LogManager.open({
-      disk,
-      clock,
-      random,
-      logger,
-      directories: ['/data'],
-      nodeId: BROKER,
-      clusterId: undefined,
-      unformatted: 'format',
-      config: DEFAULT_STORAGE_CONFIG,
-      codecs: synchronousCodecs,
-    })
+    const { platform } = world.node('broker')
+    const { clock } = platform
+    const logs = await openTestManager(platform, { directories: ['/data'], nodeId: BROKER })
     const memory = { grant: (wanted: number) => wanted, releaseWhole: () => {} }
     const replicas = new LocalReplicas({ clock, logs, memory, pool: new MemoryPool(0) })
     const own = { ...image, replicas: replicaIds, isr: replicaIds }

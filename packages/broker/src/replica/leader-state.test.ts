@@ -1,5 +1,6 @@
 import type { PartitionImage } from '@ottla/metadata'
 import { describe, expect, it } from 'vitest'
+import { partitionImage } from '../testing/partition-image.ts'
 import { LeaderState } from './leader-state.ts'
 
 const LAG_MAX_MS = 30
@@ -40,14 +41,7 @@ class Scene {
 }
 
 function image(replicas: number[], isr: number[], partitionEpoch = 0): PartitionImage {
-  const none = {
-    directories: [],
-    removingReplicas: [],
-    addingReplicas: [],
-    eligibleLeaderReplicas: [],
-    lastKnownElr: [],
-  }
-  return { ...none, replicas, isr, leader: 1, leaderEpoch: 3, leaderRecoveryState: 0, partitionEpoch }
+  return partitionImage(replicas, { isr, leader: 1, leaderEpoch: 3, partitionEpoch })
 }
 
 describe('the leader of a partition', () => {

@@ -1,8 +1,10 @@
 import { MemoryPool } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 import { BatchView, RecordBatchBuilder } from '@ottla/protocol/record'
-import { DEFAULT_LOG_CONFIG, DEFAULT_STORAGE_CONFIG, LogManager, synchronousCodecs } from '@ottla/storage'
+import { DEFAULT_LOG_CONFIG, DEFAULT_STORAGE_CONFIG } from '@ottla/storage'
+import { openTestManager } from '@ottla/storage/testing'
 import { describe, expect, it } from 'vitest'
+import { partitionImage } from '../testing/partition-image.ts'
 import { TestInSync } from '../testing/test-in-sync.ts'
 import { LocalReplicas } from './local-replicas.ts'
 import { Partition } from './partition.ts'
@@ -12,19 +14,7 @@ const BROKER = 1
 const topicId = '62CVufFbAod23_ZEY5Iqlg'
 const PARTITIONS = 10
 
-const image = {
-  replicas: [BROKER],
-  directories: [],
-  isr: [BROKER],
-  removingReplicas: [],
-  addingReplicas: [],
-  eligibleLeaderReplicas: [],
-  lastKnownElr: [],
-  leader: BROKER,
-  leaderRecoveryState: 0,
-  leaderEpoch: 0,
-  partitionEpoch: 0,
-}
+const image = partitionImage([BROKER])
 
 type Fetch = (partitions: readonly Asked[], maxBytes: number) => Promise<FetchResult[]>
 
@@ -38,18 +28,12 @@ interface Asked {
 async function withPartitions(fill: (partition: Partition) => Promise<void>, body: (fetch: Fetch) => Promise<void>) {
   const world = new World('read together')
   await world.run(async () => {
-    const { disk, clock, random, logger } = world.node('broker').platform
-    const logs = await LogManager.open({
-      disk,
-      clock,
-      random,
-      logger,
+    const { platform } = world.node('broker')
+    const { clock } = platform
+    const logs = await openTestManager(platform, {
       directories: ['/data'],
       nodeId: BROKER,
-      clusterId: undefined,
-      unformatted: 'format',
       config: { ...DEFAULT_STORAGE_CONFIG, recentBytesMax: 0, recentBytesPerLogMax: 0 },
-      codecs: synchronousCodecs,
     })
     const memory = { grant: (wanted: number) => wanted, releaseWhole: () => {} }
     const replicas = new LocalReplicas({ clock, logs, memory, pool: new MemoryPool(0) })

@@ -3,14 +3,10 @@ import { MemoryPool, SharedMemory } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { endTransactionBatch, RecordBatchBuilder } from '@ottla/protocol/record'
-import {
-  DEFAULT_LOG_CONFIG,
-  DEFAULT_STORAGE_CONFIG,
-  LogManager,
-  type ReadLimit,
-  synchronousCodecs,
-} from '@ottla/storage'
+import { DEFAULT_LOG_CONFIG, type ReadLimit } from '@ottla/storage'
+import { openTestManager } from '@ottla/storage/testing'
 import { beforeAll, describe, expect, it } from 'vitest'
+import { partitionImage } from '../testing/partition-image.ts'
 import { TestInSync } from '../testing/test-in-sync.ts'
 import { Partition, type PartitionWatcher } from './partition.ts'
 
@@ -20,20 +16,7 @@ const BROKER = 1
 const OTHER = 2
 
 function image(fields: Partial<PartitionImage> = {}): PartitionImage {
-  return {
-    replicas: [BROKER, OTHER],
-    directories: [],
-    isr: [BROKER],
-    removingReplicas: [],
-    addingReplicas: [],
-    eligibleLeaderReplicas: [],
-    lastKnownElr: [],
-    leader: BROKER,
-    leaderRecoveryState: 0,
-    leaderEpoch: 3,
-    partitionEpoch: 0,
-    ...fields,
-  }
+  return partitionImage([BROKER, OTHER], { isr: [BROKER], leaderEpoch: 3, ...fields })
 }
 
 function batch(producer?: { producerId: number; isTransactional?: boolean }, value = 'v'): Uint8Array {
@@ -55,19 +38,9 @@ async function withPartition(
 ): Promise<void> {
   const world = new World('partition')
   await world.run(async () => {
-    const { disk, clock, random, logger } = world.node('broker').platform
-    const logs = await LogManager.open({
-      disk,
-      clock,
-      random,
-      logger,
-      directories: ['/data'],
-      nodeId: BROKER,
-      clusterId: undefined,
-      unformatted: 'format',
-      config: DEFAULT_STORAGE_CONFIG,
-      codecs: synchronousCodecs,
-    })
+    const { platform } = world.node('broker')
+    const { clock } = platform
+    const logs = await openTestManager(platform, { directories: ['/data'], nodeId: BROKER })
     const topicId = '62CVufFbAod23_ZEY5Iqlg'
     const log = await logs.createLog({ topic: 't', topicId, partition: 0, config: DEFAULT_LOG_CONFIG })
     const inSync = new TestInSync()

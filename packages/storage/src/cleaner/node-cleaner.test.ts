@@ -1,14 +1,13 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { beforeAll, expect, test } from 'vitest'
-import { synchronousCodecs } from '../batches/batch-validator.ts'
 import { DEFAULT_LOG_CLEANER_CONFIG, type LogCleanerConfig } from '../cleaner-config.ts'
 import { DEFAULT_STORAGE_CONFIG, type LogConfig } from '../config.ts'
 import { readTextFile } from '../files/atomic-file.ts'
-import { LogManager } from '../manager/log-manager.ts'
+import type { LogManager } from '../manager/log-manager.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
 import { recordsIn } from '../testing/memory-log.ts'
-import { fromClient, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
+import { fromClient, openTestManager, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
 import { compactionTasks } from './chunk-tasks.ts'
 
 beforeAll(loadSyncCodecs)
@@ -27,19 +26,11 @@ async function open(
   cleaner?: Partial<LogCleanerConfig>,
   directories: readonly string[] = ['/logs'],
 ): Promise<LogManager> {
-  const { disk, clock, random, logger, workers, metrics } = node.platform
-  const manager = await LogManager.open({
-    disk,
-    clock,
-    random,
-    logger,
+  const { workers, metrics } = node.platform
+  const manager = await openTestManager(node.platform, {
     workers,
     metrics,
     directories,
-    nodeId: 1,
-    clusterId: undefined,
-    unformatted: 'format',
-    codecs: synchronousCodecs,
     config: { ...DEFAULT_STORAGE_CONFIG, cleaner: { ...DEFAULT_LOG_CLEANER_CONFIG, ...cleaner } },
   })
   await manager.openLogs(() => compacted)

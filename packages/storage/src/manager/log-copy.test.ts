@@ -1,13 +1,12 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { beforeAll, expect, test, vi } from 'vitest'
-import { synchronousCodecs } from '../batches/batch-validator.ts'
 import { compactionTasks } from '../cleaner/chunk-tasks.ts'
 import { DEFAULT_LOG_CLEANER_CONFIG } from '../cleaner-config.ts'
 import { DEFAULT_STORAGE_CONFIG, type LogConfig, type StorageConfig } from '../config.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
-import { fromClient, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
-import { LogManager } from './log-manager.ts'
+import { fromClient, openTestManager, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
+import type { LogManager } from './log-manager.ts'
 
 beforeAll(loadSyncCodecs)
 
@@ -22,20 +21,12 @@ interface StartOptions extends Partial<StorageConfig> {
 }
 
 async function started(node: SimulatedNode, options: StartOptions = {}): Promise<LogManager> {
-  const { disk, clock, random, logger, workers } = node.platform
+  const { workers } = node.platform
   const { log = config, ...storage } = options
-  const manager = await LogManager.open({
-    disk,
-    clock,
-    random,
-    logger,
+  const manager = await openTestManager(node.platform, {
     workers,
     directories: options.directories ?? directories,
-    nodeId: 1,
-    clusterId: undefined,
-    unformatted: 'format',
     config: { ...DEFAULT_STORAGE_CONFIG, ...storage },
-    codecs: synchronousCodecs,
   })
   await manager.openMetadataLog(testLogConfig)
   await manager.openLogs(() => log)

@@ -4,34 +4,27 @@ import { damageFile } from '@ottla/platform/testing'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { batches } from '@ottla/protocol/record'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { synchronousCodecs } from '../batches/batch-validator.ts'
-import { DEFAULT_STORAGE_CONFIG } from '../config.ts'
 import { replaceFile } from '../files/atomic-file.ts'
 import { parseOffsetCheckpoint } from '../files/checkpoint.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
-import { fromClient, readAll, testBatch, testLogConfig, testTimestampMs, testTopicId } from '../testing/test-logs.ts'
+import {
+  fromClient,
+  openTestManager,
+  readAll,
+  testBatch,
+  testLogConfig,
+  testTimestampMs,
+  testTopicId,
+} from '../testing/test-logs.ts'
 import { appendMarker, readCommitted } from '../testing/transactions.ts'
-import { LogManager, type LogManagerOptions } from './log-manager.ts'
+import type { LogManager, LogManagerOptions } from './log-manager.ts'
 
 beforeAll(loadSyncCodecs)
 
 const otherTopicId = '62CVufFbAod23_ZEY5Iqlg'
 
 function openManager(node: SimulatedNode, options: Partial<LogManagerOptions> = {}): Promise<LogManager> {
-  const { disk, clock, random, logger } = node.platform
-  return LogManager.open({
-    disk,
-    clock,
-    random,
-    logger,
-    directories: ['/a', '/b'],
-    nodeId: 1,
-    clusterId: undefined,
-    unformatted: 'format',
-    config: DEFAULT_STORAGE_CONFIG,
-    codecs: synchronousCodecs,
-    ...options,
-  })
+  return openTestManager(node.platform, { directories: ['/a', '/b'], ...options })
 }
 
 async function started(node: SimulatedNode, options: Partial<LogManagerOptions> = {}): Promise<LogManager> {

@@ -2,12 +2,11 @@ import { DiskError } from '@ottla/platform'
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { beforeAll, expect, it } from 'vitest'
-import { synchronousCodecs } from '../batches/batch-validator.ts'
-import { DEFAULT_STORAGE_CONFIG, type LogConfig } from '../config.ts'
+import type { LogConfig } from '../config.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
-import { fromClient, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
+import { fromClient, openTestManager, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
 import { appendMarker } from '../testing/transactions.ts'
-import { LogManager } from './log-manager.ts'
+import type { LogManager } from './log-manager.ts'
 
 beforeAll(loadSyncCodecs)
 
@@ -16,19 +15,7 @@ const OTHER_ID = '62CVufFbAod23_ZEY5Iqlg'
 const id = { topic: 't', topicId: testTopicId, partition: 0 }
 
 async function started(node: SimulatedNode): Promise<LogManager> {
-  const { disk, clock, random, logger } = node.platform
-  const manager = await LogManager.open({
-    disk,
-    clock,
-    random,
-    logger,
-    directories: ['/m', '/a', '/b'],
-    nodeId: 1,
-    clusterId: undefined,
-    unformatted: 'format',
-    config: DEFAULT_STORAGE_CONFIG,
-    codecs: synchronousCodecs,
-  })
+  const manager = await openTestManager(node.platform, { directories: ['/m', '/a', '/b'] })
   await manager.openMetadataLog(testLogConfig)
   await manager.openLogs(() => config)
   return manager

@@ -2,28 +2,14 @@ import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { damageFile, fileDamages } from '@ottla/platform/testing'
 import { newUuid, type Uuid } from '@ottla/protocol'
 import { describe, expect, test } from 'vitest'
-import { synchronousCodecs } from '../batches/batch-validator.ts'
-import { DEFAULT_STORAGE_CONFIG } from '../config.ts'
-import { fromClient, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
-import { LogManager } from './log-manager.ts'
+import { fromClient, openTestManager, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
+import type { LogManager } from './log-manager.ts'
 
 const folder = '/a/t-0'
 const metadata = `${folder}/partition.metadata`
 
 async function started(node: SimulatedNode, topicIdFor?: () => Uuid | undefined): Promise<LogManager> {
-  const { disk, clock, random, logger } = node.platform
-  const manager = await LogManager.open({
-    disk,
-    clock,
-    random,
-    logger,
-    directories: ['/a', '/b'],
-    nodeId: 1,
-    clusterId: undefined,
-    unformatted: 'format',
-    config: DEFAULT_STORAGE_CONFIG,
-    codecs: synchronousCodecs,
-  })
+  const manager = await openTestManager(node.platform, { directories: ['/a', '/b'] })
   await manager.openMetadataLog(testLogConfig)
   await manager.openLogs(() => testLogConfig, topicIdFor)
   return manager

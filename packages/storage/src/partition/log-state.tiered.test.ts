@@ -1,30 +1,23 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { describe, expect, it } from 'vitest'
-import { synchronousCodecs } from '../batches/batch-validator.ts'
-import { DEFAULT_STORAGE_CONFIG } from '../config.ts'
 import { readTextFile } from '../files/atomic-file.ts'
 import { segmentFileName } from '../files/disk-layout.ts'
-import { LogManager } from '../manager/log-manager.ts'
-import { openTestLog, testBatch, testEnvironment, testLogConfig, testTopicId } from '../testing/test-logs.ts'
+import type { LogManager } from '../manager/log-manager.ts'
+import {
+  openTestLog,
+  openTestManager,
+  testBatch,
+  testEnvironment,
+  testLogConfig,
+  testTopicId,
+} from '../testing/test-logs.ts'
 import type { PartitionLog } from './partition-log.ts'
 
 const config = { ...testLogConfig, isTiered: true }
 const id = { topic: 't', topicId: testTopicId, partition: 0 }
 
 async function start(node: SimulatedNode): Promise<LogManager> {
-  const { disk, clock, random, logger } = node.platform
-  const manager = await LogManager.open({
-    disk,
-    clock,
-    random,
-    logger,
-    directories: ['/a', '/b'],
-    nodeId: 1,
-    clusterId: undefined,
-    unformatted: 'format',
-    config: DEFAULT_STORAGE_CONFIG,
-    codecs: synchronousCodecs,
-  })
+  const manager = await openTestManager(node.platform, { directories: ['/a', '/b'] })
   await manager.openLogs(() => config)
   return manager
 }

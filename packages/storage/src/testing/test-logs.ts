@@ -8,6 +8,7 @@ import type { LogEnvironment } from '../environment.ts'
 import type { StorageError } from '../errors.ts'
 import { OpenFiles } from '../files/open-files.ts'
 import { LoadedIndexes } from '../indexes/loaded-indexes.ts'
+import { LogManager, type LogManagerOptions } from '../manager/log-manager.ts'
 import { type OpenLogOptions, PartitionLog } from '../partition/partition-log.ts'
 import type { ReadOptions } from '../partition/read.ts'
 
@@ -76,6 +77,25 @@ export async function openTestLog(
     highWatermark: 0,
     ...options,
     config: { ...testLogConfig, ...config },
+  })
+}
+
+/** Opens the log directories of a simulated node, and formats those that are new. The node ID is 1 by default. */
+export function openTestManager(
+  { disk, clock, random, logger }: Platform,
+  options: Pick<LogManagerOptions, 'directories'> & Partial<LogManagerOptions>,
+): Promise<LogManager> {
+  return LogManager.open({
+    disk,
+    clock,
+    random,
+    logger,
+    nodeId: 1,
+    clusterId: undefined,
+    unformatted: 'format',
+    config: DEFAULT_STORAGE_CONFIG,
+    codecs: synchronousCodecs,
+    ...options,
   })
 }
 

@@ -1,0 +1,1 @@
+export { openTestManager } from './test-logs.ts'
