@@ -111,9 +111,7 @@ async function stoppedLog(node: ReturnType<World['node']>): Promise<{ file: stri
 }
 
 it('reports the file and position of a corrupt batch, after a clean shutdown and after a kill', async () => {
-  const world = new World(1)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(1).runOn('a', async (node) => {
     const { file, positions } = await stoppedLog(node)
     node.disk.volume.flipBit(file, positions[1]! + 70, 1)
     const said = `${file} is damaged at position ${positions[1]}, where offset 1 should be`
@@ -128,9 +126,7 @@ it('reports the file and position of a corrupt batch, after a clean shutdown and
 it.each([true, false])(
   'starts from a snapshot if the log is corrupt before it (clean shutdown: %s)',
   async (isClean) => {
-    const world = new World(1)
-    const node = world.node('a')
-    await world.run(async () => {
+    await new World(1).runOn('a', async (node, world) => {
       const { file, positions } = await stoppedLog(node)
       const { log: before, logs } = await open(node.platform)
       const { image } = await replayLog(before)
@@ -151,9 +147,7 @@ it.each([true, false])(
 )
 
 it('restarts the log at a snapshot that is beyond its end', async () => {
-  const world = new World(1)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(1).runOn('a', async (node) => {
     await stoppedLog(node)
     const { log: before } = await open(node.platform)
     const { image } = await replayLog(before)
@@ -167,9 +161,7 @@ it('restarts the log at a snapshot that is beyond its end', async () => {
 })
 
 it('rejects an append while the disk is full, and continues once there is space', async () => {
-  const world = new World(1)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(1).runOn('a', async (node) => {
     const { log, store } = await open(node.platform)
     const place = { baseOffset: 0, epoch: 1, timestampMs: 1, hasTransactions: true }
     node.disk.faults.add({ kind: 'full', operations: ['write'] })

@@ -128,6 +128,12 @@ export class World {
     throw this.#addDiagnostics(outcome!.error)
   }
 
+  /** Like `run`, for a test that needs a single node. */
+  runOn<Result>(name: string, body: (node: SimulatedNode, world: World) => Promise<Result>): Promise<Result> {
+    const node = this.node(name)
+    return this.run(() => body(node, this))
+  }
+
   /** Advances virtual time until `condition` holds. The condition is checked between events. */
   async until(condition: () => boolean, limits: RunLimits = {}): Promise<void> {
     const limitMs = this.nowMs + (limits.limitMs ?? HOUR_MS)

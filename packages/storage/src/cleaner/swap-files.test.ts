@@ -104,9 +104,7 @@ async function textOf(disk: Disk, name: string): Promise<string | undefined> {
 
 /** Counts the mutating disk calls that `work` makes. */
 async function stepsOf(work: (disk: Disk) => Promise<void>, before: (disk: Disk) => Promise<void>): Promise<number> {
-  const world = new World(1)
-  const node = world.node('a')
-  return world.run(async () => {
+  return new World(1).runOn('a', async (node) => {
     await before(node.platform.disk)
     const counting = new StoppingDisk(node.platform.disk, -1, () => undefined)
     await work(counting.disk)

@@ -30,9 +30,7 @@ test.each(Array.from({ length: 20 }, (_, index) => index))(
 )
 
 test('returns undefined for a missing file, and rejects on other errors', async () => {
-  const world = new World(1)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(1).runOn('a', async (node) => {
     expect(await readTextFile(node.platform.disk, '/d/f')).toBeUndefined()
     node.disk.faults.add({ kind: 'io' })
     await expect(readTextFile(node.platform.disk, '/d/f')).rejects.toMatchObject({ kind: 'io' })

@@ -56,9 +56,7 @@ test.each([
 
 test('a clean shutdown marker that a killed start removed does not come back after a power loss', async () => {
   for (let seed = 0; seed < 10; seed += 1) {
-    const world = new World(seed)
-    const node = world.node('node')
-    await world.run(async () => {
+    await new World(seed).runOn('node', async (node) => {
       await node.platform.disk.makeDirectory('/data')
       await writeCleanShutdownMark(node.platform.disk, '/data', 7)
       node.disk.volume.settle()

@@ -4,9 +4,7 @@ import { Segment } from '../segment/segment.ts'
 import { fromClient, openTestLog, testBatch, testEnvironment } from '../testing/test-logs.ts'
 
 it('reloads indexes that were evicted before a waiting reader resumed', async () => {
-  const world = new World(1)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(1).runOn('a', async (node) => {
     const environment = testEnvironment(node.platform)
     const config = { segmentSizeBytes: 1000, indexIntervalBytes: 100 }
     const log = await openTestLog(environment, { config })
@@ -38,9 +36,7 @@ it('reloads indexes that were evicted before a waiting reader resumed', async ()
 })
 
 it('does not use indexes while they are being rebuilt', async () => {
-  const world = new World(2)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(2).runOn('a', async (node) => {
     const environment = testEnvironment(node.platform, { loadedIndexBytesMax: 10_000_000 })
     const log = await openTestLog(environment, { config: { segmentSizeBytes: 3_000_000 } })
     for (let index = 0; index < 40; index += 1) await log.append(testBatch(10, { valueBytes: 10_000 }), fromClient)
@@ -81,9 +77,7 @@ it('does not use indexes while they are being rebuilt', async () => {
 })
 
 it('are not evicted while missing ones are rebuilt, even if the segment is already in the cache', async () => {
-  const world = new World(3)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(3).runOn('a', async (node) => {
     const environment = testEnvironment(node.platform, { loadedIndexBytesMax: 10_000_000 })
     const log = await openTestLog(environment, { config: { segmentSizeBytes: 3_000_000 } })
     for (let index = 0; index < 40; index += 1) await log.append(testBatch(10, { valueBytes: 10_000 }), fromClient)

@@ -400,9 +400,7 @@ describe('logs', () => {
     async (isFlushed) => {
       // For some seeds, the kill falls between creating a file and syncing its directory, so a crash could lose it.
       for (let seed = 0; seed < 40; seed += 1) {
-        const world = new World(seed)
-        const node = world.node('n')
-        await world.run(async () => {
+        await new World(seed).runOn('n', async (node, world) => {
           const directories = ['/a']
           const manager = await started(node, { directories })
           const making = create(manager, 0)
@@ -905,9 +903,7 @@ describe('a log directory written by Kafka', () => {
   }
 
   test.each([true, false])('serves every record (clean stop: %s)', async (isClean) => {
-    const world = new World(5, { startMs: Date.UTC(2026, 10, 21) })
-    const node = world.node('n')
-    await world.run(async () => {
+    await new World(5, { startMs: Date.UTC(2026, 10, 21) }).runOn('n', async (node) => {
       await copyTo(node, isClean)
       const manager = await openManager(node, { directories: ['/a'], unformatted: 'refuse' })
       await manager.openLogs((topic) => ({ ...testLogConfig, indexIntervalBytes: topic === 'plain' ? 512 : 4_096 }))

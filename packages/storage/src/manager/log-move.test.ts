@@ -21,6 +21,12 @@ async function started(node: SimulatedNode): Promise<LogManager> {
   return manager
 }
 
+function inWorld(seed: number, body: (node: SimulatedNode, world: World) => Promise<void>): Promise<void> {
+  const world = new World(seed)
+  const node = world.node('n')
+  return world.run(() => body(node, world), { limitMs: 604_800_000 })
+}
+
 async function logIn(manager: LogManager, path: string): Promise<PartitionLog> {
   const directory = manager.directories.find((each) => each.path === path)!
   return manager.createLog({ ...id, config, directoryId: directory.id })
@@ -44,95 +50,83 @@ async function expectDense(log: PartitionLog, endOffset: number): Promise<void> 
 }
 
 it('moves a log without data loss while it takes appends', async () => {
-  const world = new World(1)
-  const node = world.node('n')
-  await world.run(
-    async () => {
-      const { clock } = node.platform
-      const manager = await started(node)
-      const log = await logIn(manager, '/a')
-      const producer = { producerId: 7, producerEpoch: 0 }
-      let sequence = 0
-      const append = async () => {
-        const baseSequence = sequence
-        sequence += 10
-        const result = await log.append(testBatch(10, { ...producer, baseSequence }), fromClient)
-        expect(result.errorName).toBe('NONE')
-        log.advanceHighWatermark(log.logEndOffset)
-      }
-      for (let index = 0; index < 50; index += 1) await append()
-      log.incrementLogStartOffset(35)
-      expect(await manager.moveLog(id, '/b')).toBe('accepted')
-      const coming = (await manager.describe())[2]!.logs
-      expect(coming).toMatchObject([{ topic: 't', isFuture: true }])
-      while (log.directory === '/a') {
-        await append()
-        expect((await log.read({ offset: 40, maxBytes: 100, minOneBatch: true, upTo: 'log-end' })).errorName).toBe(
-          'NONE',
-        )
-        await clock.sleep(1)
-      }
+  await inWorld(1, async (node) => {
+    const { clock } = node.platform
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    const producer = { producerId: 7, producerEpoch: 0 }
+    let sequence = 0
+    const append = async () => {
+      const baseSequence = sequence
+      sequence += 10
+      const result = await log.append(testBatch(10, { ...producer, baseSequence }), fromClient)
+      expect(result.errorName).toBe('NONE')
+      log.advanceHighWatermark(log.logEndOffset)
+    }
+    for (let index = 0; index < 50; index += 1) await append()
+    log.incrementLogStartOffset(35)
+    expect(await manager.moveLog(id, '/b')).toBe('accepted')
+    const coming = (await manager.describe())[2]!.logs
+    expect(coming).toMatchObject([{ topic: 't', isFuture: true }])
+    while (log.directory === '/a') {
       await append()
-      expect(manager.directoryOf(log).path).toBe('/b')
-      expect([log.logStartOffset, log.highWatermark, log.logEndOffset]).toEqual([35, sequence, sequence])
-      expect(log.firstSegmentOffset).toBe(30)
-      expect(log.producers()[0]!.batches.at(-1)!.lastSequence).toBe(sequence - 1)
-      await clock.sleep(10)
-      expect(foldersIn(node, '/a')).toEqual(['t-0.HEX-delete'])
-      expect(foldersIn(node, '/b')).toEqual(['t-0'])
-      await clock.sleep(config.fileDeleteDelayMs + 100)
-      expect(foldersIn(node, '/a')).toEqual([])
-      const { batches } = await readAll(log, { offset: 35 })
-      expect(batches.at(-1)!.lastOffset).toBe(sequence - 1)
-      const described = (await manager.describe()).map(({ path, logs }) => [path, logs.length])
-      expect(described).toEqual([
-        ['/m', 0],
-        ['/a', 0],
-        ['/b', 1],
-      ])
-      await manager.shutdown({ brokerEpoch: 3 })
-      const again = await started(node)
-      const found = again.get(testTopicId, 0)!
-      expect([found.directory, found.logStartOffset, found.logEndOffset]).toEqual(['/b', 35, sequence])
-      await again.shutdown({ brokerEpoch: 4 })
-    },
-    { limitMs: 604_800_000 },
-  )
+      expect((await log.read({ offset: 40, maxBytes: 100, minOneBatch: true, upTo: 'log-end' })).errorName).toBe('NONE')
+      await clock.sleep(1)
+    }
+    await append()
+    expect(manager.directoryOf(log).path).toBe('/b')
+    expect([log.logStartOffset, log.highWatermark, log.logEndOffset]).toEqual([35, sequence, sequence])
+    expect(log.firstSegmentOffset).toBe(30)
+    expect(log.producers()[0]!.batches.at(-1)!.lastSequence).toBe(sequence - 1)
+    await clock.sleep(10)
+    expect(foldersIn(node, '/a')).toEqual(['t-0.HEX-delete'])
+    expect(foldersIn(node, '/b')).toEqual(['t-0'])
+    await clock.sleep(config.fileDeleteDelayMs + 100)
+    expect(foldersIn(node, '/a')).toEqual([])
+    const { batches } = await readAll(log, { offset: 35 })
+    expect(batches.at(-1)!.lastOffset).toBe(sequence - 1)
+    const described = (await manager.describe()).map(({ path, logs }) => [path, logs.length])
+    expect(described).toEqual([
+      ['/m', 0],
+      ['/a', 0],
+      ['/b', 1],
+    ])
+    await manager.shutdown({ brokerEpoch: 3 })
+    const again = await started(node)
+    const found = again.get(testTopicId, 0)!
+    expect([found.directory, found.logStartOffset, found.logEndOffset]).toEqual(['/b', 35, sequence])
+    await again.shutdown({ brokerEpoch: 4 })
+  })
 })
 
 it('keeps a log in place if the move is cancelled, and can redirect a move', async () => {
-  const world = new World(2)
-  const node = world.node('n')
-  await world.run(
-    async () => {
-      const { clock } = node.platform
-      const manager = await started(node)
-      const log = await logIn(manager, '/a')
-      for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
-      expect(await manager.moveLog(id, '/b')).toBe('accepted')
-      expect(await manager.moveLog(id, '/b')).toBe('accepted')
-      expect(await manager.moveLog(id, '/a')).toBe('accepted')
-      expect([foldersIn(node, '/a'), foldersIn(node, '/b')]).toEqual([['t-0'], []])
-      await manager.moveLog(id, '/b')
-      await manager.moveLog(id, '/m')
-      while (log.directory === '/a') await clock.sleep(1)
-      expect(log.directory).toBe('/m')
-      expect(foldersIn(node, '/b')).toEqual([])
-      expect(await manager.moveLog(id, '/elsewhere')).toBe('no-directory')
-      expect(await manager.moveLog({ ...id, partition: 5 }, '/b')).toBe('no-log')
-      expect(await manager.moveLog({ ...id, topic: 'x'.repeat(240) }, '/b')).toBe('long-name')
-      const other = await manager.createLog({ ...id, partition: 5, config })
-      expect(other.directory).toBe('/b')
-      await manager.moveLog(id, '/a')
-      await manager.deleteLog(testTopicId, 0)
-      await clock.sleep(100)
-      expect(['/m', '/a'].flatMap((path) => foldersIn(node, path)).filter((name) => !name.endsWith('-delete'))).toEqual(
-        ['__cluster_metadata-0'],
-      )
-      await manager.shutdown({ brokerEpoch: 3 })
-    },
-    { limitMs: 604_800_000 },
-  )
+  await inWorld(2, async (node) => {
+    const { clock } = node.platform
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
+    expect(await manager.moveLog(id, '/b')).toBe('accepted')
+    expect(await manager.moveLog(id, '/b')).toBe('accepted')
+    expect(await manager.moveLog(id, '/a')).toBe('accepted')
+    expect([foldersIn(node, '/a'), foldersIn(node, '/b')]).toEqual([['t-0'], []])
+    await manager.moveLog(id, '/b')
+    await manager.moveLog(id, '/m')
+    while (log.directory === '/a') await clock.sleep(1)
+    expect(log.directory).toBe('/m')
+    expect(foldersIn(node, '/b')).toEqual([])
+    expect(await manager.moveLog(id, '/elsewhere')).toBe('no-directory')
+    expect(await manager.moveLog({ ...id, partition: 5 }, '/b')).toBe('no-log')
+    expect(await manager.moveLog({ ...id, topic: 'x'.repeat(240) }, '/b')).toBe('long-name')
+    const other = await manager.createLog({ ...id, partition: 5, config })
+    expect(other.directory).toBe('/b')
+    await manager.moveLog(id, '/a')
+    await manager.deleteLog(testTopicId, 0)
+    await clock.sleep(100)
+    expect(['/m', '/a'].flatMap((path) => foldersIn(node, path)).filter((name) => !name.endsWith('-delete'))).toEqual([
+      '__cluster_metadata-0',
+    ])
+    await manager.shutdown({ brokerEpoch: 3 })
+  })
 })
 
 it.each(Array.from({ length: 60 }, (_, index) => index))(
@@ -178,211 +172,171 @@ it.each(Array.from({ length: 60 }, (_, index) => index))(
 
 it('completes every append during a move, even if each waits for an fsync', async () => {
   for (let seed = 0; seed < 10; seed += 1) {
-    const world = new World(seed)
-    const node = world.node('n')
-    await world.run(
-      async () => {
-        const { clock } = node.platform
-        const manager = await started(node)
-        const log = await logIn(manager, '/a')
-        const seen = new Set<number>()
-        const appendUntilMoved = async () => {
-          while (log.directory === '/a') {
-            const result = await log.append(testBatch(1), fromClient)
-            expect(result.errorName).toBe('NONE')
-            expect(log.recoveryPoint).toBeGreaterThan(result.lastOffset)
-            seen.add(result.lastOffset)
-            await clock.sleep(3)
-          }
+    await inWorld(seed, async (node) => {
+      const { clock } = node.platform
+      const manager = await started(node)
+      const log = await logIn(manager, '/a')
+      const seen = new Set<number>()
+      const appendUntilMoved = async () => {
+        while (log.directory === '/a') {
+          const result = await log.append(testBatch(1), fromClient)
+          expect(result.errorName).toBe('NONE')
+          expect(log.recoveryPoint).toBeGreaterThan(result.lastOffset)
+          seen.add(result.lastOffset)
+          await clock.sleep(3)
         }
-        for (let index = 0; index < 20; index += 1) await log.append(testBatch(1), fromClient)
-        await manager.moveLog(id, '/b')
-        await Promise.all([1, 2, 3, 4, 5].map(() => appendUntilMoved()))
-        expect(log.logEndOffset).toBe(20 + seen.size)
-        await expectDense(log, 20 + seen.size)
-        await manager.shutdown({ brokerEpoch: 1 })
-      },
-      { limitMs: 604_800_000 },
-    )
+      }
+      for (let index = 0; index < 20; index += 1) await log.append(testBatch(1), fromClient)
+      await manager.moveLog(id, '/b')
+      await Promise.all([1, 2, 3, 4, 5].map(() => appendUntilMoved()))
+      expect(log.logEndOffset).toBe(20 + seen.size)
+      await expectDense(log, 20 + seen.size)
+      await manager.shutdown({ brokerEpoch: 1 })
+    })
   }
 })
 
 it('removes the copy if the target is full, and keeps the log online', async () => {
-  const world = new World(4)
-  const node = world.node('n')
-  await world.run(
-    async () => {
-      const manager = await started(node)
-      const log = await logIn(manager, '/a')
-      for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
-      const heal = node.disk.faults.add({ operations: ['write'], path: /^\/b\/.*future.*log$/, kind: 'full' })
-      await manager.moveLog(id, '/b')
-      await node.platform.clock.sleep(1000)
-      expect([foldersIn(node, '/a'), foldersIn(node, '/b')]).toEqual([['t-0'], []])
-      expect(manager.directories.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined])
-      expect((await log.append(testBatch(1), fromClient)).errorName).toBe('NONE')
-      heal()
-      await manager.moveLog(id, '/b')
-      while (log.directory === '/a') await node.platform.clock.sleep(1)
-      await manager.shutdown({ brokerEpoch: 1 })
-    },
-    { limitMs: 604_800_000 },
-  )
+  await inWorld(4, async (node) => {
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
+    const heal = node.disk.faults.add({ operations: ['write'], path: /^\/b\/.*future.*log$/, kind: 'full' })
+    await manager.moveLog(id, '/b')
+    await node.platform.clock.sleep(1000)
+    expect([foldersIn(node, '/a'), foldersIn(node, '/b')]).toEqual([['t-0'], []])
+    expect(manager.directories.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined])
+    expect((await log.append(testBatch(1), fromClient)).errorName).toBe('NONE')
+    heal()
+    await manager.moveLog(id, '/b')
+    while (log.directory === '/a') await node.platform.clock.sleep(1)
+    await manager.shutdown({ brokerEpoch: 1 })
+  })
 })
 
 it('resumes after a restart, and keeps the source log if the target fails', async () => {
-  const world = new World(3)
-  const node = world.node('n')
-  await world.run(
-    async () => {
-      const { clock } = node.platform
-      const manager = await started(node)
-      const log = await logIn(manager, '/a')
-      for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
-      await manager.moveLog(id, '/b')
-      await clock.sleep(5)
-      await manager.shutdown({ brokerEpoch: 1 })
-      expect(foldersIn(node, '/b')).toEqual(['t-0.HEX-future'])
-      const again = await started(node)
-      const same = again.get(testTopicId, 0)!
-      while (same.directory === '/a') await clock.sleep(1)
-      expect(same.logEndOffset).toBe(500)
-      node.disk.faults.add({ operations: ['write'], path: /^\/a\/.*future.*log$/, kind: 'io', times: 1 })
-      await again.moveLog(id, '/a')
-      await clock.sleep(1000)
-      expect(again.directories.map(({ failure }) => failure?.kind)).toEqual([undefined, 'io', undefined])
-      expect(same.directory).toBe('/b')
-      expect((await same.append(testBatch(1), fromClient)).errorName).toBe('NONE')
-      expect(await again.moveLog(id, '/a')).toBe('offline')
-      await again.shutdown({ brokerEpoch: 2 })
-    },
-    { limitMs: 604_800_000 },
-  )
+  await inWorld(3, async (node) => {
+    const { clock } = node.platform
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
+    await manager.moveLog(id, '/b')
+    await clock.sleep(5)
+    await manager.shutdown({ brokerEpoch: 1 })
+    expect(foldersIn(node, '/b')).toEqual(['t-0.HEX-future'])
+    const again = await started(node)
+    const same = again.get(testTopicId, 0)!
+    while (same.directory === '/a') await clock.sleep(1)
+    expect(same.logEndOffset).toBe(500)
+    node.disk.faults.add({ operations: ['write'], path: /^\/a\/.*future.*log$/, kind: 'io', times: 1 })
+    await again.moveLog(id, '/a')
+    await clock.sleep(1000)
+    expect(again.directories.map(({ failure }) => failure?.kind)).toEqual([undefined, 'io', undefined])
+    expect(same.directory).toBe('/b')
+    expect((await same.append(testBatch(1), fromClient)).errorName).toBe('NONE')
+    expect(await again.moveLog(id, '/a')).toBe('offline')
+    await again.shutdown({ brokerEpoch: 2 })
+  })
 })
 
 it('cancels a queued move immediately', { tags: 'slow' }, async () => {
-  const world = new World(3)
-  const node = world.node('n')
-  await world.run(
-    async () => {
-      const manager = await started(node)
-      const large = { ...config, segmentSizeBytes: 10_000_000, flushMessages: Number.POSITIVE_INFINITY }
-      const directoryId = manager.directories[1]!.id
-      const partitions = [0, 1, 2, 3]
-      for (const partition of partitions) {
-        const log = await manager.createLog({ ...id, partition, config: large, directoryId })
-        for (let index = 0; index < 50; index += 1) await log.append(testBatch(100, { valueBytes: 1000 }), fromClient)
-      }
-      for (const partition of partitions) await manager.moveLog({ ...id, partition }, '/b')
-      expect(await manager.moveLog({ ...id, partition: 3 }, '/a')).toBe('accepted')
-      expect(partitions.map((partition) => manager.get(testTopicId, partition)!.directory)).toEqual(
-        partitions.map(() => '/a'),
-      )
-      await manager.shutdown({ brokerEpoch: 3 })
-    },
-    { limitMs: 604_800_000 },
-  )
+  await inWorld(3, async (node) => {
+    const manager = await started(node)
+    const large = { ...config, segmentSizeBytes: 10_000_000, flushMessages: Number.POSITIVE_INFINITY }
+    const directoryId = manager.directories[1]!.id
+    const partitions = [0, 1, 2, 3]
+    for (const partition of partitions) {
+      const log = await manager.createLog({ ...id, partition, config: large, directoryId })
+      for (let index = 0; index < 50; index += 1) await log.append(testBatch(100, { valueBytes: 1000 }), fromClient)
+    }
+    for (const partition of partitions) await manager.moveLog({ ...id, partition }, '/b')
+    expect(await manager.moveLog({ ...id, partition: 3 }, '/a')).toBe('accepted')
+    expect(partitions.map((partition) => manager.get(testTopicId, partition)!.directory)).toEqual(
+      partitions.map(() => '/a'),
+    )
+    await manager.shutdown({ brokerEpoch: 3 })
+  })
 })
 
 it('detects duplicate batches after a move, including batches before the last', async () => {
-  const world = new World(4)
-  const node = world.node('n')
-  await world.run(
-    async () => {
-      const manager = await started(node)
-      const log = await logIn(manager, '/a')
-      const append = (baseSequence: number) =>
-        log.append(testBatch(1, { producerId: 7, producerEpoch: 0, baseSequence }), fromClient)
-      for (let sequence = 0; sequence < 5; sequence += 1) await append(sequence)
-      await manager.moveLog(id, '/b')
-      while (log.directory === '/a') await node.platform.clock.sleep(1)
-      expect(await append(2)).toMatchObject({ errorName: 'NONE', isDuplicate: true, baseOffset: 2 })
-      expect(await append(5)).toMatchObject({ errorName: 'NONE', isDuplicate: false, baseOffset: 5 })
-      await manager.shutdown({ brokerEpoch: 3 })
-    },
-    { limitMs: 604_800_000 },
-  )
+  await inWorld(4, async (node) => {
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    const append = (baseSequence: number) =>
+      log.append(testBatch(1, { producerId: 7, producerEpoch: 0, baseSequence }), fromClient)
+    for (let sequence = 0; sequence < 5; sequence += 1) await append(sequence)
+    await manager.moveLog(id, '/b')
+    while (log.directory === '/a') await node.platform.clock.sleep(1)
+    expect(await append(2)).toMatchObject({ errorName: 'NONE', isDuplicate: true, baseOffset: 2 })
+    expect(await append(5)).toMatchObject({ errorName: 'NONE', isDuplicate: false, baseOffset: 5 })
+    await manager.shutdown({ brokerEpoch: 3 })
+  })
 })
 
 it('recopies records that were truncated and rewritten before the handover', async () => {
-  const world = new World(5)
-  const node = world.node('n')
-  await world.run(
-    async () => {
-      const manager = await started(node)
-      const log = await logIn(manager, '/a')
-      const append = (leaderEpoch: number) => log.append(testBatch(1), { leaderEpoch, origin: 'client' })
-      for (let index = 0; index < 10; index += 1) await append(0)
-      const handOver = log.handOver.bind(log)
-      log.handOver = async (...parts) => {
-        await log.truncateTo(5)
-        for (let index = 0; index < 7; index += 1) await append(1)
-        await handOver(...parts)
-      }
-      await manager.moveLog(id, '/b')
-      while (log.directory === '/a') await node.platform.clock.sleep(1)
-      const epochs = (await readAll(log)).batches.map((batch) => batch.partitionLeaderEpoch)
-      expect(epochs).toEqual([0, 0, 0, 0, 0, 1, 1, 1, 1, 1, 1, 1])
-      await manager.shutdown({ brokerEpoch: 3 })
-    },
-    { limitMs: 604_800_000 },
-  )
+  await inWorld(5, async (node) => {
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    const append = (leaderEpoch: number) => log.append(testBatch(1), { leaderEpoch, origin: 'client' })
+    for (let index = 0; index < 10; index += 1) await append(0)
+    const handOver = log.handOver.bind(log)
+    log.handOver = async (...parts) => {
+      await log.truncateTo(5)
+      for (let index = 0; index < 7; index += 1) await append(1)
+      await handOver(...parts)
+    }
+    await manager.moveLog(id, '/b')
+    while (log.directory === '/a') await node.platform.clock.sleep(1)
+    const epochs = (await readAll(log)).batches.map((batch) => batch.partitionLeaderEpoch)
+    expect(epochs).toEqual([0, 0, 0, 0, 0, 1, 1, 1, 1, 1, 1, 1])
+    await manager.shutdown({ brokerEpoch: 3 })
+  })
 })
 
 it.each(['write', 'sync', 'open', 'make directory', 'rename'] as const)(
   'keeps a log in place if the target disk fails at %s',
   async (operation) => {
-    const world = new World(6)
-    const node = world.node('n')
-    await world.run(
-      async () => {
-        const manager = await started(node)
-        const log = await logIn(manager, '/a')
-        for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
-        node.disk.faults.add({ operations: [operation], path: /^\/b\/.*(log|future)$/, kind: 'io' })
-        expect(await manager.moveLog(id, '/b')).toBe('accepted')
-        while (manager.directories[2]!.failure === undefined) await node.platform.clock.sleep(10)
-        expect(await manager.moveLog(id, '/a')).toBe('accepted')
-        expect((await log.append(testBatch(10), fromClient)).errorName).toBe('NONE')
-        expect([log.directory, log.logEndOffset]).toEqual(['/a', 510])
-        await manager.shutdown({ brokerEpoch: 3 })
-      },
-      { limitMs: 604_800_000 },
-    )
+    await inWorld(6, async (node) => {
+      const manager = await started(node)
+      const log = await logIn(manager, '/a')
+      for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
+      node.disk.faults.add({ operations: [operation], path: /^\/b\/.*(log|future)$/, kind: 'io' })
+      expect(await manager.moveLog(id, '/b')).toBe('accepted')
+      while (manager.directories[2]!.failure === undefined) await node.platform.clock.sleep(10)
+      expect(await manager.moveLog(id, '/a')).toBe('accepted')
+      expect((await log.append(testBatch(10), fromClient)).errorName).toBe('NONE')
+      expect([log.directory, log.logEndOffset]).toEqual(['/a', 510])
+      await manager.shutdown({ brokerEpoch: 3 })
+    })
   },
 )
 
 it('keeps flushes, record deletions and an empty epoch that arrive during the handover', async () => {
-  const world = new World(7)
-  const node = world.node('n')
-  await world.run(
-    async () => {
-      const manager = await started(node)
-      const log = await logIn(manager, '/a')
-      for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
-      log.advanceHighWatermark(500)
-      log.beginLeaderEpoch(3)
-      const handOver = log.handOver.bind(log)
-      const answers: Promise<void>[] = []
-      log.handOver = (prepare, onSwitched) =>
-        handOver(async () => {
-          const copy = await prepare()
-          // At this point the records have been copied to the future replica and its files are open, but the log has
-          // not switched to them yet.
-          log.beginLeaderEpoch(4)
-          expect(log.incrementLogStartOffset(255)).toBe(true)
-          answers.push(log.flush(), log.removeHead())
-          return copy
-        }, onSwitched)
-      await manager.moveLog(id, '/b')
-      while (log.directory === '/a') await node.platform.clock.sleep(1)
-      await Promise.all(answers)
-      expect(log.epochs.at(-1)).toEqual({ epoch: 4, startOffset: 500 })
-      expect(log.logStartOffset).toBe(255)
-      await manager.shutdown({ brokerEpoch: 3 })
-    },
-    { limitMs: 604_800_000 },
-  )
+  await inWorld(7, async (node) => {
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
+    log.advanceHighWatermark(500)
+    log.beginLeaderEpoch(3)
+    const handOver = log.handOver.bind(log)
+    const answers: Promise<void>[] = []
+    log.handOver = (prepare, onSwitched) =>
+      handOver(async () => {
+        const copy = await prepare()
+        // At this point the records have been copied to the future replica and its files are open, but the log has
+        // not switched to them yet.
+        log.beginLeaderEpoch(4)
+        expect(log.incrementLogStartOffset(255)).toBe(true)
+        answers.push(log.flush(), log.removeHead())
+        return copy
+      }, onSwitched)
+    await manager.moveLog(id, '/b')
+    while (log.directory === '/a') await node.platform.clock.sleep(1)
+    await Promise.all(answers)
+    expect(log.epochs.at(-1)).toEqual({ epoch: 4, startOffset: 500 })
+    expect(log.logStartOffset).toBe(255)
+    await manager.shutdown({ brokerEpoch: 3 })
+  })
 })
 
 it('does not resume a cancelled move after a power loss', async () => {
@@ -407,94 +361,79 @@ it('does not resume a cancelled move after a power loss', async () => {
 })
 
 it("sets aside the copy of a log that was deleted while the copy's directory was offline", async () => {
-  const world = new World(9)
-  const node = world.node('n')
-  await world.run(
-    async () => {
-      const { clock } = node.platform
-      const manager = await started(node)
-      const log = await logIn(manager, '/a')
-      for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
-      node.disk.faults.add({ operations: ['write'], path: /^\/b\/.*future.*log$/, kind: 'io', times: 1 })
-      await manager.moveLog(id, '/b')
-      while (manager.directories[2]!.failure === undefined) await clock.sleep(10)
-      const other = await manager.createLog({ ...id, partition: 1, config, directoryId: manager.directories[0]!.id })
-      await manager.deleteLog(testTopicId, 0)
-      await manager.shutdown({ brokerEpoch: 1 })
-      expect(foldersIn(node, '/b')).toEqual(['t-0.HEX-future'])
+  await inWorld(9, async (node) => {
+    const { clock } = node.platform
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
+    node.disk.faults.add({ operations: ['write'], path: /^\/b\/.*future.*log$/, kind: 'io', times: 1 })
+    await manager.moveLog(id, '/b')
+    while (manager.directories[2]!.failure === undefined) await clock.sleep(10)
+    const other = await manager.createLog({ ...id, partition: 1, config, directoryId: manager.directories[0]!.id })
+    await manager.deleteLog(testTopicId, 0)
+    await manager.shutdown({ brokerEpoch: 1 })
+    expect(foldersIn(node, '/b')).toEqual(['t-0.HEX-future'])
 
-      // While a directory is offline, it might contain the source log.
-      node.disk.faults.add({ operations: ['read'], path: /^\/a\//, kind: 'io' })
-      const offline = await started(node)
-      await clock.sleep(100)
-      expect(foldersIn(node, '/b')).toEqual(['t-0.HEX-future'])
-      await offline.shutdown({ brokerEpoch: 2 })
-      node.disk.faults.clear()
+    // While a directory is offline, it might contain the source log.
+    node.disk.faults.add({ operations: ['read'], path: /^\/a\//, kind: 'io' })
+    const offline = await started(node)
+    await clock.sleep(100)
+    expect(foldersIn(node, '/b')).toEqual(['t-0.HEX-future'])
+    await offline.shutdown({ brokerEpoch: 2 })
+    node.disk.faults.clear()
 
-      const again = await started(node)
-      await clock.sleep(100)
-      expect(foldersIn(node, '/b')).toEqual(['t-0.HEX-stray'])
-      expect(again.get(other.topicId, other.partition)).toBeDefined()
-      await again.shutdown({ brokerEpoch: 3 })
-    },
-    { limitMs: 604_800_000 },
-  )
+    const again = await started(node)
+    await clock.sleep(100)
+    expect(foldersIn(node, '/b')).toEqual(['t-0.HEX-stray'])
+    expect(again.get(other.topicId, other.partition)).toBeDefined()
+    await again.shutdown({ brokerEpoch: 3 })
+  })
 })
 
 it('preserves the log end offset if the last records were compacted away', async () => {
-  const world = new World(10)
-  const node = world.node('n')
-  await world.run(
-    async () => {
-      const manager = await started(node)
-      const log = await logIn(manager, '/a')
-      await log.append(testBatch(10), fromClient)
-      // A follower that has replicated a compacted log can have such a gap.
-      await log.skipTo(18)
-      expect(log.logEndOffset).toBe(18)
-      await manager.moveLog(id, '/b')
-      while (log.directory === '/a') await node.platform.clock.sleep(1)
-      expect([log.logStartOffset, log.logEndOffset]).toEqual([0, 18])
-      expect((await log.append(testBatch(1), fromClient)).baseOffset).toBe(18)
-      await manager.shutdown({ brokerEpoch: 3 })
-      const again = await started(node)
-      const found = again.get(testTopicId, 0)!
-      expect([found.directory, found.logEndOffset, found.segmentCount]).toEqual(['/b', 19, 2])
-      await again.shutdown({ brokerEpoch: 3 })
-    },
-    { limitMs: 604_800_000 },
-  )
+  await inWorld(10, async (node) => {
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    await log.append(testBatch(10), fromClient)
+    // A follower that has replicated a compacted log can have such a gap.
+    await log.skipTo(18)
+    expect(log.logEndOffset).toBe(18)
+    await manager.moveLog(id, '/b')
+    while (log.directory === '/a') await node.platform.clock.sleep(1)
+    expect([log.logStartOffset, log.logEndOffset]).toEqual([0, 18])
+    expect((await log.append(testBatch(1), fromClient)).baseOffset).toBe(18)
+    await manager.shutdown({ brokerEpoch: 3 })
+    const again = await started(node)
+    const found = again.get(testTopicId, 0)!
+    expect([found.directory, found.logEndOffset, found.segmentCount]).toEqual(['/b', 19, 2])
+    await again.shutdown({ brokerEpoch: 3 })
+  })
 })
 
 it('recreates a topic that was deleted during the handover of its log', async () => {
-  const world = new World(11)
-  const node = world.node('n')
-  await world.run(
-    async () => {
-      const manager = await started(node)
-      const log = await logIn(manager, '/a')
-      for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
-      const handOver = log.handOver.bind(log)
-      let deleting: Promise<void> | undefined
-      log.handOver = (prepare, onSwitched) =>
-        handOver(async () => {
-          const copy = await prepare()
-          // It is too late to cancel the move.
-          deleting = manager.deleteLog(testTopicId, 0)
-          return copy
-        }, onSwitched)
-      await manager.moveLog(id, '/b')
-      while (deleting === undefined) await node.platform.clock.sleep(1)
-      while (log.directory === '/a') await node.platform.clock.sleep(0.1)
-      const target = manager.directories.find(({ path }) => path === '/b')!.id
-      const again = await manager.createLog({ ...id, topicId: OTHER_ID, config, directoryId: target })
-      expect([again.directory, again.logEndOffset]).toEqual(['/b', 0])
-      await deleting
-      expect(foldersIn(node, '/b').toSorted()).toEqual(['t-0', 't-0.HEX-delete'])
-      await manager.shutdown({ brokerEpoch: 1 })
-    },
-    { limitMs: 604_800_000 },
-  )
+  await inWorld(11, async (node) => {
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    for (let index = 0; index < 50; index += 1) await log.append(testBatch(10), fromClient)
+    const handOver = log.handOver.bind(log)
+    let deleting: Promise<void> | undefined
+    log.handOver = (prepare, onSwitched) =>
+      handOver(async () => {
+        const copy = await prepare()
+        // It is too late to cancel the move.
+        deleting = manager.deleteLog(testTopicId, 0)
+        return copy
+      }, onSwitched)
+    await manager.moveLog(id, '/b')
+    while (deleting === undefined) await node.platform.clock.sleep(1)
+    while (log.directory === '/a') await node.platform.clock.sleep(0.1)
+    const target = manager.directories.find(({ path }) => path === '/b')!.id
+    const again = await manager.createLog({ ...id, topicId: OTHER_ID, config, directoryId: target })
+    expect([again.directory, again.logEndOffset]).toEqual(['/b', 0])
+    await deleting
+    expect(foldersIn(node, '/b').toSorted()).toEqual(['t-0', 't-0.HEX-delete'])
+    await manager.shutdown({ brokerEpoch: 1 })
+  })
 })
 
 it('durably renames a copy away again if it cannot be opened under its final name', async () => {
@@ -550,9 +489,7 @@ it('restarts the copy if a power loss removed a segment from its middle', async 
 })
 
 it.each(['/a', '/b'])('does not undo a truncation when %s has failed at the end of a move', async (failing) => {
-  const world = new World(1)
-  const node = world.node('n')
-  await world.run(async () => {
+  await new World(1).runOn('n', async (node, world) => {
     const { disk } = node.platform
     const rename = disk.rename.bind(disk)
     const syncDirectory = disk.syncDirectory.bind(disk)
@@ -580,9 +517,7 @@ it.each(['/a', '/b'])('does not undo a truncation when %s has failed at the end 
 })
 
 it('keeps deleted records deleted if the target fails to checkpoint the log start offset', async () => {
-  const world = new World(1)
-  const node = world.node('n')
-  await world.run(async () => {
+  await new World(1).runOn('n', async (node, world) => {
     const manager = await started(node)
     const log = await logIn(manager, '/a')
     await log.append(testBatch(10), fromClient)
@@ -604,9 +539,7 @@ it('keeps deleted records deleted if the target fails to checkpoint the log star
 })
 
 it.each([2, 3])('moves an open transaction that began before the log start offset %i', async (startOffset) => {
-  const world = new World(1)
-  const node = world.node('n')
-  await world.run(async () => {
+  await new World(1).runOn('n', async (node, world) => {
     const manager = await started(node)
     let log = await logIn(manager, '/a')
     const write = (producerId: number, baseSequence: number) =>
@@ -634,9 +567,7 @@ it.each([2, 3])('moves an open transaction that began before the log start offse
 it.each(['crash', 'clean stop'])(
   'keeps the gaps of a formerly compacted log if its recovery point is lost after a %s',
   async (ending) => {
-    const world = new World(1)
-    const node = world.node('n')
-    await world.run(async () => {
+    await new World(1).runOn('n', async (node, world) => {
       const manager = await started(node)
       const log = await logIn(manager, '/a')
       log.setConfig({ ...config, isCompacted: true })

@@ -95,9 +95,7 @@ test.each(fileDamages)('recreates a future replica whose partition.metadata is %
 
 test('a new log that is killed while it restarts at a later offset keeps later records through a power loss', async () => {
   for (let seed = 0; seed < 8; seed += 1) {
-    const world = new World(seed)
-    const node = world.node('n')
-    await world.run(async () => {
+    await new World(seed).runOn('n', async (node, world) => {
       const identity = { topic: 't', topicId: testTopicId, partition: 1, config: testLogConfig }
       const created = await (await started(node)).createLog(identity)
       void created.truncateFullyAndStartAt(500)

@@ -21,9 +21,7 @@ async function withLog(
   ) => Promise<void>,
   config = small,
 ): Promise<void> {
-  const world = new World(5)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(5).runOn('a', async (node) => {
     const open = (options = {}) => {
       const environment = testEnvironment(node.platform, { recentBytesMax: 0, openFilesMax: 4 })
       return openTestLog(environment, { config, ...options })
@@ -158,9 +156,7 @@ test.each([true, false])('a corrupt transaction index is rebuilt (after a clean 
 )
 
 test('an abort marker whose write fails does not abort the transaction', () => {
-  const world = new World(9)
-  const node = world.node('a')
-  return world.run(async () => {
+  return new World(9).runOn('a', async (node) => {
     const log = await openTestLog(testEnvironment(node.platform), { config: small })
     const write = new Writer(log)
     await write.batch(1)

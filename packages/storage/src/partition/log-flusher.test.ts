@@ -145,9 +145,7 @@ test('a failed fsync takes the log offline permanently', async () => {
 })
 
 test('an index is evicted from memory only after it is written', async () => {
-  const world = new World(3)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(3).runOn('a', async (node) => {
     const config = { segmentSizeBytes: 500, indexIntervalBytes: 1 }
     const log = await openTestLog(testEnvironment(node.platform, { loadedIndexBytesMax: 0 }), { config })
     const append = (timestampMs: number) => log.append(testBatch(1, { valueBytes: 300, timestampMs }), fromClient)
@@ -282,9 +280,7 @@ test('syncs after every flush.messages records', async () => {
 })
 
 test('fails all waiting appends if the fsync fails, and never retries it', async () => {
-  const world = new World(3)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(3).runOn('a', async (node) => {
     const environment = testEnvironment(node.platform)
     const log = await openTestLog(environment, { config: { flushMessages: 1 } })
     node.disk.faults.add({ operations: ['sync'], path: /\.log$/, kind: 'io', times: 1 })
@@ -297,9 +293,7 @@ test('fails all waiting appends if the fsync fails, and never retries it', async
 })
 
 test("makes a duplicate batch wait for the original's fsync", async () => {
-  const world = new World(4)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(4).runOn('a', async (node) => {
     const log = await openTestLog(testEnvironment(node.platform), { config: { flushMessages: 1 } })
     const batch = () => testBatch(1, { producerId: 7, producerEpoch: 0, baseSequence: 0 })
     const first = log.append(batch(), fromClient)
@@ -313,9 +307,7 @@ test("makes a duplicate batch wait for the original's fsync", async () => {
 })
 
 test('flushes after flush.ms, but only if there are new records', async () => {
-  const world = new World(5)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(5).runOn('a', async (node, world) => {
     const log = await openTestLog(testEnvironment(node.platform), { config: { flushMs: 1000 } })
     await log.append(testBatch(1), fromClient)
     await log.flushIfDue()
@@ -380,9 +372,7 @@ test.each([1, 2, 3, 4, 5, 6])('syncs a truncation that recovery finds (seed %i)'
 })
 
 test('writes the indexes of a segment that was rolled during a flush', () => {
-  const world = new World(1)
-  const node = world.node('a')
-  return world.run(async () => {
+  return new World(1).runOn('a', async (node, world) => {
     const { disk } = node.platform
     const log = await openTestLog(testEnvironment(node.platform), { config: { isCompacted: true } })
     await log.append(testBatch(10), fromClient)

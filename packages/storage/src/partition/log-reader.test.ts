@@ -28,9 +28,7 @@ function watched(node: SimulatedNode): number[] {
 async function withLog(
   body: (node: SimulatedNode, open: () => ReturnType<typeof openTestLog>, written: Uint8Array) => Promise<void>,
 ): Promise<void> {
-  const world = new World(5)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(5).runOn('a', async (node) => {
     const open = () => openTestLog(testEnvironment(node.platform, { recentBytesMax: 0 }), { config, recoveryPoint: 80 })
     const log = await open()
     for (let count = 0; count < 40; count += 1) await log.append(batch(100 + (count % 7) * 30), fromClient)
@@ -68,9 +66,7 @@ describe('a sequential read', () => {
 })
 
 test('recompresses linked lz4 blocks, which Java clients cannot read', async () => {
-  const world = new World(6)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(6).runOn('a', async (node) => {
     const log = await openTestLog(testEnvironment(node.platform, { recentBytesMax: 0 }))
     const unlinked = testBatch(3, { compression: 'lz4' })
     // Append as the controller, because linked blocks from clients are rejected.

@@ -11,9 +11,7 @@ async function namesIn(disk: { list(path: string): Promise<{ name: string }[]> }
 }
 
 it('rolls an expired active segment, deletes all segments, and removes their files later', async () => {
-  const world = new World(1)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(1).runOn('a', async (node) => {
     const environment = testEnvironment(node.platform)
     const log = await openTestLog(environment, { config: { ...config, retentionMs: 1000, fileDeleteDelayMs: 5000 } })
     for (let index = 0; index < 10; index += 1) await log.append(testBatch(10), fromClient)
@@ -37,9 +35,7 @@ it('rolls an expired active segment, deletes all segments, and removes their fil
 })
 
 it('deletes by size, checkpoints the log start offset first, and removes leftovers after a restart', async () => {
-  const world = new World(2)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(2).runOn('a', async (node) => {
     const starts: number[] = []
     const environment = testEnvironment(node.platform)
     const log = await openTestLog(
@@ -103,9 +99,7 @@ it.each(Array.from({ length: 30 }, (_, index) => index))(
 )
 
 it('either completes a read of a deleted segment or returns OFFSET_OUT_OF_RANGE', async () => {
-  const world = new World(3)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(3).runOn('a', async (node) => {
     const environment = testEnvironment(node.platform, { recentBytesMax: 0 })
     const log = await openTestLog(environment, { config: { ...config, retentionBytes: 1500 } })
     for (let index = 0; index < 20; index += 1) await log.append(testBatch(10), fromClient)
@@ -124,9 +118,7 @@ it('either completes a read of a deleted segment or returns OFFSET_OUT_OF_RANGE'
 })
 
 it('does not report a disk failure if the log is deleted during retention', async () => {
-  const world = new World(6)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(6).runOn('a', async (node) => {
     const log = await openTestLog(testEnvironment(node.platform), { config })
     for (let index = 0; index < 10; index += 1) await log.append(testBatch(10), fromClient)
     await log.close()

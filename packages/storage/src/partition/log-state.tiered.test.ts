@@ -27,9 +27,7 @@ async function start(node: SimulatedNode): Promise<LogManager> {
  * deleted, and only the last ten are local. Returns the checkpoints that Kafka would find after shutdown.
  */
 async function afterUse(body: (log: PartitionLog, manager: LogManager, world: World) => Promise<unknown>) {
-  const world = new World('tiered')
-  const node = world.node('a')
-  return world.run(async () => {
+  return new World('tiered').runOn('a', async (node, world) => {
     const { disk } = node.platform
     const first = await start(node)
     const written = await first.createLog({ ...id, config, directoryId: first.directories[0]!.id })

@@ -6,9 +6,7 @@ import type { PartitionLog } from './partition-log.ts'
 const config = { segmentSizeBytes: 1000 }
 
 it('removes segments entirely below the log start offset, but never the last one', async () => {
-  const world = new World(1)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(1).runOn('a', async (node) => {
     const environment = testEnvironment(node.platform)
     const log = await openTestLog(environment, { config })
     for (let index = 0; index < 10; index += 1) await log.append(testBatch(10), fromClient)
@@ -69,9 +67,7 @@ it.each(Array.from({ length: 20 }, (_, index) => index))(
 it.each(['removeHead', 'deleteOldSegments'] as const)(
   'takes the log offline if %s cannot rename a segment',
   (remove) => {
-    const world = new World(2)
-    const node = world.node('a')
-    return world.run(async () => {
+    return new World(2).runOn('a', async (node) => {
       const environment = testEnvironment(node.platform)
       const log = await openTestLog(environment, { config })
       for (let index = 0; index < 10; index += 1) await log.append(testBatch(10), fromClient)
@@ -89,9 +85,7 @@ it.each(['removeHead', 'deleteOldSegments'] as const)(
 
 /** Runs `body` with a log whose segments have ten records each, and whose records below `startOffset` are deleted. */
 function withDeletedRecords(startOffset: number, body: (log: PartitionLog, node: SimulatedNode) => Promise<void>) {
-  const world = new World(3)
-  const node = world.node('a')
-  return world.run(async () => {
+  return new World(3).runOn('a', async (node) => {
     const log = await openTestLog(testEnvironment(node.platform), { config: { segmentSizeBytes: 300 } })
     for (let index = 0; index < 5; index += 1) await log.append(testBatch(10), fromClient)
     await log.flush()

@@ -35,9 +35,7 @@ async function expectWhole(log: PartitionLog, offset: number): Promise<void> {
 }
 
 it.each([0, 1, 10, 55, 100, 143, 190, 199, 200])('removes all records from offset %i', async (offset) => {
-  const world = new World(offset)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(offset).runOn('a', async (node) => {
     const environment = testEnvironment(node.platform)
     const log = await openTestLog(environment, { config })
     await fill(log)
@@ -123,9 +121,7 @@ it.each(Array.from({ length: 60 }, (_, index) => index))(
 
 it('restarts at any offset, and continues there after reopening', async () => {
   for (const offset of [0, 70, 200, 5000]) {
-    const world = new World(offset)
-    const node = world.node('a')
-    await world.run(async () => {
+    await new World(offset).runOn('a', async (node) => {
       const log = await openTestLog(testEnvironment(node.platform), { config })
       await fill(log)
       await log.truncateFullyAndStartAt(offset)
@@ -191,9 +187,7 @@ it('holds appends during a truncation and keeps their order', async () => {
 it.each(['truncateTo', 'truncateFullyAndStartAt'] as const)(
   'checkpoints a log start offset lowered by %s before any append',
   async (cut) => {
-    const world = new World(7)
-    const node = world.node('a')
-    await world.run(async () => {
+    await new World(7).runOn('a', async (node) => {
       let written = 40
       const environment = {
         ...testEnvironment(node.platform),
@@ -241,9 +235,7 @@ it.each(cuts)('leaves the log unchanged if the recovery point cannot be checkpoi
 })
 
 it('does not take the log directory offline if the disk fills during a truncation', () => {
-  const world = new World(9)
-  const node = world.node('a')
-  return world.run(async () => {
+  return new World(9).runOn('a', async (node) => {
     const environment = testEnvironment(node.platform)
     const log = await openTestLog(environment, { config })
     await fill(log)
@@ -261,9 +253,7 @@ it.each([
   { cut: 'truncateFullyAndStartAt', offset: 20, fails: /020\.log$/, start: 40 },
   { cut: 'truncateTo', offset: 20, fails: /000\.log$/, start: 40 },
 ] as const)('does not restore deleted records if $cut at $offset fails partway', ({ cut, offset, fails, start }) => {
-  const world = new World(10)
-  const node = world.node('a')
-  return world.run(async () => {
+  return new World(10).runOn('a', async (node) => {
     const environment = testEnvironment(node.platform)
     const log = await openTestLog(environment, { config })
     await fill(log)
@@ -297,9 +287,7 @@ it.each(cuts)('checkpoints the log start offset after %s only if the segments do
 })
 
 it('checkpoints the log start offset while restarting at the same offset', () => {
-  const world = new World(12)
-  const node = world.node('a')
-  return world.run(async () => {
+  return new World(12).runOn('a', async (node) => {
     const environment = testEnvironment(node.platform)
     const log = await openTestLog(environment, { config })
     await log.truncateFullyAndStartAt(500)
@@ -355,9 +343,7 @@ it('does not treat new segments as indexed after restarting at a lower offset', 
 })
 
 it.each(cuts)('keeps records flushed after %s through a machine crash, and forgets truncated producers', (cut) => {
-  const world = new World(22)
-  const node = world.node('a')
-  return world.run(async () => {
+  return new World(22).runOn('a', async (node) => {
     const log = await openTestLog(testEnvironment(node.platform), { config })
     await node.platform.disk.syncDirectory('/')
     await node.platform.disk.syncDirectory('/logs')
@@ -382,9 +368,7 @@ it.each([
   [100, true],
   [100, false],
 ])('does not restore records truncated at %i after a restart (clean: %s)', async (offset, wasCleanShutdown) => {
-  const world = new World(14)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(14).runOn('a', async (node) => {
     const log = await openTestLog(testEnvironment(node.platform), { config })
     await fill(log)
     await log.flush()
@@ -401,9 +385,7 @@ it.each([
 })
 
 it.each(cuts)('leaves no gap if %s fails while removing segments', (cut) => {
-  const world = new World(15)
-  const node = world.node('a')
-  return world.run(async () => {
+  return new World(15).runOn('a', async (node) => {
     const log = await openTestLog(testEnvironment(node.platform), { config })
     await fill(log)
     await log.flush()
@@ -488,9 +470,7 @@ it('rebuilds the producer state from the remaining batches if there is no snapsh
 })
 
 it('rebuilds the state of the remaining transactions', () => {
-  const world = new World(18)
-  const node = world.node('a')
-  return world.run(async () => {
+  return new World(18).runOn('a', async (node) => {
     const log = await openTestLog(testEnvironment(node.platform), { config: { segmentSizeBytes: 10_000 } })
     const write = async (producerId: number, baseSequence: number) => {
       const producer = { producerId, producerEpoch: 0, baseSequence, isTransactional: true }
@@ -537,9 +517,7 @@ it.each(cuts)(
 )
 
 it.each(cuts)('serves reads during %s, and only the remaining records afterwards', (cut) => {
-  const world = new World(19)
-  const node = world.node('a')
-  return world.run(async () => {
+  return new World(19).runOn('a', async (node, world) => {
     const environment = testEnvironment(node.platform, { recentBytesMax: 0 })
     const log = await openTestLog(environment, { config })
     for (let index = 0; index < 20; index += 1) {
@@ -606,9 +584,7 @@ it('starts a leader epoch after the appends that are being held', () => {
 })
 
 it('finishes a truncation that waits for the cleaner before it closes cleanly', () => {
-  const world = new World(1)
-  const node = world.node('a')
-  return world.run(async () => {
+  return new World(1).runOn('a', async (node, world) => {
     const log = await openTestLog(
       { ...testEnvironment(node.platform), whileCut: (_log, _offset, work) => world.sleep(1_000).then(work) },
       { config },

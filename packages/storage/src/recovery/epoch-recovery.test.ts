@@ -13,9 +13,7 @@ const open = (node: SimulatedNode, options: Partial<Omit<OpenLogOptions, 'config
  * Runs `body` with a log of forty single-record batches, eight per epoch, whose records below `deletedTo` are deleted.
  */
 async function withLog(deletedTo: number, body: (node: SimulatedNode, world: World) => Promise<void>): Promise<void> {
-  const world = new World(4)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(4).runOn('a', async (node, world) => {
     const log = await open(node)
     for (let count = 0; count < 40; count += 1) {
       await log.append(testBatch(1, { valueBytes: 100 }), { leaderEpoch: count >> 3, origin: 'client' })

@@ -31,9 +31,7 @@ async function open(node: SimulatedNode, options: Partial<Omit<OpenLogOptions, '
 async function afterCleanStop(
   body: (node: SimulatedNode, written: Uint8Array, world: World) => Promise<void>,
 ): Promise<void> {
-  const world = new World(11)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(11).runOn('a', async (node, world) => {
     const log = await open(node)
     for (let count = 0; count < 20; count += 1) {
       const producer = { producerId: count % 3, producerEpoch: 0, baseSequence: Math.floor(count / 3) * 4 }
@@ -157,9 +155,7 @@ describe('after a clean shutdown', () => {
     ['that is inactive', true],
     ['that is active', false],
   ])('an emptied time index hides no timestamp of a segment %s whose last batches have none', async (_, isLeft) => {
-    const world = new World(12)
-    const node = world.node('a')
-    await world.run(async () => {
+    await new World(12).runOn('a', async (node) => {
       const log = await openTestLog(testEnvironment(node.platform))
       await log.append(testBatch(1, { valueBytes: 5_000 }), fromClient)
       for (let count = 0; count < 3; count += 1)
@@ -714,9 +710,7 @@ test('a log that was switched to compact keeps the gaps that it copies from its 
 })
 
 test('a killed follower keeps the gaps that it copied from a formerly compacted log', async () => {
-  const world = new World(1)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(1).runOn('a', async (node) => {
     const log = await open(node)
     for (const baseOffset of [0, 10, 20]) await log.appendAsFollower(testBatch(1, { baseOffset, valueBytes: 1_500 }))
     node.restart()
@@ -794,9 +788,7 @@ describe('recovery from a damaged auxiliary file', () => {
     wasCleanShutdown: boolean,
     damage?: (node: SimulatedNode, paths: string[]) => Promise<void>,
   ) => {
-    const world = new World(1)
-    const node = world.node('a')
-    return world.run(async () => {
+    return new World(1).runOn('a', async (node) => {
       await written(node, wasCleanShutdown)
       await damage?.(
         node,

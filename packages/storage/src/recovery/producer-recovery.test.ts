@@ -7,9 +7,7 @@ import { appendMarker } from '../testing/transactions.ts'
 const config = { segmentSizeBytes: 700, indexIntervalBytes: 200, fileDeleteDelayMs: 0 }
 
 async function withLog(body: (log: PartitionLog, node: SimulatedNode) => Promise<void>): Promise<void> {
-  const world = new World(3)
-  const node = world.node('a')
-  await world.run(async () => {
+  await new World(3).runOn('a', async (node) => {
     const log = await openTestLog(testEnvironment(node.platform), { config })
     for (const path of ['/', '/logs']) await node.platform.disk.syncDirectory(path)
     await body(log, node)
