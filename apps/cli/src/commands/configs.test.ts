@@ -1,6 +1,7 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
-import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { main } from '../main.ts'
+import { captured } from '../testing/run-ottla.ts'
 
 let disk: DiskBroker
 beforeAll(async () => {
@@ -11,17 +12,8 @@ afterAll(() => disk.stop())
 
 /** Returns the command's stdout and stderr, preceded by its exit code if that is not 0. */
 async function run(line: string): Promise<string> {
-  const texts: string[] = []
-  const spies = [process.stdout, process.stderr].map((stream) =>
-    vi.spyOn(stream, 'write').mockImplementation((text) => texts.push(String(text)) > 0),
-  )
-  try {
-    await main([...line.split(' '), '--bootstrap-server', disk.bootstrap])
-    return `${process.exitCode ? `${process.exitCode} ` : ''}${texts.join('')}`
-  } finally {
-    process.exitCode = 0
-    for (const spy of spies) spy.mockRestore()
-  }
+  const { out, err, code } = await captured(() => main([...line.split(' '), '--bootstrap-server', disk.bootstrap]))
+  return code === 0 ? out + err : `${code} ${out}${err}`
 }
 
 it('resolves a value from the topic, then the broker, then the broker defaults, then the file', async () => {

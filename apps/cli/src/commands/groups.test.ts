@@ -6,9 +6,9 @@ import { type Client, connect } from '@ottla/client'
 import { Writer } from '@ottla/protocol'
 import { joinGroupApi, leaveGroupApi, syncGroupApi } from '@ottla/protocol/messages'
 import { consumerProtocolAssignment } from '@ottla/protocol/records'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { InputError, UsageError } from '../errors/report.ts'
-import { program } from '../program/all-commands.ts'
+import { runOttlaOrThrow } from '../testing/run-ottla.ts'
 
 let disk: DiskBroker
 let client: Client
@@ -31,19 +31,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true })
 })
 
-async function run(...args: string[]): Promise<{ out: string; err: string; code: number }> {
-  const [printed, told]: string[][] = [[], []]
-  const out = vi.spyOn(process.stdout, 'write').mockImplementation((text) => printed!.push(String(text)) > 0)
-  const err = vi.spyOn(process.stderr, 'write').mockImplementation((text) => told!.push(String(text)) > 0)
-  try {
-    await program().parseAsync(['groups', ...args, '-b', disk.bootstrap], { from: 'user' })
-    return { out: printed!.join(''), err: told!.join(''), code: Number(process.exitCode ?? 0) }
-  } finally {
-    process.exitCode = 0
-    out.mockRestore()
-    err.mockRestore()
-  }
-}
+const run = (...args: string[]) => runOttlaOrThrow('groups', ...args, '-b', disk.bootstrap)
 
 const json = async (...args: string[]) => JSON.parse((await run(...args, '-o', 'json')).out)
 

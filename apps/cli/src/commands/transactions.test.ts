@@ -2,8 +2,8 @@ import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect } from '@ottla/client'
 import { initProducerIdApi, produceApi } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
-import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { program } from '../program/all-commands.ts'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { runOttlaOrThrow } from '../testing/run-ottla.ts'
 
 const DAY_MS = 86_400_000
 
@@ -24,16 +24,8 @@ afterAll(async () => {
 
 /** Runs a command and parses its JSON output. */
 async function run(...args: string[]): Promise<Record<string, unknown>[]> {
-  const printed: string[] = []
-  const out = vi.spyOn(process.stdout, 'write').mockImplementation((text) => printed.push(String(text)) > 0)
-  const err = vi.spyOn(process.stderr, 'write').mockImplementation(() => true)
-  try {
-    await program().parseAsync(['transactions', ...args, '-b', disk.bootstrap], { from: 'user' })
-  } finally {
-    out.mockRestore()
-    err.mockRestore()
-  }
-  return printed.length === 0 ? [] : JSON.parse(printed.join(''))
+  const { out } = await runOttlaOrThrow('transactions', ...args, '-b', disk.bootstrap)
+  return out === '' ? [] : JSON.parse(out)
 }
 
 /** Waits for a transaction coordinator, then sends InitProducerId. */

@@ -11,21 +11,33 @@ export interface CommandRun {
 
 /** Runs a command line in the test's process, and returns its output and exit code. */
 export function runOttla(...args: string[]): Promise<CommandRun> {
-  return captured(async () => (await rootCommandFor(args)).parseAsync(args, { from: 'user' }))
+  return captured(() => runCommand(args))
 }
 
-/** Runs any function, and returns its output and exit code. */
-export async function captured(run: () => Promise<unknown>): Promise<CommandRun> {
+/** Like `runOttla`, but rejects with the command's error instead of reporting it. */
+export async function runOttlaOrThrow(...args: string[]): Promise<Omit<CommandRun, 'bytes'>> {
+  const { out, err, code } = await captureOutput(() => runCommand(args))
+  return { out, err, code }
+}
+
+/** Runs any function, and returns its output and exit code. An error is reported as the CLI reports it. */
+export function captured(run: () => Promise<unknown>): Promise<CommandRun> {
+  return captureOutput(() => Promise.resolve().then(run).catch(reportAndExit))
+}
+
+async function runCommand(args: readonly string[]): Promise<void> {
+  await (await rootCommandFor(args)).parseAsync(args, { from: 'user' })
+}
+
+async function captureOutput(run: () => Promise<unknown>): Promise<CommandRun> {
   const [printed, told] = [capture(process.stdout), capture(process.stderr)]
-  try {
-    await run()
-  } catch (error) {
-    reportAndExit(error)
-  }
+  const [outcome] = await Promise.allSettled([run()])
   const code = Number(process.exitCode ?? 0)
   process.exitCode = 0
   const bytes = printed()
-  return { bytes, out: bytes.toString(), err: told().toString().replace(NODE_WARNING, ''), code }
+  const err = told().toString().replace(NODE_WARNING, '')
+  if (outcome.status === 'rejected') throw outcome.reason
+  return { bytes, out: bytes.toString(), err, code }
 }
 
 /**

@@ -1,35 +1,11 @@
 import { fileURLToPath } from 'node:url'
-import { afterEach, describe, expect, it, vi } from 'vitest'
-import { explain } from '../../errors/report.ts'
-import { dumpLogCommand } from './dump-log.ts'
+import { describe, expect, it } from 'vitest'
+import { runOttla } from '../../testing/run-ottla.ts'
 
 const data = fileURLToPath(new URL('../../../../../packages/log-tools/testdata/dump-log/', import.meta.url))
 
-afterEach(() => {
-  vi.restoreAllMocks()
-  process.exitCode = undefined
-})
-
 /** Returns the command's output and exit code. */
-async function dumpLog(...args: string[]): Promise<{ out: string; err: string; code: number }> {
-  const texts = { out: '', err: '' }
-  for (const [stream, name] of [
-    [process.stdout, 'out'],
-    [process.stderr, 'err'],
-  ] as const) {
-    vi.spyOn(stream, 'write').mockImplementation((text) => {
-      texts[name] += String(text)
-      return true
-    })
-  }
-  const command = dumpLogCommand().exitOverride()
-  try {
-    await command.parseAsync(args, { from: 'user' })
-  } catch (error) {
-    return { ...texts, err: `${texts.err}${explain(error).text ?? ''}`, code: explain(error).code }
-  }
-  return { ...texts, code: Number(process.exitCode ?? 0) }
-}
+const dumpLog = (...args: string[]) => runOttla('dump-log', ...args)
 
 const LOG = `${data}txn-0/00000000000000000010.log`
 

@@ -1,35 +1,19 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { storageCommand } from './storage.ts'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { runOttlaOrThrow } from '../../testing/run-ottla.ts'
 
 let folder: string
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'ottla-storage-'))
 })
 afterEach(() => {
-  vi.restoreAllMocks()
-  process.exitCode = undefined
   rmSync(folder, { recursive: true })
 })
 
 /** Returns the command's output and exit code. */
-async function storage(...args: string[]): Promise<{ out: string; err: string; code: number }> {
-  const texts = { out: '', err: '' }
-  for (const [stream, name] of [
-    [process.stdout, 'out'],
-    [process.stderr, 'err'],
-  ] as const) {
-    vi.spyOn(stream, 'write').mockImplementation((text) => {
-      texts[name] += String(text)
-      return true
-    })
-  }
-  process.exitCode = undefined
-  await storageCommand().parseAsync(args, { from: 'user' })
-  return { ...texts, code: Number(process.exitCode ?? 0) }
-}
+const storage = (...args: string[]) => runOttlaOrThrow('storage', ...args)
 
 describe('ottla storage', () => {
   it('formats a directory, rejects a second format, and describes the result', async () => {

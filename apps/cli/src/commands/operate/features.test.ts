@@ -1,7 +1,7 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { UsageError } from '../../errors/report.ts'
-import { program } from '../../program/all-commands.ts'
+import { runOttlaOrThrow } from '../../testing/run-ottla.ts'
 
 let disk: DiskBroker
 beforeAll(async () => {
@@ -10,19 +10,7 @@ beforeAll(async () => {
 afterAll(() => disk.stop())
 
 /** Returns the command's output and exit code. */
-async function run(...args: string[]): Promise<{ out: string; err: string; code: number }> {
-  const [printed, told]: string[][] = [[], []]
-  const out = vi.spyOn(process.stdout, 'write').mockImplementation((text) => printed!.push(String(text)) > 0)
-  const err = vi.spyOn(process.stderr, 'write').mockImplementation((text) => told!.push(String(text)) > 0)
-  try {
-    await program().parseAsync(['features', ...args], { from: 'user' })
-    return { out: printed!.join(''), err: told!.join(''), code: Number(process.exitCode ?? 0) }
-  } finally {
-    process.exitCode = 0
-    out.mockRestore()
-    err.mockRestore()
-  }
-}
+const run = (...args: string[]) => runOttlaOrThrow('features', ...args)
 
 const change = (...args: string[]) => run(...args, '-b', disk.bootstrap)
 

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { program } from '../../program/all-commands.ts'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { runOttlaOrThrow } from '../../testing/run-ottla.ts'
 
 let disk: DiskBroker
 let folder: string
@@ -17,14 +17,7 @@ afterAll(async () => {
 })
 
 async function run(...args: string[]): Promise<string> {
-  const printed: string[] = []
-  const out = vi.spyOn(process.stdout, 'write').mockImplementation((text) => printed.push(String(text)) > 0)
-  try {
-    await program().parseAsync(['quorum', ...args], { from: 'user' })
-    return printed.join('')
-  } finally {
-    out.mockRestore()
-  }
+  return (await runOttlaOrThrow('quorum', ...args)).out
 }
 
 /** Formats a controller's log directory and returns the path of its settings file. */
@@ -39,12 +32,7 @@ async function formattedController(): Promise<string> {
     `log.dirs=${join(folder, 'data')}`,
   ]
   writeFileSync(file, settings.join('\n'))
-  const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
-  await program().parseAsync(
-    ['storage', 'format', '-t', 'T3R0bGEtZ29sZGVuLWRhdA', '-c', file, '--no-initial-controllers'],
-    { from: 'user' },
-  )
-  out.mockRestore()
+  await runOttlaOrThrow('storage', 'format', '-t', 'T3R0bGEtZ29sZGVuLWRhdA', '-c', file, '--no-initial-controllers')
   return file
 }
 

@@ -7,6 +7,7 @@ import { type Client, connect } from '@ottla/client'
 import { createLogger } from '@ottla/platform/node'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { main } from '../../main.ts'
+import { captured } from '../../testing/run-ottla.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-acls-'))
 let disk: DiskBroker
@@ -48,21 +49,10 @@ afterAll(async () => {
 
 /** Returns the command's stdout, or its exit code and both streams if it fails. */
 async function run(line: string, where = ['--bootstrap-server', disk.bootstrap]): Promise<string> {
-  const texts = ['', '']
-  const spies = [process.stdout, process.stderr].map((stream, index) =>
-    vi.spyOn(stream, 'write').mockImplementation((text) => {
-      texts[index] += String(text)
-      return true
-    }),
-  )
-  try {
-    const words = line.split(' ')
-    await main([...words.slice(0, 2), ...where, '--command-config', adminFile, ...words.slice(2)])
-    return process.exitCode ? `${process.exitCode} ${texts.join('')}` : texts[0]!
-  } finally {
-    process.exitCode = 0
-    for (const spy of spies) spy.mockRestore()
-  }
+  const words = line.split(' ')
+  const args = [...words.slice(0, 2), ...where, '--command-config', adminFile, ...words.slice(2)]
+  const { out, err, code } = await captured(() => main(args))
+  return code === 0 ? out : `${code} ${out}${err}`
 }
 
 async function logIn(username: string, password = `${username}-secret`, more = {}) {
