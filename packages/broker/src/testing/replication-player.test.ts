@@ -1,7 +1,8 @@
-import { describe } from 'vitest'
+import { itPlaysScenarios } from '@ottla/platform/testing'
+import { describe, expect, it } from 'vitest'
 import { ReplicationPlayer } from './replication-player.ts'
-import { itPlaysScenarios } from './scenario-tests.ts'
 
 describe('replication', () => {
-  itPlaysScenarios('packages/broker/testdata/replication', (name, blocks) => new ReplicationPlayer(name).play(blocks))
+  const directory = new URL('../../testdata/replication/', import.meta.url)
+  itPlaysScenarios({ it, expect }, directory, (blocks, name) => new ReplicationPlayer(name).play(blocks))
 })

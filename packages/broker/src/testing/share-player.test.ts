@@ -1,7 +1,8 @@
-import { describe } from 'vitest'
-import { itPlaysScenarios } from './scenario-tests.ts'
+import { itPlaysScenarios } from '@ottla/platform/testing'
+import { describe, expect, it } from 'vitest'
 import { SharePlayer } from './share-player.ts'
 
 describe('share groups', { tags: 'slow' }, () => {
-  itPlaysScenarios('packages/broker/testdata/share', (name, blocks) => new SharePlayer(name).play(blocks))
+  const directory = new URL('../../testdata/share/', import.meta.url)
+  itPlaysScenarios({ it, expect }, directory, (blocks, name) => new SharePlayer(name).play(blocks))
 })

@@ -1,6 +1,6 @@
+import type { ScenarioBlock } from '@ottla/platform/testing'
 import { formatReplicaKey } from '../core/replica-key.ts'
 import { RaftScene } from './raft-scene.ts'
-import type { ScenarioBlock } from './scenario-script.ts'
 import { endpointOf } from './scene-node.ts'
 
 /** Runs the commands of a scenario file on numbered Raft nodes with an instantaneous network. */

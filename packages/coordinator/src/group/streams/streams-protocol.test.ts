@@ -2,7 +2,7 @@ import { errorNameOf } from '@ottla/protocol'
 import { streamsGroupHeartbeatRequest } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
 import { GroupScene } from '../testing/group-scene.ts'
-import { parseScenario } from '../testing/scenario-script.ts'
+import { parseCommand } from '../testing/scenario-command.ts'
 import { StreamsPlayer } from '../testing/streams-player.ts'
 
 const NAMES = ['a', 'b', 'c', 'd', 'e']
@@ -28,7 +28,7 @@ describe('a streams group', () => {
       const player = new StreamsPlayer(seed)
       const { random } = player.scene.node.platform
       const pick = <T>(among: readonly T[]) => among[random.integer(among.length)]!
-      const run = async (line: string) => (await player.perform(parseScenario(line)[0]!.commands[0]!)).join()
+      const run = async (line: string) => (await player.perform(parseCommand(line.trim().split(/\s+/)))).join()
       const caughtUp = `lag=${[0, 1, 2, 3, 4].map((partition) => `1_${partition}:0`).join()}`
       return player.scene.run(async () => {
         const members = new Set<string>()

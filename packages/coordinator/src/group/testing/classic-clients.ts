@@ -3,7 +3,7 @@ import type { JoinGroupResponse } from '@ottla/protocol/messages'
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '@ottla/protocol/records'
 import { readAssignment, readSubscription } from '../migration/embedded-protocol.ts'
 import type { GroupScene } from './group-scene.ts'
-import type { ScenarioCommand } from './scenario-script.ts'
+import type { ScenarioCommand } from './scenario-command.ts'
 
 /** The client-side state of a classic member. */
 interface Client {

@@ -1,10 +1,11 @@
+import type { ScenarioBlock } from '@ottla/platform/testing'
 import { errorNameOf, type MessageInput } from '@ottla/protocol'
 import type { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse } from '@ottla/protocol/messages'
 import type { MigrationPolicy } from '../consumer/consumer-config.ts'
 import { ClassicClients } from './classic-clients.ts'
 import { defaultGroupConfig, GroupScene } from './group-scene.ts'
+import type { ScenarioCommand } from './scenario-command.ts'
 import { type Actions, ScenarioRunner } from './scenario-runner.ts'
-import type { ScenarioBlock, ScenarioCommand } from './scenario-script.ts'
 
 type Assignment = readonly { readonly topicId?: string; readonly partitions?: readonly number[] }[]
 

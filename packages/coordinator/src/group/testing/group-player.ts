@@ -1,9 +1,10 @@
+import type { ScenarioBlock } from '@ottla/platform/testing'
 import { type ErrorName, errorNameOf, type MessageInput } from '@ottla/protocol'
 import type { JoinGroupResponse } from '@ottla/protocol/messages'
 import type { GroupConfig } from '../group-config.ts'
 import { defaultGroupConfig, GroupScene } from './group-scene.ts'
+import type { ScenarioCommand } from './scenario-command.ts'
 import { type Actions, ScenarioRunner } from './scenario-runner.ts'
-import type { ScenarioBlock, ScenarioCommand } from './scenario-script.ts'
 
 interface Client {
   memberId: string

@@ -1,6 +1,7 @@
+import type { ScenarioBlock } from '@ottla/platform/testing'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import type { GroupScene } from './group-scene.ts'
-import type { ScenarioBlock, ScenarioCommand } from './scenario-script.ts'
+import { parseCommand, type ScenarioCommand } from './scenario-command.ts'
 
 export type Actions = Record<string, (command: ScenarioCommand) => Promise<void> | void>
 
@@ -34,7 +35,7 @@ export class ScenarioRunner {
       const played: string[][] = []
       for (const { commands } of blocks) {
         this.#lines = []
-        for (const command of commands) {
+        for (const command of commands.map(parseCommand)) {
           const action = actions[command.name] ?? this.#actions[command.name]
           if (action === undefined) throw new Error(`no command ${command.name}`)
           await action(command)

@@ -1,10 +1,11 @@
+import type { ScenarioBlock } from '@ottla/platform/testing'
 import { type ErrorName, errorNameOf, KafkaError, type MessageInput } from '@ottla/protocol'
 import { type StreamsGroupHeartbeatRequest, streamsGroupHeartbeatRequest } from '@ottla/protocol/messages'
 import type { StreamsGroupConfig } from '../streams/streams-config.ts'
 import type { StreamsHeartbeatResult } from '../streams/streams-protocol.ts'
 import { NO_TASKS, parseTaskId, type TaskLists, type Tasks, taskLists, tasksOf } from '../streams/tasks.ts'
 import { defaultGroupConfig, GroupScene } from './group-scene.ts'
-import type { ScenarioBlock, ScenarioCommand } from './scenario-script.ts'
+import { parseCommand, type ScenarioCommand } from './scenario-command.ts'
 
 type Request = MessageInput<StreamsGroupHeartbeatRequest>
 type Subtopologies = NonNullable<NonNullable<Request['topology']>['subtopologies']>
@@ -68,7 +69,7 @@ export class StreamsPlayer {
       const played: string[][] = []
       for (const { commands } of blocks) {
         const lines: string[] = []
-        for (const command of commands) lines.push(...(await this.perform(command)))
+        for (const command of commands.map(parseCommand)) lines.push(...(await this.perform(command)))
         played.push(lines)
       }
       return played
