@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { explainError } from '@ottla/app-kit/explain-error'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { afterAll, describe, expect, it } from 'vitest'
 import { readConnector } from './connector-file.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'connector-file-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory(afterAll)
 
 function read(name: string, content: string | Buffer) {
   const path = join(folder, name)

@@ -1,5 +1,5 @@
 import { createServer, type RequestListener } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { listenLocally } from '@ottla/platform/testing'
 import { afterEach, expect, it } from 'vitest'
 import { fetchSchemaFrom } from './fetch-schema.ts'
 
@@ -8,8 +8,7 @@ const servers: ReturnType<typeof createServer>[] = []
 async function serve(listener: RequestListener): Promise<string> {
   const server = createServer(listener)
   servers.push(server)
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  return `127.0.0.1:${(server.address() as AddressInfo).port}`
+  return `127.0.0.1:${await listenLocally(server)}`
 }
 
 afterEach(() => {

@@ -1,15 +1,14 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { temporaryDirectory } from '@ottla/platform/testing'
+import { beforeEach, expect, it, onTestFinished } from 'vitest'
 import { parseRegistrySettings } from './registry-file.ts'
 
 let folder: string
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'ottla-registry-'))
+  folder = temporaryDirectory(onTestFinished)
 })
-afterEach(() => rmSync(folder, { recursive: true }))
 
 function read(...lines: string[]) {
   const path = join(folder, 'schema-registry.properties')

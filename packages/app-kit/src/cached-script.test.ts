@@ -1,19 +1,18 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { temporaryDirectory } from '@ottla/platform/testing'
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { compileScript, runScript } from './cached-script.ts'
 
 let folder: string
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'ottla-script-'))
+  folder = temporaryDirectory(onTestFinished)
   vi.stubEnv('TMPDIR', folder)
   vi.stubEnv('NODE_DISABLE_COMPILE_CACHE', undefined)
 })
 afterEach(() => {
   vi.unstubAllEnvs()
-  rmSync(folder, { recursive: true })
 })
 
 /** Runs a script that outputs the given word. */

@@ -1,11 +1,11 @@
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { type DiskBroker, listenerSettings, plainSettings, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect, succeeded } from '@ottla/client'
 import { History } from '@ottla/platform/history'
+import { listenLocally } from '@ottla/platform/testing'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
 import { RegistryClient } from '@ottla/serdes'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -231,9 +231,9 @@ describe('without sign-in', () => {
       response.writeHead(200, { 'content-type': 'application/json', connection: 'close' })
       response.end(JSON.stringify(Object.fromEntries(all)))
     })
-    await once(worker.listen(0, '127.0.0.1'), 'listening')
+    const port = await listenLocally(worker)
     onTestFinished(() => void worker.close())
-    const own = await ownConsole(disk, { connectUrl: `http://127.0.0.1:${(worker.address() as AddressInfo).port}` })
+    const own = await ownConsole(disk, { connectUrl: `http://127.0.0.1:${port}` })
     expect(await own.read('failed-connectors')).toMatchObject([{ health: 'FAILED' }, { health: 'DEGRADED' }])
   })
 

@@ -1,16 +1,15 @@
 import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { listenLocally } from '@ottla/platform/testing'
 import { expect, it, onTestFinished } from 'vitest'
 import { SqlClient, SqlConnectionError } from './index.ts'
 
 const START = '[{"header":{"queryId":"q","schema":"`ID` BIGINT KEY"}},\n{"row":{"columns":[1]}},\n'
 
 async function serve(listener: RequestListener): Promise<string> {
-  const server = createServer(listener).listen(0, '127.0.0.1')
+  const server = createServer(listener)
   onTestFinished(() => void server.close().closeAllConnections())
-  await once(server, 'listening')
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  return `http://127.0.0.1:${await listenLocally(server)}`
 }
 
 it('sends the login, and reports a response that is not from a SQL server', async () => {

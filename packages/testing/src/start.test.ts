@@ -1,6 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { startBroker, startCluster, startPlatform, useKafka } from './start.ts'
@@ -8,8 +8,7 @@ import { startBroker, startCluster, startPlatform, useKafka } from './start.ts'
 const timeout = '2m'
 
 function folder(): string {
-  const path = mkdtempSync(join(tmpdir(), 'ottla-testing-'))
-  onTestFinished(() => rmSync(path, { recursive: true, force: true }))
+  const path = temporaryDirectory(onTestFinished)
   return path
 }
 

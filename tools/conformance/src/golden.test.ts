@@ -1,17 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { temporaryDirectory } from '@ottla/platform/testing'
+import { beforeEach, expect, it, onTestFinished } from 'vitest'
 import { runGolden } from './golden.ts'
 
 let folder: string
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'ottla-golden-'))
-})
-
-afterEach(() => {
-  rmSync(folder, { recursive: true, force: true })
+  folder = temporaryDirectory(onTestFinished)
 })
 
 it('counts the lines that decode and encode, and reports why the others fail', async () => {

@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { MetricRegistry } from '@ottla/platform'
 import { createLogger, nodePlatform } from '@ottla/platform/node'
+import { listenLocally } from '@ottla/platform/testing'
 import { expect, it, onTestFinished } from 'vitest'
 import { OtlpExporter } from './otlp-exporter.ts'
 
@@ -12,11 +12,11 @@ async function exporterOf({ status = 200, metricsIntervalMs = 0, headers = '' })
     server.emit('posted', { url: request.url, headers: request.headers, body: await buffer(request) })
     response.writeHead(status).end()
   })
-  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const port = await listenLocally(server)
   onTestFinished(() => void server.close())
   const registry = new MetricRegistry()
   const platform = nodePlatform({ logger: createLogger({ level: 'silent' }), metrics: registry })
-  const collector = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, headers, metricsIntervalMs }
+  const collector = { url: `http://127.0.0.1:${port}`, headers, metricsIntervalMs }
   const exporter = new OtlpExporter({ collector, platform, registry, nodeId: 1 })
   onTestFinished(() => exporter.stop())
   return { exporter, registry, posted: once(server, 'posted').then(([first]) => first) }

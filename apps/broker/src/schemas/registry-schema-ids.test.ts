@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import type { SchemaPlace } from '@ottla/broker'
 import type { Clock, LogFields, Logger } from '@ottla/platform'
+import { listenLocally } from '@ottla/platform/testing'
 import { RegistryClient } from '@ottla/serdes'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { RegistrySchemaIds } from './registry-schema-ids.ts'
@@ -35,10 +35,10 @@ beforeEach(async () => {
     else if (answer === undefined) response.writeHead(404).end('{"error_code":40403,"message":"not found"}')
     else response.end(JSON.stringify(answer))
   })
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  const port = await listenLocally(server)
   const clock = { monotonicMs: () => nowMs } as Clock
   const logger = { warn: (_fields: LogFields, message: string) => warnings.push(message) } as unknown as Logger
-  registry = new RegistryClient({ urls: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, retries: 0 })
+  registry = new RegistryClient({ urls: `http://127.0.0.1:${port}`, retries: 0 })
   ids = new RegistrySchemaIds({ registry, clock, logger })
 })
 afterEach(() => {

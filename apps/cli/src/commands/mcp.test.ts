@@ -1,10 +1,9 @@
-import { once } from 'node:events'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { Client } from '@modelcontextprotocol/sdk/client/index.js'
 import { InMemoryTransport } from '@modelcontextprotocol/sdk/inMemory.js'
 import { connect, type Client as KafkaClient } from '@ottla/client'
 import { startMcpServer } from '@ottla/mcp'
+import { listenLocally } from '@ottla/platform/testing'
 import { startPlatform, type TestKafka } from '@ottla/testing'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { buildMcpOptions, type McpFlags } from '../mcp/run-mcp.ts'
@@ -252,9 +251,9 @@ it('sends Connect and the SQL server each their own login', async () => {
     logins.push(`${url} ${headers.authorization}`)
     response.setHeader('content-type', 'application/json').end('[]')
   })
-  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const port = await listenLocally(server)
   onTestFinished(() => void server.close())
-  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`
+  const address = `127.0.0.1:${port}`
   const { call } = await openMcp({ connect: `http://a:b@${address}`, sql: address }, { OTTLA_SQL_TOKEN: 'token' })
   await call('list_connectors')
   await call('list_sql_sources')

@@ -1,9 +1,8 @@
-import { once } from 'node:events'
 import { statSync } from 'node:fs'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
+import { listenLocally } from '@ottla/platform/testing'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { profilePath } from '../profile/profile-files.ts'
 import { type CommandFixture, startCommandFixture } from '../testing/command-fixture.ts'
@@ -38,10 +37,10 @@ it("sends a profile's Connect login only to the profile's URL", async () => {
     logins.push(request.headers.authorization)
     response.setHeader('content-type', 'application/json').end('{}')
   })
-  await once(worker.listen(0, '127.0.0.1'), 'listening')
+  const port = await listenLocally(worker)
   onTestFinished(() => void worker.close())
   vi.stubEnv('XDG_CONFIG_HOME', join(kafka.folder, 'services'))
-  const url = `http://127.0.0.1:${(worker.address() as AddressInfo).port}`
+  const url = `http://127.0.0.1:${port}`
   await kafka.ottla('profile', 'create', 'both', '--use', '--connect', url, '--set', 'connect.user.info=a:b')
   for (const flags of [['--profile', 'both'], [], ['--url', url]]) await runOttla('connect', 'ls', ...flags)
   expect(logins).toEqual(['Basic YTpi', 'Basic YTpi', undefined])

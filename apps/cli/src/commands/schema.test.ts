@@ -1,11 +1,11 @@
 import { scryptSync } from 'node:crypto'
-import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { type AddressInfo, createServer } from 'node:net'
+import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect } from '@ottla/client'
+import { listenLocally } from '@ottla/platform/testing'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { explain } from '../errors/report.ts'
@@ -291,9 +291,8 @@ it('reports a bad file, bad credentials and a bad address', async () => {
   expect(odd.err).toBe('the values of a topic named odd use the subject odd-value, not odd\n')
   const stranger = await run('list', '--registry', url)
   expect(stranger).toMatchObject({ code: 1, err: expect.stringContaining('basic.auth.user.info=name:password') })
-  const silent = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
-  await once(silent, 'listening')
-  const { port } = silent.address() as AddressInfo
+  const silent = createServer((socket) => socket.destroy())
+  const port = await listenLocally(silent)
   expect(await run('list', '--registry', `http://127.0.0.1:${port}`)).toMatchObject({ code: 3 })
   silent.close()
   expect(await run('list', '--registry', 'localhost')).toMatchObject({ code: 2 })

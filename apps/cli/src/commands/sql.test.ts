@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { SqlClient } from '@ottla/sql-client'
 import { startPlatform } from '@ottla/testing'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
 import { runOttla } from '../testing/run-ottla.ts'
 
-const directory = mkdtempSync(join(tmpdir(), 'ottla-sql-shell-'))
-afterAll(() => rmSync(directory, { recursive: true }))
+const directory = temporaryDirectory(afterAll)
 
 function save(name: string, content: string | Buffer): string {
   writeFileSync(join(directory, name), content)

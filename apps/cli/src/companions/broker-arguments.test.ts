@@ -1,19 +1,19 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { homedir, tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { homedir } from 'node:os'
 import { join } from 'node:path'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { loadBrokerConfig } from 'ottla-broker/broker-config'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { parseBrokerArguments } from './broker-arguments.ts'
 
 let folder: string
 const before = process.cwd()
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'ottla-arguments-'))
+  folder = temporaryDirectory(onTestFinished)
   process.chdir(folder)
 })
 afterEach(() => {
   process.chdir(before)
-  rmSync(folder, { recursive: true })
 })
 
 const load = (...args: string[]) => loadBrokerConfig(parseBrokerArguments(args))

@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { afterAll, expect, it } from 'vitest'
 import { isSameNode, isShellScript, requireReplaceable } from './output-file.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'ottla-output-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory(afterAll)
 
 const files = {
   old: 'broker.id=1\n',

@@ -1,14 +1,13 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { temporaryDirectory } from '@ottla/platform/testing'
+import { beforeEach, expect, it, onTestFinished } from 'vitest'
 import { SchemaFiles, schemaFilesIn } from './schema-file.ts'
 
 let folder: string
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'ottla-schema-file-'))
+  folder = temporaryDirectory(onTestFinished)
 })
-afterEach(() => rmSync(folder, { recursive: true }))
 
 function save(name: string, content: string | Uint8Array): string {
   const path = join(folder, name)

@@ -1,6 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { parseJaasConfig } from '@ottla/security/server'
 import { expect, it, onTestFinished } from 'vitest'
 import { addJaasClientLogin, formatJaasLogin } from './jaas-login.ts'
@@ -14,8 +14,7 @@ it('writes logins that the JAAS parser reads back', () => {
 })
 
 it('gives the KafkaClient login to the SASL clients that have none, and fails if the file is missing', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'ottla-jaas-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory(onTestFinished)
   const env = { KAFKA_OPTS: `-Djava.security.auth.login.config=${folder}/jaas.conf` }
   const settings = new Map([
     ['security.protocol', 'SASL_SSL'],

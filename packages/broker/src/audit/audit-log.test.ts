@@ -1,10 +1,10 @@
-import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { STANDARD_AUTHORIZER } from '@ottla/broker-config'
 import { Connection, saslLogin } from '@ottla/client/connection'
 import { createLogger } from '@ottla/platform/node'
 import { World } from '@ottla/platform/simulated'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { errorCodes, joinBytes } from '@ottla/protocol'
 import * as messages from '@ottla/protocol/messages'
 import { saslMechanism } from '@ottla/security'
@@ -20,7 +20,7 @@ const topicOf = (name: string) => ({ topics: [{ name, numPartitions: 1, replicat
 const fetchOf = (topic: string) => ({ topics: [{ topic, partitions: [{ partitionMaxBytes: 1_000_000 }] }] })
 
 async function startAudited(own: Record<string, string>) {
-  const folder = mkdtempSync(join(tmpdir(), 'ottla-audit-'))
+  const folder = temporaryDirectory(onTestFinished)
   const file = join(folder, 'audit-1.jsonl')
   const settings = {
     ...listenerSettings({ MAIN: 'SASL_PLAINTEXT' }),
@@ -35,7 +35,6 @@ async function startAudited(own: Record<string, string>) {
   const disk = await startDiskBroker({ settings, logger: createLogger({ level: 'silent' }) })
   onTestFinished(async () => {
     await disk.stop()
-    rmSync(folder, { recursive: true })
   })
   const logIn = async (username: string, password = `${username}-secret`) => {
     const { network, clock, random } = disk.platform

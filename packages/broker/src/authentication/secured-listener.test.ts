@@ -1,11 +1,10 @@
 import { generateKeyPairSync, sign } from 'node:crypto'
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { Connection, saslLogin } from '@ottla/client/connection'
 import { createLogger } from '@ottla/platform/node'
-import { TestAuthority, type TestCertificate } from '@ottla/platform/testing'
+import { TestAuthority, type TestCertificate, temporaryDirectory } from '@ottla/platform/testing'
 import { errorCodes } from '@ottla/protocol'
 import {
   alterUserScramCredentialsApi,
@@ -22,7 +21,7 @@ import { type DiskBroker, startDiskBroker } from '../testing/disk-broker.ts'
 import { listenerSettings, plainSettings } from '../testing/secure-settings.ts'
 
 const authority = new TestAuthority()
-const folder = mkdtempSync(join(tmpdir(), 'ottla-tls-'))
+const folder = temporaryDirectory(afterAll)
 const keySetUrl = pathToFileURL(join(folder, 'keys.json')).href
 const logger = createLogger({ level: 'silent' })
 const PATIENCE = { timeout: 15_000, interval: 100 }
@@ -77,10 +76,7 @@ beforeAll(async () => {
   disk = await startDiskBroker({ settings, logger })
 })
 
-afterAll(async () => {
-  await disk.stop()
-  rmSync(folder, { recursive: true })
-})
+afterAll(() => disk.stop())
 
 interface Credentials {
   readonly sasl?: SaslOptions

@@ -1,8 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { Connection, saslLogin } from '@ottla/client/connection'
 import { createLogger } from '@ottla/platform/node'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { createAclsApi, incrementalAlterConfigsApi, metadataApi } from '@ottla/protocol/messages'
 import { saslMechanism } from '@ottla/security'
 import { bindingOf } from '@ottla/security/acl'
@@ -72,8 +70,7 @@ async function expectAdvertised(disk: DiskBroker): Promise<void> {
 const namesOf = ({ broker }: DiskBroker) => broker.listeners.map(({ name }) => name)
 
 it('opens, secures and advertises an added listener, also after a restart, and closes it again', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'ottla-listeners-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const directory = temporaryDirectory(onTestFinished)
   const first = await start({}, directory)
   expect(await alter(first, withLogin)).toBeNull()
   await expectAdvertised(first)
@@ -124,8 +121,7 @@ it('ignores an invalid change that was sent directly to the controller', async (
 })
 
 it('opens no externally reachable port while there are ACLs but no authorizer', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'ottla-listeners-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const directory = temporaryDirectory(onTestFinished)
   const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
   const guarded = await start({ 'authorizer.class.name': authorizer, 'super.users': 'User:ANONYMOUS' }, directory)
   const rule = { resourceType: 'topic', resourceName: 'a', patternType: 'literal', principal: 'User:ann', host: '*' }

@@ -2,7 +2,7 @@ import http from 'node:http'
 import net from 'node:net'
 import tls from 'node:tls'
 import { NodeClock, NodeNetwork } from '@ottla/platform/node'
-import { TestAuthority } from '@ottla/platform/testing'
+import { listenLocally, TestAuthority } from '@ottla/platform/testing'
 import { describeClusterApi } from '@ottla/protocol/messages'
 import { afterEach, expect, it } from 'vitest'
 import { openConnection, ScriptedBroker } from '../testing/scripted-broker.ts'
@@ -20,9 +20,9 @@ const authority = new TestAuthority()
 const trusting: Partial<ConnectionOptions> = { tls: async () => ({ authorities: authority.certificate }) }
 
 async function listen(server: net.Server): Promise<{ host: string; port: number }> {
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  const port = await listenLocally(server)
   closables.push(server)
-  return { host: '127.0.0.1', port: (server.address() as net.AddressInfo).port }
+  return { host: '127.0.0.1', port }
 }
 
 function tlsServer(options: tls.TlsOptions, hosts = ['127.0.0.1']): tls.Server {

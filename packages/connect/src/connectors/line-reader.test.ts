@@ -1,20 +1,19 @@
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { defaultPlatform } from '../define/context.ts'
 import { LineEncoder } from './line-encoder.ts'
 import { LineReader } from './line-reader.ts'
 
 function readerOf(content: string | Buffer) {
-  const folder = mkdtempSync(join(tmpdir(), 'ottla-lines-'))
+  const folder = temporaryDirectory(onTestFinished)
   const path = join(folder, 'lines')
   writeFileSync(path, content)
   const warn = vi.fn()
   const reader = new LineReader(path, 0, { ...defaultPlatform().logger, warn })
   onTestFinished(async () => {
     await reader.close()
-    rmSync(folder, { recursive: true })
   })
   return { path, warn, read: async () => (await reader.read(10)).map(({ text, end }) => [text, end]) }
 }

@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { defaultPlatform } from '../define/context.ts'
 import { discoverPlugins } from './discover-plugins.ts'
@@ -8,8 +8,7 @@ import { discoverPlugins } from './discover-plugins.ts'
 const plugin = (name: string) => `{ className: '${name}', config: {}, create() {} }`
 
 test('finds plug-ins in plugin.path and keyword-tagged packages in node_modules, and reports those that fail to load', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'ottla-plugins-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory(onTestFinished)
   const files = {
     'node_modules/@scope/marked/package.json':
       '{"keywords":["ottla-connect-plugin"],"exports":{".":{"types":"./x.d.ts","import":"./x.mjs"}}}',

@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { defineLogger } from '@ottla/platform'
 import { HttpForwarder } from '@ottla/platform/node'
-import { TestAuthority } from '@ottla/platform/testing'
+import { TestAuthority, temporaryDirectory } from '@ottla/platform/testing'
 import { Validator } from '@seriousme/openapi-schema-validator'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { z } from 'zod'
@@ -20,7 +19,7 @@ import { ALGORITHM_HEADER, SIGNATURE_HEADER } from './signature.ts'
 import { workerRoutes } from './worker-routes.ts'
 
 const SECRET = 'hunter2-secret'
-const folder = mkdtempSync(join(tmpdir(), 'ottla-rest-'))
+const folder = temporaryDirectory(afterAll)
 const authority = new TestAuthority()
 const { certificate, key } = authority.issue({ name: 'worker', hosts: ['127.0.0.1'] })
 const tls = { authorities: authority.certificate, identity: { certificateChain: certificate, key } }
@@ -89,7 +88,6 @@ afterAll(async () => {
   http.close()
   await Promise.all([leader.stop(), follower.stop()])
   await broker.stop()
-  rmSync(folder, { recursive: true })
 })
 
 async function ask(worker: RunningWorker, request: string, body?: unknown, more: Properties = {}) {

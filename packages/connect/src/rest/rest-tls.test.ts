@@ -1,15 +1,13 @@
-import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { defineLogger } from '@ottla/platform'
-import { TestAuthority } from '@ottla/platform/testing'
+import { TestAuthority, temporaryDirectory } from '@ottla/platform/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { defaultPlatform } from '../define/context.ts'
 import { tlsSource } from './rest-tls.ts'
 
 test('reloads a renewed certificate, but keeps the valid one if the new one has expired', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'ottla-rest-tls-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory(onTestFinished)
   const path = join(folder, 'worker.pem')
   const authority = new TestAuthority()
   const logged: string[] = []

@@ -1,12 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { afterAll, expect, test } from 'vitest'
 import { defaultPlatform } from '../define/context.ts'
 import { openOffsetFile } from './offset-file.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'ottla-offsets-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = temporaryDirectory(afterAll)
 
 /** Written by the FileOffsetBackingStore of Apache Kafka 4.3.1: one offset and one tombstone. */
 const ofJava = Buffer.from(

@@ -1,17 +1,17 @@
 // @ts-nocheck
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect, string, topic } from '@ottla/client'
 import { HttpServer } from '@ottla/http-server'
 import { NodeClock } from '@ottla/platform/node'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { ConnectWorker, connectRoutes, fileStreamSink, fileStreamSource, TextOffsetStore } from './index.ts'
 
 let broker: DiskBroker
 let client: Client
-const folder = mkdtempSync(join(tmpdir(), 'ottla-connect-'))
+const folder = temporaryDirectory(afterAll)
 const texts = 'org.apache.kafka.connect.storage.StringConverter'
 
 beforeAll(async () => {
@@ -22,7 +22,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await client.close()
   await broker.stop()
-  rmSync(folder, { recursive: true, force: true })
 })
 
 function startWorker(saved = { text: '' }) {

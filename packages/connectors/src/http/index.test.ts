@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { startDiskBroker } from '@ottla/broker/testing'
 import { connect } from '@ottla/client'
@@ -12,7 +11,7 @@ import {
   sinkContext,
   sourceContext,
 } from '@ottla/connect'
-import { TestAuthority } from '@ottla/platform/testing'
+import { TestAuthority, temporaryDirectory } from '@ottla/platform/testing'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { httpEndpoint } from '../testing/http-endpoint.ts'
 import { sinkRecord } from '../testing/sink-record.ts'
@@ -153,8 +152,7 @@ describe('the sink', () => {
     const authority = new TestAuthority('authority')
     const { certificate: cert, key } = authority.issue({ name: 'api', hosts: ['127.0.0.1'] })
     const { url, seen } = await api(() => ({}), { cert, key })
-    const folder = mkdtempSync(join(tmpdir(), 'trust-'))
-    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const folder = temporaryDirectory(onTestFinished)
     writeFileSync(join(folder, 'trust.pem'), authority.certificate)
     await expect((await start(url, { 'max.retries': '0' })).put(texts('a'))).rejects.toThrow('certificate')
     await (await start(url, { 'https.ssl.truststore.location': join(folder, 'trust.pem') })).put(texts('b'))

@@ -1,11 +1,10 @@
 import { execFile, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { type Properties, RetriableError, sinkContext } from '@ottla/connect'
-import { TestAuthority } from '@ottla/platform/testing'
+import { TestAuthority, temporaryDirectory } from '@ottla/platform/testing'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { httpEndpoint } from '../testing/http-endpoint.ts'
 import { sinkRecord } from '../testing/sink-record.ts'
@@ -25,8 +24,7 @@ async function unusedPort(): Promise<string> {
  * first.
  */
 async function redisServer(isCluster = false, certificateHost?: string) {
-  const folder = mkdtempSync(join(tmpdir(), 'redis-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory(onTestFinished)
   const authority = new TestAuthority()
   const { certificate, key } = authority.issue({ name: 'redis', hosts: [certificateHost ?? 'localhost'] })
   for (const [name, text] of Object.entries({ certificate, key, authority: authority.certificate }))

@@ -1,7 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { gunzipSync } from 'node:zlib'
 import {
@@ -14,6 +11,7 @@ import {
   sinkContext,
 } from '@ottla/connect'
 import { SeededRandom } from '@ottla/platform/simulated'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import avsc from 'avsc'
 import { parquetReadObjects } from 'hyparquet'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
@@ -22,7 +20,7 @@ import { sinkRecord } from '../testing/sink-record.ts'
 import { s3Sink } from './index.ts'
 import { AVRO, BYTES, JSON_LINES, PARQUET } from './settings.ts'
 
-const directory = mkdtempSync(join(tmpdir(), 's3-'))
+const directory = temporaryDirectory(afterAll)
 const S3rver = createRequire(import.meta.url)('s3rver')
 const server = new S3rver({ address: '127.0.0.1', port: 0, silent: true, directory })
 let storeUrl = ''
@@ -35,7 +33,6 @@ beforeAll(async () => {
 afterAll(async () => {
   server.httpServer.closeAllConnections()
   await server.close()
-  rmSync(directory, { recursive: true })
 })
 
 const partitioner = (name: string) => ({

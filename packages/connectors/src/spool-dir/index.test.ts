@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import {
@@ -12,6 +11,7 @@ import {
   sourceContext,
   sourceRecord,
 } from '@ottla/connect'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { csvFolderSource, jsonFolderSource, lineFolderSource, schemalessJsonFolderSource } from './index.ts'
 
@@ -39,11 +39,10 @@ const orders = [
 
 /** Creates the input, finished and error directories, and a fake offset store. */
 function spool(settings: Properties, plugin: SourcePlugin = csvFolderSource) {
-  const root = mkdtempSync(join(tmpdir(), 'spool-'))
+  const root = temporaryDirectory(onTestFinished)
   const tasks: SourceTask[] = []
   onTestFinished(async () => {
     for (const task of tasks) await task.stop?.()
-    rmSync(root, { recursive: true })
   })
   for (const name of ['in', 'done', 'bad']) mkdirSync(join(root, name))
   const paths = { 'input.path': join(root, 'in'), 'finished.path': join(root, 'done'), 'error.path': join(root, 'bad') }

@@ -1,8 +1,7 @@
-import { once } from 'node:events'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { NodeRandom } from '@ottla/platform/node'
+import { listenLocally } from '@ottla/platform/testing'
 import { expect, it, onTestFinished } from 'vitest'
 import { OidcFlow } from './oidc.ts'
 
@@ -16,10 +15,9 @@ it('names the resource in every request, and renews with the newest refresh toke
     asked.push(Object.fromEntries(new URLSearchParams(await text(request))))
     const token = `head.${Buffer.from('{"sub":"ann"}').toString('base64url')}.signature`
     response.end(JSON.stringify({ access_token: token, expires_in: 300, refresh_token: refreshTokens.shift() }))
-  }).listen(0, '127.0.0.1')
+  })
   onTestFinished(() => server.close().closeAllConnections())
-  await once(server, 'listening')
-  const issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const issuer = `http://127.0.0.1:${await listenLocally(server)}`
   const parameters = 'resource=urn:kafka&prompt=consent&code_challenge_method=plain'
   const flow = new OidcFlow({ issuer, clientId: 'console', scope: 'openid', parameters }, new NodeRandom())
 

@@ -1,8 +1,8 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { NodeDisk, NodeRandom, openReadOnlyFile } from '@ottla/platform/node'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { temporaryDirectory } from '@ottla/platform/testing'
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { clusterMetadataDecoder } from '../dump/decoders.ts'
 import { dumpFile } from '../dump/dump-file.ts'
 import { DumpOutput } from '../dump/dump-output.ts'
@@ -33,9 +33,8 @@ async function contentOf(path: string): Promise<string[]> {
 describe('format', () => {
   let folder: string
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'ottla-format-'))
+    folder = temporaryDirectory(onTestFinished)
   })
-  afterEach(() => rmSync(folder, { recursive: true }))
 
   const settingsOf = (entries: Record<string, string> = {}) =>
     parseSettings(

@@ -1,11 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import type { SettingsOrigin } from '../settings/config-providers.ts'
+import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { nodeConfigProviders } from './config-providers.ts'
 
-const root = mkdtempSync(join(tmpdir(), 'ottla-providers-'))
+const root = temporaryDirectory(afterAll)
 const open = {
   'config.providers': 'file, dir,env',
   'config.providers.file.class': 'org.apache.kafka.common.config.provider.FileConfigProvider',
@@ -29,7 +28,6 @@ beforeAll(() => {
 })
 afterAll(() => {
   vi.unstubAllEnvs()
-  rmSync(root, { recursive: true })
 })
 
 function resolved(settings: object, text: string, origin: SettingsOrigin = 'network') {

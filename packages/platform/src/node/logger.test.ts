@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import pino from 'pino'
 import { expect, it } from 'vitest'
 import { Secret } from '../settings/config.ts'
+import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { createLogger, type LogOptions } from './logger.ts'
 import { fromPino } from './pino-logger.ts'
 
@@ -82,8 +82,7 @@ it('logs cycles, 64-bit integers, and an error that is only a string', () => {
 })
 
 it('appends to a file in a directory that it creates', ({ onTestFinished }) => {
-  const directory = mkdtempSync(join(tmpdir(), 'ottla-logger-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const directory = temporaryDirectory(onTestFinished)
   const destination = join(directory, 'logs', 'broker.log')
   for (const message of ['first', 'second']) createLogger({ destination }).info({}, message)
   expect(readFileSync(destination, 'utf8')).toMatch(/"msg":"first"}\n.*"msg":"second"}\n$/)

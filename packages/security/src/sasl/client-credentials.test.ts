@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { inspect } from 'node:util'
 import { NodeClock } from '@ottla/platform/node'
+import { listenLocally } from '@ottla/platform/testing'
 import { afterEach, expect, it } from 'vitest'
 import { clientCredentialsTokens } from './client-credentials.ts'
 import { unsecuredToken } from './json-web-token.ts'
@@ -16,12 +16,12 @@ async function provider(answer: (body: string, request: IncomingMessage, respons
     for await (const chunk of request) body += chunk
     answer(body, request, response)
   })
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  const port = await listenLocally(server)
   close = async () => {
     server.closeAllConnections()
     await new Promise((resolve) => server.close(resolve))
   }
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/token`
+  return `http://127.0.0.1:${port}/token`
 }
 
 /** A clock whose wall time the test sets. Its timers are real. */

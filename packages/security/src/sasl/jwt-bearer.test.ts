@@ -1,7 +1,7 @@
 import { createPublicKey, generateKeyPairSync, verify } from 'node:crypto'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { NodeClock, NodeRandom } from '@ottla/platform/node'
+import { listenLocally } from '@ottla/platform/testing'
 import { expect, it } from 'vitest'
 import { claimsOf } from './json-web-token.ts'
 import { type Assertion, jwtBearerTokens, signedAssertion } from './jwt-bearer.ts'
@@ -58,8 +58,7 @@ it('exchanges an assertion for a token', async () => {
     for await (const chunk of request) body += chunk
     response.end(JSON.stringify({ access_token: 'abc', expires_in: 60 }))
   })
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  const tokenEndpointUrl = `http://127.0.0.1:${(server.address() as AddressInfo).port}/token`
+  const tokenEndpointUrl = `http://127.0.0.1:${await listenLocally(server)}/token`
   const tokens = jwtBearerTokens({ tokenEndpointUrl, scope: 'a b', assertion: async () => 'x.y.z' }, world)
   expect([await tokens(), await tokens()]).toEqual(['abc', 'abc'])
   expect(body).toBe('grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer&assertion=x.y.z&scope=a+b')

@@ -1,16 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { NodeDisk } from '@ottla/platform/node'
-import { encryptedKey, TestAuthority } from '@ottla/platform/testing'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { encryptedKey, TestAuthority, temporaryDirectory } from '@ottla/platform/testing'
+import { beforeEach, expect, it, onTestFinished } from 'vitest'
 import { type TlsSettings, TlsSource } from './tls-source.ts'
 
 let folder: string
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'ottla-tls-'))
+  folder = temporaryDirectory(onTestFinished)
 })
-afterEach(() => rmSync(folder, { recursive: true }))
 
 const none: TlsSettings = {
   sslTruststoreCertificates: undefined,

@@ -1,10 +1,8 @@
-import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { utimesSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
-import type { AddressInfo } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { TestAuthority } from '@ottla/platform/testing'
+import { listenLocally, TestAuthority, temporaryDirectory } from '@ottla/platform/testing'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { avro, serdeOptions } from './index.ts'
 
@@ -25,8 +23,7 @@ beforeAll(async () => {
       response.end(JSON.stringify({ id: 7, guid, schema: '"int"' }))
     }
   })
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  url = `http://127.0.0.1:${await listenLocally(server)}`
 })
 
 afterAll(() => server.close())
@@ -122,9 +119,9 @@ it('trusts the CAs in schema.registry.ssl.* and presents its client certificate'
       response.end('{"id":7}')
     },
   )
-  await new Promise<void>((resolve) => secure.listen(0, '127.0.0.1', resolve))
+  const port = await listenLocally(secure)
   const settings = {
-    'schema.registry.url': `https://127.0.0.1:${(secure.address() as AddressInfo).port}`,
+    'schema.registry.url': `https://127.0.0.1:${port}`,
     'max.retries': 0,
   }
   const latest = async (more: Record<string, string>) => {
@@ -147,11 +144,11 @@ it('keeps its valid certificate if the key store is replaced by one that has exp
   const secure = createSecureServer({ cert, key, ca: authority.certificate, requestCert: true }, (_request, response) =>
     response.setHeader('connection', 'close').end('{"id":7}'),
   )
-  await new Promise<void>((resolve) => secure.listen(0, '127.0.0.1', resolve))
-  const folder = mkdtempSync(join(tmpdir(), 'ottla-serdes-'))
+  const port = await listenLocally(secure)
+  const folder = temporaryDirectory(onTestFinished)
   const path = join(folder, 'own.pem')
   const { registry } = serdeOptions({
-    'schema.registry.url': `https://127.0.0.1:${(secure.address() as AddressInfo).port}`,
+    'schema.registry.url': `https://127.0.0.1:${port}`,
     'schema.registry.ssl.truststore.certificates': authority.certificate,
     'schema.registry.ssl.keystore.location': path,
     'max.retries': 0,
@@ -159,7 +156,6 @@ it('keeps its valid certificate if the key store is replaced by one that has exp
   onTestFinished(() => {
     registry.close()
     secure.close()
-    rmSync(folder, { recursive: true })
   })
   for (const [index, validForMs] of [3_600_000, -60_000].entries()) {
     const own = authority.issue({ name: 'orders', notAfter: new Date(Date.now() + validForMs) })

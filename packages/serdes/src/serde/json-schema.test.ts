@@ -1,5 +1,5 @@
 import { createServer, type Server } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { listenLocally } from '@ottla/platform/testing'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { z } from 'zod'
 import { jsonSchema, RegistryClient } from './index.ts'
@@ -18,8 +18,7 @@ beforeAll(async () => {
     const isReferenced = url === '/subjects/customer/versions/1?deleted=true'
     response.end(JSON.stringify(isReferenced ? { id: 1, schema: JSON.stringify(customer) } : { id: 7, schema: '{}' }))
   })
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  registry = new RegistryClient({ urls: `http://127.0.0.1:${(server.address() as AddressInfo).port}` })
+  registry = new RegistryClient({ urls: `http://127.0.0.1:${await listenLocally(server)}` })
 })
 
 afterAll(() => {

@@ -1,5 +1,5 @@
 import { createServer, type RequestListener, type Server } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { listenLocally } from '@ottla/platform/testing'
 import { afterEach, expect, it } from 'vitest'
 import { RegistryClient } from './registry-client.ts'
 
@@ -12,8 +12,7 @@ afterEach(() => {
 async function serve(listener: RequestListener): Promise<string> {
   const server = createServer(listener)
   servers.push(server)
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  return `http://127.0.0.1:${await listenLocally(server)}`
 }
 
 it('authenticates, and tries the next node if one is unavailable', async () => {

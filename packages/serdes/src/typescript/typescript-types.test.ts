@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Serde } from '@ottla/client'
+import { listenLocally } from '@ottla/platform/testing'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { avro, jsonSchema, protobuf, RegistryClient } from '../serde/index.ts'
 import { TypeScriptTypes } from './typescript-types.ts'
@@ -22,8 +22,7 @@ beforeAll(async () => {
   server = createServer(({ url = '' }, response) => {
     response.end(JSON.stringify(url.startsWith('/associations') ? [] : { id: 1, version: 1, ...schema }))
   })
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  registry = new RegistryClient({ urls: `http://127.0.0.1:${(server.address() as AddressInfo).port}` })
+  registry = new RegistryClient({ urls: `http://127.0.0.1:${await listenLocally(server)}` })
 })
 afterAll(() => {
   registry.close()

@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { compileExpression } from '../expressions/compile.ts'
 import { Evaluator, readTable } from '../expressions/testing/evaluate.ts'
@@ -269,8 +269,7 @@ describe("users' functions", () => {
   })
 
   it('are loaded from TypeScript and JavaScript modules', async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'ottla-functions-'))
-    onTestFinished(() => rmSync(directory, { recursive: true }))
+    const directory = temporaryDirectory(onTestFinished)
     mkdirSync(join(directory, 'lib'))
     writeFileSync(join(directory, 'lib/rates.ts'), 'export enum Rate { Standard = 25 }')
     writeFileSync(

@@ -1,12 +1,10 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect, type Serde, string, TransientError, topic } from '@ottla/client'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { KafkaStreams, resetApplication, StreamsBuilder } from '../index.ts'
 
-const stateDir = mkdtempSync(join(tmpdir(), 'ottla-streams-test-'))
+const stateDir = temporaryDirectory(afterAll)
 let broker: DiskBroker
 let client: Client
 
@@ -18,7 +16,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await client.close()
   await broker.stop()
-  rmSync(stateDir, { recursive: true, force: true })
 })
 
 const topicNames = async (prefix: string) =>

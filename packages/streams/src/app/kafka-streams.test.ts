@@ -1,13 +1,11 @@
 // @ts-nocheck
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect, int64, string, topic } from '@ottla/client'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { KafkaStreams, StreamsBuilder } from '../index.ts'
 
-const stateDir = mkdtempSync(join(tmpdir(), 'ottla-streams-test-'))
+const stateDir = temporaryDirectory(afterAll)
 let broker: DiskBroker
 let client: Client
 
@@ -19,7 +17,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await client.close()
   await broker.stop()
-  rmSync(stateDir, { recursive: true, force: true })
 })
 
 /** Counts words of `NAME-lines` into `NAME-counts`. */

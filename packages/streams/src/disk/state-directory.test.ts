@@ -1,20 +1,19 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { NodeClock, NodeRandom } from '@ottla/platform/node'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { temporaryDirectory } from '@ottla/platform/testing'
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { StateDirectory } from './state-directory.ts'
 
 let stateDir: string
 const opened: StateDirectory[] = []
 
 beforeEach(() => {
-  stateDir = mkdtempSync(join(tmpdir(), 'ottla-state-'))
+  stateDir = temporaryDirectory(onTestFinished)
 })
 
 afterEach(async () => {
   for (const directory of opened.splice(0)) await directory.close()
-  rmSync(stateDir, { recursive: true })
 })
 
 async function open(): Promise<StateDirectory> {

@@ -1,25 +1,20 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { connect } from '@ottla/client'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { logAndContinue } from '../index.ts'
 import { StreamsWorkers } from './index.ts'
 
 /** The worker module. Node loads it directly, so it needs the built packages. */
 const module = new URL('../../testdata/counting-worker.mjs', import.meta.url)
-const stateDir = mkdtempSync(join(tmpdir(), 'ottla-workers-'))
+const stateDir = temporaryDirectory(afterAll)
 let broker: DiskBroker
 
 beforeAll(async () => {
   broker = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
 })
 
-afterAll(async () => {
-  await broker.stop()
-  rmSync(stateDir, { recursive: true, force: true })
-})
+afterAll(() => broker.stop())
 
 test('workers share the tasks, answer calls, and all stop when one fails', { tags: 'slow' }, async () => {
   const bootstrapServers = broker.bootstrap

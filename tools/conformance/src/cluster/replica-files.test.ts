@@ -1,15 +1,14 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { BatchView, endTransactionBatch, RecordBatchBuilder } from '@ottla/protocol/record'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { beforeEach, expect, it, onTestFinished } from 'vitest'
 import { byteDifferences, newestValues, readReplica } from './replica-files.ts'
 
 let folder: string
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'ottla-replicas-'))
+  folder = temporaryDirectory(onTestFinished)
 })
-afterEach(() => rmSync(folder, { recursive: true }))
 
 /** Creates a replica as if it were read from disk. */
 function replica(broker: string, batches: readonly Uint8Array[]) {

@@ -1,15 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { temporaryDirectory } from '@ottla/platform/testing'
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { runOttlaOrThrow } from '../../testing/run-ottla.ts'
 
 let folder: string
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'ottla-storage-'))
-})
-afterEach(() => {
-  rmSync(folder, { recursive: true })
+  folder = temporaryDirectory(onTestFinished)
 })
 
 /** Returns the command's output and exit code. */

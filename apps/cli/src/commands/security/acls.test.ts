@@ -1,15 +1,15 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { type DiskBroker, listenerSettings, plainSettings, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect } from '@ottla/client'
 import { createLogger } from '@ottla/platform/node'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { main } from '../../main.ts'
 import { captured } from '../../testing/run-ottla.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'ottla-acls-'))
+const folder = temporaryDirectory(afterAll)
 let disk: DiskBroker
 
 function fileWith(name: string, content: string | Buffer): string {
@@ -42,10 +42,7 @@ beforeAll(async () => {
   await run('topics create orders')
 })
 
-afterAll(async () => {
-  await disk.stop()
-  rmSync(folder, { recursive: true })
-})
+afterAll(() => disk.stop())
 
 /** Returns the command's stdout, or its exit code and both streams if it fails. */
 async function run(line: string, where = ['--bootstrap-server', disk.bootstrap]): Promise<string> {

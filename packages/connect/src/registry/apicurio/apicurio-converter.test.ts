@@ -1,9 +1,8 @@
-import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { RetriableError, schemas } from '@ottla/connect-data'
+import { listenLocally } from '@ottla/platform/testing'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { expect, it, onTestFinished } from 'vitest'
 import { converters } from '../../converters/index.ts'
@@ -43,9 +42,9 @@ async function replay({ converter, settings, isKey, requests = [] }: Partial<Rec
     if (request.method === 'POST') posts.push({ headers: request.headers, body: await text(request) })
     response.writeHead(found ? 200 : 503).end(found?.response)
   })
-  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const port = await listenLocally(server)
   onTestFinished(() => void server.close())
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/apis/registry/v2`
+  const url = `http://127.0.0.1:${port}/apis/registry/v2`
   const properties = { 'apicurio.registry.url': url, 'apicurio.registry.retry-count': '0', ...settings }
   const instance = converters.get(`io.apicurio.registry.utils.converter.${converter}`)!.create(properties, isKey)
   onTestFinished(() => instance.close?.())

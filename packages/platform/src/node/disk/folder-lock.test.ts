@@ -1,18 +1,17 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { closeSync, existsSync, openSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { temporaryDirectory } from '../../testing/temporary-directory.ts'
 import { FolderInUseError, FolderLock, FolderUnusableError } from './folder-lock.ts'
 import { kernelLocks } from './kernel-lock.ts'
 
 describe('FolderLock', () => {
   let folder: string
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'ottla-lock-'))
+    folder = temporaryDirectory(onTestFinished)
   })
-  afterEach(() => rmSync(folder, { recursive: true }))
 
   it('creates the directory, and removes the lock file on release', () => {
     const inner = join(folder, 'a', 'b')

@@ -1,18 +1,17 @@
-import { closeSync, ftruncateSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { closeSync, ftruncateSync, openSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { temporaryDirectory } from '../../testing/temporary-directory.ts'
 import { pageCache } from './page-cache.ts'
 
 const MB = 1024 * 1024
 
 it('finds uncached pages at the start, in the middle and at the end of a range', ({ skip }) => {
   const cache = pageCache() ?? skip('needs Linux and koffi')
-  const directory = mkdtempSync(join(tmpdir(), 'ottla-page-cache-'))
+  const directory = temporaryDirectory(onTestFinished)
   const fd = openSync(join(directory, 'segment'), 'w+')
   onTestFinished(() => {
     closeSync(fd)
-    rmSync(directory, { recursive: true })
   })
   // The holes of a sparse file are not cached. Their bounds are multiples of the largest page size.
   ftruncateSync(fd, 10 * MB)

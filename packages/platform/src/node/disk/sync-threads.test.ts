@@ -3,19 +3,18 @@ import fs, {
   closeSync,
   constants,
   mkdirSync,
-  mkdtempSync,
   openSync,
   readdirSync,
   readFileSync,
-  rmSync,
   statfsSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import type { DiskError } from '../../disk/disk.ts'
 import { failureKindOf } from '../../testing/index.ts'
+import { temporaryDirectory } from '../../testing/temporary-directory.ts'
 import { NodeDisk } from './disk.ts'
 import { GROUP_JOBS_MIN, SYNCFS_TYPES } from './sync-thread-source.ts'
 import { SyncThreads } from './sync-threads.ts'
@@ -25,9 +24,8 @@ const POOL_THREADS = 4
 
 let directory: string
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'ottla-sync-'))
+  directory = temporaryDirectory(onTestFinished)
 })
-afterEach(() => rmSync(directory, { recursive: true }))
 
 describe('sync', () => {
   it("does not use libuv's thread pool after the first few syncs", async () => {

@@ -1,7 +1,7 @@
-import { once } from 'node:events'
 import { createServer as createHttpServer } from 'node:http'
-import { type AddressInfo, createServer, type Server } from 'node:net'
+import { createServer, type Server } from 'node:net'
 import { afterEach, expect, it } from 'vitest'
+import { listenLocally } from '../../testing/listen-locally.ts'
 import { HttpForwarder } from './http-forwarder.ts'
 
 const forwarder = new HttpForwarder({ timeoutMs: 10_000 })
@@ -15,9 +15,7 @@ afterEach(async () => {
 const request = { method: 'POST', url: '/echo?a=1', headers: { 'content-type': 'application/json' }, body: '{"b":"ü"}' }
 
 async function listening(server: Server): Promise<string> {
-  server.listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  return `http://127.0.0.1:${await listenLocally(server)}`
 }
 
 it('forwards the request and returns the response unchanged', async () => {

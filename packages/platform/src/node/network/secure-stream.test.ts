@@ -10,6 +10,7 @@ import {
   TestAuthority,
   type TestCertificate,
 } from '../../testing/index.ts'
+import { listenLocally } from '../../testing/listen-locally.ts'
 import type { TlsClientOptions } from '../../tls.ts'
 import { NodeNetwork } from './network.ts'
 
@@ -126,9 +127,8 @@ it('reports a TLS version mismatch, and a peer that does not speak TLS', async (
   const old = connectTo(good, { ...trusting, versionMin: 'TLSv1.3' }, { server: { maxVersion: 'TLSv1.2' } })
   expect(await failureOf(old)).toMatchObject({ kind: 'no-common-tls' })
   const server = net.createServer((socket) => socket.end('what?'))
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  const port = await listenLocally(server)
   listeners.push({ host: '', port: 0, close: async () => void server.close() })
-  const { port } = server.address() as net.AddressInfo
   const connecting = new NodeNetwork().connect({ host: '127.0.0.1', port, timeoutMs: 10_000, tls: trusting })
   expect(await failureOf(connecting)).toMatchObject({ kind: 'not-tls' })
 })

@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import net from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
+import { listenLocally } from '../../testing/listen-locally.ts'
 import { fromLibc } from '../libc.ts'
 import { NodeSocket } from './socket.ts'
 
@@ -15,9 +16,8 @@ const algorithms = fromLibc((libc) => ({
 }))()
 
 async function connected(): Promise<{ socket: NodeSocket; peer: net.Socket }> {
-  const server = net.createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const peer = net.connect((server.address() as net.AddressInfo).port, '127.0.0.1')
+  const server = net.createServer()
+  const peer = net.connect(await listenLocally(server), '127.0.0.1')
   const socket = new NodeSocket((await once(server, 'connection'))[0])
   onTestFinished(() => {
     peer.destroy()

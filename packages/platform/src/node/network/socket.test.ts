@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import net from 'node:net'
 import { afterEach, expect, it } from 'vitest'
+import { listenLocally } from '../../testing/listen-locally.ts'
 import { NodeSocket } from './socket.ts'
 
 const closables: { close(): unknown }[] = []
@@ -13,9 +14,7 @@ afterEach(() => {
 async function connectedPair(): Promise<{ client: net.Socket; accepted: net.Socket }> {
   const server = net.createServer({ allowHalfOpen: true, pauseOnConnect: true })
   closables.push(server)
-  server.listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const client = net.connect((server.address() as net.AddressInfo).port, '127.0.0.1')
+  const client = net.connect(await listenLocally(server), '127.0.0.1')
   closables.push({ close: () => client.destroy() })
   const [accepted] = (await once(server, 'connection')) as [net.Socket]
   closables.push({ close: () => accepted.destroy() })

@@ -1,10 +1,10 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import type { AddressInfo } from 'node:net'
 import { PassThrough } from 'node:stream'
 import tls from 'node:tls'
 import { expect, it, onTestFinished } from 'vitest'
 import { TestAuthority } from '../../testing/index.ts'
+import { listenLocally } from '../../testing/listen-locally.ts'
 import { NodeNetwork } from './network.ts'
 import { decryptIntoSharedBuffer } from './tls-reads.ts'
 
@@ -13,10 +13,9 @@ const { certificate, key } = authority.issue({ name: 'server', hosts: ['127.0.0.
 const connectTo = (port: number) => tls.connect({ host: '127.0.0.1', port, ca: authority.certificate })
 
 it('works with the internals of this version of Node, and leaves other streams alone', async () => {
-  const server = tls.createServer({ cert: certificate, key }).listen(0, '127.0.0.1')
+  const server = tls.createServer({ cert: certificate, key })
   onTestFinished(() => void server.close())
-  await once(server, 'listening')
-  const client = connectTo((server.address() as AddressInfo).port).resume()
+  const client = connectTo(await listenLocally(server)).resume()
   const [socket] = await once(server, 'secureConnection')
   let received = ''
   const onData = (chunk: Uint8Array) => {

@@ -1,5 +1,5 @@
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { listenLocally } from '@ottla/platform/testing'
 import { expect, it, onTestFinished } from 'vitest'
 import { awsKeys, azureKeys, googleKeys, vaultKeys } from './cloud-keys.ts'
 
@@ -53,8 +53,7 @@ it('calls Vault, and sends its token to no other address', async () => {
       response.end(JSON.stringify({ data: { ciphertext: `vault:v1:${body.plaintext}` } }))
     } else response.end(JSON.stringify({ data: { plaintext: body.ciphertext?.slice('vault:v1:'.length) } }))
   })
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const url = `http://127.0.0.1:${await listenLocally(server)}`
   const key = kek('hcvault', `${url}/transit/keys/orders`)
   const keys = vaultKeys({ url, token: 'hush' })
   const encrypted = await keys.encrypt(key, material)
@@ -117,9 +116,9 @@ it('uses the mount in a Vault key id, and still decrypts data keys of the defaul
     else if (!ciphertext.startsWith(prefix)) response.writeHead(400).end('{"errors":["message authentication failed"]}')
     else response.end(JSON.stringify({ data: { plaintext: ciphertext.slice(prefix.length) } }))
   })
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  const port = await listenLocally(server)
   onTestFinished(() => void server.close())
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const url = `http://127.0.0.1:${port}`
   const keys = vaultKeys({ url, token: 'hush' })
   const at = (path: string) => kek('hcvault', `${url}/${path}/orders`)
   const wrappedIn = (mount: string) => Buffer.from(`vault:v1:${mount}:${material.toString('base64')}`)

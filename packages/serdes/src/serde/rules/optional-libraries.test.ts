@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { build } from 'esbuild'
 import { expect, it, onTestFinished } from 'vitest'
 
@@ -19,8 +18,7 @@ const PROGRAM = `
 const peers = ['@bufbuild/cel', '@noble/ciphers', 'jsonata']
 
 it('bundles without the optional libraries, and names the one that a rule needs', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'ottla-peers-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = temporaryDirectory(onTestFinished)
   const outfile = join(folder, 'program.mjs')
   await build({
     stdin: { contents: PROGRAM, resolveDir: import.meta.dirname },

@@ -1,15 +1,13 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { startDiskBroker } from '@ottla/broker/testing'
 import { connect, type Serde, string, TransientError, topic } from '@ottla/client'
+import { temporaryDirectory } from '@ottla/platform/testing'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { KafkaStreams, logAndContinue, StreamsBuilder } from '../../index.ts'
 
 test('a stream and a global table wait for an unavailable deserializer, and skip only bad data', async () => {
   const broker = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
   const client = await connect({ bootstrapServers: broker.bootstrap })
-  const stateDir = mkdtempSync(join(tmpdir(), 'ottla-streams-test-'))
+  const stateDir = temporaryDirectory(onTestFinished)
   const failuresLeft = new Map([
     ['orders', 2],
     ['prices', 1],
@@ -51,7 +49,6 @@ test('a stream and a global table wait for an unavailable deserializer, and skip
     await streams.close()
     await client.close()
     await broker.stop()
-    rmSync(stateDir, { recursive: true, force: true })
   })
   await streams.start()
   await vi.waitFor(() => expect(seen).toEqual(['first 3', 'last 3']), 15_000)
