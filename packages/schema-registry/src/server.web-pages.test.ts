@@ -1,33 +1,17 @@
 import { once } from 'node:events'
 import { request } from 'node:http'
-import { startDiskBroker } from '@ottla/broker/testing'
-import { connect } from '@ottla/client'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { SchemaRegistryServer } from './server.ts'
+import { startTestRegistry, type TestRegistry } from './testing/test-registry.ts'
 
-let registry: SchemaRegistryServer
-let stop: () => Promise<void>
+let registry: TestRegistry
 
 beforeAll(async () => {
-  const kafka = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
-  const client = await connect({ bootstrapServers: kafka.bootstrap })
-  const listeners = [{ host: '127.0.0.1', port: 0 }]
-  registry = await SchemaRegistryServer.start({
-    ...kafka.platform,
-    client,
-    listeners,
-    allowedOrigins: ['https://ui.example'],
-  })
-  stop = async () => {
-    await registry.stop()
-    await client.close()
-    await kafka.stop()
-  }
+  registry = await startTestRegistry({ allowedOrigins: ['https://ui.example'] })
 })
-afterAll(() => stop?.())
+afterAll(() => registry?.stop())
 
 async function send(method: string, path: string, headers: Record<string, string>) {
-  const sent = request({ ...registry.listeners[0], method, path, headers, agent: false })
+  const sent = request(registry.url, { method, path, headers, agent: false })
   const [response] = await once(sent.end(method === 'POST' ? JSON.stringify({ schema: '"string"' }) : ''), 'response')
   return response.resume()
 }

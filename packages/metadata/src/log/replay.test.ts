@@ -1,18 +1,12 @@
-import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { ConfigResourceType, configKey, type MetadataImage } from '../image/image.ts'
 import { MetadataError } from '../records/errors.ts'
 import { type MetadataRecord, metadataRecord } from '../records/record.ts'
+import { goldenBytes } from '../testing/golden-bytes.ts'
 import { MemoryMetadataLog } from '../testing/memory-metadata-log.ts'
 import { decodeBatches, decodeLeaderChange, encodeLeaderChange, encodeRecords } from './record-batch.ts'
 import { replayLog } from './replay.ts'
 import { snapshotBatches } from './snapshot.ts'
-
-function goldenBytes(name: string): Uint8Array {
-  const text = readFileSync(new URL(`../../testdata/${name}`, import.meta.url), 'utf8')
-  const lines = text.split('\n').filter((line) => !line.startsWith('#'))
-  return new Uint8Array(Buffer.from(lines.join(''), 'hex'))
-}
 
 function logOf(...appended: Uint8Array[]): MemoryMetadataLog {
   const log = new MemoryMetadataLog()

@@ -1,18 +1,12 @@
-import { readFileSync } from 'node:fs'
 import { batches } from '@ottla/protocol/record'
 import { expect, it } from 'vitest'
 import { metadataRecord } from '../records/record.ts'
+import { goldenBytes } from '../testing/golden-bytes.ts'
 import { decodeBatches } from './record-batch.ts'
 import { decodeCheckpoint, decodeSnapshot, encodeCheckpoint, snapshotBatches } from './snapshot.ts'
 
 const CRC_AT = 17
 const BASE_TIMESTAMP_AT = 27
-
-function goldenBytes(name: string): Uint8Array {
-  const text = readFileSync(new URL(`../../testdata/${name}`, import.meta.url), 'utf8')
-  const lines = text.split('\n').filter((line) => !line.startsWith('#'))
-  return new Uint8Array(Buffer.from(lines.join(''), 'hex'))
-}
 
 it.each([
   ['3.9.1', { 'metadata.version': 21 }],

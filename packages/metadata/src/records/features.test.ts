@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { decodeBatches } from '../log/record-batch.ts'
+import { goldenBytes } from '../testing/golden-bytes.ts'
 import {
   ELR_VERSION,
   isElrEnabled,
@@ -72,9 +72,3 @@ describe.each([
     )
   })
 })
-
-function goldenBytes(name: string): Uint8Array {
-  const text = readFileSync(new URL(`../../testdata/${name}`, import.meta.url), 'utf8')
-  const lines = text.split('\n').filter((line) => !line.startsWith('#'))
-  return new Uint8Array(Buffer.from(lines.join(''), 'hex'))
-}

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Change } from '../registry/records.ts'
+import { rejection } from '../testing/rejection.ts'
 import { createDek, createKek, deleteDeks, deleteKek, undeleteDeks, undeleteKek, updateKek } from './key-changes.ts'
 import { keysNoop } from './key-records.ts'
 import { KeyState } from './key-state.ts'
@@ -7,15 +8,6 @@ import { KeyState } from './key-state.ts'
 function apply<Answer>(state: KeyState, { records, answer }: Change<Answer>): Answer {
   for (const record of records) expect(state.apply(record)).toBeUndefined()
   return answer
-}
-
-function rejection(run: () => unknown): string {
-  try {
-    run()
-  } catch (error) {
-    return (error as { errorName?: string }).errorName ?? String(error)
-  }
-  return 'none'
 }
 
 const kek = { name: 'main', kmsType: 'aws', kmsKeyId: 'arn', kmsProps: { b: '2', a: '1' } }

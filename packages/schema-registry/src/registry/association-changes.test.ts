@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { rejection } from '../testing/rejection.ts'
 import { associate, dissociate, parseAssociations } from './association-changes.ts'
 import type { Change } from './records.ts'
 import { deleteSubject, deleteVersion, register } from './schemas.ts'
@@ -7,15 +8,6 @@ import { RegistryState } from './state.ts'
 function apply<Answer>(state: RegistryState, { records, answer }: Change<Answer>): Answer {
   for (const record of records) expect(state.apply({ ...record, timestampMs: 7 })).toBeUndefined()
   return answer
-}
-
-function rejection(run: () => unknown): string {
-  try {
-    run()
-  } catch (error) {
-    return (error as { errorName?: string }).errorName ?? String(error)
-  }
-  return 'none'
 }
 
 const topic = (name: string, ...associations: object[]) =>

@@ -1,5 +1,6 @@
 import { guidOf } from '@ottla/serdes/schemas'
 import { expect, it } from 'vitest'
+import { rejection } from '../testing/rejection.ts'
 import type { SchemaRequest } from './candidate.ts'
 import { changeConfig, effectiveConfig } from './config.ts'
 import { changeMode } from './mode.ts'
@@ -16,15 +17,6 @@ function apply<Answer>(state: RegistryState, { records, answer }: Change<Answer>
 const order = (...fields: unknown[]) => JSON.stringify({ type: 'record', name: 'Order', fields })
 const id = { name: 'id', type: 'long' }
 const note = { name: 'note', type: 'string' }
-
-function rejection(run: () => unknown): string {
-  try {
-    run()
-  } catch (error) {
-    return (error as { errorName?: string }).errorName ?? String(error)
-  }
-  return 'none'
-}
 
 it.each([
   ['BACKWARD', order(id, note), order(id)],

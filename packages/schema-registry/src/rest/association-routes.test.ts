@@ -1,28 +1,15 @@
-import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
-import { type Client, connect } from '@ottla/client'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { SchemaRegistryServer } from '../server.ts'
+import { startTestRegistry, type TestRegistry } from '../testing/test-registry.ts'
 
-let kafka: DiskBroker
-let client: Client
-let registry: SchemaRegistryServer
+let registry: TestRegistry
 
 beforeAll(async () => {
-  // Disable the initial rebalance delay, or the new group would wait for more members.
-  kafka = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
-  client = await connect({ bootstrapServers: kafka.bootstrap })
-  const listeners = [{ host: '127.0.0.1', port: 0 }]
-  registry = await SchemaRegistryServer.start({ ...kafka.platform, client, listeners })
+  registry = await startTestRegistry()
 })
-
-afterAll(async () => {
-  await registry?.stop()
-  await client?.close()
-  await kafka?.stop()
-})
+afterAll(() => registry?.stop())
 
 async function ask(method: string, path: string, body?: unknown): Promise<[number, unknown]> {
-  const response = await fetch(`http://127.0.0.1:${registry.listeners[0]!.port}${path}`, {
+  const response = await fetch(registry.url + path, {
     method,
     headers: { 'content-type': 'application/json' },
     ...(body !== undefined && { body: JSON.stringify(body) }),

@@ -1,26 +1,19 @@
-import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
-import { type Client, connect, type Serde, topic } from '@ottla/client'
+import { type Serde, topic } from '@ottla/client'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { SchemaRegistryServer } from '../server.ts'
+import { startTestRegistry, type TestRegistry } from '../testing/test-registry.ts'
 import { avro, RegistryClient } from './index.ts'
 
-let kafka: DiskBroker
-let client: Client
-let server: SchemaRegistryServer
+let server: TestRegistry
 let registry: RegistryClient
 
 beforeAll(async () => {
-  kafka = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
-  client = await connect({ bootstrapServers: kafka.bootstrap })
-  server = await SchemaRegistryServer.start({ ...kafka.platform, client, listeners: [{ host: '127.0.0.1', port: 0 }] })
-  registry = new RegistryClient({ urls: `http://127.0.0.1:${server.listeners[0]!.port}` })
+  server = await startTestRegistry()
+  registry = new RegistryClient({ urls: server.url })
 })
 
 afterAll(async () => {
   registry?.close()
   await server?.stop()
-  await client?.close()
-  await kafka?.stop()
 })
 
 const record = (...fields: unknown[]) => ({ type: 'record', name: 'Order', fields })
@@ -31,14 +24,18 @@ const write = async <T>(serde: Serde<T>, topic: string, value: T) =>
   (await serde.serialize(value, contextOf(topic), [])) as Uint8Array
 
 it('round-trips through a topic, and reads old records with the new schema', async () => {
-  const producer = client.producer()
+  const producer = server.client.producer()
   const older = topic('orders', { value: avro<{ id: number }>({ registry, schema: record(id) }) })
   const newer = topic('orders', { value: avro<{ id: number; note: string }>({ registry, schema: record(id, note) }) })
   await producer.send(older, [{ value: { id: 1 } }, { value: { id: 2 } }])
   await producer.send(newer, { value: { id: 3, note: 'x' } })
   await producer.close()
   const values: unknown[] = []
-  for await (const { value } of client.consumer({ groupId: 'g', topics: [newer], autoOffsetReset: 'earliest' })) {
+  for await (const { value } of server.client.consumer({
+    groupId: 'g',
+    topics: [newer],
+    autoOffsetReset: 'earliest',
+  })) {
     values.push(value)
     if (values.length === 3) break
   }

@@ -1,30 +1,23 @@
 import { create, type DescFile, type DescMessage, fromBinary, type Message } from '@bufbuild/protobuf'
 import { fileDesc, type GenMessage, messageDesc } from '@bufbuild/protobuf/codegenv2'
 import { file_google_protobuf_timestamp, type Timestamp, timestampFromMs } from '@bufbuild/protobuf/wkt'
-import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
-import { type Client, connect, type Serde, topic } from '@ottla/client'
+import { type Serde, topic } from '@ottla/client'
 import { ProtobufSchema } from '@ottla/serdes/schemas'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { SchemaRegistryServer } from '../server.ts'
+import { startTestRegistry, type TestRegistry } from '../testing/test-registry.ts'
 import { protobuf, RegistryClient } from './index.ts'
 
-let kafka: DiskBroker
-let client: Client
-let server: SchemaRegistryServer
+let server: TestRegistry
 let registry: RegistryClient
 
 beforeAll(async () => {
-  kafka = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
-  client = await connect({ bootstrapServers: kafka.bootstrap })
-  server = await SchemaRegistryServer.start({ ...kafka.platform, client, listeners: [{ host: '127.0.0.1', port: 0 }] })
-  registry = new RegistryClient({ urls: `http://127.0.0.1:${server.listeners[0]!.port}` })
+  server = await startTestRegistry()
+  registry = new RegistryClient({ urls: server.url })
 })
 
 afterAll(async () => {
   registry?.close()
   await server?.stop()
-  await client?.close()
-  await kafka?.stop()
 })
 
 /** Builds the descriptor that protoc-gen-es would generate for a file. */
@@ -69,10 +62,10 @@ const write = async <T>(serde: Serde<T>, topic: string, value: T) =>
 it('round-trips generated types through a topic, and registers their file with its imports', async () => {
   const value = protobuf({ registry, schema: OrderSchema })
   const sent = create(OrderSchema, { id: 2n ** 62n + 1n, total: { cents: 5n } as never, at: timestampFromMs(7) })
-  const producer = client.producer()
+  const producer = server.client.producer()
   await producer.send(topic('orders', { value }), { value: sent })
   await producer.close()
-  for await (const record of client.consumer({
+  for await (const record of server.client.consumer({
     groupId: 'g',
     topics: [topic('orders', { value })],
     autoOffsetReset: 'earliest',

@@ -1,27 +1,20 @@
-import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
-import { type Client, connect, type Serde } from '@ottla/client'
+import type { Serde } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { SchemaRegistryServer } from '../server.ts'
+import { startTestRegistry, type TestRegistry } from '../testing/test-registry.ts'
 import { avro, jsonSchema, protobuf, RegistryClient, type SerdeOptions } from './index.ts'
 
-let kafka: DiskBroker
-let client: Client
-let server: SchemaRegistryServer
+let server: TestRegistry
 let registry: RegistryClient
 
 beforeAll(async () => {
-  kafka = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
-  client = await connect({ bootstrapServers: kafka.bootstrap })
-  server = await SchemaRegistryServer.start({ ...kafka.platform, client, listeners: [{ host: '127.0.0.1', port: 0 }] })
-  registry = new RegistryClient({ urls: `http://127.0.0.1:${server.listeners[0]!.port}`, failureTtlMs: 0 })
+  server = await startTestRegistry()
+  registry = new RegistryClient({ urls: server.url, failureTtlMs: 0 })
 })
 
 afterAll(async () => {
   registry?.close()
   await server?.stop()
-  await client?.close()
-  await kafka?.stop()
 })
 
 const tagged = { 'confluent:tags': ['PII'] }
@@ -181,13 +174,13 @@ it('writes failed values to the dead letter topic without secrets, and lets them
   ]
   await register('letters', 'AVRO', { ruleSet: { domainRules } })
   await expect(write(avro({ registry }), 'letters', order)).rejects.toThrow('dead letters need a producer')
-  const producer = client.producer()
+  const producer = server.client.producer()
   const serde = avro({ registry, rules: { producer, secret: 'hush' } })
   await expect(write(serde, 'letters', order)).rejects.toThrow(
     'rule small of letters-value: message.id < 5 does not hold',
   )
   await producer.close()
-  for await (const { value, headers } of client.consumer({
+  for await (const { value, headers } of server.client.consumer({
     groupId: 'g',
     topics: ['dead'],
     autoOffsetReset: 'earliest',

@@ -1,7 +1,24 @@
 import { World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
 import { Segment } from '../segment/segment.ts'
-import { fromClient, openTestLog, testBatch, testEnvironment } from '../testing/test-logs.ts'
+import { fromClient, openTestLog, type TestEnvironment, testBatch, testEnvironment } from '../testing/test-logs.ts'
+
+/** Returns the first segment of a closed log, with its indexes not loaded. */
+async function reopenFirstSegment(environment: TestEnvironment, folder: string, indexIntervalBytes: number) {
+  const { disk, files, loadedIndexes } = environment
+  const { sizeBytes } = (await disk.stat(`${folder}/00000000000000000000.log`))!
+  return new Segment({
+    disk,
+    files,
+    loadedIndexes,
+    folder,
+    baseOffset: 0,
+    createdMs: 0,
+    jitterMs: 0,
+    sizeBytes,
+    indexIntervalBytes,
+  })
+}
 
 it('reloads indexes that were evicted before a waiting reader resumed', async () => {
   await new World(1).runOn('a', async (node) => {
@@ -10,19 +27,7 @@ it('reloads indexes that were evicted before a waiting reader resumed', async ()
     const log = await openTestLog(environment, { config })
     for (let index = 0; index < 30; index += 1) await log.append(testBatch(10), fromClient)
     await log.close()
-    const { disk, files, loadedIndexes } = environment
-    const path = `${log.path}/00000000000000000000.log`
-    const segment = new Segment({
-      disk,
-      files,
-      loadedIndexes,
-      folder: log.path,
-      baseOffset: 0,
-      createdMs: 0,
-      jitterMs: 0,
-      sizeBytes: (await disk.stat(path))!.sizeBytes,
-      indexIntervalBytes: 100,
-    })
+    const segment = await reopenFirstSegment(environment, log.path, 100)
     let dropped = 0
     const dropFirst = segment.loadIndexes()!.then(() => {
       dropped += 1
@@ -41,19 +46,7 @@ it('does not use indexes while they are being rebuilt', async () => {
     const log = await openTestLog(environment, { config: { segmentSizeBytes: 3_000_000 } })
     for (let index = 0; index < 40; index += 1) await log.append(testBatch(10, { valueBytes: 10_000 }), fromClient)
     await log.close()
-    const { disk, files, loadedIndexes } = environment
-    const sizeBytes = (await disk.stat(`${log.path}/00000000000000000000.log`))!.sizeBytes
-    const segment = new Segment({
-      disk,
-      files,
-      loadedIndexes,
-      folder: log.path,
-      baseOffset: 0,
-      createdMs: 0,
-      jitterMs: 0,
-      sizeBytes,
-      indexIntervalBytes: 4096,
-    })
+    const segment = await reopenFirstSegment(environment, log.path, 4096)
     const lastOffset = log.segmentAt(0).endOffset - 1
     const position = await segment.withIndexes(() => segment.positionFor(lastOffset))
     let isRemade = false
@@ -82,19 +75,9 @@ it('are not evicted while missing ones are rebuilt, even if the segment is alrea
     const log = await openTestLog(environment, { config: { segmentSizeBytes: 3_000_000 } })
     for (let index = 0; index < 40; index += 1) await log.append(testBatch(10, { valueBytes: 10_000 }), fromClient)
     await log.close()
-    const { disk, files, loadedIndexes } = environment
+    const { disk, loadedIndexes } = environment
     await disk.remove(`${log.path}/00000000000000000000.index`)
-    const segment = new Segment({
-      disk,
-      files,
-      loadedIndexes,
-      folder: log.path,
-      baseOffset: 0,
-      createdMs: 0,
-      jitterMs: 0,
-      sizeBytes: (await disk.stat(`${log.path}/00000000000000000000.log`))!.sizeBytes,
-      indexIntervalBytes: 4096,
-    })
+    const segment = await reopenFirstSegment(environment, log.path, 4096)
     // Add the segment to the cache of loaded indexes, as loading its transaction index would.
     loadedIndexes.touch(segment)
     const scan = segment.scan.bind(segment)
