@@ -3,10 +3,9 @@ import { join } from 'node:path'
 import { findMariadb, findPostgres } from '@ottla/connect-databases/testing'
 import { runProgram } from '@ottla/rig'
 import { describe, expect, test } from 'vitest'
-import { runBatches } from './batches.ts'
 import { replayConnect } from './connect/replay.ts'
 import { replayDebezium } from './debezium/replay.ts'
-import { runGolden } from './golden.ts'
+import { runBatches, runGolden } from './golden.ts'
 import { findReplayTimeout, isOverloaded } from './overload.ts'
 
 const recording = (path: string) => join(import.meta.dirname, '../recordings', path)

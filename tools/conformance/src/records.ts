@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { randomOf } from '@ottla/rig'
 import type { ForeignClient, IncomingRecord, OutgoingRecord } from './foreign-client.ts'
 
 /**
@@ -113,13 +114,4 @@ function prose(random: () => number, index: number): string {
 
 function randomBytes(random: () => number, size: number): Buffer {
   return Buffer.from(Array.from({ length: size }, () => Math.floor(random() * 256)))
-}
-
-/** Returns a seeded generator of pseudorandom numbers in [0, 1). */
-export function randomOf(seed: number): () => number {
-  let state = seed
-  return () => {
-    state = (state * 1_664_525 + 1_013_904_223) % 4_294_967_296
-    return state / 4_294_967_296
-  }
 }

@@ -1,8 +1,7 @@
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { connect, succeeded } from '@ottla/client'
-import { type BrokerProcess, findJava, kafkaJars } from '@ottla/rig'
+import { type BrokerProcess, findJava, kafkaJars, until } from '@ottla/rig'
 import { MetadataChanges } from './metadata-changes.ts'
 import { readMetadataFolder, storyDifferences } from './metadata-folder.ts'
 import { type Make, MixedCluster, type MixedClusterOptions } from './mixed-cluster.ts'
@@ -117,7 +116,7 @@ async function killLeader(cluster: MixedCluster): Promise<{ id: number; epoch: n
   const node = cluster.controllers.get(id)
   if (node === undefined) throw new Error(`controller ${id} leads, but no controller has that id`)
   await node.kill()
-  await until('another controller leads', async () => {
+  await waitUntil('another controller leads', async () => {
     const { leaderId, leaderEpoch } = await cluster.quorum()
     return leaderEpoch > epoch && leaderId !== id && leaderId >= 0
   })
@@ -127,7 +126,7 @@ async function killLeader(cluster: MixedCluster): Promise<{ id: number; epoch: n
   const patienceMs = node.name.startsWith('kafka 3.') ? 12_000 : 2_500
   appendFileSync(join(node.folder, 'server.properties'), `controller.quorum.fetch.timeout.ms=${patienceMs}\n`)
   await node.start()
-  await until(`${node.name} has caught up`, async () => {
+  await waitUntil(`${node.name} has caught up`, async () => {
     const { voters, highWatermark } = await cluster.quorum()
     return voters.every(({ logEndOffset }) => logEndOffset >= highWatermark - NEARLY)
   })
@@ -177,10 +176,4 @@ async function missingAnywhere(cluster: MixedCluster, changes: MetadataChanges):
   return missing
 }
 
-async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
-  const deadlineMs = performance.now() + 120_000
-  while (!(await holds())) {
-    if (performance.now() > deadlineMs) throw new Error(`timed out after two minutes waiting until ${what}`)
-    await delay(100)
-  }
-}
+const waitUntil = (condition: string, holds: () => Promise<boolean>) => until(condition, holds, { withinMs: 120_000 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { apiVersionsGreeting, memoryOf, RawConnection } from '@ottla/rig'
-import { randomOf, someRecords } from '../records.ts'
+import { apiVersionsGreeting, memoryOf, RawConnection, randomOf } from '@ottla/rig'
+import { someRecords } from '../records.ts'
 import type { Scenario } from '../scenario.ts'
 
 const random = randomOf(42)

@@ -5,9 +5,10 @@ import { type Client, connect } from '@ottla/client'
 import { BrokerProcess, type BrokerProgram, ottla, ottlaFile, runProgram, ToolError } from '@ottla/rig'
 import { type Expectation, readExpectation } from '../folder/expectation.ts'
 import { recordFinding, valueFinding } from '../folder/finding.ts'
+import { readLines } from '../operating/recorded-lines.ts'
 import { viewPartition } from '../view/partition-view.ts'
 import { compareAnswers, type Question } from './recorded-answers.ts'
-import { type OnStep, readLines } from './recording.ts'
+import type { OnStep } from './recording.ts'
 
 /**
  * Opens a copy of a broker that Kafka has tiered, with its own `server.properties`, and compares records and responses:

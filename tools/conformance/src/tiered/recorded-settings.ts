@@ -2,7 +2,8 @@ import { type Client, connect } from '@ottla/client'
 import { alterConfigsApi, createTopicsApi, incrementalAlterConfigsApi } from '@ottla/protocol/messages'
 import { BrokerProcess, ottla } from '@ottla/rig'
 import { until } from '../cluster/broker-cluster.ts'
-import { type OnStep, readLines } from './recording.ts'
+import { readLines } from '../operating/recorded-lines.ts'
+import type { OnStep } from './recording.ts'
 
 interface Change {
   readonly systemEnabled: boolean

@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { type BrokerProgram, type ClusterNodeOptions, NODE_IDS, ottlaNode } from '@ottla/rig'
+import { type BrokerProgram, type ClusterNodeOptions, NODE_IDS, ottlaNode, randomOf } from '@ottla/rig'
 import { SmallDisk } from '../full-disk/small-disk.ts'
-import { randomOf } from '../load/random.ts'
 import { DISK_BYTES, type Fault } from './faults.ts'
 import { hostOf, Network } from './network.ts'
 import { GROUP_COORDINATOR, leaderOf, TRANSACTION_COORDINATOR } from './outages.ts'

@@ -1,10 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Client, succeeded } from '@ottla/client'
-import { BrokerProcess, type BrokerProgram, ottla } from '@ottla/rig'
+import { BrokerProcess, type BrokerProgram, ottla, randomOf } from '@ottla/rig'
 import { KcatProducer } from '../load/kcat-producer.ts'
 import { PartitionLedger } from '../load/ledger.ts'
 import { LoadProducer } from '../load/load-producer.ts'
-import { randomOf } from '../load/random.ts'
 import { withClient } from '../load/with-client.ts'
 
 export interface KillOptions {

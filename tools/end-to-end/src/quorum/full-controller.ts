@@ -1,10 +1,9 @@
-import { setTimeout as delay } from 'node:timers/promises'
+import { until } from '@ottla/rig'
 import { SmallDisk } from '../full-disk/small-disk.ts'
 import { Cluster, CONTROLLER_IDS } from './cluster.ts'
 import { TopicCreator } from './topic-creator.ts'
 
 const DISK_BYTES = 32 * 1024 * 1024
-const WITHIN_MS = 60_000
 
 /**
  * Fills the active controller's disk. Another controller must take over, and the first must catch up once it has space.
@@ -56,13 +55,5 @@ async function fillLeader(disks: ReadonlyMap<number, SmallDisk>, say: (line: str
   } finally {
     await creator?.stop()
     await cluster.dispose()
-  }
-}
-
-async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
-  const deadlineMs = performance.now() + WITHIN_MS
-  while (!(await holds())) {
-    if (performance.now() >= deadlineMs) throw new Error(`timed out after one minute waiting until ${what}`)
-    await delay(100)
   }
 }

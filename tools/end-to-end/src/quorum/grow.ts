@@ -1,10 +1,8 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { type Client, succeeded } from '@ottla/client'
-import { BrokerProcess, freePorts } from '@ottla/rig'
+import { BrokerProcess, freePorts, until } from '@ottla/rig'
 import { withClient } from '../load/with-client.ts'
 import { type GrowingNodeOptions, growingNode } from './growing-node.ts'
 
-const WITHIN_MS = 60_000
 const SETTINGS = {
   'offsets.topic.replication.factor': '1',
   'broker.session.timeout.ms': '3000',
@@ -67,7 +65,7 @@ export async function growFromOne(say: (line: string) => void = () => {}): Promi
       await create(client, 'with-two-controllers')
       const own = (await quorum.describe()).voters.find(({ id }) => id === 1)!
       await quorum.removeVoter(own)
-      await until('the new controller leads', async () => (await quorum.describe()).leaderId === 3 || undefined)
+      await until('the new controller leads', async () => (await quorum.describe()).leaderId === 3)
       await create(client, 'with-the-new-controller')
     })
     say('a controller has joined, and has taken over')
@@ -86,7 +84,7 @@ export async function growFromOne(say: (line: string) => void = () => {}): Promi
       if (ids[0] !== '3' || ids[1] !== '1,2') throw new Error(`voters ${ids[0]}, observers ${ids[1]}`)
       await until('the broker knows all topics', async () => {
         const known = new Set((await client.admin.topics.list()).map(({ name }) => name))
-        return topics.every((name) => known.has(name)) || undefined
+        return topics.every((name) => known.has(name))
       })
     })
     say(`the first node is now only a broker; all ${topics.length} topics exist`)
@@ -96,15 +94,5 @@ export async function growFromOne(say: (line: string) => void = () => {}): Promi
     throw new Error(`the last output of all processes:\n${words.join('\n')}`, { cause: error })
   } finally {
     await Promise.allSettled(nodes.map((node) => node.dispose()))
-  }
-}
-
-async function until<Found>(what: string, find: () => Promise<Found | undefined>): Promise<Found> {
-  const deadlineMs = performance.now() + WITHIN_MS
-  for (;;) {
-    const found = await find()
-    if (found !== undefined) return found
-    if (performance.now() >= deadlineMs) throw new Error(`timed out after one minute waiting until ${what}`)
-    await delay(100)
   }
 }

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { randomOf } from '../load/random.ts'
+import { randomOf } from '@ottla/rig'
 import { BROKER_IDS, Cluster, CONTROLLER_IDS } from './cluster.ts'
 import { TopicCreator } from './topic-creator.ts'
 

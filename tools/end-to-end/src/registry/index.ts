@@ -1,5 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises'
-import { BrokerProcess, type BrokerProgram, freePorts, ottla, RegistryProcess } from '@ottla/rig'
+import { BrokerProcess, type BrokerProgram, freePorts, ottla, RegistryProcess, until } from '@ottla/rig'
 import { type Registered, RegisteringClient } from './registering-client.ts'
 
 export interface RegistryOptions {
@@ -37,7 +36,7 @@ export async function killRegistries(options: RegistryOptions): Promise<Registry
   const registered = () => clients.flatMap((client) => client.registered)
   const more = async (count: number) => {
     const wanted = registered().length + count
-    await until(`${wanted} registrations are answered`, async () => registered().length >= wanted)
+    await waitUntil(`${wanted} registrations are answered`, async () => registered().length >= wanted)
   }
   let [kills, pauses] = [0, 0]
   try {
@@ -92,7 +91,7 @@ export async function checkRegistrations(urls: readonly string[], registered: re
 /** Checks the registrations on one node, allowing time for a restarted node to catch up. */
 async function checkAt(url: string, registered: readonly Registered[]): Promise<void> {
   for (const { id, subject, version, schema } of registered) {
-    await until(`${url} has version ${version} of ${subject} with id ${id}`, async () => {
+    await waitUntil(`${url} has version ${version} of ${subject} with id ${id}`, async () => {
       const response = await fetch(`${url}/subjects/${subject}/versions/${version}`)
       const found = (await response.json()) as Registered
       return found.id === id && found.schema === schema
@@ -103,7 +102,7 @@ async function checkAt(url: string, registered: readonly Registered[]): Promise<
 /** Waits until all registries log the same leader, and returns that leader. */
 async function leaderOf(nodes: readonly RegistryProcess[]): Promise<RegistryProcess> {
   let leader: RegistryProcess | undefined
-  await until('the registries have a leader', async () => {
+  await waitUntil('the registries have a leader', async () => {
     const named = nodes.map(({ leaderUrl }) => leaderUrl)
     leader = named.every((url) => url === named[0]) ? nodes.find(({ url }) => url === named[0]) : undefined
     return leader !== undefined
@@ -111,10 +110,5 @@ async function leaderOf(nodes: readonly RegistryProcess[]): Promise<RegistryProc
   return leader!
 }
 
-async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
-  const deadlineMs = performance.now() + WITHIN_MS
-  while (!(await isTrue())) {
-    if (performance.now() >= deadlineMs) throw new Error(`timed out waiting until ${what}`)
-    await delay(20)
-  }
-}
+const waitUntil = (condition: string, holds: () => Promise<boolean>) =>
+  until(condition, holds, { withinMs: WITHIN_MS, intervalMs: 20 })

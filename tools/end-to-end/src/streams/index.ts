@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Client, connect, type Producer } from '@ottla/client'
-import { BrokerProcess, type BrokerProgram, compile, ottla, ToolError } from '@ottla/rig'
-import { randomOf } from '../load/random.ts'
+import { BrokerProcess, type BrokerProgram, compile, ottla, randomOf, ToolError } from '@ottla/rig'
 import { ExampleInstances } from './example-instances.ts'
 import { type ExampleLoad, exampleLoads, type LoadRecord } from './example-loads.ts'
 
