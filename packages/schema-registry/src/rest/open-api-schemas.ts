@@ -1,3 +1,5 @@
+import { levels as levelNames } from '../registry/config.ts'
+
 /** A JSON Schema fragment in an OpenAPI document. */
 export type JsonSchemaPart = Readonly<Record<string, unknown>>
 
@@ -29,15 +31,7 @@ const schemaFields = {
   metadata: ref('Metadata'),
   ruleSet: ref('RuleSet'),
 }
-const levels = oneOf(
-  'BACKWARD',
-  'BACKWARD_TRANSITIVE',
-  'FORWARD',
-  'FORWARD_TRANSITIVE',
-  'FULL',
-  'FULL_TRANSITIVE',
-  'NONE',
-)
+const levels = oneOf(...levelNames)
 const configFields = {
   alias: text,
   aliasForDeks: text,
