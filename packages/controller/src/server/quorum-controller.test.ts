@@ -18,7 +18,7 @@ import {
   deleteTopicsRequest,
   incrementalAlterConfigsRequest,
 } from '@ottla/protocol/messages'
-import { DEFAULT_STORAGE_CONFIG, LogManager } from '@ottla/storage'
+import { openTestManager } from '@ottla/storage/testing'
 import { describe, expect, it } from 'vitest'
 import type { ControllerContext } from '../api/controller.ts'
 import { startBrokerLifecycle } from '../client/broker-lifecycle.ts'
@@ -33,18 +33,9 @@ type Platform = ReturnType<World['node']>['platform']
 
 type Settings = Readonly<Record<string, string>>
 
-async function open({ disk, clock, random, logger }: Platform, settings: Settings = {}): Promise<MetadataLogParts> {
-  const logs = await LogManager.open({
-    disk,
-    clock,
-    random,
-    logger,
-    directories: ['/data'],
-    nodeId: 1,
-    clusterId: CLUSTER_ID,
-    unformatted: 'format',
-    config: DEFAULT_STORAGE_CONFIG,
-  })
+async function open(platform: Platform, settings: Settings = {}): Promise<MetadataLogParts> {
+  const { disk } = platform
+  const logs = await openTestManager(platform, { directories: ['/data'], clusterId: CLUSTER_ID })
   return { log: await logs.openMetadataLog(metadataLogConfig(testConfig(settings))), disk }
 }
 

@@ -1,6 +1,7 @@
 import { parseBrokerConfig, singleNodeSettings } from '@ottla/broker-config'
 import { World } from '@ottla/platform/simulated'
-import { DEFAULT_LOG_CONFIG, DEFAULT_STORAGE_CONFIG, LogManager } from '@ottla/storage'
+import { DEFAULT_LOG_CONFIG } from '@ottla/storage'
+import { openTestManager } from '@ottla/storage/testing'
 import { expect, it } from 'vitest'
 import { metadataRecord } from '../records/record.ts'
 import { formatCluster } from './format-cluster.ts'
@@ -12,18 +13,9 @@ import { decodeCheckpoint, snapshotBatches } from './snapshot.ts'
 
 type Platform = ReturnType<World['node']>['platform']
 
-async function open({ disk, clock, random, logger }: Platform) {
-  const logs = await LogManager.open({
-    disk,
-    clock,
-    random,
-    logger,
-    directories: ['/data'],
-    nodeId: 1,
-    clusterId: undefined,
-    unformatted: 'format',
-    config: DEFAULT_STORAGE_CONFIG,
-  })
+async function open(platform: Platform) {
+  const { disk } = platform
+  const logs = await openTestManager(platform, { directories: ['/data'] })
   const files = {
     log: await logs.openMetadataLog(metadataLogConfig(parseBrokerConfig(singleNodeSettings).config!)),
     disk,
