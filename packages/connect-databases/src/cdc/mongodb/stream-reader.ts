@@ -53,7 +53,7 @@ export class StreamReader {
       const entry = this.#assemble(readBson(bytes))
       if (entry === undefined) continue
       const op = OPERATIONS.get(entry.get('operationType'))
-      const collection = builder.collectionOf(namespaceOf(entry, 'ns'))
+      const collection = entry.has('ns') ? builder.collectionOf(namespaceOf(entry, 'ns')) : null
       if (op === undefined || collection === null) {
         this.#failure = this.#checkSkipped(entry)
         if (this.#failure !== undefined) return events
