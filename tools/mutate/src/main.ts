@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, readdirSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { SeededRandom } from '@ottla/platform/simulated'
 import { ToolError, workspaceFolder } from '@ottla/rig'
@@ -14,6 +14,7 @@ interface MutateOptions {
   readonly seed: number
   readonly minutes: number
   readonly tests?: readonly string[]
+  readonly survivors?: string
   readonly steps?: number
   readonly coverage?: boolean
   readonly verbose?: boolean
@@ -29,6 +30,12 @@ export async function main(argv: readonly string[]): Promise<number> {
       new Option('--total <n>', 'try only this many mutations in all').argParser(parseCount).conflicts('sample'),
     )
     .option('--seed <n>', 'seed for --sample and --total', parseCount, 1)
+    .addOption(
+      new Option(
+        '--survivors <file>',
+        'try only the mutations that the output of an earlier run lists as not detected',
+      ).conflicts(['sample', 'total']),
+    )
     .option('--minutes <n>', 'start no test file after this time', parseCount, 60)
     .option('--tests <path...>', "run these tests in this order, instead of those of the files' packages")
     .addOption(new Option('--steps <n>').argParser(parseCount).hideHelp())
@@ -111,10 +118,11 @@ async function listTests(run: TestRun, paths: readonly string[], filters?: reado
 }
 
 /** Samples mutations that type-check. */
-function draw(paths: readonly string[], { sample, total, seed, coverage }: MutateOptions): Mutation[] {
+function draw(paths: readonly string[], { sample, total, seed, coverage, survivors }: MutateOptions): Mutation[] {
   const sources = new TypedSources(paths)
   try {
     const all = sources.mutationsByFile.flat()
+    if (survivors !== undefined) return selectSurvivors(all, survivors)
     if (coverage && (total ?? sample) === undefined) return all
     const taken = new Set<Mutation>()
     for (const pool of total === undefined ? sources.mutationsByFile : [all]) {
@@ -128,6 +136,16 @@ function draw(paths: readonly string[], { sample, total, seed, coverage }: Mutat
   } finally {
     sources.close()
   }
+}
+
+function selectSurvivors(all: readonly Mutation[], file: string): Mutation[] {
+  if (!existsSync(file)) throw new ToolError(`there is no ${file}`)
+  const known = new Map(all.map((mutation) => [describe(mutation), mutation]))
+  return Array.from(readFileSync(file, 'utf8').matchAll(/^(?:undetected|never run ) {2}(.*)/gm), ([, line]) => {
+    const mutation = known.get(line!)
+    if (mutation === undefined) throw new ToolError(`the given sources do not have this mutation: ${line}`)
+    return mutation
+  })
 }
 
 function describe({ path, source, start, end, shown }: Mutation): string {
