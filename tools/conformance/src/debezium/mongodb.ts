@@ -5,26 +5,13 @@
 import { readFileSync } from 'node:fs'
 import {
   ConnectError,
-  converters,
-  findPlugin,
-  headerConverters,
-  type Plugin,
   type SourcePosition,
   type SourceRecord,
   type SourceTask,
   sourceContext,
   sourceRecord,
-  type TransformationPlugin,
-  transformations,
 } from '@ottla/connect'
-import { withPrefix } from '@ottla/connect/formats'
-import {
-  byLogicalTableRouter,
-  cloudEventsConverter,
-  extractNewDocumentState,
-  mongodbCdc,
-  mongoEventRouter,
-} from '@ottla/connect-databases'
+import { mongodbCdc } from '@ottla/connect-databases'
 import {
   type BsonDocument,
   type MongodbServer,
@@ -34,6 +21,7 @@ import {
   toDriverDocument,
 } from '@ottla/connect-databases/testing'
 import { mongodbCorrections, normalizeMongodb } from './mongodb-corrections.ts'
+import { createPipeline } from './pipeline.ts'
 import { type Comparison, judge, type Scenario, type TextRecord } from './records.ts'
 
 /** The numbers of empty polls after which the connector has caught up, with and without all recorded records. */
@@ -50,17 +38,17 @@ export async function replayMongodb(
   if (lines.length === 0) return results
   const server = await startMongodb({ oplogMb: 1 })
   await using _server = { [Symbol.asyncDispose]: server.stop }
-  for (const line of lines) {
-    const run = new ScenarioRun(server, JSON.parse(line))
-    await run.play(parseDocument(line))
-    results.set(
-      `mongodb ${run.scenario.name}`,
-      judge(run, { corrections: mongodbCorrections, normalize: normalizeMongodb }),
-    )
-    for (const { name } of (await server.client.db().admin().listDatabases({ nameOnly: true })).databases)
-      if (!['admin', 'config', 'local'].includes(name)) await server.client.db(name).dropDatabase()
-  }
+  for (const line of lines) results.set(`mongodb ${JSON.parse(line).name}`, await replayMongodbScenario(server, line))
   return results
+}
+
+/** Drops the server's databases, and replays one line of a recording. */
+export async function replayMongodbScenario(server: MongodbServer, line: string): Promise<Comparison> {
+  for (const { name } of (await server.client.db().admin().listDatabases({ nameOnly: true })).databases)
+    if (!['admin', 'config', 'local'].includes(name)) await server.client.db(name).dropDatabase()
+  const run = new ScenarioRun(server, JSON.parse(line))
+  await run.play(parseDocument(line))
+  return judge(run, { corrections: mongodbCorrections, normalize: normalizeMongodb })
 }
 
 class ScenarioRun {
@@ -137,52 +125,5 @@ class ScenarioRun {
         if (step.get('abort')) await session.abortTransaction()
       }),
     )
-  }
-}
-
-function createPipeline(config: Scenario['config']): (record: SourceRecord) => TextRecord[] {
-  const create = <T>(all: Iterable<Plugin<T>>, name: string, prefix: string): T => {
-    const plugin = findPlugin(new Map(Array.from(all, (one) => [one.className, one])), name)
-    if (plugin === undefined) throw new ConnectError(`the replay does not have ${name}`)
-    return plugin.create(withPrefix(config, `${prefix}.`))
-  }
-  const known: TransformationPlugin[] = [
-    ...transformations.values(),
-    byLogicalTableRouter,
-    extractNewDocumentState,
-    mongoEventRouter,
-  ]
-  const chain = (config.transforms?.split(/ *, */) ?? []).map((name) =>
-    create(known, config[`transforms.${name}.type`]!, `transforms.${name}`),
-  )
-  const [keys, values] = ['key.converter', 'value.converter'].map((name) =>
-    create([...converters.values(), cloudEventsConverter], config[name] ?? 'JsonConverter', name),
-  )
-  const headers = create(
-    headerConverters.values(),
-    config['header.converter'] ?? 'SimpleHeaderConverter',
-    'header.converter',
-  )
-  const decode = (bytes: unknown) => (bytes === null ? null : Buffer.from(bytes as Uint8Array).toString())
-  return (original) => {
-    try {
-      const record = chain.reduce<SourceRecord | null>((one, transform) => one && transform.apply(one), original)
-      if (record === null) return []
-      const { topic } = record
-      return [
-        {
-          topic,
-          key: decode(keys!.fromConnectData(topic, record.keySchema, record.key)),
-          value: decode(values!.fromConnectData(topic, record.valueSchema, record.value)),
-          headers: record.headers.map(({ key, schema, value }) => [
-            key,
-            decode(headers.fromConnectHeader(topic, key, schema, value)),
-          ]),
-        },
-      ]
-    } catch (error) {
-      if (error instanceof ConnectError && config['errors.tolerance'] === 'all') return []
-      throw error
-    }
   }
 }

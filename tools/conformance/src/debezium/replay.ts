@@ -29,8 +29,7 @@ export async function replayDebezium(
   const results = await replayMongodb((chosen ?? 'mongodb') === 'mongodb' ? filesOf('mongodb') : [], isWanted)
   for (const database of DATABASES.filter(({ name }) => name === (chosen ?? name))) {
     const scenarios = filesOf(database.name)
-      .flatMap((file) => readLines<Scenario>(file))
-      .map(withDefaultsOfItsRelease)
+      .flatMap(readScenarios)
       .filter(({ name }) => isWanted(name))
     if (scenarios.length === 0) continue
     if (database.skipReason !== undefined) {
@@ -41,6 +40,10 @@ export async function replayDebezium(
       results.set(outcome.scenario.name, judge(outcome, database))
   }
   return results
+}
+
+export function readScenarios(file: string): Scenario[] {
+  return readLines<Scenario>(file).map(withDefaultsOfItsRelease)
 }
 
 /** ExtractNewRecordState drops deletes by default in Debezium 2.7, but not in Debezium 3 or in Ottla. */

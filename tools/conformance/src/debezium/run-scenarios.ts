@@ -132,7 +132,7 @@ interface Status {
 }
 
 /** A scenario's topics are those that were recorded, and those whose names have its prefix as the first or last part. */
-function topicFilter({ config, records }: Scenario): (topic: string) => boolean {
+export function topicFilter({ config, records }: Scenario): (topic: string) => boolean {
   const [prefix, delimiter] = [config['topic.prefix']!, config['topic.delimiter'] ?? '.']
   const heartbeat = (config['topic.heartbeat.prefix'] ?? '__debezium-heartbeat') + delimiter + prefix
   const named = new Set([prefix, heartbeat, ...records.map(({ topic }) => topic)])
