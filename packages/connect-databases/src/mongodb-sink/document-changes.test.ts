@@ -65,7 +65,7 @@ it.each<[object, Partial<SinkRecord>, string | RegExp]>([
   [rows, rowEvent('u', { a: 'y', b: '?' }), 'patch {k: x} {$set: {a: y}}'],
   [rows, rowEvent('c', { b: '?' }), /column b: .* placeholder/],
   [rows, rowEvent('u', { a: 'y', 'a.b': 'y', b: '?' }), /column b: .* placeholder/],
-  [rows, rowEvent('c', { _id: 'y' }), /not part of the key/],
+  [rows, rowEvent('c', { _id: 'y' }), /the column _id/],
   [rows, documentEvent('c'), /need schemas/],
 ])('plans the changes for a record with %j: %#', (settings, record, expected) => {
   const plan = () => planChanges(sinkRecord(record), settingsOf(mongoSinkSettings, settings), () => 'new')

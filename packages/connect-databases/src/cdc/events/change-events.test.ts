@@ -1,11 +1,10 @@
 import { createHash } from 'node:crypto'
-import { schemas } from '@ottla/connect'
+import { type SourceRecord, schemas, sourceRecord } from '@ottla/connect'
 import { expect, it } from 'vitest'
 import { parseRowChange, testCapture } from '../../testing/captured-table.ts'
 import { expectOutcome, hex } from '../../testing/fixtures.ts'
 import { DeferredKeys } from '../postgres/deferred-keys.ts'
 import { fieldSchemaOf, valueAt } from '../transforms/change-record.ts'
-import type { ChangeEvent } from './change-events.ts'
 import { inHashMapOrder } from './hash-map-order.ts'
 import { adjustFieldName, adjustSchemaName, nameTopic } from './names.ts'
 import { orderForSnapshot, snapshotQueryOf, tableFilter } from './table-selection.ts'
@@ -35,10 +34,13 @@ it.each<[string, object, string | RegExp, number?]>([
   ['x,a,5>', { [PROCESSING]: 'skip' }, ''],
 ])('converts the change %s with %j', (change, changes, expected, warningCount = 0) => {
   const { events, table, context } = testCapture(changes)
-  const summarize = ({ value }: ChangeEvent) =>
+  const summarize = ({ value }: SourceRecord) =>
     value ? `${valueAt(value, 'op')} ${Object.values(valueAt(value, 'after') ?? valueAt(value, 'before')!)}` : '-'
   for (const _round of [1, 2])
-    expectOutcome(() => events.ofChange(table, parseRowChange(change), origin).map(summarize).join(';'), expected)
+    expectOutcome(
+      () => events.ofChange(table, parseRowChange(change), origin).map(sourceRecord).map(summarize).join(';'),
+      expected,
+    )
   expect(context.warnings).toHaveLength(warningCount)
 })
 

@@ -2,6 +2,7 @@ import type { SourcePosition } from '@ottla/connect'
 import type { Document } from 'mongodb'
 import { expect, it, vi } from 'vitest'
 import { loadDriver } from '../../mongodb/driver.ts'
+import type { RowValue } from '../../sql/row-struct.ts'
 import { settingsOf, testContext } from '../../testing/fixtures.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
 import { valueAt } from '../transforms/change-record.ts'
@@ -186,7 +187,7 @@ it.each([
   const { reader } = open({ 'field.exclude.list': ['*.c.a.b', 'd.c+.z'], 'field.renames': ['d.c.r.s : n'] }, [
     [change('update', 1, { updateDescription })],
   ])
-  const update = valueAt((await reader.read())[0]!.value, 'updateDescription')
+  const update = valueAt((await reader.read())[0]!.value as RowValue, 'updateDescription')
   expect(update).toMatchObject({
     removedFields: expected ? [expected] : null,
     truncatedArrays: expected ? [{ field: expected }] : null,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startDiskBroker } from '@ottla/broker/testing'
 import { connect } from '@ottla/client'
-import { type SourcePosition, sourceContext } from '@ottla/connect'
+import { type SourcePosition, sourceContext, sourceRecord } from '@ottla/connect'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { SqlError } from '../../sql/sql-error.ts'
 import { doubleQuoted, singleQuoted } from '../../sql/standard-sql.ts'
@@ -87,6 +87,7 @@ async function open(changes: object = {}, stored: SourcePosition = {}) {
   const notified = () =>
     events.notifications
       .appendTo([])
+      .map(sourceRecord)
       .map(({ value }) => ({
         id: valueAt(value, 'id'),
         type: valueAt(value, 'type'),
@@ -96,7 +97,10 @@ async function open(changes: object = {}, stored: SourcePosition = {}) {
 }
 
 const summarize = (events: ChangeEvent[]) =>
-  events.map(({ value }) => Object.values(valueAt(value, 'after')!).join('')).join()
+  events
+    .map(sourceRecord)
+    .map(({ value }) => Object.values(valueAt(value, 'after')!).join(''))
+    .join()
 
 describe.skipIf(isMissing('SQLite'))('signals', () => {
   it.each<[string, object, string, string, object?]>([

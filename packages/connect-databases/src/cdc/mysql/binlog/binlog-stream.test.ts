@@ -7,7 +7,7 @@ import { BinlogStream, type DumpRequest } from './binlog-stream.ts'
 import { GtidSet } from './gtid-set.ts'
 import { isStreamed } from './transaction-payload.ts'
 
-function packet(type: number, end: number, body = Buffer.alloc(1), seconds = 1): Buffer {
+function packet(type: number, end: number, body: Buffer = Buffer.alloc(1), seconds = 1): Buffer {
   const header = Buffer.alloc(20)
   header.writeUInt32LE(seconds, 1)
   header[5] = type
