@@ -142,3 +142,13 @@ it('delays the leave until earlier work has ended', async () => {
   end()
   expect(await after(1)).toEqual(['leave'])
 })
+
+it('does not repeat a leave that the coordinator has rejected for good', async () => {
+  const { loop, after, respond } = setUp()
+  await after(1)
+  await respond()
+  void loop.leave(LEAVE)
+  void loop.leave(LEAVE)
+  expect(await after(1)).toEqual(['leave'])
+  expect(await respond(errorCodes.UNKNOWN_MEMBER_ID)).toEqual([])
+})
