@@ -27,9 +27,26 @@ export function createTopicSerdes(
   unusedValues?: readonly number[],
 ): { key: Serde<RecordKey>; value: Serde<Row> } {
   return {
-    key: withWindow(createRowSerde(recordPartOf(source, 'key'), source.topic, registry), source.window),
+    key: markKeyErrors(withWindow(createRowSerde(recordPartOf(source, 'key'), source.topic, registry), source.window)),
     value: createRowSerde(recordPartOf(source, 'value'), source.topic, registry, unusedValues),
   }
+}
+
+/** Makes a new serde add `part` to its errors, by which the processing log tells a bad key from a bad value. */
+function markKeyErrors(serde: Serde<RecordKey>): Serde<RecordKey> {
+  const read = serde.deserialize.bind(serde)
+  const fail = (error: unknown) => {
+    throw Object.assign(error as Error, { part: 'key' })
+  }
+  const deserialize: typeof read = (bytes, context, headers) => {
+    try {
+      const key = read(bytes, context, headers)
+      return key instanceof Promise ? key.catch(fail) : key
+    } catch (error) {
+      return fail(error)
+    }
+  }
+  return Object.assign(serde, { deserialize })
 }
 
 /**

@@ -195,9 +195,11 @@ function listCauses(error: unknown): string[] {
 
 /** Formats data that contains SQL values. */
 export function formatJson(data: unknown): string {
-  const toJson = (_name: string, value: unknown) => {
+  function toJson(this: Record<string, unknown>, name: string, value: unknown) {
+    // A Buffer's own toJSON has already replaced it in `value`.
+    const original = this[name]
+    if (original instanceof Uint8Array) return Buffer.from(original).toString('base64')
     if (value instanceof Map) return [...value]
-    if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
     return typeof value === 'bigint' || value instanceof SqlDecimal ? String(value) : value
   }
   return JSON.stringify(data, toJson)

@@ -97,7 +97,7 @@ export class StatementRunner {
 
   /** Tries the statements on a copy of the catalog, without changing the cluster. */
   async #tryAll(): Promise<void> {
-    const { context, commands, push } = this.#parts
+    const { context, commands } = this.#parts
     const session = new Session(context.settings, this.#session.caller, this.#request)
     const { waitFor } = new TopicDeletions(context, commands, session.caller)
     const cluster = new ClusterSandbox(new KafkaCluster(context, session.caller, waitFor))
@@ -109,7 +109,7 @@ export class StatementRunner {
         const statement = session.parse(source, catalog)
         rejectQuery(statement)
         if (['createConnector', 'assertTopic', 'assertSchema'].includes(statement.kind)) isForeseeable = false
-        const endsPush = statement.kind === 'controlQuery' && push.running.has(statement.queryId ?? '')
+        const endsPush = this.#findTerminatedPush(statement) !== undefined
         if (session.apply(statement) || endsPush || (!isForeseeable && statement.kind !== 'createType')) continue
         if (statement.kind === 'insertValues') planValues(statement, { context, catalog, session })
         if (isCommandStatement(statement))
@@ -131,15 +131,12 @@ export class StatementRunner {
     const session = this.#session
     const connectors = () => new Connectors(context.connect, session.caller)
     rejectQuery(statement)
-    if (
-      statement.kind === 'controlQuery' &&
-      statement.action === 'TERMINATE' &&
-      push.close(statement.queryId ?? '', session.caller)
-    ) {
+    const pushId = this.#findTerminatedPush(statement)
+    if (pushId !== undefined && push.close(pushId, session.caller)) {
       const commandStatus = { status: 'SUCCESS', message: 'Query terminated.', queryId: null }
       return {
         '@type': 'currentStatus',
-        commandId: `terminate/${statement.queryId}/execute`,
+        commandId: `terminate/${pushId}/execute`,
         commandStatus,
         commandSequenceNumber: -1,
       }
@@ -217,6 +214,12 @@ export class StatementRunner {
   /** The statement of a push query may contain its user's data, so only that user sees it. */
   get #ownPushQueries() {
     return [...this.#parts.push.running.values()].filter(({ session }) => session.caller === this.#session.caller)
+  }
+
+  /** Returns the id of the push query that a statement ends. The parser turns an id without quotes into upper case. */
+  #findTerminatedPush(statement: Statement): string | undefined {
+    if (statement.kind !== 'controlQuery' || statement.action !== 'TERMINATE') return undefined
+    return this.#ownPushQueries.find(({ id }) => id.toUpperCase() === statement.queryId?.toUpperCase())?.id
   }
 
   async #listQueries(isExtended: boolean): Promise<Entity> {
