@@ -1,0 +1,267 @@
+import { createMemoryRegistry } from '@ottla/schema-registry/memory'
+import { expect, test } from 'vitest'
+import { Evaluator, readTable } from '../expressions/testing/evaluate.ts'
+import { formatField } from '../types/sql-type.ts'
+import { formatValue } from '../types/text.ts'
+import type { Row } from '../types/value.ts'
+import { FormatGuesser } from './guess-format.ts'
+import type { Format, RecordPart } from './record-part.ts'
+import { deleteSubjects, hasSubjects, inferColumns, registerRecordPart } from './registry-schemas.ts'
+import { createRowSerde } from './row-serde.ts'
+
+const evaluator = new Evaluator()
+const context = { topic: 't', part: 'value' } as const
+
+/** Describes a value with the columns A, B and so on. */
+function partOf(format: Format, ...types: string[]): RecordPart {
+  const columns = types.map((type, index) => ({
+    name: 'ABC'[index]!,
+    type: evaluator.bind(`CAST(NULL AS ${type})`).bound.type!,
+  }))
+  return { part: 'value', format, columns }
+}
+
+async function read(part: RecordPart, data: unknown, registry = createMemoryRegistry()): Promise<string> {
+  const row = await createRowSerde(part, 't', registry).deserialize(Buffer.from(data as string), context, [])
+  return row.map((value, index) => formatValue(value, part.columns[index]!.type)).join('|')
+}
+
+async function write(part: RecordPart, row: Row, registry = createMemoryRegistry()): Promise<Buffer> {
+  return Buffer.from((await createRowSerde(part, 't', registry).serialize(row, context, [])) as string)
+}
+
+/** An expected text that starts with ! is part of an error message. */
+async function expectOutcome(result: Promise<unknown>, expected: string): Promise<void> {
+  if (expected.startsWith('!')) await expect(result).rejects.toThrow(expected.slice(1))
+  else expect(await result).toBe(expected)
+}
+
+const cases = (text: string) => readTable(text) as string[][] as [string, string, string][]
+
+test.each(
+  cases(`
+  INT ==> "+007" ==> 7
+  INT ==> "2147483648" ==> !more than 32 bits
+  INT ==> 2147483648 ==> -2147483648
+  INT ==> -2147483649 ==> 2147483647
+  INT ==> 1.9e1 ==> 19
+  INT ==> 2E+2 ==> 200
+  INT ==> 01 ==> !not valid JSON
+  INT ==> 1. ==> !not valid JSON
+  INT ==> - ==> !not valid JSON
+  INT ==> 1e1001 ==> !at most 1000 digits
+  INT ==> true ==> !a boolean
+  INT ==> {} ==> !a JSON object
+  INT ==> [] ==> !a JSON array
+  BIGINT ==> "9007199254740993" ==> 9007199254740993
+  BIGINT ==> "9223372036854775808" ==> !more than 64 bits
+  BIGINT ==> 9007199254740993.5 ==> 9007199254740993
+  DOUBLE ==> " 1.5f " ==> 1.5
+  DOUBLE ==> "1.5x" ==> !not a number
+  DOUBLE ==> -0e0 ==> 0.0
+  DOUBLE ==> 1.2.3 ==> !not valid JSON
+  DECIMAL(3, 1) ==> -99.90 ==> -99.9
+  DECIMAL(3, 1) ==> 100 ==> !before the point
+  DECIMAL(3, 1) ==> -100 ==> !before the point
+  DECIMAL(3, 1) ==> 0.05 ==> !after the point
+  TIME ==> "0" ==> 00:00
+  TIME ==> -1 ==> !from 0 to 86399999
+  TIME ==> 86400000 ==> !from 0 to 86399999
+  TIMESTAMP ==> 9007199254740993 ==> !beyond 2^53
+  TIMESTAMP ==> "2024-01-01" ==> !number of milliseconds
+  DATE ==> "2024-01-01" ==> !number of days
+  BYTES ==> "a b" ==> !not base64
+  BOOLEAN ==> 1 ==> !a number
+  BOOLEAN ==> "true" ==> !a string
+  STRING ==> [false, "a", {"b": 1.50}] ==> [false, a, {"b":1.50}]
+  ARRAY<INT> ==> [1, true] ==> !A[2]
+  ARRAY<INT> ==> [1} ==> !not valid JSON
+  MAP<STRING, INT> ==> {"k": true} ==> !A['k']
+  STRUCT<B INT> ==> {"b": true} ==> !A->B
+`),
+)('a JSON column of %s reads %s as %s', (type, json, expected) =>
+  expectOutcome(read(partOf({ name: 'JSON' }, type), `{"a":${json}}`), expected),
+)
+
+test.each([
+  '01',
+  '1.',
+  '1e',
+  '-',
+  'nul',
+  '[1,]',
+  '[1 2]',
+  '{1:1}',
+  '{"a" 1}',
+  '{a":1}',
+  '"\\x"',
+  '"\\u123g"',
+  '"\\ug123"',
+  '"\t"',
+  '\v1',
+])('JSON is rejected for %j in a property without a column', (json) =>
+  expectOutcome(read(partOf({ name: 'JSON' }, 'INT'), `{"other":${json},"a":1}`), '!not valid JSON'),
+)
+
+test.each([
+  ['\r\na,b\r\nc,d', 'a|b'],
+  ['"a\n" \t,"""b"""\n', 'a\n|"b"'],
+  ['"",b"', 'null|b"'],
+  ['"a",', 'a|null'],
+  ['a,"b', '!Field 2 of the line has no closing'],
+  ['"a"!,b', '!Field 1 of the line continues'],
+])('DELIMITED reads %j as %j', (line, expected) =>
+  expectOutcome(read(partOf({ name: 'DELIMITED' }, 'STRING', 'STRING'), line), expected),
+)
+
+test.each([
+  ['', '"",'],
+  ['#a', '"#a","#a"'],
+  ['$a', '"$a",$a'],
+  ['a ', '"a ","a "'],
+  ['a!', 'a!,a!'],
+  ['a\rb', '"a\rb","a\rb"'],
+])('DELIMITED writes %j twice as %j', async (text, line) => {
+  expect(String(await write(partOf({ name: 'DELIMITED' }, 'STRING', 'STRING'), [text, text]))).toBe(line)
+})
+
+const READERS = [
+  'INT',
+  'BIGINT',
+  'DOUBLE',
+  'STRING',
+  'BOOLEAN',
+  'BYTES',
+  'DECIMAL(3, 2)',
+  'DATE',
+  'TIME',
+  'TIMESTAMP',
+  'ARRAY<INT>',
+  'MAP<STRING, INT>',
+  'STRUCT<B INT>',
+]
+
+test.each([
+  ['1', 'INT BIGINT STRING DATE TIME TIMESTAMP'],
+  ['FROM_DAYS(1)', 'INT BIGINT STRING DATE TIME TIMESTAMP'],
+  ['CAST(1 AS BIGINT)', 'BIGINT STRING TIME TIMESTAMP'],
+  ['FROM_UNIXTIME(86400000)', 'BIGINT STRING TIMESTAMP'],
+  ['1E0', 'DOUBLE STRING'],
+  ['TRUE', 'STRING BOOLEAN'],
+  ["'1'", 'STRING'],
+  ["TO_BYTES('1', 'utf8')", 'BYTES'],
+  ['1.5', 'DECIMAL(3, 2)'],
+  ['ARRAY[1]', 'ARRAY<INT>'],
+  ["MAP('B' := 1)", 'MAP<STRING, INT>'],
+  ['STRUCT(b := 1)', 'STRUCT<B INT>'],
+])('%s in AVRO can be read only as %s', async (sql, readers) => {
+  for (const isWrapped of [true, false]) {
+    const [registry, format] = [createMemoryRegistry(), { name: 'AVRO', isWrapped } as const]
+    const part = partOf(format, evaluator.typeOf(sql))
+    const bytes = await write(part, evaluator.bind('x', { X: sql }).row, registry)
+    expect(await read(part, bytes, registry)).toBe(evaluator.evaluate(sql))
+    const outcomes = await Promise.allSettled(READERS.map((type) => read(partOf(format, type), bytes, registry)))
+    expect(READERS.filter((_, index) => outcomes[index]!.status === 'fulfilled').join(' ')).toBe(readers)
+    for (const outcome of outcomes)
+      if (outcome.status === 'rejected') expect(outcome.reason.message).toMatch(/olumn A\b/)
+  }
+})
+
+const record = (fields: Record<string, unknown>) =>
+  JSON.stringify({ type: 'record', name: 'R', fields: Object.entries(fields).map(([name, type]) => ({ name, type })) })
+
+test.each<[Record<string, unknown>, string, string]>([
+  [{ a: 'long' }, '1', ''],
+  [{ a: 'string' }, '1', "cannot be written as the schema's type string"],
+  [{ a: 'int' }, "'a'", 'cannot be written'],
+  [{ a: 'int' }, 'ARRAY[1]', 'cannot be written'],
+  [{ a: 'int' }, "MAP('a' := 1)", 'cannot be written'],
+  [{ a: { type: 'array', items: 'int' } }, "'a'", 'cannot be written'],
+  [{ a: { type: 'map', values: 'int' } }, "'a'", 'cannot be written'],
+  [{ a: 'int' }, '1.5', 'cannot be written'],
+  [{ a: 'int', b: 'int' }, '1', 'requires the field b'],
+  [{ b: ['null', 'int'] }, '1', 'no field with this name'],
+  [{ b: ['null', 'int'] }, 'CAST(NULL AS INT)', ''],
+])('writing the fields %j from %s has the problem "%s"', async (fields, sql, problem) => {
+  const registry = createMemoryRegistry()
+  const { id } = await registry.register('t-value', { schema: record(fields) })
+  const written = write(
+    partOf({ name: 'AVRO', schemaId: id }, evaluator.typeOf(sql)),
+    evaluator.bind('x', { X: sql }).row,
+    registry,
+  )
+  await expectOutcome(
+    written.then(() => ''),
+    problem && `!${problem}`,
+  )
+})
+
+const PROTO = 'syntax = "proto3"; message M { int32 a = 1; } message N { float b = 1; }'
+
+test.each<['AVRO' | 'JSON' | 'PROTOBUF', string, Format, string]>([
+  ['AVRO', '"int"', { name: 'AVRO' }, '!bare INTEGER, not a record. Set WRAP_SINGLE_VALUE'],
+  ['AVRO', '"int"', { name: 'AVRO', isWrapped: false }, 'ROWVAL INTEGER'],
+  ['AVRO', '"int"', { name: 'AVRO', schemaId: 99 }, '!no schema with the id 99'],
+  ['AVRO', '"int"', { name: 'PROTOBUF' }, '!Use the format AVRO'],
+  ['AVRO', record({ a: 'int', A: 'int' }), { name: 'AVRO' }, '!Set VALUE_SCHEMA_ID'],
+  [
+    'AVRO',
+    record({
+      a: { type: 'bytes', logicalType: 'decimal', precision: 2, scale: 2 },
+      b: { type: 'bytes', logicalType: 'decimal', precision: 2 },
+    }),
+    { name: 'AVRO' },
+    'A DECIMAL(2, 2),B DECIMAL(2, 0)',
+  ],
+  ['JSON', '{}', { name: 'AVRO' }, '!Use the format JSON_SR'],
+  ['JSON', '{}', { name: 'JSON_SR' }, '!List the columns'],
+  ['PROTOBUF', PROTO, { name: 'PROTOBUF', schemaFullName: 'N' }, 'B DOUBLE'],
+  ['PROTOBUF', PROTO, { name: 'PROTOBUF', schemaFullName: 'O' }, '!no message O. Its messages are M, N.'],
+])('the %s schema %s with %j has the columns %s', async (schemaType, schema, format, expected) => {
+  const registry = createMemoryRegistry()
+  await registry.register('t-value', { schema, schemaType })
+  await expectOutcome(
+    inferColumns(registry, 't', 'value', format).then((found) =>
+      found!.columns.map(formatField).join().replaceAll('`', ''),
+    ),
+    expected,
+  )
+})
+
+test.for(['key', 'value'] as const)(
+  'the subject of a %s exists from its registration to its deletion',
+  async (part) => {
+    const registry = createMemoryRegistry()
+    for (const dryRun of [true, false]) {
+      await registerRecordPart(registry, 't', { ...partOf({ name: 'AVRO' }, 'INT'), part }, { replaces: true, dryRun })
+      expect(await hasSubjects(registry, 't')).toBe(!dryRun)
+    }
+    await deleteSubjects(registry, 't')
+    expect([await hasSubjects(registry, 't'), await hasSubjects(undefined, 't')]).toEqual([false, false])
+  },
+)
+
+test.each(
+  cases(String.raw`
+  5b315d ==> JSON or KAFKA_STRING ==> [1]
+  5b31 ==> KAFKA_STRING ==> [1
+  31 ==> KAFKA_STRING ==> 1
+  fffffffe ==> KAFKA_INT ==> -2
+  000000e8d4a51000 ==> KAFKA_BIGINT or KAFKA_DOUBLE ==> 1000000000000
+  61000000e8d4a51000 ==> HOPPING(KAFKA_STRING) or TUMBLING(KAFKA_STRING) ==> [a@1000000000000/-]
+  61000000e8d4a51001000000e8d4a51000 ==> SESSION(KAFKA_STRING) ==> [a@1000000000000/1000000000001]
+  616161616161616161 ==> KAFKA_STRING ==> aaaaaaaaa
+  61015c ==> unknown, because no single format fits all records ==> a\x01\x5C
+`),
+)('PRINT takes the key %s for %s', async (hex, description, text) => {
+  const guesser = new FormatGuesser('t', 'key', createMemoryRegistry())
+  expect([await guesser.format(null), guesser.description]).toEqual(['<null>', expect.stringContaining('no record')])
+  expect([await guesser.format(Buffer.from(hex, 'hex')), guesser.description]).toEqual([text, description])
+})
+
+test.for(['AVRO', 'PROTOBUF', 'JSON_SR'] as const)('PRINT recognizes %s', async (name) => {
+  const registry = createMemoryRegistry()
+  const guesser = new FormatGuesser('t', 'value', registry)
+  const text = await guesser.format(await write(partOf({ name }, 'STRING'), ['hello'], registry))
+  expect([JSON.parse(text), guesser.description]).toEqual([{ A: 'hello' }, name])
+})
