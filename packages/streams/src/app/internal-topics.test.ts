@@ -20,10 +20,10 @@ describe.each(['classic', 'streams'] as const)('with the %s protocol', (groupPro
   test.each<[string, Define, Record<string, number>]>([
     ['the largest upstream topic', (b) => rekeyed(b, ['in', 'wide']).repartition({ name: 'a' }).groupBy(String).count({ store: 'b' }), { 'a-repartition': 3, 'b-repartition': 3, 'b-changelog': 3 }],
     ['an explicit count', (b) => b.stream('wide').repartition({ name: 'a', partitions: 2 }).repartition({ name: 'b' }), { 'a-repartition': 2, 'b-repartition': 2 }],
-    ['a joined table', (b) => rekeyed(b, 'wide').join(b.table('in', unlogged), String, { name: 'a' }), { 'a-repartition': 1 }],
+    ['a joined table', (b) => rekeyed(b, 'wide').join(b.table<string, string>('in', unlogged), String, { name: 'a' }), { 'a-repartition': 1 }],
     ['the larger side of a join', (b) => rekeyed(b, 'in').join(rekeyed(b, 'wide'), String, window, { name: 'a', ...unlogged }), { 'a-left-repartition': 3, 'a-right-repartition': 3 }],
     ['the other table of a join', (b) => rekeyed(b, 'in').toTable({ name: 'a', ...unlogged }).join(b.table('wide', unlogged), String), { 'a-repartition': 3 }],
-    ['the other stream of a cogroup', (b) => rekeyed(b, 'in').groupByKey({ name: 'a' }).cogroup(String).cogroup(b.stream('wide').groupByKey(), String).aggregate(String, unlogged), { 'a-repartition': 3 }],
+    ['the other stream of a cogroup', (b) => rekeyed(b, 'in').groupByKey({ name: 'a' }).cogroup(String).cogroup(b.stream<string, string>('wide').groupByKey(), String).aggregate(String, unlogged), { 'a-repartition': 3 }],
     ['each side of a foreign-key join', (b) => b.table('in', unlogged).joinByForeignKey(b.table('wide', unlogged), String, String, { name: 'a' }), { 'a-subscription-registration-topic': 3, 'a-subscription-response-topic': 1, 'a-subscription-store-changelog': 3 }],
   ])('internal topics take their partitions from %s', (_, define, expected) =>
     Scene.run(async (scene) => {
@@ -138,7 +138,7 @@ test("a source's own reset takes precedence over offsetResetOf, and that over au
         .to('out'),
     )
     await scene.start('one', topology, {
-      consumer: { autoOffsetReset: 'latest', offsetResetOf: (topic) => (topic === 'dead' ? undefined : 'earliest') },
+      consumer: { autoOffsetReset: 'latest', offsetResetOf: (topic) => (topic === 'dead' ? 'latest' : 'earliest') },
     })
     await scene.expectRecords('out', ['table 90', 'in 30', 'table 30'])
   }))

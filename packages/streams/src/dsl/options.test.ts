@@ -169,7 +169,7 @@ test.each<[string, number, number, (value: number, given: ReturnType<typeof inpu
   ['the retention of windows', 10, 9, (retention, { g }) => g.windowedBy(tumbling).count({ retention })],
   ['the retention of sliding windows', 20, 19, (retention, { g }) => g.windowedBy(sliding).count({ retention })],
   ['the retention of sessions', 10, 9, (retention, { g }) => g.windowedBy(sessions).count({ retention })],
-  ['the grace of a table join', 5, 6, (grace, { s, builder }) => s.join(builder.table('v', { store: 'v', history: 5 }), k, { grace })],
+  ['the grace of a table join', 5, 6, (grace, { s, builder }) => s.join(builder.table<string, string>('v', { store: 'v', history: 5 }), k, { grace })],
 ])('%s may be %d but not %d', (_, valid, invalid, define) => {
   const build = (value: number, given = inputs()) => [define(value, given), given.builder.build()]
   build(valid)

@@ -98,3 +98,21 @@ test('rejects other web pages and host names, but those of a proxy only if the a
   expect(await statusOf({ origin: 'https://other.example' })).toBe(403)
   expect(await statusOf({ host: 'other.example' })).toBe(403)
 })
+
+test('a listed origin may read the responses, but an unknown host name may not', async () => {
+  await server[Symbol.asyncDispose]()
+  const origin = 'https://app.example'
+  server = await QueryServer.start(driver, {
+    stores: ['last'],
+    listener: { host: '127.0.0.1', port: 0 },
+    allowedOrigins: [origin],
+  })
+  const ask = (headers: Record<string, string>) =>
+    new Promise((resolve) => {
+      httpGet({ ...server.listener, path: '/stores', headers }, (response) =>
+        resolve([response.resume().statusCode, response.headers['access-control-allow-origin']]),
+      )
+    })
+  expect(await ask({ origin })).toEqual([200, origin])
+  expect(await ask({ host: 'other.example' })).toEqual([403, undefined])
+})

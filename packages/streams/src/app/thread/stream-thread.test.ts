@@ -1,0 +1,346 @@
+import { type Serde, string, TransientError, topic } from '@ottla/client'
+import { describe, expect, test } from 'vitest'
+import {
+  type KStream,
+  keyValueStore,
+  logAndContinue,
+  type ProcessorContext,
+  QueryableStoreTypes,
+  StreamRecord,
+  StreamsBuilder,
+  TimeWindows,
+  Topology,
+} from '../../index.ts'
+import { concatenation, Scene, text } from '../../testing/scene.ts'
+
+const keyValue = QueryableStoreTypes.keyValueStore<string, string>()
+const HOUR = 3_600_000
+
+function build(
+  define: (stream: KStream<string, string>, builder: StreamsBuilder) => unknown,
+  value = text.value,
+): Topology {
+  const builder = new StreamsBuilder({ defaults: text })
+  define(builder.stream(topic('in', { ...text, value })), builder)
+  return builder.build()
+}
+
+const committed = async ({ client }: Scene) =>
+  (await client.admin.groups.committed('app')).find(({ topic }) => topic === 'in')?.offset ?? 0
+
+describe.each([false, true])('during the outage of a serde (asynchronous: %s)', (isAsync) => {
+  function failing(method: 'serialize' | 'deserialize') {
+    const outage = { isOver: false, callCount: 0 }
+    const call = (data: string | Uint8Array) => {
+      outage.callCount++
+      if (outage.isOver) return Buffer.from(data as string).toString()
+      throw new TransientError('no registry')
+    }
+    const serde: Serde<string> = { ...string(), [method]: isAsync ? async (data: string) => call(data) : call }
+    return { outage, serde }
+  }
+
+  test.for(['source', 'sink', 'global source'])('a %s backs off, and skips nothing', (place) =>
+    Scene.run(async (scene) => {
+      const { outage, serde } = failing(place === 'sink' ? 'serialize' : 'deserialize')
+      const seen: unknown[] = []
+      const topology =
+        place === 'global source'
+          ? new Topology(text).addGlobalStore(
+              keyValueStore('g', { ...text, logging: false }),
+              () => ({ process: ({ value }) => void seen.push(value) }),
+              { topics: 'in', source: 's', processor: 'p', value: serde },
+            )
+          : build(
+              (s) =>
+                s.peek((value) => void seen.push(value)).to('out', { value: place === 'sink' ? serde : text.value }),
+              place === 'source' ? serde : text.value,
+            )
+      await scene.start('one', topology, {
+        pollMs: 100,
+        deserializationExceptionHandler: logAndContinue,
+        productionExceptionHandler: logAndContinue,
+      })
+      await scene.write('in', 'a', 'b')
+      await scene.world.sleep(8000)
+      expect(outage.callCount).toBeGreaterThan(2)
+      expect(outage.callCount).toBeLessThan(15)
+      expect(await committed(scene)).toBe(0)
+      expect(scene.warnings).toContainEqual(expect.stringContaining('is unavailable'))
+      outage.isOver = true
+      await scene.until(() => seen.length >= 2)
+      expect(seen).toEqual(['a', 'b'])
+      if (place !== 'global source') await scene.expectRecords('out', ['a', 'b'])
+    }),
+  )
+
+  test.for(['closes', 'times out'])('a thread that waits in a sink %s', (end) =>
+    Scene.run(async (scene) => {
+      const app = await scene.start(
+        'one',
+        build((s) => s.to('out', { value: failing('serialize').serde })),
+        { taskTimeoutMs: 10_000 },
+      )
+      await scene.write('in', 'a')
+      await scene.world.sleep(end === 'closes' ? 1000 : 9000)
+      expect(app.state).toBe('running')
+      if (end === 'closes') void app.close()
+      await scene.world.sleep(4000)
+      expect([app.state, await committed(scene)]).toEqual([end === 'closes' ? 'stopped' : 'failed', 0])
+      if (end !== 'closes') expect(app.failure).toMatchObject({ kind: 'timeout', cause: { message: 'no registry' } })
+    }),
+  )
+})
+
+test('task.timeout.ms counts from the first rollback after the last progress', () =>
+  Scene.run(async (scene) => {
+    let isFailing = false
+    const app = await scene.start(
+      'one',
+      concatenation(() => {
+        if (isFailing) throw new TransientError('busy')
+      }),
+      { taskTimeoutMs: 1500, cacheMaxBytes: 0, processingGuarantee: 'exactly_once_v2' },
+    )
+    for (const results of [['a'], ['a', 'aa']]) {
+      isFailing = true
+      await scene.write('in', 'a')
+      await scene.world.sleep(1000)
+      isFailing = false
+      await scene.expectRecords('out', results)
+    }
+    expect(scene.warnings.length).toBeLessThan(25)
+    isFailing = true
+    await scene.write('in', 'a')
+    await scene.world.sleep(2500)
+    expect(app.failure).toMatchObject({
+      kind: 'timeout',
+      message: expect.stringContaining('(1500): busy'),
+      cause: { message: 'busy' },
+    })
+  }))
+
+test('a replaced thread pauses between its attempts, and a handler that throws stops the instance', () =>
+  Scene.run(async (scene) => {
+    const times: number[] = []
+    const onFailure = () => {
+      if (times.push(scene.world.nowMs) === 2) throw new Error('no answer')
+      return 'replace-thread' as const
+    }
+    const app = await scene.start(
+      'one',
+      concatenation(() => Promise.reject(new Error('poison'))),
+      { onFailure },
+    )
+    await scene.write('in', 'a')
+    await expect(app.waitUntil('stopped')).rejects.toThrow('poison')
+    expect(times[1]! - times[0]!).toBeGreaterThanOrEqual(500)
+  }))
+
+test('a processor can ask for a commit, and punctuates on time without input', () =>
+  Scene.run(async (scene) => {
+    let context: ProcessorContext<string, string>
+    let closeCount = 0
+    const topology = new Topology(text)
+      .addSource('source', { topics: 'in' })
+      .addProcessor(
+        'p',
+        () => ({
+          init(given: typeof context) {
+            context = given
+            for (const by of ['wallClock', 'streamTime'] as const)
+              context.schedule({ by, every: by === 'wallClock' ? 1000 : 1e15 }, (now) =>
+                context.forward(new StreamRecord('k', by, now)),
+              )
+          },
+          process: async ({ value }: StreamRecord<unknown, unknown>) =>
+            value === 'commit' ? context.commit() : undefined,
+          close: () => void closeCount++,
+        }),
+        { parents: ['source'] },
+      )
+      .addSink('sink', 'out', { parents: ['p'] })
+    const app = await scene.start('one', topology, { commitIntervalMs: HOUR, pollMs: 100 })
+    await scene.world.sleep(3300)
+    for (const [value, offset] of [
+      ['a', 0],
+      ['commit', 2],
+      ['b', 2],
+    ] as const) {
+      await scene.write('in', value)
+      await scene.world.sleep(100)
+      expect(await committed(scene)).toBe(offset)
+    }
+    expect(await scene.read('out')).toEqual(['wallClock', 'wallClock', 'wallClock', 'streamTime'])
+    await app.close()
+    expect([closeCount, await committed(scene)]).toEqual([1, 3])
+  }))
+
+test('a thread commits at its interval, and purges repartition topics at theirs', () =>
+  Scene.run(async (scene) => {
+    await scene.start(
+      'one',
+      build((s) => s.repartition({ name: 'r' }).to('out')),
+      { commitIntervalMs: 1000, repartitionPurgeIntervalMs: 2500 },
+    )
+    const lengths: number[] = []
+    for (let count = 0; count < 6; count++) {
+      await scene.write('in', 'a')
+      await scene.world.sleep(300)
+      expect(await committed(scene)).toBe(count)
+      await scene.world.sleep(720)
+      lengths.push((await scene.read('app-r-repartition')).length)
+    }
+    expect(lengths).toEqual([1, 2, 0, 1, 2, 0])
+    expect(await scene.read('in')).toHaveLength(6)
+    expect(scene.warnings).toEqual([])
+  }))
+
+test('whenCommitted commits at once, or rejects if the writes are lost', () =>
+  Scene.run(async (scene) => {
+    const app = await scene.start(
+      'one',
+      concatenation((all) => {
+        if (all === 'abc') throw new Error('poison')
+      }),
+      { commitIntervalMs: HOUR },
+    )
+    const append = async (value: string) => {
+      await scene.write('in', value)
+      await scene.until(() => app.store('all', keyValue).get('k')?.endsWith(value) === true)
+    }
+    for (const [index, value] of ['a', 'b'].entries()) {
+      await append(value)
+      const startMs = scene.world.nowMs
+      await Promise.all([app.whenCommitted('all', 0), app.whenCommitted('all', 0)])
+      expect(scene.world.nowMs - startMs).toBeLessThan(100)
+      expect(await committed(scene)).toBe(index + 1)
+    }
+    await expect(app.whenCommitted('other', 0)).rejects.toMatchObject({ reason: 'unknown-store' })
+    await expect(app.whenCommitted('all', 1)).rejects.toMatchObject({ reason: 'migrated' })
+    await append('c')
+    await expect(app.whenCommitted('all', 0)).rejects.toMatchObject({ reason: 'migrated' })
+  }))
+
+test.each([
+  [2000, 'old new'],
+  [200, 'new old'],
+  [-1, 'new old'],
+])('with max.task.idle.ms=%i, a record that is a second late gives the order %s', (maxTaskIdleMs, order) =>
+  Scene.run(async (scene) => {
+    const seen: string[] = []
+    await scene.start(
+      'one',
+      build((s, builder) => s.merge(builder.stream(topic('table', text))).foreach((value) => void seen.push(value))),
+      { maxTaskIdleMs },
+    )
+    await scene.client.produce('in', [{ value: 'new', timestampMs: 2 }])
+    await scene.world.sleep(1000)
+    await scene.client.produce('table', [{ value: 'old', timestampMs: 1 }])
+    await scene.until(() => seen.length === 2)
+    expect(seen.join(' ')).toBe(order)
+  }),
+)
+
+test('records with equal timestamps are processed in the order of their sources', () =>
+  Scene.run(async (scene) => {
+    for (const name of ['table', 'dead', 'in'])
+      await scene.client.produce(
+        name,
+        [1, 2].map((timestampMs) => ({ value: name + timestampMs, timestampMs })),
+      )
+    await scene.start(
+      'one',
+      build((s, builder) =>
+        s
+          .merge(builder.stream(topic('table', text)))
+          .merge(builder.stream(topic('dead', text)))
+          .to('out'),
+      ),
+    )
+    await scene.expectRecords('out', ['in1', 'table1', 'dead1', 'in2', 'table2', 'dead2'])
+  }))
+
+test('slow records delay neither commits nor other tasks', () =>
+  Scene.run(async (scene) => {
+    await scene.write('in', ...Array(100).fill('slow'))
+    await scene.start(
+      'one',
+      build((s, builder) => [s.peek(() => scene.world.sleep(100)), builder.stream('table').to('out')]),
+    )
+    await scene.world.sleep(500)
+    await scene.write('table', 'fast')
+    await scene.world.sleep(500)
+    expect(await scene.read('out')).toEqual(['fast'])
+    expect(await committed(scene)).toBeGreaterThan(5)
+  }))
+
+test('a thread stops processing while its results cannot be written', () =>
+  Scene.run(async (scene) => {
+    let count = 0
+    const inflate = async () => {
+      if (++count === 1) scene.broker.kill()
+      await scene.world.sleep(60)
+      return 'x'.repeat(5000)
+    }
+    await scene.write('in', ...Array(30).fill('a'))
+    await scene.start(
+      'one',
+      build((s) => s.mapValues(inflate).to('out')),
+      { commitIntervalMs: HOUR, producer: { bufferMemory: 100_000 } },
+    )
+    await scene.world.sleep(2500)
+    expect(count).toBeLessThan(10)
+    await scene.broker.start()
+    await scene.until(async () => (await scene.read('out')).length >= 30)
+  }))
+
+test.each([
+  [1, []],
+  [4, ['a']],
+])('a cache that %i tasks share holds back all but %j', (partitions, results) =>
+  Scene.run(async (scene) => {
+    await scene.start('one', concatenation(), { cacheMaxBytes: 100, commitIntervalMs: HOUR })
+    await scene.write('in', 'a')
+    await scene.world.sleep(500)
+    expect(await scene.read('out')).toEqual(results)
+  }, partitions),
+)
+
+test('no handler can skip a changelog record that is too large', () =>
+  Scene.run(async (scene) => {
+    const app = await scene.start('one', concatenation(), {
+      productionExceptionHandler: logAndContinue,
+      topicConfig: { 'max.message.bytes': '100' },
+    })
+    await scene.write('in', 'x'.repeat(200))
+    await expect(app.waitUntil('stopped')).rejects.toMatchObject({
+      kind: 'production',
+      message: expect.stringContaining('app-all-changelog'),
+      cause: { errorName: 'MESSAGE_TOO_LARGE' },
+    })
+    expect(await committed(scene)).toBe(0)
+  }))
+
+test('stream time survives a restart, and late records are logged only now and then', () =>
+  Scene.run(async (scene) => {
+    const topology = build((s) =>
+      s.groupByKey().windowedBy(TimeWindows.ofSizeWithNoGrace(10)).count({ logging: false }),
+    )
+    const writeAt = (...times: number[]) =>
+      scene.client.produce(
+        'in',
+        times.map((timestampMs) => ({ key: 'k', value: `${timestampMs}`, timestampMs })),
+      )
+    await writeAt(100, 101)
+    const app = await scene.start('one', topology)
+    await scene.until(async () => (await committed(scene)) === 2)
+    await app.close()
+    const next = await scene.start('two', topology, { lateRecordTopic: 'dead' })
+    await writeAt(1, 2, 100)
+    await scene.expectRecords('dead', ['1', '2'])
+    expect(scene.warnings).toEqual([expect.stringContaining('window had closed')])
+    expect(next.report().threads[0]!.tasks).toMatchObject([
+      { streamTime: 101, lateRecords: 2, watermark: null, heldBy: null },
+    ])
+  }))
