@@ -43,3 +43,10 @@ export function allocate(size: number): Uint8Array {
   poolPosition += size
   return new Uint8Array(pool, poolPosition - size, size)
 }
+
+/** Returns a short-lived copy. */
+export function copyOf(bytes: Uint8Array): Uint8Array {
+  const copy = allocate(bytes.length)
+  copyBytes(bytes, copy, 0)
+  return copy
+}

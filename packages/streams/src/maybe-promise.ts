@@ -4,7 +4,9 @@ import type { MaybePromise } from '@ottla/protocol'
 export type { MaybePromise }
 
 export function isPromise<T>(value: MaybePromise<T>): value is Promise<T> {
-  return typeof value === 'object' && value !== null && typeof (value as { then?: unknown }).then === 'function'
+  // Rows and bytes are ruled out by their type, which is much faster than looking for a property in objects of many shapes.
+  if (typeof value !== 'object' || value === null || Array.isArray(value) || ArrayBuffer.isView(value)) return false
+  return typeof (value as { then?: unknown }).then === 'function'
 }
 
 /** Calls `next` with the value: immediately, or when the promise resolves. */

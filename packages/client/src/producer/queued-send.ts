@@ -95,7 +95,7 @@ export class QueuedSend {
     // Records without headers share one empty array. If a serializer adds a header to that array, this record keeps it,
     // and later records share a new array.
     const headers = given.length === 0 ? null : given
-    if (keyBytes instanceof Promise || valueBytes instanceof Promise) {
+    if (isPending(keyBytes) || isPending(valueBytes)) {
       if (given === spare) spare = []
       return this.#finishLater(keyBytes, valueBytes, given)
     }
@@ -164,6 +164,11 @@ export class QueuedSend {
         'give the topic a serde, as in topic(name, { value: json() }), or serialize the value first',
     )
   }
+}
+
+/** Bytes are ruled out first, because `instanceof` would walk their long chain of prototypes. */
+function isPending(serialized: unknown): boolean {
+  return !ArrayBuffer.isView(serialized) && serialized instanceof Promise
 }
 
 /** The shared empty header array. */

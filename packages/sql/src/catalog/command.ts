@@ -36,10 +36,21 @@ export type CatalogChange =
 export const COMMAND_VERSION = 1
 /** Only `swapSources` has this version, so that older servers can follow a service until it is first used. */
 export const SWAP_VERSION = 2
+/** Likewise for a query with this setting, whose repartition records older servers would misread. */
+export const PREAGGREGATE_VERSION = 3
+export const PREAGGREGATE_SETTING = 'ksql.preaggregate.max.keys'
 
 /** A planned statement, as it is stored in the command topic. Applying it needs neither the planner nor a registry. */
 export interface Command {
-  readonly version: typeof COMMAND_VERSION | typeof SWAP_VERSION
+  readonly version: typeof COMMAND_VERSION | typeof SWAP_VERSION | typeof PREAGGREGATE_VERSION
   readonly statement: string
   readonly change: CatalogChange
+}
+
+/** Returns the oldest version that can express a change. `settings` are the server's, with the request's overrides. */
+export function chooseVersion(change: CatalogChange, settings: PersistentQuery['settings']): Command['version'] {
+  if (change.kind === 'swapSources') return SWAP_VERSION
+  const query = 'query' in change ? change.query : undefined
+  const maxKeys = query && (query.settings[PREAGGREGATE_SETTING] ?? settings[PREAGGREGATE_SETTING])
+  return Number(maxKeys) > 0 ? PREAGGREGATE_VERSION : COMMAND_VERSION
 }

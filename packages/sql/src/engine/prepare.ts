@@ -1,5 +1,5 @@
 import { noteSituation } from '@ottla/platform'
-import { COMMAND_VERSION, type Command, type PersistentQuery, SWAP_VERSION } from '../catalog/command.ts'
+import { type Command, chooseVersion, type PersistentQuery } from '../catalog/command.ts'
 import { listSteps } from '../catalog/query-plan.ts'
 import { recordPartOf, type Source } from '../catalog/source.ts'
 import { SqlError } from '../errors.ts'
@@ -69,8 +69,11 @@ export async function prepareCommand(
 ): Promise<PreparedCommand> {
   try {
     const { change, message, effects = [] } = await prepare(statement, text, context, cluster)
-    const version = change?.kind === 'swapSources' ? SWAP_VERSION : COMMAND_VERSION
-    return { command: change && { version, statement: text, change }, message, effects }
+    return {
+      command: change && { version: chooseVersion(change, context.settings), statement: text, change },
+      message,
+      effects,
+    }
   } catch (error) {
     throw error instanceof SqlError ? error.at(statement.position) : error
   }

@@ -144,7 +144,7 @@ function requireQuery({ queries }: Catalog, id: string, position: Position): Per
 }
 
 /** The settings that a query reads at each start. Another `auto.offset.reset` could skip records. */
-const ALTERABLE_SETTING = /^ksql\.(fail\.on|functions|timestamp|streams)\.(?!auto\.offset\.reset)/
+const ALTERABLE_SETTING = /^ksql\.(fail\.on|functions|preaggregate|timestamp|streams)\.(?!auto\.offset\.reset)/
 
 export function planAlterQuery(statement: StatementOf<'alterQuery'>, { catalog, checkOverride }: PlanContext): Outcome {
   const old = requireQuery(catalog, statement.queryId, statement.position)

@@ -253,7 +253,12 @@ function readValue(): Value {
   }
 }
 
-export const rowSerde: Serde<Row> = { isImmediate: true, serialize: encodeRow, deserialize: decodeRow }
+export const rowSerde: RetainingSerde<Row> = {
+  isImmediate: true,
+  isImmutable: true,
+  serialize: encodeRow,
+  deserialize: decodeRow,
+}
 
 /**
  * The serde for aggregate states, which are immutable. Streams may cache a state unserialized if it has only numbers,

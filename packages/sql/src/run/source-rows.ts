@@ -3,6 +3,7 @@ import { Windowed } from '@ottla/streams'
 import type { RowSource } from '../catalog/query-plan.ts'
 import { type Column, isStoredIn } from '../catalog/source.ts'
 import { ROWOFFSET, ROWPARTITION, ROWTIME, SYSTEM_COLUMNS, WINDOWEND, WINDOWSTART } from '../catalog/source-row.ts'
+import { CodeWriter } from '../expressions/code-writer.ts'
 import type { Row, Value } from '../types/value.ts'
 import { keyColumnsOf, type RecordKey } from './record-key.ts'
 
@@ -26,9 +27,7 @@ export function createRowReader(
   source: RowSource,
   fields: readonly number[],
 ): (record: DecodedRecord, origin: RecordOrigin) => Row {
-  const indexIn = (part: 'key' | 'value') =>
-    new Map(source.columns.filter((column) => isStoredIn(column, part)).map((column, index) => [column, index]))
-  const [keyIndexes, valueIndexes] = [indexIn('key'), indexIn('value')]
+  const [keyIndexes, valueIndexes] = [indexColumns(source, 'key'), indexColumns(source, 'value')]
   const columns = fields.map((field) => source.columns[field - SYSTEM_COLUMNS.length])
   // Most fields are value columns, which are copied without a call.
   const copied = columns.map((column) => (column?.role === 'value' ? valueIndexes.get(column)! : -1))
@@ -44,6 +43,26 @@ export function createRowReader(
     }
     return row
   }
+}
+
+/** Like `createRowReader`, but faster. Returns undefined unless each field is a column of only the key or only the value. */
+export function compileColumnReader(
+  source: RowSource,
+  fields: readonly number[],
+): ((value: Row | null, key: RecordKey) => Row | null) | undefined {
+  const code = new CodeWriter()
+  const indexes = { key: indexColumns(source, 'key'), value: indexColumns(source, 'value') }
+  const reads = fields.map((field) => {
+    const column = source.columns[field - SYSTEM_COLUMNS.length]
+    const [inKey, inValue] = [indexes.key.get(column!), indexes.value.get(column!)]
+    if (inKey === undefined) return inValue === undefined ? undefined : `value[${inValue}]`
+    return inValue === undefined ? `${code.constant(keyColumnsOf)}(key)?.[${inKey}] ?? null` : undefined
+  })
+  return reads.includes(undefined) ? undefined : code.build(`(value, key) => value && [${reads.join(', ')}]`)
+}
+
+function indexColumns({ columns }: RowSource, part: 'key' | 'value'): Map<Column, number> {
+  return new Map(columns.filter((column) => isStoredIn(column, part)).map((column, index) => [column, index]))
 }
 
 function systemReader(field: number): FieldReader {

@@ -29,11 +29,12 @@ export class PackedKeys {
     const order = new Uint32Array(this.starts.length - 1).map((_, index) => index)
     const scratch = new Uint32Array(order.length)
     const places = new Uint32Array(BUCKET_COUNT)
-    const groups: Group[] = [[0, order.length, 0]]
+    const groups: Group[] = order.length > 1 ? [[0, order.length, 0]] : []
     for (let group = groups.pop(); group !== undefined; group = groups.pop()) {
-      const [start, end, depth] = group
+      const [start, end] = group
+      const depth = this.#findDifference(order, group)
       if (end - start <= INSERTION_SORT_MAX) {
-        this.#insertionSort(order, group)
+        this.#insertionSort(order, [start, end, depth])
         continue
       }
       places.fill(0)
@@ -48,6 +49,19 @@ export class PackedKeys {
       order.set(scratch.subarray(start, end), start)
     }
     return order
+  }
+
+  /** Returns the first depth at which the keys of a group differ. Ids and timestamps share most of their bytes. */
+  #findDifference(order: Uint32Array, [start, end, depth]: Group): number {
+    const { bytes, starts } = this
+    const first = starts[order[start]!]!
+    let common = starts[order[start]! + 1]! - first
+    for (let at = start + 1; at < end && common > depth; at++) {
+      const from = starts[order[at]!]!
+      const limit = Math.min(common, starts[order[at]! + 1]! - from)
+      for (common = depth; common < limit && bytes[from + common] === bytes[first + common]; ) common++
+    }
+    return common
   }
 
   #insertionSort(order: Uint32Array, [start, end, depth]: Group): void {

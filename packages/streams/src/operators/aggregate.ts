@@ -1,7 +1,8 @@
-import { type MaybePromise, whenReady } from '../maybe-promise.ts'
+import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
-import type { Change } from '../record.ts'
+import type { Change, StreamRecord } from '../record.ts'
 import type { TableStore } from '../state/table-store.ts'
+import type { ValueAndTimestamp } from '../state/value-form.ts'
 import { operator } from './operator.ts'
 import { TableForwarder } from './table-forwarder.ts'
 import type { TableOperator } from './table-operator.ts'
@@ -41,23 +42,23 @@ export class Aggregate<K, V, A> implements TableOperator<K, A> {
     return operator((context) => {
       const store = context.getStateStore<TableStore<K, A>>(this.#store)
       const forwarder = new TableForwarder(context, store, this.#sendsOldValues)
+      const { isCached } = store
+      const save = (record: StreamRecord<K, V>, found: ValueAndTimestamp<A> | null, aggregate: A | null) => {
+        const timestamp = found === null ? record.timestamp : Math.max(record.timestamp, found.timestamp)
+        const outcome = store.write(record.key, aggregate, timestamp)
+        if (isCached || outcome === 'rejected') return
+        return forwarder.forward(record.withTimestamp(timestamp), aggregate, found?.value ?? null, outcome === 'latest')
+      }
+      // A closure in the function below would allocate its scope for every record.
+      const saveLater = (record: StreamRecord<K, V>, found: ValueAndTimestamp<A> | null, added: Promise<A | null>) =>
+        added.then((aggregate) => save(record, found, aggregate))
       return (record) => {
         const { key, value } = record
         if (key === null || value === null) return
         const found = store.read(key)
         const before = found === null ? this.#begin(value) : found.value
-        const timestamp = found === null ? record.timestamp : Math.max(record.timestamp, found.timestamp)
         const added = before === undefined ? (value as unknown as A) : this.#add(key, value, before)
-        return whenReady(added, (aggregate) => {
-          const outcome = store.write(key, aggregate, timestamp)
-          if (outcome === 'rejected') return
-          return forwarder.forward(
-            record.withTimestamp(timestamp),
-            aggregate,
-            found?.value ?? null,
-            outcome === 'latest',
-          )
-        })
+        return isPromise(added) ? saveLater(record, found, added) : save(record, found, added)
       }
     })
   }

@@ -66,17 +66,18 @@ export function operator<KIn, VIn, KOut, VOut>(
 
 export class Operator<KIn, VIn, KOut, VOut> implements Processor<KIn, VIn, KOut, VOut> {
   readonly #begin: (context: OperatorContext<KOut, VOut>) => Work<KIn, VIn>
-  #work: Work<KIn, VIn> | undefined
+  /** Set by `init`. */
+  work: Work<KIn, VIn> | undefined
 
   constructor(begin: (context: OperatorContext<KOut, VOut>) => Work<KIn, VIn>) {
     this.#begin = begin
   }
 
   init(context: ProcessorContext<KOut, VOut>): void {
-    this.#work = this.#begin(context as OperatorContext<KOut, VOut>)
+    this.work = this.#begin(context as OperatorContext<KOut, VOut>)
   }
 
   process(record: StreamRecord<KIn, VIn>): MaybePromise<void> {
-    return this.#work!(record)
+    return this.work!(record)
   }
 }

@@ -46,7 +46,7 @@ export function joiningStreams<K>(options: StreamJoinSideOptions<K>): Processor<
   const joined = (record: StreamRecord<K, unknown>, other: unknown) =>
     isLeft ? options.join(record.value, other, record.key) : options.join(other, record.value, record.key)
   return operator((context) => {
-    const others = context.getStateStore<WindowStore<K, unknown>>(otherStore)
+    const others = context.getStateStore<SerdeWindowStore<K, unknown>>(otherStore)
     const unmatched = unmatchedName === undefined ? undefined : new UnmatchedEmitter(context, unmatchedName, options)
 
     const forwardAlone = (record: StreamRecord<K, unknown>) =>
@@ -55,12 +55,12 @@ export function joiningStreams<K>(options: StreamJoinSideOptions<K>): Processor<
     const meet = (record: StreamRecord<K, unknown>): MaybePromise<void> => {
       const { key, value, timestamp } = record
       const untilMs = Math.max(0, timestamp + afterMs)
-      const found = [...others.fetch(key, Math.max(0, timestamp - beforeMs), untilMs)]
+      const found = others.probe(key, Math.max(0, timestamp - beforeMs), untilMs)
       if (found.length > 0) {
         return inOrder(found, ([otherTimestamp, other]) => {
           unmatched?.store.delete(!isLeft, key, otherTimestamp)
           return whenReady(joined(record, other), (result) =>
-            context.forward(record.withValue(result).withTimestamp(Math.max(timestamp, otherTimestamp))),
+            context.forward(new StreamRecord(key, result, Math.max(timestamp, otherTimestamp), record.headers)),
           )
         })
       }

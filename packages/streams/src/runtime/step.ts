@@ -1,6 +1,12 @@
 import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
-import type { OperatorContext, StreamClock, TimedOperator } from '../operators/operator.ts'
+import {
+  Operator,
+  type OperatorContext,
+  type StreamClock,
+  type TimedOperator,
+  type Work,
+} from '../operators/operator.ts'
 import type { Cancellable, Processor, Schedule } from '../processor.ts'
 import type { RecordMetadata, StreamRecord } from '../record.ts'
 import type { RecordContext, StateStore } from '../state/state-store.ts'
@@ -19,6 +25,8 @@ export class Step implements OperatorContext<unknown, unknown> {
   #lateCount = 0
   /** The value of `processedCount` at the last late record. */
   #lastLate = -1
+  /** The function of a built-in operator, which saves two calls for each record. */
+  #work: Work<unknown, unknown> | undefined
 
   protected readonly task: TaskWork
   protected readonly processor: Processor<unknown, unknown, unknown, unknown>
@@ -31,6 +39,7 @@ export class Step implements OperatorContext<unknown, unknown> {
 
   init(): void {
     this.processor.init?.(this)
+    if (this.processor instanceof Operator) this.#work = this.processor.work
   }
 
   close(): void {
@@ -43,8 +52,8 @@ export class Step implements OperatorContext<unknown, unknown> {
     task.current = record
     this.processedCount++
     try {
-      const done = this.work(record)
-      if (isPromise(done)) return this.#finishLater(done, before)
+      const done = this.#work === undefined ? this.work(record) : this.#work(record)
+      if (done !== undefined && isPromise(done)) return this.#finishLater(done, before)
     } catch (error) {
       task.failed(this.name, error)
     }

@@ -11,6 +11,8 @@ export interface RetainingSerde<T> extends Serde<T> {
    * object and serializing it cannot fail. A value must also be small, because the record cache does not measure it.
    */
   canRetain?(value: T): boolean
+  /** True if nobody changes a deserialized object, so that a join may use it for several matches. */
+  readonly isImmutable?: boolean
 }
 
 /** Returns a serde that works like `inner`, and lets stores keep the objects for which `canRetain` returns true. */

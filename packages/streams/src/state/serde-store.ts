@@ -2,6 +2,7 @@ import type { Serde } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import { asyncSerdeError, deserializeNow, prepareSerdes, toBytes } from '../serde-calls.ts'
+import { recentRowKey } from './recent-keys.ts'
 import type { RetainingSerde } from './retaining-serde.ts'
 import { fromRowKey, type RowKey, type RowRange, toRowKey } from './rows/rows.ts'
 import type { StoredRows } from './rows/stored-rows.ts'
@@ -189,5 +190,5 @@ export function rowKeyOf<K>(serde: Serde<K>, key: K, topic: string): RowKey {
   if (typeof data === 'string' && ascii.test(data)) return data
   if (isPromise(data)) throw asyncSerdeError(data, { topic, part: 'key' })
   if (data === null) throw new StreamsError('serde', `${topic}: the key serde returned null`)
-  return toRowKey(toBytes(data))
+  return recentRowKey(toBytes(data))
 }

@@ -1,4 +1,9 @@
+import { copyOf } from '../bytes.ts'
+import type { MaybePromise } from '../maybe-promise.ts'
 import { Windowed } from '../windowed.ts'
+import { type Probe, ProbeCache, type ProbedEntry } from './probe-cache.ts'
+import { recentWindowRowKey } from './recent-keys.ts'
+import type { RetainingSerde } from './retaining-serde.ts'
 import type { ExpiringRows } from './rows/expiring-rows.ts'
 import type { RowKey, RowRange } from './rows/rows.ts'
 import { SerdeStore, type SerdeStoreParts } from './serde-store.ts'
@@ -53,7 +58,7 @@ export interface WindowStoreParts<K, E> extends SerdeStoreParts<K, E> {
 export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implements WindowStore<K, E> {
   protected override readonly kind = 'window'
   readonly #parts: WindowStoreParts<K, E>
-  readonly #last = { key: '', startMs: -1, rowKey: windowRowKey('', -1) }
+  readonly #probes = new ProbeCache<E>()
 
   constructor(parts: WindowStoreParts<K, E>) {
     super(parts)
@@ -76,13 +81,21 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
   put(key: K, entry: E | null, startMs: number): void {
     const { hasDuplicates, times } = this.#parts
     const bytes = this.rowKeyOf(key)
+    this.#probes.delete(bytes)
     this.putRow(
-      hasDuplicates ? windowRowKey(bytes, startMs, nextSequence(times.marks)) : this.#rowKeyAt(bytes, startMs),
+      hasDuplicates ? windowRowKey(bytes, startMs, nextSequence(times.marks)) : recentWindowRowKey(bytes, startMs),
       entry,
     )
   }
 
+  override flush(): MaybePromise<void> {
+    // An idle store keeps no probes.
+    this.#probes.clear()
+    return super.flush()
+  }
+
   override restore(record: ChangelogRecord): void {
+    this.#probes.clear()
     super.restore(record)
     // Restore the sequence number too; restarting it would overwrite entries with the same key and timestamp.
     const { marks } = this.#parts.times
@@ -94,7 +107,21 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
   fetch(key: K, fromMs: number, toMs?: number): E | null | Iterable<readonly [number, E]> {
     const rowKey = this.rowKeyOf(key)
     if (toMs !== undefined) return this.#ofKey(rowKey, fromMs, toMs, false)
-    return this.getRow(this.#rowKeyAt(rowKey, fromMs))
+    return this.getRow(recentWindowRowKey(rowKey, fromMs))
+  }
+
+  /** Returns the same as `fetch` with a time range, and is faster if the key was probed since its last write. */
+  probe(key: K, fromMs: number, toMs: number): (readonly [number, E])[] {
+    const rowKey = this.rowKeyOf(key)
+    let probe = this.#probes.get(rowKey)
+    if (probe === undefined || fromMs < probe.fromMs || toMs > probe.toMs) {
+      probe = this.#readProbe(rowKey, fromMs, toMs)
+      this.#probes.set(rowKey, probe)
+    } else this.rows.counts.scan++
+    const found: (readonly [number, E])[] = []
+    for (const { startMs, read } of probe.entries)
+      if (startMs >= fromMs && startMs <= toMs && !this.hasExpired(startMs)) found.push([startMs, read()])
+    return found
   }
 
   backwardFetch(key: K, fromMs: number, toMs: number): Iterable<readonly [number, E]> {
@@ -143,21 +170,29 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     return new Windowed(key, startMs, Math.min(LATEST, startMs + this.#parts.windowMs))
   }
 
-  /**
-   * Builds the stored key of a window, or reuses the previous one if it is the same. An aggregate writes the window
-   * that it has just read, so this saves building and hashing the string.
-   */
-  #rowKeyAt(key: RowKey, startMs: number): RowKey {
-    const last = this.#last
-    if (startMs === last.startMs && key === last.key) return last.rowKey
+  /** Reads a time range. The probe also covers the empty time after it, into which the next ranges will extend. */
+  #readProbe(key: RowKey, fromMs: number, toMs: number): Probe<E> {
+    const { isImmutable } = this.#parts.form.serde as RetainingSerde<unknown>
+    const aheadMs = toMs + Math.max(0, toMs - fromMs)
+    const entries: ProbedEntry<E>[] = []
+    for (const [startMs, row] of this.#rowsOfKey(key, fromMs, aheadMs, false)) {
+      if (startMs > toMs) return { fromMs, toMs: startMs - 1, entries }
+      // The row is copied, because it is a view of a whole block.
+      const read = isImmutable ? constant(this.entryOf(row)) : this.#readerOf(copyOf(row))
+      entries.push({ startMs, sizeBytes: row.length, read })
+    }
+    return { fromMs, toMs: aheadMs, entries }
+  }
 
-    last.key = key
-    last.startMs = startMs
-    last.rowKey = windowRowKey(key, startMs)
-    return last.rowKey
+  #readerOf(row: Uint8Array): () => E {
+    return () => this.entryOf(row)
   }
 
   *#ofKey(key: RowKey, fromMs: number, toMs: number, isReverse: boolean): Iterable<readonly [number, E]> {
+    for (const [startMs, row] of this.#rowsOfKey(key, fromMs, toMs, isReverse)) yield [startMs, this.entryOf(row)]
+  }
+
+  *#rowsOfKey(key: RowKey, fromMs: number, toMs: number, isReverse: boolean): Iterable<readonly [number, Uint8Array]> {
     if (toMs < fromMs || toMs < 0) return
     const range = {
       from: windowRowKey(key, fromMs),
@@ -170,7 +205,7 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     for (const [rowKey, row] of this.rows.rows.range(range)) {
       // Skip the entries of other keys. If a longer key starts with this key, its entries can sort between this key's
       // entries.
-      if (rowKey.length === size) yield [windowStartOf(rowKey), this.entryOf(row)]
+      if (rowKey.length === size) yield [windowStartOf(rowKey), row]
     }
   }
 
@@ -187,4 +222,8 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
   protected override lookupKeyOf(rowKey: RowKey): Windowed<K> {
     return this.windowed(this.keyOf(keyOfWindowRow(rowKey)), windowStartOf(rowKey))
   }
+}
+
+function constant<T>(value: T): () => T {
+  return () => value
 }

@@ -28,13 +28,15 @@ export function driverPathOf(name: string): string {
   return join(workspaceFolder(), 'tools/bench/drivers/sql', name)
 }
 
-/** Starts the SQL server of a new service, with default settings. `row` names its CPU profile. */
+/** Starts the SQL server of a new service. `row` names its CPU profile. */
 export function startServer(setup: EngineSetup, run: string, row: string): Promise<SqlProcess> {
   const settings = {
     'bootstrap.servers': setup.broker.bootstrap,
     'ksql.service.id': `${run}-`,
     'ksql.streams.state.dir': join(setup.broker.folder, `${run}-state`),
     'ksql.streams.auto.offset.reset': 'earliest',
+    // This corresponds to the mini-batches that Flink is given.
+    'ksql.preaggregate.max.keys': '50000',
   }
   return SqlProcess.start(settings, listProfileFlags(setup, `sql ${row}`))
 }

@@ -1,5 +1,6 @@
 // The bundler inlines these constants only because this file has no imports.
 
+export const SPACE = 0x20
 export const QUOTE = 0x22
 export const COMMA = 0x2c
 export const MINUS = 0x2d
@@ -15,6 +16,10 @@ export const CLOSING_BRACE = 0x7d
 
 /** The size of a word, which is the number of bytes that the functions below examine at once. */
 export const WORD_BYTES = 4
+
+/** A double holds every integer of this many digits, and each of these powers of ten, exactly. */
+export const EXACT_DIGITS = 15
+export const POWERS_OF_TEN = [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15]
 
 /** Returns whether all bytes of a word are decimal digits. */
 export function isDigitWord(word: number): boolean {

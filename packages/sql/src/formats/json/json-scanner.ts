@@ -10,6 +10,7 @@ import {
   CLOSING_BRACKET,
   COLON,
   COMMA,
+  EXACT_DIGITS,
   isDigitWord,
   isPlainWord,
   MINUS,
@@ -17,22 +18,23 @@ import {
   OPENING_BRACE,
   OPENING_BRACKET,
   POINT,
+  POWERS_OF_TEN,
   parseDigitWord,
   QUOTE,
   WORD_BYTES,
   ZERO,
 } from './json-bytes.ts'
 import * as Kind from './json-kind.ts'
+import { compileLayout, type LayoutInput } from './json-layout.ts'
 import type { JsonShape } from './json-shape.ts'
 import { JsonToken, toJsonToken } from './json-token.ts'
 
-/** A double holds every integer of this many digits, and each of these powers of ten, exactly. */
-const EXACT_DIGITS = 15
-const POWERS_OF_TEN = Array.from({ length: EXACT_DIGITS + 1 }, (_, exponent) => Number(`1e${exponent}`))
 const SKIP_DEPTH_MAX = 100
 /** These two limit the memory that a producer can occupy with the names of its properties. */
 const REMEMBERED_PROPERTIES_MAX = 1000
 const REMEMBERED_NAME_BYTES_MAX = 200
+/** V8 does not optimize the reader of a larger layout. */
+const LAYOUT_PROPERTIES_MAX = 64
 /** A larger record gets a buffer of its own. */
 const SCRATCH_BYTES = 64 * 1024
 
@@ -50,6 +52,18 @@ export class JsonScanner {
    */
   #bytes = Buffer.allocUnsafeSlow(SCRATCH_BYTES)
   #view = new DataView(this.#bytes.buffer)
+  readonly #scratch = {
+    bytes: this.#bytes,
+    view: this.#view,
+    ascii: (start, end) => this.#ascii(start, end),
+    readAt: (position, shape) => {
+      this.#position = position
+      if (shape !== undefined) return this.#value(shape)
+      this.#skip(0)
+      return null
+    },
+    position: () => this.#position,
+  } satisfies LayoutInput
   #length = 0
   #position = 0
   /** The record with one character for each byte. Slicing ASCII strings from it saves a native call for each. */
@@ -64,18 +78,36 @@ export class JsonScanner {
     this.#bytes.set(bytes)
     this.#view.setInt32(length, 0)
     this.#length = length
-    this.#position = start
     try {
+      const row = isLarge ? undefined : shape.readLayout?.(start, length)
+      if (row !== undefined) {
+        if (shape.missCount > 0) shape.missCount--
+        return row
+      }
+      this.#position = start
       const value = this.#value(shape)
       this.#peek()
+      if (++shape.missCount >= shape.missCountMax) this.#replaceLayout(shape)
       return this.#position === length ? value : undefined
     } catch {
       // The general parser reads the record again, and reports the problem with its position.
       return undefined
     } finally {
-      if (isLarge) this.#allocate(SCRATCH_BYTES)
+      if (isLarge) [this.#bytes, this.#view] = [this.#scratch.bytes, this.#scratch.view]
       this.#latin1 = undefined
     }
+  }
+
+  /** Compiles the layout of the last record, or gives up one that most records do not have. */
+  #replaceLayout(shape: JsonShape): void {
+    const properties = shape.properties.slice(0, shape.propertyCount)
+    const fields = properties.map(({ index }) => index).filter((index) => index >= 0)
+    const isSuitable =
+      properties.length > 0 && properties.length <= LAYOUT_PROPERTIES_MAX && new Set(fields).size === fields.length
+    shape.readLayout = isSuitable && !shape.readLayout ? compileLayout(shape, properties, this.#scratch) : undefined
+    shape.missCount = 0
+    // Records without a common layout must not cause one compilation after another.
+    shape.missCountMax *= 2
   }
 
   #allocate(sizeBytes: number): void {
@@ -132,6 +164,7 @@ export class JsonScanner {
           missing--
         }
       } while (this.#continues(CLOSING_BRACE))
+      shape.propertyCount = ordinal
     }
     if (missing > 0) for (let index = 0; index < values.length; index++) values[index] ??= null
     return values as Value[]

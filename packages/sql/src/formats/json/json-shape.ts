@@ -1,6 +1,7 @@
 import { DAY_MS } from '@ottla/java-compat/dates'
 import { quoteJsonUtf8 } from '@ottla/java-compat/json'
 import type { SqlType } from '../../types/sql-type.ts'
+import type { Value } from '../../types/value.ts'
 import * as Kind from './json-kind.ts'
 import { type JsonToken, toJsonToken } from './json-token.ts'
 
@@ -28,6 +29,12 @@ export interface Property {
   readonly index: number
 }
 
+/** Reads an object that is between two positions. Returns undefined if it has other properties than expected. */
+export type LayoutReader = (start: number, end: number) => Value[] | undefined
+
+/** Compiling pays only for a query that reads many records. */
+const FIRST_LAYOUT_AFTER = 500
+
 /**
  * A SQL type, prepared for reading and writing JSON. All types have the same class, so that the loops of the scanner
  * and the writer see a single object layout.
@@ -49,6 +56,12 @@ export class JsonShape {
   /** The properties of the last object that was read, in order. A producer usually writes the same ones each time. */
   readonly properties: Property[] = []
   readonly knownProperties = new Map<string, Property>()
+  /** The number of properties in the last object that was read. */
+  propertyCount = 0
+  readLayout: LayoutReader | undefined
+  /** The records that `readLayout` has not read, less those that it has. At `missCountMax`, it is replaced. */
+  missCount = 0
+  missCountMax = FIRST_LAYOUT_AFTER
 
   /** Whether nobody reads the value. It is still checked, but the scanner may return null in its place. */
   isUnused = false

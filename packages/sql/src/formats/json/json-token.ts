@@ -24,6 +24,14 @@ export class JsonToken {
     return (view.getInt32(position + last * WORD_BYTES, true) & this.#lastMask) === words[last]
   }
 
+  /** Returns `isAt` as JavaScript source, for the variables with these names. */
+  toCondition(view: string, position: string): string {
+    return Array.from(this.#words, (word, index) => {
+      const mask = index === this.#words.length - 1 ? this.#lastMask : -1
+      return `(${view}.getInt32(${position} + ${index * WORD_BYTES}, true) & ${mask}) === ${word}`
+    }).join(' && ')
+  }
+
   /** Writes the token with its padding, so the target needs room for up to three more bytes. */
   copyTo(view: DataView, position: number): void {
     const words = this.#words

@@ -9,6 +9,7 @@ import { createKeySerde, type RecordKey } from '../record-key.ts'
 import { rowSerde, stateSerde } from '../row-encoding.ts'
 import { compileAggregates, type RowAggregator } from '../row-functions.ts'
 import type { RowStream, RowTable } from './flow.ts'
+import { preaggregate } from './preaggregate.ts'
 
 export function aggregateStoreOf({ name }: StepOf<'aggregate'>): string {
   return `${name}-state`
@@ -25,7 +26,7 @@ export function buildAggregate(
   step: StepOf<'aggregate'>,
   input: RowStream | RowTable,
   environment: RunEnvironment,
-  isCached: boolean,
+  { isCached, maxKeys }: { readonly isCached: boolean; readonly maxKeys: number },
 ): RowTable {
   const isFatal = readFlag(environment.settings, 'ksql.fail.on.sum.overflow') === true
   const aggregator = compileAggregates(step, environment, isFatal ? undefined : environment.onError)
@@ -34,9 +35,11 @@ export function buildAggregate(
   const store = { key, value: stateSerde, store: aggregateStoreOf(step), isCached }
   const groupOf = compileGroupKey(step, environment)
   const { maxStateBytes } = environment
+  const fieldCount = step.fields.length
   // A row is always added to merged sessions, so this limits those too.
   const add = (group: Row, row: Row, state: Row) => {
-    const next = aggregator.add(state, row)
+    // The repartition topic can have combined rows even if the query no longer writes them.
+    const next = row.length > fieldCount ? aggregator.merge(state, row[fieldCount] as Row) : aggregator.add(state, row)
     return maxStateBytes === undefined ? next : aggregator.fit(group, next, maxStateBytes)
   }
   let states: KTable<RecordKey, Row>
@@ -48,7 +51,9 @@ export function buildAggregate(
     const keyed =
       step.groupBy === undefined
         ? rows.mapValues(aggregator.narrow)
-        : rows.map((_key, row) => [groupOf(row), aggregator.narrow(row)])
+        : maxKeys > 0
+          ? preaggregate(rows, groupOf, aggregator, { fieldCount, maxKeys })
+          : rows.map((_key, row) => [groupOf(row), aggregator.narrow(row)])
     const grouped = (keyed as KStream<Row, Row>).groupByKey({ ...serdes, name: `${step.name}-GroupBy` })
     states = aggregateStream(step, grouped, aggregator, add, store)
   } else {

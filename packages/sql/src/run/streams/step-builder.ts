@@ -15,12 +15,13 @@ import { createTopicSerdes } from '../record-decoder.ts'
 import { createKeySerde, keyColumnsOf, type RecordKey } from '../record-key.ts'
 import { paddedRowSerde, rowSerde } from '../row-encoding.ts'
 import { compileFlatten } from '../row-functions.ts'
-import { createRowReader, type DecodedRecord } from '../source-rows.ts'
+import { compileColumnReader, createRowReader, type DecodedRecord } from '../source-rows.ts'
 import { createTimestampReader } from '../timestamps.ts'
 import { buildAggregate } from './aggregate.ts'
 import { buildDeduplicate } from './deduplicate.ts'
 import type { RowStream, RowTable } from './flow.ts'
 import { buildJoin } from './join.ts'
+import { limitPreaggregation } from './preaggregate.ts'
 import { buildRank } from './rank.ts'
 import { findUnusedValues, readsTopic } from './unused-values.ts'
 
@@ -96,7 +97,10 @@ export class StepBuilder {
           : input.mapValues((row) => row, storeOf(step, isCached))
       }
       case 'aggregate':
-        return buildAggregate(step, this.build(step.input), environment, isCached)
+        return buildAggregate(step, this.build(step.input), environment, {
+          isCached,
+          maxKeys: limitPreaggregation(step, this.#steps, environment),
+        })
       case 'join':
         return buildJoin(step, this.build(step.left), this.build(step.right), environment, isCached)
       case 'union':
@@ -126,6 +130,8 @@ export class StepBuilder {
   }
 
   #read({ input, source, fields }: StepOf<'read'>): RowStream {
+    const readColumns = compileColumnReader(source, fields)
+    if (readColumns !== undefined) return this.stream(input).mapValues(readColumns)
     const readRow = createRowReader(source, fields)
     return this.stream(input).processValues<Row | null>(() => {
       let context: FixedKeyProcessorContext<RecordKey, Row | null>

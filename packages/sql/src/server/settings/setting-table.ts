@@ -1,4 +1,5 @@
 import { choice, flag, list, optionalText, optionalWhole, plainText, type Setting, whole } from '@ottla/client/parts'
+import { PREAGGREGATE_SETTING } from '../../catalog/command.ts'
 import { DEFAULT_MEMORY_BYTES, MEMORY_SETTING } from '../../run/row-pipeline.ts'
 
 const MIB = 1024 * 1024
@@ -215,6 +216,11 @@ export const querySettings = {
   'ksql.fail.on.sum.overflow': flag(
     false,
     "Fails a query when one key's DECIMAL sum does not fit in its type, as ksqlDB does, instead of logging it and emitting null.",
+  ),
+  [PREAGGREGATE_SETTING]: whole(
+    0,
+    { min: 0, max: 100_000 },
+    'How many groups each task combines in memory before the repartition topic of a GROUP BY. 0 turns that off. ksqlDB does not have this setting.',
   ),
   'ksql.functions.collect_list.limit': optionalWhole({ min: 0 }, 'The most elements that `COLLECT_LIST` keeps.'),
   'ksql.functions.collect_set.limit': optionalWhole({ min: 0 }, 'The most elements that `COLLECT_SET` keeps.'),

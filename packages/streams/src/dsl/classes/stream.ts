@@ -2,6 +2,7 @@ import type { Serde, Topic } from '@ottla/client'
 import { GraphNode } from '../../graph/graph-node.ts'
 import { newRepartition } from '../../graph/repartition.ts'
 import { operator } from '../../operators/operator.ts'
+import { preaggregating } from '../../operators/preaggregate.ts'
 import {
   filtering,
   type KeyValueMapper,
@@ -115,6 +116,38 @@ export class KStream<K, V> {
     const traits = { changesKey: true, changesValue: true }
     const node = this.#step('KSTREAM-FLATMAP-', options, () => mappingToPairs(mapper), traits)
     return this.#with<K2, V2>({ node, key: options?.key, value: options?.value, isRekeyed: true })
+  }
+
+  /**
+   * Combines the records of each key in memory, and forwards one partial aggregate for each key before the next commit.
+   * Use it between `selectKey` and a `reduce` without windows, to send fewer records through the repartition topic.
+   * Kafka Streams does not have it.
+   *
+   * Keys must be strings, numbers or bigints. Records with a null key or value are dropped. Each task holds up to
+   * `maxKeys` keys, by default 10,000, and forwards the records of other keys at once, each as an aggregate of its own.
+   *
+   * @example
+   * ```ts
+   * import { json, string } from '@ottla/client'
+   * import type { KStream } from '@ottla/streams'
+   *
+   * declare const clicks: KStream<string, { page: string }>
+   * const views = clicks
+   *   .selectKey((_user, click) => click.page, { key: string() })
+   *   .preaggregate(() => 0, (_page, _click, count) => count + 1, { value: json<number>() })
+   *   .groupByKey()
+   *   .reduce((total, count) => total + count)
+   * ```
+   */
+  preaggregate<A>(
+    begin: () => A,
+    add: (key: K, value: V, aggregate: A) => A,
+    { maxKeys = 10_000, ...options }: Named & { value?: Serde<A> | undefined; maxKeys?: number | undefined } = {},
+  ): KStream<K, A> {
+    if (!(maxKeys >= 0)) throw new RangeError(`preaggregate: maxKeys must be at least 0, but is ${maxKeys}`)
+    const make = () => preaggregating(begin, add, maxKeys)
+    const node = this.#step('KSTREAM-PREAGGREGATE-', options, make, { changesValue: true })
+    return this.#with<K, A>({ node, value: options.value })
   }
 
   /** Calls a function for each record and passes the record on unchanged. */

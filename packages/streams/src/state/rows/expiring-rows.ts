@@ -46,6 +46,12 @@ export class ExpiringRows implements Rows, Expirable {
    * thousands of segments before the watermark passes them, which would be too many tables.
    */
   #ahead: RowTable | undefined
+  /**
+   * The last expired segment in that table. Its entries would have to be deleted one by one, so they wait in case the
+   * whole table can be dropped, as it can once a backlog is over.
+   */
+  #lingering: Segment | undefined
+  #sharedCount = 0
   #latest: number
   /** The largest time that was written, which is later than `#latest` while the limit holds that back. */
   #seen: number
@@ -60,6 +66,7 @@ export class ExpiringRows implements Rows, Expirable {
     if (this.marks.hasAhead !== undefined) {
       this.#ahead = this.#open('ahead')
       for (const segment of SharedSegment.list(this.#ahead)) this.#add(segment, new SharedSegment(this.#ahead, segment))
+      this.#dropExpired()
     }
     if (this.#seen < 0) return
     const last = Math.min(this.#segmentOf(this.#seen), this.#segmentOf(this.#latest) + 1)
@@ -212,16 +219,35 @@ export class ExpiringRows implements Rows, Expirable {
   }
 
   #add(segment: number, rows: Segment): Segment {
+    if (rows instanceof SharedSegment) this.#sharedCount++
     this.#segments.set(segment, rows)
     this.#order.splice(this.#indexOf(segment), 0, segment)
     return rows
   }
 
   #dropExpired(): void {
+    const shared: Segment[] = []
     while (this.#order.length > 0 && this.#hasExpired((this.#order[0]! + 1) * this.#segmentMs - 1)) {
       const segment = this.#order.shift()!
-      this.#segments.get(segment)!.drop()
+      const rows = this.#segments.get(segment)!
       this.#segments.delete(segment)
+      if (rows instanceof SharedSegment) shared.push(rows)
+      else rows.drop()
     }
+    if (shared.length > 0) this.#dropShared(shared)
+  }
+
+  #dropShared(expired: Segment[]): void {
+    this.#sharedCount -= expired.length
+    if (this.#sharedCount > 0) {
+      this.#lingering?.drop()
+      this.#lingering = expired.pop()
+      for (const rows of expired) rows.drop()
+      return
+    }
+    this.#ahead?.drop()
+    this.#ahead = undefined
+    this.#lingering = undefined
+    delete this.marks.hasAhead
   }
 }

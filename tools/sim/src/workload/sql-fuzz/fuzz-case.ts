@@ -44,6 +44,7 @@ export function drawCase(random: SeededRandom): FuzzCase {
       'watermark.idle.timeout.ms': 3_000,
       'state.checkpoint.interval.ms': random.pick([0, 10_000]),
       'ksql.query.pull.read.committed': String(random.chance(0.3)),
+      'ksql.preaggregate.max.keys': random.pick([0, 2, 1_000]),
     },
   }
 }

@@ -1,0 +1,58 @@
+import type { RecordHeader } from '@ottla/protocol/record'
+import { inOrder, isPromise } from '../maybe-promise.ts'
+import type { Processor } from '../processor.ts'
+import { StreamRecord } from '../record.ts'
+import type { Initializer } from './aggregate.ts'
+import { operator } from './operator.ts'
+import { notSynchronous } from './synchronous.ts'
+
+/** Longer keys are not held, so that the number of keys limits the memory. */
+const KEY_LENGTH_MAX = 256
+
+interface Held<A> {
+  aggregate: A
+  timestamp: number
+  headers: RecordHeader[] | undefined
+}
+
+/**
+ * Creates a processor that combines the records of each key, and forwards the results before the next commit. It needs
+ * no store: after a crash, its input is processed again.
+ */
+export function preaggregating<K, V, A>(
+  begin: Initializer<A>,
+  add: (key: K, value: V, aggregate: A) => A,
+  maxKeys: number,
+): Processor<K, V, K, A> {
+  return operator((context) => {
+    let held = new Map<K, Held<A>>()
+    const forwardAll = () => {
+      const all = held
+      held = new Map()
+      return inOrder(all, ([key, { aggregate, timestamp, headers = [] }]) =>
+        context.runFor({ timestamp, headers, metadata: undefined }, () =>
+          context.forward(new StreamRecord(key, aggregate, timestamp, headers)),
+        ),
+      )
+    }
+    return (record) => {
+      const { key, value, timestamp } = record
+      if (key === null || value === null) return
+      if (typeof key === 'object') throw new TypeError('preaggregate needs keys that are strings, numbers or bigints')
+      const found = held.get(key)
+      const aggregate = add(key, value, found === undefined ? begin() : found.aggregate)
+      if (isPromise(aggregate)) throw notSynchronous(`the aggregator of ${context.name}`, aggregate)
+      const headers = record.headers.length === 0 ? undefined : record.headers
+      if (found !== undefined) {
+        found.aggregate = aggregate
+        found.timestamp = Math.max(found.timestamp, timestamp)
+        found.headers = headers
+        return
+      }
+      if (held.size >= maxKeys || (typeof key === 'string' && key.length > KEY_LENGTH_MAX))
+        return context.forward(record.withValue(aggregate))
+      if (held.size === 0) context.beforeCommit(forwardAll)
+      held.set(key, { aggregate, timestamp, headers })
+    }
+  })
+}

@@ -1,0 +1,49 @@
+import type { RowKey } from './rows/rows.ts'
+
+/** All entries of one key in a time range, oldest first. */
+export interface Probe<E> {
+  readonly fromMs: number
+  readonly toMs: number
+  readonly entries: readonly ProbedEntry<E>[]
+}
+
+export interface ProbedEntry<E> {
+  readonly startMs: number
+  readonly sizeBytes: number
+  /** Returns the deserialized entry. */
+  readonly read: () => E
+}
+
+const BYTES_MAX = 512 * 1024
+/** The heap that a probe or an entry needs beyond its serialized bytes. */
+const OVERHEAD_BYTES = 200
+
+/** Remembers the recent lookups in one side of a join. Many records of the other side usually look up the same key. */
+export class ProbeCache<E> {
+  readonly #probes = new Map<RowKey, Probe<E>>()
+  #bytes = 0
+
+  get(key: RowKey): Probe<E> | undefined {
+    return this.#probes.get(key)
+  }
+
+  set(key: RowKey, probe: Probe<E>): void {
+    const bytes = probe.entries.reduce(
+      (sum, { sizeBytes }) => sum + sizeBytes + OVERHEAD_BYTES,
+      key.length + OVERHEAD_BYTES,
+    )
+    if (this.#bytes + bytes > BYTES_MAX) this.clear()
+    if (bytes > BYTES_MAX) return
+    this.#bytes += bytes
+    this.#probes.set(key, probe)
+  }
+
+  delete(key: RowKey): void {
+    if (this.#bytes > 0) this.#probes.delete(key)
+  }
+
+  clear(): void {
+    if (this.#bytes > 0) this.#probes.clear()
+    this.#bytes = 0
+  }
+}
