@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cacheFolder, lastLines, runProgram, ToolError, workspaceFolder } from '@ottla/rig'
 
-export type FranzCommand = 'produce' | 'request' | 'consume' | 'latency' | 'tail'
+export type FranzCommand = 'produce' | 'request' | 'consume' | 'latency' | 'tail' | 'floor'
 
 /** The flags of the driver in `drivers/franz`, in camel case. Its `options.go` describes them. */
 export type FranzFlags = Readonly<Record<string, string | number | readonly number[] | undefined>>

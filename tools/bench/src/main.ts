@@ -44,6 +44,7 @@ import { benchProduction, prepareProduction, productionParts } from './productio
 import { type ProductionOptions, productionColumns } from './production/stage.ts'
 import { benchQuorum, type QuorumOptions, quorumColumns } from './quorum/index.ts'
 import { benchRegistry, type RegistryOptions, registryColumns } from './registry.ts'
+import { benchRegress, type RegressOptions, regressParts } from './regress.ts'
 import { type Column, compareFirstWithEach, type Round, renderSummaries, summarize } from './report.ts'
 import { rerunWithReno } from './same-network.ts'
 import { benchSql, type SqlOptions, sqlColumns } from './sql/index.ts'
@@ -77,8 +78,9 @@ export async function main(argv: readonly string[]): Promise<number> {
       '--warm-ups <count>',
       'the most runs before the rounds of a row; fewer if CPU time stops falling',
       Number,
-      6,
+      100,
     )
+    .option('--warm-up-seconds <seconds>', 'the least time for those runs, for each broker', Number, 10)
     .option('--replay', 'replay prebuilt batches instead; --bytes and the other options that shape the load imply it')
     .action(async (options: DuelOptions, duel: Command) => {
       const shapesLoad = REPLAY_OPTIONS.some((name) => duel.getOptionValueSource(name) === 'cli')
@@ -293,6 +295,15 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action((options: ClientOptions) =>
       report(options, clientColumns, (onRound) => benchClient(options, onRound), { hasPeer: false }),
     )
+  program
+    .command('regress')
+    .description('the headline rows on this build and on another; fails if one has lost more than its noise')
+    .requiredOption('--peer <path>', 'a built checkout of the other build, or its bin/ottla.js')
+    .option('--rounds <count>', "rounds per row; the broker's short rows get twice as many, and one more", Number, 3)
+    .addOption(new Option('--only <part...>', 'run only these parts').choices(regressParts))
+    .action(async (options: RegressOptions) => {
+      if (!(await benchRegress(options, (line) => process.stdout.write(`${line}\n`)))) exitCode = 1
+    })
   for (const name of ['protocol', 'storage']) {
     program
       .command(name)

@@ -9,16 +9,18 @@ import (
 )
 
 var commands = map[string]func(options) result{
-	"produce": produce,
-	"request": request,
-	"consume": consume,
-	"latency": latency,
-	"tail":    tail,
+	"produce":      produce,
+	"request":      request,
+	"consume":      consume,
+	"latency":      latency,
+	"tail":         tail,
+	"floor":        floor,
+	"floor-server": serveFloor,
 }
 
 func main() {
 	if len(os.Args) < 2 || commands[os.Args[1]] == nil {
-		fail("usage: franz produce|request|consume|latency|tail [-help] [OPTION...]")
+		fail("usage: franz produce|request|consume|latency|tail|floor [-help] [OPTION...]")
 	}
 	measured := commands[os.Args[1]](parseOptions(os.Args[1], os.Args[2:]))
 	check(json.NewEncoder(os.Stdout).Encode(measured))
@@ -28,6 +30,11 @@ func check(err error) {
 	if err != nil {
 		fail("%v", err)
 	}
+}
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
 }
 
 func fail(format string, values ...any) {

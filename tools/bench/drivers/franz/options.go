@@ -20,6 +20,9 @@ type options struct {
 	seconds     float64
 	backlog     string
 	brokerPids  []int
+	like        string
+	folder      string
+	storedBytes int
 }
 
 func parseOptions(command string, args []string) options {
@@ -38,6 +41,9 @@ func parseOptions(command string, args []string) options {
 	flags.IntVar(&o.groups, "groups", 0, "tail: the number of consumer groups")
 	flags.Float64Var(&o.seconds, "seconds", 0, "tail: how long the producer sends")
 	flags.StringVar(&o.backlog, "backlog", "", "tail: a topic that tail has filled, which one more group reads")
+	flags.StringVar(&o.like, "like", "produce", "floor: the command whose traffic is imitated")
+	flags.StringVar(&o.folder, "folder", "", "floor: the directory of the server's file")
+	flags.IntVar(&o.storedBytes, "stored-bytes", 0, "floor: the size of the records in a broker's log")
 	flags.Func("broker-pid", "a process whose CPU time is measured; can be repeated", func(text string) error {
 		pid, err := strconv.Atoi(text)
 		o.brokerPids = append(o.brokerPids, pid)

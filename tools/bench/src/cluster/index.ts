@@ -25,6 +25,7 @@ export interface ClusterOptions extends CommonOptions {
 
 export const clusterColumns: readonly Column[] = [
   { measure: 'mbPerSecond', title: 'MB/s', digits: 0, better: 'more' },
+  { measure: 'perSecond', title: 'writes/s', digits: 0, better: 'more' },
   { measure: 'p99Ms', title: 'p99 ms', digits: 1, better: 'less' },
   { measure: 'share', title: '% of one', digits: 0, better: 'more' },
   { measure: 'tookMs', title: 'took ms', digits: 0, better: 'less' },
@@ -50,6 +51,7 @@ const [FIRST, SECOND, THIRD] = [0, 1, 2].map((index) => FIRST_BROKER_ID + index)
 const TOGETHER = 100
 const LOAD_PARTITIONS = 9
 const IDLE_MS = 10_000
+const WRITE_MS = 3_000
 
 /** Measures replication cost and failover time with three brokers and a controller on this machine. */
 export async function benchCluster(options: ClusterOptions, onRound: (round: Round) => void): Promise<void> {
@@ -91,6 +93,8 @@ function rowsOf({ partitions, followed }: ClusterOptions): Row[] {
     { name: `${partitions} new leaders after a stop`, run: (stage) => stopLeader(stage, partitions) },
     { name: `back in ${followed} ISRs after a restart`, run: restartFollower },
     { name: `an idle follower of ${followed}`, run: idleFollower },
+    { name: 'one busy partition', run: (stage) => writeBesideIdle(stage, 0) },
+    { name: `one busy partition and ${partitions} idle`, run: (stage) => writeBesideIdle(stage, partitions) },
   ]
 }
 
@@ -198,6 +202,27 @@ async function idleFollower(stage: Stage): Promise<Measures> {
   await delay(IDLE_MS)
   const seconds = (performance.now() - startedAt) / 1000
   return { corePercent: (100 * ((await cpuSecondsOf(pid)) - before)) / seconds }
+}
+
+/** Writes one record at a time with `acks=all`, so that each waits for two fetches of the follower. */
+async function writeBesideIdle(stage: Stage, idleCount: number): Promise<Measures> {
+  const topic = await topicOn(stage, idleCount + 1, [FIRST, THIRD])
+  const producer = stage.client.producer({ lingerMs: 0 })
+  const record = { partition: 0, value: 'x'.repeat(200) }
+  const write = async () => {
+    const latencies = new Latencies()
+    let count = 0
+    for (const endMs = performance.now() + WRITE_MS; performance.now() < endMs; count++) {
+      const startMs = performance.now()
+      await producer.send(topic, [record])
+      latencies.add(performance.now() - startMs)
+    }
+    return { perSecond: (1000 * count) / WRITE_MS, p99Ms: latencies.summary().p99Ms }
+  }
+  // The first run warms up.
+  return write()
+    .then(write)
+    .finally(() => producer.close())
 }
 
 const PARTITIONS_PER_REQUEST = 1_000

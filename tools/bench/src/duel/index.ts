@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -18,11 +18,14 @@ export interface DuelOptions extends ThroughputOptions {
   readonly scale: number
   /** The largest number of unmeasured runs before the rounds of a row. */
   readonly warmUps: number
+  /** The least time for those runs, for each broker. */
+  readonly warmUpSeconds: number
 }
 
 export const clientDuelColumns: readonly Column[] = [
   { measure: 'recordsPerSecond', title: 'records/s', digits: 0, better: 'more' },
   { measure: 'cpuMs', title: 'broker CPU ms', digits: 0, better: 'less' },
+  { measure: 'ofFloor', title: 'times the floor', digits: 2, better: 'less' },
   { measure: 'p99Ms', title: 'p99 ms', digits: 2, better: 'less' },
   { measure: 'peakMb', title: 'peak MB', digits: 0, better: 'less' },
 ]
@@ -80,7 +83,7 @@ export async function benchClientDuel(options: DuelOptions, onRound: (round: Rou
 async function runRow(
   contestants: readonly Contestant[],
   row: DuelRow,
-  { rounds, warmUps }: DuelOptions,
+  options: DuelOptions,
   onRound: (round: Round) => void,
 ): Promise<void> {
   // A consumer reads the same topic in every round. A producer gets a new topic each time.
@@ -90,26 +93,39 @@ async function runRow(
     await runFranz('produce', flagsOf(contestant, row, topic))
     filledTopics.set(contestant, topic)
   }
+  let storedBytes = 0
   const run = async (contestant: Contestant): Promise<Measures> => {
     const topic = filledTopics.get(contestant) ?? (await makeTopic(contestant, row.partitions ?? 1))
     const measures = await measureRun(contestant, row, topic)
+    storedBytes ||= measureLogs(contestant, topic)
     if (!filledTopics.has(contestant)) await removeWithFiles(contestant, topic)
     return measures
   }
-  for (const contestant of contestants) await warmUp(() => run(contestant), warmUps)
-  for (let round = 0; round < rounds; round++) {
-    for (const contestant of inTurn(contestants, round))
-      onRound({ row: row.name, broker: contestant.name, measures: await run(contestant) })
+  for (const contestant of contestants) await warmUp(() => run(contestant), options)
+  for (let round = 0; round < options.rounds; round++) {
+    const runs = new Map<string, Measures>()
+    for (const contestant of inTurn(contestants, round)) runs.set(contestant.name, await run(contestant))
+    const floorMs = await measureFloor(contestants.at(-1)!, row, storedBytes)
+    for (const [broker, measures] of runs)
+      onRound({
+        row: row.name,
+        broker,
+        measures: { ...measures, ofFloor: floorMs && measures.cpuMs && measures.cpuMs / floorMs },
+      })
   }
   for (const [contestant, topic] of filledTopics) await removeWithFiles(contestant, topic)
 }
 
-/** Repeats a run until its CPU time stops falling, which shows that the JIT compiler has finished. */
-async function warmUp(run: () => Promise<Measures>, runsMax: number): Promise<void> {
+/**
+ * Repeats a run until its CPU time stops falling. That alone does not show that the JIT compiler has finished, because
+ * a JVM compiles at a steady cost for many short runs.
+ */
+async function warmUp(run: () => Promise<Measures>, { warmUps, warmUpSeconds }: DuelOptions): Promise<void> {
+  const endMs = performance.now() + 1000 * warmUpSeconds
   let previousMs = Number.POSITIVE_INFINITY
-  for (let count = 0; count < runsMax; count++) {
+  for (let count = 0; count < warmUps; count++) {
     const { cpuMs = 0 } = await run()
-    if (cpuMs >= previousMs * WARM_SHARE) return
+    if (cpuMs >= previousMs * WARM_SHARE && performance.now() >= endMs) return
     previousMs = cpuMs
   }
 }
@@ -130,6 +146,24 @@ async function measureRun(contestant: Contestant, row: DuelRow, topic: string): 
     p99Ms: result.p99Ms,
     peakMb: pid === undefined ? undefined : (await memoryOf(pid)).peakBytes / 1024 / 1024,
   }
+}
+
+/** Returns the CPU time of a minimal server that only moves the same bytes between its sockets and a file. */
+async function measureFloor(contestant: Contestant, row: DuelRow, storedBytes: number): Promise<number | undefined> {
+  warmMemory(storedBytes)
+  const flags = { ...flagsOf(contestant, row, ''), like: row.command, folder: contestant.folder, storedBytes }
+  const { brokerCpuSeconds } = await runFranz('floor', flags)
+  return brokerCpuSeconds && brokerCpuSeconds * 1000
+}
+
+function measureLogs({ folder }: Contestant, topic: string): number {
+  const list = (path: string, isWanted: (name: string) => boolean) =>
+    readdirSync(path)
+      .filter(isWanted)
+      .map((name) => join(path, name))
+  return (folder === undefined ? [] : list(join(folder, 'data'), (name) => name.startsWith(topic)))
+    .flatMap((partition) => list(partition, (name) => name.endsWith('.log')))
+    .reduce((sum, file) => sum + statSync(file).size, 0)
 }
 
 function flagsOf({ target, plainTarget = target, pid }: Contestant, row: DuelRow, topic: string): FranzFlags {

@@ -1,0 +1,118 @@
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { lastLines, runProgram, ToolError, workspaceFolder } from '@ottla/rig'
+import { inTurn } from './options.ts'
+import type { Round } from './report.ts'
+import { median } from './statistics.ts'
+
+export interface RegressOptions {
+  readonly peer: string
+  readonly rounds: number
+  readonly only?: readonly string[]
+}
+
+interface Part {
+  readonly args: readonly string[]
+  /** The cost that is compared. */
+  readonly measure: string
+  /** The contestant that counts, if each build runs its own benchmark. Otherwise this build's benchmark runs both brokers. */
+  readonly contestant?: string
+}
+
+const parts: Readonly<Record<string, Part>> = {
+  startup: { args: ['startup'], measure: 'readyMs' },
+  broker: {
+    args: ['duel', '--warm-up-seconds', '2', '--only', '1kb-in', '100b-in', 'lz4-in', '1kb-out', '100-clients'],
+    measure: 'cpuMs',
+  },
+  client: {
+    args: ['client', '--seconds', '1', '--clients', 'none', '--only', '100 B'],
+    measure: 'cpuPerMillion',
+    contestant: 'ottla',
+  },
+  streams: {
+    args: ['streams', '--records', '1000000', '--only', 'filter, exactly', 'count by key', 'windowed count, exactly'],
+    measure: 'cpuPerMillion',
+    contestant: '@ottla/streams',
+  },
+  sql: {
+    args: [
+      'sql',
+      '--records',
+      '500000',
+      '--no-hand-written',
+      '--only',
+      'projection',
+      'grouped',
+      'window',
+      'stream-stream',
+    ],
+    measure: 'cpuMicros',
+    contestant: 'ottla-sql',
+  },
+}
+
+export const regressParts = Object.keys(parts)
+
+/** A few rounds can agree by chance, so the noise is taken to be at least this share. */
+const NOISE_MIN = 0.1
+const BENCH = 'tools/bench/bin/bench.js'
+
+/** Compares two builds' costs of a row. The noise is half the range of the rounds' ratios. */
+export function judge(own: readonly number[], peer: readonly number[]) {
+  const ratios = own.map((cost, round) => peer[round]! / cost)
+  const ratio = median(ratios)
+  const noise = Math.max(NOISE_MIN, (Math.max(...ratios) - Math.min(...ratios)) / 2)
+  return { ratio, noise, hasLost: !(ratio >= 1 - noise) }
+}
+
+/** Runs the headline rows on this build and on another. Returns whether no row has lost more than its noise. */
+export async function benchRegress(options: RegressOptions, print: (line: string) => void): Promise<boolean> {
+  const peer = resolve(options.peer).replace(/\/apps\/cli\/bin\/ottla\.js$/, '')
+  if (!existsSync(join(peer, BENCH)))
+    throw new ToolError(`--peer must be a built checkout of Ottla, but ${peer} has no ${BENCH}`)
+  if (!(options.rounds >= 2)) throw new ToolError('--rounds must be at least 2, to show the noise')
+  let isKept = true
+  for (const name of options.only ?? regressParts) {
+    const part = parts[name]!
+    const builds = await runPart(part, peer, options.rounds)
+    if (builds[0].length === 0) throw new ToolError(`the benchmark of the ${name} has reported no rows`)
+    for (const row of new Set(builds[0].map(({ row }) => row))) {
+      const costsOf = (rounds: Round[]) => rounds.flatMap((one) => (one.row === row ? one.measures[part.measure]! : []))
+      const { ratio, noise, hasLost } = judge(costsOf(builds[0]), costsOf(builds[1]))
+      print(`${hasLost ? 'LOST' : 'ok  '}  ${ratio.toFixed(2)}x ± ${noise.toFixed(2)}  ${name}: ${row}`)
+      isKept &&= !hasLost
+    }
+  }
+  return isKept
+}
+
+async function runPart(
+  { args, contestant }: Part,
+  peer: string,
+  count: number,
+): Promise<[own: Round[], peer: Round[]]> {
+  if (contestant === undefined) {
+    const all = await runBench(
+      workspaceFolder(),
+      [...args, '--peer', join(peer, 'apps/cli/bin/ottla.js')],
+      2 * count + 1,
+    )
+    const rounds = all.filter(({ broker }) => broker !== 'node')
+    const isOwn = ({ broker }: Round) => broker === rounds[0]!.broker
+    return [rounds.filter(isOwn), rounds.filter((round) => !isOwn(round))]
+  }
+  const builds: [Round[], Round[]] = [[], []]
+  for (let round = 0; round < count; round++) {
+    for (const [index, folder] of inTurn([...[workspaceFolder(), peer].entries()], round))
+      builds[index]!.push(...(await runBench(folder, args, 1)).filter(({ broker }) => broker === contestant))
+  }
+  return builds
+}
+
+async function runBench(cwd: string, args: readonly string[], rounds: number): Promise<Round[]> {
+  const all = [BENCH, ...args, '--rounds', String(rounds), '--json']
+  const { code, stdout, stderr } = await runProgram(process.execPath, all, { cwd, timeoutMs: 1_800_000 })
+  if (code !== 0) throw new ToolError(`bench ${args[0]} failed in ${cwd}:\n${lastLines(stderr, 20)}`)
+  return JSON.parse(stdout.toString()).rounds
+}
