@@ -27,7 +27,7 @@ export type AuthorizedReplicas = {
 }
 
 /** `T` with every topic id, at any depth, marked as `Authorized`. */
-export type WithAuthorizedIds<T> = T extends Uint8Array | FileRange
+export type WithAuthorizedIds<T> = T extends Uint8Array | FileRange | (() => void)
   ? T
   : T extends PartitionId
     ? Omit<T, 'topicId'> & { readonly topicId: Authorized<Uuid> }

@@ -16,6 +16,8 @@ export class FollowedPartition {
   leaderHighWatermark = 0
   /** The number of consecutive errors. */
   failureCount = 0
+  /** The log start offset in the last fetch request that listed the partition. */
+  reportedStartOffset = -1
   /** Whether the first log start offset from this leader has been checked. See `ignoredStartOffset`. */
   isStartChecked = false
   /** The leader's log start offset, if it must be ignored because the leader is unaware of the remote records. */

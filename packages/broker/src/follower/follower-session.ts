@@ -123,6 +123,7 @@ export class FollowerSession {
       partitions: all.map((followed) => {
         const { log, partition, leaderEpoch } = followed
         this.#inLeaderSession.set(partitionKey(topicId, partition.partition), followed)
+        followed.reportedStartOffset = log.servedStartOffset
         return {
           partition: partition.partition,
           currentLeaderEpoch: leaderEpoch,

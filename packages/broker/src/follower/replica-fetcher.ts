@@ -234,10 +234,10 @@ export class ReplicaFetcher {
       return this.#finishWork(followed, checkAndApply())
     }
     if (data.records === null || data.records.length === 0) {
-      const { servedStartOffset } = followed.log
       followed.adopt(data)
-      // Report the new log start offset, because a DeleteRecords request on the leader may be waiting for it.
-      if (followed.log.servedStartOffset !== servedStartOffset) this.#session.moved(followed)
+      // Report the new log start offset, because a DeleteRecords request on the leader may be waiting for it. This
+      // replica's own retention may have moved it earlier.
+      if (followed.log.servedStartOffset !== followed.reportedStartOffset) this.#session.moved(followed)
       return undefined
     }
     return this.#finishWork(followed, this.#append(followed, data, data.records, memory))

@@ -4,6 +4,7 @@ import { type FetchRequest, type FetchResponse, fetchApi } from '@ottla/protocol
 import type { AuthorizedTopic, WithAuthorizedIds } from '../access/authorized.ts'
 import type { FetchTarget, SessionPartition, TargetKey } from '../replica/fetch-session.ts'
 import type { FetchContext } from '../replica/fetch-sessions.ts'
+import type { WatchIdle } from '../replica/idle-partitions.ts'
 import { DEBUGGING_REPLICA_ID, type Reader } from '../replica/reader.ts'
 import type { FetchFromReplicas, FetchResult } from '../replica/replicas.ts'
 import { fetchedBytesOf } from '../replica/topic-meter.ts'
@@ -48,6 +49,7 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
         // Versions below 4 need down-conversion, so their records cannot be sent straight from the file.
         takesRanges: context.apiVersion >= 4 && context.takesRanges && context.broker.config.socketSendfileEnable,
         ownerId: context.connection.id,
+        interrupt: fetch.interrupt,
         partitions: readable.map(({ toReplica }) => toReplica!),
       })
       .then((results) => {
@@ -146,6 +148,8 @@ function beginSession(request: FetchRequest, context: RequestContext): FetchCont
     isFollower: replicaIdOf(request, context) >= 0,
     targets,
     forgotten,
+    // A sweep also shows the leader that the follower is still in sync.
+    sweepMs: Math.min(request.maxWaitMs, context.broker.config.replicaLagTimeMaxMs / 4),
   })
 }
 
@@ -225,7 +229,10 @@ function responseOf(
       highWatermark: result?.highWatermark ?? -1,
       logStartOffset: result?.logStartOffset ?? -1,
     })
-    if (!mustInclude) continue
+    if (!mustInclude) {
+      fetch.swept?.skipIfIdle(session, watcherOf(partition, context))
+      continue
+    }
     if (errorName === 'NONE') context.recordBytes += sizeBytes
     if (!isReplica && result !== undefined) context.broker.topicMeter?.sentToConsumer(partition.topic!.name, sizeBytes)
     const { topic, topicId } = session.target
@@ -237,6 +244,10 @@ function responseOf(
     group.partitions.push(partitionDataOf(partition, errorName, hints, context))
   }
   return { sessionId: fetch.sessionIdOf(), responses, nodeEndpoints: isReplica ? [] : hints.endpoints() }
+}
+
+function watcherOf({ toReplica, result }: RequestedPartition, context: RequestContext): WatchIdle {
+  return (onChange) => toReplica && result && context.access.topics.replicas.watchIdle(toReplica, result, onChange)
 }
 
 function partitionDataOf(

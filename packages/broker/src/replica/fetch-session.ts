@@ -1,4 +1,5 @@
 import type { Uuid } from '@ottla/protocol'
+import type { IdlePartitions } from './idle-partitions.ts'
 
 /**
  * Identifies a partition in a Fetch: by topic name before version 13, and by topic id from then on. Whichever of the
@@ -76,6 +77,8 @@ export class FetchSession {
   lastUsedMs: number
   /** The epoch that the next fetch must have. */
   epoch = 1
+  /** Set once the session of a follower is large. */
+  idle: IdlePartitions<SessionPartition> | undefined
 
   constructor(options: {
     id: number
@@ -96,10 +99,16 @@ export class FetchSession {
     for (const target of targets) {
       const key = keyOf(target)
       const known = this.partitions.get(key)
-      if (known === undefined) this.partitions.set(key, new SessionPartition(target))
+      const partition = known ?? new SessionPartition(target)
+      if (known === undefined) this.partitions.set(key, partition)
       else known.target = target
+      this.idle?.activate(partition)
     }
-    for (const key of forgotten) this.partitions.delete(keyOf(key))
+    for (const key of forgotten.map(keyOf)) {
+      const known = this.partitions.get(key)
+      if (known !== undefined) this.idle?.remove(known)
+      this.partitions.delete(key)
+    }
   }
 
   moveToEnd(partition: SessionPartition): void {
@@ -108,6 +117,12 @@ export class FetchSession {
     if (this.partitions.get(key) !== partition) return
     this.partitions.delete(key)
     this.partitions.set(key, partition)
+    this.idle?.activate(partition)
+  }
+
+  close(): void {
+    this.idle?.clear()
+    this.idle = undefined
   }
 }
 

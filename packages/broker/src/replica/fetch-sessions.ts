@@ -8,6 +8,8 @@ import {
   SessionPartition,
   type TargetKey,
 } from './fetch-session.ts'
+import { IdlePartitions } from './idle-partitions.ts'
+import type { FetchInterrupt } from './replicas.ts'
 
 /** The session fields of a Fetch request (KIP-227). */
 export interface FetchSessionRequest {
@@ -19,6 +21,8 @@ export interface FetchSessionRequest {
   /** The partitions to fetch. In an incremental fetch, only new or changed ones. */
   readonly targets: readonly FetchTarget[]
   readonly forgotten: readonly TargetKey[]
+  /** How long the fetches of a follower may skip an idle partition. */
+  readonly sweepMs?: number
 }
 
 /** One fetch request, with or without a session. */
@@ -27,6 +31,10 @@ export interface FetchContext {
   readonly partitions: readonly SessionPartition[]
   /** Whether this is a full fetch. An incremental response omits unchanged partitions. */
   readonly isFull: boolean
+  /** Set if the session can skip idle partitions. */
+  readonly interrupt?: FetchInterrupt | undefined
+  /** Set if the fetch reads all partitions of a session that can skip idle ones. */
+  readonly swept?: IdlePartitions<SessionPartition> | undefined
   /**
    * Records the result for the partition at `index`, and returns whether it must be in the response. Call it for every
    * partition before `sessionIdOf`.
@@ -69,7 +77,7 @@ export class FetchSessions {
     const { sessionId, sessionEpoch, usesTopicIds } = claim
     if (sessionEpoch === FULL_EPOCH || sessionEpoch === FINAL_EPOCH) {
       // A full fetch with a session id closes that session.
-      if (sessionId !== NO_SESSION) this.#sessions.delete(sessionId)
+      if (sessionId !== NO_SESSION) this.#close(sessionId)
       return new FullFetch(
         claim,
         sessionEpoch === FINAL_EPOCH ? undefined : (partitions) => this.#open(claim, partitions),
@@ -83,19 +91,26 @@ export class FetchSessions {
     session.update(claim.targets, claim.forgotten)
     if (session.partitions.size > countBefore && this.partitionCount > partitionLimit(session.isFollower)) {
       // The cache is over its partition limit. The client falls back to full fetches.
-      this.#sessions.delete(sessionId)
+      this.#close(sessionId)
       this.evictionCount += 1
       return 'FETCH_SESSION_ID_NOT_FOUND'
     }
     if (session.partitions.size === 0) {
-      this.#sessions.delete(sessionId)
+      this.#close(sessionId)
       return new FullFetch({ ...claim, targets: [] }, undefined)
     }
     session.epoch = sessionEpoch === EPOCH_MAX ? 1 : sessionEpoch + 1
     session.lastUsedMs = this.#clock.monotonicMs()
     this.#sessions.delete(sessionId)
     this.#sessions.set(sessionId, session)
-    return new IncrementalFetch(session)
+    if (claim.isFollower && session.partitions.size >= SKIPPING_PARTITIONS_MIN)
+      session.idle ??= new IdlePartitions(session.partitions.values())
+    return new IncrementalFetch(session, claim.isFollower ? (claim.sweepMs ?? 0) : 0)
+  }
+
+  #close(sessionId: number): void {
+    this.#sessions.get(sessionId)?.close()
+    this.#sessions.delete(sessionId)
   }
 
   /** Opens a session and returns its id, or 0 if the cache has no room. */
@@ -124,7 +139,7 @@ export class FetchSessions {
       if (excess <= 0) break
       if (nowMs - lastUsedMs <= EVICTION_MS && partitions.size <= Math.max(2 * count, PARTITIONS_MAX / 10)) continue
       excess -= partitions.size
-      this.#sessions.delete(id)
+      this.#close(id)
       this.evictionCount += 1
     }
     return excess <= 0
@@ -140,7 +155,7 @@ export class FetchSessions {
     if (this.#sessions.size < this.#slotCount) return true
     const [oldest] = this.#sessions.values()
     if (oldest !== undefined && nowMs - oldest.lastUsedMs > EVICTION_MS) {
-      this.#sessions.delete(oldest.id)
+      this.#close(oldest.id)
       this.evictionCount += 1
       return true
     }
@@ -153,7 +168,7 @@ export class FetchSessions {
       if (least === undefined || session.partitions.size < least.partitions.size) least = session
     }
     if (least === undefined) return false
-    this.#sessions.delete(least.id)
+    this.#close(least.id)
     this.evictionCount += 1
     return true
   }
@@ -190,10 +205,15 @@ class IncrementalFetch implements FetchContext {
   readonly isFull = false
   readonly partitions: readonly SessionPartition[]
   readonly #session: FetchSession
+  readonly interrupt: FetchContext['interrupt']
+  readonly swept: FetchContext['swept']
 
-  constructor(session: FetchSession) {
+  constructor(session: FetchSession, sweepMs: number) {
+    const selected = session.idle?.select(session.lastUsedMs, sweepMs)
     this.#session = session
-    this.partitions = [...session.partitions.values()]
+    this.partitions = selected?.partitions ?? [...session.partitions.values()]
+    this.interrupt = selected?.interrupt
+    this.swept = selected?.partitions === undefined ? session.idle : undefined
   }
 
   mustInclude(index: number, summary: PartitionSummary): boolean {
@@ -218,6 +238,8 @@ const EPOCH_MAX = 0x7fffffff
  * includes partitions that do not exist, because sessions keep those too and report them in every response.
  */
 const PARTITIONS_MAX = 500_000
+/** Reading fewer partitions costs less than the extra request that the first record of a skipped one needs. */
+const SKIPPING_PARTITIONS_MIN = 20
 const EVICTION_MS = 120_000
 
 /**

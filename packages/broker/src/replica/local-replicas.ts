@@ -180,12 +180,27 @@ export class LocalReplicas implements Replicas {
       const isUrgent = remote === undefined ? hasEarlyResult : await remote.completeFetch(request, results)
       // If a size limit truncated the response, waiting cannot make it larger.
       const isEnough = isUrgent || sizeBytes >= request.minBytes || (sizeBytes > 0 && hasMore)
-      if (isLast || isEnough || leftMs <= 0 || results.length === 0) return this.#recordFetchMetrics(request, results)
+      const { interrupt } = request
+      if (isLast || isEnough || leftMs <= 0 || results.length === 0 || interrupt?.isDue)
+        return this.#recordFetchMetrics(request, results)
+      if (interrupt !== undefined) interrupt.onDue = () => this.endWaits(request.ownerId)
       const needsRecheck = await this.#wait(request, leftMs, results, sizeBytes)
+      if (interrupt !== undefined) interrupt.onDue = undefined
       this.release(results)
       isLast = !needsRecheck
       if (needsRecheck) leftMs = request.maxWaitMs - (this.#clock.monotonicMs() - startedMs)
     }
+  }
+
+  watchIdle(...[asked, result, onChange]: Parameters<Replicas['watchIdle']>): (() => void) | undefined {
+    const partition = this.get(asked.topicId, asked.partition)
+    if (partition === undefined || partition.requestError(result.leaderEpoch) !== undefined) return undefined
+    const { logEndOffset, retainedStartOffset } = partition.log
+    const isCaughtUp = asked.fetchOffset === logEndOffset && result.highWatermark === logEndOffset
+    if (!isCaughtUp || result.logStartOffset !== retainedStartOffset) return undefined
+    const watcher = { onNewBytes: onChange, onChanged: onChange }
+    partition.watch(watcher, 'log-end')
+    return () => partition.unwatch(watcher)
   }
 
   #noteFollowerMisses({ reader, partitions }: FetchFromReplicas, results: readonly FetchResult[]): void {

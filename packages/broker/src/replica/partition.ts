@@ -303,7 +303,7 @@ export class Partition {
     // A follower that is ahead of the leader has diverged, so its offset says nothing about this log.
     if (leading === undefined || fetchOffset > logEndOffset) return
     leading.noteFetch(brokerId, { fetchOffset, brokerEpoch, logEndOffset, logStartOffset })
-    // Skip idle partitions, because every fetch calls this method for all partitions of its session.
+    // Skip idle partitions, because a fetch can call this method for all partitions of its session.
     if (this.log.highWatermark < logEndOffset) this.#advanceHighWatermark(leading)
     this.#settleDeletions(leading)
     if (leading.isInSync(brokerId)) return

@@ -29,6 +29,15 @@ export interface Replicas {
   endOffsetsForEpochs(requests: readonly EndOffsetForEpoch[]): Promise<EndOffsetForEpochResult[]>
   /** Deletes records, and resolves when the followers have deleted them too, or at the timeout. */
   deleteRecords(requests: readonly DeleteRecords[], timeoutMs: number): Promise<DeleteRecordsResult[]>
+  /**
+   * Calls `onChange` at each event that would end a follower's waiting fetch, until the returned function is called.
+   * Returns undefined if the partition has changed since the result, or has records that are not committed.
+   */
+  watchIdle(
+    asked: PartitionId & { readonly fetchOffset: number },
+    result: FetchResult,
+    onChange: () => void,
+  ): (() => void) | undefined
   /** Completes the waiting fetches that were made with this `ownerId`, using the records that are available now. */
   endWaits(ownerId: number): void
   /**
@@ -104,6 +113,13 @@ export interface FetchFromReplicas {
   readonly maxBytesWithRanges?: number
   /** Identifies the caller for `endWaits`, usually by connection id. */
   readonly ownerId: number
+  readonly interrupt?: FetchInterrupt | undefined
+}
+
+/** Ends a fetch early, because a partition that it skips has changed. The fetch sets `onDue` while it waits. */
+export interface FetchInterrupt {
+  isDue: boolean
+  onDue: (() => void) | undefined
 }
 
 export interface FetchResult {
