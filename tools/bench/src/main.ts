@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
 import { workspaceFolder } from '@ottla/rig'
 import { Command, Option } from 'commander'
 import { benchDelays, type DelaysOptions, delaysColumns } from './broker/delays.ts'
@@ -19,6 +20,7 @@ import {
 import { benchStartup, type StartupOptions, startupColumns } from './broker/startup.ts'
 import { benchConsume, benchDuel, benchProduce, duelColumns, throughputColumns } from './broker/throughput.ts'
 import { benchTransactions, type TransactionsOptions, transactionsColumns } from './broker/transactions.ts'
+import { chartPath, drawChart } from './chart.ts'
 import { benchClient, type ClientOptions, clientColumns } from './client.ts'
 import { benchCluster, type ClusterOptions, clusterColumns } from './cluster/index.ts'
 import { benchCdc, type CdcOptions, cdcColumns } from './connect/cdc.ts'
@@ -304,6 +306,10 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action(async (options: RegressOptions) => {
       if (!(await benchRegress(options, (line) => process.stdout.write(`${line}\n`)))) exitCode = 1
     })
+  program
+    .command('chart')
+    .description('draw the chart of the performance page from its tables')
+    .action(() => writeFileSync(chartPath(), drawChart()))
   for (const name of ['protocol', 'storage']) {
     program
       .command(name)
