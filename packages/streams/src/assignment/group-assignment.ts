@@ -73,7 +73,7 @@ export function assignGroup(
     const balancer = new Balancer(instance.threads, () => 1)
     for (const group of balanceGroups(active, true)) {
       for (const [task, thread] of balancer.spread(group, moveCost)) {
-        giveActive(thread, task, claims.get(task.id)?.length ?? 0)
+        giveActive(thread, instance, task, claims.get(task.id)?.length ?? 0)
       }
     }
     for (const [task, thread] of balancer.spread(standby, moveCost)) thread.standby.push(task)
@@ -83,15 +83,17 @@ export function assignGroup(
   return { shares: new Map(threads.map((thread) => [thread.memberId, thread])), hosts }
 }
 
-function giveActive(thread: Thread, task: AssignableTask, claimCount: number): void {
+function giveActive(thread: Thread, instance: Instance, task: AssignableTask, claimCount: number): void {
   const ownClaimCount = thread.ownedTasks.has(task.id) ? 1 : 0
   if (claimCount === ownClaimCount) {
     thread.active.push(task)
     return
   }
   thread.rebalanceAfterMs = HANDOVER_MS
-  // Keep the task as a standby for this rebalance; closing it would discard its in-memory stores.
-  if (isStateful(task) && thread.offsetSums.has(task.id)) thread.standby.push(task)
+  // Keep the task as a standby for this rebalance; closing it would discard its in-memory stores. The next
+  // rebalance would then find this instance without the state, and move another task here instead, again and again.
+  if (isStateful(task))
+    [thread, ...instance.threads].find(({ offsetSums }) => offsetSums.has(task.id))?.standby.push(task)
 }
 
 function threadsOf(members: readonly JoinedThread[], tasks: readonly AssignableTask[]): Thread[] {
