@@ -33,7 +33,7 @@ export const inheritedNames = cached((type: DescMessage) =>
   type.members.map(({ localName }) => localName).filter((name) => name in Object.prototype),
 )
 
-const reachesInheritedNames = cached((root: DescMessage) => {
+export const reachesInheritedNames = cached((root: DescMessage) => {
   const types = new Set([root])
   for (const type of types) for (const { message } of type.fields) if (message !== undefined) types.add(message)
   return [...types].some((type) => inheritedNames(type).length > 0)

@@ -1,3 +1,4 @@
+import { Buffer } from 'node:buffer'
 import type { SerdeContext } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 
@@ -68,18 +69,24 @@ export function headerOf(guid: string, path: Uint8Array, part: SerdeContext['par
 /** Writes prefixed payloads into shared slabs, to avoid an allocation per record. */
 export class PrefixedWriter {
   #slab = Buffer.alloc(0)
+  /** The slab's memory. It is kept because the getter `buffer` is a native call. */
+  #memory = this.#slab.buffer
   #position = 0
 
   /**
-   * Writes a prefix and a payload. `encode` returns the position after the payload, or the number of missing bytes as a
-   * negative number.
+   * Returns the prefix followed by an encoded value, or `undefined` if `encode` returns a negative number. Otherwise
+   * `encode` returns the position after the value. If that is beyond the buffer, it is called again with a larger one.
    */
-  write(prefix: Uint8Array, encode: (buffer: Buffer, position: number) => number): Uint8Array {
+  write<T>(
+    prefix: Uint8Array,
+    value: T,
+    encode: (buffer: Buffer, position: number, value: T) => number,
+  ): Uint8Array | undefined {
     for (;;) {
-      const start = this.#position
-      const end = start + prefix.length > this.#slab.length ? -1 : encode(this.#slab, start + prefix.length)
-      if (end >= 0) return this.#finish(prefix, end)
-      this.#grow(this.#slab.length - start - end)
+      const end = encode(this.#slab, this.#position + prefix.length, value)
+      if (end < 0) return undefined
+      if (end <= this.#slab.length) return this.#finish(prefix, end)
+      this.#grow(end - this.#position)
     }
   }
 
@@ -91,8 +98,20 @@ export class PrefixedWriter {
     return this.#finish(prefix, this.#position + size)
   }
 
+  /** Returns the prefix followed by a string in UTF-8. */
+  text(prefix: Uint8Array, text: string): Uint8Array {
+    // A UTF-16 unit takes at most three bytes, so the exact size is needed only near the end of the slab.
+    if (this.#position + prefix.length + 3 * text.length > this.#slab.length) {
+      const size = prefix.length + Buffer.byteLength(text)
+      if (this.#position + size > this.#slab.length) this.#grow(size)
+    }
+    const start = this.#position + prefix.length
+    return this.#finish(prefix, start + this.#slab.write(text, start))
+  }
+
   #grow(sizeBytes: number): void {
     this.#slab = Buffer.allocUnsafeSlow(Math.max(SLAB_BYTES, sizeBytes))
+    this.#memory = this.#slab.buffer
     this.#position = 0
   }
 
@@ -101,6 +120,6 @@ export class PrefixedWriter {
     // A loop is faster than `set` for these few bytes.
     for (let index = 0; index < prefix.length; index++) this.#slab[start + index] = prefix[index]!
     this.#position = end
-    return this.#slab.subarray(start, end)
+    return Buffer.from(this.#memory, start, end - start)
   }
 }

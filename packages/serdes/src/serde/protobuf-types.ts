@@ -8,6 +8,7 @@ import { protobufToJson } from '../protobuf-values/json-printer.ts'
 import { pathOf } from '../protobuf-values/message-index.ts'
 import { idiomaticReader } from '../protobuf-values/message-reader.ts'
 import { createMessage } from '../protobuf-values/message-shape.ts'
+import { directWriter } from '../protobuf-values/message-writer.ts'
 import type { ReferencedSchema } from '../schema.ts'
 import type { Decoder, Encoder } from './format.ts'
 import { writeMessagePath } from './message-path.ts'
@@ -77,6 +78,7 @@ async function versionOf(
  * type in the registry's copy of the schema, and determines the message indexes that are written before the payload.
  */
 export function encoderOf(message: DescMessage, registered: DescMessage): Encoder {
+  const write = directWriter(message)
   return {
     path: writeMessagePath(pathOf(registered)),
     message,
@@ -84,8 +86,14 @@ export function encoderOf(message: DescMessage, registered: DescMessage): Encode
       const map = protobufFields(message, tags)
       return (value, visit) => map(asMessage(message, value), visit)
     },
-    encode: (value, output, prefix) => output.copy(prefix, toBinary(message, asMessage(message, value))),
+    encode: (value, output, prefix) =>
+      output.write(prefix, value, write) ?? output.copy(prefix, encodeWithLibrary(message, value)),
   }
+}
+
+/** Encodes the values that `directWriter` does not support, and reports all errors. */
+export function encodeWithLibrary(message: DescMessage, value: unknown): Uint8Array {
+  return toBinary(message, asMessage(message, value))
 }
 
 /** Creates a decoder that reads `written` data as the `wanted` message. Migration rules work on the JSON form. */
