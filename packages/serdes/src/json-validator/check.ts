@@ -16,13 +16,14 @@ export class Run {
   depth = 0
   references = 0
   /** The addresses of the schema resources that have been entered, for `$dynamicRef`. */
-  readonly scope: string[] = []
+  readonly scope: string[]
 
   readonly #root: unknown
   #steps = 0
   #stepsMax: number | undefined
 
-  constructor(root: unknown) {
+  constructor(root: unknown, base: string) {
+    this.scope = [base]
     this.#root = root
   }
 

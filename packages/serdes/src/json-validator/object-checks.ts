@@ -53,7 +53,7 @@ function membersCheck(site: Site): Check {
   const named = new Map(
     entriesOf(site.get('properties')).map(([name, json]) => [
       name,
-      { check: site.compile(json), requiredCount: Number(required.has(name)) },
+      { name: interned(name), check: site.compile(json), requiredCount: Number(required.has(name)) },
     ]),
   )
   const patterns = entriesOf(site.get('patternProperties')).map(([source, json]) => ({
@@ -62,13 +62,17 @@ function membersCheck(site: Site): Check {
   }))
   const additional = site.get('additionalProperties')
   const checkAdditional = additional === undefined ? undefined : site.compile(additional)
+  // Most values list their properties in the order of the schema, which saves the lookups by name.
+  const inOrder = [...named.values()]
   return (value, run, evaluated) => {
     if (!isRecord(value)) return true
     let requiredCount = 0
+    let position = 0
     // Values come from JSON.parse or were checked to be plain objects, so they inherit nothing enumerable.
     for (const key in value) {
       run.spend(1)
-      const property = named.get(key)
+      const guess = position < inOrder.length ? inOrder[position++] : undefined
+      const property = guess?.name === key ? guess : named.get(key)
       let isDeclared = property !== undefined
       if (property !== undefined) {
         if (!property.check(value[key], run, undefined)) return run.failIn(key)
@@ -108,4 +112,9 @@ function keysOf(value: JsonRecord, run: Run): string[] {
 
 function entriesOf(json: Json | undefined): [string, Json][] {
   return isJsonObject(json) ? [...json] : []
+}
+
+/** Returns V8's shared copy of a property name, which it compares by identity. */
+function interned(name: string): string {
+  return Object.keys({ [name]: true })[0]!
 }

@@ -52,8 +52,7 @@ export class Validator {
   compile(target: Target): Validate {
     const link = this.#compileNow(target)
     return (value) => {
-      const run = new Run(value)
-      run.scope.push(link.base)
+      const run = new Run(value, link.base)
       return link.check(value, run, undefined) ? undefined : `${run.path || 'the value'} ${run.message}`
     }
   }

@@ -116,7 +116,7 @@ class JsonEncoder implements Encoder {
     if (text === undefined) throw new TypeError(`a ${typeof value} cannot be serialized as JSON`)
     // Validate what readers will see: a Date, or anything else with `toJSON`, changes when it is serialized.
     checked(isPlain(value) ? value : JSON.parse(text), this.#type)
-    return output.copy(prefix, Buffer.from(text))
+    return output.text(prefix, text)
   }
 
   fields(tags: MetadataTags): FieldMap {
