@@ -60,8 +60,9 @@ function requireFewEntries(value: unknown, subject: string): void {
 function listsIn(value: unknown): unknown[][] {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return []
   const lists: unknown[][] = []
-  for (const [name, one] of Object.entries(value)) {
+  for (const name of Object.keys(value)) {
     if (name === 'key' || name === 'value') continue
+    const one = (value as Record<string, unknown>)[name]
     if (Array.isArray(one)) lists.push(one)
     // The value may be an object whose properties are lists, such as a map from each partition to its brokers.
     else if (typeof one === 'object' && one !== null) {

@@ -1,9 +1,8 @@
 import { HttpError } from '@ottla/http-server'
 import { HttpResponse } from '@ottla/http-server/api'
-import { elementsOf, membersOf } from '@ottla/record-io'
 import { z } from 'zod'
 import { errorCodes, rejection } from '../errors.ts'
-import { bytesOf, type Encoding, memberText } from '../records/encoding.ts'
+import { bytesOf, type Encoding } from '../records/encoding.ts'
 import {
   type NewRecord,
   requireFit,
@@ -16,6 +15,7 @@ import { count, instant, mediaTypeOf } from '../routing/input.ts'
 import { explainError } from '../routing/responses.ts'
 import { type Call, route } from '../routing/route.ts'
 import { type Format, formatOf, formatTypes, V2_TYPE } from './formats.ts'
+import { findRecordSpans, type Span } from './record-spans.ts'
 
 const INVALID = 422
 /**
@@ -85,15 +85,11 @@ async function produce(call: ProduceCall): Promise<HttpResponse> {
   )
   const offsets = placesOf(await writeRecords(caller, topic.name, records), (error) => explainError(error, services))
   const idOf = (encoding: Encoding) => (typeof encoding === 'string' ? null : encoding.id)
-  const answer: z.output<typeof result> = {
-    offsets,
-    key_schema_id: idOf(encodings.key),
-    value_schema_id: idOf(encodings.value),
-  }
+  const schemaIds = `"key_schema_id":${idOf(encodings.key)},"value_schema_id":${idOf(encodings.value)}`
   const has = (code: number) => offsets.some(({ error_code }) => error_code === code)
   return new HttpResponse(
     has(errorCodes.authorization) ? 403 : has(errorCodes.authentication) ? 401 : 200,
-    JSON.stringify(answer),
+    `{"offsets":[${offsets.map(formatPlace).join()}],${schemaIds}}`,
   )
 }
 
@@ -124,20 +120,21 @@ async function encodingOf(call: ProduceCall, format: Format, part: 'key' | 'valu
 
 function recordsOf({ body, bytes, params, services }: ProduceCall, format: Format, encodings: Encodings): NewRecord[] {
   const needsTexts = format !== 'binary' && format !== 'text'
-  const objects = needsTexts ? elementsOf(memberText(membersOf(bytes.toString('latin1')), 'records')!) : undefined
+  const spans = needsTexts ? findRecordSpans(bytes) : undefined
   const fixed = params.partition_id === undefined ? undefined : partitionNumberOf(params.partition_id)
+  const { buffer, byteOffset } = bytes
+  const encode = (parsed: unknown, span: Span | undefined, place: string, part: 'key' | 'value') => {
+    if (parsed === undefined || parsed === null) return null
+    if (format === 'json' && span?.isCompact)
+      return new Uint8Array(buffer, byteOffset + span.start, span.end - span.start)
+    const text = span && bytes.toString('latin1', span.start, span.end)
+    return bytesOf({ parsed, text, place: `${place}.${part}` }, encodings[part], INVALID)
+  }
   return body.records.map((given, index) => {
     const place = `records[${index}]`
-    const members = objects === undefined ? [] : membersOf(objects[index]!)
-    const encode = (part: 'key' | 'value') =>
-      bytesOf(
-        { parsed: given[part], text: memberText(members, part), place: `${place}.${part}` },
-        encodings[part],
-        INVALID,
-      )
     const record = {
-      key: encode('key'),
-      value: encode('value'),
+      key: encode(given.key, spans?.[index]?.key, place, 'key'),
+      value: encode(given.value, spans?.[index]?.value, place, 'value'),
       partition: fixed ?? given.partition ?? undefined,
       timestampMs: given.timestamp ?? undefined,
       headers: given.headers?.map(({ key, value }) => ({
@@ -163,6 +160,12 @@ function placesOf(written: readonly Written[], explain: (error: unknown) => Http
     rejections.set(one.error, rejected)
     return { partition: null, offset: null, error_code: recordErrorCodeOf(rejected), error: rejected.message }
   })
+}
+
+/** Returns the same string as `JSON.stringify`, which takes several times as long for a written record. */
+function formatPlace(place: z.output<typeof placeShape>): string {
+  if (place.error !== null) return JSON.stringify(place)
+  return `{"partition":${place.partition},"offset":${place.offset},"error_code":null,"error":null}`
 }
 
 /** Maps an error to one of the four per-record codes by which callers decide whether to retry. */
