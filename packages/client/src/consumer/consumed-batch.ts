@@ -94,12 +94,12 @@ export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<C
   /** Iterates over the records. Throws a `DeserializationError` at an undecodable record, unless those are skipped. */
   [Symbol.iterator](): IterableIterator<ConsumedRecord<K, V>> {
     if (this.#decoded !== undefined) return this.#decoded[Symbol.iterator]()
-    return new RecordWalk(this, this.#decoder, () => this.#batches)
+    return new RecordWalk(this, this.#decoder, () => this.#batches())
   }
 
   /** Iterates over the headers of each record without deserializing keys or values. */
   *headers(): IterableIterator<readonly RecordHeader[]> {
-    for (const batch of this.#batches) {
+    for (const batch of this.#batches()) {
       const cursor = batch.read()
       while (cursor.moveNext()) if (cursor.offset >= this.firstOffset) yield cursor.headers
     }
@@ -107,10 +107,11 @@ export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<C
 
   /** @internal The record batches as the producers wrote them. */
   get recordBatches(): readonly OpenBatch[] {
-    return this.#batches
+    return this.#batches()
   }
 
-  get #batches(): readonly OpenBatch[] {
+  /** A method, because V8 calls into its runtime for each read of a private getter. */
+  #batches(): readonly OpenBatch[] {
     if (this.#opened !== undefined) return this.#opened
     const place = `${this.topic}-${this.partition} at offset ${this.firstOffset}`
     throw new ClientError('invalid-state', `the batch of ${place} was released, and its records are gone`)
@@ -118,7 +119,7 @@ export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<C
 
   #count(): number {
     let count = 0
-    for (const batch of this.#batches) {
+    for (const batch of this.#batches()) {
       if (batch.baseOffset >= this.firstOffset && batch.recordCount >= 0) {
         count += batch.recordCount
         continue

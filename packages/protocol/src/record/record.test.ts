@@ -341,3 +341,32 @@ describe('ordinary records', () => {
     expect(steps({}, true)).toBe(0)
   })
 })
+
+test('reads valid and damaged records alike with and without the fast path', () => {
+  const field = fc.option(fc.constantFrom(0, 1, 5, 63, 64, 200).map((size) => new Uint8Array(size)))
+  const delta = fc.constantFrom(0, 1, 63, 64, 8191, 8192)
+  const records = fc.array(fc.tuple(delta, field, field, fc.nat(9)), { minLength: 1, maxLength: 4 })
+  const damage = fc.array(fc.tuple(fc.nat(12), fc.constantFrom(0, 1, 2, 3, 0x7f, 0x80, 0x81, 0xff)), { maxLength: 2 })
+  const walk = (cursor: RecordCursor, move: 'moveNext' | 'moveToAny') => {
+    const states: string[] = []
+    try {
+      while (cursor[move]()) states.push(JSON.stringify({ ...cursor, bytes: undefined }))
+    } catch (error) {
+      states.push(String(error))
+    }
+    return states
+  }
+  fc.assert(
+    fc.property(records, damage, delta, fc.constantFrom(0, 0, -1, 1), (list, changes, firstOffset, countError) => {
+      const builder = new RecordBatchBuilder()
+      for (const [index, [timeMs, key, value, kind]] of list.entries()) {
+        builder.append(timeMs, key, value, kind === 5 ? [{ key: 'h', value }] : [], firstOffset + index)
+      }
+      const bytes = Buffer.from(builder.build() as Uint8Array).subarray(BATCH_HEADER_BYTES)
+      for (const [position, byte] of changes) bytes[position] = byte
+      const open = () => cursorOver(bytes.toString('hex'), list.length + countError)
+      expect(walk(open(), 'moveNext')).toEqual(walk(open(), 'moveToAny'))
+    }),
+    { seed: 1, numRuns: 1500 },
+  )
+})

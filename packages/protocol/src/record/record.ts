@@ -146,6 +146,60 @@ export class RecordCursor implements RecordIterator {
   }
 
   moveNext(): boolean {
+    // A record with headers is usually followed by another.
+    return (this.remaining > 0 && this.headerCount === 0 && this.moveToSmall()) || this.moveToAny()
+  }
+
+  /**
+   * The fast path for a record without headers whose varints have at most two bytes. For any other record, valid or not,
+   * it changes nothing and returns false.
+   */
+  private moveToSmall(): boolean {
+    const { bytes, end, position: start } = this
+    if (start + ORDINARY_HEAD_BYTES_MAX > end) return false
+    let at = start
+    let length = bytes[at++]!
+    if (length >= 0x80) length = (length & 0x7f) | (bytes[at++]! << 7)
+    const recordEnd = at + (length >> 1)
+    if (recordEnd > end || bytes[at++] !== 0) return false
+    let time = bytes[at++]!
+    if (time >= 0x80) time = (time & 0x7f) | (bytes[at++]! << 7)
+    let offset = bytes[at++]!
+    if (offset >= 0x80) offset = (offset & 0x7f) | (bytes[at++]! << 7)
+    let key = bytes[at++]!
+    if (key >= 0x80) key = (key & 0x7f) | (bytes[at++]! << 7)
+    const keyPosition = at
+    if ((key & 1) === 0) at += key >> 1
+    if (at + 2 > recordEnd) return false
+    let value = bytes[at++]!
+    if (value >= 0x80) value = (value & 0x7f) | (bytes[at++]! << 7)
+    const valuePosition = at
+    if ((value & 1) === 0) at += value >> 1
+    // Bit 14 is the continuation bit of a varint's second byte, and bit 0 is the sign.
+    if ((length | time | offset | key | value) >= 0x4000 || ((length | offset) & 1) !== 0) return false
+    if (at + 1 !== recordEnd || bytes[at] !== 0) return false
+
+    const delta = (time >> 1) ^ -(time & 1)
+    this.deltaLow = delta
+    this.deltaHigh = delta >> 31
+    this.setTimestamp(delta)
+    this.attributes = 0
+    this.offsetDelta = offset >> 1
+    this.offset = this.baseOffset + (offset >> 1)
+    this.keyPosition = keyPosition
+    this.keySize = (key & 1) === 0 ? key >> 1 : NULL_SIZE
+    this.valuePosition = valuePosition
+    this.valueSize = (value & 1) === 0 ? value >> 1 : NULL_SIZE
+    this.headerCount = 0
+    this.headersPosition = recordEnd
+    this.recordEnd = recordEnd
+    this.position = recordEnd
+    this.sizeBytes = recordEnd - start
+    this.remaining -= 1
+    return true
+  }
+
+  private moveToAny(): boolean {
     if (this.remaining === 0) {
       if (this.position !== this.end) {
         throw new CorruptBatchError(
