@@ -1,7 +1,7 @@
-import type { RecordHeader } from '@ottla/protocol/record'
 import { inOrder, isPromise } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
 import { StreamRecord } from '../record.ts'
+import type { RecordContext } from '../state/state-store.ts'
 import type { Initializer } from './aggregate.ts'
 import { operator } from './operator.ts'
 import { notSynchronous } from './synchronous.ts'
@@ -9,10 +9,10 @@ import { notSynchronous } from './synchronous.ts'
 /** Longer keys are not held, so that the number of keys limits the memory. */
 const KEY_LENGTH_MAX = 256
 
-interface Held<A> {
+/** An aggregate with the context of its first record, which exception handlers and dead letters need. */
+interface Held<A> extends RecordContext {
   aggregate: A
   timestamp: number
-  headers: RecordHeader[] | undefined
 }
 
 /**
@@ -29,9 +29,9 @@ export function preaggregating<K, V, A>(
     const forwardAll = () => {
       const all = held
       held = new Map()
-      return inOrder(all, ([key, { aggregate, timestamp, headers = [] }]) =>
-        context.runFor({ timestamp, headers, metadata: undefined }, () =>
-          context.forward(new StreamRecord(key, aggregate, timestamp, headers)),
+      return inOrder(all, ([key, entry]) =>
+        context.runFor(entry, () =>
+          context.forward(new StreamRecord(key, entry.aggregate, entry.timestamp, entry.headers)),
         ),
       )
     }
@@ -42,17 +42,18 @@ export function preaggregating<K, V, A>(
       const found = held.get(key)
       const aggregate = add(key, value, found === undefined ? begin() : found.aggregate)
       if (isPromise(aggregate)) throw notSynchronous(`the aggregator of ${context.name}`, aggregate)
-      const headers = record.headers.length === 0 ? undefined : record.headers
       if (found !== undefined) {
         found.aggregate = aggregate
         found.timestamp = Math.max(found.timestamp, timestamp)
-        found.headers = headers
         return
       }
       if (held.size >= maxKeys || (typeof key === 'string' && key.length > KEY_LENGTH_MAX))
         return context.forward(record.withValue(aggregate))
       if (held.size === 0) context.beforeCommit(forwardAll)
-      held.set(key, { aggregate, timestamp, headers })
+      // The values are copied because a view would keep the whole fetch response in memory.
+      const headers = record.headers.map((header) => ({ ...header, value: header.value && Buffer.from(header.value) }))
+      const { metadata, sourceBytes } = context.recordContext
+      held.set(key, { aggregate, timestamp, headers, metadata, sourceBytes })
     }
   })
 }

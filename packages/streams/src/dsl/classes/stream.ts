@@ -125,6 +125,10 @@ export class KStream<K, V> {
    *
    * Keys must be strings, numbers or bigints. Records with a null key or value are dropped. Each task holds up to
    * `maxKeys` keys, by default 10,000, and forwards the records of other keys at once, each as an aggregate of its own.
+   * It does not hold a string key of more than 256 characters. `add` must be synchronous.
+   *
+   * An aggregate has the largest timestamp of its records, and the headers of the first. If a later step fails, the
+   * exception handler and the dead-letter topic get only that first record, and `'continue'` skips the whole aggregate.
    *
    * @example
    * ```ts
