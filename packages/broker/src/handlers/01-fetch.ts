@@ -149,7 +149,7 @@ function beginSession(request: FetchRequest, context: RequestContext): FetchCont
     targets,
     forgotten,
     // A sweep also shows the leader that the follower is still in sync.
-    sweepMs: Math.min(request.maxWaitMs, context.broker.config.replicaLagTimeMaxMs / 4),
+    sweepMs: Math.min(request.maxWaitMs, (context.broker.config.replicaLagTimeMaxMs - request.maxWaitMs) / 4),
   })
 }
 
