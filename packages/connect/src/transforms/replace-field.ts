@@ -1,14 +1,16 @@
+import { setOwn } from '@ottla/connect-data'
 import type { ConfigDef } from '../config/config-def.ts'
 import {
-  entriesOf,
   fieldsOf,
   fieldValue,
+  type MapValue,
   mapOf,
   memoizeBySchema,
   newStruct,
   replaceNull,
   requireMap,
   requireStruct,
+  type StructValue,
   withFields,
 } from './fields.ts'
 import { keyAndValueTransforms } from './side.ts'
@@ -58,12 +60,17 @@ export const replaceField = keyAndValueTransforms('ReplaceField', settings, (con
       ),
     }
   })
+  const changeMap = (map: MapValue): MapValue => {
+    if (map instanceof Map) {
+      return mapOf([...map].filter(([name]) => isKept(name)).map(([name, item]) => [newName(name), item]))
+    }
+    const object = {}
+    for (const name of Object.keys(map)) if (isKept(name)) setOwn(object, newName(name), (map as StructValue)[name])
+    return object
+  }
   return (schema, value) => {
     if (value === null) return undefined
-    if (schema === null) {
-      const entries = entriesOf(requireMap(value)).filter(([name]) => isKept(name as string))
-      return { schema, value: mapOf(entries.map(([name, item]) => [newName(name as string), item])) }
-    }
+    if (schema === null) return { schema, value: changeMap(requireMap(value)) }
     const struct = requireStruct(value)
     const { fields, schema: newSchema } = changed(schema)
     const values = fields.map(({ before, after }) => [after, fieldValue(struct, before, takesDefault)] as const)
