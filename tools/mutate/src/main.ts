@@ -15,6 +15,7 @@ interface MutateOptions {
   readonly minutes: number
   readonly tests?: readonly string[]
   readonly survivors?: string
+  readonly title?: string
   readonly steps?: number
   readonly coverage?: boolean
   readonly verbose?: boolean
@@ -38,6 +39,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     )
     .option('--minutes <n>', 'start no test file after this time', parseCount, 60)
     .option('--tests <path...>', "run these tests in this order, instead of those of the files' packages")
+    .option('--title <pattern>', 'run only the tests whose full titles match this regular expression')
     .addOption(new Option('--steps <n>').argParser(parseCount).hideHelp())
     .option('--coverage', 'only print the mutations that no test reaches, which takes one run of the tests')
     .option('--verbose', 'also print the mutations that a test detected')
@@ -59,7 +61,7 @@ async function mutate(paths: readonly string[], options: MutateOptions): Promise
   const outcome = options.coverage ? 'reached' : 'detected'
   const alive = new Set(mutations)
   const reached = new Set<Mutation>()
-  const run = await TestRun.open(root, mutations)
+  const run = await TestRun.open(root, mutations, { title: options.title ?? '' })
   const tryGroup = async (file: TestFile, group: readonly Mutation[]) => {
     const alone = group.filter((one) => !run.atImport.has(one) && (!reached.has(one) || isCheapAlone(file, one)))
     for (const mutation of options.coverage ? group : await detect(run, file, group, alone)) {

@@ -59,7 +59,11 @@ export class TestRun {
   }
 
   /** A test may take three times its normal duration plus `slackMs`. */
-  static async open(root: string, mutations: readonly Mutation[], { slackMs = 2_500 } = {}): Promise<TestRun> {
+  static async open(
+    root: string,
+    mutations: readonly Mutation[],
+    { slackMs = 2_500, title = '' } = {},
+  ): Promise<TestRun> {
     const { OTTLA_TEST_COMPILED = '' } = process.env
     process.env.OTTLA_TEST_COMPILED = '1'
     const vitest = await createVitest(
@@ -71,6 +75,7 @@ export class TestRun {
     const { config } = vitest.getRootProject()
     config.setupFiles.unshift(join(import.meta.dirname, '..', 'bin', 'setup.js'))
     config.pool = 'mutate'
+    if (title !== '') vitest.setGlobalTestNamePattern(title)
     config.env = { ...config.env, TMPDIR: run.#directory }
     return run
   }
