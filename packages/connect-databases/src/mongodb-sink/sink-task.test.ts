@@ -33,15 +33,13 @@ function start(settings: object, responses: Document[] = [], given: Partial<Sink
 
 /** Creates events such as `c1 u2`. An update is partial. */
 const events = (summary: string) =>
-  summary
-    .split(' ')
-    .map(([op, id], offset) =>
-      sinkRecord({
-        offset,
-        key: { id },
-        value: { op, source: {}, after: op === 'c' ? '{}' : null, updateDescription: { updatedFields: '{"a": 1}' } },
-      }),
-    )
+  summary.split(' ').map(([op, id], offset) =>
+    sinkRecord({
+      offset,
+      key: { id },
+      value: { op, source: {}, after: op === 'c' ? '{}' : null, updateDescription: { updatedFields: '{"a": 1}' } },
+    }),
+  )
 
 it('sends neighbouring writes of one kind together, and each partial update alone', async () => {
   const { task, sent } = start({ ...HANDLER, 'max.batch.size': 2 })

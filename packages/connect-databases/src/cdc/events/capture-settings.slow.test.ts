@@ -163,7 +163,7 @@ function commonTests(filters: { valid: () => string; invalid: string }): void {
     run.context.time.ms += 5
     await run.until(() => run.records.length > 1)
     expect(run.records).toMatchObject(Array(2).fill({ topic: '__debezium-heartbeat.db', sourceOffset: {} }))
-    expect(run.warned()).toMatch(/no existing|no table/)
+    expect(run.warned()).toMatch(/no (table|collection)/)
   })
 
   it.each([true, false])('resumes a blocking snapshot, and then streams (valid filter: %s)', async (isValid) => {
