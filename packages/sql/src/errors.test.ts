@@ -44,3 +44,20 @@ test.each([
 ])('suggests for %s the name %s', (written, meant) => {
   expect(suggestName(written, ['ORDERS', 'ORDER', 'CUSTOMER_IDS', 'K'])).toBe(meant && `Did you mean ${meant}?`)
 })
+
+test.each([
+  [20, /C19\.$/],
+  [21, /C19 and more\.$/],
+])('lists at most 20 of %i columns', async (length, ending) => {
+  const sql = new SqlTestDriver()
+  await sql.execute(
+    `CREATE STREAM s (${Array.from({ length }, (_, n) => `c${n} INT`)}) WITH (KAFKA_TOPIC='s', FORMAT='JSON');`,
+  )
+  await expect(sql.query('SELECT absent FROM s')).rejects.toThrow(ending)
+})
+
+test('reports limit-exceeded for a long chain of operators', async () => {
+  await expect(new SqlTestDriver().execute(`INSERT INTO s VALUES (1${' - 1'.repeat(500)});`)).rejects.toMatchObject({
+    code: 'limit-exceeded',
+  })
+})

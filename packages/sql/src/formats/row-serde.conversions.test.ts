@@ -265,3 +265,12 @@ test.for(['AVRO', 'PROTOBUF', 'JSON_SR'] as const)('PRINT recognizes %s', async 
   const text = await guesser.format(await write(partOf({ name }, 'STRING'), ['hello'], registry))
   expect([JSON.parse(text), guesser.description]).toEqual([{ A: 'hello' }, name])
 })
+
+test('columns that differ from the schema of an id are listed with its fields', async () => {
+  const registry = createMemoryRegistry()
+  const { id } = await registry.register('t-value', { schema: record({ A: 'int', B: 'string' }) })
+  const part = partOf({ name: 'AVRO', schemaId: id }, 'INT', 'INT')
+  await expect(registerRecordPart(registry, 't', part, { replaces: true })).rejects.toThrow(
+    /columns `B` INTEGER do not .*: `A` INTEGER, `B` STRING/,
+  )
+})

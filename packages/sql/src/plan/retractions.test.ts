@@ -30,6 +30,11 @@ describe('a function whose result has changed', () => {
   it.each([
     ['a filter', 'SELECT id, balance n FROM accounts WHERE FEE(balance) > 10'],
     ['a filter in a subquery', 'SELECT * FROM (SELECT id, balance n FROM accounts WHERE FEE(balance) > 10)'],
+    ['two filters', 'SELECT * FROM (SELECT id, balance n FROM accounts WHERE FEE(balance) > 10) WHERE n > 0'],
+    [
+      'a filter of a computed column',
+      'SELECT n k, COUNT(*) n FROM (SELECT id, FEE(balance) n FROM accounts) WHERE n > 0 GROUP BY n',
+    ],
     ['WHERE of an aggregate', 'SELECT balance, COUNT(*) n FROM accounts WHERE FEE(balance) > 10 GROUP BY balance'],
     ['GROUP BY', 'SELECT FEE(balance) k, COUNT(*) n FROM accounts GROUP BY FEE(balance)'],
     ['an argument of an aggregate', 'SELECT balance, SUM(FEE(balance)) n FROM accounts GROUP BY balance'],

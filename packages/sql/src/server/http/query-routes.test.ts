@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
+import { connect } from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { Readable } from 'node:stream'
 import { text as readText } from 'node:stream/consumers'
@@ -278,4 +279,26 @@ test.each([
   [new TypeError('a bug'), undefined],
 ])('%s has the error code %s', (error, code) => {
   expect(toHttpError(error)?.errorCode).toBe(code)
+})
+
+test('a lookup over HTTP/2 has a frame for its header and for each row', async () => {
+  const session = connect(server.url)
+  onTestFinished(() => session.destroy())
+  const request = session.request({ ':method': 'POST', ':path': '/query-stream' }).end(JSON.stringify({ sql: LOOKUP }))
+  const frames: unknown[] = []
+  request.on('data', (frame) => frames.push(JSON.parse(String(frame))))
+  const [[headers]] = await Promise.all([once(request, 'response'), once(request, 'end')])
+  expect([headers, frames]).toMatchObject([{ ':status': 200, 'content-type': DELIMITED }, plain])
+})
+
+test("a server does not follow a peer's redirect", async () => {
+  const peer = createServer(({ url }, response) =>
+    response.writeHead(url === '/moved' ? 200 : 307, { location: '/moved', connection: 'close' }).end('[]'),
+  )
+  onTestFinished(() => void peer.close())
+  await once(peer.listen(0, '127.0.0.1'), 'listening')
+  const host = { host: '127.0.0.1', port: (peer.address() as AddressInfo).port }
+  await expect(new PeerClient('http').fetchStatus(host, {} as never)).rejects.toMatchObject({
+    cause: { message: expect.stringContaining('redirect') },
+  })
 })

@@ -208,3 +208,11 @@ test('the watermark of a query is the earliest one that waits for a partition, o
   expect(slowestWatermark([held!(0), held!(null)])).toEqual(held!(null))
   expect(slowestWatermark([free!(2), free!(1), free!(null)])).toEqual(free!(2))
 })
+
+test('DESCRIBE FUNCTION marks optional and constant arguments', () =>
+  run(async (sql) => {
+    const { functions } = await sql.execute('DESCRIBE FUNCTION latest_by_offset;')
+    expect(functions[1].arguments).toMatchObject(
+      ['', 'constant', 'optional, constant'].map((description) => ({ description })),
+    )
+  }))

@@ -215,3 +215,11 @@ test.each([
     await play(sql, [['SHOW TOPICS;', { topics: named('s') }]])
   }),
 )
+
+test("DROP does not delete a topic that holds a Connect worker's configuration", () =>
+  run(async (sql) => {
+    await sql.client.admin.createTopic({ name: 'kept', partitions: 1, configs: { 'cleanup.policy': 'compact' } })
+    await sql.execute("CREATE STREAM c (n INT) WITH (KAFKA_TOPIC='kept', VALUE_FORMAT='JSON');")
+    await sql.client.produce('kept', [{ key: 'connector-a', value: '{"properties":{"connector.class":"a"}}' }])
+    expect(await sql.attempt('DROP STREAM c DELETE TOPIC;')).toMatch('kept cannot be deleted, because it holds')
+  }))
