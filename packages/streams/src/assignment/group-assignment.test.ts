@@ -18,15 +18,13 @@ type Members = Record<string, Member>
  */
 function assign(ids: string, members: Members, settings: Partial<AssignmentSettings> = {}): string[] {
   const inputOf = (id: string) => ({ topic: id[0]!, partition: Number(id[1]) })
-  const tasks = ids
-    .split(' ')
-    .map((id) => ({
-      id,
-      subtopology: id.charCodeAt(0),
-      partitions: [inputOf(id)],
-      endOffsetSum: id < 'a' ? 100 : undefined,
-      racks: [[id[1]!]],
-    }))
+  const tasks = ids.split(' ').map((id) => ({
+    id,
+    subtopology: id.charCodeAt(0),
+    partitions: [inputOf(id)],
+    endOffsetSum: id < 'a' ? 100 : undefined,
+    racks: [[id[1]!]],
+  }))
   const threads = Object.entries(members).map(([memberId, { owns, sums = {}, rack = null, tags = {} }]) => {
     const owned = owns?.split(' ') ?? []
     const offsetSums = new Map([...owned.map((id) => [id, RUNNING] as const), ...Object.entries(sums)])

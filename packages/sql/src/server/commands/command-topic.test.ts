@@ -10,7 +10,7 @@ test.each([
   ['{"commandId":"a"}', 'no version or no id'],
   ['{"version":1}', 'no version or no id'],
   ['{"version":1,"commandId":"a","change":{}}', 'unknown kind'],
-  ['{"version":3}', 'from a newer release'],
+  ['{"version":99}', 'from a newer release'],
   ['{"originalProperties":{}}', 'written by ksqlDB'],
 ])('a server stops at the command %s, until the operator skips it', (value, problem) =>
   run(async (sql) => {

@@ -88,10 +88,10 @@ test.each([false, true])('entries expire by time, also after reopening (with a w
     const range = { from: timeBytes(deleted), to: timeBytes(deleted + 150_000), isReverse: true }
     expect(Array.from(rows.range(range), ([key]) => key).reverse()).toEqual(live.filter((key) => isInRange(key, range)))
     const stored = [...model].filter((key) => Math.floor(timeOf(key) / 60_000) >= Math.floor((cutoff + 1) / 60_000))
-    expect([rows.size, [...tables.values()].reduce((sum, { size }) => sum + size, 0)]).toEqual([
-      stored.length,
-      stored.length,
-    ])
+    expect([...tables.values()].reduce((sum, { size }) => sum + size, 0)).toBe(rows.size)
+    expect(rows.size).toBeGreaterThanOrEqual(stored.length)
+    // With a watermark, one expired segment may remain. A segment has up to four entries here.
+    expect(rows.size).toBeLessThanOrEqual(stored.length + (isLimited ? 4 : 0))
     expect([...tables.values()].filter(({ size }) => size > 0).length).toBeLessThanOrEqual(5)
   }
 })
