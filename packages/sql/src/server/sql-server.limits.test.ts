@@ -129,6 +129,25 @@ describe('key lookups', () => {
     expect(response.resume().statusCode).toBe(403)
   })
 
+  it('responds to each of many simultaneous requests, among them invalid and cancelled ones', async () => {
+    const session = connectHttp2(sql.url)
+    onTestFinished(() => session.destroy())
+    const send = (text: string) =>
+      session.request({ ':method': 'POST', ':path': '/query-stream' }).end(JSON.stringify({ sql: text }))
+    const cases = [
+      [lookup, '\n[2]\n'],
+      ["SELECT n FROM shops WHERE shop = 'Ann''s';", '\n[1]\n'],
+      ['SELECT;', '"error_code":400'],
+    ] as const
+    await Promise.all(
+      Array.from({ length: 50 }, async (_, index) => {
+        const [text, expected] = cases[index % cases.length]!
+        const cancelled = send(lookup).on('finish', () => cancelled.destroy())
+        expect((await send(text).toArray()).join('')).toContain(expected)
+      }),
+    )
+  })
+
   it('sends the header and each row in an HTTP/2 frame of its own', async () => {
     const session = connectHttp2(sql.url)
     onTestFinished(() => session.destroy())

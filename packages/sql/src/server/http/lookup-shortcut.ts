@@ -4,7 +4,7 @@ import type { WebGuard } from '@ottla/http-server'
 import type { Clock, Logger } from '@ottla/platform'
 import type { SqlCaller } from '../cluster/caller.ts'
 import type { SqlService } from '../sql-service.ts'
-import { keepBody, parseJsonObject, readBody, toSqlRequest } from './request-body.ts'
+import { type BodyOutcome, keepBody, parseJsonObject, readBody, toSqlRequest } from './request-body.ts'
 import { chooseFormat, needsFrames, type ResultEncoder } from './result-formats.ts'
 
 interface Parts {
@@ -15,6 +15,18 @@ interface Parts {
   readonly logger: Logger
 }
 
+/** Limits the results that are held in memory, and how long the first of them waits. */
+const BATCH_SIZE_MAX = 32
+
+/** A request whose body has been read. */
+interface Received {
+  readonly request: IncomingMessage
+  readonly response: ServerResponse
+  readonly caller: SqlCaller
+  readonly body: BodyOutcome
+  readonly route: () => void
+}
+
 /**
  * Serves key lookups before they reach the router, whose hooks and promises cost more than the lookup itself. It responds
  * only with a successful result. Every other request goes on to the router, which also reports all errors.
@@ -22,6 +34,7 @@ interface Parts {
 export class LookupShortcut {
   readonly #parts: Parts
   readonly #bodyBytesMax: number
+  readonly #received: Received[] = []
 
   constructor(parts: Parts) {
     this.#parts = parts
@@ -36,32 +49,53 @@ export class LookupShortcut {
     if (caller === undefined) route()
     else {
       readBody(request, this.#bodyBytesMax, clock, (body) => {
-        if (typeof body === 'string' && this.#respond(request, response, caller, body)) return
-        keepBody(request, body)
-        route()
+        const count = this.#received.push({ request, response, caller, body, route })
+        if (count === 1) clock.afterTurn(() => this.#serveReceived())
+        else if (count === BATCH_SIZE_MAX) this.#serveReceived()
       })
     }
   }
 
-  /** Returns false if it has sent nothing. */
-  #respond(request: IncomingMessage, response: ServerResponse, caller: SqlCaller, body: string): boolean {
-    const { service, logger } = this.#parts
-    const isStream = request.url === '/query-stream'
-    try {
-      const format = chooseFormat(isStream ? 'query-stream' : 'query', request.headers.accept)
-      if (format.isAsync) return false
-      const result = service.lookUpAtOnce(toSqlRequest(parseJsonObject(body), isStream ? 'sql' : 'ksql'), caller)
-      if (result === undefined) return false
-      const encoder = format.open(result.header) as ResultEncoder
-      const parts = [encoder.header]
-      for (const row of result.rows) parts.push(encoder.row(row, false))
-      if (needsFrames(format, request)) sendFrames(response, format.type, parts)
-      else send(response, format.type, parts.join('') + encoder.end(undefined))
-      return true
-    } catch (error) {
-      logger.debug({ error }, 'passing a failed lookup to the router, which reports the error')
-      return response.headersSent
+  /**
+   * Serves the requests of one turn of the event loop: first all lookups, and then all responses. Repeating each step takes
+   * much less CPU time than alternating between parsing HTTP, reading the store and writing to a socket.
+   */
+  #serveReceived(): void {
+    const received = this.#received.splice(0)
+    const senders = received.map((one) => this.#attempt(() => this.#lookUp(one)))
+    for (const [index, { request, response, body, route }] of received.entries()) {
+      const sendResult = senders[index]
+      if (sendResult !== undefined) this.#attempt(sendResult)
+      if (response.headersSent) continue
+      keepBody(request, body)
+      route()
     }
+  }
+
+  #attempt<T>(step: () => T): T | undefined {
+    try {
+      return step()
+    } catch (error) {
+      this.#parts.logger.debug({ error }, 'passing a failed lookup to the router, which reports the error')
+      return undefined
+    }
+  }
+
+  /** Returns the function that sends the result, or undefined if the request must go to the router. */
+  #lookUp({ request, response, caller, body }: Received): (() => void) | undefined {
+    if (typeof body !== 'string') return undefined
+    const { service } = this.#parts
+    const isStream = request.url === '/query-stream'
+    const format = chooseFormat(isStream ? 'query-stream' : 'query', request.headers.accept)
+    if (format.isAsync) return undefined
+    const result = service.lookUpAtOnce(toSqlRequest(parseJsonObject(body), isStream ? 'sql' : 'ksql'), caller)
+    if (result === undefined) return undefined
+    const encoder = format.open(result.header) as ResultEncoder
+    const parts = [encoder.header]
+    for (const row of result.rows) parts.push(encoder.row(row, false))
+    if (needsFrames(format, request)) return () => sendFrames(response, format.type, parts)
+    const text = parts.join('') + encoder.end(undefined)
+    return () => send(response, format.type, text)
   }
 }
 

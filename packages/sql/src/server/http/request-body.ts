@@ -8,7 +8,7 @@ export type JsonBody = Readonly<Record<string, unknown>>
 const BODY_WITHIN_MS = 30_000
 const LINE_FEED = 10
 
-type BodyOutcome = string | ServiceError
+export type BodyOutcome = string | ServiceError
 
 /** The bodies that were read before their requests reached the router. */
 const earlyBodies = new WeakMap<IncomingMessage, BodyOutcome>()
