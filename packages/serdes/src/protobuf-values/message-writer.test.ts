@@ -25,10 +25,6 @@ const oddValues: unknown[] = [
 const typeOf = (text: string) => ProtobufSchema.parse(text, []).descriptor().messages[0]!
 
 class Generator extends SeededRandom {
-  pick<T>(choices: readonly T[]): T {
-    return choices[this.integer(choices.length)]!
-  }
-
   schema(): string {
     const isProto2 = this.chance(0.3)
     const field = (index: number) => `${this.pick(types)} f_${index} = ${this.pick([1, 14, 2045, 536_870_900]) + index}`
