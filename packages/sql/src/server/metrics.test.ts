@@ -1,0 +1,57 @@
+// @ts-nocheck
+import { expect, test } from 'vitest'
+import { observeService, sqlMetrics } from './metrics.ts'
+
+test('each metric reads its own value, and unknown offsets add no lag', () => {
+  const topicOffsets = [
+    [9, 4],
+    [3, -1],
+    [-1, 2],
+  ].map(([endOffset, committedOffset]) => ({ endOffset, committedOffset }))
+  const runner = (id, state, watermark) => ({
+    state,
+    query: { id },
+    restartCount: 1,
+    log: { failedRecordCount: 2, lateRecordCount: 3 },
+    report: () => ({ id, watermark, recordsPerSecond: 4, tasks: [{ topicOffsets }] }),
+  })
+  const runners = [
+    runner('A', 'RUNNING', { timestamp: 1500, heldBy: null }),
+    runner('B', 'RUNNING', { timestamp: null, heldBy: { topic: 't', partition: 1 } }),
+    runner('C', 'ERROR'),
+  ]
+  const samples = new Map()
+  observeService(
+    { observeAll: (definition, read) => samples.set(definition, read()) },
+    {
+      context: { logs: { droppedCount: 5 } },
+      commands: { state: { lastOffset: 6, problem: 'x' } },
+      persistent: { runners },
+      push: { running: { size: 7 } },
+      pull: { runningCount: 9, totalCount: 10, memory: { usedBytes: 11 } },
+    },
+  )
+  const format = (definition) =>
+    samples
+      .get(definition)
+      .map(({ labels, value }) => [...Object.values(labels), value].join(':'))
+      .join(' ')
+  expect(
+    Object.fromEntries(Object.entries(sqlMetrics).map(([name, definition]) => [name, format(definition)])),
+  ).toEqual({
+    queries: 'RUNNING:2 PAUSED:0 ERROR:1',
+    lag: 'A:8 B:8 C:8',
+    rate: 'A:4 B:4 C:4',
+    restarts: 'A:1 B:1 C:1',
+    failedRecords: 'A:2 B:2 C:2',
+    lateRecords: 'A:3 B:3 C:3',
+    watermark: 'A::1.5 B:t-1:0',
+    pushQueries: '7',
+    runningPullQueries: '9',
+    pullMemory: '11',
+    pullQueries: '10',
+    commandOffset: '6',
+    isDegraded: '1',
+    droppedLogEntries: '5',
+  })
+})
