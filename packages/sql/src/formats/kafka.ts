@@ -4,7 +4,6 @@ import type { Field } from '../types/sql-type.ts'
 import { toBigintValue, type Value } from '../types/value.ts'
 import { ColumnError, mismatchError } from './column-error.ts'
 import type { RowCodec } from './row-codec.ts'
-import { checkTime } from './scalar-text.ts'
 import { SlabWriter } from './slab-writer.ts'
 
 const TWO_TO_32 = 2 ** 32
@@ -33,7 +32,11 @@ export function createKafkaCodec({ name, type }: Field): RowCodec {
     case 'BIGINT':
       return codecOf(writeInt64, (bytes) => readInt64(sized(bytes, 8)))
     case 'TIMESTAMP':
-      return codecOf(writeInt64, (bytes) => checkTime(readInt64(sized(bytes, 8)), type))
+      return codecOf(writeInt64, (bytes) => {
+        const timeMs = readInt64(sized(bytes, 8))
+        if (typeof timeMs === 'number') return timeMs
+        throw ColumnError.within(mismatchError('an integer beyond 2^53', type), { field: name })
+      })
     case 'DOUBLE':
       return codecOf(writeDouble, (bytes) => bufferOf(sized(bytes, 8)).readDoubleBE(0))
     default:
