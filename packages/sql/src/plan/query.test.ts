@@ -452,6 +452,6 @@ it.each([
     `CREATE STREAM x (${repeat('c# INT', 21)}) WITH (KAFKA_TOPIC='x', PARTITIONS=1, FORMAT='JSON'); SELECT nothing FROM x`,
     '[unknown-column] Line 1, column 8: There is no column NOTHING. The columns are C0, C1, C2, C3, C4, C5, C6, C7, C8, C9, C10, C11, C12, C13, C14, C15, C16, C17, C18, C19 and more.',
   ],
-])('applies a limit only beyond its boundary (case %#)', async (sql, expected) => {
+])('applies a limit only beyond its boundary (case %#)', { tags: 'slow' }, async (sql, expected) => {
   expect(await describeOutcome(sql)).toEqual(expected)
 })
