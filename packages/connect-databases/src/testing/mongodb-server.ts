@@ -66,7 +66,13 @@ async function overflowOplog(client: MongoClient): Promise<void> {
   const fill = () => admin.command({ insert: 'filler', documents: [{ filler: 'x'.repeat(4_000_000) }] })
   const { operationTime } = await fill()
   const oplog = client.db('local').collection('oplog.rs')
-  while ((await oplog.findOne({}, { projection: { ts: 1 } }))!.ts.lessThanOrEqual(operationTime)) {
+  const hasOverflowed = () =>
+    oplog.findOne({}, { projection: { ts: 1 } }).then(
+      (oldest) => oldest?.ts.greaterThan(operationTime),
+      // The truncation can remove the oldest entry while it is being read.
+      (error) => (error.codeName === 'CappedPositionLost' ? false : Promise.reject(error)),
+    )
+  while (!(await hasOverflowed())) {
     await fill()
     // The server truncates the oplog in the background, and only up to its last checkpoint.
     await admin.command({ fsync: 1 })
