@@ -40,6 +40,18 @@ export {
 export { kraftVersionOf } from './image/kraft-version.ts'
 export { LayeredMap } from './image/layered-map.ts'
 export {
+  LINK_STATE,
+  type LinkedTopicImage,
+  type LinkedTopicState,
+  type LinkImage,
+  type LinkState,
+  linkedTopicOf,
+  linkStateOf,
+  producerIdFloorOf,
+  promotionEpochOf,
+  promotionEpochsName,
+} from './image/link-state.ts'
+export {
   endpointOf,
   liveBrokerIds,
   liveBrokers,
