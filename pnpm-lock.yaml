@@ -2100,6 +2100,55 @@ importers:
         specifier: 'catalog:'
         version: 3.3.6
 
+  packages/tables:
+    dependencies:
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@ottla/connect':
+        specifier: workspace:*
+        version: link:../connect
+      '@ottla/http-logins':
+        specifier: workspace:*
+        version: link:../http-logins
+      '@ottla/http-server':
+        specifier: workspace:*
+        version: link:../http-server
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../serdes
+      '@ottla/tiered-storage':
+        specifier: workspace:*
+        version: link:../tiered-storage
+      hyparquet:
+        specifier: 'catalog:'
+        version: 1.35.0
+      hyparquet-writer:
+        specifier: 'catalog:'
+        version: 0.17.0
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@ottla/broker':
+        specifier: workspace:*
+        version: link:../broker
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.11.1
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
   packages/testing:
     dependencies:
       '@ottla/broker':

@@ -1,0 +1,41 @@
+import { listAncestors, type TableMetadata } from './metadata.ts'
+
+/** The key of a table's `Progress`, as JSON, in each snapshot summary and in the table's properties. */
+export const PROGRESS_KEY = 'ottla.progress'
+
+/** How far a table has read one topic. */
+export interface TopicProgress {
+  readonly topic: string
+  readonly topicId: string
+  readonly clusterId: string
+  /** The offset of the next record, by partition. */
+  readonly offsets: Readonly<Record<number, number>>
+}
+
+/** An event that an operator should know of. */
+export interface Incident {
+  readonly timestampMs: number
+  readonly message: string
+}
+
+/** The state that the sink commits together with the rows. */
+export interface Progress {
+  readonly topics: readonly TopicProgress[]
+  /** The number of records that could not be written, and the cause of the last one. */
+  readonly rejectedCount?: number | undefined
+  readonly lastRejection?: Incident | undefined
+  /** The latest accepted gaps: records that retention deleted too early, and re-created topics. */
+  readonly gaps?: readonly Incident[] | undefined
+}
+
+/** Returns the table property that keeps a branch's progress after all of the sink's snapshots have expired. */
+export function progressPropertyOf(branch: string): string {
+  return branch === 'main' ? PROGRESS_KEY : `${PROGRESS_KEY}.${branch}`
+}
+
+/** Reads a table's progress. Snapshots come first, so that a table that was rolled back gets its rows again. */
+export function readProgress(metadata: TableMetadata, branch = 'main'): Progress {
+  const snapshot = listAncestors(metadata, branch).find(({ summary }) => summary?.[PROGRESS_KEY] !== undefined)
+  const json = snapshot?.summary[PROGRESS_KEY] ?? metadata.properties?.[progressPropertyOf(branch)]
+  return json === undefined ? { topics: [] } : (JSON.parse(json) as Progress)
+}
