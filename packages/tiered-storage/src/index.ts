@@ -34,8 +34,14 @@ export { loadMetadataSnapshot, type SnapshotLocation, saveMetadataSnapshot } fro
 export { DirectoryObjectStore } from './objects/directory-store.ts'
 export { MemoryObjectStore } from './objects/memory-store.ts'
 export type { ByteRange, ObjectContent, ObjectEntry, ObjectStore } from './objects/object-store.ts'
-export { type OpenRemoteStorageOptions, openRemoteStorage } from './open.ts'
+export { type OpenRemoteStorageOptions, openObjectStore, openRemoteStorage } from './open.ts'
 export type { ReadBatchesOptions, RemoteBatches } from './reading/segment-reader.ts'
 export { RemoteStorage, type RemoteStoragePlatform } from './remote-storage.ts'
-export { AIVEN_CLASS, LOCAL_CLASS, parseRemoteStorageSettings } from './settings/parse-settings.ts'
+export {
+  AIVEN_CLASS,
+  LOCAL_CLASS,
+  parseRemoteStorageSettings,
+  parseStoreSettings,
+  type StoreSettings,
+} from './settings/parse-settings.ts'
 export { remoteStorageTables } from './settings/tables.ts'

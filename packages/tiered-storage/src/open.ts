@@ -33,7 +33,11 @@ export async function openRemoteStorage({ platform, ...options }: OpenRemoteStor
   return new RemoteStorage(platform, objects, opened, { ...settings, keyRing })
 }
 
-async function openObjectStore(platform: RemoteStoragePlatform, store: StoreSettings): Promise<ObjectStore> {
+/** Opens a store without sending a request. */
+export async function openObjectStore(
+  platform: Pick<RemoteStoragePlatform, 'clock' | 'disk' | 'logger'>,
+  store: StoreSettings,
+): Promise<ObjectStore> {
   if (store.kind === 'directory') return new DirectoryObjectStore(platform.disk, store.directory)
   if (store.kind === 'azure') {
     const { AzureObjectStore } = await import('./objects/azure-store.ts')

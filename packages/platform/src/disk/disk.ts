@@ -26,6 +26,11 @@ export interface Disk {
   makeDirectory(path: string): Promise<void>
   /** Renames a file or directory atomically, replacing any file at `to`. */
   rename(from: string, to: string): Promise<void>
+  /**
+   * Creates a small file with synced content, in one atomic step that fails with `exists` if the name is taken. A crash
+   * may leave a draft whose path starts with `path`.
+   */
+  createExclusively?(path: string, bytes: Uint8Array): Promise<void>
   /** Removes a file, or a directory recursively. Succeeds if the path does not exist. */
   remove(path: string): Promise<void>
   /**

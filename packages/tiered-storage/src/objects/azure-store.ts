@@ -25,7 +25,7 @@ interface BlobService {
 interface Container {
   readonly url: string
   getBlockBlobClient(key: string): {
-    upload(body: Buffer, length: number, options: Options): Promise<unknown>
+    upload(body: Buffer, length: number, options: Options & { conditions?: { ifNoneMatch: string } }): Promise<unknown>
     stageBlock(id: string, body: Buffer, length: number, options: Options): Promise<unknown>
     commitBlockList(ids: string[], options: Options): Promise<unknown>
     download(
@@ -81,6 +81,16 @@ export class AzureObjectStore implements ObjectStore {
       signal,
     )
     if (ids.length > 0) await write((options) => blob.commitBlockList(ids, options))
+  }
+
+  create(key: string, bytes: Uint8Array, signal?: AbortSignal): Promise<boolean> {
+    const blob = this.#container.getBlockBlobClient(key)
+    return this.#call('write', key, signal, (options) =>
+      blob.upload(bufferOf(bytes), bytes.length, { ...options, conditions: { ifNoneMatch: '*' } }).then(
+        () => true,
+        (error) => (['BlobAlreadyExists', 'ConditionNotMet'].includes(error.code) ? false : Promise.reject(error)),
+      ),
+    )
   }
 
   get(key: string, range?: ByteRange, signal?: AbortSignal): Promise<Uint8Array> {

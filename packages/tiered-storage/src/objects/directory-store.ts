@@ -54,6 +54,22 @@ export class DirectoryObjectStore implements ObjectStore {
     for (const directory of [...parents, this.location]) await guard(this.#disk.syncDirectory(directory))
   }
 
+  async create(key: string, bytes: Uint8Array): Promise<boolean> {
+    const disk = this.#disk
+    if (!disk.createExclusively)
+      throw new RemoteStorageError('settings', `${this.location} cannot create files atomically`)
+    const directories = [...this.#parentsOf(key), this.location]
+    try {
+      await disk.makeDirectory(directories[0]!)
+      await disk.createExclusively(this.#pathOf(key), bytes)
+      for (const directory of directories) await disk.syncDirectory(directory)
+      return true
+    } catch (error) {
+      if (error instanceof DiskError && error.kind === 'exists' && error.operation === 'create') return false
+      throw translate(error, 'write', key)
+    }
+  }
+
   async get(key: string, range?: ByteRange): Promise<Uint8Array> {
     try {
       const file = await this.#disk.open(this.#pathOf(key), 'read')

@@ -27,6 +27,12 @@ export class MemoryObjectStore implements ObjectStore {
     this.objects.set(key, { bytes: concatenate(pieces), modifiedMs: this.#clock?.now() ?? 0 })
   }
 
+  async create(key: string, bytes: Uint8Array): Promise<boolean> {
+    if (this.objects.has(key)) return false
+    this.objects.set(key, { bytes: new Uint8Array(bytes), modifiedMs: this.#clock?.now() ?? 0 })
+    return true
+  }
+
   async get(key: string, range?: ByteRange): Promise<Uint8Array> {
     const bytes = this.objects.get(key)?.bytes
     if (bytes === undefined) throw missingObject(key)

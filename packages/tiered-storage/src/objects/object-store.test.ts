@@ -61,6 +61,15 @@ function behavesAsAStore(openStorage: () => Promise<RemoteStorage>): void {
     expect(await keysIn(objects, '')).toEqual([])
   })
 
+  it('lets exactly one of several concurrent calls create an object', async () => {
+    const { objects } = await openStorage()
+    const results = await Promise.all([0, 1, 2, 3].map((index) => objects.create!('c/d', Uint8Array.of(index))))
+    expect(results.filter(Boolean)).toHaveLength(1)
+    expect([...(await objects.get('c/d'))]).toEqual([results.indexOf(true)])
+    expect(await keysIn(objects, 'c/')).toEqual(['c/d 1'])
+    await objects.delete('c/d')
+  })
+
   it('passes the check, copies a segment of several parts and leaves nothing after its deletion', async () => {
     const storage = await openStorage()
     await storage.check()

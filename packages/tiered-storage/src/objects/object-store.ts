@@ -9,6 +9,11 @@ export interface ObjectStore {
   readonly isFileSystem?: boolean
   /** Creates or replaces an object. The object appears completely or not at all, and is durable when the call resolves. */
   put(key: string, content: ObjectContent, signal?: AbortSignal): Promise<void>
+  /**
+   * Like `put`, but returns false and changes nothing if the object exists. Of concurrent calls, at most one succeeds.
+   * A call whose response was lost may be retried inside the store, and then returns false for its own object.
+   */
+  create?(key: string, bytes: Uint8Array, signal?: AbortSignal): Promise<boolean>
   /** Reads an object or a range of it. The result is shorter than the range only if the object ends before it. */
   get(key: string, range?: ByteRange, signal?: AbortSignal): Promise<Uint8Array>
   /** Deletes an object. Succeeds if the object does not exist. */

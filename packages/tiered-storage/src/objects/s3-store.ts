@@ -122,6 +122,16 @@ export class S3ObjectStore implements ObjectStore {
     }
   }
 
+  create(key: string, Body: Uint8Array, signal?: AbortSignal): Promise<boolean> {
+    const command = new sdk.PutObjectCommand({ Bucket: this.#bucket, Key: key, Body, IfNoneMatch: '*' })
+    return this.#call('write', key, signal, (options) =>
+      this.#client.send(command, options).then(
+        () => true,
+        (error) => (statusOf(error) === 412 ? false : Promise.reject(error)),
+      ),
+    )
+  }
+
   get(key: string, range?: ByteRange, signal?: AbortSignal): Promise<Uint8Array> {
     const { clock } = this.#platform
     const Range = range && `bytes=${range.position}-${range.position + range.sizeBytes - 1}`
@@ -259,7 +269,14 @@ const ADVICE: Readonly<Record<string, string>> = {
   PermanentRedirect: CHECK_REGION,
 }
 /** S3 reports these temporary conditions with a status below 500. */
-const TEMPORARY = ['RequestTimeout', 'OperationAborted', 'XAmzContentSHA256Mismatch', 'IncompleteBody', 'BadDigest']
+const TEMPORARY = [
+  'RequestTimeout',
+  'OperationAborted',
+  'XAmzContentSHA256Mismatch',
+  'IncompleteBody',
+  'BadDigest',
+  'ConditionalRequestConflict',
+]
 /** The same for STS, which issues the credentials of a role. */
 const TEMPORARY_AT_STS = ['Throttling', 'IDPCommunicationError', 'IDPCommunicationErrorException']
 const ROLE_VARIABLES = [

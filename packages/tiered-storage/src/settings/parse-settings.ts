@@ -92,6 +92,18 @@ export function parseRemoteStorageSettings(settings: ReadonlyMap<string, string>
   }
 }
 
+/** Reads the `storage.*` settings of one store, for a program that keeps other objects than segments in it. */
+export function parseStoreSettings(
+  kind: StoreKind,
+  settings: ReadonlyMap<string, string>,
+  prefix: string,
+): StoreSettings {
+  const reader = new SettingReader(settings, prefix)
+  const store = readStore(reader, kind)
+  reader.finish()
+  return store
+}
+
 type Storage = Pick<RemoteStorageSettings, 'store' | 'layout'>
 
 function readLocal(reader: SettingReader, url: StorageUrl | undefined): Storage {

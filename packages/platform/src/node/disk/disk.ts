@@ -92,6 +92,19 @@ export class NodeDisk implements Disk {
     })
   }
 
+  async createExclusively(path: string, bytes: Uint8Array): Promise<void> {
+    const draft = `${path}.${crypto.randomUUID()}.tmp`
+    try {
+      await fs.promises.writeFile(draft, bytes, { flush: true })
+      // Unlike a rename, a link never replaces a file.
+      await fs.promises.link(draft, path)
+    } catch (error) {
+      throw diskError('create', path, error)
+    } finally {
+      await this.remove(draft)
+    }
+  }
+
   remove(path: string): Promise<void> {
     return new Promise((resolve, reject) => {
       fs.rm(path, { recursive: true, force: true }, (error) => {
