@@ -588,6 +588,9 @@ importers:
       '@ottla/streams':
         specifier: workspace:*
         version: link:../../packages/streams
+      '@ottla/tables':
+        specifier: workspace:*
+        version: link:../../packages/tables
       '@ottla/testing':
         specifier: workspace:*
         version: link:../../packages/testing
@@ -692,6 +695,9 @@ importers:
       '@ottla/platform':
         specifier: workspace:*
         version: link:../../packages/platform
+      '@ottla/tables':
+        specifier: workspace:*
+        version: link:../../packages/tables
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
@@ -2117,12 +2123,18 @@ importers:
       '@ottla/java-compat':
         specifier: workspace:*
         version: link:../java-compat
+      '@ottla/operations':
+        specifier: workspace:*
+        version: link:../operations
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
       '@ottla/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@ottla/security':
+        specifier: workspace:*
+        version: link:../security
       '@ottla/serdes':
         specifier: workspace:*
         version: link:../serdes
@@ -2376,6 +2388,9 @@ importers:
       '@ottla/rig':
         specifier: workspace:*
         version: link:../rig
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../../packages/serdes
       '@ottla/sql-client':
         specifier: workspace:*
         version: link:../../packages/sql-client

@@ -22,9 +22,19 @@ export { type ClusterNodeOptions, kafkaNode, ottlaNode } from './cluster-node.ts
 export { FrameSplitter } from './frame-splitter.ts'
 export { freePort, freePortRange, freePorts } from './free-port.ts'
 export {
+  hasTableReaders,
+  startJavaCatalog,
+  type TableQuery,
+  TableReader,
+  type TableRow,
+  tableReadersPython,
+} from './iceberg.ts'
+export {
   debeziumPluginPath,
   findJava,
   flinkJars,
+  ICEBERG_VERSION,
+  icebergJars,
   type JavaTools,
   kafkaJars,
   kafkaShellJars,

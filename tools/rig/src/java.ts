@@ -101,6 +101,21 @@ export function flinkJars(version: string, connectorVersion: string): Promise<st
   ])
 }
 
+export const ICEBERG_VERSION = '1.10.1'
+
+/** Returns the directory with Apache Iceberg's reader, its REST catalog and its Connect sink. */
+export function icebergJars(): Promise<string> {
+  const parts = ['core', 'data', 'parquet', 'orc', 'kafka-connect']
+  return download(join(cacheFolder('iceberg', ICEBERG_VERSION), 'jars'), `Apache Iceberg ${ICEBERG_VERSION}`, [
+    ...parts.map((part) => ['org.apache.iceberg', `iceberg-${part}`, ICEBERG_VERSION]),
+    // The servlet of the REST catalog is published with the tests.
+    ['org.apache.iceberg', 'iceberg-core', ICEBERG_VERSION, 'tests'],
+    ['org.eclipse.jetty', 'jetty-servlet', '11.0.24'],
+    ['org.xerial', 'sqlite-jdbc', '3.50.3.0'],
+    ...['api', 'runtime'].map((part) => ['org.apache.hadoop', `hadoop-client-${part}`, '3.4.1']),
+  ])
+}
+
 /** The group, artifact and version of a Maven dependency. */
 type Dependency = readonly string[]
 
