@@ -23,6 +23,7 @@ export { answerConfig, describeConfig } from './config/config-answer.ts'
 export type { ConfigDef, ConfigKey, ConfigOf, ConfigType, ConfigValue } from './config/config-def.ts'
 export { type Properties, parseConfig, validateConfig } from './config/config-def.ts'
 export { type Original, type OriginalSetting, originalSetting } from './config/original-settings.ts'
+export { detectingConverter } from './converters/detecting-converter.ts'
 export { converters, headerConverters } from './converters/index.ts'
 export type {
   AlteredOffset,

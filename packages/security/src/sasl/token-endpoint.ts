@@ -1,7 +1,6 @@
 import { type Clock, maskUrlPasswords } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { claimsOf } from './json-web-token.ts'
-import type { TokenProvider } from './oauth-bearer.ts'
 import { cachedTokens, type TokenCacheWorld } from './token-cache.ts'
 
 /** The grant-specific parts of a token request. */
@@ -27,7 +26,7 @@ const ANSWER_BYTES_MAX = 1 << 20
 export function endpointTokens(
   endpoint: TokenEndpoint,
   world: TokenCacheWorld & { readonly fetch: Fetch },
-): TokenProvider {
+): () => Promise<string> {
   return cachedTokens(() => requestToken(endpoint, world.clock, world.fetch), world)
 }
 
@@ -79,12 +78,12 @@ async function requestToken(
 }
 
 /** The body of a response, up to a limit. */
-export async function textOf(response: Response): Promise<string> {
+export async function textOf(response: Response, bytesMax = ANSWER_BYTES_MAX): Promise<string> {
   const chunks: Uint8Array[] = []
   let sizeBytes = 0
   for await (const chunk of response.body ?? []) {
     sizeBytes += chunk.length
-    if (sizeBytes > ANSWER_BYTES_MAX) throw new Error(`its response is longer than ${ANSWER_BYTES_MAX} bytes`)
+    if (sizeBytes > bytesMax) throw new Error(`its response is longer than ${bytesMax} bytes`)
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString()

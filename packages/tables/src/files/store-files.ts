@@ -1,0 +1,102 @@
+import type { Platform } from '@ottla/platform'
+import {
+  type ByteRange,
+  DirectoryObjectStore,
+  type ObjectContent,
+  type ObjectEntry,
+  type ObjectStore,
+  openObjectStore,
+  parseStoreSettings,
+  RemoteStorageError,
+} from '@ottla/tiered-storage'
+import type { StringMap } from '../format/metadata.ts'
+import { PermanentError } from '../format/permanent-error.ts'
+import { type Location, parseLocation, STORAGE_NAMES } from './locations.ts'
+import type { TableFiles } from './table-files.ts'
+
+type StorePlatform = Pick<Platform, 'clock' | 'disk' | 'logger'>
+
+const PREFIX = 'iceberg.catalog.'
+
+/** Files in directories and buckets. A bucket's store is opened when a location first names it. */
+export class StoreFiles implements TableFiles {
+  readonly #platform: StorePlatform
+  readonly #catalog: { readonly properties: StringMap }
+  readonly #stores = new Map<string, Promise<ObjectStore>>()
+
+  /** The properties are read late, because a REST catalog adds its own when it is first asked. */
+  constructor(platform: StorePlatform, catalog: { readonly properties: StringMap }) {
+    this.#platform = platform
+    this.#catalog = catalog
+  }
+
+  put(uri: string, content: ObjectContent, signal?: AbortSignal): Promise<void> {
+    return this.#call(uri, (store, key) => store.put(key, content, signal))
+  }
+
+  create(uri: string, bytes: Uint8Array, signal?: AbortSignal): Promise<boolean> {
+    return this.#call(uri, (store, key) => store.create!(key, bytes, signal))
+  }
+
+  get(uri: string, range?: ByteRange, signal?: AbortSignal): Promise<Uint8Array> {
+    return this.#call(uri, (store, key) => store.get(key, range, signal))
+  }
+
+  delete(uri: string, signal?: AbortSignal): Promise<void> {
+    return this.#call(uri, (store, key) => store.delete(key, signal))
+  }
+
+  /** The keys of the entries are spelled like the prefix: `file:/a` and `file:///a` are the same directory. */
+  async *list(prefix: string, signal?: AbortSignal): AsyncGenerator<ObjectEntry> {
+    try {
+      const [store, key] = await this.#resolve(prefix)
+      for await (const entry of store.list(key, signal)) yield { ...entry, key: prefix + entry.key.slice(key.length) }
+    } catch (error) {
+      throw classify(error)
+    }
+  }
+
+  async close(): Promise<void> {
+    for (const store of await Promise.allSettled(this.#stores.values()))
+      if (store.status === 'fulfilled') store.value.close?.()
+  }
+
+  async #call<T>(uri: string, work: (store: ObjectStore, key: string) => Promise<T>): Promise<T> {
+    try {
+      return await work(...(await this.#resolve(uri)))
+    } catch (error) {
+      throw classify(error)
+    }
+  }
+
+  async #resolve(uri: string): Promise<[ObjectStore, key: string]> {
+    const location = parseLocation(uri)
+    const { kind, root, key } = location
+    if (kind === 'directory') {
+      // A store syncs the directories up to its own, and removes the empty ones, so it must not start at the root.
+      const parts = key.split('/')
+      const { warehouse } = this.#catalog.properties
+      const depth = uri.startsWith(`${warehouse}/`) ? uri.slice(`${warehouse}/`.length).split('/').length : 2
+      return [
+        new DirectoryObjectStore(this.#platform.disk, `/${parts.slice(0, -depth).join('/')}`),
+        parts.slice(-depth).join('/'),
+      ]
+    }
+    if (!this.#stores.has(root)) this.#stores.set(root, this.#open(location))
+    return [await this.#stores.get(root)!, key]
+  }
+
+  #open({ kind, settings }: Location): Promise<ObjectStore> {
+    const given = Object.entries(this.#catalog.properties)
+      .map(([name, value]) => [STORAGE_NAMES.get(name) ?? name, value] as const)
+      .filter(([name]) => name.startsWith('storage.') && name.startsWith('storage.azure.') === (kind === 'azure'))
+    const all = new Map([...Object.entries(settings), ...given].map(([name, value]) => [PREFIX + name, value]))
+    if (all.has(`${PREFIX}storage.azure.connection.string`)) all.delete(`${PREFIX}storage.azure.account.name`)
+    return openObjectStore(this.#platform, parseStoreSettings(kind, all, PREFIX))
+  }
+}
+
+function classify(error: unknown): unknown {
+  const isPermanent = error instanceof RemoteStorageError && (error.kind === 'denied' || error.kind === 'settings')
+  return isPermanent ? new PermanentError(error.message, { cause: error }) : error
+}

@@ -1,0 +1,122 @@
+import { HttpError } from '@ottla/http-server'
+import { messageOf, splitList } from '@ottla/platform'
+import { BuiltInCatalog } from '../catalog/built-in-catalog.ts'
+import type { Catalog, TableName } from '../catalog/catalog.ts'
+import type { StringMap } from '../format/metadata.ts'
+import type { FoundTable } from './describe-table.ts'
+import { buildConnectorSettings, defaultTableName, type NewTableRequest } from './new-table.ts'
+import type { Connector, TableConnectors } from './table-connectors.ts'
+import { listTopics, type Viewer } from './viewer.ts'
+
+/** The connector that this server creates for a table has the table's name after this prefix. */
+const CONNECTOR_PREFIX = 'table-'
+
+interface KnownConnectors {
+  readonly all: ReadonlyMap<string, Connector>
+  readonly problem?: string
+}
+
+/** Finds, creates and deletes tables. It keeps no state: a table is an entry in the catalog, a connector, or both. */
+export class TableAdmin {
+  readonly #catalog: Catalog
+  readonly #connectors: TableConnectors
+  readonly #defaults: StringMap
+
+  constructor(catalog: Catalog, connectors: TableConnectors, defaults: StringMap) {
+    this.#catalog = catalog
+    this.#connectors = connectors
+    this.#defaults = defaults
+  }
+
+  async *list(user: Viewer): AsyncGenerator<FoundTable> {
+    const connectors = await this.#listConnectors(user)
+    const stored = this.#catalog instanceof BuiltInCatalog ? await this.#catalog.listNames() : undefined
+    if (stored === undefined && connectors.problem) throw new HttpError(503, connectors.problem)
+    const names = [
+      ...(stored ?? []).map(({ namespace, name }) => [...namespace, name].join('.')),
+      ...[...connectors.all.keys()]
+        .filter((name) => name.startsWith(CONNECTOR_PREFIX))
+        .map((name) => name.slice(CONNECTOR_PREFIX.length)),
+    ]
+    for (const name of new Set(names.sort())) {
+      const table = await this.#load(name, connectors)
+      if (table !== undefined && (await user.mayRead(table.topics))) yield table
+    }
+  }
+
+  /** Accepts a full name, a name in the default namespace, or the topic after which a table was named. */
+  async find(user: Viewer, given: string): Promise<FoundTable> {
+    const connectors = await this.#listConnectors(user)
+    for (const name of new Set([given.includes('.') ? given : `default.${given}`, defaultTableName(given)])) {
+      const table = await this.#load(name, connectors)
+      if (table !== undefined && (await user.mayRead(table.topics))) return table
+    }
+    throw new HttpError(404, `there is no table ${given}, or you may not read its topics`)
+  }
+
+  async create(user: Viewer, request: NewTableRequest) {
+    const { topic } = request
+    await user.requireManager()
+    if (!(await user.mayRead([topic]))) throw new HttpError(403, `there is no topic ${topic}, or you may not read it`)
+    const settings = await buildConnectorSettings(request, this.#defaults, user.client)
+    const name = settings['iceberg.tables']!
+    const existing = await this.#load(name, { all: await this.#connectors.list(user) })
+    // A table whose connector was deleted continues from its position, but never with another topic.
+    if (existing?.connector || existing?.topics.some((other) => other !== topic))
+      throw new HttpError(409, `the table ${name} exists; choose another name`)
+    const [described] = await user.client.admin.topics.describe([topic])
+    await this.#connectors.create(user, CONNECTOR_PREFIX + name, settings)
+    return { name, connector: CONNECTOR_PREFIX + name, hasTopic: !described!.error, isResumed: existing !== undefined }
+  }
+
+  async delete(user: Viewer, given: string, purges: boolean) {
+    await user.requireManager()
+    const { name, connector, connectProblem } = await this.find(user, given)
+    if (connectProblem !== undefined) throw new HttpError(503, connectProblem)
+    const purged = purges && this.#catalog instanceof BuiltInCatalog ? this.#catalog : undefined
+    if (purges && !purged)
+      throw new HttpError(400, 'only tables of the built-in catalog can be purged; drop this one in its catalog')
+    const writer = connector?.info.name
+    if (writer !== undefined) {
+      if (writer !== CONNECTOR_PREFIX + name)
+        throw new HttpError(409, `${name} is written by the connector ${writer}; delete that first`)
+      if (purges) await this.#connectors.stop(user, writer)
+      await this.#connectors.delete(user, writer)
+    }
+    await purged?.purgeTable(parseName(name))
+    return { name, isPurged: purges }
+  }
+
+  async #load(name: string, { all, problem }: KnownConnectors): Promise<FoundTable | undefined> {
+    if (!/^[^.]+(\.[^.]+)+$/.test(name)) return undefined
+    const metadata = (await this.#catalog.loadTable(parseName(name)))?.metadata
+    const own = all.get(CONNECTOR_PREFIX + name)
+    if (metadata === undefined && own === undefined) return undefined
+    const topics = [...new Set([...(metadata ? listTopics(metadata) : []), ...splitList(own?.info.config.topics)])]
+    return {
+      name,
+      topics,
+      metadata,
+      connector: own ?? all.get(metadata?.properties?.['ottla.connector'] ?? ''),
+      connectProblem: problem,
+    }
+  }
+
+  async #listConnectors(user: Viewer): Promise<KnownConnectors> {
+    const unknown = (reason: string) => ({
+      all: new Map(),
+      problem: `the state of the connectors is unknown: ${reason}`,
+    })
+    if (!(await user.mayOnCluster('describe-configs')))
+      return unknown('it needs the permission DescribeConfigs on the cluster')
+    return this.#connectors.list(user).then(
+      (all) => ({ all }),
+      (error) => unknown(messageOf(error)),
+    )
+  }
+}
+
+function parseName(name: string): TableName {
+  const parts = name.split('.')
+  return { namespace: parts.slice(0, -1), name: parts.at(-1)! }
+}
