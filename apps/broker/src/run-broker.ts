@@ -108,6 +108,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
     const findLocalRegistry = async () => companions?.findRegistry()
     const place = registryPlaceOf(config)
     const hasRegistry = place.urls !== undefined || companions?.hasRegistry
+    const schemas = new BrokerSchemas(place, platform, findLocalRegistry)
     const starting = Broker.start({
       platform,
       config,
@@ -117,7 +118,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
       onFatal,
       telemetry: monitoring?.exporter,
       stopSignal: stop.signal,
-      ...(hasRegistry && { schemaIds: new BrokerSchemas(place, platform, findLocalRegistry) }),
+      ...(hasRegistry && { schemaIds: schemas, linkRegistries: schemas }),
     }).catch((error: unknown) => {
       if (stop.signal.aborted && error === stop.signal.reason) return undefined
       throw error

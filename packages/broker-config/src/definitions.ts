@@ -3,6 +3,7 @@ import { auditSettings } from './settings/audit.ts'
 import { authorizationSettings } from './settings/authorization.ts'
 import { balancerSettings } from './settings/balancer.ts'
 import { clientMetricsSettings } from './settings/client-metrics.ts'
+import { clusterLinkSettings } from './settings/cluster-links.ts'
 import { groupSettings } from './settings/group.ts'
 import { groupKindsSettings } from './settings/group-kinds.ts'
 import { groupsSettings } from './settings/groups.ts'
@@ -31,6 +32,7 @@ export const brokerSubjects = {
   'log-cleaner': logCleanerSettings,
   replication: replicationSettings,
   balancer: balancerSettings,
+  'cluster-links': clusterLinkSettings,
   'topic-policy': topicPolicySettings,
   quorum: quorumSettings,
   groups: groupsSettings,
@@ -54,6 +56,7 @@ const brokerTable = {
   ...logCleanerSettings,
   ...replicationSettings,
   ...balancerSettings,
+  ...clusterLinkSettings,
   ...topicPolicySettings,
   ...quorumSettings,
   ...groupsSettings,

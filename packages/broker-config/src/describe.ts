@@ -11,6 +11,7 @@ import {
 import { UNLIMITED } from './limits.ts'
 import { auditSettings } from './settings/audit.ts'
 import { balancerSettings } from './settings/balancer.ts'
+import { clusterLinkSettings } from './settings/cluster-links.ts'
 import { topicPolicySettings } from './settings/topic-policy.ts'
 
 /** The source of a config value, numbered as in DescribeConfigs. */
@@ -171,6 +172,7 @@ const UNLISTED: readonly string[] = [
   'log.truncated.retention.ms',
   ...Object.keys(auditSettings),
   ...Object.keys(balancerSettings),
+  ...Object.keys(clusterLinkSettings),
   ...Object.keys(topicPolicySettings),
   'group.streams.topology.description.enable',
   'super.users',

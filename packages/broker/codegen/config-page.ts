@@ -9,6 +9,7 @@ const SUBJECTS: Readonly<Record<keyof typeof brokerSubjects, string>> = {
   'log-cleaner': 'Compaction',
   replication: 'Replication',
   balancer: 'Balancer (Ottla only)',
+  'cluster-links': 'Cluster links (Ottla only)',
   'topic-policy': 'Topic policies (Ottla only)',
   quorum: 'Controller quorum',
   groups: 'Groups and their offsets',

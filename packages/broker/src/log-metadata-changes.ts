@@ -2,6 +2,7 @@ import {
   BALANCER_STATE,
   ConfigResourceType,
   type ImageChanges,
+  LINK_STATE,
   type MetadataImage,
   parseConfigKey,
 } from '@ottla/metadata'
@@ -42,7 +43,7 @@ export function logMetadataChanges(logger: Logger, image: MetadataImage, delta: 
 /** Lists the changed configs by name only, because values may be secrets. */
 function alteredSettings(image: MetadataImage, { base, changedConfigs }: ImageChanges): string[] {
   return [...changedConfigs].flatMap((key) => {
-    if (key === BALANCER_STATE.key) return []
+    if (key === BALANCER_STATE.key || key === LINK_STATE.key) return []
     const { resourceType, resourceName } = parseConfigKey(key)
     const isOldTopic = (each: MetadataImage) => each.topicsByName.has(resourceName)
     if (resourceType === ConfigResourceType.TOPIC && !(isOldTopic(base) && isOldTopic(image))) return []

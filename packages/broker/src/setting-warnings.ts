@@ -1,5 +1,5 @@
 import { brokerNameWarnings, type ConfigScope, isUnderstood, settingOf, supportWarnings } from '@ottla/broker-config'
-import { BALANCER_STATE, ConfigResourceType, type MetadataImage, parseConfigKey } from '@ottla/metadata'
+import { BALANCER_STATE, ConfigResourceType, LINK_STATE, type MetadataImage, parseConfigKey } from '@ottla/metadata'
 import type { Logger } from '@ottla/platform'
 import { describeResource, firstFew } from './log-metadata-changes.ts'
 
@@ -15,7 +15,7 @@ export function warnOfSettings(
 ): void {
   const lines = new Map<string, { settings: Set<string>; resources: string[] }>()
   for (const key of keys) {
-    if (key === BALANCER_STATE.key) continue
+    if (key === BALANCER_STATE.key || key === LINK_STATE.key) continue
     const before = base.configs.get(key)
     const set = [...(image.configs.get(key) ?? [])].filter(([name, text]) => before?.get(name) !== text)
     if (set.length === 0) continue

@@ -43,6 +43,14 @@ export type {
   Subtopology,
   TopologyDescription,
 } from './admin/groups/streams-groups.ts'
+export type {
+  CutoverOptions,
+  LinkAdmin,
+  LinkDescription,
+  LinkedGroup,
+  LinkedTopic,
+  LinkSettings,
+} from './admin/links.ts'
 export type { BrokerStorage, LogDirectory, ReplicaPlace, StoredReplica, TopicTiering } from './admin/log-dirs.ts'
 export type { Outcome } from './admin/outcome.ts'
 export { succeeded } from './admin/outcome.ts'

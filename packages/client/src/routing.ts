@@ -13,7 +13,7 @@ export interface Router {
   /** Returns a connection to any broker. */
   anyConnection(): Promise<Connection>
   /** Returns a connection to one broker. */
-  connectionTo(brokerId: number): Promise<Connection>
+  connectionTo(brokerId: number, purpose?: ConnectionPurpose): Promise<Connection>
   /** Returns a connection to a partition's leader. */
   leaderOf(topic: string, partition: number, purpose?: ConnectionPurpose): Promise<Connection>
   /** Sends a request that any broker can serve. */

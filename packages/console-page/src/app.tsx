@@ -1,3 +1,4 @@
+import { Links } from './views/links.tsx'
 import type { FunctionComponent } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { followLink, href, param, viewPath } from './address.ts'
@@ -40,6 +41,7 @@ const sections: readonly Section[] = [
   { title: 'Groups', key: 'g', views: { '/groups': Groups, '/group': Group } },
   { title: 'Brokers', key: 'b', views: { '/brokers': Brokers, '/broker': Broker } },
   { title: 'Replication', key: 'r', views: { '/replication': Replication } },
+  { title: 'Links', key: 'n', views: { '/links': Links } },
   { title: 'Transactions', key: 'x', views: { '/transactions': Transactions } },
   { title: 'Schemas', key: 's', views: { '/schemas': Subjects, '/subject': Subject } },
   { title: 'Connectors', key: 'c', views: { '/connectors': Connectors, '/connector': Connector } },

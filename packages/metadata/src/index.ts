@@ -40,6 +40,7 @@ export {
 export { kraftVersionOf } from './image/kraft-version.ts'
 export { LayeredMap } from './image/layered-map.ts'
 export {
+  findLinkCoordinator,
   LINK_STATE,
   type LinkedTopicImage,
   type LinkedTopicState,
@@ -48,8 +49,8 @@ export {
   linkedTopicOf,
   linkStateOf,
   producerIdFloorOf,
-  promotionEpochOf,
-  promotionEpochsName,
+  sumLeaderEpochs,
+  supportsLinks,
 } from './image/link-state.ts'
 export {
   endpointOf,
@@ -77,11 +78,13 @@ export {
   hasScramCredentials,
   isElrEnabled,
   KRAFT_VERSION,
+  LINKS_FEATURE,
   METADATA_VERSION,
   MetadataVersion,
   metadataVersionOf,
   newestFeatures,
   recordVersions,
+  registeredFeatures,
   SHARE_VERSION,
   STREAMS_VERSION,
   supportedFeatures,

@@ -6,8 +6,9 @@ import { Writer } from './writer.ts'
 /** The tag of Ottla's protocol extensions: "ot" in ASCII. Kafka numbers its tags from 0 and skips unknown ones. */
 const EXTENSION_TAG = 0x6f74
 
-/** A heartbeat can carry two extensions, so the later one has the next tag. */
+/** Some messages can carry several extensions, so the later ones have the next tags. */
 function tagOf({ name }: { readonly name: string }): number {
+  if (name.startsWith('Link')) return EXTENSION_TAG + 2
   return name === 'LogEndReport' ? EXTENSION_TAG + 1 : EXTENSION_TAG
 }
 
@@ -19,6 +20,14 @@ export function asExtension<T>(codec: MessageCodec<T>, value: MessageInput<T>): 
   const writer = new Writer()
   codec.write(writer, value, 0)
   return [{ tag: tagOf(codec), bytes: writer.finish() }]
+}
+
+/** Whether a message has an extension. It is not decoded, so the caller can be authorized first. */
+export function hasExtension(
+  codec: { readonly name: string },
+  { unknownTags }: { readonly unknownTags?: readonly UnknownTag[] | undefined },
+): boolean {
+  return unknownTags?.some(({ tag }) => tag === tagOf(codec)) ?? false
 }
 
 /** Decodes the Ottla extension of a message, or returns `undefined` if it has none. Throws `DecodeError`. */

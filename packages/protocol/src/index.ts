@@ -11,7 +11,7 @@ export {
 } from './coordinator-record.ts'
 export { DecodeError, type DecodeErrorKind } from './decode-error.ts'
 export { type ErrorName, errorCodes, errorNameOf, errorText, KafkaError } from './errors.ts'
-export { asExtension, extensionIn } from './extension.ts'
+export { asExtension, extensionIn, hasExtension } from './extension.ts'
 export {
   type DecodedRequestHeader,
   decodeRequestHeader,

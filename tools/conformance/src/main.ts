@@ -27,6 +27,7 @@ import { type GoldenReport, runBatches, runGolden } from './golden.ts'
 import { handOver } from './handover/index.ts'
 import { judgeRestProxy } from './http/index.ts'
 import { judgeSqlServer } from './http/sql-clients.ts'
+import { judgeLinks } from './links/index.ts'
 import { addOperatingCommands } from './operating/commands.ts'
 import { judgeCombinedNodes } from './quorum/combined-nodes.ts'
 import { judgeQuorum } from './quorum/index.ts'
@@ -270,6 +271,14 @@ export async function main(argv: readonly string[]): Promise<number> {
         await findJava()
         await judgeCombinedNodes(kafka, (step, problems) => onStep(`kafka ${kafka}`, step, problems))
       })
+    })
+
+  program
+    .command('links')
+    .description('migrate running Java applications from Apache Kafka with a cluster link; needs Java and Maven')
+    .option('--only <version>', 'only this Kafka version, such as 4.4', '')
+    .action(async ({ only }: { only: string }) => {
+      exitCode = await judgeSteps((onStep) => judgeLinks(only, onStep))
     })
 
   program

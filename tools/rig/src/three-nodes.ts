@@ -9,7 +9,7 @@ const CLUSTER_ID = 'dGhyZWUtbm9kZXMtb2YtMQ'
 /** The timeout is generous because three processes may share a busy CPU. */
 const READY_WITHIN_MS = 180_000
 
-export interface ThreeNodesOptions {
+export interface ThreeNodesOptions extends Pick<LaunchOptions, 'tls'> {
   readonly programOf: (options: ClusterNodeOptions) => BrokerProgram | Promise<BrokerProgram>
   readonly settings: Readonly<Record<string, string>>
   readonly hostOf?: (id: number) => string
@@ -75,13 +75,14 @@ export class ThreeNodes {
     await Promise.all([...this.#nodes.values()].map((node) => node.dispose()))
   }
 
-  async #launch(id: number, { programOf, settings, hostOf, folderOf }: ThreeNodesOptions): Promise<void> {
+  async #launch(id: number, { programOf, settings, hostOf, folderOf, tls }: ThreeNodesOptions): Promise<void> {
     const controllerPorts = new Map(NODE_IDS.map((voter) => [voter, this.portsOf(voter)[1]!]))
     const node = { id, role: 'broker,controller', clusterId: CLUSTER_ID, controllerPorts } as const
     const program = await programOf({ ...node, ...(hostOf !== undefined && { hostOf }) })
     const folder = folderOf?.(id)
     const launch: LaunchOptions = {
       settings,
+      tls,
       ports: this.portsOf(id),
       readyWithinMs: READY_WITHIN_MS,
       ...(hostOf !== undefined && { host: hostOf(id) }),

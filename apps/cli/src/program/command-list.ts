@@ -83,6 +83,11 @@ export const commandList: readonly ListedCommand[] = [
     load: async () => (await import('../commands/operate/log-dirs.ts')).logDirsCommand,
   },
   {
+    name: 'links',
+    summary: 'Copy topics from another cluster with their offsets.',
+    load: async () => (await import('../commands/operate/links.ts')).linksCommand,
+  },
+  {
     name: 'tiered',
     summary: 'Inspect tiered storage, and restore topics from it.',
     load: async () => (await import('../commands/operate/tiered.ts')).tieredCommand,

@@ -12,6 +12,7 @@ import type { ShareHost } from '../coordinator/share-host.ts'
 import type { TransactionAdmission, TransactionCoordinator } from '../coordinator/transaction-coordinator.ts'
 import type { LogLevels } from '../instruments/log-levels.ts'
 import type { LagWatch } from '../lag/lag-watch.ts'
+import type { LinkHost } from '../links/link-host.ts'
 import type { FetchSessions } from '../replica/fetch-sessions.ts'
 import type { Replicas } from '../replica/replicas.ts'
 import type { TopicMeter } from '../replica/topic-meter.ts'
@@ -52,6 +53,8 @@ export interface NodeServices extends OpenNodeServices {
   /** The controller, which receives every metadata change. */
   readonly controller: Controller
   readonly logLevels: LogLevels
+  /** Cluster links. Present only on brokers. */
+  readonly links?: Pick<LinkHost, 'service'>
   /** Handles Raft requests for the metadata log. Absent on a standalone node and on a broker-only node. */
   readonly quorum: Pick<QuorumMember, 'answer' | 'leader'> | undefined
 }

@@ -2,8 +2,9 @@ import { brokerSettingOf, groupDefinition, topicDefinition } from '@ottla/broker
 import { bindingOfCreation } from '@ottla/controller'
 import { ConfigResourceType, scramMechanisms } from '@ottla/metadata'
 import { maskUrlPasswords } from '@ottla/platform'
-import type { ApiSpec } from '@ottla/protocol'
+import { type ApiSpec, errorCodes, extensionIn } from '@ottla/protocol'
 import * as messages from '@ottla/protocol/messages'
+import { type LinkCommand, type LinkReport, linkCommand, linkReport } from '@ottla/protocol/records'
 import {
   type AclBinding,
   CLUSTER_NAME,
@@ -60,7 +61,11 @@ export const changesByApi: ReadonlyMap<number, ChangesOf> = new Map([
   of(messages.deleteRecordsApi, (_, { topics }) =>
     ofPartitions(topics, ({ lowWatermark = -1 }) => (lowWatermark < 0 ? '' : ` before offset ${lowWatermark}`)),
   ),
-  of(messages.alterPartitionReassignmentsApi, ({ topics }, { errorCode, responses }) => {
+  of(messages.alterPartitionReassignmentsApi, (request, response) => {
+    const [{ topics }, { errorCode, responses }] = [request, response]
+    // Only a command that has a report is known to be well-formed.
+    const report = extensionIn(linkReport, response)
+    if (report !== undefined) return [ofLinkCommand(extensionIn(linkCommand, request)!, report)]
     const targets = byPartition(topics, ({ replicas }) => (replicas === null ? ' cancelled' : ` to ${replicas.join()}`))
     return errorCode ? [onCluster(errorCode)] : ofPartitions(responses, targets)
   }),
@@ -177,6 +182,12 @@ function on(resourceType: ResourceType | undefined, resourceName: string, errorC
 
 function onCluster(errorCode: number | undefined, detail?: string): Change {
   return on('CLUSTER', CLUSTER_NAME, errorCode, detail)
+}
+
+function ofLinkCommand({ action, name, topics }: LinkCommand, { errorCode, obstacles, links }: LinkReport): Change {
+  const source = links[0] === undefined ? '' : ` from ${links[0].bootstrapServers}`
+  const detail = `${action} link ${name}${source}${topics === null ? '' : `, topics ${topics.join()}`}`
+  return onCluster(obstacles.length > 0 ? errorCodes.REQUEST_TIMED_OUT : errorCode, detail)
 }
 
 function onAcl(acl: AclBinding, errorCode: number | undefined): Change {

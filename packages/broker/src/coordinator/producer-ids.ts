@@ -5,6 +5,8 @@ export interface ProducerIdsOptions {
   readonly controller: Controller
   readonly brokerId: number
   readonly brokerEpoch: () => number
+  /** Returns the lowest id that may be used. Lower ones may belong to the producers of a link's source. */
+  readonly floor?: () => number
 }
 
 /**
@@ -23,19 +25,24 @@ export class ProducerIds {
 
   /** Returns the next producer id, synchronously unless a new block is needed. */
   next(): number | Promise<number> {
-    if (this.#nextId < this.#endId) return this.#take()
+    if (this.#hasNext()) return this.#take()
     return this.#nextAfterLoad()
   }
 
   async #nextAfterLoad(): Promise<number> {
     // Loop, because other callers waiting for the same block may use it up.
-    while (this.#nextId >= this.#endId) {
+    while (!this.#hasNext()) {
       this.#loading ??= this.#load().finally(() => {
         this.#loading = undefined
       })
       await this.#loading
     }
     return this.#take()
+  }
+
+  #hasNext(): boolean {
+    this.#nextId = Math.max(this.#nextId, this.#options.floor?.() ?? 0)
+    return this.#nextId < this.#endId
   }
 
   #take(): number {

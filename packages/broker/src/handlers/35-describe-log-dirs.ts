@@ -1,7 +1,7 @@
 import { hasCordonedDirectories, type MetadataImage } from '@ottla/metadata'
-import { asExtension, errorCodes, extensionIn } from '@ottla/protocol'
+import { asExtension, errorCodes, extensionIn, hasExtension } from '@ottla/protocol'
 import { type DescribeLogDirsRequest, type DescribeLogDirsResponse, describeLogDirsApi } from '@ottla/protocol/messages'
-import { tieringQuery, tieringReport, writeFailureReport } from '@ottla/protocol/records'
+import { linkPeerQuery, linkPeerReport, tieringQuery, tieringReport, writeFailureReport } from '@ottla/protocol/records'
 import type { LogDirDescription, PartitionId } from '../replica/replicas.ts'
 import { defineHandler } from '../server/handler.ts'
 
@@ -10,6 +10,10 @@ export const handler = defineHandler<DescribeLogDirsRequest, DescribeLogDirsResp
   api: describeLogDirsApi,
 
   async handle(request, context) {
+    if (hasExtension(linkPeerQuery, request)) {
+      const links = await context.access.cluster('CLUSTER_ACTION').links!.service()
+      return { unknownTags: asExtension(linkPeerReport, await links.answerPeer(extensionIn(linkPeerQuery, request)!)) }
+    }
     const { metadata, replicas } = context.access.cluster('DESCRIBE')
     const reportsCordons = hasCordonedDirectories(metadata.image.features)
     const directories = await replicas.describeLogDirs(wantedPartitions(request, metadata.image))

@@ -4,6 +4,7 @@ import type { Codecs } from '@ottla/storage'
 import type { ObjectStore } from '@ottla/tiered-storage'
 import type { AuthenticationHooks } from '../authentication/authentication-hooks.ts'
 import type { TransactionAdmission } from '../coordinator/transaction-coordinator.ts'
+import type { LinkRegistries } from '../schemas/link-registries.ts'
 import type { SchemaIds } from '../schemas/schema-ids.ts'
 import type { Authorizer } from '../security/authorizer.ts'
 import type { AuthorizeFunction } from '../security/custom-authorizer.ts'
@@ -42,6 +43,8 @@ export interface BrokerOptions {
    * `confluent.key.schema.validation`.
    */
   readonly schemaIds?: SchemaIds
+  /** Opens schema registries, for cluster links that copy schemas. */
+  readonly linkRegistries?: LinkRegistries
   /**
    * Whether to collect topic, partition, lag and request phase metrics. Defaults to true if the settings serve or
    * export metrics.

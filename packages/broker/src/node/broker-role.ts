@@ -9,6 +9,7 @@ import {
   hasOtherSettings,
   type ImageChanges,
   type MetadataImage,
+  producerIdFloorOf,
 } from '@ottla/metadata'
 import { once, type Part } from '@ottla/platform'
 import { newUuid, type Uuid } from '@ottla/protocol'
@@ -20,6 +21,7 @@ import { ReplicaFetchers } from '../follower/replica-fetchers.ts'
 import { handlers } from '../handlers/index.ts'
 import { loggingAs } from '../instruments/log-levels.ts'
 import { LagWatch } from '../lag/lag-watch.ts'
+import { LinkHost } from '../links/link-host.ts'
 import { logMetadataChanges } from '../log-metadata-changes.ts'
 import { monitorBroker } from '../monitoring/broker-monitor.ts'
 import { FetchSessions } from '../replica/fetch-sessions.ts'
@@ -54,6 +56,18 @@ export class BrokerRole {
   readonly #fetchers: ReplicaFetchers
   readonly #isrChanges: IsrChanges
   readonly #schemaTopics = new ValidatedTopics()
+  readonly #links: LinkHost = new LinkHost(() => ({
+    platform: loggingAs('kafka.server.ClusterLink', this.#parts.options.platform),
+    brokerId: this.#config.nodeId,
+    clusterId: this.#logs.clusterId,
+    brokerEpoch: () => this.brokerEpoch,
+    config: () => this.#config,
+    metadata: this.#cluster.metadata,
+    controller: this.#cluster.controller,
+    coordinators: this.#coordinators,
+    registries: this.#parts.options.linkRegistries,
+    status: () => [],
+  }))
   #config: BrokerConfig
   #monitored!: ReturnType<NodeParts['monitor']['brokerServices']>
   #coordinators!: Coordinators
@@ -197,6 +211,7 @@ export class BrokerRole {
         start: async () => this.#tiered?.start(),
         stop: async () => this.#tiered?.stop(),
       },
+      this.#links.part,
       this.#suspension(),
       ...(this.#parts.audit?.topicParts(() => ({
         controller: this.#cluster.controller,
@@ -490,6 +505,7 @@ export class BrokerRole {
       metadata,
       controller,
       quorum: undefined,
+      links: this.#links,
       replicas: this.#replicas,
       groups,
       shares: this.#coordinators.shares,
@@ -507,7 +523,12 @@ export class BrokerRole {
       validateListeners: (dynamicBroker) =>
         this.#dynamicListeners.validate({ ...this.#config.layers, dynamicBroker }, metadata.image),
       schemaTopics: this.#schemaTopics,
-      producerIds: new ProducerIds({ controller, brokerId, brokerEpoch: () => this.brokerEpoch }),
+      producerIds: new ProducerIds({
+        controller,
+        brokerId,
+        brokerEpoch: () => this.brokerEpoch,
+        floor: () => producerIdFloorOf(metadata.image),
+      }),
       apis,
     }
   }

@@ -11,6 +11,7 @@ import { Broker } from '../broker.ts'
 import { chooseFeatures, formatCluster } from '../format/index.ts'
 import { handlers, quorumHandlers } from '../handlers/index.ts'
 import { loadLagModules, loadShareLag } from '../lag/lag-watch.ts'
+import { loadLinkService } from '../links/link-host.ts'
 import type { BrokerOptions } from '../node/broker-options.ts'
 import { loadSettingTimes, loadTieredStorage } from '../node/broker-role.ts'
 import { loadHandler } from '../server/served-apis.ts'
@@ -75,6 +76,7 @@ export class SimulatedBroker {
       loadSyncCodecs(),
       loadAuthentication(),
       loadBalancer(),
+      loadLinkService(),
       loadLagModules(),
       loadShareLag(),
       loadSettingTimes(),

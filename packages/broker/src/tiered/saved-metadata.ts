@@ -6,6 +6,7 @@ import {
   ConfigResourceType,
   configKey,
   isReservedTopic,
+  LINK_STATE,
   type MetadataImage,
   parseConfigKey,
 } from '@ottla/metadata'
@@ -51,7 +52,7 @@ export function describeCluster(image: MetadataImage, scope: SavedScope): SavedM
   const settings: SavedMetadata['settings'][number][] = []
   for (const key of image.configs.keys()) {
     const { resourceType, resourceName: name } = parseConfigKey(key)
-    if (resourceType === TOPIC || key === BALANCER_STATE.key) continue
+    if (resourceType === TOPIC || key === BALANCER_STATE.key || key === LINK_STATE.key) continue
     const configs = new Map(configsAt(key))
     if (resourceType === BROKER) {
       // A setting is saved only if DescribeConfigs would show its whole value.

@@ -8,6 +8,7 @@ import { ConfigAdmin, type ConfigChange, type ConfigResource, configRequestOf } 
 import { DelegationTokenAdmin } from './delegation-tokens.ts'
 import { FeatureAdmin } from './features.ts'
 import { GroupAdmin } from './groups/groups.ts'
+import { LinkAdmin } from './links.ts'
 import { LogDirAdmin } from './log-dirs.ts'
 import { succeeded } from './outcome.ts'
 import { PartitionAdmin, type WantedPlace } from './partitions.ts'
@@ -65,6 +66,8 @@ export class Admin {
   readonly quorum: QuorumAdmin
   /** Describes and updates feature levels. */
   readonly features: FeatureAdmin
+  /** Manages cluster links. */
+  readonly links: LinkAdmin
   readonly #router: Router
 
   constructor(router: Router) {
@@ -81,6 +84,7 @@ export class Admin {
     this.cluster = new ClusterAdmin(router)
     this.quorum = new QuorumAdmin(router)
     this.features = new FeatureAdmin(router)
+    this.links = new LinkAdmin(router)
     this.#router = router
   }
 

@@ -97,7 +97,7 @@ export function Tabs({ of, keep }: { of: Readonly<Record<string, string>>; keep?
 }
 
 const tones: readonly [RegExp, string][] = [
-  [/^(stable|running|up|in sync|leader|allow|done|completecommit)$/i, 'good'],
+  [/^(stable|running|up|in sync|leader|allow|done|copying|synced|completecommit)$/i, 'good'],
   [/^(failed|error|unresponsive|down|dead|offline|deny)/i, 'bad'],
   [/rebalance|assigning|reconciling|notready|ongoing|prepare|restarting|unassigned|degraded|under-/i, 'warn'],
 ]

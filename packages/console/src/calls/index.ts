@@ -3,6 +3,7 @@ import { clusterChanges, clusterReads } from './cluster.ts'
 import { connectorChanges, connectorReads } from './connectors.ts'
 import { deadLetterChanges, deadLetterReads } from './dead-letters.ts'
 import { groupChanges, groupReads } from './groups.ts'
+import { linkChanges, linkReads } from './links.ts'
 import { messageChanges, messageReads } from './messages.ts'
 import { permissionReads } from './permissions.ts'
 import { reassignmentChanges, reassignmentReads } from './reassignments.ts'
@@ -20,6 +21,7 @@ export const reads = {
   ...messageReads,
   ...deadLetterReads,
   ...reassignmentReads,
+  ...linkReads,
   ...permissionReads,
   ...groupReads,
   ...transactionReads,
@@ -39,6 +41,7 @@ export const changes = {
   ...messageChanges,
   ...deadLetterChanges,
   ...reassignmentChanges,
+  ...linkChanges,
   ...groupChanges,
   ...transactionChanges,
   ...securityChanges,

@@ -35,7 +35,8 @@ import {
   unregisterControllerApi,
   updateFeaturesApi,
 } from '@ottla/protocol/messages'
-import { type BalancerReport, balancerQuery, balancerReport, logEndReport } from '@ottla/protocol/records'
+import { type BalancerReport, balancerQuery, balancerReport, linkChange, logEndReport } from '@ottla/protocol/records'
+import { changeLink } from '../links/change-link.ts'
 import { createAcls, deleteAcls } from '../operations/acls.ts'
 import { alterPartition, alterPartitionIn } from '../operations/alter-partition.ts'
 import type { BrokerSessions } from '../operations/broker-sessions.ts'
@@ -135,7 +136,10 @@ export const controllerApis = {
   addRaftVoter: row(addRaftVoterApi, handledByQuorum),
   removeRaftVoter: row(removeRaftVoterApi, handledByQuorum),
   describeQuorum: row(describeQuorumApi, handledByQuorum),
-  allocateProducerIds: row(allocateProducerIdsApi, allocateProducerIds),
+  allocateProducerIds: row(allocateProducerIdsApi, (state, request, { clock }) => {
+    const change = extensionIn(linkChange, request)
+    return change === undefined ? allocateProducerIds(state, request) : changeLink(state, request, change, clock.now())
+  }),
   alterPartition: { ...row(alterPartitionApi, alterPartition), inVersion: alterPartitionIn },
   assignReplicasToDirs: row(assignReplicasToDirsApi, assignReplicasToDirs),
   registerController: row(controllerRegistrationApi, registerController),

@@ -6,7 +6,7 @@ import {
   hasDirectories,
   imageWhere,
   type MetadataPublisher,
-  supportedFeatures,
+  registeredFeatures,
 } from '@ottla/metadata'
 import { type Clock, type Logger, rateLimited, type Timer } from '@ottla/platform'
 import { asExtension, type ErrorName, extensionIn, KafkaError, type UnknownTag, type Uuid } from '@ottla/protocol'
@@ -156,7 +156,7 @@ async function register(options: BrokerLifecycleOptions, deadlineMs?: number): P
         port,
         securityProtocol,
       })),
-      features: featureEntries(supportedFeatures),
+      features: featureEntries(registeredFeatures),
       rack: options.rack,
       logDirs: options.directoryIds,
       previousBrokerEpoch: options.previousBrokerEpoch,

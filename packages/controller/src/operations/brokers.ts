@@ -6,13 +6,14 @@ import {
   hasCordonedDirectories,
   hasDirectories,
   isOnline,
+  LINKS_FEATURE,
   type MetadataImage,
   type MetadataRecord,
   MetadataVersion,
   metadataRecord,
   metadataVersionOf,
   recordVersions,
-  supportedFeatures,
+  registeredFeatures,
 } from '@ottla/metadata'
 import { errorCodes, KafkaError, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import {
@@ -29,6 +30,7 @@ import {
   type UnregisterControllerRequest,
   type UnregisterControllerResponse,
 } from '@ottla/protocol/messages'
+import { rejectLinkedBroker } from './link-guards.ts'
 import type { ControllerState, Outcome } from './operation.ts'
 import { canBrokerLead, electionSettings, NO_LEADER, partitionChanges } from './partition-change.ts'
 
@@ -50,6 +52,7 @@ export function registerBroker(
 ): Outcome<BrokerRegistrationResponse> {
   const { image } = state
   checkRegistration(image, request, rules)
+  if (!request.features.some(({ name }) => name === LINKS_FEATURE)) rejectLinkedBroker(image, request.brokerId)
   const existing = image.brokers.get(request.brokerId)
   const isNewIncarnation = existing?.incarnationId !== request.incarnationId
   if (existing !== undefined && isNewIncarnation && rules.isAlive(existing)) {
@@ -378,7 +381,7 @@ function notUnregistered(errorCode: number, errorMessage: string) {
 export function registrationRequest(registration: ControllerRegistration): ControllerRegistrationRequest {
   const { endpoints, ...who } = registration
   const listeners = endpoints.map((endpoint) => ({ ...endpoint }))
-  return controllerRegistrationRequest.create({ ...who, listeners, features: featureEntries(supportedFeatures) })
+  return controllerRegistrationRequest.create({ ...who, listeners, features: featureEntries(registeredFeatures) })
 }
 
 /** Builds the registration record that the active controller writes for itself. */
@@ -387,6 +390,6 @@ export function controllerRecord(registration: ControllerRegistration): Metadata
     controllerId: registration.controllerId,
     incarnationId: registration.incarnationId,
     endPoints: registration.endpoints.map((endpoint) => ({ ...endpoint })),
-    features: featureEntries(supportedFeatures),
+    features: featureEntries(registeredFeatures),
   })
 }

@@ -23,6 +23,7 @@ import type {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
 } from '@ottla/protocol/messages'
+import { isLinkedSetting, rejectIfLinked } from './link-guards.ts'
 import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
 import { canBrokerLead, electionSettings, partitionChanges } from './partition-change.ts'
 import { topicNameProblem } from './topic-name.ts'
@@ -96,6 +97,7 @@ function alterEach<Altered extends Resource>(
       checkConfigs?.(resource, { own: current, apply: () => outcome })
       checkMinInsyncReplicasChange(image, scope, outcome.changes)
       rejectOverlongValues(current, outcome.changes)
+      if (scope === 'topic') rejectLinkedChanges(image, resourceName, current, outcome.changes)
       if (scope === 'topic') checkConfigPolicy(config, resourceName, withChanges(current, outcome.changes), current)
       if (scope === 'all-brokers') records.push(...takeRatesFromBalancer(image, resource))
       for (const [name, value] of outcome.changes) {
@@ -109,6 +111,17 @@ function alterEach<Altered extends Resource>(
   })
   const all = [...records, ...minInsyncReplicasRecords(state, records)]
   return requestOutcome(all, { throttleTimeMs: 0, responses }, request)
+}
+
+function rejectLinkedChanges(
+  image: MetadataImage,
+  topic: string,
+  current: ReadonlyMap<string, string>,
+  changes: ConfigChanges,
+): void {
+  for (const [name, value] of changes) {
+    if (isLinkedSetting(name) && value !== (current.get(name) ?? null)) rejectIfLinked(image, topic, name)
+  }
 }
 
 function withChanges(current: ReadonlyMap<string, string>, changes: ConfigChanges): Map<string, string> {

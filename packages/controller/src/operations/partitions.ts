@@ -2,6 +2,7 @@ import type { MetadataRecord } from '@ottla/metadata'
 import { NO_MUTATION_QUOTA } from '@ottla/metadata/quota'
 import { errorCodes, KafkaError } from '@ottla/protocol'
 import type { CreatePartitionsRequest, CreatePartitionsResponse } from '@ottla/protocol/messages'
+import { rejectIfLinked } from './link-guards.ts'
 import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
 import { PartitionBudget } from './partition-budget.ts'
 import { placeableBrokers, placeReplicas } from './placement.ts'
@@ -49,6 +50,7 @@ function addPartitions(state: ControllerState, wanted: WantedPartitions): Metada
   if (topic === undefined) {
     throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic ${wanted.name}`)
   }
+  rejectIfLinked(image, topic.name, 'the partition count')
   const before = topic.partitions.length
   if (wanted.count <= before) {
     throw new KafkaError(

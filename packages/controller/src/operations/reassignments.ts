@@ -16,6 +16,7 @@ import {
   type ListPartitionReassignmentsResponse,
   listPartitionReassignmentsResponse,
 } from '@ottla/protocol/messages'
+import { checkLinkedReplicas } from './link-guards.ts'
 import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
 import { type Change, canBrokerLead, changedFields, electionSettings } from './partition-change.ts'
 import { checkReplicationPolicy } from './topic-policy.ts'
@@ -158,6 +159,7 @@ function moveTo(
   const { image } = change
   const { replicas, addingReplicas, isr } = place.partition
   checkAssignments(image, [wanted], undefined)
+  checkLinkedReplicas(image, place.topic, wanted)
   const factor = replicationFactorOf(place.partition)
   if (!allowReplicationFactorChange && wanted.length !== factor) {
     throw new KafkaError(

@@ -23,6 +23,7 @@ import type {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
 } from '@ottla/protocol/messages'
+import { unlinkRecords } from './link-guards.ts'
 import { type ControllerState, type Outcome, RECORDS_PER_REQUEST_MAX, requestOutcome } from './operation.ts'
 import { PartitionBudget } from './partition-budget.ts'
 import { LeaderRecoveryState } from './partition-change.ts'
@@ -380,7 +381,8 @@ export function deleteTopics(
       errorCode: error?.code ?? errorCodes.NONE,
       errorMessage: error?.message ?? null,
     })
-    if (error === undefined) records.push(metadataRecord('removeTopic', 0, { topicId: topic!.id }))
+    if (error === undefined)
+      records.push(metadataRecord('removeTopic', 0, { topicId: topic!.id }), ...unlinkRecords(image, topic!.id))
   }
   return requestOutcome(records, { throttleTimeMs: quota.finish(), responses })
 }

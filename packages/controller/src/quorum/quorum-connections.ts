@@ -1,7 +1,8 @@
 import { ConnectionError, ConnectionPool, type ConnectionProtection } from '@ottla/client/connection'
 import type { Platform } from '@ottla/platform'
-import { type ApiSpec, errorCodes, type MessageInput, UnsupportedVersionError } from '@ottla/protocol'
-import { fetchApi } from '@ottla/protocol/messages'
+import { type ApiSpec, asExtension, errorCodes, type MessageInput, UnsupportedVersionError } from '@ottla/protocol'
+import { fetchApi, voteApi } from '@ottla/protocol/messages'
+import { linkSupport } from '@ottla/protocol/records'
 import type { Peer, QuorumTransport } from '@ottla/raft'
 
 export interface QuorumConnectionsOptions {
@@ -49,7 +50,8 @@ export class QuorumConnections implements QuorumTransport {
   ): Promise<Response> {
     const connection = await this.#pool.get(host, port, api.key === fetchApi.key ? 'fetch' : 'control')
     try {
-      const response = await connection.send(api, request, { timeoutMs })
+      const sent = api.key === voteApi.key ? { ...request, unknownTags: asExtension(linkSupport, {}) } : request
+      const response = await connection.send(api, sent, { timeoutMs })
       const { errorCode } = response as { readonly errorCode?: number }
       this.#onResponse?.(`${host}:${port}`, errorCode === errorCodes.CLUSTER_AUTHORIZATION_FAILED)
       return response

@@ -1,20 +1,19 @@
 import type { Uuid } from '@ottla/protocol'
-import { ConfigResourceType, configKey, type MetadataImage } from './image.ts'
+import { LINKS_FEATURE } from '../records/features.ts'
+import { type BrokerImage, ConfigResourceType, configKey, type MetadataImage, type TopicImage } from './image.ts'
 
 const resource = { resourceType: ConfigResourceType.BROKER, resourceName: '-2' } as const
 
 /**
  * The config resource that stores cluster links: the broker with the id -2. No node has that id, so Kafka's nodes keep
- * these records without acting on them, and no client can alter them. See `docs/formats/link-state.md`.
+ * these records without acting on them, and no client can alter them. See `docs/internals/links.md`.
  */
 export const LINK_STATE = {
   resource,
   key: configKey(resource.resourceType, resource.resourceName),
   linkPrefix: 'link.',
   topicPrefix: 'topic.',
-  epochsPrefix: 'epochs.',
-  /** Kafka cannot read a value of more than 32,767 bytes, so a topic's epochs are stored in several entries. */
-  epochsPerEntry: 1000,
+  aclPrefix: 'acl.',
   producerIdFloor: 'producer.id.floor',
 } as const
 
@@ -36,34 +35,34 @@ export interface LinkImage {
   readonly isClosed: boolean
 }
 
-/**
- * Records are copied only while `copying`, and clients can write only when `promoted`. The controller bumps the leader
- * epochs when a topic leaves `copying` or `failed` for `promoting` or `failing-over`, and again when it is `promoted`.
- */
+/** Records are copied only while `copying`, and clients can write only when `promoted`. */
 export type LinkedTopicState = 'copying' | 'failed' | 'promoting' | 'failing-over' | 'promoted'
 
-/** A topic that a link has created. Its entry remains after promotion, until the topic is deleted. */
+/** A topic that a link has created. Its entry remains after promotion, until the topic or the link is deleted. */
 export interface LinkedTopicImage {
-  /** The link's name. It is empty for a promoted topic whose link was deleted. */
   readonly link: string
   /** Null if the source has no topic ids. */
   readonly sourceTopicId: Uuid | null
   readonly state: LinkedTopicState
-  /** Why the topic has failed. */
+  /** Why the topic has failed, and which records it lacked at promotion. */
   readonly cause: string | null
+  readonly createdMs?: number
+  /** How many of the source's offsets a promoted topic lacks, or -1 if that is unknown. */
+  readonly missingCount?: number
 }
 
 export interface LinkState {
   readonly links: ReadonlyMap<string, LinkImage>
   /** By the topic's id in this cluster. */
   readonly topics: ReadonlyMap<Uuid, LinkedTopicImage>
+  /** The name of the link that added an ACL, by the ACL's id. */
+  readonly acls: ReadonlyMap<Uuid, string>
 }
 
 type Configs = Pick<MetadataImage, 'configs'>
 
-const NO_LINKS: LinkState = { links: new Map(), topics: new Map() }
+const NO_LINKS: LinkState = { links: new Map(), topics: new Map(), acls: new Map() }
 const parsedStates = new WeakMap<object, LinkState>()
-const parsedEpochs = new WeakMap<object, Map<string, readonly number[]>>()
 
 /** Returns the links of an image. The result is the same object until a link or a linked topic changes. */
 export function linkStateOf({ configs }: Configs): LinkState {
@@ -71,7 +70,11 @@ export function linkStateOf({ configs }: Configs): LinkState {
   if (entries === undefined) return NO_LINKS
   let state = parsedStates.get(entries)
   if (state === undefined) {
-    state = { links: parseAll(entries, LINK_STATE.linkPrefix), topics: parseAll(entries, LINK_STATE.topicPrefix) }
+    state = {
+      links: parseAll(entries, LINK_STATE.linkPrefix),
+      topics: parseAll(entries, LINK_STATE.topicPrefix),
+      acls: parseAll(entries, LINK_STATE.aclPrefix),
+    }
     parsedStates.set(entries, state)
   }
   return state
@@ -91,27 +94,25 @@ export function linkedTopicOf(image: Configs, topicId: Uuid): LinkedTopicImage |
   return topic?.state === 'promoted' ? undefined : topic
 }
 
-/**
- * Returns the first leader epoch in which clients could write to a promoted partition. All batches of lower epochs
- * belong to the source's producers. Undefined if the partition was never linked, or is not promoted yet.
- */
-export function promotionEpochOf({ configs }: Configs, topicId: Uuid, partition: number): number | undefined {
-  const entries = configs.get(LINK_STATE.key)
-  if (entries === undefined) return undefined
-  const name = promotionEpochsName(topicId, partition)
-  const value = entries.get(name)
-  if (value === undefined) return undefined
-  const parsed = parsedEpochs.get(entries) ?? new Map<string, readonly number[]>()
-  const epochs: readonly number[] = parsed.get(name) ?? JSON.parse(value)
-  parsedEpochs.set(entries, parsed.set(name, epochs))
-  return epochs[partition % LINK_STATE.epochsPerEntry]
-}
-
-export function promotionEpochsName(topicId: Uuid, partition: number): string {
-  return `${LINK_STATE.epochsPrefix}${topicId}.${Math.floor(partition / LINK_STATE.epochsPerEntry)}`
-}
-
 /** Producer ids below this one may be in a promoted topic, so brokers discard them from their blocks. */
 export function producerIdFloorOf({ configs }: Configs): number {
   return Number(configs.get(LINK_STATE.key)?.get(LINK_STATE.producerIdFloor) ?? 0)
+}
+
+/** Whether a registered broker or controller runs a release with cluster links. */
+export function supportsLinks(node: Pick<BrokerImage, 'features'> | undefined): boolean {
+  return node?.features.has(LINKS_FEATURE) ?? false
+}
+
+/** Returns the broker that coordinates all links, or -1: the live one with the lowest id that supports them. */
+export function findLinkCoordinator({ brokers }: Pick<MetadataImage, 'brokers'>): number {
+  const able = [...brokers.values()].filter(
+    (each) => !each.isFenced && !each.inControlledShutdown && supportsLinks(each),
+  )
+  return able.length === 0 ? -1 : Math.min(...able.map(({ id }) => id))
+}
+
+/** Returns a number that grows with each election in a topic, and with each new partition. */
+export function sumLeaderEpochs({ partitions }: TopicImage): number {
+  return partitions.reduce((sum, { leaderEpoch }) => sum + leaderEpoch + 1, 0)
 }

@@ -286,6 +286,156 @@ const requestHeaderFields: StructFields = [
 const responseHeaderFields: StructFields = [
   { name: 'correlationId', from: 0, to: 1 },
 ]
+const linkChangeSourceSettingFields: StructFields = [
+  { name: 'name', from: 0, to: 0 },
+  { name: 'value', from: 0, to: 0 },
+]
+const linkChangeSourceTopicFields: StructFields = [
+  { name: 'name', from: 0, to: 0 },
+  { name: 'sourceTopicId', from: 0, to: 0 },
+  { name: 'partitionCount', from: 0, to: 0 },
+  { name: 'replicationFactor', from: 0, to: 0 },
+  { name: 'configs', from: 0, to: 0, fields: linkChangeSourceSettingFields },
+]
+const linkChangeTopicStepFields: StructFields = [
+  { name: 'topicId', from: 0, to: 0 },
+  { name: 'state', from: 0, to: 0 },
+  { name: 'cause', from: 0, to: 0 },
+  { name: 'missingCount', from: 0, to: 0 },
+  { name: 'leaderEpochSum', from: 0, to: 0 },
+]
+const linkChangeSourceAclFields: StructFields = [
+  { name: 'resourceType', from: 0, to: 0 },
+  { name: 'resourceName', from: 0, to: 0 },
+  { name: 'resourcePatternType', from: 0, to: 0 },
+  { name: 'principal', from: 0, to: 0 },
+  { name: 'host', from: 0, to: 0 },
+  { name: 'operation', from: 0, to: 0 },
+  { name: 'permissionType', from: 0, to: 0 },
+]
+const linkChangeFields: StructFields = [
+  { name: 'action', from: 0, to: 0 },
+  { name: 'name', from: 0, to: 0 },
+  { name: 'bootstrapServers', from: 0, to: 0 },
+  { name: 'sourceClusterId', from: 0, to: 0 },
+  { name: 'topicNames', from: 0, to: 0 },
+  { name: 'topicPattern', from: 0, to: 0 },
+  { name: 'groupPattern', from: 0, to: 0 },
+  { name: 'syncsAcls', from: 0, to: 0 },
+  { name: 'syncsSchemas', from: 0, to: 0 },
+  { name: 'throttleBytesPerSecond', from: 0, to: 0 },
+  { name: 'closesLink', from: 0, to: 0 },
+  { name: 'producerIdMax', from: 0, to: 0 },
+  { name: 'sourceTopics', from: 0, to: 0, fields: linkChangeSourceTopicFields },
+  { name: 'steps', from: 0, to: 0, fields: linkChangeTopicStepFields },
+  { name: 'addedAcls', from: 0, to: 0, fields: linkChangeSourceAclFields },
+  { name: 'removedAclIds', from: 0, to: 0 },
+]
+const linkChangeResultFields: StructFields = [
+  { name: 'errorCode', from: 0, to: 0 },
+  { name: 'errorMessage', from: 0, to: 0 },
+  { name: 'problems', from: 0, to: 0 },
+  { name: 'metadataOffset', from: 0, to: 0 },
+]
+const linkCommandFields: StructFields = [
+  { name: 'action', from: 0, to: 0 },
+  { name: 'name', from: 0, to: 0 },
+  { name: 'source', from: 0, to: 0 },
+  { name: 'topics', from: 0, to: 0 },
+  { name: 'topicPattern', from: 0, to: 0 },
+  { name: 'groupPattern', from: 0, to: 0 },
+  { name: 'syncsAcls', from: 0, to: 0 },
+  { name: 'syncsSchemas', from: 0, to: 0 },
+  { name: 'throttleBytesPerSecond', from: 0, to: 0 },
+  { name: 'stillMs', from: 0, to: 0 },
+  { name: 'waitMs', from: 0, to: 0 },
+]
+const linkPeerQueryCopiedOffsetFields: StructFields = [
+  { name: 'partitionIndex', from: 0, to: 0 },
+  { name: 'committedOffset', from: 0, to: 0 },
+  { name: 'committedMetadata', from: 0, to: 0 },
+]
+const linkPeerQueryCopiedGroupTopicFields: StructFields = [
+  { name: 'topicId', from: 0, to: 0 },
+  { name: 'state', from: 0, to: 0 },
+  { name: 'partitions', from: 0, to: 0, fields: linkPeerQueryCopiedOffsetFields },
+]
+const linkPeerQueryCopiedGroupFields: StructFields = [
+  { name: 'groupId', from: 0, to: 0 },
+  { name: 'topics', from: 0, to: 0, fields: linkPeerQueryCopiedGroupTopicFields },
+]
+const linkPeerQueryFields: StructFields = [
+  { name: 'link', from: 0, to: 0 },
+  { name: 'metadataOffset', from: 0, to: 0 },
+  { name: 'groups', from: 0, to: 0, fields: linkPeerQueryCopiedGroupFields },
+]
+const linkPeerReportCopiedGroupResultFields: StructFields = [
+  { name: 'errorCode', from: 0, to: 0 },
+  { name: 'isAhead', from: 0, to: 0 },
+]
+const linkPeerReportLinkedPartitionFields: StructFields = [
+  { name: 'topicId', from: 0, to: 0 },
+  { name: 'partition', from: 0, to: 0 },
+  { name: 'leaderEpoch', from: 0, to: 0 },
+  { name: 'copiedOffset', from: 0, to: 0 },
+  { name: 'sourceEndOffset', from: 0, to: 0 },
+  { name: 'isVerified', from: 0, to: 0 },
+  { name: 'isSealed', from: 0, to: 0 },
+  { name: 'producerIdMax', from: 0, to: 0 },
+  { name: 'problem', from: 0, to: 0 },
+]
+const linkPeerReportFields: StructFields = [
+  { name: 'groups', from: 0, to: 0, fields: linkPeerReportCopiedGroupResultFields },
+  { name: 'partitions', from: 0, to: 0, fields: linkPeerReportLinkedPartitionFields },
+]
+const linkQueryFields: StructFields = [
+  { name: 'name', from: 0, to: 0 },
+]
+const linkReportReportedLinkPartitionFields: StructFields = [
+  { name: 'partition', from: 0, to: 0 },
+  { name: 'copiedOffset', from: 0, to: 0 },
+  { name: 'sourceEndOffset', from: 0, to: 0 },
+]
+const linkReportReportedLinkTopicFields: StructFields = [
+  { name: 'name', from: 0, to: 0 },
+  { name: 'state', from: 0, to: 0 },
+  { name: 'cause', from: 0, to: 0 },
+  { name: 'lag', from: 0, to: 0 },
+  { name: 'partitions', from: 0, to: 0, fields: linkReportReportedLinkPartitionFields },
+]
+const linkReportReportedLinkGroupFields: StructFields = [
+  { name: 'groupId', from: 0, to: 0 },
+  { name: 'state', from: 0, to: 0 },
+  { name: 'isActiveOnSource', from: 0, to: 0 },
+  { name: 'lag', from: 0, to: 0 },
+]
+const linkReportReportedLinkFields: StructFields = [
+  { name: 'name', from: 0, to: 0 },
+  { name: 'bootstrapServers', from: 0, to: 0 },
+  { name: 'sourceClusterId', from: 0, to: 0 },
+  { name: 'topicNames', from: 0, to: 0 },
+  { name: 'topicPattern', from: 0, to: 0 },
+  { name: 'groupPattern', from: 0, to: 0 },
+  { name: 'syncsAcls', from: 0, to: 0 },
+  { name: 'syncsSchemas', from: 0, to: 0 },
+  { name: 'throttleBytesPerSecond', from: 0, to: 0 },
+  { name: 'isClosed', from: 0, to: 0 },
+  { name: 'isSourceReachable', from: 0, to: 0 },
+  { name: 'syncedMs', from: 0, to: 0 },
+  { name: 'problems', from: 0, to: 0 },
+  { name: 'notes', from: 0, to: 0 },
+  { name: 'topics', from: 0, to: 0, fields: linkReportReportedLinkTopicFields },
+  { name: 'groups', from: 0, to: 0, fields: linkReportReportedLinkGroupFields },
+]
+const linkReportFields: StructFields = [
+  { name: 'errorCode', from: 0, to: 0 },
+  { name: 'errorMessage', from: 0, to: 0 },
+  { name: 'coordinatorId', from: 0, to: 0 },
+  { name: 'obstacles', from: 0, to: 0 },
+  { name: 'links', from: 0, to: 0, fields: linkReportReportedLinkFields },
+]
+const linkSupportFields: StructFields = [
+]
 const registerBrokerRecordBrokerEndpointFields: StructFields = [
   { name: 'name', from: 0, to: 4 },
   { name: 'host', from: 0, to: 4 },
@@ -941,6 +1091,14 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   WriteFailureReport: writeFailureReportFields,
   RequestHeader: requestHeaderFields,
   ResponseHeader: responseHeaderFields,
+  LinkChange: linkChangeFields,
+  LinkChangeResult: linkChangeResultFields,
+  LinkCommand: linkCommandFields,
+  LinkPeerQuery: linkPeerQueryFields,
+  LinkPeerReport: linkPeerReportFields,
+  LinkQuery: linkQueryFields,
+  LinkReport: linkReportFields,
+  LinkSupport: linkSupportFields,
   RegisterBrokerRecord: registerBrokerRecordFields,
   UnregisterBrokerRecord: unregisterBrokerRecordFields,
   FenceBrokerRecord: fenceBrokerRecordFields,

@@ -26,6 +26,8 @@ export interface WantedOffsets {
   readonly groupId: string
   /** Defaults to all partitions for which the group has committed offsets. */
   readonly partitions?: readonly TopicPartition[]
+  /** Fails with UNSTABLE_OFFSET_COMMIT while a transaction has pending offsets. It applies to the whole request. */
+  readonly requireStable?: boolean
 }
 
 /** The last OffsetCommit and OffsetFetch versions that identify topics by name. Later versions use topic ids. */
@@ -47,9 +49,10 @@ export async function committedOffsets(
           partitionIndexes,
         }))
   const options = { versionMax: FETCH_BY_NAME }
+  const requireStable = wanted.some((one) => one.requireStable)
   if (connection.versionFor(offsetFetchApi, FETCH_BY_NAME) >= FETCH_MANY_FROM) {
     const groups = wanted.map((one) => ({ groupId: one.groupId, topics: topicsOf(one) }))
-    const response = await connection.send(offsetFetchApi, { groups }, options)
+    const response = await connection.send(offsetFetchApi, { groups, requireStable }, options)
     // Match the groups in the response to those in the request by index, not by group id: a group may appear twice,
     // with different partitions.
     return wanted.map(({ groupId }, index) => {
@@ -59,7 +62,7 @@ export async function committedOffsets(
   }
   return Promise.all(
     wanted.map(async (one) => {
-      const request = { groupId: one.groupId, topics: topicsOf(one) }
+      const request = { groupId: one.groupId, topics: topicsOf(one), requireStable }
       return offsetsIn(one.groupId, await connection.send(offsetFetchApi, request, options))
     }),
   )

@@ -1,0 +1,76 @@
+import type { Client } from '@ottla/client'
+import { aclKey } from '@ottla/controller'
+import { compileLinearRegex } from '@ottla/coordinator'
+import { type LinkImage, linkStateOf } from '@ottla/metadata'
+import { KafkaError } from '@ottla/protocol'
+import { describeAclsApi } from '@ottla/protocol/messages'
+import { type AclBinding, ANY, patternTypes, permissionTypes, resourceTypes } from '@ottla/security/acl'
+import type { LinkContext } from '../link-context.ts'
+import { changeLink, ENTRIES_PER_CHANGE, listTopics } from './stored-links.ts'
+
+const ALL_ACLS = {
+  resourceTypeFilter: ANY,
+  resourceNameFilter: null,
+  patternTypeFilter: ANY,
+  principalFilter: null,
+  hostFilter: null,
+  operation: ANY,
+  permissionType: ANY,
+}
+
+/** Lists the source's ACLs. Throws if this cluster would not enforce them. */
+export async function readSourceAcls(context: LinkContext, source: Client): Promise<AclBinding[]> {
+  if (context.config().authorizerClassName === '') {
+    throw new KafkaError('SECURITY_DISABLED', 'this cluster has no authorizer. Set authorizer.class.name to copy ACLs')
+  }
+  const { errorCode, errorMessage, resources } = await source.send(describeAclsApi, ALL_ACLS)
+  const error = KafkaError.fromCode(errorCode, errorMessage || undefined)
+  if (error !== undefined) throw new KafkaError(error.errorName, `the source does not list its ACLs: ${error.message}`)
+  return resources.flatMap(({ acls, ...resource }) => acls.map((rule) => ({ ...resource, ...rule })))
+}
+
+/**
+ * Copies the ACLs of a link's unpromoted topics, of its groups and of transactional ids, and removes copies that the
+ * source no longer has. ACLs on the cluster are left out, because they would make the source's admins ours.
+ */
+export async function syncAcls(context: LinkContext, source: Client, link: LinkImage): Promise<string[]> {
+  const listed = await readSourceAcls(context, source)
+  const { image } = context.metadata
+  const isCopied = selectAcls(context, link)
+  const sourceKeys = new Set(listed.map(aclKey))
+  const ownKeys = new Set([...image.acls.values()].map(aclKey))
+  const isAllowing = (acl: AclBinding | undefined) => Number(acl?.permissionType === permissionTypes.ALLOW)
+  // If there are several batches, no state in between allows more than the source does.
+  const added = listed
+    .filter((acl) => !ownKeys.has(aclKey(acl)) && isCopied(acl))
+    .sort((one, other) => isAllowing(one) - isAllowing(other))
+    .map((acl) => ({ ...acl, resourcePatternType: acl.patternType }))
+  const removed = [...linkStateOf(image).acls]
+    .flatMap(([id, owner]) => {
+      const acl = image.acls.get(id)
+      return owner === link.name && (acl === undefined || (!sourceKeys.has(aclKey(acl)) && isCopied(acl))) ? [id] : []
+    })
+    .sort((one, other) => isAllowing(image.acls.get(other)) - isAllowing(image.acls.get(one)))
+  const problems: string[] = []
+  while (added.length + removed.length > 0) {
+    const addedAcls = added.splice(0, ENTRIES_PER_CHANGE)
+    const removedAclIds = removed.splice(0, ENTRIES_PER_CHANGE - addedAcls.length)
+    problems.push(...(await changeLink(context, { action: 'acls', name: link.name, addedAcls, removedAclIds })))
+  }
+  return problems
+}
+
+function selectAcls(context: LinkContext, link: LinkImage): (acl: AclBinding) => boolean {
+  const names = listTopics(context, link.name, 'copying', 'failed').map(({ name }) => name)
+  const topics = new Set(names)
+  const groups = compileLinearRegex(link.groupPattern, 'The group pattern')
+  return ({ resourceType, resourceName, patternType }) => {
+    const isPrefix = patternType === patternTypes.PREFIXED
+    if (names.length === 0) return false
+    if (resourceType === resourceTypes.GROUP) return isPrefix || resourceName === '*' || groups.matches(resourceName)
+    if (resourceType !== resourceTypes.TOPIC) return resourceType === resourceTypes.TRANSACTIONAL_ID
+    return isPrefix
+      ? names.some((name) => name.startsWith(resourceName))
+      : resourceName === '*' || topics.has(resourceName)
+  }
+}

@@ -1,0 +1,58 @@
+import type { LinkImage } from '@ottla/metadata'
+import { endsWithin, shorten } from '@ottla/platform'
+import type { LinkReport } from '@ottla/protocol/records'
+import { type Cutover, explainFailure } from './cutover.ts'
+import type { LinkSync } from './link-sync.ts'
+import { abridge } from './problems.ts'
+import { listTopics } from './stored-links.ts'
+
+/** How long a description waits for a broker of this cluster. */
+const LEADERS_MS = 3_000
+
+/** Converts a link's definition to the fields of the protocol. */
+export function toDefinition({ topics, ...link }: LinkImage) {
+  return { ...link, topicNames: [...topics] }
+}
+
+/** Describes a link with the current lag of its topics, and the outcome of its last sync. */
+export async function describeLink(sync: LinkSync, cutover: Cutover): Promise<LinkReport['links'][number]> {
+  const { context, progress, groups, link } = sync
+  const copying = listTopics(context, link.name, 'copying')
+  const isSourceReachable = copying.length === 0 || (await sync.probe(copying))
+  const asking = progress.askLeaders()
+  const leaders = (await endsWithin(context.platform.clock, LEADERS_MS, asking)) ? await asking : undefined
+  const stalled = copying.flatMap((topic) => {
+    const statuses = leaders?.of(topic) ?? []
+    const index = statuses.findIndex((status) => status?.problem !== null)
+    return index < 0
+      ? []
+      : [`${topic.name}-${index}: ${statuses[index]?.problem ?? 'no leader in this cluster is copying it'}`]
+  })
+  const note = (subject: string, names: readonly string[]) =>
+    names.length === 0 ? [] : [shorten(`${subject}: ${names.join(', ')}`, 1_000)]
+  return {
+    ...toDefinition(sync.link),
+    isSourceReachable,
+    syncedMs: sync.syncedMs,
+    problems: abridge([
+      ...sync.problems,
+      ...cutover.obstacles,
+      ...(leaders?.problems ?? ['a broker of this cluster does not respond']),
+      ...stalled,
+    ]),
+    notes: [
+      ...note('these topic settings are not copied', [...sync.topics.skippedSettings]),
+      ...note('the state of these share groups is not copied', groups.shareGroupIds),
+    ],
+    topics: listTopics(context, link.name)
+      .sort((one, other) => (one.name < other.name ? -1 : 1))
+      .map((topic) => ({
+        name: topic.name,
+        state: topic.state,
+        cause: topic.state === 'failed' ? explainFailure(topic) : topic.cause,
+        lag: topic.missingCount ?? (topic.state === 'failed' ? -1 : progress.lagOf(topic)),
+        partitions: progress.of(topic),
+      })),
+    groups: [...groups.reports.values()].sort((one, other) => (one.groupId < other.groupId ? -1 : 1)),
+  }
+}

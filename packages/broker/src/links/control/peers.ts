@@ -1,0 +1,89 @@
+/** The requests of the link coordinator to the cluster's brokers, and their handling there. */
+import type { GroupShard, Operation } from '@ottla/coordinator'
+import { linkedTopicOf } from '@ottla/metadata'
+import { asExtension, errorCodes, extensionIn, KafkaError } from '@ottla/protocol'
+import { describeLogDirsApi, type OffsetFetchResponseGroup, offsetCommitRequest } from '@ottla/protocol/messages'
+import { type LinkPeerQuery, type LinkPeerReport, linkPeerQuery, linkPeerReport } from '@ottla/protocol/records'
+import type { LinkContext } from '../link-context.ts'
+import { awaitMetadata } from './stored-links.ts'
+
+export type CopiedGroup = LinkPeerQuery['groups'][number]
+export type GroupResult = LinkPeerReport['groups'][number]
+
+const COMMITTER = { apiVersion: 9, clientId: 'cluster-link', clientHost: '', maySee: () => true }
+
+/** Asks a broker to commit the offsets of `groups`, or else for the link's partitions that it leads. */
+export async function askPeer(
+  context: LinkContext,
+  brokerId: number,
+  link: string,
+  groups: CopiedGroup[] = [],
+): Promise<LinkPeerReport> {
+  const query = { link, metadataOffset: context.metadata.image.offset, groups }
+  if (brokerId === context.brokerId) return answerPeer(context, query)
+  const request = { topics: [], unknownTags: asExtension(linkPeerQuery, query) }
+  const response = await context.coordinators.others.ask(brokerId, describeLogDirsApi, request)
+  const report = extensionIn(linkPeerReport, response)
+  if (report !== undefined) return report
+  throw (
+    KafkaError.fromCode(response.errorCode) ??
+    new KafkaError('UNSUPPORTED_VERSION', `the release of broker ${brokerId} has no cluster links`)
+  )
+}
+
+export async function answerPeer(context: LinkContext, query: LinkPeerQuery): Promise<LinkPeerReport> {
+  await awaitMetadata(context, query.metadataOffset)
+  if (query.groups.length === 0) return { groups: [], partitions: [...context.status(query.link)] }
+  const commit = async (group: CopiedGroup): Promise<GroupResult> => {
+    try {
+      return await context.coordinators.groups.run(group.groupId, commitCopiedOffsets(context, group))
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+      return { errorCode: error.code, isAhead: false }
+    }
+  }
+  return { groups: await Promise.all(query.groups.map(commit)), partitions: [] }
+}
+
+/**
+ * Commits the offsets that differ. The topics' states are checked in the same turn as the write, so a delayed request
+ * can overwrite neither the final offsets nor a consumer's commit after the promotion.
+ */
+function commitCopiedOffsets({ metadata }: LinkContext, group: CopiedGroup): Operation<GroupShard, GroupResult> {
+  return (shard) => {
+    const { image } = metadata
+    const { groupId } = group
+    const stored = readOffsets(shard, groupId)
+    let isAhead = false
+    const topics = group.topics.flatMap(({ topicId, state, partitions }) => {
+      const name = image.topicsById.get(topicId)?.name
+      if (name === undefined || linkedTopicOf(image, topicId)?.state !== state) return []
+      const changed = partitions.filter(({ partitionIndex, committedOffset, committedMetadata }) => {
+        const own = stored.get(`${name}:${partitionIndex}`)
+        if (own === undefined) return true
+        // Copied offsets have no leader epoch. One with an epoch is from a consumer that has already moved here.
+        if (own.committedLeaderEpoch >= 0 && own.committedOffset >= committedOffset) {
+          isAhead ||= own.committedOffset > committedOffset
+          return false
+        }
+        return own.committedOffset !== committedOffset || (own.metadata ?? '') !== committedMetadata
+      })
+      return changed.length === 0 ? [] : [{ name, topicId, partitions: changed }]
+    })
+    if (topics.length === 0) return { records: [], response: { errorCode: errorCodes.NONE, isAhead } }
+    const outcome = shard.commitOffsets(offsetCommitRequest.create({ groupId, topics }), COMMITTER)
+    const response = Promise.resolve(outcome.response).then(({ topics: results = [] }) => {
+      const failed = results.flatMap(({ partitions = [] }) => partitions).find(({ errorCode }) => errorCode)
+      return { errorCode: failed?.errorCode ?? errorCodes.NONE, isAhead }
+    })
+    return { records: outcome.records, isDivisible: true, response }
+  }
+}
+
+function readOffsets(shard: GroupShard, groupId: string) {
+  const group = { groupId, memberId: null, memberEpoch: -1, topics: null }
+  const { topics = [] } = shard.fetchOffsets({ group, requireStable: false }).response as OffsetFetchResponseGroup
+  return new Map(
+    topics.flatMap(({ name, partitions }) => partitions.map((each) => [`${name}:${each.partitionIndex}`, each])),
+  )
+}

@@ -1,0 +1,104 @@
+import type { Client } from '@ottla/client'
+import { compileLinearRegex } from '@ottla/coordinator'
+import { isReservedTopic, type LinkImage } from '@ottla/metadata'
+import { inTurns } from '@ottla/platform'
+import { errorCodes, KafkaError, ZERO_UUID } from '@ottla/protocol'
+import { type MetadataResponse, metadataApi } from '@ottla/protocol/messages'
+import type { LinkContext } from '../link-context.ts'
+import type { LinkedTopic } from './stored-links.ts'
+
+export type SourceTopic = MetadataResponse['topics'][number]
+
+/** The topics of a cluster's own services, which a pattern never selects. */
+const SERVICE_TOPIC = /^(__|_confluent|_redpanda|_schemas$)/
+
+/** Throws if another cluster has taken the source's address. */
+export function checkClusterId(link: LinkImage, clusterId: string | null): void {
+  if (clusterId === link.sourceClusterId) return
+  throw new KafkaError(
+    'INCONSISTENT_CLUSTER_ID',
+    `${link.bootstrapServers} is now cluster ${clusterId} instead of ${link.sourceClusterId}. Correct the link's address, or fail it over`,
+  )
+}
+
+/** Lists the source's topics by name. One broker's metadata can be stale, so a promotion asks all of them. */
+export async function listSourceTopics(
+  source: Client,
+  link: LinkImage,
+  asksAll = false,
+): Promise<Map<string, SourceTopic>> {
+  const responses = asksAll
+    ? await askAllBrokers(source, link, null)
+    : [await source.send(metadataApi, { topics: null })]
+  const topics = new Map<string, SourceTopic>()
+  for (const response of responses) {
+    checkClusterId(link, response.clusterId)
+    for (const topic of response.topics) {
+      if (topic.name !== null && topic.partitions.length > (topics.get(topic.name)?.partitions.length ?? 0))
+        topics.set(topic.name, topic)
+    }
+  }
+  return topics
+}
+
+/** Returns the names that a link lists, and those of `names` that its pattern matches. */
+export async function selectTopics(
+  context: LinkContext,
+  link: LinkImage,
+  names: Iterable<string>,
+): Promise<Set<string>> {
+  const selected = new Set(link.topics)
+  if (link.topicPattern === null) return selected
+  const pattern = compileLinearRegex(link.topicPattern, 'The topic pattern')
+  await inTurns(context.platform.clock, names, (name) => {
+    if (!SERVICE_TOPIC.test(name) && !isReservedTopic(name, context.config()) && pattern.matches(name))
+      selected.add(name)
+  })
+  return selected
+}
+
+/** Whether a topic on the source is the one from which `topic` was copied. */
+export function isOriginal(topic: LinkedTopic, found: SourceTopic | undefined): boolean {
+  if (found === undefined) return false
+  const hasIds = topic.sourceTopicId !== null && found.topicId !== ZERO_UUID
+  return hasIds ? found.topicId === topic.sourceTopicId : found.partitions.length >= topic.partitions.length
+}
+
+/**
+ * Returns the topics that all brokers of the source report as deleted or re-created. A topic that is merely missing
+ * from a list may be hidden by an ACL, or unknown to a broker that is catching up.
+ */
+export async function findLostTopics(source: Client, link: LinkImage, suspects: readonly LinkedTopic[]) {
+  const responses = await askAllBrokers(
+    source,
+    link,
+    suspects.map(({ name }) => ({ name })),
+  )
+  const views = responses.map(({ topics }) => new Map(topics.map((topic) => [topic.name, topic])))
+  return suspects.flatMap((topic) => {
+    const found = views.map((view) => view.get(topic.name))
+    const isDeleted = found.every((each) => each?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+    const isRecreated = found.every((each) => each?.errorCode === errorCodes.NONE && !isOriginal(topic, each))
+    if (!isDeleted && !isRecreated) return []
+    return [{ topicId: topic.id, cause: `the topic was deleted${isDeleted ? '' : ' and created again'} on the source` }]
+  })
+}
+
+async function askAllBrokers(
+  source: Client,
+  link: LinkImage,
+  topics: { name: string }[] | null,
+): Promise<MetadataResponse[]> {
+  const { brokers } = await source.metadata.ask(await source.anyConnection(), [])
+  if (brokers.length === 0) throw new KafkaError('BROKER_NOT_AVAILABLE', 'the source lists no brokers')
+  return Promise.all(
+    brokers.map(async ({ nodeId }) => {
+      const response = await (await source.connectionTo(nodeId)).send(metadataApi, {
+        topics,
+        allowAutoTopicCreation: false,
+      })
+      checkClusterId(link, response.clusterId)
+      return response
+    }),
+  )
+}

@@ -1,0 +1,44 @@
+import { type BrokerConfig, describeTopicConfig, topicDefinition } from '@ottla/broker-config'
+import type { ConfigSetting } from '@ottla/client'
+import { isLinkedSetting } from '@ottla/controller'
+
+/**
+ * These settings are copied even if they are only the source's defaults. With this cluster's defaults instead, the copy
+ * could lose records that the source keeps, or reject records that the source accepts.
+ */
+const INHERITED = new Set([
+  'cleanup.policy',
+  'retention.ms',
+  'retention.bytes',
+  'delete.retention.ms',
+  'min.compaction.lag.ms',
+  'max.message.bytes',
+  'message.timestamp.type',
+  'compression.type',
+])
+
+/**
+ * Compares a topic's settings on the source with the overrides of its copy, which are `undefined` for a new topic.
+ * Returns the changes, and the names of the source's overrides that are not copied.
+ */
+export function compareSettings(
+  config: BrokerConfig,
+  source: readonly ConfigSetting[],
+  own: ReadonlyMap<string, string> | undefined,
+) {
+  const defaults = new Map(describeTopicConfig(config, new Map()).map(({ name, value }) => [name, value]))
+  const wanted = new Map<string, string>()
+  const skipped: string[] = []
+  for (const { name, value, source: origin } of source) {
+    if (value === null) continue
+    if (name === 'min.insync.replicas') {
+      if (own === undefined && Number(value) > Number(defaults.get(name))) wanted.set(name, value)
+    } else if (!isLinkedSetting(name) || !topicDefinition.settings.has(name)) {
+      if (origin === 'topic') skipped.push(name)
+    } else if (origin === 'topic' || (INHERITED.has(name) && value !== defaults.get(name))) wanted.set(name, value)
+  }
+  const changes = [...new Set([...wanted.keys(), ...[...(own?.keys() ?? [])].filter(isLinkedSetting)])]
+    .filter((name) => wanted.get(name) !== own?.get(name))
+    .map((name) => ({ name, value: wanted.get(name) ?? null }))
+  return { changes, skipped }
+}

@@ -1,0 +1,81 @@
+import {
+  LINK_STATE,
+  type LinkedTopicState,
+  type LinkImage,
+  linkStateOf,
+  type MetadataImage,
+  type MetadataRecord,
+  metadataRecord,
+  producerIdFloorOf,
+  sumLeaderEpochs,
+} from '@ottla/metadata'
+import { shorten } from '@ottla/platform'
+import { KafkaError } from '@ottla/protocol'
+import type { AllocateProducerIdsRequest } from '@ottla/protocol/messages'
+import type { LinkChange } from '@ottla/protocol/records'
+import { linkStateRecord } from '../operations/link-guards.ts'
+
+/** The states that can follow each state. There is no cycle, so a repeated or late step changes nothing. */
+const NEXT_STATES: Readonly<Record<LinkedTopicState, readonly string[]>> = {
+  copying: ['failed', 'promoting', 'failing-over'],
+  failed: ['failing-over'],
+  promoting: ['failing-over', 'promoted'],
+  'failing-over': ['promoted'],
+  promoted: [],
+}
+
+const CAUSE_LENGTH_MAX = 2_000
+
+/** A source with random producer ids must not use up this cluster's ids, which will never get that high. */
+const SKIPPED_PRODUCER_ID_MAX = 2 ** 48
+
+/** Moves topics to their next states, all in one batch. */
+export function stepTopics(
+  image: MetadataImage,
+  link: LinkImage,
+  change: LinkChange,
+  sender: AllocateProducerIdsRequest,
+): MetadataRecord[] {
+  const { topics } = linkStateOf(image)
+  const records = skipProducerIds(image, change.producerIdMax, sender)
+  for (const { topicId, state, cause, missingCount, leaderEpochSum } of change.steps) {
+    const before = topics.get(topicId)
+    const topic = image.topicsById.get(topicId)
+    if (topic === undefined || before?.link !== link.name) continue
+    if (state === 'promoting' && before.state === 'failed') {
+      throw new KafkaError('POLICY_VIOLATION', `topic ${topic.name} has failed: ${before.cause}`)
+    }
+    if (!NEXT_STATES[before.state].includes(state)) continue
+    // After an unclean election, the new leader may lack records that the sender has counted.
+    if (leaderEpochSum >= 0 && leaderEpochSum !== sumLeaderEpochs(topic)) {
+      throw new KafkaError('FENCED_LEADER_EPOCH', `a leader of topic ${topic.name} has changed`)
+    }
+    const after = {
+      ...before,
+      state,
+      cause: cause === null ? before.cause : shorten(cause, CAUSE_LENGTH_MAX),
+      ...(state === 'promoted' && { missingCount }),
+    }
+    records.push(linkStateRecord(LINK_STATE.topicPrefix + topicId, after))
+  }
+  if (change.closesLink && !link.isClosed) {
+    records.push(linkStateRecord(LINK_STATE.linkPrefix + link.name, { ...link, isClosed: true }))
+  }
+  return records
+}
+
+/**
+ * Keeps new producers from getting an id of the source's producers. Ottla forgets those at promotion, but Apache Kafka
+ * would restore them if it recovered the log.
+ */
+function skipProducerIds(
+  image: MetadataImage,
+  idMax: number,
+  { brokerId, brokerEpoch }: AllocateProducerIdsRequest,
+): MetadataRecord[] {
+  if (idMax < producerIdFloorOf(image) || idMax > SKIPPED_PRODUCER_ID_MAX) return []
+  const nextProducerId = idMax + 1
+  const floor = linkStateRecord(LINK_STATE.producerIdFloor, nextProducerId)
+  if (nextProducerId <= image.nextProducerId) return [floor]
+  return [floor, metadataRecord('producerIds', 0, { brokerId, brokerEpoch, nextProducerId })]
+}
