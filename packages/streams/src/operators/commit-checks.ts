@@ -1,4 +1,5 @@
 import { inOrder, type MaybePromise } from '../maybe-promise.ts'
+import { withCopiedHeaders } from '../state/record-context.ts'
 import type { RecordContext } from '../state/state-store.ts'
 import type { OperatorContext } from './operator.ts'
 
@@ -28,7 +29,7 @@ export class CommitChecks<T> {
 
   set(id: string, item: T): void {
     const { context } = this.#checker!
-    this.#waiting.set(id, { item, record: context.recordContext })
+    this.#waiting.set(id, { item, record: withCopiedHeaders(context.recordContext) })
     if (!this.#isScheduled) context.beforeCommit(() => this.#checkAll())
     this.#isScheduled = true
   }

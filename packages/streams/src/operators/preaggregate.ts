@@ -1,6 +1,7 @@
 import { inOrder, isPromise } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
 import { StreamRecord } from '../record.ts'
+import { copyHeaders } from '../state/record-context.ts'
 import type { RecordContext } from '../state/state-store.ts'
 import type { Initializer } from './aggregate.ts'
 import { operator } from './operator.ts'
@@ -50,10 +51,8 @@ export function preaggregating<K, V, A>(
       if (held.size >= maxKeys || (typeof key === 'string' && key.length > KEY_LENGTH_MAX))
         return context.forward(record.withValue(aggregate))
       if (held.size === 0) context.beforeCommit(forwardAll)
-      // The values are copied because a view would keep the whole fetch response in memory.
-      const headers = record.headers.map((header) => ({ ...header, value: header.value && Buffer.from(header.value) }))
       const { metadata, sourceBytes } = context.recordContext
-      held.set(key, { aggregate, timestamp, headers, metadata, sourceBytes })
+      held.set(key, { aggregate, timestamp, headers: copyHeaders(record.headers), metadata, sourceBytes })
     }
   })
 }

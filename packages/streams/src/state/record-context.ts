@@ -2,6 +2,20 @@ import type { Reader } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { RecordContext } from './state-store.ts'
 
+/** Copies headers that outlive their record. Their values are views, which would keep a whole fetch response in memory. */
+export function copyHeaders(headers: readonly RecordHeader[]): RecordHeader[] {
+  // Unlike the `slice` of a Buffer, this one copies. The copy of a Buffer is a Buffer again.
+  return headers.map(({ key, value }) => ({ key, value: value && Uint8Array.prototype.slice.call(value) }))
+}
+
+export function withCopiedHeaders(record: RecordContext): RecordContext {
+  return record.headers.length === 0 ? record : { ...record, headers: copyHeaders(record.headers) }
+}
+
+export function sizeOfHeaders(headers: readonly RecordHeader[]): number {
+  return headers.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)
+}
+
 /** Encodes a record's timestamp, offset, topic, partition and headers in the format of Kafka's buffer changelogs. */
 export function writeRecordContext({ timestamp, metadata, headers }: RecordContext): Uint8Array {
   const { topic = '', partition = -1, offset = -1 } = metadata ?? {}

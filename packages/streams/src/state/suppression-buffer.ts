@@ -4,7 +4,7 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import type { MaybePromise } from '../maybe-promise.ts'
 import type { Change } from '../record.ts'
 import { deserializeNow, prepareSerdes, serializeNow } from '../serde-calls.ts'
-import { readRecordContext, writeRecordContext } from './record-context.ts'
+import { readRecordContext, sizeOfHeaders, withCopiedHeaders, writeRecordContext } from './record-context.ts'
 import { fromRowKey, type RowKey, toRowKey } from './rows/rows.ts'
 import { SortedKeys } from './rows/sorted-keys.ts'
 import { rowKeyOf } from './serde-store.ts'
@@ -102,7 +102,7 @@ export class SuppressionBuffer<K, V> implements StateStore {
       prior: before === undefined ? oldValue : before.prior,
       oldValue,
       newValue: bytesOf(change.newValue),
-      record: this.#context!.record,
+      record: withCopiedHeaders(this.#context!.record),
     })
     this.#dirty.add(rowKey)
   }
@@ -185,7 +185,7 @@ export class SuppressionBuffer<K, V> implements StateStore {
 function sizeOf(rowKey: RowKey, { prior, oldValue, newValue, record }: Omit<Buffered, 'bytes'>): number {
   const values =
     (prior?.length ?? 0) + (isSame(prior, oldValue) ? 0 : (oldValue?.length ?? 0)) + (newValue?.length ?? 0)
-  const headers = record.headers.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)
+  const headers = sizeOfHeaders(record.headers)
   return TIME_SIZE + rowKey.length + values + 2 * TIME_SIZE + (record.metadata?.topic.length ?? 0) + 4 + headers
 }
 

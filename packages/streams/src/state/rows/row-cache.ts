@@ -1,4 +1,5 @@
 import type { RecordHeader } from '@ottla/protocol/record'
+import { copyHeaders, sizeOfHeaders } from '../record-context.ts'
 import type { RecordContext } from '../state-store.ts'
 import type { RowKey, Rows } from './rows.ts'
 import { ValueArena } from './value-arena.ts'
@@ -40,7 +41,7 @@ export class CachedChange {
 
   set record({ timestamp, headers, metadata, sourceBytes }: RecordContext) {
     this.#timestamp = timestamp
-    this.#headers = headers.length === 0 ? undefined : headers
+    this.#headers = headers.length === 0 ? undefined : copyHeaders(headers)
     this.#topic = metadata?.topic
     this.#partition = metadata?.partition ?? -1
     this.#offset = metadata?.offset ?? -1
@@ -48,7 +49,7 @@ export class CachedChange {
   }
 }
 
-/** The overhead that Kafka Streams counts per cache entry, in addition to its key, value and topic name. */
+/** The overhead that Kafka Streams counts per cache entry, in addition to its key, value, headers and topic name. */
 const CHANGE_OVERHEAD_BYTES = 45
 const GARBAGE_BYTES_MIN = 1024 * 1024
 
@@ -85,11 +86,12 @@ export class RowCache {
 
   /**
    * Replaces a cached value with an entry of about the same size, without serializing it. Returns false if the key has
-   * no cached value.
+   * no cached value, or if the record's headers or bytes must be counted.
    */
   retain(key: RowKey, entry: unknown, record: RecordContext): boolean {
     const change = this.#find(key)
     if (change === undefined || change.newAddress === NO_ROW || record.sourceBytes !== undefined) return false
+    if (record.headers.length > 0 && sizeOfHeaders(record.headers) > change.bytes) return false
     change.retained = entry
     this.#touch(change, record)
     return true
@@ -125,6 +127,7 @@ export class RowCache {
     const { metadata, sourceBytes } = record
     let bytes = key.length + (row?.length ?? 0) + (metadata?.topic.length ?? 0) + CHANGE_OVERHEAD_BYTES
     if (sourceBytes !== undefined) bytes += (sourceBytes.key?.length ?? 0) + (sourceBytes.value?.length ?? 0)
+    bytes += sizeOfHeaders(record.headers)
     const growth = bytes - change.bytes
     change.bytes = bytes
     this.bytes += growth
