@@ -40,8 +40,13 @@ export class ClusterSandbox implements Cluster {
     return this.#topics.has(name) ? this.#topics.get(name) : await this.#cluster.describeTopic(name)
   }
 
-  async createTopic({ name, partitions, replicas = 1 }: NewTopic): Promise<void> {
-    this.#topics.set(name, { partitions, replicas })
+  async createTopic({ name, partitions, replicas = 1, configs }: NewTopic): Promise<void> {
+    const retention = configs['retention.ms']
+    this.#topics.set(name, {
+      partitions,
+      replicas,
+      retentionMs: retention === undefined ? undefined : Number(retention),
+    })
   }
 
   async deleteTopic(name: string): Promise<void> {

@@ -32,3 +32,9 @@ it('changes topics and schemas only outside a sandbox', async () => {
   expect(await apply(drop(false), cluster)).toEqual(['schema'])
   expect(await apply(drop(true), cluster)).toEqual([])
 })
+
+it("a sandbox remembers a new topic's retention, so that a conflict is found before any statement runs", async () => {
+  const sandbox = new ClusterSandbox(new MemoryCluster())
+  await sandbox.createTopic({ name: 'x', partitions: 1, replicas: 1, configs: { 'retention.ms': '60000' } })
+  expect(await sandbox.describeTopic('x')).toEqual({ partitions: 1, replicas: 1, retentionMs: 60_000 })
+})
