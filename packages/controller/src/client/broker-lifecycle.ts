@@ -156,7 +156,7 @@ async function register(options: BrokerLifecycleOptions, deadlineMs?: number): P
         port,
         securityProtocol,
       })),
-      features: featureEntries(registeredFeatures),
+      features: featureEntries(registeredFeatures()),
       rack: options.rack,
       logDirs: options.directoryIds,
       previousBrokerEpoch: options.previousBrokerEpoch,

@@ -65,7 +65,7 @@ function register(brokerId: number, features: typeof supportedFeatures) {
 // Broker 1 runs a release without links, so broker 2 is the coordinator.
 beforeEach(() => {
   state = new TestState([...featureRecords(), ...[1, 2, 3].map((id) => brokerRecord({ id }))])
-  for (const id of [2, 3]) register(id, registeredFeatures)
+  for (const id of [2, 3]) register(id, registeredFeatures())
   expect([change({ action: 'create' }), follow('orders', 2)]).toEqual([null, null])
 })
 

@@ -17,7 +17,7 @@ import {
 import { type LinkChange, type LinkChangeResult, linkChangeResult } from '@ottla/protocol/records'
 import { createAcls } from '../operations/acls.ts'
 import { registeredBroker } from '../operations/brokers.ts'
-import { linkStateRecord, unlinkRecords } from '../operations/link-guards.ts'
+import { linkStateRecord } from '../operations/link-guards.ts'
 import type { ControllerState, Outcome } from '../operations/operation.ts'
 import { topicNameProblem } from '../operations/topic-name.ts'
 import { followTopics } from './follow-topics.ts'
@@ -113,7 +113,7 @@ function createLink(image: MetadataImage, change: LinkChange): MetadataRecord[] 
 }
 
 function deleteLink(image: MetadataImage, name: string): MetadataRecord[] {
-  const { topics, acls } = linkStateOf(image)
+  const { topics, acls, deleted } = linkStateOf(image)
   const records = [linkStateRecord(LINK_STATE.linkPrefix + name, null)]
   for (const [id, { link, state }] of topics) {
     if (link !== name) continue
@@ -124,8 +124,10 @@ function deleteLink(image: MetadataImage, name: string): MetadataRecord[] {
         `topic ${topic.name} of link ${name} is in the state ${state}. Promote the link or fail it over first`,
       )
     }
-    records.push(...unlinkRecords(image, id))
+    records.push(linkStateRecord(LINK_STATE.topicPrefix + id, null))
   }
+  for (const [topic, link] of deleted)
+    if (link === name) records.push(linkStateRecord(LINK_STATE.deletedPrefix + topic, null))
   for (const [id, link] of acls) if (link === name) records.push(linkStateRecord(LINK_STATE.aclPrefix + id, null))
   return records
 }

@@ -381,7 +381,7 @@ function notUnregistered(errorCode: number, errorMessage: string) {
 export function registrationRequest(registration: ControllerRegistration): ControllerRegistrationRequest {
   const { endpoints, ...who } = registration
   const listeners = endpoints.map((endpoint) => ({ ...endpoint }))
-  return controllerRegistrationRequest.create({ ...who, listeners, features: featureEntries(registeredFeatures) })
+  return controllerRegistrationRequest.create({ ...who, listeners, features: featureEntries(registeredFeatures()) })
 }
 
 /** Builds the registration record that the active controller writes for itself. */
@@ -390,6 +390,6 @@ export function controllerRecord(registration: ControllerRegistration): Metadata
     controllerId: registration.controllerId,
     incarnationId: registration.incarnationId,
     endPoints: registration.endpoints.map((endpoint) => ({ ...endpoint })),
-    features: featureEntries(registeredFeatures),
+    features: featureEntries(registeredFeatures()),
   })
 }

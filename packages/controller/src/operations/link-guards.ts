@@ -9,7 +9,7 @@ import {
   supportsLinks,
   type TopicImage,
 } from '@ottla/metadata'
-import { KafkaError, type Uuid } from '@ottla/protocol'
+import { KafkaError } from '@ottla/protocol'
 
 const LOCAL_SETTING =
   /^(min\.insync\.replicas$|message\.format\.version$|(unclean|leader|follower|remote|local|confluent|internal)\.)/
@@ -53,9 +53,14 @@ export function rejectLinkedBroker(image: MetadataImage, brokerId: number): void
   }
 }
 
-/** Returns the record that removes a topic from its link, if it has one. */
-export function unlinkRecords(image: MetadataImage, topicId: Uuid): MetadataRecord[] {
-  return linkStateOf(image).topics.has(topicId) ? [linkStateRecord(LINK_STATE.topicPrefix + topicId, null)] : []
+/** Returns the records that remove a deleted topic from its link, if it has one. */
+export function unlinkRecords(image: MetadataImage, { id, name }: TopicImage): MetadataRecord[] {
+  const entry = linkStateOf(image).topics.get(id)
+  if (entry === undefined) return []
+  const removal = linkStateRecord(LINK_STATE.topicPrefix + id, null)
+  return entry.state === 'promoted'
+    ? [removal, linkStateRecord(LINK_STATE.deletedPrefix + name, entry.link)]
+    : [removal]
 }
 
 /** Builds the record that stores an entry of the link state, or removes it if `value` is null. */

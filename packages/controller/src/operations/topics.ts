@@ -382,7 +382,7 @@ export function deleteTopics(
       errorMessage: error?.message ?? null,
     })
     if (error === undefined)
-      records.push(metadataRecord('removeTopic', 0, { topicId: topic!.id }), ...unlinkRecords(image, topic!.id))
+      records.push(metadataRecord('removeTopic', 0, { topicId: topic!.id }), ...unlinkRecords(image, topic!))
   }
   return requestOutcome(records, { throttleTimeMs: quota.finish(), responses })
 }

@@ -14,6 +14,7 @@ export const LINK_STATE = {
   linkPrefix: 'link.',
   topicPrefix: 'topic.',
   aclPrefix: 'acl.',
+  deletedPrefix: 'deleted.',
   producerIdFloor: 'producer.id.floor',
 } as const
 
@@ -57,11 +58,13 @@ export interface LinkState {
   readonly topics: ReadonlyMap<Uuid, LinkedTopicImage>
   /** The name of the link that added an ACL, by the ACL's id. */
   readonly acls: ReadonlyMap<Uuid, string>
+  /** The link of each topic that was deleted after its promotion, by the topic's name. That link no longer selects it. */
+  readonly deleted: ReadonlyMap<string, string>
 }
 
 type Configs = Pick<MetadataImage, 'configs'>
 
-const NO_LINKS: LinkState = { links: new Map(), topics: new Map(), acls: new Map() }
+const NO_LINKS: LinkState = { links: new Map(), topics: new Map(), acls: new Map(), deleted: new Map() }
 const parsedStates = new WeakMap<object, LinkState>()
 
 /** Returns the links of an image. The result is the same object until a link or a linked topic changes. */
@@ -74,6 +77,7 @@ export function linkStateOf({ configs }: Configs): LinkState {
       links: parseAll(entries, LINK_STATE.linkPrefix),
       topics: parseAll(entries, LINK_STATE.topicPrefix),
       acls: parseAll(entries, LINK_STATE.aclPrefix),
+      deleted: parseAll(entries, LINK_STATE.deletedPrefix),
     }
     parsedStates.set(entries, state)
   }

@@ -62,11 +62,10 @@ export const supportedFeatures: ReadonlyMap<string, FeatureRange> = new Map([
 /** Marks the nodes that support cluster links. It is never finalized, because Apache Kafka could then not start. */
 export const LINKS_FEATURE = 'ottla.cluster.links'
 
-/** The features with which a node registers. */
-export const registeredFeatures: ReadonlyMap<string, FeatureRange> = new Map([
-  ...supportedFeatures,
-  [LINKS_FEATURE, { min: 0, max: 1 }],
-])
+/** Returns the features with which a node registers. */
+export function registeredFeatures(): ReadonlyMap<string, FeatureRange> {
+  return new Map([...supportedFeatures, [LINKS_FEATURE, { min: 0, max: 1 }]])
+}
 
 /** The feature levels of a new cluster: those of the newest Kafka release. */
 export const newestFeatures: ReadonlyMap<string, number> = new Map([

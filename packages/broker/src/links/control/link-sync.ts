@@ -141,7 +141,11 @@ export class LinkSync {
     if (!isClosed && topicPattern !== null) return false
     const topics = listTopics(this.context, name)
     const linked = new Set(topics.map((topic) => topic.name))
-    return topics.every(({ state }) => state === 'promoted') && (isClosed || names.every((each) => linked.has(each)))
+    const { deleted } = linkStateOf(this.context.metadata.image)
+    return (
+      topics.every(({ state }) => state === 'promoted') &&
+      (isClosed || names.every((each) => linked.has(each) || deleted.get(each) === name))
+    )
   }
 
   async #repeat(part: string, intervals: number, sync: () => Promise<unknown>): Promise<void> {

@@ -1,6 +1,6 @@
 import type { Client } from '@ottla/client'
 import { compileLinearRegex } from '@ottla/coordinator'
-import { isReservedTopic, type LinkImage } from '@ottla/metadata'
+import { isReservedTopic, type LinkImage, linkStateOf } from '@ottla/metadata'
 import { inTurns } from '@ottla/platform'
 import { errorCodes, KafkaError, ZERO_UUID } from '@ottla/protocol'
 import { type MetadataResponse, metadataApi } from '@ottla/protocol/messages'
@@ -48,12 +48,13 @@ export async function selectTopics(
   names: Iterable<string>,
 ): Promise<Set<string>> {
   const selected = new Set(link.topics)
-  if (link.topicPattern === null) return selected
-  const pattern = compileLinearRegex(link.topicPattern, 'The topic pattern')
-  await inTurns(context.platform.clock, names, (name) => {
+  const pattern = compileLinearRegex(link.topicPattern ?? '', 'The topic pattern')
+  await inTurns(context.platform.clock, link.topicPattern === null ? [] : names, (name) => {
     if (!SERVICE_TOPIC.test(name) && !isReservedTopic(name, context.config()) && pattern.matches(name))
       selected.add(name)
   })
+  for (const [name, owner] of linkStateOf(context.metadata.image).deleted)
+    if (owner === link.name) selected.delete(name)
   return selected
 }
 

@@ -15,6 +15,9 @@ const INHERITED = new Set([
   'max.message.bytes',
   'message.timestamp.type',
   'compression.type',
+  'max.compaction.lag.ms',
+  'message.timestamp.before.max.ms',
+  'message.timestamp.after.max.ms',
 ])
 
 /**
