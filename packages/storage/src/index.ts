@@ -48,4 +48,6 @@ export {
 export type { RemoteBase } from './partition/truncation.ts'
 export { partitionKey } from './partition-key.ts'
 export { decodeProducerSnapshot, encodeProducerSnapshot } from './producers/producer-snapshot.ts'
+export { type PromotionMarker, promotionMarkerBatch, promotionMarkerOf } from './producers/promotion-marker.ts'
 export { IN_OPEN_TRANSACTION, NO_GUARD, type VerifiedProducer } from './producers/verification-guards.ts'
+export { OFFSET_SPAN_MAX } from './segment/segment.ts'

@@ -229,10 +229,12 @@ function partitionResponseOf(
   const currentLeader = apiVersion >= 10 ? hints.of(errorName, topic, index) : undefined
   return {
     ...response,
-    // As in Kafka, only record errors and transaction errors have a message. Ottla adds one for storage errors, because
-    // they have many causes and clients show users nothing else.
+    // As in Kafka, only record errors and transaction errors have a message. Ottla adds one for storage errors and
+    // linked topics, because the code does not name the cause and clients show users nothing else.
     errorMessage:
-      recordErrors.length > 0 || errorName === 'KAFKA_STORAGE_ERROR' ? errorMessage : (rejectionText ?? null),
+      recordErrors.length > 0 || errorName === 'KAFKA_STORAGE_ERROR' || errorName === 'POLICY_VIOLATION'
+        ? errorMessage
+        : (rejectionText ?? null),
     recordErrors: recordErrors.map(({ batchIndex, message }) => ({ batchIndex, batchIndexErrorMessage: message })),
     ...(currentLeader === undefined ? {} : { currentLeader }),
   }

@@ -1,10 +1,10 @@
 import type { Platform } from '@ottla/platform'
 import type { Coordinators } from '../coordinator/coordinators.ts'
+import { observeTable } from '../instruments/read-metric.ts'
 import type { LagWatch } from '../lag/lag-watch.ts'
 import type { LocalReplicas } from '../replica/local-replicas.ts'
 import { lagMetrics } from './lag-metrics.ts'
 import { type ObservedBroker, partitionMetrics, replicaTotalMetrics } from './partition-metrics.ts'
-import { observeTable } from './read-metric.ts'
 
 export interface MonitoredBroker extends Pick<ObservedBroker, 'config' | 'followers' | 'fetchSessions'> {
   readonly replicas: LocalReplicas

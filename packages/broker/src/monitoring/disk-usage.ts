@@ -1,6 +1,6 @@
 import { gauge, type Metrics } from '@ottla/platform'
 import type { LogManager } from '@ottla/storage'
-import { observeTable, type ReadMetrics } from './read-metric.ts'
+import { observeTable, type ReadMetrics } from '../instruments/read-metric.ts'
 
 interface Measured {
   directories: Awaited<ReturnType<LogManager['describe']>>

@@ -1,7 +1,7 @@
 import { gauge, type MetricSeries } from '@ottla/platform'
+import type { ReadMetrics } from '../instruments/read-metric.ts'
 import type { PartitionLag } from '../lag/group-lag.ts'
 import type { LagWatch } from '../lag/lag-watch.ts'
-import type { ReadMetrics } from './read-metric.ts'
 
 const LABELS = ['consumergroup', 'topic', 'partition']
 

@@ -2,9 +2,9 @@ import type { BrokerConfig } from '@ottla/broker-config'
 import { type BrokerImage, kraftVersionOf, type MetadataImage, supportedFeatures } from '@ottla/metadata'
 import { boundedName, counter, defineMetrics, gauge, type MetricLabels, type MetricSeries } from '@ottla/platform'
 import type { LogDirectory, LogManager } from '@ottla/storage'
+import { type ReadMetrics, sumOf } from '../instruments/read-metric.ts'
 import { listenerMetrics } from '../instruments/request-metrics.ts'
 import type { Connection } from '../server/connection.ts'
-import { type ReadMetrics, sumOf } from './read-metric.ts'
 
 /** The node state from which metrics are read. */
 export interface ObservedCluster {

@@ -1,7 +1,7 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 import { type Clock, counter, gauge, type MetricSeries } from '@ottla/platform'
+import { type ReadMetric, type ReadMetrics, sumOf } from '../instruments/read-metric.ts'
 import type { Partition } from '../replica/partition.ts'
-import { type ReadMetric, type ReadMetrics, sumOf } from './read-metric.ts'
 
 /** The broker state from which metrics are read. */
 export interface ObservedBroker {

@@ -8,6 +8,7 @@ import {
   hasDirectories,
   hasOtherSettings,
   type ImageChanges,
+  linkStateOf,
   type MetadataImage,
   producerIdFloorOf,
 } from '@ottla/metadata'
@@ -21,6 +22,7 @@ import { ReplicaFetchers } from '../follower/replica-fetchers.ts'
 import { handlers } from '../handlers/index.ts'
 import { loggingAs } from '../instruments/log-levels.ts'
 import { LagWatch } from '../lag/lag-watch.ts'
+import type { LinkFetchers } from '../links/copy/link-fetchers.ts'
 import { LinkHost } from '../links/link-host.ts'
 import { logMetadataChanges } from '../log-metadata-changes.ts'
 import { monitorBroker } from '../monitoring/broker-monitor.ts'
@@ -66,7 +68,7 @@ export class BrokerRole {
     controller: this.#cluster.controller,
     coordinators: this.#coordinators,
     registries: this.#parts.options.linkRegistries,
-    status: () => [],
+    status: (link) => this.#linkFetchers?.status(link) ?? [],
   }))
   #config: BrokerConfig
   #monitored!: ReturnType<NodeParts['monitor']['brokerServices']>
@@ -76,6 +78,8 @@ export class BrokerRole {
   #dynamicListeners!: DynamicListeners
   #registration: BrokerLifecycle | undefined
   #directoryReporter: DirectoryReporter | undefined
+  #linkFetchers: LinkFetchers | undefined
+  #areReplicasStopped = false
   #tiered: TieredStorage | undefined
   #unsubscribe = () => {}
 
@@ -191,6 +195,8 @@ export class BrokerRole {
         stop: async () => {
           // Stop applying metadata, because any log created from now on would have to be closed immediately.
           this.#unsubscribe()
+          this.#areReplicasStopped = true
+          this.#linkFetchers?.close()
           this.#isrChanges.stop()
           await this.#fetchers.close()
           this.#replicas.endAllWaits()
@@ -316,6 +322,7 @@ export class BrokerRole {
     })
     this.#isrChanges.start()
     await replicaMetadata.applyImage(image)
+    if (linkStateOf(image).links.size > 0) await this.#startLinkFetchers(image)
     warnOfSettings(logger, image, EMPTY_IMAGE, image.configs.keys())
     const apply = (next: MetadataImage, changes: ImageChanges) => this.#apply(next, changes, replicaMetadata)
     // Catch up with the metadata that was published while the logs were opening.
@@ -358,11 +365,21 @@ export class BrokerRole {
     await replicaMetadata.applyDelta(next, changes)
     this.#fetchers.closeUnused()
     this.#tiered?.apply(next, changes)
+    if (this.#linkFetchers !== undefined) this.#linkFetchers.apply(next, changes)
+    else if (linkStateOf(next).links.size > 0) await this.#startLinkFetchers(next)
     // Report the log directories of new replicas only if this broker has several directories: with one, the controller
     // can assign it without a report. A report is also needed when directory ids are first enabled.
     const isNew = hasDirectories(next.features) && !hasDirectories(changes.base.features)
     const isUnknown = this.#logs.directories.length > 1 && changes.changedPartitions.size > 0
     if (isNew || isUnknown) this.#directoryReporter?.check(next)
+  }
+
+  async #startLinkFetchers(image: MetadataImage): Promise<void> {
+    const { LinkFetchers } = await loadLinkFetchers()
+    if (this.#areReplicasStopped) return
+    const { clock, logger, metrics } = loggingAs('kafka.server.ClusterLink', this.#parts.options.platform)
+    this.#linkFetchers = new LinkFetchers({ clock, logger, metrics, control: this.#links, replicas: this.#replicas })
+    this.#linkFetchers.apply(image)
   }
 
   async #listen(): Promise<void> {
@@ -592,6 +609,9 @@ const DIRECTORY_REPORT_RETRY_MS = 1_000
 
 /** Loads the code for tiered storage, if it is turned on. */
 export const loadTieredStorage = once(() => import('../tiered/tiered-storage.ts'))
+
+/** Loads the code that copies linked topics, when the first cluster link appears. */
+export const loadLinkFetchers = once(() => import('../links/copy/link-fetchers.ts'))
 
 /** Loads the code for config change times, when a client first asks for them. */
 export const loadSettingTimes = once(() => import('../setting-times.ts'))

@@ -134,8 +134,10 @@ export class LocalReplicas implements Replicas {
   }
 
   beginVerification({ topicId, partition }: PartitionId, producer: VerifiedProducer): number {
-    // If the partition is missing, `produce` reports the error.
-    return this.get(topicId, partition)?.log.beginVerification(producer) ?? NO_GUARD
+    // If the partition is missing, `produce` reports the error. A linked partition drops markers, so its guard would
+    // outlast the transaction.
+    const found = this.get(topicId, partition)
+    return found === undefined || found.linked !== undefined ? NO_GUARD : found.log.beginVerification(producer)
   }
 
   produce(request: ProduceToReplicas): Promise<ProduceResult[]> {

@@ -1,11 +1,12 @@
 import { parseRestoreSource, type RestoreSource } from '@ottla/broker-config'
-import type { PartitionImage } from '@ottla/metadata'
+import type { LinkedTopicImage, PartitionImage } from '@ottla/metadata'
 import { assert, type Clock, type SharedMemory } from '@ottla/platform'
 import type { ErrorName, Uuid } from '@ottla/protocol'
 import type { AppendOrigin, AppendResult, PartitionLog, ReadLimit, ReadOptions, ReadResult } from '@ottla/storage'
 import { DeleteWaits } from './delete-waits.ts'
 import { failedProduce } from './failed-produce.ts'
 import { type BrokerStates, type IsrProposal, LeaderState } from './leader-state.ts'
+import { resultOfLinkedWrite } from './linked-writes.ts'
 import { ProduceWaits } from './produce-waits.ts'
 import type { DeleteRecordsResult, ProduceResult } from './replicas.ts'
 import { isThrottled } from './replication-quota.ts'
@@ -64,6 +65,8 @@ export class Partition {
   readonly topic: string
   readonly partition: number
   readonly log: PartitionLog
+  /** Set while the topic is a read-only copy that only its cluster link writes. */
+  linked: LinkedTopicImage | undefined
   readonly #brokerId: number
   readonly #clock: Clock
   readonly #inSync: InSyncReplicas
@@ -236,18 +239,30 @@ export class Partition {
     const rejection =
       this.requestError(expectedEpoch) ?? (acks === -1 && !this.#hasEnoughReplicas ? 'NOT_ENOUGH_REPLICAS' : undefined)
     if (rejection !== undefined) return Promise.resolve(failedProduce(rejection, this.log.failure?.clientMessage))
+    if (this.linked !== undefined) return Promise.resolve(resultOfLinkedWrite(this.topic, this.linked, records, origin))
     const { leaderEpoch } = this.#image
     const sizeBytes = records.length
     return this.log.append(records, { leaderEpoch, origin, memory, raisesEpoch, guard }).then((result) => {
-      if (result.errorName === 'KAFKA_STORAGE_ERROR') {
-        const message = result.errorMessage ?? result.errorName
-        this.#failedWrite = { message, atMs: this.#clock.monotonicMs(), logEndOffset: this.log.logEndOffset }
-        this.#resign()
-      }
+      if (result.errorName === 'KAFKA_STORAGE_ERROR') this.#onWriteFailed(result)
       if (result.errorName !== 'NONE') return result
       if (!result.isDuplicate) this.#onAppended(result.lastOffset, sizeBytes)
       return acks === -1 ? this.#whenReplicated(result, timeoutMs) : result
     })
+  }
+
+  /** Appends a cluster link's batches, which already have their offsets and this leader's epoch. */
+  async appendCopy(records: Uint8Array, memory?: SharedMemory): Promise<AppendResult> {
+    assert(this.isLeader && this.linked !== undefined, 'a link writes only to the leader of a linked partition')
+    const sizeBytes = records.length
+    const result = await this.log.appendAsFollower(records, memory)
+    if (result.errorName === 'KAFKA_STORAGE_ERROR') this.#onWriteFailed(result)
+    if (result.errorName === 'NONE') this.#onAppended(result.lastOffset, sizeBytes)
+    return result
+  }
+
+  /** An estimate of the bytes above the high watermark. */
+  get uncommittedBytes(): number {
+    return this.#uncommittedBytes
   }
 
   /** Deletes the records before an offset, and waits until the replicas on live brokers have done the same. */
@@ -257,6 +272,7 @@ export class Partition {
     if (rejection !== undefined || leading === undefined) {
       return { errorName: rejection ?? 'NOT_LEADER_OR_FOLLOWER', lowWatermark: -1 }
     }
+    if (this.linked !== undefined) return { errorName: 'POLICY_VIOLATION', lowWatermark: -1 }
     const { log } = this
     const before = log.servedStartOffset
     if (offset < 0 || !Number.isSafeInteger(offset) || !log.incrementLogStartOffset(offset)) {
@@ -424,6 +440,12 @@ export class Partition {
     // they were never counted, so that consumers are notified when they commit. It must be 0 if the counted bytes have
     // since been truncated.
     this.#uncommittedBytes = log.logEndOffset > log.highWatermark ? Math.max(1, this.#uncommittedBytes) : 0
+  }
+
+  #onWriteFailed(result: AppendResult): void {
+    const message = result.errorMessage ?? result.errorName
+    this.#failedWrite = { message, atMs: this.#clock.monotonicMs(), logEndOffset: this.log.logEndOffset }
+    this.#resign()
   }
 
   #onAppended(lastOffset: number, sizeBytes: number): void {

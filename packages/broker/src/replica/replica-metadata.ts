@@ -4,6 +4,8 @@ import {
   configKey,
   hasOtherSettings,
   type ImageChanges,
+  LINK_STATE,
+  linkedTopicOf,
   type MetadataImage,
   type PartitionImage,
 } from '@ottla/metadata'
@@ -83,6 +85,12 @@ export class ReplicaMetadata {
   /** Applies the changes since the previous image. */
   async applyDelta(image: MetadataImage, delta: ImageChanges): Promise<void> {
     this.#image = image
+    // This comes first, so that a new leader never copies into a partition that an earlier leader has sealed.
+    if (delta.changedConfigs.has(LINK_STATE.key)) {
+      for (const partition of this.#options.replicas.partitions()) {
+        if (!delta.removedTopics.has(partition.topicId)) partition.linked = linkedTopicOf(image, partition.topicId)
+      }
+    }
     const work: Promise<void>[] = []
     for (const topic of delta.removedTopics.values()) {
       for (const number of topic.partitions.keys()) work.push(this.#removeReplica(topic.id, number))
@@ -150,6 +158,7 @@ export class ReplicaMetadata {
       replicas.removeOffline(topic.id, number)
       this.#resignedEpochs.delete(partitionKey(topic.id, number))
       const partition = new Partition({ log, brokerId, clock, image, settings: config, inSync })
+      partition.linked = this.#image && linkedTopicOf(this.#image, topic.id)
       replicas.add(partition)
       followers.follow(partition)
     } catch (error) {

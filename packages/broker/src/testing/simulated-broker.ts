@@ -13,7 +13,7 @@ import { handlers, quorumHandlers } from '../handlers/index.ts'
 import { loadLagModules, loadShareLag } from '../lag/lag-watch.ts'
 import { loadLinkService } from '../links/link-host.ts'
 import type { BrokerOptions } from '../node/broker-options.ts'
-import { loadSettingTimes, loadTieredStorage } from '../node/broker-role.ts'
+import { loadLinkFetchers, loadSettingTimes, loadTieredStorage } from '../node/broker-role.ts'
 import { loadHandler } from '../server/served-apis.ts'
 import { testConfig } from './test-settings.ts'
 
@@ -21,6 +21,8 @@ export interface SimulatedBrokerOptions {
   /** The name of the simulated machine, which is also its host name. */
   readonly name?: string
   readonly port?: number
+  /** The cluster id to format with, if `features` is set. */
+  readonly clusterId?: string | undefined
   /** Broker settings, by Kafka property name. */
   readonly settings?: Readonly<Record<string, string>>
   /** Feature levels to format with, if they differ from those of the newest release. */
@@ -59,6 +61,7 @@ export class SimulatedBroker {
   readonly directory = '/data'
   readonly #client: SimulatedNode
   readonly #config: BrokerConfig
+  readonly #clusterId: string
   readonly #features: ReadonlyMap<string, number> | undefined
   readonly #admission: BrokerOptions['admission']
   readonly #authorizer: BrokerOptions['authorizer']
@@ -77,6 +80,7 @@ export class SimulatedBroker {
       loadAuthentication(),
       loadBalancer(),
       loadLinkService(),
+      loadLinkFetchers(),
       loadLagModules(),
       loadShareLag(),
       loadSettingTimes(),
@@ -91,6 +95,7 @@ export class SimulatedBroker {
     this.node = world.node(name)
     this.port = options.port ?? 9092
     this.#client = world.node(`client of ${name}`)
+    this.#clusterId = options.clusterId ?? CLUSTER_ID
     this.#features = options.features
     this.#admission = options.admission
     this.#authorizer = options.authorizer
@@ -173,7 +178,7 @@ export class SimulatedBroker {
       nowMs: clock.now(),
       directories,
       nodeId: this.#config.nodeId,
-      clusterId: CLUSTER_ID,
+      clusterId: this.#clusterId,
       formatted: 'skip',
       features: chooseFeatures({ release: undefined, features }).levels,
     })

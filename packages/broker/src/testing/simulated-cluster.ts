@@ -2,7 +2,9 @@ import type { Connection } from '@ottla/client/connection'
 import type { World } from '@ottla/platform/simulated'
 import { SimulatedBroker, type SimulatedBrokerOptions } from './simulated-broker.ts'
 
-export interface SimulatedClusterOptions extends Pick<SimulatedBrokerOptions, 'objects'> {
+export interface SimulatedClusterOptions extends Pick<SimulatedBrokerOptions, 'objects' | 'clusterId'> {
+  /** The start of the machines' names, which must differ between the clusters of one world. */
+  readonly prefix?: string
   readonly controllerIds: readonly number[]
   readonly brokerIds?: readonly number[]
   /** Settings for all nodes, by Kafka property name. */
@@ -24,6 +26,7 @@ export class SimulatedCluster {
 
   static async prepare(world: World, options: SimulatedClusterOptions): Promise<SimulatedCluster> {
     const { controllerIds, brokerIds = [], settings, settingsOf } = options
+    const nameOf = (id: number) => `${options.prefix ?? 'node'}-${id}`
     const nodes = new Map<number, SimulatedBroker>()
     for (const id of new Set([...controllerIds, ...brokerIds])) {
       const name = nameOf(id)
@@ -38,6 +41,7 @@ export class SimulatedCluster {
         port: brokerIds.includes(id) ? BROKER_PORT : CONTROLLER_PORT,
         features: options.features ?? new Map(),
         objects: options.objects,
+        clusterId: options.clusterId,
         settings: {
           'process.roles': roles.map(({ role }) => role).join(),
           'node.id': String(id),
@@ -87,8 +91,4 @@ export class SimulatedCluster {
     }
     throw new Error(`timed out after a minute waiting until ${what}`)
   }
-}
-
-function nameOf(id: number): string {
-  return `node-${id}`
 }

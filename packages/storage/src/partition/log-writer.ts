@@ -13,6 +13,7 @@ import { preallocatedBytes } from '../files/preallocation.ts'
 import { markerOf, type NotedBatch, noteProducer } from '../producers/producer-batch.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import type { ProducerBatch, ProducerVerdict } from '../producers/producer-state.ts'
+import { promotionMarkerOf } from '../producers/promotion-marker.ts'
 import { OFFSET_SPAN_MAX, randomJitterMs, Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
 import { gather, type PendingAppend, type Resolve, recordsToWrite, suitsMainThread } from './pending-append.ts'
@@ -72,6 +73,8 @@ export class LogWriter {
   #mustSyncFirst = false
   /** The log end offset covered by the most recently started flush. */
   #flushingTo = 0
+  /** The offset of the latest promotion marker that was queued. */
+  #promotionOffset = -1
 
   constructor(state: LogState, actions: WriterActions) {
     this.#state = state
@@ -181,6 +184,7 @@ export class LogWriter {
         resolve(failedAppend('OFFSET_OUT_OF_RANGE', `offset ${view.baseOffset} comes after ${endOffset - 1}`))
         return
       }
+      if (promotionMarkerOf(view) !== undefined) this.#promotionOffset = view.baseOffset
       endOffset = view.lastOffset + 1
       maxTimestamp = Math.max(maxTimestamp, view.maxTimestamp)
     }
@@ -409,6 +413,11 @@ export class LogWriter {
         if (!(isDirect && file.writeNow?.(buffers, position))) await file.write(buffers, position)
       } finally {
         segment.log.release()
+      }
+      // A promotion marker is synced before it can be committed, because nothing writes it again after a power loss.
+      if (this.#promotionOffset >= state.logEndOffset && this.#promotionOffset < last.endOffset) {
+        segment.isDirty = true
+        await this.#actions.syncRecords()
       }
     }
     if (gathered.length > 0) {

@@ -6,6 +6,7 @@ import {
 } from '@ottla/protocol/record'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import type { ProducerEntry, ProducerState } from './producer-state.ts'
+import { promotionMarkerOf } from './promotion-marker.ts'
 
 export interface NotedBatch {
   readonly producerId: number
@@ -16,12 +17,16 @@ export interface NotedBatch {
 }
 
 /**
- * Applies a batch with assigned offsets to the producer state. Returns undefined if the batch does not affect that
- * state.
+ * Applies a batch with assigned offsets to the producer state. Returns undefined if there is nothing to roll
+ * back.
  */
 export function noteProducer(producers: ProducerState, batch: BatchView): NotedBatch | undefined {
   const { producerId } = batch
-  if (producerId < 0) return undefined
+  if (producerId < 0) {
+    // A failed write does not undo this. The forgotten producers belong to another cluster and never write here.
+    if (promotionMarkerOf(batch) !== undefined) producers.forgetProducers()
+    return undefined
+  }
   if (!batch.isControl) return { producerId, previous: producers.add(batch), aborted: undefined }
   const marker = batch.recordCount === 0 ? emptiedMarkerOf(producers.get(producerId)) : markerOf(batch)
   if (marker === undefined) return undefined

@@ -285,12 +285,17 @@ export class ProducerState {
   }
 
   clear(): void {
+    this.#ended = []
+    this.forgetProducers()
+  }
+
+  /** Forgets all producers. A transaction whose marker is not replicated yet still holds the last stable offset. */
+  forgetProducers(): void {
     this.#producers.clear()
     this.#open.clear()
     this.#newestOpen = -1
-    this.#ended = []
-    this.#firstUnstableOffset = Number.POSITIVE_INFINITY
     this.#guards.clear()
+    this.#updateFirstUnstable()
   }
 
   /** Takes over the state of `other`, which must not be used afterwards. */

@@ -18,7 +18,7 @@ import { listSnapshots } from '../files/snapshot-files.ts'
 import { LeaderEpochs } from '../indexes/leader-epochs.ts'
 import { noteProducer } from '../producers/producer-batch.ts'
 import { ProducerState } from '../producers/producer-state.ts'
-import { randomJitterMs, Segment } from '../segment/segment.ts'
+import { OFFSET_SPAN_MAX, randomJitterMs, Segment } from '../segment/segment.ts'
 import { corruptionError } from './corruption-error.ts'
 import { epochsInBatches, startInEpochs } from './epoch-recovery.ts'
 import { type BatchesAfterDamage, findNextValidBatch, hasUnwrittenSector } from './next-valid-batch.ts'
@@ -328,8 +328,9 @@ class LogLoader {
       }
       // An offset gap between segments can mean that an unsynced segment lost its last records while a later segment
       // survived. Compaction also leaves gaps, even above a stale recovery point, so a compacted log rules out such a
-      // loss by syncing each segment before rolling.
-      if (index > first && segment.baseOffset > endOffset && segment.baseOffset > recoveryPoint && isGapDataLoss) {
+      // loss by syncing each segment before rolling. A gap that is wider than any segment comes from a copied log.
+      const mayBeLost = segment.baseOffset > endOffset && segment.baseOffset - endOffset <= OFFSET_SPAN_MAX
+      if (index > first && mayBeLost && segment.baseOffset > recoveryPoint && isGapDataLoss) {
         const sizeBytes = this.#segmentAt(index - 1).sizeBytes
         await this.#cut(index - 1, { sizeBytes, endOffset, damage: `offset ${endOffset} is missing` })
         break
