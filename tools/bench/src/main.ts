@@ -41,6 +41,7 @@ import { benchFirstByte, firstByteColumns } from './first-byte.ts'
 import { benchGrowth, type GrowthOptions } from './growth/index.ts'
 import { growthColumns } from './growth/meter.ts'
 import { benchHttp, type HttpOptions, httpColumns } from './http.ts'
+import { benchLinks, type LinksOptions, linksColumns, linksParts } from './links.ts'
 import { brokersOf, type CommonOptions, parseBytes, type ThroughputOptions } from './options.ts'
 import { benchProduction, prepareProduction, productionParts } from './production/index.ts'
 import { type ProductionOptions, productionColumns } from './production/stage.ts'
@@ -226,6 +227,17 @@ export async function main(argv: readonly string[]): Promise<number> {
   command(program, 'mirror', 'MirrorMaker throughput when replicating a backlog')
     .option('--records <count>', 'orders in JSON, of about 300 bytes, in the backlog', Number, 3_000_000)
     .action((options: MirrorOptions) => report(options, mirrorColumns, (onRound) => benchMirror(options, onRound)))
+  command(
+    program,
+    'links',
+    "cluster links: throughput, lag, promotion and idle cost; the peer is kafka's MirrorMaker",
+    1,
+    '4.3.1',
+  )
+    .option('--records <count>', 'orders in JSON, of about 300 bytes, in the backlog', Number, 5_000_000)
+    .option('--partitions <count>', 'idle partitions, of which 1,000 are promoted', Number, 10_000)
+    .addOption(new Option('--only <part...>', 'run only these parts').choices(linksParts).default(linksParts))
+    .action((options: LinksOptions) => report(options, linksColumns, (onRound) => benchLinks(options, onRound)))
   command(program, 'streams', 'Streams applications: map, count, windows, join and restore; the peer is kafka-streams')
     .option('--records <count>', '100-byte records that each application processes', Number, 3_000_000)
     .option('--keys <count>', 'keys in the store that is written and restored', Number, 1_000_000)

@@ -4,6 +4,7 @@ import { clientWorkload } from './workload/client.ts'
 import { clusterWorkload } from './workload/cluster.ts'
 import { consumersWorkload } from './workload/consumers.ts'
 import { groupsWorkload } from './workload/groups.ts'
+import { linksWorkload } from './workload/links.ts'
 import { metadataWorkload } from './workload/metadata.ts'
 import { operatorWorkload } from './workload/operator.ts'
 import { produceWorkload } from './workload/produce.ts'
@@ -35,6 +36,7 @@ export const workloads: readonly Workload[] = [
   shareWorkload,
   tieredWorkload,
   operatorWorkload,
+  linksWorkload,
   balanceWorkload,
   balanceModelWorkload,
   streamsWorkload,

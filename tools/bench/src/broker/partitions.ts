@@ -135,7 +135,7 @@ function rollRows({ bytes }: PartitionsOptions): Row[] {
   return [row('compact', 1), row('compact', 16), row('delete', 1)]
 }
 
-function orderBatch(firstOrder: number): BuiltBatch {
+export function orderBatch(firstOrder: number): BuiltBatch {
   const builder = new RecordBatchBuilder({ compression: 'none' })
   let valueBytes = 0
   for (let order = firstOrder; order < firstOrder + ORDERS_PER_BATCH; order++) {

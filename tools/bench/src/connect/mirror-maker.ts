@@ -25,7 +25,7 @@ export const mirrorColumns: readonly Column[] = [
   { measure: 'residentMb', title: 'resident MB', digits: 0, better: 'less' },
 ]
 
-const PARTITIONS = 4
+export const PARTITIONS = 4
 const BATCH_RECORDS = 2_000
 const headers = [{ key: 'source', value: Buffer.from('checkout') }]
 
@@ -53,14 +53,14 @@ export async function benchMirror(options: MirrorOptions, onRound: (round: Round
         onRound({
           row: 'backlog of orders with keys and headers',
           broker: program.name,
-          measures: await copy(program, source, count),
+          measures: await measureMirror(program, source, count),
         })
     }
   })
 }
 
 /** Measures replication throughput, starting when the first record arrives. */
-function copy(program: ConnectProgram, source: BrokerProcess, count: number): Promise<Measures> {
+export function measureMirror(program: ConnectProgram, source: BrokerProcess, count: number): Promise<Measures> {
   return withBroker(async (target, { admin }) => {
     succeeded(await admin.topics.create([{ name: 'a.backlog', partitions: PARTITIONS }]))
     const ends = Array.from({ length: PARTITIONS }, (_, partition) => ({
@@ -86,7 +86,7 @@ function copy(program: ConnectProgram, source: BrokerProcess, count: number): Pr
   })
 }
 
-async function withBroker<T>(work: (broker: BrokerProcess, client: Client) => Promise<T>): Promise<T> {
+export async function withBroker<T>(work: (broker: BrokerProcess, client: Client) => Promise<T>): Promise<T> {
   const broker = await BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })
   const client = await connect({ bootstrapServers: broker.bootstrap })
   try {

@@ -1,5 +1,5 @@
 import { FaultyBucket, SimulatedCluster } from '@ottla/broker/testing'
-import type { SeededRandom } from '@ottla/platform/simulated'
+import type { SeededRandom, World } from '@ottla/platform/simulated'
 import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../checkers/log/log-directories.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { type ClusterPlan, drawClusterPlan, rackOf } from './cluster/cluster-plan.ts'
@@ -37,8 +37,33 @@ export async function runCluster<Plan extends ClusterPlan>(
   const world = createWorld(worldSeed, options?.logLevel ?? 'warn')
   const plan = drawPlan(world.random.fork('plan'))
   options?.onPlan?.(plan)
+  const stage = await prepareStage(world, plan)
+  try {
+    await world.run(() => play(stage, plan), { limitMs: 1_800_000 })
+  } catch (error) {
+    if (error instanceof Error) error.message = `${error.message}\nfaults:\n  ${stage.faults.join('\n  ')}`
+    throw error
+  } finally {
+    options?.onLog?.(world.log.lines())
+  }
+  const { traceHash, eventCount, nowMs } = world
+  const counts = {
+    acknowledged: stage.history.acknowledgedCount,
+    faults: stage.faults.length,
+    ...stage.bucket?.requestCounts,
+    ...stage.counts,
+  }
+  return { seed, traceHash, eventCount, virtualMs: Math.round(nowMs), counts }
+}
+
+/** Builds the cluster of a plan. A second cluster in the same world needs its own `identity`. */
+export async function prepareStage(
+  world: World,
+  plan: ClusterPlan,
+  identity: { readonly prefix: string; readonly clusterId?: string } = { prefix: 'node' },
+): Promise<ClusterStage> {
   const { controllerIds, brokerIds, settings, clocks } = plan
-  for (const [id, clock] of clocks) world.node(`node-${id}`, clock)
+  for (const [id, clock] of clocks) world.node(`${identity.prefix}-${id}`, clock)
   const settingsOf = (id: number) => ({
     'broker.rack': rackOf(id),
     ...plan.brokerSettings?.get(id),
@@ -54,22 +79,7 @@ export async function runCluster<Plan extends ClusterPlan>(
     settingsOf,
     features,
     objects,
+    ...identity,
   })
-  const stage = new ClusterStage(world, plan, cluster, bucket)
-  try {
-    await world.run(() => play(stage, plan), { limitMs: 1_800_000 })
-  } catch (error) {
-    if (error instanceof Error) error.message = `${error.message}\nfaults:\n  ${stage.faults.join('\n  ')}`
-    throw error
-  } finally {
-    options?.onLog?.(world.log.lines())
-  }
-  const { traceHash, eventCount, nowMs } = world
-  const counts = {
-    acknowledged: stage.history.acknowledgedCount,
-    faults: stage.faults.length,
-    ...bucket?.requestCounts,
-    ...stage.counts,
-  }
-  return { seed, traceHash, eventCount, virtualMs: Math.round(nowMs), counts }
+  return new ClusterStage(world, plan, cluster, bucket)
 }
