@@ -2468,6 +2468,9 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@ottla/connect':
+        specifier: workspace:*
+        version: link:../../packages/connect
       '@ottla/coordinator':
         specifier: workspace:*
         version: link:../../packages/coordinator
@@ -2495,6 +2498,9 @@ importers:
       '@ottla/streams':
         specifier: workspace:*
         version: link:../../packages/streams
+      '@ottla/tables':
+        specifier: workspace:*
+        version: link:../../packages/tables
       commander:
         specifier: 'catalog:'
         version: 14.0.3

@@ -4,6 +4,7 @@ export {
   bytesOf,
   decimalOf,
   described,
+  detailsOf,
   getOwn,
   isObject as isJsonObject,
   isPlainObject,
@@ -31,3 +32,11 @@ export { JavaPattern, parsePattern } from './java-formats.ts'
 export { tlsSource } from './rest/rest-tls.ts'
 export { pause } from './runtime/waiting.ts'
 export { ensureTopic } from './storage/ensure-topic.ts'
+export {
+  DEFAULT_PLACEHOLDER,
+  hstorePlaceholder,
+  placeholderBytes,
+  placeholderOf,
+  placeholderTest,
+  uuidPlaceholder,
+} from './unavailable-value.ts'

@@ -34,6 +34,7 @@ export type {
   SettingProblems,
   SinkContext,
   SinkPlugin,
+  SinkReader,
   SinkTask,
   SourceContext,
   SourcePlugin,

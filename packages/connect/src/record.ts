@@ -1,3 +1,4 @@
+import type { ConsumedRecord } from '@ottla/client'
 import type { ConnectSchema, ConnectValue } from '@ottla/connect-data'
 
 /** A record header with its deserialized value. `schema` is null for a schemaless value. */
@@ -36,6 +37,10 @@ export interface SinkRecord<K = ConnectValue, V = ConnectValue> extends ConnectR
   readonly originalTopic: string
   readonly originalPartition: number
   readonly originalOffset: number
+  /** The record before conversion. Only a sink with `tracksPositions` gets it. */
+  readonly consumed?: ConsumedRecord
+  /** The error of a converter or transform, in which case the key and the value are null. See `tracksPositions`. */
+  readonly error?: Error
 }
 
 /** Whether a record's timestamp was set by the producer (`CreateTime`) or by the broker (`LogAppendTime`). */

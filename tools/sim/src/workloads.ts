@@ -15,6 +15,7 @@ import { sqlFuzzWorkload } from './workload/sql-fuzz.ts'
 import { sqlWindowsWorkload } from './workload/sql-windows.ts'
 import { compactionWorkload, storageRacesWorkload, storageWorkload } from './workload/storage.ts'
 import { streamsWorkload } from './workload/streams.ts'
+import { tablesWorkload } from './workload/tables.ts'
 import { tieredWorkload } from './workload/tiered.ts'
 import { transactionsWorkload } from './workload/transactions.ts'
 import type { Workload } from './workload.ts'
@@ -40,6 +41,7 @@ export const workloads: readonly Workload[] = [
   balanceWorkload,
   balanceModelWorkload,
   streamsWorkload,
+  tablesWorkload,
   sqlWorkload,
   sqlWindowsWorkload,
   sqlFuzzWorkload,

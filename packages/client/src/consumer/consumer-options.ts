@@ -29,6 +29,13 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
   readonly undecodable?: UndecodableRecords | { readonly deadLetterTopic: string } | undefined
   /** Chooses the offset reset policy per topic, overriding `auto.offset.reset`. */
   readonly offsetResetOf?: ((topic: string) => OffsetResetText) | undefined
+  /**
+   * Called before a position is reset because it is no longer in the log: its records were deleted, the topic was
+   * re-created, or the log was truncated to `truncatedTo`. It must not throw.
+   */
+  readonly onPositionLost?:
+    | ((lost: { topic: string; partition: number; truncatedTo: number | undefined }) => void)
+    | undefined
   /** How long a classic group waits for this member during a rebalance. Defaults to `max.poll.interval.ms`. */
   readonly rebalanceTimeoutMs?: number | undefined
   /** Aborting it ends loops and `run` after the current record. */
@@ -37,7 +44,7 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
 
 const ownOptions = [
   ...['topics', 'key', 'value', 'undecodable', 'signal', 'onAssigned', 'onLeaving', 'onRevoked', 'onLost'],
-  ...['offsetResetOf', 'rebalanceTimeoutMs'],
+  ...['offsetResetOf', 'onPositionLost', 'rebalanceTimeoutMs'],
 ]
 
 export type ConsumerConfig = ConfigOf<typeof consumerSettings>

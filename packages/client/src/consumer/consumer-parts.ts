@@ -86,7 +86,10 @@ export class ConsumerParts {
       onFailed,
       purpose: `fetch:${name}`,
       onData,
-      onLostPosition: (partition, truncatedTo) => finder.reset(partition, truncatedTo),
+      onLostPosition: (partition, truncatedTo) => {
+        options.onPositionLost?.({ topic: partition.topic, partition: partition.partition, truncatedTo })
+        finder.reset(partition, truncatedTo)
+      },
     })
     this.source = new RecordSource<unknown, unknown>({
       decoderOf: decoders.decoderOf,

@@ -1,5 +1,6 @@
 import { type AvroType, fullName, type Json, JsonNumber, type Properties, type RecordType } from '@ottla/serdes/formats'
 import { DataError } from '../errors.ts'
+import { withDetails } from '../values/details.ts'
 import { sharedFields } from '../values/recursion.ts'
 import {
   type ConnectSchema,
@@ -79,11 +80,13 @@ function schemaOf(type: AvroType, context: Context, place: Place): ConnectSchema
   const options = optionsOf(type, base, place, context.hasMetadata)
   const { optional: _optional, ...schema } = { ...base, ...options }
   const value = defaultOf(place.fieldDefault, type.properties.get('connect.default'), schema) ?? null
-  return {
+  const logicalType = type.properties.get('logicalType')
+  const result = {
     ...schema,
     ...(value !== null && { default: value }),
     ...((place.optional || type.kind === 'null') && { optional: true }),
   }
+  return typeof logicalType === 'string' ? withDetails(result, { logicalType }) : result
 }
 
 /** Prefers the field's default, because Avro defines its encoding. */
@@ -152,10 +155,10 @@ function recordOf(type: RecordType, context: Context): ConnectSchema {
   for (const { name, doc } of type.fields)
     if (context.hasMetadata && doc !== undefined) parameters.push([FIELD_DOC + name, doc])
   const fields = sharedFields(context.records, type, () =>
-    type.fields.map(({ name, type: fieldType, defaultValue }) => {
+    type.fields.map(({ name, type: fieldType, defaultValue, aliases }) => {
       const schema = schemaOf(fieldType, context, { fieldDefault: defaultValue === null ? undefined : defaultValue })
       if (schema === null) throw new DataError(`the field ${name} has no schema in Connect`)
-      return { name, schema }
+      return { name, schema: aliases.length > 0 ? withDetails(schema, { aliases }) : schema }
     }),
   )
   return structOf(fields, parameters.length === 0 ? {} : { parameters: Object.fromEntries(parameters) })

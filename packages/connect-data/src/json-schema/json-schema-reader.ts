@@ -1,5 +1,6 @@
 import { DataError } from '../errors.ts'
 import { isObject, type JsonNode } from '../json/json-node.ts'
+import { withDetails } from '../values/details.ts'
 import { sharedFields } from '../values/recursion.ts'
 import {
   type ConnectSchema,
@@ -88,11 +89,12 @@ class JsonSchemaReader {
     if (base === null) return null
     const schema = { ...base, ...optionsOf(node, base, place.version) }
     const { default: defaultNode = null } = node
-    return {
+    const result = {
       ...schema,
       ...(defaultNode !== null && { default: this.#options.readDefault(schema, defaultNode) }),
       ...(place.optional && { optional: true }),
     }
+    return typeof node.format === 'string' ? withDetails(result, { logicalType: node.format }) : result
   }
 
   #base(node: JsonObject, place: Place): ConnectSchema | null {

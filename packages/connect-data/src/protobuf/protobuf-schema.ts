@@ -8,6 +8,7 @@ import {
   ScalarType,
 } from '@bufbuild/protobuf'
 import { Edition, FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt'
+import { withDetails } from '../values/details.ts'
 import { sharedFields } from '../values/recursion.ts'
 import { type ConnectSchema, type Field, schemas, structOf } from '../values/schema.ts'
 import { ENUM, LOGICAL_NAME, MAP_ENTRY, PRECISION, TAG, UNION } from './protobuf-names.ts'
@@ -76,14 +77,17 @@ class MessageReader {
     const isOptional = !this.#options.keepsNull || base.optional || mayBeUnset(field, this.#options.hasProto2Nulls)
     const { optional: _optional, ...schema } = base
     const parameters = { ...schema.parameters, [TAG]: String(field.number) }
-    return { ...schema, parameters, ...(isOptional && { optional: true }) }
+    return markUnsigned({ ...schema, parameters, ...(isOptional && { optional: true }) }, field.scalar)
   }
 
   #type(field: DescField): ConnectSchema {
     if (field.fieldKind === 'map') {
       const key = { type: typeOfScalar(field.mapKey), optional: true }
       const value = this.#single(field, field.scalar)
-      return schemas.map(key, { ...value, optional: true }, { name: field.name, optional: true })
+      return schemas.map(markUnsigned(key, field.mapKey), markUnsigned({ ...value, optional: true }, field.scalar), {
+        name: field.name,
+        optional: true,
+      })
     }
     if (field.fieldKind !== 'list') return this.#single(field, field.scalar)
     if (field.message !== undefined && isMapEntry(field.message)) {
@@ -91,7 +95,9 @@ class MessageReader {
       const name = field.message.name.slice(0, -MAP_ENTRY.length)
       return schemas.map(key!, value!, { name, optional: true })
     }
-    return schemas.array({ ...this.#single(field, field.scalar), optional: true }, { optional: true })
+    return schemas.array(markUnsigned({ ...this.#single(field, field.scalar), optional: true }, field.scalar), {
+      optional: true,
+    })
   }
 
   #single(field: DescField, scalar: ScalarType | undefined): ConnectSchema {
@@ -125,6 +131,11 @@ class MessageReader {
         return { ...this.message(message), optional: true }
     }
   }
+}
+
+function markUnsigned(schema: ConnectSchema, scalar: ScalarType | undefined): ConnectSchema {
+  const isUnsigned = schema.type === 'int64' && (scalar === ScalarType.UINT64 || scalar === ScalarType.FIXED64)
+  return isUnsigned ? withDetails(schema, { logicalType: 'uint64' }) : schema
 }
 
 function typeOfScalar(scalar: ScalarType): ConnectSchema['type'] {

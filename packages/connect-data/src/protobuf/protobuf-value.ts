@@ -14,6 +14,7 @@ import { createMessage, isPlainStruct, isUnwrapped, literalReader, structToObjec
 import { DataError } from '../errors.ts'
 import { scrubbedForProtobuf } from '../scrubbed-name.ts'
 import { Decimal } from '../values/decimal.ts'
+import { withDetails } from '../values/details.ts'
 import { dateOf } from '../values/far-date.ts'
 import { dateOfNumber, decimalOf, numberOfDate, scaleOf } from '../values/logical-value.ts'
 import { numberCheck } from '../values/number-check.ts'
@@ -298,7 +299,9 @@ function singleReader(field: DescField, schema: ConnectSchema, hasProto2Nulls: b
       return (Math.abs(own - scale) <= RESCALING_MAX ? decimal.withScale(scale) : undefined) ?? decimal
     }
   }
-  if (logical !== undefined) return (content) => logicalValue(logical, content as Record<string, never>)
+  if (logical !== undefined)
+    return (content) =>
+      withMicros(logicalValue(logical, content as Record<string, never>) as Date, content as { nanos?: number })
   if (field.enum !== undefined) return (content) => field.enum!.value[content as number]?.name ?? String(content)
   const { message } = field
   if (message !== undefined)
@@ -306,6 +309,11 @@ function singleReader(field: DescField, schema: ConnectSchema, hasProto2Nulls: b
   if (schema.type === 'int64') return (content) => int64(BigInt.asIntN(64, BigInt(content as bigint)))
   if (schema.type === 'bytes') return (content) => bytesOf(content as Uint8Array)
   return (content) => content as ConnectValue
+}
+
+function withMicros(date: Date, { nanos = 0 }: { nanos?: number }): Date {
+  const micros = Math.floor(nanos / 1000) % 1000
+  return micros > 0 ? withDetails(date, { micros }) : date
 }
 
 function logicalValue(type: 'date' | 'time' | 'timestamp', content: Record<string, never>): ConnectValue {

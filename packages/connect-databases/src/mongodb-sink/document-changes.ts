@@ -1,9 +1,9 @@
 /** Decides what each record does to a collection. */
 import { type ConnectValue, DataError, type SinkRecord } from '@ottla/connect'
+import { placeholderBytes, placeholderTest } from '@ottla/connect/formats'
 import { fieldSchemaOf, isEnvelope, valueAt } from '../cdc/transforms/change-record.ts'
 import type { Bson, BsonDocument } from '../mongodb/bson.ts'
 import { parseDocument, parseExtendedJson } from '../mongodb/json-parser.ts'
-import { placeholderBytes, placeholderTest } from '../sql/unavailable-value.ts'
 import { toDocument } from './connect-bson.ts'
 import type { MongoSinkSettings } from './sink-settings.ts'
 

@@ -1,9 +1,9 @@
 import { type Original, originalSetting, type SettingProblems, type SettingsOf } from '@ottla/connect'
+import { DEFAULT_PLACEHOLDER } from '@ottla/connect/formats'
 import { z } from 'zod'
 import { connectionString } from '../mongodb/driver.ts'
 import { missingRowTimeout } from '../sql/missing-rows.ts'
 import { choice } from '../sql/settings.ts'
-import { DEFAULT_PLACEHOLDER } from '../sql/unavailable-value.ts'
 
 const PACKAGE = 'com.mongodb.kafka.connect.sink'
 

@@ -1,3 +1,4 @@
+import type { Client } from '@ottla/client'
 import type { ConnectValue } from '@ottla/connect-data'
 import type { Logger, Platform } from '@ottla/platform'
 import type { ConfigDef, Properties } from '../config/config-def.ts'
@@ -82,6 +83,11 @@ export interface SourcePlugin extends ConnectorPlugin {
 /** A sink connector as a worker loads it. Create one with `defineSink`. */
 export interface SinkPlugin extends ConnectorPlugin {
   readonly kind: 'sink'
+  /**
+   * Whether the sink stores its positions in its target, and so has to account for every offset. Its tasks read only
+   * committed records, get `context.reader`, and also get the records on which a converter or transform has failed.
+   */
+  readonly tracksPositions?: boolean
   /** Starts one task with a config that `taskConfigs` returned. An error fails the task. */
   startTask(properties: Properties, context: SinkContext): Promise<SinkTask>
   /**
@@ -176,8 +182,23 @@ export interface AlteredOffset extends TopicPartition {
   readonly offset: number | null
 }
 
+/** The view that a sink with `tracksPositions` has of its consumer. */
+export interface SinkReader {
+  /** The consumer's client, for questions about its topics. */
+  readonly client: Client
+  /** Returns the offset after the current batch, and after the transaction markers and filtered records that follow it. */
+  position(partition: TopicPartition): number
+  /**
+   * Returns the partitions whose position is no longer in the log, because of retention, truncation or a re-created
+   * topic. Their records are not contiguous with earlier ones until the task seeks.
+   */
+  lostPositions(): readonly (TopicPartition & { readonly truncatedTo: number | undefined })[]
+}
+
 /** The context of a sink task, through which it controls its consumer and reports bad records. */
 export interface SinkContext extends TaskContext {
+  /** Present only for a sink with `tracksPositions`. */
+  readonly reader?: SinkReader
   /**
    * Whether errors passed to `reportError` go anywhere: to a dead letter queue, or to the log with `errors.log.enable`.
    */

@@ -25,7 +25,7 @@ async function run(scope: TaskScope, { plugins }: TaskEnvironment): Promise<void
     if (Object.keys(pipeline.withoutEffect).length > 0)
       scope.logger.warn({ settings: pipeline.withoutEffect }, 'these settings have no effect in their plug-ins')
     if (plugin.kind === 'source') await runSource(scope, plugin, pipeline)
-    else await new SinkRunner(scope, pipeline).run(plugin)
+    else await new SinkRunner(scope, pipeline, plugin).run()
   } catch (error) {
     scope.fail(error)
   }

@@ -116,6 +116,12 @@ export class Pipeline {
     return key instanceof Promise ? key.then((data) => this.#decodeValue(raw, data)) : this.#decodeValue(raw, key)
   }
 
+  /** Returns a record that has only the position and the timestamp of one that cannot be decoded. */
+  withoutContent(raw: ConsumedRecord): SinkRecord {
+    const nothing = { schema: null, value: null }
+    return this.#sinkRecord({ ...raw, headers: [] }, nothing, nothing)
+  }
+
   close(): void {
     for (const { instance } of [this.#key, this.#value, this.#headers, ...this.#chain]) instance.close?.()
     for (const { predicate } of this.#chain) predicate?.close?.()

@@ -39,10 +39,14 @@ export class Tolerance<Item> {
     this.isLogging = this.#config['errors.log.enable']
   }
 
-  /** Converts all items and returns one result for each, or null if it was dropped or skipped. */
+  /**
+   * Converts all items and returns one result for each, or null if it was dropped or skipped.
+   * With `substitute`, a failed item is neither skipped nor fatal.
+   */
   convertAll<Result>(
     items: readonly Item[],
     convert: (item: Item) => Result | Promise<Result>,
+    substitute?: (failure: Failure<Item>) => Result,
   ): Promise<(Result | null)[]> {
     return this.#scope.call('a converter or transform', async () => {
       const results: (Result | null)[] = []
@@ -51,7 +55,7 @@ export class Tolerance<Item> {
           const result = convert(item)
           results.push(result instanceof Promise ? await result : result)
         } catch (error) {
-          results.push(await this.#retry(item, convert, error))
+          results.push(await this.#retry(item, convert, error, substitute))
         }
       }
       return results
@@ -84,6 +88,7 @@ export class Tolerance<Item> {
     item: Item,
     convert: (item: Item) => Result | Promise<Result>,
     first: unknown,
+    substitute: ((failure: Failure<Item>) => Result) | undefined,
   ): Promise<Result | null> {
     const { clock, counters, signal, context, logger } = this.#scope
     const { 'errors.retry.timeout': timeoutMs, 'errors.retry.delay.max.ms': delayMaxMs } = this.#config
@@ -92,7 +97,7 @@ export class Tolerance<Item> {
     for (let failureCount = 1; ; failureCount++) {
       // With `errors.tolerance=all`, an outage of a service that a converter or transform needs would make the task
       // skip every valid record. The task therefore retries such failures without a time limit.
-      const isOutage = this.isTolerant && isTransientFailure(error)
+      const isOutage = (this.isTolerant || substitute !== undefined) && isTransientFailure(error)
       const leftMs = isOutage ? Infinity : deadlineMs - clock.monotonicMs()
       if (!(isOutage || error instanceof RetriableError) || leftMs <= 0) break
       if (isOutage) {
@@ -113,7 +118,9 @@ export class Tolerance<Item> {
         error = next
       }
     }
-    this.failed({ item, stage: this.#options.pipeline.stage, error })
+    const failure = { item, stage: this.#options.pipeline.stage, error }
+    if (substitute !== undefined) return substitute(failure)
+    this.failed(failure)
     return null
   }
 }

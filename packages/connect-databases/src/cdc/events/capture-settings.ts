@@ -1,8 +1,8 @@
 /** The settings that all of Debezium's relational connectors have. Each connector adds its own. */
 import { type Original, originalSetting, type Properties, type SettingProblems, type SettingsOf } from '@ottla/connect'
+import { DEFAULT_PLACEHOLDER } from '@ottla/connect/formats'
 import { z } from 'zod'
 import { choice, compiled, list, patterns } from '../../sql/settings.ts'
-import { DEFAULT_PLACEHOLDER } from '../../sql/unavailable-value.ts'
 import { columnRuleProblems } from './column-rules.ts'
 import { parseKeyRules, splitList } from './table-selection.ts'
 

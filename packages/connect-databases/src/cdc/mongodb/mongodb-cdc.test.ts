@@ -11,9 +11,9 @@ import {
   sourceContext,
   sourceRecord,
 } from '@ottla/connect'
+import { DEFAULT_PLACEHOLDER } from '@ottla/connect/formats'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { mongodbSink } from '../../mongodb-sink/mongo-sink.ts'
-import { DEFAULT_PLACEHOLDER } from '../../sql/unavailable-value.ts'
 import { findMongodb, type MongodbServer, startMongodb } from '../../testing/mongodb-server.ts'
 import { valueAt } from '../transforms/change-record.ts'
 import { mongodbCdc } from './mongodb-cdc.ts'

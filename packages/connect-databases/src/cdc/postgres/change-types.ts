@@ -1,11 +1,11 @@
 /** Maps PostgreSQL's types to schemas and values as Debezium does. PostgreSQL sends every value as a string. */
 import { type ConnectValue, DataError, Decimal, schemas } from '@ottla/connect'
+import { hstorePlaceholder, placeholderBytes, uuidPlaceholder } from '@ottla/connect/formats'
 import { quoteJson } from '@ottla/java-compat/json'
 import { formatDouble } from '@ottla/java-compat/numbers'
 import { numericLimits } from '../../postgres/postgres-catalog.ts'
 import { parseBytes } from '../../postgres/postgres-text.ts'
 import { optional, readDecimal, readInt64 } from '../../sql/row-struct.ts'
-import { hstorePlaceholder, placeholderBytes, uuidPlaceholder } from '../../sql/unavailable-value.ts'
 import { binaryType, decimalType, type FieldType, semanticSchema } from '../events/field-types.ts'
 import { inHashMapOrder } from '../events/hash-map-order.ts'
 import type { CdcSettings } from './cdc-settings.ts'

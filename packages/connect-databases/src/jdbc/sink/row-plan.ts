@@ -6,6 +6,7 @@ import {
   type SinkRecord,
   schemas,
 } from '@ottla/connect'
+import { placeholderBytes, placeholderTest } from '@ottla/connect/formats'
 import {
   type Column,
   type ColumnType,
@@ -19,7 +20,6 @@ import {
 } from '../../sql/database.ts'
 import { kindOfField, WHOLE_DOCUMENT } from '../../sql/field-kind.ts'
 import { isTransient, SqlError } from '../../sql/sql-error.ts'
-import { placeholderBytes, placeholderTest } from '../../sql/unavailable-value.ts'
 import type { JdbcDatabase } from '../jdbc-database.ts'
 import { castFor, columnWriter, unsupported } from './column-writer.ts'
 import { fieldsOf, type RecordField } from './record-fields.ts'

@@ -1,8 +1,8 @@
 import { type Original, originalSetting, type SettingProblems, type SettingsOf } from '@ottla/connect'
+import { DEFAULT_PLACEHOLDER } from '@ottla/connect/formats'
 import { z } from 'zod'
 import { missingRowTimeout } from '../../sql/missing-rows.ts'
 import { choice, list } from '../../sql/settings.ts'
-import { DEFAULT_PLACEHOLDER } from '../../sql/unavailable-value.ts'
 import { connectionSettings, otherConnectionSettings, urlProblems } from '../jdbc-database.ts'
 
 export const sinkSettings = {

@@ -6,11 +6,11 @@ import {
   schemas,
   sinkContext,
 } from '@ottla/connect'
+import { DEFAULT_PLACEHOLDER } from '@ottla/connect/formats'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { mysql } from '../../mysql/mysql-dialect.ts'
 import type { Column, Connection, Statement } from '../../sql/database.ts'
 import { SqlError } from '../../sql/sql-error.ts'
-import { DEFAULT_PLACEHOLDER } from '../../sql/unavailable-value.ts'
 import { settingsOf, sinkRecord, testContext } from '../../testing/fixtures.ts'
 import { sinkSettings } from './sink-settings.ts'
 import { JdbcSinkTask } from './sink-task.ts'

@@ -1,8 +1,9 @@
 import type { ConsumedRecord } from '@ottla/client'
+import type { SinkPlugin } from '../../define/connector.ts'
 import type { SinkRecord } from '../../record.ts'
 import type { Pipeline, Stage } from '../pipeline.ts'
 import type { TaskScope } from '../task-scope.ts'
-import { Tolerance } from '../tolerance.ts'
+import { type Failure, Tolerance } from '../tolerance.ts'
 import { openDeadLetters, type WriteDeadLetter } from './dead-letters.ts'
 
 const PUT: Stage = { name: 'TASK_PUT', className: 'org.apache.kafka.connect.sink.SinkTask' }
@@ -13,12 +14,15 @@ export class SinkIntake {
   readonly #pipeline: Pipeline
   readonly #tolerance: Tolerance<ConsumedRecord>
   readonly #originals = new WeakMap<SinkRecord, ConsumedRecord>()
+  readonly #failedStages = new WeakMap<SinkRecord, Stage>()
+  readonly #tracksPositions: boolean
   readonly #pending = new Set<Promise<void>>()
   #writeDeadLetter: WriteDeadLetter | undefined
   #lastDeadLetter: Promise<void> | undefined
   #hasUnhandledRecord = false
 
-  constructor(scope: TaskScope, pipeline: Pipeline) {
+  constructor(scope: TaskScope, pipeline: Pipeline, { tracksPositions = false }: SinkPlugin) {
+    this.#tracksPositions = tracksPositions
     this.#scope = scope
     this.#pipeline = pipeline
     this.#tolerance = new Tolerance<ConsumedRecord>(scope, {
@@ -39,8 +43,13 @@ export class SinkIntake {
   }
 
   async convert(consumed: readonly ConsumedRecord[]): Promise<SinkRecord[]> {
-    const records = await this.#tolerance.convertAll(consumed, (raw) => this.#pipeline.decode(raw))
-    if (this.#writeDeadLetter !== undefined) {
+    const substitute = this.#tracksPositions ? this.#substitute.bind(this) : undefined
+    const records = await this.#tolerance.convertAll(consumed, (raw) => this.#pipeline.decode(raw), substitute)
+    if (this.#tracksPositions) {
+      records.forEach((record: { consumed?: ConsumedRecord } | null, index) => {
+        if (record !== null) record.consumed = consumed[index]!
+      })
+    } else if (this.#writeDeadLetter !== undefined) {
       for (const [index, record] of records.entries())
         if (record !== null) this.#originals.set(record, consumed[index]!)
       await this.settle()
@@ -64,9 +73,18 @@ export class SinkIntake {
     return !this.#hasUnhandledRecord
   }
 
+  #substitute({ item, stage, error }: Failure<ConsumedRecord>): SinkRecord {
+    const record = {
+      ...this.#pipeline.withoutContent(item),
+      error: error instanceof Error ? error : new Error(String(error)),
+    }
+    this.#failedStages.set(record, stage)
+    return record
+  }
+
   async #report(record: SinkRecord, error: Error): Promise<void> {
-    const item = this.#originals.get(record) ?? (await this.#rebuild(record))
-    this.#tolerance.failed({ item, stage: PUT, error })
+    const item = record.consumed ?? this.#originals.get(record) ?? (await this.#rebuild(record))
+    this.#tolerance.failed({ item, stage: this.#failedStages.get(record) ?? PUT, error })
     await this.#lastDeadLetter
   }
 

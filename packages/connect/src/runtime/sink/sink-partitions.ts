@@ -15,6 +15,8 @@ export interface SinkPartition extends TopicPartition {
   /** A requested seek that has not been applied to the consumer yet. */
   seekTo: number | undefined
   isPaused: boolean
+  /** Set from an offset reset until the next seek. */
+  lost?: (TopicPartition & { readonly truncatedTo: number | undefined }) | undefined
 }
 
 /** The partitions that a sink task has open. */

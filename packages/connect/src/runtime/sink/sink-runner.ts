@@ -1,8 +1,15 @@
-import { type ConsumedRecord, type Consumer, type ConsumerOptions, isRetriableError } from '@ottla/client'
+import { type Client, type ConsumedRecord, type Consumer, type ConsumerOptions, isRetriableError } from '@ottla/client'
 import { RetriableError } from '@ottla/connect-data'
 import { backoffAfter, Mutex, nextTurn } from '@ottla/platform'
 import { parseConfig } from '../../config/config-def.ts'
-import type { PartitionOffset, SinkContext, SinkPlugin, SinkTask, TopicPartition } from '../../define/connector.ts'
+import type {
+  PartitionOffset,
+  SinkContext,
+  SinkPlugin,
+  SinkReader,
+  SinkTask,
+  TopicPartition,
+} from '../../define/connector.ts'
 import { JavaPattern } from '../../java-formats.ts'
 import type { SinkRecord } from '../../record.ts'
 import { sinkSettings } from '../../settings/connector-settings.ts'
@@ -27,11 +34,13 @@ const RETRY_MAX_MS = 10_000
  */
 export class SinkRunner {
   readonly #scope: TaskScope
+  readonly #plugin: SinkPlugin
   readonly #intake: SinkIntake
   readonly #partitions = new SinkPartitions()
   readonly #committer: SinkCommitter
   readonly #mutex = new Mutex()
   #task!: SinkTask
+  #client!: Client
   #consumer!: Consumer
   /** Records that `put` has not accepted yet. */
   #batch: readonly SinkRecord[] = []
@@ -39,18 +48,19 @@ export class SinkRunner {
   #timeoutMs: number | undefined
   #commitAtMs: number
 
-  constructor(scope: TaskScope, pipeline: Pipeline) {
+  constructor(scope: TaskScope, pipeline: Pipeline, plugin: SinkPlugin) {
+    this.#plugin = plugin
     this.#scope = scope
-    this.#intake = new SinkIntake(scope, pipeline)
+    this.#intake = new SinkIntake(scope, pipeline, plugin)
     this.#committer = new SinkCommitter(scope, this.#partitions)
     this.#commitAtMs = scope.clock.monotonicMs() + scope.config['offset.flush.interval.ms']
   }
 
-  async run(plugin: SinkPlugin): Promise<void> {
+  async run(): Promise<void> {
     const scope = this.#scope
     await this.#intake.open()
     this.#consumer = this.#createConsumer()
-    this.#task = await scope.call('start', () => plugin.startTask(scope.spec.task, this.#context()))
+    this.#task = await scope.call('start', () => this.#plugin.startTask(scope.spec.task, this.#context()))
     scope.host.started()
     while (!scope.signal.aborted) {
       const consumed = await this.#poll()
@@ -73,10 +83,16 @@ export class SinkRunner {
       ...(pattern !== '' && { 'metadata.max.age.ms': '10000' }),
     }
     const lease = this.#scope.lease('consumer', defaults)
+    this.#client = lease.client
     const consumer = lease.client.consumer({
       ...this.#sessionDefaults(lease.consumer),
       ...(lease.consumer as ConsumerOptions),
       'enable.auto.commit': false,
+      ...(this.#plugin.tracksPositions && { 'isolation.level': 'read_committed' }),
+      onPositionLost: (lost) => {
+        const state = this.#partitions.find(lost)
+        if (state !== undefined) state.lost = lost
+      },
       topics: pattern === '' ? topics.filter((topic) => topic !== '') : new JavaPattern(pattern).whole,
       signal,
       onAssigned: (partitions) => this.#rebalance(() => this.#open(partitions)),
@@ -107,6 +123,21 @@ export class SinkRunner {
     else if (all.length === 0) counters.set('caughtUpToMs', 0)
   }
 
+  #reader(): SinkReader {
+    return {
+      client: this.#client,
+      position: (partition) => this.#partitions.get(partition).read,
+      lostPositions: () => this.#partitions.all.flatMap(({ lost }) => lost ?? []),
+    }
+  }
+
+  /** Advances the read offsets past transaction markers and aborted records, which the consumer does not deliver. */
+  async #skipUndelivered(): Promise<void> {
+    const states = this.#readable().filter(({ lost, seekTo }) => lost === undefined && seekTo === undefined)
+    const positions = await Promise.all(states.map((state) => this.#consumer.position(state)))
+    for (const [index, state] of states.entries()) state.read = positions[index]!
+  }
+
   #context(): SinkContext {
     const setPaused = (isPaused: boolean) => (partitions: readonly TopicPartition[]) => {
       for (const partition of partitions) this.#partitions.get(partition).isPaused = isPaused
@@ -114,6 +145,7 @@ export class SinkRunner {
     }
     return {
       ...this.#scope.context,
+      ...(this.#plugin.tracksPositions && { reader: this.#reader() }),
       canReportErrors: this.#intake.canReportErrors,
       reportError: (record, error) => this.#intake.report(record, error),
       assignment: () => this.#partitions.all.map(nameOf),
@@ -179,6 +211,7 @@ export class SinkRunner {
       for (const { topic, read, taken } of this.#partitions.all) if (read > taken) host.usedTopic(topic)
       this.#batch = this.#batch.concat(await this.#intake.convert(admitted))
     }
+    if (this.#plugin.tracksPositions && this.#retry === undefined) await this.#skipUndelivered()
     await this.#applySeeks()
     const isHeld = this.#scope.isPaused && this.#batch.length > 0
     if (!isHeld && !signal.aborted && clock.monotonicMs() >= (this.#retry?.atMs ?? 0)) await this.#put()
@@ -262,7 +295,7 @@ export class SinkRunner {
     this.#dropFromBatch(moved)
     const seeks = moved.map((state) => {
       const offset = state.seekTo!
-      Object.assign(state, { read: offset, taken: offset, flushed: offset, seekTo: undefined })
+      Object.assign(state, { read: offset, taken: offset, flushed: offset, seekTo: undefined, lost: undefined })
       return this.#consumer.seek(state, offset)
     })
     await Promise.all(seeks)

@@ -1,8 +1,8 @@
-import { type ConnectSchema, type ConnectValue, Decimal, float64, schemas } from '@ottla/connect'
+import { type ConnectSchema, type ConnectValue, Decimal, float64, schemas } from '@ottla/connect-data'
 import { expect, it } from 'vitest'
-import { hex } from '../testing/fixtures.ts'
 import { placeholderBytes, placeholderOf, placeholderTest } from './unavailable-value.ts'
 
+const hex = (digits: string) => Buffer.from(digits, 'hex')
 const bytes = placeholderBytes('hex:4142')
 const { array, string } = schemas
 const shape = schemas.struct({ wkb: schemas.bytes(), x: schemas.float64(), srid: schemas.int32({ optional: true }) })

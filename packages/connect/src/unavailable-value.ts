@@ -4,11 +4,9 @@
  * and integers. The other forms are Ottla's, because Debezium's null cannot be told from a real one.
  */
 import { createHash } from 'node:crypto'
-import { type ConnectSchema, type ConnectValue, Decimal } from '@ottla/connect'
-import { isPlainObject } from '@ottla/connect/formats'
+import { type ConnectSchema, type ConnectValue, Decimal, isPlainObject, logicalTypeOf } from '@ottla/connect-data'
+import { DAY_MS } from '@ottla/java-compat/dates'
 import { quoteJson } from '@ottla/java-compat/json'
-import { kindOfField } from './field-kind.ts'
-import { DAY_MS } from './sql-time.ts'
 
 export const DEFAULT_PLACEHOLDER = '__debezium_unavailable_value'
 /** These bytes make a number of 34 digits. PostgreSQL never moves a `numeric` as short as that out of its row. */
@@ -28,7 +26,7 @@ export function placeholderOf(schema: ConnectSchema, bytes: Buffer): ConnectValu
     const partOf = ({ type, optional }: ConnectSchema) => (type === 'bytes' ? bytes : optional ? null : 0)
     return Object.fromEntries(schema.fields!.map((field) => [field.name, partOf(field.schema)]))
   }
-  switch (kindOfField(schema)) {
+  switch (logicalTypeOf(schema) ?? schema.type) {
     case 'string':
       return text
     case 'bytes':
@@ -46,8 +44,9 @@ export function placeholderOf(schema: ConnectSchema, bytes: Buffer): ConnectValu
 
 /** Items that are too small for the placeholder each hold a byte, a digit or a bit of it. */
 function placeholderItems(item: ConnectSchema, bytes: Buffer): ConnectValue[] {
-  switch (item.type === 'struct' ? undefined : kindOfField(item)) {
-    case undefined:
+  switch (logicalTypeOf(item) ?? item.type) {
+    case 'struct':
+    case 'map':
     case 'string':
     case 'bytes':
     case 'array':

@@ -1,0 +1,20 @@
+const DETAILS = Symbol.for('@ottla/connect/details')
+
+/** Facts of Avro, Protobuf or JSON Schema that Kafka Connect's schemas and values cannot express. */
+export interface Details {
+  /** Of a schema: Avro's `logicalType`, JSON Schema's `format`, or `uint64`. */
+  readonly logicalType?: string
+  /** Of a field's schema: the earlier names of the field. */
+  readonly aliases?: readonly string[]
+  /** Of a Date: the microseconds after its millisecond. */
+  readonly micros?: number
+}
+
+/** Attaches details to a new schema or Date. They are not enumerable, so they are never compared, copied or serialized. */
+export function withDetails<Target extends object>(target: Target, details: Details): Target {
+  return Object.defineProperty(target, DETAILS, { value: { ...detailsOf(target), ...details }, configurable: true })
+}
+
+export function detailsOf(target: object): Details | undefined {
+  return (target as { [DETAILS]?: Details })[DETAILS]
+}

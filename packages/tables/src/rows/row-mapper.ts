@@ -1,0 +1,184 @@
+import { isDeepStrictEqual } from 'node:util'
+import {
+  type ConnectSchema,
+  type ConnectValue,
+  DataError,
+  type SchemaAndValue,
+  type SinkRecord,
+  schemas,
+} from '@ottla/connect'
+import { isPlainObject, placeholderTest } from '@ottla/connect/formats'
+import type { Row } from '../format/cells.ts'
+import { type Column, selectColumns } from '../format/columns.ts'
+import type { TableSchema } from '../format/metadata.ts'
+import { findField } from './change-events.ts'
+import { ColumnMatcher } from './column-match.ts'
+import { METADATA, readMetadata } from './record-metadata.ts'
+import { type Fields, MissingValueError, RowConverter, sourceOf } from './row-converter.ts'
+import { SchemaEvolution } from './schema-evolution.ts'
+import { findShape } from './shape.ts'
+
+export interface MappingOptions {
+  /** The name of the column for the topic, offset and so on, or an empty string. */
+  readonly metadataColumn: string
+  readonly evolves: boolean
+  readonly isCaseInsensitive: boolean
+  /** The value with which change events mark a field as unchanged. Only tables with upserts have one. */
+  readonly placeholder?: Buffer | undefined
+}
+
+export interface SchemaState {
+  readonly schema: TableSchema
+  readonly lastColumnId: number
+}
+
+export interface MappedRow {
+  readonly row: Row
+  /** The indexes of the columns for which the record has a placeholder. They are null in the row. */
+  readonly unchanged: readonly number[]
+}
+
+export const NO_COLUMNS: SchemaState = { schema: { type: 'struct', 'schema-id': 0, fields: [] }, lastColumnId: 0 }
+const NONE: readonly number[] = []
+const SCHEMALESS = {}
+
+/** Maps records to the rows of one version of a table's schema, and finds the next version if one does not fit. */
+export class RowMapper {
+  readonly state: SchemaState
+  readonly #history: readonly TableSchema[]
+  readonly #options: MappingOptions
+  readonly #matcher: ColumnMatcher
+  readonly #converter: RowConverter
+  readonly #compiled = new WeakMap<object, (record: SinkRecord, fields: Fields) => MappedRow>()
+
+  constructor(state: SchemaState, history: readonly TableSchema[], options: MappingOptions) {
+    this.state = state
+    this.#history = history
+    this.#options = options
+    this.#matcher = new ColumnMatcher(history, options.isCaseInsensitive)
+    this.#converter = new RowConverter(this.#matcher, { ignoresUnknown: !options.evolves })
+  }
+
+  /** Throws a DataError if the value does not fit. */
+  map(record: SinkRecord, { schema, value }: SchemaAndValue): MappedRow {
+    let convert = this.#compiled.get(schema ?? SCHEMALESS)
+    if (convert === undefined) {
+      if (this.#options.evolves && this.#differs(this.#extend({ schema, value: null }, () => [])))
+        throw new DataError("the table's schema cannot follow the record's schema")
+      convert = this.#compile(toStruct(schema))
+      this.#compiled.set(schema ?? SCHEMALESS, convert)
+    }
+    return convert(record, toFields(value))
+  }
+
+  /** Returns a schema that fits a record for which `map` has thrown. Throws a DataError if there is none. */
+  evolve(record: SinkRecord, data: SchemaAndValue, later: () => readonly ConnectValue[]): SchemaState {
+    const evolution = this.#extend(data, later)
+    if (evolution.schema.fields.length === 0)
+      throw new DataError('the record has no field from which to create the table')
+    for (;;) {
+      const { schema, lastColumnId } = evolution
+      try {
+        const mapper = this.#differs(evolution)
+          ? new RowMapper({ schema, lastColumnId }, this.#history, this.#options)
+          : this
+        mapper.map(record, data)
+        return mapper.state
+      } catch (error) {
+        if (!(error instanceof MissingValueError)) throw error
+        evolution.makeOptional(error.columnId)
+        const ids = schema['identifier-field-ids'] ?? []
+        const keepsIdentifiers = isDeepStrictEqual(selectColumns(schema, ids), selectColumns(evolution.schema, ids))
+        if (!keepsIdentifiers || isDeepStrictEqual(schema, evolution.schema)) throw error
+      }
+    }
+  }
+
+  /** Finds the key of a deleted row in the record's metadata, in the old row, or in the record's key. */
+  mapKey(record: SinkRecord, old: SchemaAndValue, columns: readonly Column[]): Row {
+    const prefix = `${this.#options.metadataColumn}.`
+    const key = { schema: record.keySchema, value: record.key }
+    return columns.map((column) => {
+      const { name, type } = column
+      let found = name.startsWith(prefix)
+        ? { schema: null, value: readMetadata(record)[name.slice(prefix.length)] }
+        : findField(key, name)
+      if (found.value === null) found = findField(old, name)
+      if (found.value === null && columns.length === 1 && !isPlainObject(key.value)) {
+        const isText = key.value instanceof Uint8Array && !/^(binary|fixed)/.test(type)
+        found = isText ? { schema: null, value: Buffer.from(key.value as Uint8Array).toString() } : key
+      }
+      return this.#converter.compileColumn({ ...column, required: false }, sourceOf(found.schema))(found.value)
+    })
+  }
+
+  #differs({ schema }: SchemaState): boolean {
+    return !isDeepStrictEqual(schema, this.state.schema)
+  }
+
+  #extend({ schema, value }: SchemaAndValue, later: () => readonly ConnectValue[]): SchemaEvolution {
+    const { metadataColumn } = this.#options
+    const evolution = new SchemaEvolution(this.state.schema, this.state.lastColumnId, this.#matcher)
+    const shape = findShape(toStruct(schema), toFields(value))
+    if (shape !== undefined) evolution.include(shape, { own: [toFields(value)], later: () => later().map(toFields) })
+    if (metadataColumn !== '') evolution.include(findShape(schemas.struct({ [metadataColumn]: METADATA }), null)!)
+    return evolution
+  }
+
+  #compile(schema: ConnectSchema | null): (record: SinkRecord, fields: Fields) => MappedRow {
+    const { metadataColumn, placeholder } = this.#options
+    const metadataIndex = this.state.schema.fields.findIndex(({ name }) => name === metadataColumn)
+    const columns = this.state.schema.fields.map((column, index) =>
+      index === metadataIndex ? { ...column, required: false } : column,
+    )
+    const source = sourceOf(schema)
+    const convert = this.#converter.compileStruct(columns, source)
+    const convertMetadata =
+      metadataIndex < 0 ? undefined : this.#converter.compileColumn(columns[metadataIndex]!, sourceOf(METADATA))
+    const findUnchanged = placeholder && compilePlaceholderSearch(schema, placeholder)
+    return (record, given) => {
+      if (convertMetadata !== undefined && given[metadataColumn] !== undefined)
+        throw new DataError(`the record has a field ${metadataColumn}; set tables.metadata.column to another name`)
+      const names = findUnchanged?.(given)
+      let fields = given
+      let unchanged = NONE
+      if (names !== undefined && names.length > 0) {
+        const shape = source?.shape ?? findShape(null, given)!
+        fields = { ...given, ...Object.fromEntries(names.map((name) => [name, null])) }
+        unchanged = names.map((name) => this.#converter.findColumn(columns, name, shape)).filter((index) => index >= 0)
+      }
+      const row = convert(fields)
+      if (convertMetadata !== undefined) row[metadataIndex] = convertMetadata(readMetadata(record))
+      return { row, unchanged }
+    }
+  }
+}
+
+/** A value that has no fields is stored in the column `value`. The entries of a map are schemaless fields. */
+function toStruct(schema: ConnectSchema | null): ConnectSchema | null {
+  if (schema === null || schema.type === 'map') return null
+  return schema.type === 'struct' ? schema : schemas.struct({ value: schema })
+}
+
+function toFields(value: ConnectValue): Fields {
+  return isPlainObject(value) ? value : { value: value ?? null }
+}
+
+/** Returns a function that lists the fields which have the placeholder. */
+function compilePlaceholderSearch(schema: ConnectSchema | null, placeholder: Buffer): (fields: Fields) => string[] {
+  if (schema !== null) {
+    const tests = new Map(schema.fields!.map((field) => [field.name, placeholderTest(field.schema, placeholder)]))
+    const names = [...tests.keys()].filter((name) => tests.get(name) !== undefined)
+    return (fields) => names.filter((name) => tests.get(name)!(fields[name]))
+  }
+  const { array, map, string, int32 } = schemas
+  const tests = [string(), array(string()), array(int32()), map(string(), string())].flatMap(
+    (each) => placeholderTest(each, placeholder) ?? [],
+  )
+  const base64 = placeholder.toString('base64')
+  const isPlaceholder = (value: ConnectValue) =>
+    typeof value === 'string'
+      ? value === base64 || tests[0]!(value)
+      : typeof value === 'object' && tests.some((test) => test(value))
+  return (fields) => Object.keys(fields).filter((name) => isPlaceholder(fields[name]))
+}

@@ -1,0 +1,180 @@
+import { type ConnectSchema, type ConnectValue, Decimal, int64, millisecondsOf, TypedNumber } from '@ottla/connect'
+import { bytesOf, detailsOf, isPlainObject } from '@ottla/connect/formats'
+import { DAY_MS } from '@ottla/java-compat/dates'
+import { bigintFromBytes } from '@ottla/java-compat/decimal'
+import { type Primitive, parsePrimitive, type Scalar } from '../format/cells.ts'
+import { unitNanosOf, VARIABLE_DECIMAL } from './shape.ts'
+
+/** Returns undefined if the column cannot hold the value. */
+type ToScalar = (value: ConnectValue) => Scalar | undefined
+type Integer = number | bigint
+
+/** Rescaling takes time in proportion to the scale, which a record can choose. */
+const SCALE_MAX = 1000
+/** Debezium's numbers for PostgreSQL's infinite timestamps, which are the same in every unit. */
+const INFINITIES = new Map<ConnectValue, bigint>([
+  ['infinity', 9223372036825200000n],
+  [9223372036825200000n, 9223372036825200000n],
+  ['-infinity', -9223372036832400000n],
+  [-9223372036832400000n, -9223372036832400000n],
+])
+
+export function compileScalar(type: string, schema: ConnectSchema | null): ToScalar {
+  const convert = compilePlain(parsePrimitive(type), unitNanosOf(schema))
+  if (schema?.name === VARIABLE_DECIMAL)
+    return (struct) => {
+      const { value, scale } = struct as { value: unknown; scale: number }
+      return value instanceof Uint8Array ? convert(new Decimal(bigintFromBytes(value), scale | 0)) : undefined
+    }
+  if (schema?.type === 'int64' && detailsOf(schema)?.logicalType === 'uint64')
+    return (value) => convert(int64(BigInt.asUintN(64, BigInt(value as Integer))))
+  return convert
+}
+
+function compilePlain(type: Primitive, unitNanos: number): ToScalar {
+  switch (type.name) {
+    case 'string':
+      return toText
+    case 'boolean':
+      return (value) =>
+        typeof value === 'boolean' ? value : value === 'true' || value === 'false' ? value === 'true' : undefined
+    case 'int':
+      return toInt
+    case 'long':
+      return toLong
+    case 'double':
+      return toDouble
+    case 'float':
+      return (value) => {
+        const double = toDouble(value)
+        return double !== undefined && Number.isFinite(double) === Number.isFinite(Math.fround(double))
+          ? Math.fround(double)
+          : undefined
+      }
+    case 'decimal':
+      return compileDecimal(type)
+    case 'date':
+      return (value) => {
+        if (value instanceof Date) return toInt(Math.floor(Number(millisecondsOf(value)) / DAY_MS))
+        return toInt(typeof value === 'string' ? Number(parseTimestamp(`${value}T00:00`)) / (DAY_MS * 1000) : value)
+      }
+    case 'time':
+      return (value) => {
+        const micros = toMicros(typeof value === 'string' ? `1970-01-01T${value}` : value, unitNanos)
+        // PostgreSQL has the time 24:00, on which Java's reader would fail.
+        return typeof micros === 'number' && micros >= 0 && micros <= DAY_MS * 1000
+          ? Math.min(micros, DAY_MS * 1000 - 1)
+          : undefined
+      }
+    case 'timestamp':
+    case 'timestamptz':
+      return (value) => toMicros(value, unitNanos)
+    default:
+      return (value) => toBytes(value, type)
+  }
+}
+
+function toLong(value: ConnectValue): Integer | undefined {
+  if (typeof value === 'number') return Number.isSafeInteger(value) ? value + 0 : undefined
+  if (typeof value === 'bigint') return BigInt.asIntN(64, value) === value ? int64(value) : undefined
+  if (value instanceof TypedNumber) return toLong(Number(value))
+  return typeof value === 'string' && /^-?\d{1,19}$/.test(value) ? toLong(BigInt(value)) : undefined
+}
+
+function toInt(value: ConnectValue): number | undefined {
+  const long = toLong(value)
+  return typeof long === 'number' && long === (long | 0) ? long : undefined
+}
+
+function toDouble(value: ConnectValue): number | undefined {
+  if (typeof value === 'number') return value
+  return typeof value === 'bigint' || value instanceof TypedNumber ? Number(value) : toDecimal(value)?.toNumber()
+}
+
+function toDecimal(value: ConnectValue): Decimal | undefined {
+  if (value instanceof Decimal) return value
+  if (typeof value === 'object' && !(value instanceof TypedNumber)) return undefined
+  return String(value).length > SCALE_MAX ? undefined : Decimal.parse(String(value))
+}
+
+function compileDecimal({ precision, scale }: Primitive): ToScalar {
+  const above = 10n ** BigInt(precision)
+  const below = -above
+  return (value) => {
+    const decimal = toDecimal(value)
+    const unscaled = decimal && Math.abs(decimal.scale) <= SCALE_MAX ? decimal.withScale(scale)?.unscaled : undefined
+    return unscaled !== undefined && unscaled < above && unscaled > below ? int64(unscaled) : undefined
+  }
+}
+
+function toMicros(value: ConnectValue, unitNanos: number): Integer | undefined {
+  if (value instanceof Date) return addMicros(millisecondsOf(value), detailsOf(value)?.micros ?? 0)
+  if (typeof value !== 'number' && INFINITIES.has(value)) return INFINITIES.get(value)
+  if (typeof value === 'string') return parseTimestamp(value)
+  const count = toLong(value)
+  if (count === undefined || unitNanos === 1000) return count
+  if (unitNanos > 1000) return addMicros(count, 0)
+  return int64((BigInt(count) - (count < 0 ? 999n : 0n)) / 1000n)
+}
+
+function addMicros(ms: Integer, micros: number): Integer | undefined {
+  const total = Number(ms) * 1000 + micros
+  if (Number.isSafeInteger(total)) return total
+  return Number.isNaN(total) ? undefined : toLong(BigInt(ms) * 1000n + BigInt(micros))
+}
+
+const TIMESTAMP =
+  /^([+-]?\d{4,6})-(\d\d)-(\d\d)[T ]([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d|60)(?:\.(\d+))?)?(?:Z|([+-])(\d\d):?(\d\d)?)?$/i
+
+/** Parses ISO 8601 with microseconds. A timestamp without an offset is in UTC. */
+function parseTimestamp(text: string): Integer | undefined {
+  const [, year, month, day, hour, minute, second = 0, fraction = '', sign, zoneHours = 0, zoneMinutes = 0] =
+    TIMESTAMP.exec(text) ?? []
+  const date = new Date(0)
+  date.setUTCFullYear(Number(year), Number(month) - 1, Number(day))
+  if (date.getUTCMonth() !== Number(month) - 1) return undefined
+  const offsetMinutes = (sign === '-' ? -1 : 1) * (Number(zoneHours) * 60 + Number(zoneMinutes))
+  return addMicros(
+    date.setUTCHours(Number(hour), Number(minute) - offsetMinutes, Number(second)),
+    Number(fraction.slice(0, 6).padEnd(6, '0')),
+  )
+}
+
+function toBytes(value: ConnectValue, { name, sizeBytes }: Primitive): Uint8Array | undefined {
+  let bytes: Uint8Array | undefined
+  if (value instanceof Uint8Array) bytes = value
+  else if (value instanceof DataView) bytes = bytesOf(value)
+  else if (typeof value !== 'string') return undefined
+  else if (name !== 'uuid') bytes = Buffer.from(value)
+  else if (value.length === 36) bytes = Buffer.from(value.replaceAll('-', ''), 'hex')
+  return sizeBytes === 0 || bytes?.length === sizeBytes ? bytes : undefined
+}
+
+/** Formats any value. Objects become JSON with sorted names, so that equal keys result in equal strings. */
+export function toText(value: ConnectValue): string {
+  if (typeof value === 'string') return value
+  if (value instanceof Decimal) return Math.abs(value.scale) <= SCALE_MAX ? value.toPlainString() : value.toString()
+  if (value instanceof Date) return formatDate(value)
+  if (ArrayBuffer.isView(value)) return bytesOf(value)!.toString('base64')
+  if (Array.isArray(value)) return `[${value.map(toJson).join(',')}]`
+  if (!(value instanceof Map || isPlainObject(value))) return String(value ?? null)
+  const entries: [ConnectValue, ConnectValue][] = value instanceof Map ? [...value] : Object.entries(value)
+  return `{${entries
+    .map(([name, item]) => `${JSON.stringify(toText(name))}:${toJson(item)}`)
+    .sort()
+    .join(',')}}`
+}
+
+function formatDate(date: Date): string {
+  const micros = detailsOf(date)?.micros?.toString().padStart(3, '0') ?? ''
+  return Number.isNaN(date.getTime()) ? String(millisecondsOf(date)) : date.toISOString().replace('Z', `${micros}Z`)
+}
+
+function toJson(value: ConnectValue): string {
+  const isQuoted =
+    typeof value === 'string' ||
+    value instanceof Date ||
+    ArrayBuffer.isView(value) ||
+    (typeof value === 'number' && !Number.isFinite(value))
+  return isQuoted ? JSON.stringify(toText(value)) : toText(value)
+}

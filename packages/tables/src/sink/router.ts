@@ -1,0 +1,43 @@
+import { DataError, type SinkRecord } from '@ottla/connect'
+import { BoundedPattern } from '@ottla/java-compat/bounded-regex'
+import { type Clock, messageOf } from '@ottla/platform'
+import { findField } from '../rows/change-events.ts'
+import { toText } from '../rows/scalars.ts'
+import { defaultTableOf, parseTableLabel, type SinkConfig } from './sink-config.ts'
+
+const MATCH_TIMEOUT_MS = 1_000
+
+/** Returns the tables that the settings name for a topic. */
+export function listTables({ tables, isDynamic }: SinkConfig, topic: string): readonly string[] {
+  return tables.length > 0 || isDynamic ? tables : [defaultTableOf(topic)]
+}
+
+/** Returns a function that finds a record's tables by its route field, or returns the reason why it cannot. */
+export function compileRouter(
+  config: SinkConfig,
+  field: string,
+  clock: Clock,
+): (record: SinkRecord) => readonly string[] | Error {
+  const options = { timeoutMs: MATCH_TIMEOUT_MS, now: () => clock.monotonicMs() }
+  const patterns = config.tables.map(
+    (label) => new BoundedPattern(`\\A(?:${config.tableOf(label).routeRegex})\\z`, options),
+  )
+  const forTombstones = config.tables.filter((label) => config.tableOf(label).mode === 'upsert')
+  return ({ value, error }) => {
+    if (error !== undefined) return error
+    if (value === null) return forTombstones
+    const route = findField({ schema: null, value }, field).value
+    if (route === null) return new DataError(`the record has no route field ${field}`)
+    if (config.isDynamic) {
+      const name = parseTableLabel(toText(route).toLowerCase())
+      return name
+        ? [[...name.namespace, name.name].join('.')]
+        : new DataError(`the route field ${field} is not a valid table name`)
+    }
+    try {
+      return config.tables.filter((_, index) => patterns[index]!.find(toText(route), 1).length > 0)
+    } catch (cause) {
+      return new DataError(`cannot match the route field ${field}: ${messageOf(cause)}`, { cause })
+    }
+  }
+}

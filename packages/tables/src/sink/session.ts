@@ -1,0 +1,181 @@
+import { DataError, type PartitionOffset, type SinkRecord, type TopicPartition } from '@ottla/connect'
+import { type Logger, rateLimited, shorten } from '@ottla/platform'
+import { PermanentError } from '../format/permanent-error.ts'
+import { DeadLetters } from './dead-letters.ts'
+import { findGap, gapError } from './positions.ts'
+import { compileRouter, listTables } from './router.ts'
+import { defaultTableOf } from './sink-config.ts'
+import { type Cursor, describeTopics, type SourceTopic, verifyTopics } from './source-topics.ts'
+import { TableLedger } from './table-ledger.ts'
+import { describeMissingTable, TableWriter, type WriterHost } from './table-writer.ts'
+
+/** The offset before which all tables have a partition's records, and the ID of the topic if that is known. */
+export interface Checkpoint extends PartitionOffset {
+  readonly topicId?: string
+}
+
+const ROUTED_TABLES_MAX = 1000
+const CAUSE_LENGTH_MAX = 500
+
+/**
+ * An uninterrupted read of the assigned partitions, from the positions in the tables. Any failure, rebalance or doubt
+ * ends the session, and the next one starts from the tables again, so there is only one path of recovery.
+ */
+export class Session {
+  readonly cursors: readonly Cursor[]
+  readonly #host: WriterHost
+  readonly #logger: Logger
+  readonly #writers = new Map<string, TableWriter>()
+  readonly #byTopic = new Map<string, { readonly cursors: Cursor[]; readonly tables: readonly string[] }>()
+  readonly #deadLetters: DeadLetters
+  readonly #route: ReturnType<typeof compileRouter> | undefined
+  #topics: readonly SourceTopic[] = []
+
+  constructor(host: WriterHost) {
+    const { config, context } = host
+    this.#host = host
+    this.#logger = rateLimited(context.logger, context.platform.clock, 60_000)
+    this.#deadLetters = new DeadLetters(host)
+    this.#route =
+      config.routeField === undefined ? undefined : compileRouter(config, config.routeField, context.platform.clock)
+    this.cursors = context.assignment().map(({ topic, partition }) => ({ topic, partition, offset: 0 }))
+    for (const cursor of this.cursors) {
+      if (!this.#byTopic.has(cursor.topic))
+        this.#byTopic.set(cursor.topic, { cursors: [], tables: listTables(config, cursor.topic) })
+      this.#byTopic.get(cursor.topic)!.cursors[cursor.partition] = cursor
+    }
+  }
+
+  get sizeBytes(): number {
+    return this.#listWriters().reduce((sum, writer) => sum + writer.sizeBytes, 0)
+  }
+
+  /** Whether the records have named so many tables that the session should end to release them. */
+  get isCrowded(): boolean {
+    return this.#host.config.isDynamic && this.#writers.size > ROUTED_TABLES_MAX
+  }
+
+  /** Opens the tables, and sets the cursors to the offsets from which the task has to read. */
+  async start(checkpointOf: (partition: TopicPartition) => Checkpoint): Promise<void> {
+    const { config, context } = this.#host
+    for (const label of new Set([...this.#byTopic.values()].flatMap(({ tables }) => tables))) {
+      const writer = this.#addWriter(label)
+      if (!(await writer.load()) && !writer.config.creates)
+        throw new PermanentError(describeMissingTable(writer.config))
+    }
+    // The topics are described after the tables were loaded, so no table can be newer than the description.
+    this.#topics = await describeTopics(context.reader!.client, this.cursors)
+    for (const { topic, partition, truncatedTo } of context.reader!.lostPositions())
+      if (truncatedTo !== undefined) this.#topicOf(topic).endOffsets[partition] = truncatedTo
+    for (const [label, writer] of this.#writers) {
+      const topics = this.#topics.filter(({ topic }) => this.#byTopic.get(topic)!.tables.includes(label))
+      await writer.open(new TableLedger(config, 'listed', topics, this.cursors))
+    }
+    for (const cursor of this.cursors) {
+      const stored = this.#byTopic
+        .get(cursor.topic)!
+        .tables.map((label) => this.#writers.get(label)!.ledger.offsetOf(cursor))
+      cursor.offset = Math.min(
+        ...(config.isDynamic ? [undefined] : stored).map((offset) => offset ?? this.#resume(checkpointOf(cursor))),
+      )
+    }
+  }
+
+  async write(records: readonly SinkRecord[]): Promise<void> {
+    for (const record of records) {
+      const { cursors, tables: listed } = this.#byTopic.get(record.originalTopic)!
+      const cursor = cursors[record.originalPartition]!
+      const tables = this.#route === undefined ? listed : this.#route(record)
+      cursor.offset = record.originalOffset
+      if (tables instanceof Error) await this.#reject(this.#writers.get(listed[0]!), record, tables)
+      else if (tables.length === 0) this.#logger.warn({ ...cursor }, 'skipped a record that matches no route')
+      else
+        for (const label of tables) {
+          const writer = this.#writers.get(label) ?? (await this.#openRouted(label))
+          if (cursor.offset >= (writer.ledger.offsetOf(cursor) ?? 0) && !writer.tryWrite(record))
+            await this.#writeSlowly(writer, record, records)
+        }
+      cursor.offset += 1
+    }
+    for (const cursor of this.cursors) cursor.offset = this.#host.context.reader!.position(cursor)
+  }
+
+  async commit(): Promise<void> {
+    await this.#deadLetters.commit()
+    for (const writer of this.#writers.values()) await writer.commit()
+  }
+
+  listPositions(): Checkpoint[] {
+    return this.cursors.map((cursor) => ({ ...cursor, topicId: this.#topicOf(cursor.topic).topicId }))
+  }
+
+  /** Several tasks could maintain a table safely, but would waste each other's work. */
+  async maintain(state: { readonly isBehind: boolean }): Promise<void> {
+    for (const { ledger, maintenance } of this.#listWriters()) {
+      const isInCharge =
+        this.#host.config.isDynamic ||
+        ledger.cursors.length === 0 ||
+        ledger.cursors.some(({ partition }) => partition === 0)
+      if (isInCharge) await maintenance?.run(state)
+    }
+  }
+
+  async #writeSlowly(writer: TableWriter, record: SinkRecord, neighbours: readonly SinkRecord[]): Promise<void> {
+    if (record.error !== undefined) return this.#reject(writer, record, record.error)
+    try {
+      await writer.write(record, neighbours)
+    } catch (error) {
+      if (!(error instanceof DataError)) throw error
+      await this.#reject(writer, record, error)
+    }
+  }
+
+  async #reject(writer: TableWriter | undefined, record: SinkRecord, error: Error): Promise<void> {
+    const { config, context } = this.#host
+    const { originalTopic: topic, originalPartition: partition, originalOffset: offset } = record
+    const message = `${topic}-${partition}, offset ${offset}: ${shorten(error.message, CAUSE_LENGTH_MAX)}`
+    if (config.onError === 'stop') {
+      // Other tables may already have buffered this record, although the cursor is still before it.
+      await writer?.commit()
+      throw new PermanentError(`cannot write ${message}. Set tables.on.error=table to continue without such records`, {
+        cause: error,
+      })
+    }
+    const label = writer === undefined || config.isDynamic ? defaultTableOf(topic) : writer.config.label
+    await this.#deadLetters.add(label, writer?.ledger.topics ?? this.#topics, record, error)
+    writer?.ledger.noteRejection({ timestampMs: context.platform.clock.now(), message })
+  }
+
+  async #openRouted(label: string): Promise<TableWriter> {
+    const writer = this.#addWriter(label)
+    await writer.load()
+    await verifyTopics(this.#host.context.reader!.client, this.#topics)
+    await writer.open(new TableLedger(this.#host.config, 'routed', this.#topics, this.cursors))
+    return writer
+  }
+
+  #addWriter(label: string): TableWriter {
+    const writer = new TableWriter(this.#host, this.#host.config.tableOf(label), () => this.#deadLetters.commit())
+    this.#writers.set(label, writer)
+    return writer
+  }
+
+  /** Returns the offset for a table without a position of its own. */
+  #resume(checkpoint: Checkpoint): number {
+    const source = this.#topicOf(checkpoint.topic)
+    if ((checkpoint.topicId ?? source.topicId) !== source.topicId) return source.startOffsets[checkpoint.partition]!
+    const gap = findGap(source, checkpoint)
+    if (gap === undefined) return checkpoint.offset
+    if (this.#host.config.settings['tables.on.gap'] === 'stop') throw gapError("the connector's group", [gap.message])
+    this.#host.context.logger.warn({ gap: gap.message }, 'the connector continues after a gap')
+    return gap.offset
+  }
+
+  #topicOf(name: string): SourceTopic {
+    return this.#topics.find(({ topic }) => topic === name)!
+  }
+
+  #listWriters(): TableWriter[] {
+    return [...this.#writers.values(), ...this.#deadLetters.writers.values()]
+  }
+}

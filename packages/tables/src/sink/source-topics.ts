@@ -1,0 +1,56 @@
+import { type Client, succeeded } from '@ottla/client'
+import type { TopicPartition } from '@ottla/connect'
+import { noteSituation } from '@ottla/platform'
+import { PermanentError } from '../format/permanent-error.ts'
+import { FencedError } from '../table/table.ts'
+
+/** A topic as it was when a session began. The arrays are indexed by partition. */
+export interface SourceTopic {
+  readonly topic: string
+  readonly topicId: string
+  readonly clusterId: string
+  readonly startOffsets: readonly number[]
+  readonly endOffsets: number[]
+}
+
+/** An assigned partition. All of its records from the session's start up to `offset` are buffered or committed. */
+export interface Cursor extends TopicPartition {
+  offset: number
+}
+
+export async function describeTopics(client: Client, assigned: readonly TopicPartition[]): Promise<SourceTopic[]> {
+  const { admin } = client
+  const { clusterId } = await admin.cluster.describe()
+  const found = await admin.topics.metadata([...new Set(assigned.map(({ topic }) => topic))])
+  for (const { topic, partition } of assigned)
+    if (found.find(({ name }) => name === topic)?.partitions[partition] === undefined)
+      throw new Error(`${topic}-${partition} does not exist`)
+  const topics: SourceTopic[] = []
+  for (const { name: topic, id, partitions } of found) {
+    const all = partitions.map((_, partition) => ({ topic, partition }))
+    const startOffsets = await admin.partitions.offsetsAt(all, 'earliest')
+    const endOffsets = await admin.partitions.offsetsAt(all, 'latest', 'read-uncommitted')
+    topics.push({ topic, topicId: id ?? '', clusterId, startOffsets, endOffsets })
+  }
+  await verifyTopics(client, topics)
+  return topics
+}
+
+/** Records and offsets carry no topic ID. They belong to a topic if it had the same ID before and after they were read. */
+export async function verifyTopics({ admin }: Client, topics: readonly SourceTopic[]): Promise<void> {
+  const found = await admin.topics.metadata(topics.map(({ topic }) => topic))
+  for (const { topic, topicId } of topics) {
+    if (found.some(({ name, id = '' }) => name === topic && id === topicId)) continue
+    noteSituation('table-outlives-its-topic')
+    throw new FencedError(`the topic ${topic} was deleted`)
+  }
+}
+
+export async function isCompacted({ admin }: Client, topic: string): Promise<boolean> {
+  const outcomes = await admin.configs.describe([{ type: 'topic', name: topic }], { names: ['cleanup.policy'] })
+  if (outcomes[0]?.error?.errorName === 'TOPIC_AUTHORIZATION_FAILED')
+    throw new PermanentError(
+      `cannot tell whether ${topic} is compacted; allow DescribeConfigs on it, or set tables.mode to append or upsert`,
+    )
+  return succeeded(outcomes)[0]!.settings.some(({ value }) => value?.includes('compact'))
+}

@@ -1,0 +1,240 @@
+import { DataError, type SinkContext, type SinkRecord } from '@ottla/connect'
+import { placeholderBytes } from '@ottla/connect/formats'
+import { once } from '@ottla/platform'
+import { ConflictError } from '../catalog/catalog.ts'
+import { parsePartitionTerms } from '../format/partition-terms.ts'
+import { compilePartitioner, createSpec } from '../format/partitioning.ts'
+import { PermanentError } from '../format/permanent-error.ts'
+import { progressPropertyOf } from '../format/progress.ts'
+import { isChangeEvent, type RowChange, readChange } from '../rows/change-events.ts'
+import { type MappingOptions, NO_COLUMNS, RowMapper, type SchemaState } from '../rows/row-mapper.ts'
+import { type IndexBudget, KeyIndex } from '../table/key-index.ts'
+import { Maintenance } from '../table/maintenance.ts'
+import { FencedError, Table, type TableOptions } from '../table/table.ts'
+import { withGaps } from './positions.ts'
+import { findKeyColumns, missingKeyError, RowBatch } from './row-batch.ts'
+import { parseTableLabel, type SinkConfig, type TableConfig } from './sink-config.ts'
+import { isCompacted, verifyTopics } from './source-topics.ts'
+import { CREATOR_PROPERTY, type TableLedger } from './table-ledger.ts'
+
+const MODE_PROPERTY = 'ottla.mode'
+
+/** The parts of a session that its writers share. */
+export interface WriterHost extends Pick<TableOptions, 'catalog' | 'files'> {
+  readonly config: SinkConfig
+  readonly context: SinkContext
+  readonly indexBudget: IndexBudget
+  /** Aborted when the session ends. */
+  readonly signal: AbortSignal
+}
+
+/** Writes one task's records to one table, which it creates and evolves. After a failed commit it is of no further use. */
+export class TableWriter {
+  readonly config: TableConfig
+  maintenance: Maintenance | undefined
+  ledger!: TableLedger
+  readonly #host: WriterHost
+  readonly #options: TableOptions
+  readonly #beforeCommit: () => Promise<void>
+  #table: Table | undefined
+  #index: KeyIndex | undefined
+  #batch: RowBatch | undefined
+  #mode: string
+
+  constructor(host: WriterHost, config: TableConfig, beforeCommit = async () => {}) {
+    const { settings, maintains, writeProperties } = host.config
+    const retention = {
+      ageMs: settings['tables.snapshot.retention.ms'],
+      countMax: settings['tables.snapshot.count.max'],
+    }
+    this.config = config
+    this.#host = host
+    this.#beforeCommit = beforeCommit
+    this.#mode = config.mode
+    this.#options = {
+      catalog: host.catalog,
+      files: host.files,
+      platform: host.context.platform,
+      name: parseTableLabel(config.label)!,
+      branch: config.branch,
+      retention: maintains ? retention : undefined,
+      writeProperties,
+    }
+  }
+
+  get sizeBytes(): number {
+    return this.#batch?.sizeBytes ?? 0
+  }
+
+  /** Returns whether the table exists. */
+  async load(): Promise<boolean> {
+    const loaded = await this.#host.catalog.loadTable(this.#options.name)
+    if (loaded !== undefined) this.#attach(new Table(this.#options, loaded.metadata))
+    return loaded !== undefined
+  }
+
+  async open(ledger: TableLedger): Promise<void> {
+    this.ledger = ledger
+    await ledger.open(this.#table)
+  }
+
+  /** Buffers a record if the table is ready for it. Otherwise it returns false, and `write` has to be called. */
+  tryWrite(record: SinkRecord): boolean {
+    if (this.#batch === undefined || record.error !== undefined) return false
+    try {
+      const change = this.#readChange(record)
+      if (change !== undefined) this.#batch.apply(record, change)
+      return true
+    } catch (error) {
+      if (error instanceof DataError) return false
+      throw error
+    }
+  }
+
+  /** Buffers a record, after creating or evolving the table. Throws a DataError if that is impossible. */
+  async write(record: SinkRecord, neighbours: readonly SinkRecord[]): Promise<void> {
+    const similar = once(() => neighbours.filter(({ topic, value }) => topic === record.topic && value !== null))
+    const later = once(() =>
+      similar().map(({ value }) => (this.#mode === 'upsert' && isChangeEvent(value) ? value.after : value)),
+    )
+    if (this.#mode === 'auto')
+      this.#mode = await this.#detectMode(similar().find(({ value }) => isChangeEvent(value)) ?? record)
+    const change = this.#readChange(record)
+    if (change === undefined) return
+    if (this.#table === undefined) {
+      if (!this.config.creates) throw new DataError(describeMissingTable(this.config))
+      if (change.action !== 'put') return
+      await this.#create(new RowMapper(NO_COLUMNS, [], this.#mappingOptions()).evolve(record, change, later))
+    }
+    const table = this.#table!
+    for (;;) {
+      this.#batch ??= new RowBatch(
+        table,
+        this.config,
+        this.#mappingOptions(),
+        this.#mode === 'upsert' ? this.#index : undefined,
+      )
+      const batch = this.#batch
+      if (!this.config.evolves || change.action !== 'put') return batch.apply(record, change)
+      const next = batch.mapper.evolve(record, change, later)
+      if (next === batch.mapper.state) return batch.apply(record, change)
+      if (batch.sizeBytes > 0) await this.commit()
+      if (await table.changeSchema(batch.base, next.schema, next.lastColumnId))
+        table.platform.logger.info(
+          { table: table.label, schemaId: table.metadata['current-schema-id'] },
+          "changed the table's schema",
+        )
+      if (batch.isCurrent) throw new Error(`the catalog did not change the schema of ${table.label}`)
+      this.#batch = undefined
+    }
+  }
+
+  /** Commits the buffered rows together with the positions of the cursors. */
+  async commit(): Promise<void> {
+    const table = this.#table
+    await this.#beforeCommit()
+    if (table === undefined) {
+      if (await this.load()) throw new FencedError(`another writer has created ${this.config.label}`)
+      return
+    }
+    if (this.sizeBytes > 0 || this.ledger.hasNews) await this.#commitBatch(table)
+    else this.ledger.check(table, await table.refresh())
+    if (!this.#batch?.isCurrent) this.#batch = undefined
+  }
+
+  async #commitBatch(table: Table): Promise<void> {
+    const { ledger } = this
+    const { clock, logger } = table.platform
+    await verifyTopics(this.#host.context.reader!.client, ledger.topics)
+    const added = (await this.#batch?.flush()) ?? []
+    const upserts = this.#batch?.upserts
+    const gaps = upserts?.incompleteCount
+      ? [
+          `${upserts.incompleteCount} rows have null for a large value that was neither in their change event nor in an earlier row`,
+        ]
+      : []
+    await table.commit(async (metadata) => {
+      const progress = withGaps(ledger.advance(ledger.check(table, metadata)), gaps, clock.now())
+      const deletes = (await upserts?.deleteOldRows(metadata)) ?? { added: [], removed: [] }
+      const properties = this.#mode === 'auto' ? {} : { [MODE_PROPERTY]: this.#mode }
+      return { added: [...added, ...deletes.added], removed: deletes.removed, progress, properties }
+    })
+    for (const gap of gaps)
+      logger.warn({ table: table.label, gap }, 'the table lacks values; set REPLICA IDENTITY FULL in the database')
+    upserts?.clear()
+    ledger.noteCommit()
+  }
+
+  #readChange(record: SinkRecord): RowChange | undefined {
+    const { value, valueSchema: schema } = record
+    // Without the metadata column, the row of a tombstone would have nothing in it.
+    if (this.#mode !== 'upsert')
+      return value === null && this.config.metadataColumn === ''
+        ? undefined
+        : { action: 'put', schema: value === null ? null : schema, value }
+    const change = readChange(record)
+    if (change.action === 'truncate' && !this.ledger.hasOneSource)
+      throw new DataError('a truncate event has no order relative to the rows of other partitions and topics')
+    return change
+  }
+
+  async #detectMode({ key, value, originalTopic }: SinkRecord): Promise<string> {
+    const hasKeys = this.config.idColumns.length > 0 || (isChangeEvent(value) && (key !== null || value.op === 't'))
+    return hasKeys || (await isCompacted(this.#host.context.reader!.client, originalTopic)) ? 'upsert' : 'append'
+  }
+
+  #mappingOptions(): MappingOptions {
+    const { settings } = this.#host.config
+    return {
+      metadataColumn: this.config.metadataColumn,
+      evolves: this.config.evolves,
+      isCaseInsensitive: settings['iceberg.tables.schema-case-insensitive'],
+      placeholder: this.#mode === 'upsert' ? placeholderBytes(settings['unavailable.value.placeholder']) : undefined,
+    }
+  }
+
+  async #create({ schema }: SchemaState): Promise<void> {
+    const { catalog, config, context } = this.#host
+    const spec = createSpec(schema, parsePartitionTerms(this.config.partitionBy)!)
+    compilePartitioner(schema, spec)
+    if (this.#mode === 'upsert' && findKeyColumns(schema, this.config) === undefined) throw missingKeyError(this.config)
+    const properties = {
+      ...(config.maintains && { 'write.metadata.delete-after-commit.enabled': 'true' }),
+      ...config.createProperties,
+      [MODE_PROPERTY]: this.#mode,
+      [CREATOR_PROPERTY]: context.connectorName,
+      [progressPropertyOf(this.config.branch)]: JSON.stringify(this.ledger.progress),
+    }
+    await verifyTopics(context.reader!.client, this.ledger.topics)
+    try {
+      this.#attach(
+        new Table(
+          this.#options,
+          (await catalog.createTable(this.#options.name, { schema, spec, properties })).metadata,
+        ),
+      )
+    } catch (error) {
+      throw error instanceof ConflictError ? new FencedError(`another writer has created ${this.config.label}`) : error
+    }
+    context.logger.info({ table: this.config.label, mode: this.#mode }, 'created a table')
+  }
+
+  #attach(table: Table): void {
+    const { config, indexBudget, signal } = this.#host
+    this.#mode = table.metadata.properties?.[MODE_PROPERTY] ?? this.#mode
+    if (this.config.mode !== 'auto' && this.config.mode !== this.#mode)
+      throw new PermanentError(
+        `the table ${table.label} was written with tables.mode=${this.#mode}; keep that mode, or write to a new table`,
+      )
+    if (this.#mode === 'append' && this.config.idColumns.length > 0)
+      table.platform.logger.warn({ table: table.label }, 'ID columns have no effect without tables.mode=upsert')
+    this.#table = table
+    this.#index = new KeyIndex(table, indexBudget)
+    const { 'tables.file.target.bytes': targetBytes, 'tables.orphan.age.ms': orphanAgeMs } = config.settings
+    if (config.maintains) this.maintenance = new Maintenance(table, { targetBytes, orphanAgeMs, signal })
+  }
+}
+
+export function describeMissingTable({ label }: TableConfig): string {
+  return `the table ${label} does not exist; create it, or set iceberg.tables.auto-create-enabled=true`
+}
