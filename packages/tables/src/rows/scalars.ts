@@ -124,11 +124,11 @@ function addMicros(ms: Integer, micros: number): Integer | undefined {
 }
 
 const TIMESTAMP =
-  /^([+-]?\d{4,6})-(\d\d)-(\d\d)[T ]([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d|60)(?:\.(\d+))?)?(?:Z|([+-])(\d\d):?(\d\d)?)?$/i
+  /^([+-]?\d{4,6})-(\d\d)-(\d\d)(?:[T ]([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d|60)(?:\.(\d+))?)?(?:Z|([+-])(\d\d):?(\d\d)?)?)?$/i
 
 /** Parses ISO 8601 with microseconds. A timestamp without an offset is in UTC. */
 function parseTimestamp(text: string): Integer | undefined {
-  const [, year, month, day, hour, minute, second = 0, fraction = '', sign, zoneHours = 0, zoneMinutes = 0] =
+  const [, year, month, day, hour = 0, minute = 0, second = 0, fraction = '', sign, zoneHours = 0, zoneMinutes = 0] =
     TIMESTAMP.exec(text) ?? []
   const date = new Date(0)
   date.setUTCFullYear(Number(year), Number(month) - 1, Number(day))

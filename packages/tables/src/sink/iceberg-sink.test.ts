@@ -20,6 +20,12 @@ function scenario(title: string, ...[play, topic]: Parameters<typeof SinkScene.r
 }
 
 describe('appends', () => {
+  scenario('are partitioned by a time in JSON, even if the first record has none', async (scene) => {
+    await scene.send(null, { paid: { at: '1970-01-01T00:00:01Z' } }, { paid: { at: '1970-01-02' } })
+    await scene.start({ 'iceberg.tables.default-partition-by': 'day(paid.at)' })
+    expect(await scene.rows()).toMatchObject([{ paid: null }, { paid: { at: 1e6 } }, { paid: { at: 86_400e6 } }])
+  })
+
   scenario("show a topic's history with its metadata before the first interval has passed", async (scene) => {
     await scene.client.produce('orders', [
       {
@@ -115,6 +121,20 @@ describe('appends', () => {
 })
 
 describe('upserts', () => {
+  scenario(
+    'delete the key of a tombstone from every routed table',
+    async (scene) => {
+      await scene.start({
+        'iceberg.tables': 'db.eu',
+        'iceberg.tables.route-field': 'to',
+        'iceberg.table.db.eu.route-regex': 'eu',
+      })
+      await scene.send(['a', { id: 1, to: 'eu' }], ['b', { id: 2, to: 'eu' }], ['a', null])
+      expect(await scene.ids('db.eu')).toEqual([2])
+    },
+    { configs: { 'cleanup.policy': 'compact' } },
+  )
+
   scenario(
     'keep the last row of each key of a compacted topic, even if its partition changes',
     async (scene) => {

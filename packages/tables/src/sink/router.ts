@@ -17,15 +17,16 @@ export function compileRouter(
   config: SinkConfig,
   field: string,
   clock: Clock,
+  isUpsert: (table: string) => boolean,
 ): (record: SinkRecord) => readonly string[] | Error {
   const options = { timeoutMs: MATCH_TIMEOUT_MS, now: () => clock.monotonicMs() }
   const patterns = config.tables.map(
     (label) => new BoundedPattern(`\\A(?:${config.tableOf(label).routeRegex})\\z`, options),
   )
-  const forTombstones = config.tables.filter((label) => config.tableOf(label).mode === 'upsert')
   return ({ value, error }) => {
     if (error !== undefined) return error
-    if (value === null) return forTombstones
+    // A tombstone has no route field, so its key is deleted from every table that may have it.
+    if (value === null) return config.tables.filter(isUpsert)
     const route = findField({ schema: null, value }, field).value
     if (route === null) return new DataError(`the record has no route field ${field}`)
     if (config.isDynamic) {

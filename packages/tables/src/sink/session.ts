@@ -37,7 +37,14 @@ export class Session {
     this.#logger = rateLimited(context.logger, context.platform.clock, 60_000)
     this.#deadLetters = new DeadLetters(host)
     this.#route =
-      config.routeField === undefined ? undefined : compileRouter(config, config.routeField, context.platform.clock)
+      config.routeField === undefined
+        ? undefined
+        : compileRouter(
+            config,
+            config.routeField,
+            context.platform.clock,
+            (label) => this.#writers.get(label)!.isUpsert,
+          )
     this.cursors = context.assignment().map(({ topic, partition }) => ({ topic, partition, offset: 0 }))
     for (const cursor of this.cursors) {
       if (!this.#byTopic.has(cursor.topic))

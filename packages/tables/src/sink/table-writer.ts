@@ -2,15 +2,14 @@ import { DataError, type SinkContext, type SinkRecord } from '@ottla/connect'
 import { placeholderBytes } from '@ottla/connect/formats'
 import { once } from '@ottla/platform'
 import { ConflictError } from '../catalog/catalog.ts'
-import { parsePartitionTerms } from '../format/partition-terms.ts'
-import { compilePartitioner, createSpec } from '../format/partitioning.ts'
 import { PermanentError } from '../format/permanent-error.ts'
 import { progressPropertyOf } from '../format/progress.ts'
-import { isChangeEvent, type RowChange, readChange } from '../rows/change-events.ts'
-import { type MappingOptions, NO_COLUMNS, RowMapper, type SchemaState } from '../rows/row-mapper.ts'
+import { findField, isChangeEvent, type RowChange, readChange } from '../rows/change-events.ts'
+import type { MappingOptions } from '../rows/row-mapper.ts'
 import { type IndexBudget, KeyIndex } from '../table/key-index.ts'
 import { Maintenance } from '../table/maintenance.ts'
 import { FencedError, Table, type TableOptions } from '../table/table.ts'
+import { designTable } from './new-table.ts'
 import { withGaps } from './positions.ts'
 import { findKeyColumns, missingKeyError, RowBatch } from './row-batch.ts'
 import { parseTableLabel, type SinkConfig, type TableConfig } from './sink-config.ts'
@@ -66,6 +65,10 @@ export class TableWriter {
     return this.#batch?.sizeBytes ?? 0
   }
 
+  get isUpsert(): boolean {
+    return this.#mode === 'upsert'
+  }
+
   /** Returns whether the table exists. */
   async load(): Promise<boolean> {
     const loaded = await this.#host.catalog.loadTable(this.#options.name)
@@ -94,8 +97,10 @@ export class TableWriter {
   /** Buffers a record, after creating or evolving the table. Throws a DataError if that is impossible. */
   async write(record: SinkRecord, neighbours: readonly SinkRecord[]): Promise<void> {
     const similar = once(() => neighbours.filter(({ topic, value }) => topic === record.topic && value !== null))
-    const later = once(() =>
-      similar().map(({ value }) => (this.#mode === 'upsert' && isChangeEvent(value) ? value.after : value)),
+    const nearby = once(() =>
+      similar().map(({ valueSchema: schema, value }) =>
+        this.#mode === 'upsert' && isChangeEvent(value) ? findField({ schema, value }, 'after') : { schema, value },
+      ),
     )
     if (this.#mode === 'auto')
       this.#mode = await this.#detectMode(similar().find(({ value }) => isChangeEvent(value)) ?? record)
@@ -104,7 +109,9 @@ export class TableWriter {
     if (this.#table === undefined) {
       if (!this.config.creates) throw new DataError(describeMissingTable(this.config))
       if (change.action !== 'put') return
-      await this.#create(new RowMapper(NO_COLUMNS, [], this.#mappingOptions()).evolve(record, change, later))
+      await this.#create(
+        designTable(record, change, nearby(), { ...this.#mappingOptions(), partitionBy: this.config.partitionBy }),
+      )
     }
     const table = this.#table!
     for (;;) {
@@ -116,7 +123,7 @@ export class TableWriter {
       )
       const batch = this.#batch
       if (!this.config.evolves || change.action !== 'put') return batch.apply(record, change)
-      const next = batch.mapper.evolve(record, change, later)
+      const next = batch.mapper.evolve(record, change, () => nearby().map(({ value }) => value))
       if (next === batch.mapper.state) return batch.apply(record, change)
       if (batch.sizeBytes > 0) await this.commit()
       if (await table.changeSchema(batch.base, next.schema, next.lastColumnId))
@@ -193,10 +200,8 @@ export class TableWriter {
     }
   }
 
-  async #create({ schema }: SchemaState): Promise<void> {
+  async #create({ schema, spec }: ReturnType<typeof designTable>): Promise<void> {
     const { catalog, config, context } = this.#host
-    const spec = createSpec(schema, parsePartitionTerms(this.config.partitionBy)!)
-    compilePartitioner(schema, spec)
     if (this.#mode === 'upsert' && findKeyColumns(schema, this.config) === undefined) throw missingKeyError(this.config)
     const properties = {
       ...(config.maintains && { 'write.metadata.delete-after-commit.enabled': 'true' }),
