@@ -254,7 +254,7 @@ export class Partition {
   async appendCopy(records: Uint8Array, memory?: SharedMemory): Promise<AppendResult> {
     assert(this.isLeader && this.linked !== undefined, 'a link writes only to the leader of a linked partition')
     const sizeBytes = records.length
-    const result = await this.log.appendAsFollower(records, memory)
+    const result = await this.log.appendCopy(records, memory)
     if (result.errorName === 'KAFKA_STORAGE_ERROR') this.#onWriteFailed(result)
     if (result.errorName === 'NONE') this.#onAppended(result.lastOffset, sizeBytes)
     return result

@@ -1,6 +1,6 @@
 import { assert, Mutex, noteSituation, type SharedMemory } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
-import { BatchCursor, CorruptBatchError } from '@ottla/protocol/record'
+import { BatchCursor, BatchView, CorruptBatchError } from '@ottla/protocol/record'
 import { type AppendOptions, type AppendResult, failedAppend, failedByDisk } from '../batches/append.ts'
 import { type Validated, validateRecords } from '../batches/batch-validator.ts'
 import type { CleanableLog } from '../cleaner/cleanable-log.ts'
@@ -295,6 +295,22 @@ export class PartitionLog {
     const damage = findCorruption(records)
     if (damage !== undefined) return Promise.resolve(failedAppend('CORRUPT_MESSAGE', damage))
     return new Promise((resolve) => this.#writer.appendAsFollower(records, resolve, memory))
+  }
+
+  /**
+   * Appends batches that have their offsets and this leader's epoch, like `appendAsFollower`. If the epoch's first batch
+   * follows a gap, the epoch starts at that batch, as it does on the followers. Tiered storage needs them to agree.
+   */
+  async appendCopy(records: Uint8Array, memory?: SharedMemory): Promise<AppendResult> {
+    if (this.#appendQueue.isHeld) return this.#appendQueue.afterHold(() => this.appendCopy(records, memory))
+    const { epochs, nextOffset } = this.#state
+    const { latestEpoch, entries } = epochs
+    const movesEpoch = entries.length > 1 && new BatchView(records).baseOffset > nextOffset
+    if (movesEpoch) epochs.truncateFromEnd(nextOffset)
+    const result = await this.appendAsFollower(records, memory)
+    // A failed append has not started the epoch again.
+    if (movesEpoch && this.leaderEpoch < latestEpoch) this.#writer.beginEpoch(latestEpoch)
+    return result
   }
 
   /** Resolves when all earlier appends have been written or have failed. */

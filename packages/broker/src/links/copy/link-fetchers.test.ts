@@ -20,7 +20,7 @@ const SETTINGS = {
 }
 const TIERED = {
   'remote.log.storage.url': 's3://bucket/cluster',
-  'remote.log.manager.task.interval.ms': '500',
+  'remote.log.manager.task.interval.ms': '100',
   'rlmm.config.remote.log.metadata.topic.num.partitions': '1',
   'rlmm.config.remote.log.metadata.topic.replication.factor': '1',
   'log.retention.check.interval.ms': '500',
@@ -184,6 +184,46 @@ describe('copying', { tags: 'slow' }, () => {
       await scene.changeLeader()
       await scene.client.admin.links.promote('old')
       expect(await scene.produce(batchAt(0, ['new']))).toMatchObject({ baseOffset: 71 })
+    }),
+  )
+
+  test('starts a leader epoch at the same offset on all replicas if its first batch follows a gap', () =>
+    withScene({}, async (scene) => {
+      await scene.setSourceLog([batchAt(0, ['a'])])
+      await scene.link()
+      await scene.untilCopied(1)
+      await scene.changeLeader()
+      await scene.setSourceLog([batchAt(0, ['a']), batchAt(9, ['b'])])
+      await scene.untilCopied(10)
+      await scene.world.sleep(2_000)
+      await scene.target.stop([1, 2])
+      for (const id of [1, 2]) {
+        const checkpoint = scene.target.node(id).node.disk.volume.content(`${FOLDER}/leader-epoch-checkpoint`)
+        expect(Buffer.from(checkpoint).toString()).toMatch(/\n0 0\n\d+ 9\n/)
+      }
+    }))
+
+  test.each([500, 2 ** 40])('tiers a copy that starts at offset %i', (start) =>
+    withScene({ 'remote.storage.enable': 'false', 'segment.ms': '100' }, async (scene) => {
+      await scene.link()
+      await scene.untilCopied(0)
+      const changes = [
+        { name: 'remote.storage.enable', operation: 'set', value: 'true' },
+        { name: 'local.retention.ms', operation: 'set', value: '1' },
+      ] as const
+      succeeded(await scene.client.admin.configs.alter([{ resource: { type: 'topic', name: 'orders' }, changes }]))
+      await scene.setSourceLog([batchAt(start, ['a']), batchAt(start + 9, ['b'])])
+      await scene.untilCopied(start + 10)
+      const { volume } = scene.target.node(await scene.leaderId()).node.disk
+      await scene.target.until('all records are remote', () =>
+        volume
+          .directory(FOLDER, 'list')
+          .entries()
+          .every(([name]) => !name.endsWith('.log') || Number.parseInt(name, 10) > start),
+      )
+      await scene.changeLeader()
+      expect(await scene.read()).toEqual([`${start} a`, `${start + 9} b`])
+      expect(scene.world.log.errors()).toEqual([])
     }),
   )
 
