@@ -11,6 +11,7 @@ const threads = {
   'ottla/connect-task': '../connect-worker/src/connect-task-main.ts',
   'ottla/connect-thread': 'src/connect-thread-main.ts',
   'ottla/sql-thread': 'src/sql-thread-main.ts',
+  'ottla/tables-thread': 'src/tables-thread-main.ts',
   'ottla/console-thread': 'src/console-thread-main.ts',
 }
 

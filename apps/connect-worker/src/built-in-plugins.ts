@@ -1,3 +1,4 @@
+import { detectingConverter } from '@ottla/connect'
 import { fileStreamSink, fileStreamSource } from '@ottla/connect/worker'
 import {
   byLogicalTableRouter,
@@ -18,6 +19,7 @@ import {
 } from '@ottla/connect-databases'
 import { mirrorConnectors } from '@ottla/connect-mirror'
 import * as connectors from '@ottla/connectors'
+import { icebergSink } from '@ottla/tables'
 
 /** The built-in connectors and transforms. Each loads its drivers only when it runs. */
 export const builtInPlugins = [
@@ -43,6 +45,9 @@ export const builtInPlugins = [
   fileStreamSink,
   // MirrorMaker 2
   ...mirrorConnectors,
+  // Iceberg tables
+  icebergSink,
+  detectingConverter,
   // Directories, S3, HTTP, Redis, Elasticsearch and generated data
   ...Object.values(connectors),
 ] as const

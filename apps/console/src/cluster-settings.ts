@@ -15,6 +15,7 @@ export const clusterFlagTypes = {
   registry: 'string',
   connect: 'string',
   sql: 'string',
+  tables: 'string',
   history: 'string',
   oidcIssuer: 'string',
   oidcClientId: 'string',

@@ -11,6 +11,7 @@ export interface ConsoleFlags {
   readonly registry?: string
   readonly connect?: string
   readonly sql?: string
+  readonly tables?: string
   readonly history?: string
   readonly clusterName?: string
   readonly clusters?: string
@@ -40,6 +41,7 @@ const flags = [
   ['--registry <url>', 'the URL of the schema registry'],
   ['--connect <url>', 'the URL of the Kafka Connect REST API'],
   ['--sql <url>', 'the URL of the SQL server'],
+  ['--tables <url>', 'the URL of the table server'],
   ['--history <file>', 'save the chart history in this file, so that it survives restarts'],
   ['--cluster-name <name>', "the name of this cluster in the console's menu"],
   ['--clusters <list>', 'more clusters to switch to, separated by commas: NAME=FILE, where FILE has the settings'],

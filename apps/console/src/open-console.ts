@@ -89,16 +89,18 @@ function buildClusterOptions(place: Omit<ConsolePlace, 'listener'>, flags: Conso
     openRegistry: registryUrl === undefined ? undefined : registryOpener(registryUrl, settings),
     connectUrl: flags.connect,
     sqlUrl: flags.sql,
+    tablesUrl: flags.tables,
     historyFile: flags.history,
   }
 }
 
-function checkUrls({ publicUrl, registry, connect, sql, oidcIssuer }: ConsoleFlags): void {
+function checkUrls({ publicUrl, registry, connect, sql, tables, oidcIssuer }: ConsoleFlags): void {
   for (const [flag, url] of Object.entries({
     'public-url': publicUrl,
     registry: registry?.split(',')[0],
     connect,
     sql,
+    tables,
   })) {
     if (url !== undefined && !(/^https?:\/\//.test(url) && URL.canParse(url))) {
       throw new UsageError(`--${flag}: '${url}' is not a valid address with http:// or https://`)

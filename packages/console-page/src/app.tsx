@@ -23,6 +23,7 @@ import { Subject, Subjects } from './views/schemas.tsx'
 import { Security } from './views/security.tsx'
 import { SignIn } from './views/sign-in.tsx'
 import { Sql, SqlQuery } from './views/sql.tsx'
+import { IcebergTable, IcebergTables } from './views/tables.tsx'
 import { Topic } from './views/topic.tsx'
 import { Topics } from './views/topics.tsx'
 import { Transactions } from './views/transactions.tsx'
@@ -46,6 +47,7 @@ const sections: readonly Section[] = [
   { title: 'Schemas', key: 's', views: { '/schemas': Subjects, '/subject': Subject } },
   { title: 'Connectors', key: 'c', views: { '/connectors': Connectors, '/connector': Connector } },
   { title: 'SQL', key: 'q', views: { '/sql': Sql, '/sql-query': SqlQuery } },
+  { title: 'Tables', key: 'i', views: { '/tables': IcebergTables, '/table': IcebergTable } },
   { title: 'Access', key: 'a', views: { '/access': Security } },
   { title: 'Audit', key: 'u', views: { '/audit': Audit } },
 ]

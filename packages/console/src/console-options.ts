@@ -43,6 +43,8 @@ export interface ClusterOptions {
   readonly connectUrl?: string | undefined
   /** The URL of the SQL server. A console with `masks` rejects all SQL. */
   readonly sqlUrl?: string | undefined
+  /** The URL of the table server. */
+  readonly tablesUrl?: string | undefined
   /** A file in which chart history persists across restarts. */
   readonly historyFile?: string | undefined
 }

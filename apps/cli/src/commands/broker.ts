@@ -14,21 +14,21 @@ export function brokerCommand(): Command {
     )
     .option(
       '--override <name=value>',
-      'a setting that takes precedence over the file, or a ksql.* setting for --with sql; can be repeated',
+      'a setting that takes precedence over the file, a ksql.* setting for --with sql, or an iceberg.* or tables.* setting for --with tables; can be repeated',
       collectValues,
     )
     .option(
       '--with <program>',
-      "also run console, rest, schema-registry, connect or sql in the broker's process; append =host:port to set its address",
+      "also run console, rest, schema-registry, connect, sql or tables in the broker's process; append =host:port to set its address",
       collectValues,
     )
     .option(
       '--with-config <file>',
-      'Java client properties file with the credentials and certificates that the --with servers use to connect to the broker; may also have ksql.* settings',
+      'Java client properties file with the credentials and certificates that the --with servers use to connect to the broker; may also have ksql.*, iceberg.* and tables.* settings',
     )
     .option(
       '--with-auth',
-      "require clients of the registry, Connect and SQL to authenticate as the broker's users, and apply their ACLs",
+      "require clients of the registry, Connect, SQL and tables to authenticate as the broker's users, and apply their ACLs",
     )
     .addHelpText(
       'after',

@@ -24,7 +24,7 @@ export function devCommand(): Command {
     )
     .option(
       '--with <program>',
-      'also run console, rest, schema-registry, connect or sql; append =host:port to set its address; defaults to the previous choice, or none',
+      'also run console, rest, schema-registry, connect, sql or tables; append =host:port to set its address; defaults to the previous choice, or none',
       collectValues,
     )
     .addOption(outputOption())

@@ -20,6 +20,7 @@ export function profileCommand(): Command {
     .option('--registry <url>', "the cluster's schema registry")
     .option('--connect <url>', "the cluster's Connect REST API; --set connect.user.info=user:password adds a login")
     .option('--sql <url>', "the cluster's SQL server; --set sql.user.info=user:password adds a login")
+    .option('--tables <url>', "the cluster's table server; --set tables.user.info=user:password adds a login")
     .option('--set <name=value>', 'a client setting; can be repeated', assignments('--set'))
     .option('--use', 'make it the current profile')
     .option('-y, --yes', 'overwrite an existing profile without asking')

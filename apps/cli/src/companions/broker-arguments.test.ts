@@ -60,7 +60,7 @@ it('parses the companions and their addresses from --with', () => {
 it('passes ksql.* overrides to the SQL server if it runs, and otherwise leaves them to the broker to report', () => {
   const overrides = ['--override', 'ksql.service.id=shop_', '--override', 'num.partitions=3']
   const given = parseBrokerArguments([...overrides, '--with', 'sql'])
-  expect([[...given.sqlOverrides], [...given.overrides]]).toEqual([
+  expect([[...given.companionOverrides], [...given.overrides]]).toEqual([
     [['ksql.service.id', 'shop_']],
     [['num.partitions', '3']],
   ])

@@ -2,6 +2,7 @@ import { parseListenAddress } from '@ottla/app-kit/listen-address'
 import { parseServerArguments, type ServerArguments } from '@ottla/app-kit/server-arguments'
 import { UsageError } from '@ottla/app-kit/user-errors'
 import type { Endpoint } from '@ottla/platform'
+import { findSettingOwner } from './companion.ts'
 import { companionKinds } from './companion-list.ts'
 
 /** `broker start [server.properties] [--override name=value]... [--with program[=host:port]]... [--with-config file] [--with-auth]` */
@@ -12,12 +13,8 @@ export interface BrokerArguments extends Pick<ServerArguments, 'file' | 'overrid
   readonly companionConfig: string | undefined
   /** Whether the registry and Connect require callers to authenticate as users of the broker. */
   readonly hasCompanionAuth: boolean
-  /** With `--with sql`, the overrides that are for the SQL server. They are not in `overrides`. */
-  readonly sqlOverrides: ReadonlyMap<string, string>
-}
-
-export function isSqlSetting(name: string): boolean {
-  return name.startsWith('ksql.')
+  /** The overrides that are for a requested SQL server or table server. They are not in `overrides`. */
+  readonly companionOverrides: ReadonlyMap<string, string>
 }
 
 export function parseBrokerArguments(args: readonly string[]): BrokerArguments {
@@ -26,24 +23,25 @@ export function parseBrokerArguments(args: readonly string[]): BrokerArguments {
   const { file, overrides, options } = parseServerArguments('broker start', rest, companionOptions)
   const companionConfig = options.get('--with-config')?.at(-1)
   if (companionConfig === '') throw new UsageError('--with-config takes a file')
-  const companions = new Map(
-    options
-      .get('--with')
-      ?.flatMap((list) => list.split(','))
-      .map(parseCompanion),
-  )
-  const sqlOverrides = new Map(companions.has('sql') ? [...overrides].filter(([name]) => isSqlSetting(name)) : [])
+  const companions = parseCompanions(options.get('--with')?.flatMap((list) => list.split(',')) ?? [])
+  const companionOverrides = new Map([...overrides].filter(([name]) => companions.has(findSettingOwner(name) ?? '')))
   return {
     file,
-    overrides: new Map([...overrides].filter(([name]) => !sqlOverrides.has(name))),
-    sqlOverrides,
+    overrides: new Map([...overrides].filter(([name]) => !companionOverrides.has(name))),
+    companionOverrides,
     companions,
     companionConfig,
     hasCompanionAuth: options.has('--with-auth'),
   }
 }
 
-export function parseCompanion(text: string): [name: string, listener: Endpoint] {
+/** Parses the values of `--with`. Tables are written by Connect, so they imply it. */
+export function parseCompanions(texts: readonly string[]): Map<string, Endpoint> {
+  const companions = new Map(texts.map(parseCompanion))
+  return companions.has('tables') ? new Map([parseCompanion('connect'), ...companions]) : companions
+}
+
+function parseCompanion(text: string): [name: string, listener: Endpoint] {
   const [, name = '', address = companionKinds.get(name)?.defaultAddress] = /^([^=]*)(?:=(.*))?$/.exec(text) ?? []
   const listener = parseListenAddress(address ?? '')
   if (companionKinds.has(name) && listener !== undefined) return [name, listener]

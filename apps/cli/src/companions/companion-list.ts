@@ -42,6 +42,15 @@ export const companionKinds: ReadonlyMap<string, CompanionKind> = new Map<string
     },
   ],
   [
+    'tables',
+    {
+      defaultAddress: '127.0.0.1:8181',
+      label: 'tables on',
+      hasOwnLogin: true,
+      start: async (context) => (await import('./tables-companion.ts')).startTablesCompanion(context),
+    },
+  ],
+  [
     'console',
     {
       defaultAddress: '127.0.0.1:8080',

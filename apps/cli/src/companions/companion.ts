@@ -48,3 +48,8 @@ export interface CompanionKind {
   readonly hasOwnLogin: boolean
   start(context: CompanionContext): Promise<Companion>
 }
+
+/** Returns the companion for which a setting in `--override` or `--with-config` is meant, if it is for only one. */
+export function findSettingOwner(name: string): string | undefined {
+  return name.startsWith('ksql.') ? 'sql' : /^(iceberg|tables)\./.test(name) ? 'tables' : undefined
+}

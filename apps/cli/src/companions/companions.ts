@@ -7,12 +7,12 @@ import type { Broker, BrokerConfig } from '@ottla/broker'
 import { type Endpoint, isLoopback, NetworkError, type Platform } from '@ottla/platform'
 import type { Sidecars } from 'ottla-broker/run-broker'
 import { brokerAccessOf } from './broker-access.ts'
-import { type BrokerArguments, isSqlSetting } from './broker-arguments.ts'
-import type { BrokerAccess, Companion } from './companion.ts'
+import type { BrokerArguments } from './broker-arguments.ts'
+import { type BrokerAccess, type Companion, findSettingOwner } from './companion.ts'
 import { companionKinds } from './companion-list.ts'
 
 export interface CompanionsOptions {
-  readonly given: Pick<BrokerArguments, 'companions' | 'companionConfig' | 'hasCompanionAuth' | 'sqlOverrides'>
+  readonly given: Pick<BrokerArguments, 'companions' | 'companionConfig' | 'hasCompanionAuth' | 'companionOverrides'>
   readonly config: BrokerConfig
   readonly platform: Platform
 }
@@ -94,10 +94,9 @@ export class Companions implements Sidecars {
     const { config, platform, given } = this.#options
     const kind = companionKinds.get(name)!
     if (broker.listeners.length === 0) throw new UsageError(`--with ${name} needs a node that is a broker`)
-    const settings =
-      name === 'sql'
-        ? [...this.#clientSettings, ...given.sqlOverrides]
-        : [...this.#clientSettings].filter(([setting]) => !isSqlSetting(setting))
+    const settings = [...this.#clientSettings, ...given.companionOverrides].filter(
+      ([setting]) => (findSettingOwner(setting) ?? name) === name,
+    )
     const access = brokerAccessOf(config, broker.listeners, new Map(settings))
     const protocol = access.settings['security.protocol']!
     const hint = 'use --with-config FILE to give its credentials and certificates in a Java client properties file'

@@ -13,12 +13,13 @@ export interface ConsoleThreadData {
 /** Runs the console in a worker thread, so that searches and filters cannot block the broker. */
 export async function startConsoleCompanion(context: CompanionContext): Promise<Companion> {
   const { listener, access, platform, dataFolder, find } = context
-  const [registry, connect, sql] = await Promise.all([find('schema-registry'), find('connect'), find('sql')])
+  const [registry, connect, sql, tables] = await Promise.all(['schema-registry', 'connect', 'sql', 'tables'].map(find))
   const defaults = {
     history: join(dataFolder, 'console-history'),
     ...(registry && { registry: registry.url }),
     ...(connect && { connect: connect.url }),
     ...(sql && { sql: sql.url }),
+    ...(tables && { tables: tables.url }),
   }
   const data: ConsoleThreadData = { place: { listener, ...access }, defaults }
   return startInThread('console-thread', data, platform.logger)

@@ -1,14 +1,14 @@
 import { reachableAddressOf } from '@ottla/app-kit/listen-address'
 import { type Logger, MetricRegistry } from '@ottla/platform'
 import { nodePlatform } from '@ottla/platform/node'
-import { parseCompanion } from '../companions/broker-arguments.ts'
+import { parseCompanions } from '../companions/broker-arguments.ts'
 import type { Companion } from '../companions/companion.ts'
 import { companionKinds } from '../companions/companion-list.ts'
 import { bootstrapOf, type DevCluster } from './dev-cluster.ts'
 
 /** Returns the companion servers (`--with`) of a development cluster, in the order in which they start. */
 export function companionsOf({ companions = [] }: Pick<DevCluster, 'companions'>) {
-  const listeners = new Map(companions.map(parseCompanion))
+  const listeners = parseCompanions(companions)
   return [...companionKinds].flatMap(([name, kind]) => {
     const listener = listeners.get(name)
     return listener === undefined ? [] : [{ name, kind, listener, url: `http://${reachableAddressOf(listener)}` }]

@@ -28,6 +28,7 @@ export interface CreateOptions extends Common, ConfirmOptions {
   readonly registry?: string
   readonly connect?: string
   readonly sql?: string
+  readonly tables?: string
   readonly set?: Readonly<Record<string, string>>
   readonly use?: boolean
 }
@@ -50,7 +51,7 @@ export async function createProfile(name: string, options: CreateOptions): Promi
 }
 
 async function settingsOf(options: CreateOptions): Promise<Settings> {
-  const { from, rpkProfile, bootstrapServer, registry, connect, sql, set = {} } = options
+  const { from, rpkProfile, bootstrapServer, registry, connect, sql, tables, set = {} } = options
   const given: Settings = new Map([
     ...(from === undefined ? [] : foreignSettings(from, rpkProfile)),
     ...Object.entries(set),
@@ -64,6 +65,7 @@ async function settingsOf(options: CreateOptions): Promise<Settings> {
   if (registry !== undefined) settings.set('schema.registry.url', registry)
   if (connect !== undefined) settings.set('connect.url', connect)
   if (sql !== undefined) settings.set('sql.url', sql)
+  if (tables !== undefined) settings.set('tables.url', tables)
   for (const { name, nearest } of settingsByOwner([...settings].filter(([one]) => !isServiceSetting(one))).unknown) {
     const problem = `${name} is not a setting of this client${nearest === undefined ? '' : ` (${nearest} is)`}`
     if (Object.hasOwn(set, name)) throw new UsageError(`--set: ${problem}`)

@@ -4,10 +4,10 @@ import { UsageError } from '../errors/user-errors.ts'
 import { currentProfile, existingProfile } from './profile-files.ts'
 
 /**
- * Adds `--profile` to a command that reaches Connect or the SQL server through `--url` and `--user`. A profile stores
- * these as `connect.url` and `connect.user.info`, or as `sql.url` and `sql.user.info`.
+ * Adds `--profile` to a command that reaches Connect, the SQL server or the table server through `--url` and `--user`. A profile stores
+ * these as `connect.url` and `connect.user.info`, and likewise under `sql.` and `tables.`.
  */
-export function serviceProfileOption(command: Command, service: 'connect' | 'sql'): Command {
+export function serviceProfileOption(command: Command, service: 'connect' | 'sql' | 'tables'): Command {
   const option = new Option('--profile <name>', 'use the URL and login of this saved profile').env('OTTLA_PROFILE')
   return command.addOption(option).hook('preAction', (_command, running) => {
     if (running === command) applyServiceProfile(command, service)

@@ -58,6 +58,11 @@ export const commandList: readonly ListedCommand[] = [
     load: async () => (await import('../commands/sql.ts')).sqlCommand,
   },
   {
+    name: 'tables',
+    summary: 'Keep topics as Iceberg tables.',
+    load: async () => (await import('../commands/tables.ts')).tablesCommand,
+  },
+  {
     name: 'top',
     summary: 'Watch write rates and consumer lag.',
     load: async () => (await import('../commands/operate/top.ts')).topCommand,

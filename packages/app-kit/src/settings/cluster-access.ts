@@ -42,9 +42,9 @@ export function clientOptionsOf(
   }
 }
 
-/** Whether a setting of a profile is for the schema registry, Connect or the SQL server rather than the Kafka client. */
+/** Whether a setting of a profile is for the schema registry or another HTTP server rather than the Kafka client. */
 export function isServiceSetting(name: string): boolean {
-  return isRegistrySetting(name) || /^(connect|sql)\.(url|user\.info)$/.test(name)
+  return isRegistrySetting(name) || /^(connect|sql|tables)\.(url|user\.info)$/.test(name)
 }
 
 /** Reads client options from a `--command-config` file, and warns about unknown settings. */

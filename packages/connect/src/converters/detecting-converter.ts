@@ -29,6 +29,12 @@ export const detectingConverter: ConverterPlugin & { readonly kind: 'converter' 
   create: (properties, isKey = false) => new DetectingConverter(properties, isKey),
 }
 
+/** With their own defaults, the converters replace a null, or reject a missing field that the schema allows. */
+const KEEP_NULLS = {
+  'replace.null.with.default': 'false',
+  'ignore.default.for.nullables': 'true',
+  'use.optional.for.nonrequired': 'true',
+}
 const ENVELOPE = /^\{\s*"schema"\s*:\s*(\{\s*"type"|null\s*,\s*"payload")/
 const ENVELOPE_START_BYTES = 48
 const SUBJECT_NOT_FOUND = 40401
@@ -50,7 +56,7 @@ class DetectingConverter implements Converter {
   readonly #hasKeySubject = new Map<string, boolean>()
 
   constructor(properties: Properties, isKey: boolean) {
-    this.#properties = { 'replace.null.with.default': 'false', 'ignore.default.for.nullables': 'true', ...properties }
+    this.#properties = { ...KEEP_NULLS, ...properties }
     this.#isKey = isKey
     this.#plain = new JsonConverter({ ...this.#properties, 'schemas.enable': 'false' })
     this.#enveloped = new JsonConverter({ ...this.#properties, 'schemas.enable': 'true' })

@@ -13,6 +13,7 @@ export interface CallContext extends Session {
   readonly audit: Audit
   readonly connectUrl: string | undefined
   readonly sqlUrl: string | undefined
+  readonly tablesUrl?: string | undefined
   /**
    * The cluster sampler that records chart history with the console's own credentials. It may have more permissions
    * than the user.

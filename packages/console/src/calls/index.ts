@@ -10,6 +10,7 @@ import { reassignmentChanges, reassignmentReads } from './reassignments.ts'
 import { schemaChanges, schemaReads } from './schemas.ts'
 import { securityChanges, securityReads } from './security.ts'
 import { sqlChanges, sqlReads } from './sql.ts'
+import { tableChanges, tableReads } from './tables.ts'
 import { topicChanges, topicReads } from './topics.ts'
 import { transactionChanges, transactionReads } from './transactions.ts'
 
@@ -29,6 +30,7 @@ export const reads = {
   ...schemaReads,
   ...connectorReads,
   ...sqlReads,
+  ...tableReads,
 }
 
 /**
@@ -48,4 +50,5 @@ export const changes = {
   ...schemaChanges,
   ...connectorChanges,
   ...sqlChanges,
+  ...tableChanges,
 }

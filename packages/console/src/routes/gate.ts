@@ -85,8 +85,8 @@ export class Gate {
       throw new HttpError(503, `The console is not connected to this cluster: ${this.outage}`)
     }
     if (session === undefined) throw new HttpError(401, 'Sign in first')
-    const { connectUrl, sqlUrl, allowsSecretTopics } = this.options
-    const shared = { masks: this.#masks, audit: this.audit, connectUrl, sqlUrl, allowsSecretTopics }
+    const { connectUrl, sqlUrl, tablesUrl, allowsSecretTopics } = this.options
+    const shared = { masks: this.#masks, audit: this.audit, connectUrl, sqlUrl, tablesUrl, allowsSecretTopics }
     return { ...session, ...shared, recorder: this.sessions.own?.watch }
   }
 

@@ -19,6 +19,7 @@ export interface SessionInfo {
   readonly hasRegistry: boolean
   readonly hasConnect: boolean
   readonly hasSql: boolean
+  readonly hasTables: boolean
   /** All clusters of the console. The list is empty if there is only one, and it has no name. */
   readonly clusters: readonly ClusterLink[]
   /** The reason why the console is not connected to this cluster. It is reported only if there is no sign-in. */
@@ -29,7 +30,7 @@ const login = z.object({ username: z.string().min(1).max(1_000), password: z.str
 const OIDC_WITHIN_MS = 600_000
 
 export function sessionInfo(gate: Gate, headers: IncomingHttpHeaders): SessionInfo {
-  const { signIn, openRegistry, connectUrl, sqlUrl } = gate.options
+  const { signIn, openRegistry, connectUrl, sqlUrl, tablesUrl } = gate.options
   const session = gate.sessions.of(gate.sessionId(headers))
   return {
     token: session?.token,
@@ -40,6 +41,7 @@ export function sessionInfo(gate: Gate, headers: IncomingHttpHeaders): SessionIn
     hasRegistry: openRegistry !== undefined,
     hasConnect: connectUrl !== undefined,
     hasSql: sqlUrl !== undefined,
+    hasTables: tablesUrl !== undefined,
     clusters: gate.links,
     outage: signIn === undefined ? gate.outage : undefined,
   }

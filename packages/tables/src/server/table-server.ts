@@ -77,7 +77,8 @@ export async function startTableServer(options: TableServerOptions): Promise<Tab
           routes: adminRoutes(admin, findAccess),
           authenticate,
           errors: { explain },
-          bodies: { json: ['application/json'] },
+          // A DELETE usually has no content type. Web pages cannot exploit that, because the guard checks their origin.
+          bodies: { json: ['application/json', 'application/octet-stream'] },
         })
         if (!(catalog instanceof BuiltInCatalog)) return
         const defaults = Object.fromEntries(Object.entries(properties).filter(([name]) => STORE_ADDRESS.test(name)))

@@ -1,0 +1,91 @@
+import { once } from 'node:events'
+import { resolve } from 'node:path'
+import { type ClusterAccess, LOCAL_BROKER } from '@ottla/app-kit/cluster-access'
+import { parseListenAddress, reachableAddressOf } from '@ottla/app-kit/listen-address'
+import { createProcessLogger } from '@ottla/app-kit/log-level'
+import { isRegistrySetting, withLoginSources } from '@ottla/app-kit/registry-settings'
+import type { RunningServer } from '@ottla/app-kit/running-server'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
+import { untilStopped } from '@ottla/app-kit/stop-signal'
+import { readTlsFiles, type TlsFiles } from '@ottla/app-kit/tls-files'
+import { InputError, UsageError } from '@ottla/app-kit/user-errors'
+import { settingsByOwner } from '@ottla/client'
+import { MetricRegistry, NetworkError } from '@ottla/platform'
+import { nodePlatform } from '@ottla/platform/node'
+import { PermanentError, startTableServer, type TableServerOptions } from '@ottla/tables/server'
+
+export interface ServeOptions extends ClusterAccess, TlsFiles {
+  readonly warehouse?: string
+  readonly connect: string
+  readonly registry?: string
+  readonly listen: string
+  readonly sharedLogin?: boolean
+  readonly allowOrigin?: string[]
+  readonly allowHost?: string[]
+}
+
+export interface TablesPlan extends Omit<TableServerOptions, 'platform' | 'client'> {
+  /** The settings of the Kafka client and of the registry's client. */
+  readonly access: Readonly<Record<string, string>>
+}
+
+const WAREHOUSE = 'iceberg.catalog.warehouse'
+
+/** Runs the table server until it receives a signal. */
+export async function serveTables(file: string | undefined, options: ServeOptions): Promise<void> {
+  const { warehouse, registry, bootstrapServer, connect } = options
+  const read = (path: string | undefined) =>
+    Object.fromEntries(path === undefined ? [] : readSettingsFile(path).entries)
+  const listener = parseListenAddress(options.listen)
+  if (listener === undefined) throw new UsageError(`--listen takes host:port, not ${options.listen}`)
+  if (!/^https?:\/\//.test(connect) || !URL.canParse(connect))
+    throw new UsageError('--connect takes an HTTP or HTTPS URL')
+  if (file === undefined && warehouse === undefined)
+    throw new UsageError('give --warehouse, or a file with iceberg.catalog.* settings')
+  const plan: TablesPlan = {
+    listener,
+    connectUrl: connect,
+    settings: { ...read(file), ...(warehouse && { [WAREHOUSE]: warehouse }) },
+    access: {
+      'bootstrap.servers': LOCAL_BROKER,
+      ...read(options.commandConfig),
+      ...(bootstrapServer && { 'bootstrap.servers': bootstrapServer }),
+      ...(registry && { 'schema.registry.url': registry }),
+    },
+    tls: readTlsFiles(options),
+    sharesLogin: options.sharedLogin,
+    allowedHosts: options.allowHost,
+    allowedOrigins: options.allowOrigin,
+  }
+  await untilStopped(async (stop) => {
+    const server = await openTables(plan).catch((cause: unknown) => {
+      throw cause instanceof NetworkError
+        ? new InputError(`${cause.message}; use --listen for another address`, { cause })
+        : cause
+    })
+    process.stdout.write(`Table server on ${server.url} for ${plan.access['bootstrap.servers']}\n`)
+    if (!stop.aborted) await once(stop, 'abort')
+    await server.stop()
+  })
+}
+
+/** Starts the table server on the real platform. */
+export async function openTables({ access, ...plan }: TablesPlan): Promise<RunningServer> {
+  const registry = withLoginSources(new Map(Object.entries(access).filter(([name]) => isRegistrySetting(name))))
+  const ofConverter = ['key', 'value'].flatMap((part) =>
+    Object.entries(registry).map(([name, value]) => [
+      `${part}.converter.${name.replace(/^schema\.registry\.(?=(basic|bearer)\.)/, '')}`,
+      value,
+    ]),
+  )
+  const settings = { ...Object.fromEntries(ofConverter), ...plan.settings }
+  // The workers have other working directories.
+  if (!settings['iceberg.catalog.uri'] && /^[^:]+$/.test(settings[WAREHOUSE] ?? ''))
+    settings[WAREHOUSE] = resolve(settings[WAREHOUSE])
+  const platform = nodePlatform({ logger: createProcessLogger(), metrics: new MetricRegistry() })
+  const { client } = settingsByOwner(Object.entries(access))
+  const server = await startTableServer({ ...plan, settings, client, platform }).catch((cause: unknown) => {
+    throw cause instanceof PermanentError ? new UsageError(cause.message, { cause }) : cause
+  })
+  return { url: `${plan.tls ? 'https' : 'http'}://${reachableAddressOf(server.listener)}`, stop: () => server.stop() }
+}
