@@ -2552,6 +2552,9 @@ importers:
 
   tools/workspace:
     dependencies:
+      '@ottla/connect-databases':
+        specifier: workspace:*
+        version: link:../../packages/connect-databases
       '@ottla/rig':
         specifier: workspace:*
         version: link:../rig

@@ -29,6 +29,7 @@ import { benchConnect, type ConnectOptions, connectColumns } from './connect/con
 import { benchConnectors, connectorColumns } from './connect/connectors.ts'
 import { benchDatabases, type DatabasesOptions, databasesColumns } from './connect/databases.ts'
 import { benchMirror, type MirrorOptions, mirrorColumns } from './connect/mirror-maker.ts'
+import { benchTables, type TablesOptions, tablesColumns, tablesParts } from './connect/tables.ts'
 import { benchConsole, type ConsoleOptions, consoleColumns } from './console.ts'
 import {
   benchClientDuel,
@@ -285,6 +286,11 @@ export async function main(argv: readonly string[]): Promise<number> {
   command(program, 'connectors', 'the CSV source and the S3 sink compared with their underlying libraries').action(
     (options: CommonOptions) => report(options, connectorColumns, (onRound) => benchConnectors(options, onRound)),
   )
+  command(program, 'tables', "the Iceberg sink; the peer kafka is Apache Iceberg's sink in Kafka Connect", 1, '4.3.1')
+    .option('--rows <count>', 'orders in JSON, of about 300 bytes, to write to each table', Number, 1_000_000)
+    .option('--interval-ms <ms>', 'the time between commits', Number, 5000)
+    .addOption(new Option('--only <part...>', 'run only these parts').choices(Object.keys(tablesParts)))
+    .action((options: TablesOptions) => report(options, tablesColumns, (onRound) => benchTables(options, onRound)))
   command(program, 'http', 'REST proxy produce, consume and streaming throughput, compared with the client')
     .option('--seconds <seconds>', 'duration of each produce run', Number, 3)
     .option('--records <count>', 'records to stream and consume', Number, 200_000)

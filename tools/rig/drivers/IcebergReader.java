@@ -70,7 +70,8 @@ public class IcebergReader {
       default -> text;
     };
     return switch (where.get(1).asText()) {
-      case "<" -> Expressions.lessThan(column, value);
+      // Unlike SQL, this reader orders null before all values.
+      case "<" -> Expressions.and(Expressions.notNull(column), Expressions.lessThan(column, value));
       case ">" -> Expressions.greaterThan(column, value);
       default -> Expressions.equal(column, value);
     };

@@ -1,6 +1,7 @@
 """Reads Iceberg tables with PyIceberg or DuckDB. src/iceberg.ts describes the queries and the rows."""
 import datetime
 import decimal
+import functools
 import importlib
 import json
 import math
@@ -32,7 +33,9 @@ def quote(text, mark="'"):
     return mark + text.replace(mark, mark * 2) + mark
 
 
-def open_duckdb():
+@functools.lru_cache(maxsize=1)
+def open_duckdb(_uri):
+    """Each catalog gets a new database, because DuckDB keeps using its connection to a detached one."""
     import duckdb
 
     database = duckdb.connect(config={"autoinstall_known_extensions": False, "threads": 1})
@@ -43,8 +46,9 @@ def open_duckdb():
     return database
 
 
-def read_duckdb(database, query):
+def read_duckdb(query):
     catalog = query["catalog"]
+    database = open_duckdb(catalog["uri"])
     login = "AUTHORIZATION_TYPE 'none'"
     if "credential" in catalog:
         user, password = map(quote, catalog["credential"].split(":", 1))
@@ -88,10 +92,10 @@ def render(value, kind):
     return str(value) if isinstance(value, (int, datetime.date, uuid.UUID)) else value.hex()
 
 
-connection = open_duckdb() if sys.argv[1] == "duckdb" else None
+read = read_duckdb if sys.argv[1] == "duckdb" else read_pyiceberg
 for line in sys.stdin:
     try:
-        result = read_duckdb(connection, json.loads(line)) if connection else read_pyiceberg(json.loads(line))
+        result = read(json.loads(line))
         response = {"rows": [render(row, pyarrow.struct(result.schema)) for row in result.to_pylist()]}
     except Exception as error:
         response = {"error": f"{type(error).__name__}: {error}"}

@@ -44,7 +44,8 @@ export class TableReader {
   static async start(name: (typeof TableReader.NAMES)[number]): Promise<TableReader> {
     if (name === 'java') return new TableReader(name, spawn(...(await buildJavaCommand('IcebergReader.java'))))
     if (!hasTableReaders()) throw new ToolError('PyIceberg and DuckDB are not installed; .ci/run shows how')
-    return new TableReader(name, spawn(tableReadersPython(), [driverPath('iceberg-reader.py'), name]))
+    const env = { ...process.env, AWS_EC2_METADATA_DISABLED: 'true' }
+    return new TableReader(name, spawn(tableReadersPython(), [driverPath('iceberg-reader.py'), name], { env }))
   }
 
   private constructor(name: string, child: ChildProcessWithoutNullStreams) {

@@ -13,6 +13,7 @@ export { kafkaMirror, MirrorProcess, ottlaMirror } from './apps/mirror-process.t
 export { RegistryProcess } from './apps/registry-process.ts'
 export { type RestProcess, startRestProcess } from './apps/rest-process.ts'
 export { SqlProcess } from './apps/sql-process.ts'
+export { startTablesProcess } from './apps/tables-process.ts'
 export { BrokerProcess, externalBroker, type LaunchOptions } from './broker-process.ts'
 export type { BrokerCommand, BrokerProgram } from './broker-program.ts'
 export type { BrokerTarget } from './broker-target.ts'

@@ -8,7 +8,7 @@ import { freePort, ottlaFile, runProgram, workspaceFolder } from '@ottla/rig'
 const root = workspaceFolder()
 
 /** The default port of each server that `--with` starts. */
-const COMPANION_PORTS = { console: 8080, 'schema-registry': 8081, rest: 8082, connect: 8083, sql: 8088 }
+const COMPANION_PORTS = { console: 8080, 'schema-registry': 8081, rest: 8082, connect: 8083, sql: 8088, tables: 8181 }
 /** The ports of the broker, a second broker, a controller, the metrics and the Streams example. */
 const OTHER_PORTS = [9092, 9192, 9193, 9404, 7001]
 
@@ -59,6 +59,7 @@ export class ReaderProject implements AsyncDisposable {
   /** Returns the flags that move a broker, and the servers that its command names, to the ports of this project. */
   brokerFlags(command: string): string {
     const names = [...command.matchAll(/--with (\S+)/g)].flatMap(([, list]) => list!.split(','))
+    if (names.includes('tables')) names.push('connect')
     const companions = Object.entries(COMPANION_PORTS).filter(([name]) => names.includes(name))
     const flags = companions.map(([name, port]) => `--with ${name}=127.0.0.1:${port}`)
     return ['--override listeners=PLAINTEXT://127.0.0.1:9092', ...flags].join(' ')
@@ -133,6 +134,7 @@ export class ReaderProject implements AsyncDisposable {
       OTTLA_REGISTRY: 'http://127.0.0.1:8081',
       OTTLA_CONNECT_URL: 'http://127.0.0.1:8083',
       OTTLA_SQL_URL: 'http://127.0.0.1:8088',
+      OTTLA_TABLES_URL: 'http://127.0.0.1:8181',
     }
     // The developer's saved profiles and other variables must not reach the commands.
     return {

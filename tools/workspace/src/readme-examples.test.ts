@@ -11,6 +11,7 @@ import { build } from 'esbuild'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CLIENT_PAGES, PageReader } from './page-reader.ts'
 import { buildLibraries, ReaderProject } from './reader-project.ts'
+import { canFollowTablesPage, followTablesPage, TABLES_PAGE } from './tables-page.ts'
 
 const root = workspaceFolder()
 const timeout = '2m'
@@ -170,7 +171,8 @@ describe('a reader who follows a page', { timeout: 900_000 }, () => {
       steps = others
     }
     await using project = await ReaderProject.create()
-    await new PageReader(project).follow(steps)
+    skip(page === TABLES_PAGE && !canFollowTablesPage(), 'it needs PostgreSQL, PyIceberg and DuckDB')
+    await (page === TABLES_PAGE ? followTablesPage(project, steps) : new PageReader(project).follow(steps))
 
     // The example has no source file that the tutorial leaves out, and its generated types are current.
     if (page === TUTORIAL) {

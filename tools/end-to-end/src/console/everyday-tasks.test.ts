@@ -12,7 +12,7 @@ describe.skipIf(!hasBrowser)('everyday tasks in the console', () => {
   const inspect = async (name: string) => expect(await inspectView(page, name)).toEqual([])
   useBrowser()
   beforeAll(async () => {
-    shop = await launchWithConsole(['sql'], {
+    shop = await launchWithConsole(['sql', 'connect', 'tables'], {
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'super.users': 'User:ANONYMOUS',
     })
@@ -49,6 +49,27 @@ describe.skipIf(!hasBrowser)('everyday tasks in the console', () => {
     await page.getByLabel('Select old').check()
     await done('Delete groups', { count: '1' })
     await sees('Nothing matches.')
+  })
+
+  test('creates an Iceberg table, shows its columns as text, and deletes it', async () => {
+    await client.produce('visits', [{ value: '{"<b>page</b>":"/"}' }])
+    await open('/tables')
+    await submit('Create table', { topic: 'visits', interval: 'soon' })
+    await sees("'soon' is not a duration")
+    await inspect('new table')
+    await press('Cancel')
+    await done('Create table', { topic: 'visits', interval: '1s' })
+    await expectRows('<b>page</b>', '_kafka')
+    await sees(`ENDPOINT '${shop.urlOf('tables')}'`)
+    await inspect('table')
+    await open('/tables')
+    await expectRows('default.visits')
+    await inspect('tables')
+    await open('/table?name=default.visits')
+    await press('Delete')
+    await dialog().getByLabel('Type its name to confirm').fill('default.visits')
+    await dialog().locator('[type=submit]').click()
+    await sees('No topic is kept as an Iceberg table yet.')
   })
 
   test('grants access with a preset, and revokes it in bulk', async () => {

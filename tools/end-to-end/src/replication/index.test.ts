@@ -1,8 +1,9 @@
 import { findMariadb, findMongodb, findMysql, findPostgres } from '@ottla/connect-databases/testing'
+import { hasTableReaders } from '@ottla/rig'
 import { expect, test } from 'vitest'
 import { ROUTES, replicate } from './index.ts'
 
-const isMissing = [findPostgres(), findMysql(), findMariadb(), findMongodb()].includes(undefined)
+const isMissing = [findPostgres(), findMysql(), findMariadb(), findMongodb()].includes(undefined) || !hasTableReaders()
 
 test.skipIf(isMissing)(
   'copies of random tables equal their sources after kills and crashes',

@@ -7,12 +7,14 @@ import { Dice } from './dice.ts'
 import { startMongodbSystem } from './mongodb-system.ts'
 import type { System } from './route.ts'
 import { startBinlogSystem, startPostgresSystem } from './sql-systems.ts'
+import { startTableSystem } from './table-system.ts'
 
 const SYSTEMS = {
   postgres: startPostgresSystem,
   mysql: (bootstrap) => startBinlogSystem('mysql', bootstrap),
   mariadb: (bootstrap) => startBinlogSystem('mariadb', bootstrap),
   mongodb: startMongodbSystem,
+  iceberg: startTableSystem,
 } satisfies Record<string, (bootstrap: string) => Promise<System>>
 
 /** The pairs of a source and a target that are tested. */
@@ -21,6 +23,7 @@ export const ROUTES: Readonly<Record<string, readonly [keyof typeof SYSTEMS, key
   mysql: ['mysql', 'mysql'],
   mariadb: ['mariadb', 'mariadb'],
   mongodb: ['mongodb', 'mongodb'],
+  iceberg: ['postgres', 'iceberg'],
 }
 
 const ROUNDS = 5

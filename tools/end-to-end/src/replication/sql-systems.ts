@@ -6,7 +6,7 @@ import {
   startPostgres,
 } from '@ottla/connect-databases/testing'
 import { mysqlTypes, postgresTypes } from './column-types.ts'
-import type { Column, Settings, Side, Source, System } from './route.ts'
+import type { Column, Rows, Settings, Side, Source, System } from './route.ts'
 import { SqlWorkload } from './sql-workload.ts'
 
 interface Database extends Omit<Side, 'settings'> {
@@ -14,19 +14,13 @@ interface Database extends Omit<Side, 'settings'> {
   readonly server: DatabaseServer
 }
 
+export const CREATE_MOOD = "CREATE TYPE mood AS ENUM ('sad', 'it''s fine')"
+
 export async function startPostgresSystem(): Promise<System> {
   const server = await startPostgres({ timezone: 'UTC' })
   const create = async (name: string): Promise<Database> => {
-    await server.sql(
-      'postgres',
-      `CREATE DATABASE ${name};\n\\c ${name}\nCREATE TYPE mood AS ENUM ('sad', 'it''s fine')`,
-    )
-    const read = createReader(
-      server,
-      name,
-      'public',
-      ({ name, type }) => `encode(convert_to(${name}::${type}::text, 'UTF8'), 'hex')`,
-    )
+    await server.sql('postgres', `CREATE DATABASE ${name};\n\\c ${name}\n${CREATE_MOOD}`)
+    const read = createReader(server, name, 'public', renderPostgres)
     return {
       name,
       server,
@@ -125,6 +119,10 @@ export async function startBinlogSystem(product: 'mysql' | 'mariadb', bootstrap:
   }
 }
 
+export function renderPostgres({ name, type }: Column): string {
+  return `encode(convert_to(${name}::${type}::text, 'UTF8'), 'hex')`
+}
+
 function renderMysql({ name, type }: Column): string {
   if (/blob|binary|geometry/.test(type)) return `HEX(${name})`
   if (/^(date|timestamp)/.test(type)) return `HEX(CAST(${name} AS DATETIME(6)))`
@@ -145,19 +143,22 @@ function createReader(
     )
     if (existing.length === 0) return new Map()
     const cells = columns.map((column) => (existing.includes(column.name) ? render(column) : 'NULL'))
-    const lines = await server.sql(database, `SELECT ${['id', ...cells]} FROM ${name}`)
-    const decode = (cell: string) =>
-      cell === 'NULL' ? cell : JSON.stringify(Buffer.from(cell, 'hex').toString('latin1'))
-    return new Map(
-      lines.map((line) => {
-        const [id, ...values] = line.split('|')
-        return [
-          id!,
-          Object.fromEntries(columns.map((column, index) => [`${column.name} ${column.type}`, decode(values[index]!)])),
-        ]
-      }),
-    )
+    return parseRows(await server.sql(database, `SELECT ${['id', ...cells]} FROM ${name}`), columns)
   }
+}
+
+export function parseRows(lines: readonly string[], columns: readonly Column[]): Rows {
+  const decode = (cell: string) =>
+    cell === 'NULL' ? cell : JSON.stringify(Buffer.from(cell, 'hex').toString('latin1'))
+  return new Map(
+    lines.map((line) => {
+      const [id, ...values] = line.split('|')
+      return [
+        id!,
+        Object.fromEntries(columns.map((column, index) => [`${column.name} ${column.type}`, decode(values[index]!)])),
+      ]
+    }),
+  )
 }
 
 async function toSource({ name, server, ...side }: Database, workload: SqlWorkload, own: Settings): Promise<Source> {
