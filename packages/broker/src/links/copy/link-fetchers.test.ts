@@ -33,7 +33,7 @@ function batchAt(baseOffset: number, values: readonly string[], options: RecordB
   return builder.buildSync()
 }
 
-/** A source with one broker, and a target with two replicas. */
+/** A source, and a target with two replicas. */
 class Scene {
   readonly world: World
   readonly source: SimulatedCluster
@@ -130,7 +130,11 @@ class Scene {
   }
 }
 
-async function withScene(configs: Record<string, string>, body: (scene: Scene) => Promise<void>): Promise<void> {
+async function withScene(
+  configs: Record<string, string>,
+  body: (scene: Scene) => Promise<void>,
+  sourceIds = [1],
+): Promise<void> {
   const world = new World(1, { eventsPerTurn: 128 })
   const optionsOf = (settings: Record<string, string>) => {
     const bucket = 'remote.storage.enable' in configs ? new FaultyBucket(world) : undefined
@@ -139,8 +143,8 @@ async function withScene(configs: Record<string, string>, body: (scene: Scene) =
   const identity = { prefix: 'source', clusterId: 'c2ltdWxhdGVkLXNvdXJjZQ' }
   const source = await SimulatedCluster.prepare(world, {
     ...identity,
-    controllerIds: [1],
-    brokerIds: [1],
+    controllerIds: sourceIds.slice(-1),
+    brokerIds: sourceIds,
     ...optionsOf({}),
   })
   const target = await SimulatedCluster.prepare(world, {
@@ -151,7 +155,11 @@ async function withScene(configs: Record<string, string>, body: (scene: Scene) =
   await world.run(async () => {
     await Promise.all([source.start(), target.start()])
     const scene = new Scene(world, source, target)
-    succeeded(await scene.old.admin.topics.create([{ name: 'orders', partitions: 1, configs }]))
+    succeeded(
+      await scene.old.admin.topics.create([
+        { name: 'orders', partitions: 1, replicationFactor: sourceIds.length, configs },
+      ]),
+    )
     await body(scene)
   })
 }
@@ -227,6 +235,19 @@ describe('copying', { tags: 'slow' }, () => {
     }),
   )
 
+  test('reports a gap at the end of a topic that is no longer compacted, until a record follows', () =>
+    withScene({}, async (scene) => {
+      const problems = async () => (await scene.client.admin.links.describe('old')).problems.join()
+      await scene.setSourceLog([batchAt(0, ['a'])], 70)
+      await scene.link()
+      await scene.target.until('the gap is reported', async () =>
+        (await problems()).includes('no records from offset 1'),
+      )
+      await scene.old.produce('orders', [{ value: Buffer.from('b') }])
+      await scene.untilCopied(71)
+      expect(await problems()).toBe('')
+    }))
+
   test('follows DeleteRecords on an idle source, into a batch and up to the end', () =>
     withScene({}, async (scene) => {
       await scene.setSourceLog([batchAt(0, ['a', 'b', 'c'])])
@@ -282,6 +303,49 @@ describe('copying', { tags: 'slow' }, () => {
       await scene.client.admin.links.alter('old', { throttleBytesPerSecond: 0 })
       await scene.untilCopied(500)
     }))
+
+  test('pauses while a follower is far behind', () =>
+    withScene({}, async (scene) => {
+      await scene.link()
+      await scene.untilCopied(0)
+      scene.world.network.partition([['node-1'], ['node-2']])
+      const value = 'x'.repeat(1_000_000)
+      await scene.setSourceLog(Array.from({ length: 76 }, (_, offset) => batchAt(offset, [value])))
+      const { node } = scene.target.node(await scene.leaderId())
+      await scene.world.sleep(10_000)
+      expect(node.metric('ottla_link_copied_bytes_total')! / 1e6).toBeCloseTo(68, 0)
+      scene.world.network.heal()
+      await scene.untilCopied(76)
+    }))
+
+  test('leaves a deposed leader of the source, and does not take its shorter log for a truncation', () =>
+    withScene(
+      {},
+      async (scene) => {
+        const { network } = scene.world
+        const { admin } = scene.old
+        succeeded(await admin.partitions.move([{ ...place, replicas: [1, 2] }]))
+        await admin.partitions.electLeaders('preferred')
+        await scene.link()
+        await scene.untilCopied(0)
+        network.partition([['source-1'], ['source-2']])
+        await scene.world.sleep(15_000)
+        const client = new Client({ bootstrapServers: 'source-2:9092', platform: scene.world.node('writer').platform })
+        network.partition([['source-1'], ['writer']])
+        await client.produce('orders', [{ value: Buffer.from('a') }])
+        await scene.untilCopied(1)
+        network.partition([['source-2'], ['node-1', 'node-2']])
+        await scene.changeLeader()
+        await scene.target.until('the doubt is reported', async () =>
+          (await scene.client.admin.links.describe('old')).problems.join().includes('truncated'),
+        )
+        await scene.world.sleep(30_000)
+        network.heal()
+        await client.produce('orders', [{ value: Buffer.from('b') }])
+        await scene.untilCopied(2)
+      },
+      [1, 2],
+    ))
 
   test('retries a batch with a wrong checksum without storing it', () =>
     withScene({}, async (scene) => {

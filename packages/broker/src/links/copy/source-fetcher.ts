@@ -119,8 +119,9 @@ export class SourceFetcher {
     await Promise.all(works.values())
     memory?.release()
     if (outOfRange.length > 0) await this.#handleOutOfRange(connection, outOfRange)
-    // After a large response, the size limit is the likely reason why a partition got no records.
-    if (this.#starved.size > 0 && sizeBytes < this.#maxBytes / 4) await this.#probeGaps(connection)
+    // After a large or throttled response, a limit is the likely reason why a partition got no records.
+    const isLimited = sizeBytes >= this.#maxBytes / 4 || response.throttleTimeMs > 0
+    if (this.#starved.size > 0 && !isLimited) await this.#probeGaps(connection)
   }
 
   /** Runs a step for a partition that is still being fetched. A failure affects only that partition. */
@@ -181,19 +182,23 @@ export class SourceFetcher {
 
   /**
    * Finds the compacted logs that have no batch before their end offset. Size limits and quotas also cause empty
-   * results, so each partition is fetched alone.
+   * results, so each partition is fetched alone. Other logs are only reported, because slow tiered storage looks the same.
    */
   async #probeGaps(connection: Connection): Promise<void> {
     for (const [source, count] of [...this.#starved]) {
+      const { copy } = source
       this.#starved.delete(source)
-      if (count === JUST_SERVED) this.#starved.set(source, 0)
-      if (count === JUST_SERVED || !source.copy.partition.log.config.isCompacted) continue
+      if (!this.session.has(source)) continue
+      if (count === JUST_SERVED || !copy.partition.log.config.isCompacted) {
+        this.#starved.set(source, count + 1)
+        if (count >= GAP_PROBES) copy.problem = describeStarvation(copy)
+        continue
+      }
       const request = { maxWaitMs: 0, minBytes: 1, maxBytes: 1, topics: requestedTopics([source], false) }
       const response = await connection.send(fetchApi, request, { versionMax: this.#version })
       await this.#attempt(source, async () => {
         const data = response.responses[0]?.partitions[0]
         if (data?.records?.length) return
-        const { copy } = source
         const isGap = data?.errorCode === 0 && data.highWatermark === copy.sourceEndOffset && !response.throttleTimeMs
         if (isGap && count + 1 === GAP_PROBES) await copy.skipTo(copy.sourceEndOffset)
         else this.#starved.set(source, isGap ? count + 1 : 0)
@@ -229,6 +234,11 @@ function throwIfFailed(errorCode: number): void {
 function checkOffset(offset: number): void {
   if (offset >= 0 && Number.isSafeInteger(offset)) return
   throw new KafkaError('OFFSET_NOT_AVAILABLE', `the source sent the invalid offset ${offset}`)
+}
+
+function describeStarvation({ fetchOffset, sourceEndOffset }: CopiedPartition): string {
+  const problem = `the source returns no records from offset ${fetchOffset} to its end offset ${sourceEndOffset}`
+  return `${problem}; if compaction once removed them, write a record to this partition on the source`
 }
 
 function truncatedError({ endOffset }: CopiedPartition, offset: number): BrokenCopyError {
