@@ -1,5 +1,5 @@
 import { type ConnectSchema, type ConnectValue, Decimal, type SinkRecord, schemas } from '@ottla/connect'
-import { connectSchemaOf } from '@ottla/connect/formats'
+import { connectSchemaOf, placeholderOf } from '@ottla/connect/formats'
 import { AvroParser } from '@ottla/serdes/formats'
 import { expect, it } from 'vitest'
 import { childrenOf } from '../format/columns.ts'
@@ -144,4 +144,22 @@ it.each<[string, ConnectValue]>([
   ['fixed[2]', new Uint8Array(3)],
 ])('does not force a value into a %s column (%#)', (type, value) => {
   expect(compileScalar(type, null)(value)).toBeUndefined()
+})
+
+const placeholder = Buffer.from('unchanged')
+
+it.each<[ConnectSchema | null, ConnectValue]>([
+  ...[string(), schemas.bytes(), decimal(5, 2), array(int32())].map((schema): [ConnectSchema, ConnectValue] => [
+    schema,
+    placeholderOf(schema, placeholder),
+  ]),
+  [null, ['unchanged']],
+  [null, [...placeholder]],
+  [null, { unchanged: 'unchanged' }],
+  [null, { wkb: placeholder.toString('base64') }],
+])('recognizes the placeholder of an unchanged value (%#)', (schema, value) => {
+  const options = { metadataColumn: '', evolves: true, isCaseInsensitive: false, placeholder }
+  const data = { schema: schema && struct({ id: string(), large: schema }), value: { id: 'a', large: value } }
+  const state = new RowMapper(NO_COLUMNS, [], options).evolve({} as SinkRecord, data, () => [])
+  expect(new RowMapper(state, [], options).map({} as SinkRecord, data)).toEqual({ row: ['a', null], unchanged: [1] })
 })

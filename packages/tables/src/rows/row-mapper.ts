@@ -7,7 +7,7 @@ import {
   type SinkRecord,
   schemas,
 } from '@ottla/connect'
-import { isPlainObject, placeholderTest } from '@ottla/connect/formats'
+import { hstorePlaceholder, isPlainObject, placeholderTest, uuidPlaceholder } from '@ottla/connect/formats'
 import type { Row } from '../format/cells.ts'
 import { type Column, selectColumns } from '../format/columns.ts'
 import type { TableSchema } from '../format/metadata.ts'
@@ -171,14 +171,20 @@ function compilePlaceholderSearch(schema: ConnectSchema | null, placeholder: Buf
     const names = [...tests.keys()].filter((name) => tests.get(name) !== undefined)
     return (fields) => names.filter((name) => tests.get(name)!(fields[name]))
   }
-  const { array, map, string, int32 } = schemas
-  const tests = [string(), array(string()), array(int32()), map(string(), string())].flatMap(
-    (each) => placeholderTest(each, placeholder) ?? [],
-  )
-  const base64 = placeholder.toString('base64')
-  const isPlaceholder = (value: ConnectValue) =>
-    typeof value === 'string'
-      ? value === base64 || tests[0]!(value)
-      : typeof value === 'object' && tests.some((test) => test(value))
+  const text = placeholder.toString()
+  const strings: ConnectValue[] = [
+    text,
+    placeholder.toString('base64'),
+    hstorePlaceholder(placeholder),
+    uuidPlaceholder(placeholder),
+  ]
+  const isNumbers = placeholderTest(schemas.array(schemas.int32()), placeholder)!
+  const isPlaceholder = (value: ConnectValue): boolean => {
+    if (typeof value === 'string') return strings.includes(value)
+    if (Array.isArray(value))
+      return value.length === 1 ? isPlaceholder(value[0]) : value.length === placeholder.length && isNumbers(value)
+    // A map, a geometry or a decimal of variable scale.
+    return isPlainObject(value) && strings.includes(value[text] ?? value.wkb ?? value.value)
+  }
   return (fields) => Object.keys(fields).filter((name) => isPlaceholder(fields[name]))
 }

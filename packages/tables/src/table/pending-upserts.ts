@@ -12,7 +12,7 @@ import { Uploads } from './uploads.ts'
 
 const DELETED = -1
 /** An estimate of the heap that a key takes, including the garbage of its growing map. */
-const KEY_BYTES = 200
+const KEY_BYTES = 500
 const COMPLETED_BYTES_MAX = 16 * 1024 * 1024
 
 /** The keys that have changed since the last commit. Only the last row of each is written. */
