@@ -13,7 +13,7 @@ const feature = (description: string) =>
 export const sinkSettings = {
   ...catalogSettings,
   'iceberg.tables': text(
-    'The tables, as a list of `NAMESPACE.NAME`. By default, each topic has the table `default.TOPIC`, with `_` for `.` and `-`.',
+    'The tables, as a list of `NAMESPACE.NAME`. By default, each topic has the table `default.TOPIC`, with `_` for `.` and `-`. Transforms do not change that name.',
   ),
   'iceberg.tables.route-field': text(
     "The field that each table's `route-regex` is matched with, or that has the table's name.",
