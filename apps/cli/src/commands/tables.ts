@@ -73,12 +73,12 @@ export function tablesCommand(): Command {
     .argument('<table>', 'the table')
     .option('--purge', 'also drop the table and delete its files')
     .action(deleteTable)
-  addServe(tables)
+  addStart(tables)
   return tables
 }
 
-function addServe(tables: Command): void {
-  accessOptions(tables.command('serve'))
+function addStart(tables: Command): void {
+  accessOptions(tables.command('start'))
     .description('Run the table server, with the built-in REST catalog, until stopped.')
     .argument('[tables.properties]', "the settings for every table's connector, including iceberg.catalog.*")
     .option('--warehouse <location>', 'a directory that all workers share, or a bucket such as s3://lake/tables')
@@ -96,7 +96,7 @@ function addServe(tables: Command): void {
     .option('--tls-key <file>', "the certificate's private key, in PEM format")
     .addHelpText(
       'after',
-      '\nExamples:\n  ottla tables serve --warehouse s3://lake/tables --connect http://connect.example:8083',
+      '\nExamples:\n  ottla tables start --warehouse s3://lake/tables --connect http://connect.example:8083',
     )
     .action(async (file: string | undefined, options: ServeOptions) =>
       (await import('../tables/serve-tables.ts')).serveTables(file, options),

@@ -16,11 +16,27 @@ function Cutover({ link, topic }: { link: string; topic?: string }) {
   const shared = { isAllowed: can('alter', 'cluster'), ...(topic !== undefined && { look: 'plain' }) }
   return (
     <>
-      <Action {...shared} label="Promote" title={`Promote ${subject}`} onSubmit={() => change('promote-link', { link, topic })}>
-        <p>Stop the producers and consumers on the source first. Once nothing is missing, copying ends permanently and clients can write here.</p>
+      <Action
+        {...shared}
+        label="Promote"
+        title={`Promote ${subject}`}
+        onSubmit={() => change('promote-link', { link, topic })}
+      >
+        <p>
+          Stop the producers and consumers on the source first. Once nothing is missing, copying ends permanently and
+          clients can write here.
+        </p>
       </Action>
-      <Action {...shared} label="Fail over" title={`Fail over ${subject}`} isDanger onSubmit={() => change('fail-over-link', { link, topic })}>
-        <p>Copying ends now and permanently, and clients can write here. Records that are not copied yet stay missing.</p>
+      <Action
+        {...shared}
+        label="Fail over"
+        title={`Fail over ${subject}`}
+        isDanger
+        onSubmit={() => change('fail-over-link', { link, topic })}
+      >
+        <p>
+          Copying ends now and permanently, and clients can write here. Records that are not copied yet stay missing.
+        </p>
       </Action>
     </>
   )
@@ -48,14 +64,29 @@ function LinkSection({ link }: { link: Link }) {
   return (
     <Section title={name} aside={isOpen && <Cutover link={name} />}>
       <p class="faint">
-        From {link.bootstrapServers}.{throttleBytesPerSecond > 0 && ` Throttled to ${size(throttleBytesPerSecond)}/s per broker.`}
+        From {link.bootstrapServers}.
+        {throttleBytesPerSecond > 0 && ` Throttled to ${size(throttleBytesPerSecond)}/s per broker.`}
         {syncedMs >= 0 && ` Last synced ${dateTime(syncedMs)}.`}
       </p>
-      {!link.isSourceReachable && <Problem text="The source did not report all its end offsets, so the lag may be higher." isMild />}
-      {topics.map((topic) => topic.cause !== null && <Problem key={topic.name} text={`${topic.name}: ${topic.cause}`} isMild={topic.state !== 'failed'} />)}
-      {[...link.problems, ...link.notes].map((text) => <Problem key={text} text={text} isMild />)}
+      {!link.isSourceReachable && (
+        <Problem text="The source did not report all its end offsets, so the lag may be higher." isMild />
+      )}
+      {topics.map(
+        (topic) =>
+          topic.cause !== null && (
+            <Problem key={topic.name} text={`${topic.name}: ${topic.cause}`} isMild={topic.state !== 'failed'} />
+          ),
+      )}
+      {[...link.problems, ...link.notes].map((text) => (
+        <Problem key={text} text={text} isMild />
+      ))}
       <Table rows={topics} columns={topicColumns(name)} keyOf={(row) => row.name} empty="No topic is linked." />
-      <Table rows={groups} columns={groupColumns} keyOf={(row) => row.groupId} empty="No group offsets are being copied." />
+      <Table
+        rows={groups}
+        columns={groupColumns}
+        keyOf={(row) => row.groupId}
+        empty="No group offsets are being copied."
+      />
       {hiddenCount > 0 && <p class="faint">And {exact(hiddenCount)} more topics and groups.</p>}
     </Section>
   )
@@ -69,7 +100,11 @@ export function Links() {
         {({ links }) => {
           if (links === undefined) return <p class="empty">This cluster does not support cluster links.</p>
           if (links.length > 0) return links.map((link) => <LinkSection key={link.name} link={link} />)
-          return <p class="empty">No links. <code>ottla links create</code> copies topics from another cluster with their offsets.</p>
+          return (
+            <p class="empty">
+              No links. <code>ottla links create</code> copies topics from another cluster with their offsets.
+            </p>
+          )
         }}
       </Loaded>
     </>

@@ -34,7 +34,8 @@ export function IcebergTables() {
         <TableList />
       ) : (
         <p class="empty">
-          No table server is connected. Start the broker with <code>--with tables</code>, or the console with <code>--tables URL</code>.
+          No table server is connected. Start the broker with <code>--with tables</code>, or the console with{' '}
+          <code>--tables URL</code>.
         </p>
       )}
     </>
@@ -42,7 +43,14 @@ export function IcebergTables() {
 }
 
 function TableList() {
-  return <List reading={useRead('tables', listParams())} columns={listColumns} search="Search tables" empty="No topic is kept as an Iceberg table yet." />
+  return (
+    <List
+      reading={useRead('tables', listParams())}
+      columns={listColumns}
+      search="Search tables"
+      empty="No topic is kept as an Iceberg table yet."
+    />
+  )
 }
 
 function CreateTable() {
@@ -51,15 +59,41 @@ function CreateTable() {
       label="Create table"
       look="primary"
       isAllowed={can('alter-configs', 'cluster')}
-      onSubmit={({ topic = '', ...choices }) => change('create-table', { topic, ...choices }).then(({ name }) => go(href('/table', { name })))}
+      onSubmit={({ topic = '', ...choices }) =>
+        change('create-table', { topic, ...choices }).then(({ name }) => go(href('/table', { name })))
+      }
     >
       <Field label="Topic" name="topic" required />
       <Field label="Name" name="name" placeholder="The topic's name" />
-      <Choice label="Format" name="format" of={[['', 'Detect it'], ['json', 'Plain JSON'], ['string', 'Strings'], ['bytes', 'Bytes']]} />
-      <Choice label="Rows" name="mode" of={[['', 'Default'], ['append', 'One for each record'], ['upsert', 'One for each key']]} />
+      <Choice
+        label="Format"
+        name="format"
+        of={[
+          ['', 'Detect it'],
+          ['json', 'Plain JSON'],
+          ['string', 'Strings'],
+          ['bytes', 'Bytes'],
+        ]}
+      />
+      <Choice
+        label="Rows"
+        name="mode"
+        of={[
+          ['', 'Default'],
+          ['append', 'One for each record'],
+          ['upsert', 'One for each key'],
+        ]}
+      />
       <Field label="Partition by" name="partitionBy" placeholder="day(_kafka.timestamp)" />
       <Field label="Commit interval" name="interval" placeholder="1m" />
-      <Choice label="A record that cannot be written" name="onError" of={[['stop', 'Stops the table'], ['table', 'Goes to a dead-letter table']]} />
+      <Choice
+        label="A record that cannot be written"
+        name="onError"
+        of={[
+          ['stop', 'Stops the table'],
+          ['table', 'Goes to a dead-letter table'],
+        ]}
+      />
     </Action>
   )
 }
@@ -71,10 +105,21 @@ export function IcebergTable() {
   return (
     <>
       <Heading title={name} under={['Tables', '/tables']} note={reading.data && <Status of={reading.data.state} />}>
-        <Action label="Stop writing" title={`Stop writing ${name}`} isAllowed={isAllowed && Boolean(reading.data?.connector)} onSubmit={() => change('delete-table', { name, purge: false })}>
+        <Action
+          label="Stop writing"
+          title={`Stop writing ${name}`}
+          isAllowed={isAllowed && Boolean(reading.data?.connector)}
+          onSubmit={() => change('delete-table', { name, purge: false })}
+        >
           <p>Its connector is deleted, and its rows stay readable. Create the table again to continue.</p>
         </Action>
-        <Action label="Delete" title={`Delete ${name} with all its rows`} isAllowed={isAllowed} isDanger onSubmit={() => change('delete-table', { name, purge: true }).then(() => go(href('/tables')))}>
+        <Action
+          label="Delete"
+          title={`Delete ${name} with all its rows`}
+          isAllowed={isAllowed}
+          isDanger
+          onSubmit={() => change('delete-table', { name, purge: true }).then(() => go(href('/tables')))}
+        >
           <Confirm name={name} />
         </Action>
       </Heading>
@@ -87,19 +132,29 @@ function TableDetails(table: ResultOf<'table'>) {
   const { committedMs, connector, partitionedBy } = table
   return (
     <>
-      {table.errors.map((error) => <Problem key={error} text={error} isMild={table.state !== 'FAILED'} />)}
+      {table.errors.map((error) => (
+        <Problem key={error} text={error} isMild={table.state !== 'FAILED'} />
+      ))}
       <Stats
         of={[
           ['Rows', exact(table.rows), table.mode ?? ''],
           ['Size', size(table.sizeBytes)],
           ['Lag', formatLag(table.lag)],
           ['Rejected', exact(table.rejectedCount)],
-          ['Last commit', committedMs === null ? 'none' : `${duration(Math.max(0, Date.now() - committedMs) / 1000)} ago`],
+          [
+            'Last commit',
+            committedMs === null ? 'none' : `${duration(Math.max(0, Date.now() - committedMs) / 1000)} ago`,
+          ],
         ]}
       />
       <p>
         Written from <Name of={table.topics.join(', ')} />
-        {connector && <> by <Name of={connector} to={href('/connector', { name: connector })} /></>}
+        {connector && (
+          <>
+            {' '}
+            by <Name of={connector} to={href('/connector', { name: connector })} />
+          </>
+        )}
         {partitionedBy.length > 0 && `, partitioned by ${partitionedBy.join(', ')}`}.
       </p>
       <Section title="Columns">

@@ -1,7 +1,7 @@
 import { ottlaFile } from '../ottla-program.ts'
 import { AppProcess } from './app-process.ts'
 
-/** Starts `ottla tables serve` on a free port. */
+/** Starts `ottla tables start` on a free port. */
 export async function startTablesProcess(
   bootstrap: string,
   ...args: string[]
@@ -9,7 +9,7 @@ export async function startTablesProcess(
   const server = new AppProcess('the table server', process.execPath, [
     ottlaFile(),
     'tables',
-    'serve',
+    'start',
     '-b',
     bootstrap,
     '--listen',
