@@ -24,6 +24,8 @@ export interface Converter {
     bytes: Uint8Array | null,
     headers?: readonly RecordHeader[],
   ): SchemaAndValue | Promise<SchemaAndValue>
+  /** Whether `toConnectData` would synchronously read these bytes as schemaless JSON. */
+  isPlainJson?(bytes: Uint8Array, headers: readonly RecordHeader[]): boolean
   /** Releases resources when the task stops. */
   close?(): void
 }

@@ -88,6 +88,8 @@ export interface SinkPlugin extends ConnectorPlugin {
    * committed records, get `context.reader`, and also get the records on which a converter or transform has failed.
    */
   readonly tracksPositions?: boolean
+  /** With `tracksPositions`: whether the tasks take schemaless JSON unparsed, and call `reader.parse` if they need its value. */
+  readonly parsesJson?: boolean
   /** Starts one task with a config that `taskConfigs` returned. An error fails the task. */
   startTask(properties: Properties, context: SinkContext): Promise<SinkTask>
   /**
@@ -186,6 +188,10 @@ export interface AlteredOffset extends TopicPartition {
 export interface SinkReader {
   /** The consumer's client, for questions about its topics. */
   readonly client: Client
+  /** Whether the record's value is still JSON in `record.consumed`. See `parsesJson`. */
+  isUnparsed(record: SinkRecord): boolean
+  /** Returns the record with its value, or with an `error`. */
+  parse(record: SinkRecord): SinkRecord
   /** Returns the offset after the current batch, and after the transaction markers and filtered records that follow it. */
   position(partition: TopicPartition): number
   /**

@@ -39,6 +39,8 @@ type Link = Step<Transformation> & { readonly predicate: Predicate | undefined; 
 type Described = Partial<Pick<Plugin<unknown>, 'className' | 'config' | 'original'>>
 type Later<T> = T | Promise<T>
 
+export const UNPARSED: SchemaAndValue = { schema: { type: 'bytes', optional: true }, value: null }
+
 /**
  * The converters and transforms between a task and its topics. A promise is allocated for a record only if a converter
  * must wait.
@@ -46,6 +48,8 @@ type Later<T> = T | Promise<T>
 export class Pipeline {
   /** The stage that ran last. After an error, it is the stage that failed. */
   stage: Stage
+  /** Whether `decode` leaves a value of schemaless JSON to `parseValue`, unless a transform needs it. */
+  defersJson = false
   /** The settings of converters and transforms that have no effect, each with the reason. */
   readonly withoutEffect: Record<string, string> = {}
   /** The unsupported settings that the converters ignore, each with the error that validation would report. */
@@ -116,6 +120,10 @@ export class Pipeline {
     return key instanceof Promise ? key.then((data) => this.#decodeValue(raw, data)) : this.#decodeValue(raw, key)
   }
 
+  parseValue(raw: ConsumedRecord): SchemaAndValue {
+    return this.#enter(this.#value).toConnectData(raw.topic, raw.value, raw.headers) as SchemaAndValue
+  }
+
   /** Returns a record that has only the position and the timestamp of one that cannot be decoded. */
   withoutContent(raw: ConsumedRecord): SinkRecord {
     const nothing = { schema: null, value: null }
@@ -134,6 +142,9 @@ export class Pipeline {
   }
 
   #decodeValue(raw: ConsumedRecord, key: SchemaAndValue): Later<SinkRecord | null> {
+    const mayDefer = this.defersJson && this.#chain.length === 0 && raw.value !== null
+    if (mayDefer && this.#value.instance.isPlainJson?.(raw.value, raw.headers))
+      return this.#sinkRecord(raw, key, UNPARSED)
     const value = this.#enter(this.#value).toConnectData(raw.topic, raw.value, raw.headers)
     if (value instanceof Promise) return value.then((data) => this.transform(this.#sinkRecord(raw, key, data)))
     return this.transform(this.#sinkRecord(raw, key, value))

@@ -8,6 +8,8 @@ const INITIAL_BYTES = 4096
 const GROWTH = 8
 /** Up to this length, a loop copies faster than a native call. */
 export const SHORT_BYTES = 48
+/** A span is a string's bytes in a shorter source than this, as the small integer `start * SPAN_LIMIT + length`. */
+export const SPAN_LIMIT = 32_768
 
 /**
  * Rows packed one after another outside the JavaScript heap. All partitions of a table share one buffer, so an open
@@ -20,13 +22,15 @@ export class RowBuffer {
   view = new DataView(this.bytes.buffer)
   sizeBytes = 0
   #readAt = 0
+  #source: Uint8Array | undefined
 
   constructor(layout: Layout) {
     this.layout = layout
   }
 
-  /** Appends a row that is valid for the layout, and returns its position. */
-  add(row: Row): number {
+  /** Appends a row that is valid for the layout, and returns its position. Its strings may be spans of `source`. */
+  add(row: Row, source?: Uint8Array): number {
+    this.#source = source
     const position = this.sizeBytes
     this.sizeBytes = this.#pack(this.layout.root, row, position)
     return position
@@ -62,7 +66,8 @@ export class RowBuffer {
     const { view } = this
     switch (node.kind) {
       case 'BYTE_ARRAY': {
-        const length = this.#packBytes(cell as string | Uint8Array, at + 4)
+        const length =
+          typeof cell === 'number' ? this.#packSpan(cell, at + 4) : this.#packBytes(cell as string | Uint8Array, at + 4)
         this.view.setInt32(at, length, true)
         return at + 4 + length
       }
@@ -97,6 +102,17 @@ export class RowBuffer {
         this.#packFixed(cell as number | bigint | Uint8Array, at, node.sizeBytes)
     }
     return at + node.sizeBytes
+  }
+
+  #packSpan(span: number, at: number): number {
+    const source = this.#source!
+    const length = span & (SPAN_LIMIT - 1)
+    const start = (span - length) / SPAN_LIMIT
+    if (length > SHORT_BYTES) return this.#packBytes(source.subarray(start, start + length), at)
+    this.#reserve(at, length)
+    const { bytes } = this
+    for (let index = 0; index < length; index++) bytes[at + index] = source[start + index]!
+    return length
   }
 
   #packBytes(value: string | Uint8Array, at: number): number {

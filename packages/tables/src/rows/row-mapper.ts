@@ -13,6 +13,7 @@ import { type Column, selectColumns } from '../format/columns.ts'
 import type { TableSchema } from '../format/metadata.ts'
 import { findField } from './change-events.ts'
 import { ColumnMatcher } from './column-match.ts'
+import { JsonRowParser } from './json-rows.ts'
 import { METADATA, readMetadata } from './record-metadata.ts'
 import { type Fields, MissingValueError, RowConverter, sourceOf } from './row-converter.ts'
 import { SchemaEvolution } from './schema-evolution.ts'
@@ -69,6 +70,19 @@ export class RowMapper {
       this.#compiled.set(schema ?? SCHEMALESS, convert)
     }
     return convert(record, toFields(value))
+  }
+
+  /** Returns the fast path for unparsed JSON. It may be used once `map` has succeeded, which checks the metadata column. */
+  compileJson(decodedIds: readonly number[]): (record: SinkRecord) => Row | undefined {
+    const { fields } = this.state.schema
+    const index = fields.findIndex(({ name }) => name === this.#options.metadataColumn)
+    const parser = new JsonRowParser(fields, decodedIds, fields[index]?.id)
+    const convertMetadata = fields[index] && this.#converter.compileColumn(fields[index], sourceOf(METADATA))
+    return (record) => {
+      const row = parser.parse(record.consumed!.value!)
+      if (row !== undefined && convertMetadata !== undefined) row[index] = convertMetadata(readMetadata(record))
+      return row
+    }
   }
 
   /** Returns a schema that fits a record for which `map` has thrown. Throws a DataError if there is none. */

@@ -30,7 +30,7 @@ export function defineIcebergSink(start: (config: SinkConfig, context: SinkConte
       return start(config, context)
     },
   })
-  return { ...plugin, tracksPositions: true }
+  return { ...plugin, tracksPositions: true, parsesJson: true }
 }
 
 /** The sink that writes topics to Apache Iceberg tables, exactly once. */

@@ -20,6 +20,7 @@ export class RowBatch {
   readonly #rows: PendingRows
   readonly #isUpsert: boolean
   readonly #config: TableConfig
+  #mapJson: ReturnType<RowMapper['compileJson']> | undefined
 
   /** Without a key index, the rows are appended. */
   constructor(table: Table, config: TableConfig, options: MappingOptions, index: KeyIndex | undefined) {
@@ -51,11 +52,20 @@ export class RowBatch {
     const { upserts, mapper } = this
     // Mapping comes first, because its error may lead to the creation of the key's column.
     const mapped = change.action === 'put' ? mapper.map(record, change) : undefined
-    if (!this.#isUpsert) this.#rows.add(mapped!.row)
-    else if (upserts === undefined) throw missingKeyError(this.#config)
+    if (!this.#isUpsert) {
+      this.#mapJson ??= mapper.compileJson(this.#rows.spec.fields.map((field) => field['source-id']))
+      this.#rows.add(mapped!.row)
+    } else if (upserts === undefined) throw missingKeyError(this.#config)
     else if (mapped !== undefined) upserts.put(mapped.row, mapped.unchanged)
     else if (change.action === 'delete') upserts.delete(mapper.mapKey(record, change, upserts.keyColumns))
     else upserts.truncate()
+  }
+
+  /** Returns false if the record has to be parsed and passed to `apply`. */
+  appendJson(record: SinkRecord): boolean {
+    const row = this.#mapJson?.(record)
+    if (row !== undefined) this.#rows.add(row, record.consumed!.value!)
+    return row !== undefined
   }
 
   async flush(): Promise<NewFile[]> {

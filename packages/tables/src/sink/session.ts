@@ -1,5 +1,5 @@
 import { DataError, type PartitionOffset, type SinkRecord, type TopicPartition } from '@ottla/connect'
-import { type Logger, rateLimited, shorten } from '@ottla/platform'
+import { type Logger, once, rateLimited, shorten } from '@ottla/platform'
 import { PermanentError } from '../format/permanent-error.ts'
 import { DeadLetters } from './dead-letters.ts'
 import { findGap, gapError } from './positions.ts'
@@ -89,7 +89,10 @@ export class Session {
   }
 
   async write(records: readonly SinkRecord[]): Promise<void> {
-    for (const record of records) {
+    const reader = this.#host.context.reader!
+    const parseAll = once(() => records.map(reader.parse))
+    for (const given of records) {
+      const record = this.#route === undefined ? given : reader.parse(given)
       const { cursors, tables: listed } = this.#byTopic.get(record.originalTopic)!
       const cursor = cursors[record.originalPartition]!
       const tables = this.#route === undefined ? listed : this.#route(record)
@@ -100,11 +103,11 @@ export class Session {
         for (const label of tables) {
           const writer = this.#writers.get(label) ?? (await this.#openRouted(label))
           if (cursor.offset >= (writer.ledger.offsetOf(cursor) ?? 0) && !writer.tryWrite(record))
-            await this.#writeSlowly(writer, record, records)
+            await this.#writeSlowly(writer, reader.parse(record), parseAll())
         }
       cursor.offset += 1
     }
-    for (const cursor of this.cursors) cursor.offset = this.#host.context.reader!.position(cursor)
+    for (const cursor of this.cursors) cursor.offset = reader.position(cursor)
   }
 
   async commit(): Promise<void> {

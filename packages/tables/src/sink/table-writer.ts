@@ -84,7 +84,9 @@ export class TableWriter {
   /** Buffers a record if the table is ready for it. Otherwise it returns false, and `write` has to be called. */
   tryWrite(record: SinkRecord): boolean {
     if (this.#batch === undefined || record.error !== undefined) return false
+    const reader = this.#host.context.reader!
     try {
+      if (reader.isUnparsed(record)) return this.#batch.appendJson(record) || this.tryWrite(reader.parse(record))
       const change = this.#readChange(record)
       if (change !== undefined) this.#batch.apply(record, change)
       return true

@@ -36,7 +36,7 @@ export class PendingRows {
   }
 
   /** Returns the row's position for `get` and `drop`. */
-  add(row: Row): number {
+  add(row: Row, source?: Uint8Array): number {
     const values = this.#partitionOf(row)
     const key = values.length > 1 || values[0] instanceof Uint8Array ? identify(values) : values[0]
     let group = this.#groups.get(key)
@@ -48,7 +48,7 @@ export class PendingRows {
       this.#groups.set(key, group)
       this.#overheadBytes += METRICS_BYTES * this.#buffer.layout.leaves.length
     }
-    const position = this.#buffer.add(row)
+    const position = this.#buffer.add(row, source)
     group.positions.push(position)
     this.#overheadBytes += POSITION_BYTES
     return position

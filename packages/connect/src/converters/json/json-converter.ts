@@ -64,6 +64,10 @@ export class JsonConverter extends DataAndHeaderConverter {
     return bytes
   }
 
+  isPlainJson(): boolean {
+    return !this.#settings['schemas.enable']
+  }
+
   toConnectData(_topic: string, bytes: Uint8Array | null): SchemaAndValue {
     if (bytes === null) return { schema: null, value: null }
     if (this.#settings['schemas.enable']) return this.#readWithLastPrefix(bytes) ?? this.#readTyped(jsonText(bytes))

@@ -1,7 +1,7 @@
 import type { ConsumedRecord } from '@ottla/client'
 import type { SinkPlugin } from '../../define/connector.ts'
 import type { SinkRecord } from '../../record.ts'
-import type { Pipeline, Stage } from '../pipeline.ts'
+import { type Pipeline, type Stage, UNPARSED } from '../pipeline.ts'
 import type { TaskScope } from '../task-scope.ts'
 import { type Failure, Tolerance } from '../tolerance.ts'
 import { openDeadLetters, type WriteDeadLetter } from './dead-letters.ts'
@@ -21,7 +21,8 @@ export class SinkIntake {
   #lastDeadLetter: Promise<void> | undefined
   #hasUnhandledRecord = false
 
-  constructor(scope: TaskScope, pipeline: Pipeline, { tracksPositions = false }: SinkPlugin) {
+  constructor(scope: TaskScope, pipeline: Pipeline, { tracksPositions = false, parsesJson = false }: SinkPlugin) {
+    pipeline.defersJson = tracksPositions && parsesJson
     this.#tracksPositions = tracksPositions
     this.#scope = scope
     this.#pipeline = pipeline
@@ -57,6 +58,20 @@ export class SinkIntake {
     return records.filter((record) => record !== null)
   }
 
+  isUnparsed(record: SinkRecord): boolean {
+    return record.valueSchema === UNPARSED.schema
+  }
+
+  parse(record: SinkRecord): SinkRecord {
+    if (!this.isUnparsed(record)) return record
+    try {
+      const { schema, value } = this.#pipeline.parseValue(record.consumed!)
+      return { ...record, valueSchema: schema, value }
+    } catch (error) {
+      return this.#substitute({ item: record.consumed!, stage: this.#pipeline.stage, error })
+    }
+  }
+
   /**
    * Reports a record that the task could not write. The task need not await the promise, because the next commit does.
    */
@@ -76,6 +91,7 @@ export class SinkIntake {
   #substitute({ item, stage, error }: Failure<ConsumedRecord>): SinkRecord {
     const record = {
       ...this.#pipeline.withoutContent(item),
+      consumed: item,
       error: error instanceof Error ? error : new Error(String(error)),
     }
     this.#failedStages.set(record, stage)

@@ -126,6 +126,8 @@ export class SinkRunner {
   #reader(): SinkReader {
     return {
       client: this.#client,
+      isUnparsed: (record) => this.#intake.isUnparsed(record),
+      parse: (record) => this.#intake.parse(record),
       position: (partition) => this.#partitions.get(partition).read,
       lostPositions: () => this.#partitions.all.flatMap(({ lost }) => lost ?? []),
     }
