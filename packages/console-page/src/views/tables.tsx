@@ -90,6 +90,7 @@ function CreateTable() {
         label="A record that cannot be written"
         name="onError"
         of={[
+          ['', 'Default'],
           ['stop', 'Stops the table'],
           ['table', 'Goes to a dead-letter table'],
         ]}

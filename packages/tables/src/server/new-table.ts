@@ -5,6 +5,7 @@ import { HttpError } from '@ottla/http-server'
 import { bufferOf } from '@ottla/platform'
 import { z } from 'zod'
 import type { StringMap } from '../format/metadata.ts'
+import { PermanentError } from '../format/permanent-error.ts'
 
 const CONVERTERS = {
   auto: { 'value.converter': 'DetectingConverter' },
@@ -14,7 +15,7 @@ const CONVERTERS = {
 }
 
 /** These would make the connector write another table than the one whose permissions were checked. */
-const RESERVED = /^(name$|connector\.class$|topics(\.regex)?$|iceberg\.(catalog|tables$|tables\.dynamic-enabled$))/
+const RESERVED = /^(name$|connector\.class$|topics(\.regex)?$|iceberg\.(tables$|tables\.dynamic-enabled$))/
 
 export const newTable = z.strictObject({
   topic: z.string().regex(/^(?!\.\.?$)[\w.-]{1,249}$/, 'is not the name of a topic'),
@@ -34,6 +35,12 @@ export const newTable = z.strictObject({
 
 export type NewTableRequest = z.output<typeof newTable>
 
+/** Rejects a setting for all tables that each table would replace. */
+export function checkDefaults(defaults: StringMap): void {
+  const reserved = Object.keys(defaults).find((setting) => RESERVED.test(setting))
+  if (reserved !== undefined) throw new PermanentError(`${reserved} cannot be set for all tables`)
+}
+
 export function defaultTableName(topic: string): string {
   return `default.${topic.replace(/[.-]/g, '_')}`
 }
@@ -44,7 +51,9 @@ export async function buildConnectorSettings(
   client: Client,
 ): Promise<StringMap> {
   const { topic, name, format, settings } = request
-  const reserved = Object.keys(settings).find((setting) => RESERVED.test(setting))
+  const reserved = Object.keys(settings).find(
+    (setting) => RESERVED.test(setting) || setting.startsWith('iceberg.catalog'),
+  )
   if (reserved !== undefined)
     throw new HttpError(400, `${reserved} cannot be set for one table; create a connector for that`)
   const chosen = Object.entries({
@@ -57,8 +66,9 @@ export async function buildConnectorSettings(
   return {
     'key.converter': CONVERTERS.auto['value.converter'],
     'header.converter': CONVERTERS.bytes['value.converter'],
+    ...(format === 'auto' && CONVERTERS[await detectFormat(client, topic)]),
     ...defaults,
-    ...CONVERTERS[format === 'auto' ? await detectFormat(client, topic) : format],
+    ...(format !== 'auto' && CONVERTERS[format]),
     ...settings,
     ...Object.fromEntries(chosen),
     'connector.class': 'IcebergSink',

@@ -13,6 +13,7 @@ import { PermanentError } from '../format/permanent-error.ts'
 import { adminRoutes } from './admin-routes.ts'
 import { catalogRoutes, toIcebergError } from './catalog-routes.ts'
 import { LoginTokens, TOKEN_VALID_MS } from './login-tokens.ts'
+import { checkDefaults } from './new-table.ts'
 import { TableAdmin } from './table-admin.ts'
 import { TableConnectors } from './table-connectors.ts'
 import { Viewer } from './viewer.ts'
@@ -43,6 +44,7 @@ const STORE_ADDRESS = /^(s3\.(endpoint|region|path-style-access)|client\.region)
 export async function startTableServer(options: TableServerOptions): Promise<TableServer> {
   const { platform, settings, listener, tls } = options
   const { clock, logger } = platform
+  checkDefaults(settings)
   const { catalog, close } = await openWarehouse(settings, options)
   const admin = new TableAdmin(catalog, new TableConnectors(options.connectUrl, clock), settings)
   const callers = new Callers({ ...callerSettingsOf(options, LIMITS, NAMES), limits: LIMITS, logger })

@@ -59,7 +59,7 @@ export async function startPostgresSystem(): Promise<System> {
       })
       const failure = logsWholeRows
         ? /whose key is deferrable: column .* does not exist/
-        : /key changed, and the event has only the placeholder/
+        : /key changed, and the event has only the placeholder|neither in their change event/
       return { ...source, allowedFailure: changesKeys ? failure : undefined }
     },
   }

@@ -120,7 +120,8 @@ async function upsertInRounds(
     })
     await client.produce(name, records)
     await server.catchUp(name)
-    if (round % 8 === 2) await check([...current].sort(([one], [other]) => one - other).flatMap(([, row]) => row ?? []))
+    if (round % 8 === 2)
+      await check([...current].sort(([one], [other]) => one - other).flatMap(([, row]) => (row ? [row] : [])))
   }
 }
 
@@ -361,7 +362,7 @@ describe.skipIf(!hasTableReaders())('tables in PyIceberg, DuckDB and Java', { ti
     const timestamp = Date.now()
     await client.produce('raw', [
       { value: Buffer.of(0xff) },
-      { key: 'k', value: Buffer.of(0xfe), timestampMs: timestamp, headers: { trace: '007' } },
+      { key: 'k', value: Buffer.of(0xfe), timestampMs: timestamp, headers: [{ key: 'trace', value: '007' }] },
     ])
     await createTable('raw', { partitionBy: 'day(_kafka.timestamp)' })
     const time = new Date(timestamp).toISOString().replace('Z', '000+00:00')
@@ -480,6 +481,9 @@ describe.skipIf(!hasTableReaders())('tables in PyIceberg, DuckDB and Java', { ti
     )
     await expect(lake.create({ topic: 'x', partitionBy: 'week(' })).rejects.toThrow('partition-by')
     await expect(lake.create({ topic: 'x', settings: { topics: 'y' } })).rejects.toThrow('topics cannot be set')
+    await expect(startTablesProcess(lake.broker.bootstrap, writeSettings({ topics: 'x' }))).rejects.toThrow(
+      'topics cannot be set for all tables',
+    )
   })
 
   test('each user sees only the tables whose topics they may read, also over TLS', async () => {
