@@ -205,6 +205,20 @@ groups:
         annotations:
           summary: "A group makes progress, but is more than ten minutes behind."
           runbook: docs/operate/runbooks.md#ottlaconsumerbehind
+      - alert: OttlaLinkFailed
+        expr: "max by (job, link) (ottla_link_failed_topics) > 0"
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A cluster link has stopped copying a topic."
+          runbook: docs/operate/runbooks.md#ottlalinkfailed
+      - alert: OttlaLinkStalled
+        expr: "sum by (job, link) (ottla_link_stalled_partitions) > 0 or max by (job, link) (ottla_link_sync_problems) > 0"
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A cluster link keeps retrying, so its copy is getting old."
+          runbook: docs/operate/runbooks.md#ottlalinkstalled
       - alert: OttlaClientThrottled
         expr: "rate(kafka_server_quota_throttle_time_ms_total[5m]) > 500"
         for: 15m

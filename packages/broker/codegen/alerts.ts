@@ -293,6 +293,28 @@ const alerts: Readonly<Record<string, Alert>> = {
       'Add members, up to the number of partitions. If only one partition is behind, look for a hot key.',
     ],
   },
+  OttlaLinkFailed: {
+    query: 'max by (job, link) (ottla_link_failed_topics) > 0',
+    during: '1m',
+    severity: 'critical',
+    summary: 'A cluster link has stopped copying a topic.',
+    steps: [
+      '`ottla links describe LINK` names the topic and the cause. The records that were copied are still there.',
+      'Decide whether the copy or the source has the records that you need, and [take over or copy again](links.md#a-failed-topic).',
+    ],
+  },
+  OttlaLinkStalled: {
+    query:
+      'sum by (job, link) (ottla_link_stalled_partitions) > 0 or max by (job, link) (ottla_link_sync_problems) > 0',
+    during: '5m',
+    severity: 'warning',
+    summary: 'A cluster link keeps retrying, so its copy is getting old.',
+    steps: [
+      "`ottla links describe LINK` prints the problems. Check the route to the source, and [the link's file and permissions](links.md#credentials).",
+      "The link continues by itself, unless the source's retention has overtaken it by then.",
+      'If the source is lost, run [`ottla links failover LINK`](links.md#failover).',
+    ],
+  },
   OttlaClientThrottled: {
     query: 'rate(kafka_server_quota_throttle_time_ms_total[5m]) > 500',
     during: '15m',

@@ -9,6 +9,7 @@ import { shareMetrics } from '../src/coordinator/share-metrics.ts'
 import { listenerMetrics, requestPhaseMetrics } from '../src/instruments/request-metrics.ts'
 import { absentMetrics } from '../src/jmx/absent-metrics.ts'
 import { linkMetrics } from '../src/links/copy/link-metrics.ts'
+import { linkSyncMetrics } from '../src/links/link-sync-metrics.ts'
 import { brokerMetrics } from '../src/metrics.ts'
 import { diskUsageMetrics } from '../src/monitoring/disk-usage.ts'
 import { lagMetrics } from '../src/monitoring/lag-metrics.ts'
@@ -36,7 +37,7 @@ const SECTIONS: Readonly<Record<string, readonly Table[]>> = {
   Topics: [topicMetrics],
   Partitions: [partitionMetrics, replicaTotalMetrics, waitMetrics],
   'Tiered storage (only if it is turned on)': [tieringCounters, tieringGauges, tieringMetrics],
-  'Cluster links (only while one exists)': [linkMetrics],
+  'Cluster links (only while one exists)': [linkMetrics, linkSyncMetrics],
   'Consumer group lag': [lagMetrics],
   'Share groups': [shareMetrics],
   'Quotas and client telemetry': [quotaMetrics, telemetryMetrics],

@@ -86,7 +86,7 @@ export interface LinkDescription {
 type Carrier = Pick<ListPartitionReassignmentsResponse, 'errorCode' | 'errorMessage' | 'unknownTags'>
 
 const WAIT_MS = 5_000
-/** The last sync before a promotion can take long, for example with thousands of schemas. */
+/** A command includes a full sync, which can take long with thousands of topics. */
 const COMMAND_TIMEOUT_MS = 60_000
 const SETTINGS = [
   'source',

@@ -63,7 +63,7 @@ function LinkSection({ link }: { link: Link }) {
   const hiddenCount = link.topicCount + link.groupCount - topics.length - groups.length
   return (
     <Section title={name} aside={isOpen && <Cutover link={name} />}>
-      <p class="faint">
+      <p class="faint bar">
         From {link.bootstrapServers}.
         {throttleBytesPerSecond > 0 && ` Throttled to ${size(throttleBytesPerSecond)}/s per broker.`}
         {syncedMs >= 0 && ` Last synced ${dateTime(syncedMs)}.`}
@@ -81,12 +81,14 @@ function LinkSection({ link }: { link: Link }) {
         <Problem key={text} text={text} isMild />
       ))}
       <Table rows={topics} columns={topicColumns(name)} keyOf={(row) => row.name} empty="No topic is linked." />
-      <Table
-        rows={groups}
-        columns={groupColumns}
-        keyOf={(row) => row.groupId}
-        empty="No group offsets are being copied."
-      />
+      <Section title={`Groups of ${name}`}>
+        <Table
+          rows={groups}
+          columns={groupColumns}
+          keyOf={(row) => row.groupId}
+          empty="No group offsets are being copied."
+        />
+      </Section>
       {hiddenCount > 0 && <p class="faint">And {exact(hiddenCount)} more topics and groups.</p>}
     </Section>
   )

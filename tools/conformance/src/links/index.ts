@@ -82,9 +82,10 @@ class Migration {
     await kafka.close()
     await this.#source.dispose()
     await this.#continueOn(ottla, before)
-    await this.#runBlock('ottla links delete')
     this.#note('the password is in no output and no log directory', this.#findPassword())
     await this.#returnToKafka(ottla)
+    await this.#launchTarget(ottlaNode)
+    await this.#runBlock('ottla links delete')
   }
 
   async dispose(): Promise<void> {
@@ -163,6 +164,8 @@ class Migration {
     await Promise.all(this.#target.all.map((node) => node.kill()))
     const kafka = await this.#launchTarget((node) => kafkaNode(VERSIONS[0]!, node))
     this.#compare("Apache Kafka opens Ottla's log directories", await readAll(kafka), records)
+    await kafka.close()
+    await Promise.all(this.#target.all.map((node) => node.kill()))
   }
 
   async #connect(settings: Readonly<Record<string, string>>): Promise<Client> {

@@ -62,6 +62,8 @@ const incidents: Readonly<Record<string, readonly Series[]>> = {
     level(`kafka_consumergroup_lag_seconds{${PARTITION}}`, 5, 700),
     [`kafka_consumergroup_current_offset{${PARTITION}}`, '0+9', '0+9'],
   ],
+  LinkFailed: [level('ottla_link_failed_topics')],
+  LinkStalled: [level('ottla_link_stalled_partitions'), level('ottla_link_sync_problems')],
   ClientThrottled: [rises('kafka_server_quota_throttle_time_ms_total', 45_000)],
 }
 

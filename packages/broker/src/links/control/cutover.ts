@@ -1,4 +1,5 @@
 import { sumLeaderEpochs } from '@ottla/metadata'
+import { endsWithin } from '@ottla/platform'
 import { KafkaError, type Uuid } from '@ottla/protocol'
 import type { LinkedPartitionStatus } from '../link-contract.ts'
 import type { LinkSync } from './link-sync.ts'
@@ -7,6 +8,7 @@ import { type LinkedTopic, listTopics, stepTopics } from './stored-links.ts'
 
 type Ending = 'promoting' | 'failing-over'
 
+const SCHEMAS_WAIT_MS = 5_000
 const RETRY_MS = 50
 const RETRY_MAX_MS = 1_000
 
@@ -20,6 +22,7 @@ export class Cutover {
   readonly #ends = new Map<Uuid, { readonly offsets: string; readonly sinceMs: number }>()
   /** The obstacles of each running loop. A failover has its own loop, so that it never waits for the source. */
   readonly #finishing = new Map<Ending, string[]>()
+  #schemas: { readonly startedMs: number; readonly problems: Promise<string[]> } | undefined
 
   constructor(sync: LinkSync) {
     this.#sync = sync
@@ -43,7 +46,7 @@ export class Cutover {
       if (early.length > 0) return early
       const problems = [
         ...(await sync.syncMetadata((name) => names?.includes(name) ?? true)),
-        ...(await sync.syncSchemas(true)),
+        ...(await this.#syncSchemas(copying())),
       ]
       if (problems.length > 0) return problems
       // The sync took time, and may have added topics or partitions.
@@ -123,6 +126,17 @@ export class Cutover {
         return obstacle === undefined ? [] : [`${topic.name}-${partition} ${obstacle}`]
       })
     })
+  }
+
+  /** A large registry takes longer than one command, so a later attempt uses the sync if no records have arrived since. */
+  async #syncSchemas(topics: readonly LinkedTopic[]): Promise<string[]> {
+    const { clock } = this.#sync.context.platform
+    this.#schemas ??= { startedMs: clock.monotonicMs(), problems: this.#sync.syncSchemas(true) }
+    const { startedMs, problems } = this.#schemas
+    const waiting = ['the schemas are being compared']
+    if (!(await endsWithin(clock, SCHEMAS_WAIT_MS, problems))) return waiting
+    this.#schemas = undefined
+    return topics.some(({ id }) => (this.#ends.get(id)?.sinceMs ?? 0) > startedMs) ? waiting : problems
   }
 
   async #finishAll(state: Ending): Promise<void> {

@@ -1,4 +1,4 @@
-import { AssertionError, messageOf, shorten } from '@ottla/platform'
+import { AssertionError, maskUrlPasswords, messageOf, shorten } from '@ottla/platform'
 
 const SHOWN_MAX = 20
 const LENGTH_MAX = 2_000
@@ -9,7 +9,7 @@ export async function collectProblems(subject: string, step: () => Promise<reado
     return [...(await step())]
   } catch (error) {
     if (error instanceof AssertionError) throw error
-    return [`${subject}: ${messageOf(error)}`]
+    return [`${subject}: ${maskUrlPasswords(messageOf(error))}`]
   }
 }
 

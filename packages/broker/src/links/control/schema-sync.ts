@@ -16,6 +16,9 @@ interface SchemaVersion {
   readonly [field: string]: unknown
 }
 
+/** How many subjects are read at once. The source's registry may be far away. */
+const CONCURRENCY = 8
+
 /** Opens a link's two registries for the duration of `use`. */
 export async function withRegistries<T>(
   context: LinkContext,
@@ -60,14 +63,14 @@ export class SchemaSync {
     const subjects = await source.request<string[]>('GET', '/subjects?deleted=true&subjectPrefix=%3A*%3A')
     const versions = new Map<string, number[]>()
     const added: SchemaVersion[] = []
-    for (const subject of subjects) {
+    await forEachConcurrently(subjects, async (subject) => {
       const all = (await find<number[]>(source, `${versionsPath(subject)}?deleted=true`)) ?? []
       versions.set(subject, all)
       for (const version of all.filter((each) => !this.#copied.has(`${each} ${subject}`))) {
         const schema = await source.request<SchemaVersion>('GET', `${versionsPath(subject)}/${version}?deleted=true`)
         added.push({ ...schema, subject })
       }
-    }
+    })
     const problems: string[] = []
     // A schema's references are older than the schema, so the order of ids copies them first.
     for (const schema of added.sort((one, other) => one.id - other.id)) {
@@ -78,10 +81,10 @@ export class SchemaSync {
         )),
       )
     }
-    for (const [subject, all] of versions) {
-      if (isStopped()) break
+    await forEachConcurrently([...versions], async ([subject, all]) => {
+      if (isStopped()) return
       problems.push(...(await collectProblems(`subject ${subject}`, () => this.#complete(registries, subject, all))))
-    }
+    })
     return problems
   }
 
@@ -134,6 +137,11 @@ export class SchemaSync {
     this.#completed.set(subject, summary)
     return []
   }
+}
+
+async function forEachConcurrently<Item>(items: readonly Item[], each: (item: Item) => Promise<void>): Promise<void> {
+  for (let start = 0; start < items.length; start += CONCURRENCY)
+    await Promise.all(items.slice(start, start + CONCURRENCY).map(each))
 }
 
 function versionsPath(subject: string): string {

@@ -1,0 +1,430 @@
+import { STANDARD_AUTHORIZER } from '@ottla/broker-config'
+import { Client, type LinkSettings, succeeded } from '@ottla/client'
+import { Connection } from '@ottla/client/connection'
+import { overwriteContent } from '@ottla/platform'
+import { World } from '@ottla/platform/simulated'
+import { asExtension, errorCodes } from '@ottla/protocol'
+import { describeLogDirsApi, initProducerIdApi, joinGroupApi, voteApi } from '@ottla/protocol/messages'
+import { linkPeerQuery } from '@ottla/protocol/records'
+import { expect, it } from 'vitest'
+import { plainSettings } from '../../testing/secure-settings.ts'
+import { SimulatedBroker } from '../../testing/simulated-broker.ts'
+import { SimulatedCluster } from '../../testing/simulated-cluster.ts'
+
+type Settings = Record<string, string>
+
+const PLACE = { topic: 'orders', partition: 0 }
+const ORDERS = { type: 'topic', name: 'orders' } as const
+const SMALL = {
+  'offsets.topic.num.partitions': '2',
+  'transaction.state.log.num.partitions': '1',
+  'group.initial.rebalance.delay.ms': '0',
+}
+const AUTHORIZER = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'super.users': 'User:ANONYMOUS' }
+const WITH_LOGIN = {
+  listeners: 'PLAINTEXT://source:9092,SASL_PLAINTEXT://source:9094,CONTROLLER://source:9093',
+  'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+  'sasl.enabled.mechanisms': 'PLAIN',
+  ...plainSettings('SASL_PLAINTEXT', ['link']),
+}
+
+/** A source with ten records in `orders`, and an empty target. */
+class Scene {
+  readonly world: World
+  readonly source: SimulatedBroker
+  readonly target: SimulatedCluster
+  readonly old: Client
+  readonly client: Client
+
+  constructor(world: World, source: SimulatedBroker, target: SimulatedCluster) {
+    const { platform } = world.node('clients')
+    this.world = world
+    this.source = source
+    this.target = target
+    this.old = new Client({ bootstrapServers: 'source:9092', platform })
+    this.client = new Client({
+      bootstrapServers: [...target.nodes.keys()].map((id) => `node-${id}:9092`),
+      platform,
+      retryTimeoutMs: 60_000,
+    })
+  }
+
+  get links() {
+    return this.client.admin.links
+  }
+
+  readonly link = (settings: LinkSettings = {}) =>
+    this.links.create({ name: 'old', topics: ['orders'], ...settings, source: settings.source ?? 'source:9092' })
+  /** Lets a few syncs pass, and describes the link. */
+  readonly settle = () => this.world.sleep(4_000).then(() => this.links.describe('old'))
+  readonly commit = (offset: number) =>
+    this.old.admin.groups.commit('billing', [{ ...PLACE, offset, leaderEpoch: 0, metadata: `at ${offset}` }])
+  readonly committed = async () => (await this.client.admin.groups.committed('billing'))[0]?.offset
+  readonly write = (client: Client, topic = 'orders') => client.produce(topic, [{ partition: 0, value: 'new' }])
+  readonly writeFile = (lines: readonly string[]) =>
+    overwriteContent(this.target.node(1).node.platform.disk, '/old.properties', Buffer.from(lines.join('\n')))
+}
+
+async function play(
+  options: { source?: Settings; target?: Settings; ids?: number[] },
+  act: (scene: Scene) => Promise<void>,
+) {
+  const { ids = [1] } = options
+  const world = new World(1)
+  const source = await SimulatedBroker.prepare(world, { name: 'source', settings: { ...SMALL, ...options.source } })
+  const factors = {
+    'default.replication.factor': String(ids.length),
+    'offsets.topic.replication.factor': String(ids.length),
+  }
+  const settings = {
+    ...SMALL,
+    ...factors,
+    'cluster.link.sync.interval.ms': '1000',
+    'cluster.link.config.dir': '/',
+    ...options.target,
+  }
+  const target = await SimulatedCluster.prepare(world, { controllerIds: ids, brokerIds: ids, settings })
+  await world.run(async () => {
+    await Promise.all([source.start(), target.start()])
+    const scene = new Scene(world, source, target)
+    succeeded(
+      await scene.old.admin.topics.create([{ name: 'orders', partitions: 2, configs: { 'segment.ms': '900000' } }]),
+    )
+    for (let count = 0; count < 10; count++) await scene.write(scene.old)
+    await act(scene)
+  })
+}
+
+const LOGIN = (password: string) => [
+  'bootstrap.servers=source:9094',
+  'security.protocol=SASL_PLAINTEXT',
+  'sasl.mechanism=PLAIN',
+  `sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="link" password="${password}";`,
+]
+
+it("follows new topics, partitions and settings, including the source's default retention", () =>
+  play({ source: { 'log.retention.ms': '-1' } }, async ({ old, client, link, settle }) => {
+    const set = (on: Client, name: string, value: string) =>
+      on.admin.configs.alter([{ resource: ORDERS, changes: [{ name, operation: 'set', value }] }]).then(succeeded)
+    await link({ topicPattern: '.*s' })
+    await old.admin.topics.create([{ name: 'refunds' }, { name: 'stock' }, { name: '_schemas' }])
+    await old.admin.topics.createPartitions([{ topic: 'orders', count: 3 }])
+    await old.admin.configs.alter([{ resource: ORDERS, changes: [{ name: 'segment.ms', operation: 'delete' }] }])
+    await set(old, 'message.timestamp.type', 'LogAppendTime')
+    await set(old, 'unclean.leader.election.enable', 'true')
+    await set(client, 'min.insync.replicas', '1')
+    expect(await settle()).toMatchObject({
+      topics: [{ name: 'orders', partitions: [{}, {}, {}], lag: 0 }, { name: 'refunds' }],
+      notes: ['these topic settings are not copied: unclean.leader.election.enable'],
+      problems: [],
+    })
+    const own = succeeded(await client.admin.configs.describe([ORDERS]))[0]!.settings.filter(
+      ({ source }) => source === 'topic',
+    )
+    expect(own.map(({ name, value }) => `${name}=${value}`).sort()).toEqual([
+      'message.timestamp.type=LogAppendTime',
+      'min.insync.replicas=1',
+      'retention.ms=-1',
+    ])
+    await expect(set(client, 'retention.ms', '5')).rejects.toThrow('follows the source of link old')
+    await expect(client.admin.topics.createPartitions([{ topic: 'orders', count: 9 }]).then(succeeded)).rejects.toThrow(
+      'follows the source',
+    )
+  }))
+
+it('copies offsets up to the end of the copy, follows a reset, and stops at the promotion', () =>
+  play({}, async ({ client, links, link, settle, commit, committed }) => {
+    await commit(15)
+    await link()
+    expect([(await settle()).groups, await committed()]).toMatchObject([
+      [{ groupId: 'billing', state: 'behind', lag: 5 }],
+      10,
+    ])
+    await commit(3)
+    await links.promote('old', { stillMs: 0 })
+    await commit(9)
+    await settle()
+    const topicId = (await client.topic('orders')).id!
+    const delayed = {
+      groups: [{ groupId: 'billing', topics: [{ topicId, state: 'promoting', partitions: [{ committedOffset: 1 }] }] }],
+    }
+    await client.send(describeLogDirsApi, { topics: [], unknownTags: asExtension(linkPeerQuery, delayed) })
+    expect(await client.admin.groups.committed('billing')).toEqual([
+      { ...PLACE, offset: 3, leaderEpoch: undefined, metadata: 'at 3' },
+    ])
+  }))
+
+it('keeps the offsets of a consumer that has moved early, and declines while its group blocks newer ones', () =>
+  play({}, async ({ client, links, link, settle, commit, committed }) => {
+    await commit(2)
+    await link()
+    await client.admin.groups.commit('billing', [{ ...PLACE, offset: 6, leaderEpoch: 0 }])
+    expect([(await settle()).groups[0]?.state, await committed()]).toEqual(['ahead', 6])
+    const join = {
+      groupId: 'billing',
+      sessionTimeoutMs: 60_000,
+      rebalanceTimeoutMs: 60_000,
+      protocolType: 'consumer',
+      protocols: [{ name: 'range' }],
+    }
+    await client.send(joinGroupApi, join, { versionMax: 3 })
+    await commit(8)
+    await expect(links.promote('old', { timeoutMs: 4_000 })).rejects.toThrow(
+      'group billing has members in this cluster',
+    )
+  }))
+
+it('declines while the source is written to or has an open transaction, and promotes topics one at a time', () =>
+  play({}, async ({ old, client, links, link, settle, write }) => {
+    await write(old, 'payments')
+    await link({ topics: ['orders', 'payments'] })
+    await expect(links.promote('old', { timeoutMs: 1_000 })).rejects.toThrow('have not been still')
+    await old.producer({ transactionalId: 'pay' }).transaction(async (transaction) => {
+      await transaction.send('payments', { value: 'open' })
+      await expect(links.promote('old', { timeoutMs: 1_500 })).rejects.toThrow(
+        'payments on the source have not been still',
+      )
+      await expect(links.promote('old', { timeoutMs: 4_000 })).rejects.toThrow('payments-0 has an open transaction')
+      await links.promote('old', { topics: ['orders'] })
+    })
+    await write(client)
+    await expect(write(client, 'payments')).rejects.toThrow()
+    await expect(links.delete('old')).rejects.toThrow('payments')
+    expect(await settle()).toMatchObject({ isClosed: false, topics: [{ state: 'promoted' }, { state: 'copying' }] })
+    for (const _ of [1, 2])
+      expect((await links.promote('old')).topics).toMatchObject(
+        Array(2).fill({ state: 'promoted', lag: 0, cause: null }),
+      )
+    await links.delete('old')
+    await write(client, 'payments')
+    expect(await links.list()).toEqual([])
+  }))
+
+it('does not copy a promoted topic again when it is deleted', () =>
+  play({}, async ({ client, links, link, settle }) => {
+    await link({ topicPattern: '.*' })
+    await links.promote('old', { topics: ['orders'] })
+    await client.admin.topics.delete(['orders'])
+    expect(await settle()).toMatchObject({ topics: [], problems: [] })
+    await links.delete('old')
+    expect((await link()).topics).toMatchObject([{ state: 'copying' }])
+  }))
+
+it('takes along a topic and a partition that appear just before the promotion', () =>
+  play({ target: { 'cluster.link.sync.interval.ms': '3600000' } }, async ({ old, links, link, write }) => {
+    await link({ topicPattern: '.*' })
+    await write(old, 'refunds')
+    await old.admin.topics.createPartitions([{ topic: 'orders', count: 3 }])
+    expect((await links.promote('old')).topics).toMatchObject([
+      { partitions: [{}, {}, {}] },
+      { state: 'promoted', partitions: [{ copiedOffset: 1 }] },
+    ])
+  }))
+
+it("hands out none of the source's producer ids after a promotion, even from a cached block", () =>
+  play({}, async ({ old, client, links, link }) => {
+    const nextId = async (on: Client) => (await on.send(initProducerIdApi, { transactionalId: null })).producerId
+    await nextId(client)
+    for (let count = 0; count < 5; count++) await nextId(old)
+    await old.producer().send('orders', { value: 'idempotent' })
+    await link()
+    await links.promote('old')
+    expect(await nextId(client)).toBe(await nextId(old))
+  }))
+
+it('fails over without the source, and still says what is missing after a restart', () =>
+  play({}, async ({ old, client, source, target, links, link, settle, write }) => {
+    await link({ throttleBytesPerSecond: 1_000 })
+    for (let count = 0; count < 12; count++) await old.produce('orders', [{ partition: 0, value: 'x'.repeat(900_000) }])
+    await settle()
+    source.crash()
+    await expect(links.promote('old', { timeoutMs: 1_000 })).rejects.toThrow('cannot start')
+    const { lag, cause, partitions } = (await links.failover('old')).topics[0]!
+    expect(lag).toBe(22 - partitions[0]!.copiedOffset)
+    expect(cause).toMatch(`partition 0 lacks the offsets ${22 - lag} to 21; the source did not respond`)
+    await write(client)
+    await target.stop()
+    await target.start()
+    expect((await links.failover('old')).topics).toMatchObject([{ lag, cause }])
+  }))
+
+it('finishes a promotion without another command after the coordinator has crashed', () =>
+  play({ ids: [1, 2, 3] }, async ({ client, target, links, link, settle, commit, committed, write }) => {
+    await link()
+    await commit(4)
+    await settle()
+    await expect(links.promote('old', { stillMs: 0, timeoutMs: 0 })).rejects.toThrow('in the state promoting')
+    target.node(1).kill()
+    await commit(7)
+    await target.until('the topic is promoted', async () => (await settle()).topics[0]?.state === 'promoted')
+    expect(await committed()).toBe(7)
+    await write(client)
+  }))
+
+it.each(['deleted', 'deleted and created again'])(
+  'fails a topic that is %s on the source, and copies it again once it is deleted here',
+  (event) =>
+    play({}, async ({ old, client, links, link, settle, commit, committed }) => {
+      await commit(8)
+      await link()
+      await settle()
+      await old.admin.topics.delete(['orders'])
+      const create = () => old.admin.topics.create([{ name: 'orders', partitions: 2 }])
+      if (event !== 'deleted') await create().then(() => commit(0))
+      expect((await settle()).topics).toMatchObject([
+        { state: 'failed', cause: expect.stringContaining(`was ${event} on the source. To keep`) },
+      ])
+      expect([(await client.admin.partitions.bounds(PLACE)).latest, await committed()]).toEqual([10, 8])
+      await expect(links.promote('old')).rejects.toThrow('has failed')
+      await create()
+      await client.admin.topics.delete(['orders'])
+      expect((await settle()).topics).toMatchObject([{ state: 'copying', lag: 0 }])
+    }),
+)
+
+it('sends credentials only to the addresses in their file, and quotes them in no error', () =>
+  play({ source: WITH_LOGIN }, async ({ link, settle, writeFile }) => {
+    const attempt = async (lines: readonly string[], source = 'source:9094') => {
+      await writeFile(lines)
+      const message = await link({ source }).then(() => 'created', String)
+      expect(message).not.toMatch('hunter2')
+      return message
+    }
+    await expect(link({ source: 'source:9094' })).rejects.toThrow('put old.properties in cluster.link.config.dir')
+    expect(await attempt(LOGIN('hunter2'), 'source:9094,source:9092')).toMatch('must list source:9092')
+    expect(await attempt(LOGIN('hunter2'))).toMatch('cannot use the source')
+    expect(await attempt(LOGIN('hunter2" hunter2'))).toMatch('sasl.jaas.config')
+    expect(await attempt([...LOGIN('x'), 'hunter2'])).toMatch('unknown setting as its entry 5')
+    expect(await attempt([], 'ann:hunter2@source:9094')).toMatch('HOST:PORT')
+    expect(await attempt(LOGIN('link-secret'))).toBe('created')
+    expect(await settle()).toMatchObject({ problems: [], topics: [{ lag: 0 }] })
+  }))
+
+it('does not take a topic for deleted when it loses the permission to see it', () =>
+  play({ source: { ...WITH_LOGIN, ...AUTHORIZER } }, async ({ old, link, settle, writeFile, write }) => {
+    const acl = { resourceType: 'topic', resourceName: 'orders', principal: 'User:link', permission: 'allow' } as const
+    const grant = () =>
+      old.admin.acls.create([
+        { ...acl, operation: 'read' },
+        { ...acl, operation: 'describe-configs' },
+      ])
+    await grant()
+    await writeFile(LOGIN('link-secret'))
+    await link({ source: 'source:9094' })
+    await old.admin.acls.delete([{}])
+    await write(old)
+    expect((await settle()).problems[0]).toMatch('may not describe it')
+    await grant()
+    await settle()
+    expect(await settle()).toMatchObject({ problems: [], topics: [{ state: 'copying', lag: 0 }] })
+  }))
+
+it('copies the relevant ACLs, removes only its own copies, and stops at the promotion', () =>
+  play({ source: AUTHORIZER, target: AUTHORIZER }, async ({ old, client, links, link, settle }) => {
+    const acl = (user: string, more = {}) =>
+      ({
+        resourceType: 'topic',
+        resourceName: 'orders',
+        principal: `User:${user}`,
+        operation: 'all',
+        permission: 'allow',
+        ...more,
+      }) as const
+    const users = () =>
+      settle().then(async () => (await client.admin.acls.list()).map(({ principal }) => principal.slice(5)).sort())
+    await client.admin.acls.create([acl('own')])
+    await old.admin.acls.create([
+      acl('own'),
+      acl('writer'),
+      acl('reader', { resourceType: 'group' }),
+      acl('denied', { resourceName: 'ord', patternType: 'prefixed', permission: 'deny' }),
+      acl('other', { resourceName: 'stock' }),
+      acl('admin', { resourceType: 'cluster', resourceName: 'kafka-cluster' }),
+    ])
+    await link({ syncsAcls: true })
+    expect(await users()).toEqual(['denied', 'own', 'reader', 'writer'])
+    await old.admin.acls.delete([{ principal: 'User:own' }, { principal: 'User:writer' }])
+    await links.promote('old')
+    await old.admin.acls.delete([{}])
+    expect(await users()).toEqual(['denied', 'own', 'reader'])
+  }))
+
+it('picks up a corrected password without a restart', () =>
+  play({ source: WITH_LOGIN }, async ({ old, target, link, settle, writeFile, write }) => {
+    await writeFile(LOGIN('link-secret'))
+    await link({ source: 'source:9094' })
+    await writeFile(LOGIN('expired'))
+    await target.stop()
+    await target.start()
+    await write(old)
+    expect((await settle()).isSourceReachable).toBe(false)
+    await writeFile(LOGIN('link-secret'))
+    await target.until(
+      'the record is copied',
+      async () => (await settle()).topics[0]?.partitions[0]?.copiedOffset === 11,
+    )
+  }))
+
+it('follows and promotes a topic with more partitions than one change can hold', () =>
+  play({}, async ({ old, links, link }) => {
+    succeeded(await old.admin.topics.createPartitions([{ topic: 'orders', count: 4_001 }]))
+    await link()
+    expect((await links.promote('old')).topics[0]?.partitions).toHaveLength(4_001)
+  }))
+
+it('needs permissions on the cluster', () =>
+  play(
+    { target: { 'authorizer.class.name': STANDARD_AUTHORIZER, 'allow.everyone.if.no.acl.found': 'true' } },
+    async ({ client, links, link }) => {
+      const acl = {
+        resourceType: 'cluster',
+        resourceName: 'kafka-cluster',
+        principal: 'User:ANONYMOUS',
+        permission: 'allow',
+      } as const
+      await client.admin.acls.create([{ ...acl, operation: 'describe' }])
+      expect(await links.list()).toEqual([])
+      await expect(link()).rejects.toMatchObject({ errorName: 'CLUSTER_AUTHORIZATION_FAILED' })
+      const { errorCode } = await client.send(describeLogDirsApi, { unknownTags: asExtension(linkPeerQuery, {}) })
+      expect(errorCode).toBe(errorCodes.CLUSTER_AUTHORIZATION_FAILED)
+    },
+  ))
+
+it('gives no vote to a controller without links while a link exists', () =>
+  play({ ids: [1, 2, 3] }, async ({ world, link }) => {
+    const connection = await Connection.open({
+      ...world.node('candidate').platform,
+      host: 'node-1',
+      port: 9093,
+      clientId: 'old',
+    })
+    const request = {
+      voterId: 1,
+      topics: [{ topicName: '__cluster_metadata', partitions: [{ replicaId: 2, replicaEpoch: 1, preVote: true }] }],
+    }
+    expect((await connection.send(voteApi, request)).errorCode).toBe(errorCodes.NONE)
+    await link()
+    expect((await connection.send(voteApi, request)).errorCode).toBe(errorCodes.INVALID_REQUEST)
+  }))
+
+it('rejects bad links with the cause, and stores none of them', () =>
+  play({}, async ({ client, links, link, write }) => {
+    const cases: [object, string][] = [
+      [{ name: '../old' }, "a link's name"],
+      [{ source: 'source' }, 'is not host:port'],
+      [{ source: 'source:1' }, 'cannot use the source'],
+      [{ topics: [] }, 'needs topics'],
+      [{ topics: ['oders'] }, 'topic oders is not on the source'],
+      [{ topics: ['__consumer_offsets'] }, 'internal topic'],
+      [{ topicPattern: '(' }, 'The topic pattern'],
+      [{ syncsAcls: true }, 'no authorizer'],
+      [{ syncsSchemas: true }, 'schema.registry.url'],
+      [{ throttleBytesPerSecond: -5 }, 'at least 0'],
+      [{ topic: 'orders' }, 'not an option'],
+    ]
+    for (const [settings, message] of cases) await expect(link(settings)).rejects.toThrow(message)
+    await write(client)
+    await expect(link()).rejects.toThrow('already exists in this cluster')
+    await expect(link({ source: 'node-1:9092' })).rejects.toThrow("this cluster's id")
+    await expect(links.promote('old')).rejects.toThrow('there is no link old')
+  }))
