@@ -10,6 +10,8 @@ export interface TopicProgress {
   readonly clusterId: string
   /** The offset of the next record, by partition. */
   readonly offsets: Readonly<Record<number, number>>
+  /** For upserts from a compacted topic: the time at which each partition last had no unread records. */
+  readonly caughtUpMs?: Readonly<Record<number, number>>
 }
 
 /** An event that an operator should know of. */

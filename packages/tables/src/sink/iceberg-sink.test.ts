@@ -1,3 +1,5 @@
+import { SimulatedBroker } from '@ottla/broker/testing'
+import { Client } from '@ottla/client'
 import { RemoteStorageError } from '@ottla/tiered-storage'
 import { describe, expect, it } from 'vitest'
 import { rewriteAsOtherWriter } from '../testing/other-writer.ts'
@@ -121,6 +123,36 @@ describe('appends', () => {
 })
 
 describe('upserts', () => {
+  it(
+    'stop at missing offsets after lagging for longer than tombstones stay, but not after being idle',
+    { tags: 'slow' },
+    () =>
+      SinkScene.run(
+        async (scene) => {
+          const producer = scene.client.producer({ transactionalId: 'shop' })
+          const writeWhileStopped = async (id: number, stoppedMs: number) => {
+            await scene.stop()
+            // To a consumer, a transaction marker looks like a removed tombstone.
+            await producer.transaction((transaction) =>
+              transaction.send('orders', { key: String(id), value: `{"id":${id}}` }),
+            )
+            await scene.world.sleep(stoppedMs)
+            await scene.start()
+          }
+          await scene.start()
+          await scene.send(['1', { id: 1 }])
+          await scene.world.sleep(80_000)
+          await writeWhileStopped(2, 1000)
+          await writeWhileStopped(3, 80_000)
+          expect(scene.failure).toContain('tombstones before offset 5 may have been missed')
+          expect(await scene.ids()).toEqual([1, 2])
+          await scene.start({ 'tables.on.gap': 'continue' })
+          expect([await scene.ids(), scene.progress.gaps!.length]).toEqual([[1, 2, 3], 1])
+        },
+        { configs: { 'cleanup.policy': 'compact', 'delete.retention.ms': '70000' } },
+      ),
+  )
+
   scenario(
     'delete the key of a tombstone from every routed table',
     async (scene) => {
@@ -170,8 +202,10 @@ describe('upserts', () => {
     ])
     expect(scene.progress.gaps).toBeUndefined()
     await scene.send(event('c', 4), truncate, event('c', 1, { body: UNCHANGED }))
+    expect(scene.failure).toContain('neither in their change event')
+    await scene.start({ 'tables.on.gap': 'continue' })
     expect(await scene.rows()).toMatchObject([{ id: 1, body: null }])
-    expect(scene.progress.gaps![0]!.message).toContain('1 rows have null')
+    expect(scene.progress.gaps![0]!.message).toContain('1 rows lack')
   })
 
   scenario(
@@ -235,6 +269,24 @@ describe('a record that cannot be written', () => {
 })
 
 describe('the position', () => {
+  it('follows a linked topic through its promotion', { tags: 'slow' }, () =>
+    SinkScene.run(async (scene) => {
+      await (
+        await SimulatedBroker.prepare(scene.world, { name: 'source', clusterId: 'c291cmNlLWNsdXN0ZXItMQ' })
+      ).start()
+      const source = new Client({ bootstrapServers: 'source:9092', platform: scene.platform })
+      await source.produce('linked', [{ value: '{"id":1}' }])
+      await scene.client.admin.links.create({ name: 'link', source: 'source:9092', topics: ['linked'] })
+      await scene.settle()
+      await scene.start({ topics: 'linked', 'iceberg.tables': 'default.orders' })
+      await source.produce('linked', [{ value: '{"id":2}' }])
+      await scene.client.admin.links.promote('link')
+      await scene.client.produce('linked', [{ value: '{"id":3}' }])
+      await scene.settle()
+      expect([await scene.ids(), scene.failure, scene.progress.gaps]).toEqual([[1, 2, 3], undefined, undefined])
+    }),
+  )
+
   scenario('survives a lost commit response', async (scene) => {
     let losses = 2
     scene.intercept = async (step, request) => {

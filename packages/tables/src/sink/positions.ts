@@ -97,7 +97,7 @@ export function reconcile(
       if (gap !== undefined) gaps.push(gap.message)
       offsets[partition] = gap?.offset ?? offset
     }
-    entries.set(topic, { topic, topicId, clusterId, offsets })
+    entries.set(topic, { ...(!isNew && known), topic, topicId, clusterId, offsets })
   }
   return { progress: { ...stored, topics: [...entries.values()] }, gaps }
 }

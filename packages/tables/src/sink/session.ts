@@ -5,7 +5,7 @@ import { DeadLetters } from './dead-letters.ts'
 import { findGap, gapError } from './positions.ts'
 import { compileRouter, listTables } from './router.ts'
 import { defaultTableOf } from './sink-config.ts'
-import { type Cursor, describeTopics, type SourceTopic, verifyTopics } from './source-topics.ts'
+import { type Cursor, describeTopics, moveCursor, type SourceTopic, verifyTopics } from './source-topics.ts'
 import { TableLedger } from './table-ledger.ts'
 import { describeMissingTable, TableWriter, type WriterHost } from './table-writer.ts'
 
@@ -45,7 +45,7 @@ export class Session {
             context.platform.clock,
             (label) => this.#writers.get(label)!.isUpsert,
           )
-    this.cursors = context.assignment().map(({ topic, partition }) => ({ topic, partition, offset: 0 }))
+    this.cursors = context.assignment().map(({ topic, partition }) => ({ topic, partition, offset: 0, skippedTo: 0 }))
     for (const cursor of this.cursors) {
       if (!this.#byTopic.has(cursor.topic))
         this.#byTopic.set(cursor.topic, { cursors: [], tables: listTables(config, cursor.topic) })
@@ -96,7 +96,7 @@ export class Session {
       const { cursors, tables: listed } = this.#byTopic.get(record.originalTopic)!
       const cursor = cursors[record.originalPartition]!
       const tables = this.#route === undefined ? listed : this.#route(record)
-      cursor.offset = record.originalOffset
+      moveCursor(cursor, record.originalOffset)
       if (tables instanceof Error) await this.#reject(this.#writers.get(listed[0]!), record, tables)
       else if (tables.length === 0) this.#logger.warn({ ...cursor }, 'skipped a record that matches no route')
       else
@@ -107,7 +107,7 @@ export class Session {
         }
       cursor.offset += 1
     }
-    for (const cursor of this.cursors) cursor.offset = reader.position(cursor)
+    for (const cursor of this.cursors) moveCursor(cursor, reader.position(cursor))
   }
 
   async commit(): Promise<void> {

@@ -61,7 +61,7 @@ export const sinkSettings = {
     .enum(['stop', 'continue', 'keep-offsets'])
     .default('stop')
     .describe(
-      'What happens if unread records were deleted or the topic was re-created. `continue` records the gap in the table, and reads a new topic from its start. `keep-offsets` is for a copy of the topic with the same offsets.',
+      'What happens if unread records or tombstones were deleted, an unchanged large value is unknown, or the topic was re-created. `continue` records the gap in the table, and reads a new topic from its start. `keep-offsets` is for a copy of the topic with the same offsets.',
     ),
   'tables.buffer.bytes': z
     .int()

@@ -16,6 +16,13 @@ export interface SourceTopic {
 /** An assigned partition. All of its records from the session's start up to `offset` are buffered or committed. */
 export interface Cursor extends TopicPartition {
   offset: number
+  /** The end of the last range of offsets without records. */
+  skippedTo: number
+}
+
+export function moveCursor(cursor: Cursor, offset: number): void {
+  if (offset > cursor.offset) cursor.skippedTo = offset
+  cursor.offset = offset
 }
 
 export async function describeTopics(client: Client, assigned: readonly TopicPartition[]): Promise<SourceTopic[]> {
@@ -46,11 +53,21 @@ export async function verifyTopics({ admin }: Client, topics: readonly SourceTop
   }
 }
 
-export async function isCompacted({ admin }: Client, topic: string): Promise<boolean> {
-  const outcomes = await admin.configs.describe([{ type: 'topic', name: topic }], { names: ['cleanup.policy'] })
-  if (outcomes[0]?.error?.errorName === 'TOPIC_AUTHORIZATION_FAILED')
-    throw new PermanentError(
-      `cannot tell whether ${topic} is compacted; allow DescribeConfigs on it, or set tables.mode to append or upsert`,
-    )
-  return succeeded(outcomes)[0]!.settings.some(({ value }) => value?.includes('compact'))
+/** Returns `delete.retention.ms`, Infinity if the topic is not compacted, or undefined without permission to ask. */
+export async function readTombstoneRetention({ admin }: Client, topic: string): Promise<number | undefined> {
+  const names = ['cleanup.policy', 'delete.retention.ms']
+  const outcomes = await admin.configs.describe([{ type: 'topic', name: topic }], { names })
+  if (outcomes[0]?.error?.errorName === 'TOPIC_AUTHORIZATION_FAILED') return undefined
+  const [policy, retentionMs] = names.map(
+    (wanted) => succeeded(outcomes)[0]!.settings.find(({ name }) => name === wanted)?.value,
+  )
+  return policy?.includes('compact') ? Number(retentionMs ?? 0) : Infinity
+}
+
+export async function isCompacted(client: Client, topic: string): Promise<boolean> {
+  const retentionMs = await readTombstoneRetention(client, topic)
+  if (retentionMs !== undefined) return retentionMs !== Infinity
+  throw new PermanentError(
+    `cannot tell whether ${topic} is compacted; allow DescribeConfigs on it, or set tables.mode to append or upsert`,
+  )
 }

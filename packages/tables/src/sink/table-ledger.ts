@@ -100,8 +100,8 @@ export class TableLedger {
     }
   }
 
-  noteCommit(): void {
-    this.#adopt(this.advance(this.progress))
+  noteCommit(progress: Progress): void {
+    this.#adopt(progress)
     this.#rejectedCount = 0
   }
 

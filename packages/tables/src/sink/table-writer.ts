@@ -10,11 +10,12 @@ import { type IndexBudget, KeyIndex } from '../table/key-index.ts'
 import { Maintenance } from '../table/maintenance.ts'
 import { FencedError, Table, type TableOptions } from '../table/table.ts'
 import { designTable } from './new-table.ts'
-import { withGaps } from './positions.ts'
+import { gapError, withGaps } from './positions.ts'
 import { findKeyColumns, missingKeyError, RowBatch } from './row-batch.ts'
 import { parseTableLabel, type SinkConfig, type TableConfig } from './sink-config.ts'
 import { isCompacted, verifyTopics } from './source-topics.ts'
 import { CREATOR_PROPERTY, type TableLedger } from './table-ledger.ts'
+import { TombstoneWatch } from './tombstone-watch.ts'
 
 const MODE_PROPERTY = 'ottla.mode'
 
@@ -35,6 +36,7 @@ export class TableWriter {
   readonly #host: WriterHost
   readonly #options: TableOptions
   readonly #beforeCommit: () => Promise<void>
+  readonly #tombstones: TombstoneWatch
   #table: Table | undefined
   #index: KeyIndex | undefined
   #batch: RowBatch | undefined
@@ -48,6 +50,7 @@ export class TableWriter {
     }
     this.config = config
     this.#host = host
+    this.#tombstones = new TombstoneWatch(host.context, host.config.intervalMs)
     this.#beforeCommit = beforeCommit
     this.#mode = config.mode
     this.#options = {
@@ -146,32 +149,35 @@ export class TableWriter {
       if (await this.load()) throw new FencedError(`another writer has created ${this.config.label}`)
       return
     }
-    if (this.sizeBytes > 0 || this.ledger.hasNews) await this.#commitBatch(table)
+    const gaps = this.isUpsert && !this.#host.config.isDynamic ? await this.#tombstones.inspect(this.ledger) : []
+    if (this.sizeBytes > 0 || this.ledger.hasNews || this.#tombstones.isStale) await this.#commitBatch(table, gaps)
     else this.ledger.check(table, await table.refresh())
     if (!this.#batch?.isCurrent) this.#batch = undefined
   }
 
-  async #commitBatch(table: Table): Promise<void> {
+  async #commitBatch(table: Table, gaps: string[]): Promise<void> {
     const { ledger } = this
     const { clock, logger } = table.platform
     await verifyTopics(this.#host.context.reader!.client, ledger.topics)
     const added = (await this.#batch?.flush()) ?? []
     const upserts = this.#batch?.upserts
-    const gaps = upserts?.incompleteCount
-      ? [
-          `${upserts.incompleteCount} rows have null for a large value that was neither in their change event nor in an earlier row`,
-        ]
-      : []
+    if (upserts?.incompleteCount)
+      gaps.push(
+        `${upserts.incompleteCount} rows lack a large value that was neither in their change event nor in an earlier row, which REPLICA IDENTITY FULL prevents`,
+      )
+    let { progress } = ledger
     await table.commit(async (metadata) => {
-      const progress = withGaps(ledger.advance(ledger.check(table, metadata)), gaps, clock.now())
+      progress = withGaps(this.#tombstones.addTimes(ledger.advance(ledger.check(table, metadata))), gaps, clock.now())
+      // The gaps of a fenced writer mean nothing, so this comes after the check of the positions.
+      if (gaps.length > 0 && this.#host.config.settings['tables.on.gap'] === 'stop')
+        throw gapError(`the table ${table.label}`, gaps)
       const deletes = (await upserts?.deleteOldRows(metadata)) ?? { added: [], removed: [] }
       const properties = this.#mode === 'auto' ? {} : { [MODE_PROPERTY]: this.#mode }
       return { added: [...added, ...deletes.added], removed: deletes.removed, progress, properties }
     })
-    for (const gap of gaps)
-      logger.warn({ table: table.label, gap }, 'the table lacks values; set REPLICA IDENTITY FULL in the database')
+    for (const gap of gaps) logger.warn({ table: table.label, gap }, 'the table continues after a gap')
     upserts?.clear()
-    ledger.noteCommit()
+    ledger.noteCommit(progress)
   }
 
   #readChange(record: SinkRecord): RowChange | undefined {
