@@ -288,7 +288,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   )
   command(program, 'tables', "the Iceberg sink; the peer kafka is Apache Iceberg's sink in Kafka Connect", 1, '4.3.1')
     .option('--rows <count>', 'orders in JSON, of about 300 bytes, to write to each table', Number, 1_000_000)
-    .option('--interval-ms <ms>', 'the time between commits', Number, 5000)
+    .option('--interval-ms <ms>', 'the time between commits; 1,000 partitions are written with a minute', Number, 5000)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(Object.keys(tablesParts)))
     .action((options: TablesOptions) => report(options, tablesColumns, (onRound) => benchTables(options, onRound)))
   command(program, 'http', 'REST proxy produce, consume and streaming throughput, compared with the client')

@@ -44,6 +44,11 @@ interface Stage {
 const SHOPS = 1000
 const ROWS_PER_WRITE = 10_000
 const WARM_UP_ROWS = 100_000
+/** Apache's sink takes longer than a short interval to open and close 1,000 files, and then commits after every poll. */
+const PARTITIONED_INTERVAL_MS = 60_000
+const TASK_RESTART_MS = 5000
+/** With Kafka's default heap of 2 GB, Apache's sink runs out of memory at 1,000 partitions. */
+const JAVA_FLAGS = ['-Xms256M', '-Xmx8G']
 
 /** Runs each sink with the same settings in a new worker, against one Ottla broker and Iceberg's own REST catalog. */
 export async function benchTables(options: TablesOptions, onRound: (round: Round) => void): Promise<void> {
@@ -51,7 +56,7 @@ export async function benchTables(options: TablesOptions, onRound: (round: Round
     throw new ToolError('tables starts its own broker, and its only peer is kafka')
   const programs = [ottlaConnect()]
   if (options.peer !== undefined)
-    programs.push({ ...(await kafkaConnect(options.kafkaVersion)), name: `iceberg ${ICEBERG_VERSION}` })
+    programs.push({ ...(await kafkaConnect(options.kafkaVersion, JAVA_FLAGS)), name: `iceberg ${ICEBERG_VERSION}` })
   const broker = await BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })
   await using _broker = { [Symbol.asyncDispose]: () => broker.dispose() }
   await using client = await connect({ bootstrapServers: broker.bootstrap })
@@ -97,7 +102,7 @@ async function measureSink(
     await client.admin.topics.create([name, `control-${name}`].map((topic) => ({ name: topic, partitions: 1 }))),
   )
   await worker.start()
-  await worker.put(name, {
+  const config = {
     'connector.class': 'org.apache.iceberg.connect.IcebergSinkConnector',
     topics: name,
     'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
@@ -110,7 +115,9 @@ async function measureSink(
     ...(partitionBy && { 'iceberg.tables.default-partition-by': partitionBy }),
     'iceberg.control.topic': `control-${name}`,
     'iceberg.control.commit.interval-ms': String(options.intervalMs),
-  })
+    'iceberg.control.commit.timeout-ms': '300000',
+  }
+  await worker.put(name, config)
   let total = 0
   const copy = async (count: number, shops: number) => {
     for (const end = total + count; total < end; ) {
@@ -127,6 +134,10 @@ async function measureSink(
   // This row is written just after a commit, so it waits for a whole interval.
   await copy(1, 1)
   const readableMs = performance.now() - sinceMs
+  if (partitionBy !== '') {
+    await worker.put(name, { ...config, 'iceberg.control.commit.interval-ms': String(PARTITIONED_INTERVAL_MS) })
+    await delay(TASK_RESTART_MS)
+  }
   const sinceCpu = await cpuSecondsOf(worker.pid)
   await copy(options.rows, SHOPS)
   const cpuSeconds = (await cpuSecondsOf(worker.pid)) - sinceCpu
