@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { lastLines, runProgram } from './child-program.ts'
@@ -132,17 +133,25 @@ async function download(
   })
   process.stderr.write(`Downloading ${what} with Maven into ${jars} (once)\n`)
   // Download into a temporary directory and rename it, so that an interrupted download never looks complete.
-  const partial = `${jars}.${process.pid}`
+  const partial = `${jars}.${randomUUID()}`
   mkdirSync(partial, { recursive: true })
   const pom = join(partial, 'pom.xml')
   writeFileSync(pom, pomOf(dependencies))
   const goals = ['dependency:copy-dependencies', `-DoutputDirectory=${partial}`, '-DincludeScope=runtime', ...filter]
-  const maven = await runProgram('mvn', ['-q', '-B', '-f', pom, ...goals], { timeoutMs: 600_000 })
+  const runMaven = () => runProgram('mvn', ['-q', '-B', '-f', pom, ...goals], { timeoutMs: 600_000 })
+  // Maven does not lock its repository, so a download can fail while another test downloads the same files.
+  const maven = await runMaven().then((result) => (result.code === 0 ? result : runMaven()))
   if (maven.code !== 0) {
     rmSync(partial, { recursive: true })
     throw new ToolError(`Maven could not bring ${what}: ${lastLines(maven.stdout.toString(), 5)}`)
   }
-  renameSync(partial, jars)
+  try {
+    renameSync(partial, jars)
+  } catch (error) {
+    if (!existsSync(jars)) throw error
+    // Another download has finished first.
+    rmSync(partial, { recursive: true })
+  }
   return jars
 }
 
