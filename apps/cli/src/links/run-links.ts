@@ -1,4 +1,5 @@
 import type { Client, CutoverOptions, LinkDescription, LinkSettings } from '@ottla/client'
+import { KafkaError } from '@ottla/protocol'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { UsageError } from '../errors/user-errors.ts'
 import { listed } from '../output/amounts.ts'
@@ -59,7 +60,15 @@ export function failOverLink(name: string, options: LinksOptions): Promise<void>
 }
 
 export const deleteLink = withConfirmation(
-  (name: string) => `delete link ${name}`,
+  async (name: string, options: LinksOptions) => {
+    const { topics } = await withClient(options, ({ admin }) => admin.links.describe(name))
+    const open = topics.find(({ state }) => state !== 'promoted')
+    if (open === undefined) return `delete link ${name}`
+    throw new KafkaError(
+      'POLICY_VIOLATION',
+      `topic ${open.name} is not promoted. Promote the link or fail it over first`,
+    )
+  },
   (name, options: LinksOptions) =>
     withClient(options, async ({ admin }) => {
       await admin.links.delete(name)
@@ -75,7 +84,12 @@ function cutOver(
 ): Promise<void> {
   const { topics, timeout: timeoutMs } = options
   return withClient(options, async (client) => {
-    if (options.dryRun || willAsk(options)) printLink(await client.admin.links.describe(name), options)
+    if (options.dryRun || willAsk(options)) {
+      const link = await client.admin.links.describe(name)
+      const unknown = topics?.find((wanted) => !link.topics.some((topic) => topic.name === wanted))
+      if (unknown !== undefined) throw new KafkaError('INVALID_REQUEST', `link ${name} has no topic ${unknown}`)
+      printLink(link, options)
+    }
     const subject = `${topics === undefined ? 'all topics' : listed('topic', topics)} of link ${name}`
     if (!(await isConfirmed(options, `permanently stop copying ${subject}, and allow writes ${condition}`))) return
     const onWait = ([first, ...others]: readonly string[]) =>

@@ -11,22 +11,24 @@ type Link = NonNullable<ResultOf<'links'>['links']>[number]
 
 const formatState = (state: string) => state[0]!.toUpperCase() + state.slice(1).replace('-', ' ')
 
-function Cutover({ link, topic }: { link: string; topic?: string }) {
+function Cutover({ link, topic, hasFailed }: { link: string; topic?: string; hasFailed: boolean }) {
   const subject = topic ?? `all topics of ${link}`
   const shared = { isAllowed: can('alter', 'cluster'), ...(topic !== undefined && { look: 'plain' }) }
   return (
     <>
-      <Action
-        {...shared}
-        label="Promote"
-        title={`Promote ${subject}`}
-        onSubmit={() => change('promote-link', { link, topic })}
-      >
-        <p>
-          Stop the producers and consumers on the source first. Once nothing is missing, copying ends permanently and
-          clients can write here.
-        </p>
-      </Action>
+      {!hasFailed && (
+        <Action
+          {...shared}
+          label="Promote"
+          title={`Promote ${subject}`}
+          onSubmit={() => change('promote-link', { link, topic })}
+        >
+          <p>
+            Stop the producers and consumers on the source first. Once nothing is missing, copying ends permanently and
+            clients can write here.
+          </p>
+        </Action>
+      )}
       <Action
         {...shared}
         label="Fail over"
@@ -47,7 +49,12 @@ const topicColumns = (link: string): readonly Column<Link['topics'][number]>[] =
   { title: 'State', cell: ({ state }) => <Status of={formatState(state)} /> },
   { title: 'Partitions', look: 'number', cell: ({ partitionCount }) => exact(partitionCount) },
   { title: 'Lag', look: 'number', cell: ({ lag }) => (lag < 0 ? 'Unknown' : exact(lag)) },
-  { title: '', look: 'wide', cell: ({ name, state }) => state !== 'promoted' && <Cutover link={link} topic={name} /> },
+  {
+    title: '',
+    look: 'wide',
+    cell: ({ name, state }) =>
+      state !== 'promoted' && <Cutover link={link} topic={name} hasFailed={state === 'failed'} />,
+  },
 ]
 
 const groupColumns: readonly Column<Link['groups'][number]>[] = [
@@ -62,7 +69,10 @@ function LinkSection({ link }: { link: Link }) {
   const isOpen = !link.isClosed || topics.some(({ state }) => state !== 'promoted')
   const hiddenCount = link.topicCount + link.groupCount - topics.length - groups.length
   return (
-    <Section title={name} aside={isOpen && <Cutover link={name} />}>
+    <Section
+      title={name}
+      aside={isOpen && <Cutover link={name} hasFailed={topics.some(({ state }) => state === 'failed')} />}
+    >
       <p class="faint bar">
         From {link.bootstrapServers}.
         {throttleBytesPerSecond > 0 && ` Throttled to ${size(throttleBytesPerSecond)}/s per broker.`}

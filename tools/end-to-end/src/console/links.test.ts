@@ -92,4 +92,17 @@ describe.skipIf(!hasBrowser)('a cluster link with schemas', () => {
     for (const path of paths) expect(await ask(target, path), path).toEqual(await ask(source, path))
     expect(await register(target, 'orders-value', { schema: record('Order', 'double') })).toMatchObject({ id: 4 })
   })
+
+  test('offers only a failover for a failed topic', async () => {
+    await source.client.produce('refunds', [{ value: 'a' }])
+    await target.client.admin.links.create({ name: 'second', source: source.broker.bootstrap, topics: ['refunds'] })
+    await page.goto(`${target.urlOf('console')}/links`)
+    await sees('refunds')
+    await source.client.admin.topics.delete(['refunds'])
+    await sees('deleted on the source')
+    expect(await page.getByRole('button', { name: /^(Promote|Fail over)$/ }).allTextContents()).toEqual([
+      'Fail over',
+      'Fail over',
+    ])
+  })
 })

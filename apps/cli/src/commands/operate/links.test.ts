@@ -24,6 +24,8 @@ it('creates, alters, promotes, fails over and deletes a link', { tags: 'slow' },
   )
   expect(await run('links alter old --throttle 1MiB')).toMatch(/throttled to 1(\.0)? MiB/)
   expect(await run('links failover old --dry-run')).toMatch(/payments +copying.*would permanently stop/s)
+  expect(await run('links failover old --topics oders --dry-run')).toMatch(/^1 .*has no topic oders/)
+  expect(await run('links delete old --dry-run')).toMatch(/^1 .*Promote the link or fail it over first/)
   expect(await run('links promote old --still 1h --timeout 1ms')).toMatch(/^1 .*Stop its producers/)
   expect(await run('links promote old --topics orders --still 1ms')).toMatch(
     /orders +promoted +1 +0\npayments +copying/,
@@ -32,6 +34,7 @@ it('creates, alters, promotes, fails over and deletes a link', { tags: 'slow' },
   expect(await run('links delete old')).toMatch(/^1 .*Promote the link or fail it over first/)
   await run('links failover old')
   expect(JSON.parse(await run('links list -o json'))).toMatchObject([{ link: 'old', topics: 2, promoted: 2 }])
+  expect(await run('links delete old --dry-run')).toMatch(/^would delete link old/)
   expect(await run('links delete old')).toBe('deleted link old\n')
   await expect
     .poll(() => run('consume audit --from earliest --exit-at-end'), { timeout: 60_000 })
@@ -42,6 +45,7 @@ it.each([
   ['links create new --source 127.0.0.1:1', /^2 .*--topics or --topic-pattern/],
   ['links create new --source 127.0.0.1:1 --topics shop.*', /^2 .*use --topic-pattern/],
   ['links alter new', /^2 .*name a setting/],
+  ['links delete new --dry-run', /^1 .*there is no link new/],
   ['links describe new', /^1 .*there is no link new/],
 ])('explains the mistake in %s', async (line, message) => {
   expect(await run(line)).toMatch(message)
