@@ -15,6 +15,8 @@ export interface LinkedPartitionStatus {
   readonly isVerified: boolean
   /** Whether copying has stopped in this leader epoch, no transaction is open, and the whole log is committed. */
   readonly isSealed: boolean
+  /** Whether sealing has aborted a transaction of the source. */
+  readonly hasAborted: boolean
   /** The highest producer id in the partition's producer state, or -1. It is needed only once the log is sealed. */
   readonly producerIdMax: number
   /** The error that currently holds up copying, and is being retried. */

@@ -28,7 +28,7 @@ export interface LinkSettings {
 export interface CutoverOptions {
   /** Defaults to the whole link, which then takes no new topics. */
   readonly topics?: readonly string[] | undefined
-  /** Defaults to 90 seconds, in which a transaction of a stopped producer usually times out. */
+  /** Defaults to 90 seconds, in which a transaction of a stopped producer usually times out, or to twice `stillMs` if that is longer. */
   readonly timeoutMs?: number | undefined
   /** Receives the reasons for waiting, every few seconds. */
   readonly onWait?: ((obstacles: readonly string[]) => void) | undefined
@@ -182,8 +182,8 @@ export class LinkAdmin {
   }
 
   async #cutOver(command: MessageInput<LinkCommand>, options: CutoverOptions): Promise<LinkDescription> {
-    const { topics, timeoutMs = 90_000, onWait } = options
-    checkOptions(options, ['topics', 'timeoutMs', 'onWait'], { timeoutMs, stillMs: command.stillMs })
+    const { topics, timeoutMs = Math.max(90_000, 2 * (command.stillMs ?? 0)), onWait } = options
+    checkOptions(options, ['topics', 'timeoutMs', 'onWait'], { stillMs: command.stillMs, timeoutMs })
     if (topics?.length === 0) throw new ClientError('invalid-argument', 'topics is empty; omit it for the whole link')
     const { clock } = this.#router
     const deadlineMs = clock.monotonicMs() + timeoutMs

@@ -100,7 +100,8 @@ function createLink(image: MetadataImage, change: LinkChange): MetadataRecord[] 
   const existing = linkStateOf(image).links.get(link.name)
   if (existing !== undefined) {
     if (JSON.stringify(existing) === JSON.stringify(link)) return []
-    throw new KafkaError('DUPLICATE_RESOURCE', `link ${link.name} already exists, and is closed or has other settings`)
+    const detail = existing.isClosed ? 'and is closed. Delete it' : 'with other settings. Use "ottla links alter"'
+    throw new KafkaError('DUPLICATE_RESOURCE', `link ${link.name} already exists ${detail}, or choose another name`)
   }
   for (const controller of image.controllers.values()) {
     if (supportsLinks(controller)) continue

@@ -176,6 +176,7 @@ export const linkPeerReport = record({
       field('sourceEndOffset', 'int64', '0+'),
       field('isVerified', 'bool', '0+'),
       field('isSealed', 'bool', '0+'),
+      field('hasAborted', 'bool', '0+'),
       field('producerIdMax', 'int64', '0+'),
       field('problem', 'string', '0+', optional),
     ]),

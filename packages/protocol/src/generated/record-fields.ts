@@ -381,6 +381,7 @@ const linkPeerReportLinkedPartitionFields: StructFields = [
   { name: 'sourceEndOffset', from: 0, to: 0 },
   { name: 'isVerified', from: 0, to: 0 },
   { name: 'isSealed', from: 0, to: 0 },
+  { name: 'hasAborted', from: 0, to: 0 },
   { name: 'producerIdMax', from: 0, to: 0 },
   { name: 'problem', from: 0, to: 0 },
 ]

@@ -179,7 +179,13 @@ export class Cutover {
       state: 'promoted',
       leaderEpochSum: sumLeaderEpochs(topic),
       missingCount: topic.cause === null ? progress.lagOf(topic) : -1,
-      cause: topic.cause ?? this.#describeMissing(topic, isCurrent || state === 'promoting'),
+      cause:
+        [
+          topic.cause ?? this.#describeMissing(topic, isCurrent || state === 'promoting'),
+          describeAborts(leaders.of(topic)),
+        ]
+          .flat()
+          .join('; ') || null,
     }))
     const producerIdMax = sealed.flatMap(leaders.of).reduce((max, status) => Math.max(max, status!.producerIdMax), -1)
     await stepTopics(context, { name: link.name, steps, producerIdMax })
@@ -190,7 +196,7 @@ export class Cutover {
     return waiting
   }
 
-  #describeMissing(topic: LinkedTopic, isCurrent: boolean): string | null {
+  #describeMissing(topic: LinkedTopic, isCurrent: boolean): string[] {
     const gaps = this.#sync.progress.of(topic).flatMap(({ partition, copiedOffset, sourceEndOffset }) => {
       if (sourceEndOffset < 0) return [`partition ${partition} lacks any offsets from ${copiedOffset} on`]
       return sourceEndOffset > copiedOffset
@@ -200,8 +206,13 @@ export class Cutover {
     const doubt = isCurrent
       ? []
       : ['the source did not respond, so any records that it took after the last contact are missing']
-    return [...abridge(gaps), ...doubt].join('; ') || null
+    return [...abridge(gaps), ...doubt]
   }
+}
+
+function describeAborts(statuses: readonly (LinkedPartitionStatus | undefined)[]): string[] {
+  const partitions = statuses.flatMap((status) => (status?.hasAborted ? `partition ${status.partition}` : []))
+  return partitions.length === 0 ? [] : [`open transactions were aborted in ${abridge(partitions).join(', ')}`]
 }
 
 function findObstacle(
@@ -222,5 +233,5 @@ function findObstacle(
 
 /** Returns the cause of a topic's failure, and the ways out. */
 export function explainFailure({ name, link, cause }: LinkedTopic): string {
-  return `${cause}. To keep the copy and make it writable, run "ottla links failover ${link} --topics ${name}". To copy it again, delete the topic in this cluster`
+  return `${cause}. To keep the copy and make it writable, run "ottla links failover ${link} --topics ${name}". To copy it again, delete the topic in this cluster, which loses the records that the source no longer has`
 }

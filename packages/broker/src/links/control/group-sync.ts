@@ -39,6 +39,7 @@ export class GroupSync {
 
   /** Copies the offsets in `topics`, and returns the problems. With `isFinal`, every offset that is not copied is one. */
   async run(source: Client, link: LinkImage, topics: readonly LinkedTopic[], isFinal: boolean): Promise<string[]> {
+    if (link.groupPattern === '') this.reports.clear()
     if (topics.length === 0 || link.groupPattern === '') return []
     const byName = new Map(topics.map((topic) => [topic.name, topic]))
     const groupIds = await this.#listGroups(source, link)

@@ -42,8 +42,10 @@ export async function defineLink(context: LinkContext, command: LinkCommand, bef
       command.throttleBytesPerSecond < 0 ? before.throttleBytesPerSecond : command.throttleBytesPerSecond,
   }
   validate(context, link)
-  const { source: address, topics, topicPattern, syncsAcls, syncsSchemas } = command
-  if ((address ?? topics ?? topicPattern) === null && syncsAcls <= 0 && syncsSchemas <= 0) return link
+  const { source: address, topicPattern, syncsAcls, syncsSchemas } = command
+  // A change that asks nothing new of the source also works while the source is down.
+  const mayAddTopics = Boolean(topicPattern) || link.topics.some((name) => !before.topics.includes(name))
+  if (address === null && !mayAddTopics && syncsAcls <= 0 && syncsSchemas <= 0) return link
   const problems = await collectProblems(`link ${link.name}`, async () => {
     const source = await openSource(context, link, SOURCE_TIMEOUTS)
     try {
@@ -102,8 +104,14 @@ async function checkSource(context: LinkContext, source: Client, link: LinkImage
   }
   const selected = await selectTopics(context, link, listed.keys())
   for (const { name } of listTopics(context, link.name)) selected.delete(name)
-  const problems = [...selected].flatMap((name) => findObstacle(context, name, listed) ?? [])
-  // The id alone proves nothing: many clusters are formatted with the id from an example.
-  const isSelf = problems.length > 0 && link.sourceClusterId === context.clusterId
-  return isSelf ? ["the source has this cluster's id, so check its address", ...problems] : problems
+  // The cluster id alone proves nothing: many clusters are formatted with the id from an example.
+  const { topicsById } = context.metadata.image
+  if (
+    link.sourceClusterId === context.clusterId &&
+    [...listed].some(([name, { topicId }]) => selected.has(name) && topicsById.has(topicId))
+  )
+    return [
+      "the source has this cluster's id and topics. Check its address, and send the command to the cluster that receives the copy",
+    ]
+  return [...selected].flatMap((name) => findObstacle(context, name, listed) ?? [])
 }

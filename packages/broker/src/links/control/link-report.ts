@@ -4,10 +4,12 @@ import type { LinkReport } from '@ottla/protocol/records'
 import { type Cutover, explainFailure } from './cutover.ts'
 import type { LinkSync } from './link-sync.ts'
 import { abridge } from './problems.ts'
-import { listTopics } from './stored-links.ts'
+import type { LeaderReports } from './progress.ts'
+import { type LinkedTopic, listTopics } from './stored-links.ts'
 
 /** How long a description waits for a broker of this cluster. */
 const LEADERS_MS = 3_000
+const PARTITIONS_SHOWN_MAX = 3
 
 /** Converts a link's definition to the fields of the protocol. */
 export function toDefinition({ topics, ...link }: LinkImage) {
@@ -21,13 +23,6 @@ export async function describeLink(sync: LinkSync, cutover: Cutover): Promise<Li
   const isSourceReachable = copying.length === 0 || (await sync.probe(copying))
   const asking = progress.askLeaders()
   const leaders = (await endsWithin(context.platform.clock, LEADERS_MS, asking)) ? await asking : undefined
-  const stalled = copying.flatMap((topic) => {
-    const statuses = leaders?.of(topic) ?? []
-    const index = statuses.findIndex((status) => status?.problem !== null)
-    return index < 0
-      ? []
-      : [`${topic.name}-${index}: ${statuses[index]?.problem ?? 'no leader in this cluster is copying it'}`]
-  })
   const note = (subject: string, names: readonly string[]) =>
     names.length === 0 ? [] : [shorten(`${subject}: ${names.join(', ')}`, 1_000)]
   return {
@@ -38,7 +33,7 @@ export async function describeLink(sync: LinkSync, cutover: Cutover): Promise<Li
       ...sync.problems,
       ...cutover.obstacles,
       ...(leaders?.problems ?? ['a broker of this cluster does not respond']),
-      ...stalled,
+      ...(leaders === undefined ? [] : describeStalls(copying, leaders)),
     ]),
     notes: [
       ...note('these topic settings are not copied', [...sync.topics.skippedSettings]),
@@ -55,4 +50,21 @@ export async function describeLink(sync: LinkSync, cutover: Cutover): Promise<Li
       })),
     groups: [...groups.reports.values()].sort((one, other) => (one.groupId < other.groupId ? -1 : 1)),
   }
+}
+
+/** Returns one message for each cause, so that an outage of many partitions does not hide the other problems. */
+function describeStalls(topics: readonly LinkedTopic[], leaders: LeaderReports): string[] {
+  const byProblem = new Map<string, string[]>()
+  for (const topic of topics) {
+    for (const [partition, status] of leaders.of(topic).entries()) {
+      const problem = status === undefined ? 'no leader in this cluster is copying' : status.problem
+      if (problem === null) continue
+      if (!byProblem.has(problem)) byProblem.set(problem, [])
+      byProblem.get(problem)!.push(`${topic.name}-${partition}`)
+    }
+  }
+  return Array.from(
+    byProblem,
+    ([problem, names]) => `${abridge(names.sort(), PARTITIONS_SHOWN_MAX).join(', ')}: ${problem}`,
+  )
 }

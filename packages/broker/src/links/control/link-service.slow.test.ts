@@ -61,8 +61,8 @@ class Scene {
     this.old.admin.groups.commit('billing', [{ ...PLACE, offset, leaderEpoch: 0, metadata: `at ${offset}` }])
   readonly committed = async () => (await this.client.admin.groups.committed('billing'))[0]?.offset
   readonly write = (client: Client, topic = 'orders') => client.produce(topic, [{ partition: 0, value: 'new' }])
-  readonly writeFile = (lines: readonly string[]) =>
-    overwriteContent(this.target.node(1).node.platform.disk, '/old.properties', Buffer.from(lines.join('\n')))
+  readonly writeFile = (lines: readonly string[], encoding?: BufferEncoding) =>
+    overwriteContent(this.target.node(1).node.platform.disk, '/old.properties', Buffer.from(lines.join('\n'), encoding))
 }
 
 async function play(
@@ -427,4 +427,79 @@ it('rejects bad links with the cause, and stores none of them', () =>
     await expect(link()).rejects.toThrow('already exists in this cluster')
     await expect(link({ source: 'node-1:9092' })).rejects.toThrow("this cluster's id")
     await expect(links.promote('old')).rejects.toThrow('there is no link old')
+  }))
+
+it('reads a file in UTF-16, and rejects a malformed escape', () =>
+  play({ source: WITH_LOGIN }, async ({ link, writeFile }) => {
+    await writeFile(['\ufeff# Saved by PowerShell\r', ...LOGIN('link-secret')], 'utf16le')
+    await link({ source: 'source:9094' })
+    await writeFile(LOGIN('link\\user'))
+    await expect(link({ source: 'source:9094' })).rejects.toThrow('malformed \\u escape')
+  }))
+
+it('names the permission that it lacks, once for all topics', () =>
+  play({ source: { ...WITH_LOGIN, ...AUTHORIZER } }, async ({ old, link, settle, writeFile, write }) => {
+    const acl = { resourceType: 'topic', resourceName: '*', principal: 'User:link', permission: 'allow' } as const
+    await old.admin.acls.create([
+      { ...acl, operation: 'describe' },
+      { ...acl, operation: 'describe-configs' },
+    ])
+    await write(old, 'payments')
+    await writeFile(LOGIN('link-secret'))
+    await link({ source: 'source:9094', topicPattern: '.*' })
+    expect((await settle()).problems).toEqual([expect.stringMatching(/^orders-0, orders-1, payments-0: .* needs Read/)])
+  }))
+
+it('reports the transactions that a failover aborts', () =>
+  play({}, async ({ old, links, link, settle }) => {
+    await link()
+    await old.producer({ transactionalId: 'pay' }).transaction(async (transaction) => {
+      await transaction.send('orders', { partition: 1, value: 'open' })
+      await settle()
+      expect((await links.failover('old')).topics).toMatchObject([
+        { lag: 0, cause: 'open transactions were aborted in partition 1' },
+      ])
+    })
+  }))
+
+it("never advises deleting the source's own topic, or another link's copy", () =>
+  play({}, async ({ client, links, link, write }) => {
+    await write(client, 'own')
+    await expect(link({ source: 'node-1:9092', topics: ['own'] })).rejects.not.toThrow('Delete it')
+    await link()
+    await expect(links.create({ name: 'other', source: 'source:9092', topics: ['orders'] })).rejects.toThrow(
+      'belongs to link old',
+    )
+    await expect(link({ topicPattern: '.*' })).rejects.toThrow('ottla links alter')
+  }))
+
+it('logs a failed topic once, and warns that its copy may be the last one', () =>
+  play({}, async ({ world, old, link, settle }) => {
+    await link()
+    await old.admin.topics.delete(['orders'])
+    const { topics } = await settle()
+    expect(world.log.tail(1_000).filter((line) => line.includes('a linked topic has failed'))).toHaveLength(1)
+    expect(topics[0]?.cause).toMatch('loses the records that the source no longer has')
+  }))
+
+it('narrows its selection while the source is down', () =>
+  play({}, async ({ source, links, link }) => {
+    await link({ topicPattern: '.*' })
+    source.crash()
+    expect(await links.alter('old', { topics: ['orders'], topicPattern: '' })).toMatchObject({ topicPattern: null })
+    await expect(links.alter('old', { topics: ['payments'] })).rejects.toMatchObject({ errorName: 'INVALID_CONFIG' })
+  }))
+
+it('stops listing groups once it copies none', () =>
+  play({}, async ({ links, link, settle, commit }) => {
+    await commit(2)
+    await link()
+    expect((await settle()).groups).toHaveLength(1)
+    expect((await links.alter('old', { groupPattern: '' })).groups).toEqual([])
+  }))
+
+it('waits longer than the default timeout if the source must be still for longer', () =>
+  play({}, async ({ links, link }) => {
+    await link()
+    expect((await links.promote('old', { stillMs: 100_000 })).isClosed).toBe(true)
   }))

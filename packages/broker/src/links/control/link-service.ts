@@ -47,6 +47,7 @@ export class LinkService implements LinkControl {
     const isCoordinator = this.#isRunning() && findLinkCoordinator(metadata.image) === brokerId
     const state = isCoordinator ? linkStateOf(metadata.image) : undefined
     if (state === this.#state) return
+    this.#logFailures(state)
     this.#state = state
     for (const [name, { sync }] of this.#running) {
       if (state?.links.has(name)) continue
@@ -90,6 +91,17 @@ export class LinkService implements LinkControl {
       await changeLink(this.#context, { action, name })
       return {}
     })
+  }
+
+  #logFailures(next: LinkState | undefined): void {
+    const { metadata, platform } = this.#context
+    for (const [id, { link, state, cause }] of next?.topics ?? []) {
+      if (state !== 'failed' || this.#state?.topics.get(id)?.state === 'failed') continue
+      platform.logger.error(
+        { link, topic: metadata.image.topicsById.get(id)?.name, cause },
+        'a linked topic has failed',
+      )
+    }
   }
 
   async #define(command: LinkCommand): Promise<Report> {

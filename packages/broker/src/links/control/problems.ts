@@ -14,8 +14,8 @@ export async function collectProblems(subject: string, step: () => Promise<reado
 }
 
 /** Shortens a list of messages for a response or a log line. */
-export function abridge(messages: readonly string[]): string[] {
+export function abridge(messages: readonly string[], shownMax = SHOWN_MAX): string[] {
   const distinct = [...new Set(messages)]
-  const shown = distinct.slice(0, SHOWN_MAX).map((message) => shorten(message, LENGTH_MAX))
-  return distinct.length > SHOWN_MAX ? [...shown, `and ${distinct.length - SHOWN_MAX} more`] : shown
+  const shown = distinct.slice(0, shownMax).map((message) => shorten(message, LENGTH_MAX))
+  return distinct.length > shownMax ? [...shown, `and ${distinct.length - shownMax} more`] : shown
 }

@@ -1,6 +1,6 @@
 import { Client, parseBootstrapServers, settingsByOwner } from '@ottla/client'
 import type { LinkImage } from '@ottla/metadata'
-import { DiskError, parseProperties } from '@ottla/platform'
+import { bufferOf, DiskError, decodeText, parseProperties } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import type { LinkContext } from '../link-context.ts'
 
@@ -30,12 +30,13 @@ export async function openSource(
  * create a link could have the credentials sent to their own server. No error quotes the file's contents.
  */
 export async function readSourceSettings(context: LinkContext, link: SourceAddress) {
-  const entries = await readEntries(context, link.name)
+  const { entries, malformed = [] } = (await readProperties(context, link.name)) ?? {}
   const all = [...(entries ?? [])]
   const { client, unknown } = settingsByOwner(all.filter(([name]) => !REGISTRY_SETTING.test(name)))
   const reject = (problem: string) =>
     new KafkaError('INVALID_CONFIG', `${link.name}.properties on broker ${context.brokerId} ${problem}`)
   if (entries?.has('config.providers')) throw reject('has config.providers, which links do not support')
+  if (malformed.length > 0) throw reject('has a malformed \\u escape. Write each backslash twice')
   if (unknown[0] !== undefined) {
     const { name, nearest } = unknown[0]
     const position = all.findIndex(([each]) => each === name) + 1
@@ -54,12 +55,11 @@ export async function readSourceSettings(context: LinkContext, link: SourceAddre
   }
 }
 
-async function readEntries({ config, platform }: LinkContext, name: string): Promise<Map<string, string> | undefined> {
+async function readProperties({ config, platform }: LinkContext, name: string) {
   const directory = config().clusterLinkConfigDir
   if (directory === undefined) return undefined
   try {
-    return parseProperties(new TextDecoder().decode(await platform.disk.readFile(`${directory}/${name}.properties`)))
-      .entries
+    return parseProperties(decodeText(bufferOf(await platform.disk.readFile(`${directory}/${name}.properties`))).text)
   } catch (error) {
     if (error instanceof DiskError && error.kind === 'not-found') return undefined
     throw error

@@ -1,5 +1,5 @@
 import type { Client } from '@ottla/client'
-import { ConfigResourceType, configKey, type LinkImage } from '@ottla/metadata'
+import { ConfigResourceType, configKey, type LinkImage, linkStateOf } from '@ottla/metadata'
 import type { Uuid } from '@ottla/protocol'
 import type { LinkChange } from '@ottla/protocol/records'
 import type { LinkContext } from '../link-context.ts'
@@ -119,7 +119,11 @@ export function findObstacle(
   listed: ReadonlyMap<string, SourceTopic>,
 ): string | undefined {
   if (!listed.has(name)) return describeMissing(name)
-  if (!context.metadata.image.topicsByName.has(name)) return undefined
+  const { image } = context.metadata
+  const existing = image.topicsByName.get(name)
+  if (existing === undefined) return undefined
+  const owner = linkStateOf(image).topics.get(existing.id)?.link
+  if (owner !== undefined) return `topic ${name} belongs to link ${owner}. Leave it out of this link`
   return `topic ${name} already exists in this cluster. Delete it here, or leave it out of the link`
 }
 

@@ -35,7 +35,16 @@ export class LinkedPartition {
     const { topicId, partition, log } = this.partition
     const { leaderEpoch, sourceEndOffset, problem } = this
     const offsets = { copiedOffset: log.highWatermark, sourceEndOffset, producerIdMax: -1 }
-    return { topicId, partition, leaderEpoch, ...offsets, isVerified: false, isSealed: false, problem }
+    return {
+      topicId,
+      partition,
+      leaderEpoch,
+      ...offsets,
+      isVerified: false,
+      isSealed: false,
+      hasAborted: false,
+      problem,
+    }
   }
 
   protected async append(batches: Uint8Array, memory?: SharedMemory): Promise<void> {

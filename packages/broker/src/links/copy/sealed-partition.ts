@@ -30,7 +30,9 @@ export class SealedPartition extends LinkedPartition {
   override status(): LinkedPartitionStatus {
     const { log } = this.partition
     if (this.#marker === undefined || log.highWatermark < log.logEndOffset) return super.status()
-    return { ...super.status(), ...this.#marker, isSealed: true }
+    // Only abort markers are written between the copied batches and the promotion marker.
+    const hasAborted = log.logEndOffset - 1 > this.#marker.copiedOffset
+    return { ...super.status(), ...this.#marker, isSealed: true, hasAborted }
   }
 
   /** An empty log needs the marker too: a follower may have uncommitted batches, and truncates them to get it. */

@@ -228,7 +228,9 @@ async function listOffsets(connection: Connection, sources: readonly SourceParti
 
 function throwIfFailed(errorCode: number): void {
   const errorName = errorNameOf(errorCode)
-  if (errorName !== 'NONE') throw new KafkaError(errorName, `the source responded with ${errorName}`)
+  if (errorName === 'NONE') return
+  const hint = errorName === 'TOPIC_AUTHORIZATION_FAILED' ? "; the link's user needs Read on the topic" : ''
+  throw new KafkaError(errorName, `the source responded with ${errorName}${hint}`)
 }
 
 function checkOffset(offset: number): void {

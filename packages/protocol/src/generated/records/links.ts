@@ -800,6 +800,7 @@ export interface LinkPeerReportLinkedPartition {
   sourceEndOffset: number
   isVerified: boolean
   isSealed: boolean
+  hasAborted: boolean
   /** int64. */
   producerIdMax: number
   /** Default null. */
@@ -830,7 +831,7 @@ function readLinkPeerReport(reader: Reader, version: number): LinkPeerReport {
   for (let at = 0; at < groups.length; at++) {
     groups[at] = readLinkPeerReportCopiedGroupResult(reader, version)
   }
-  const partitions: LinkPeerReportLinkedPartition[] = new Array(reader.compactArrayLength(52))
+  const partitions: LinkPeerReportLinkedPartition[] = new Array(reader.compactArrayLength(53))
   for (let at = 0; at < partitions.length; at++) {
     partitions[at] = readLinkPeerReportLinkedPartition(reader, version)
   }
@@ -848,6 +849,7 @@ function readLinkPeerReportLinkedPartition(reader: Reader, _version: number): Li
   const sourceEndOffset = reader.int64()
   const isVerified = reader.bool()
   const isSealed = reader.bool()
+  const hasAborted = reader.bool()
   const producerIdMax = reader.int64()
   const problem = reader.compactNullableString()
   const unknownTags = reader.unknownTags()
@@ -859,6 +861,7 @@ function readLinkPeerReportLinkedPartition(reader: Reader, _version: number): Li
     sourceEndOffset,
     isVerified,
     isSealed,
+    hasAborted,
     producerIdMax,
     problem,
   }
@@ -898,6 +901,7 @@ function writeLinkPeerReportLinkedPartition(
     sourceEndOffset = 0,
     isVerified = false,
     isSealed = false,
+    hasAborted = false,
     producerIdMax = 0,
     problem = null,
     unknownTags,
@@ -909,6 +913,7 @@ function writeLinkPeerReportLinkedPartition(
   writer.int64(sourceEndOffset)
   writer.bool(isVerified)
   writer.bool(isSealed)
+  writer.bool(hasAborted)
   writer.int64(producerIdMax)
   writer.compactNullableString(problem)
   writer.unknownTags(unknownTags)
@@ -946,6 +951,7 @@ function createLinkPeerReportLinkedPartition(
     sourceEndOffset = 0,
     isVerified = false,
     isSealed = false,
+    hasAborted = false,
     producerIdMax = 0,
     problem = null,
     unknownTags,
@@ -958,6 +964,7 @@ function createLinkPeerReportLinkedPartition(
     sourceEndOffset,
     isVerified,
     isSealed,
+    hasAborted,
     producerIdMax,
     problem,
   }
