@@ -11,6 +11,11 @@ import type { JsonWriterOptions } from './json-writer.ts'
 
 export type ReadValue = (node: JsonNode | undefined) => ConnectValue
 
+interface ReaderOptions extends Omit<JsonWriterOptions, 'writesNumericDecimals'> {
+  /** Whether a schemaless integer outside int64 becomes a Decimal. Java keeps only its lowest 64 bits. */
+  readonly keepsLargeIntegers?: boolean
+}
+
 /**
  * Converts parsed JSON to Connect values according to a schema. It is as lenient as Java: a string in a numeric field
  * is read as 0.
@@ -19,17 +24,19 @@ export class JsonValueReader {
   readonly #replacesNull: boolean | 'required'
   readonly #oneOf: string | undefined
   readonly #hasNamedEntries: boolean
+  readonly #keepsLargeIntegers: boolean
   readonly #readers = new WeakMap<ConnectSchema, ReadValue>()
   readonly #structs = new StructCompiler<ReadValue>()
 
-  constructor({ replacesNull, oneOf, hasNamedEntries = false }: Omit<JsonWriterOptions, 'writesNumericDecimals'>) {
+  constructor({ replacesNull, oneOf, hasNamedEntries = false, keepsLargeIntegers = false }: ReaderOptions) {
+    this.#keepsLargeIntegers = keepsLargeIntegers
     this.#replacesNull = replacesNull
     this.#oneOf = oneOf
     this.#hasNamedEntries = hasNamedEntries
   }
 
   readerOf(schema: ConnectSchema | null): ReadValue {
-    if (schema === null) return readUntyped
+    if (schema === null) return (node) => readUntyped(node, this.#keepsLargeIntegers)
     let reader = this.#readers.get(schema)
     if (reader === undefined) {
       reader = this.#withNull(schema, this.#typedReader(schema))
@@ -199,13 +206,18 @@ function base64Of(text: string): Buffer {
   throw new DataError('the string in a bytes field is not valid base64')
 }
 
-function readUntyped(node: JsonNode | undefined): ConnectValue {
+function readUntyped(node: JsonNode | undefined, keepsLargeIntegers: boolean): ConnectValue {
   if (node === null || node === undefined) return null
-  if (node instanceof Numeral) return node.isWhole ? int64(node.toInt64()) : float64(node.toNumber())
+  if (node instanceof Numeral) {
+    if (!node.isWhole) return float64(node.toNumber())
+    const long = node.toInt64()
+    const exact = keepsLargeIntegers ? node.toDecimal() : undefined
+    return exact === undefined || exact.unscaled === long ? int64(long) : exact
+  }
   if (typeof node !== 'object') return node
-  if (Array.isArray(node)) return node.map(readUntyped)
+  if (Array.isArray(node)) return node.map((item) => readUntyped(item, keepsLargeIntegers))
   const object = {}
-  for (const [name, value] of Object.entries(node)) setOwn(object, name, readUntyped(value))
+  for (const [name, value] of Object.entries(node)) setOwn(object, name, readUntyped(value, keepsLargeIntegers))
   return object
 }
 

@@ -25,3 +25,9 @@ test('rejects other bytes, and names the setting that a schema ID needs', async 
     'schema 7 of a registry, but value.converter.schema.registry.url is not set',
   )
 })
+
+test('reads an envelope as plain JSON with schemas.enable=false', () => {
+  const converter = detectingConverter.create({ 'schemas.enable': 'false' })
+  const value = { schema: null, payload: 'a' }
+  expect(converter.toConnectData('orders', Buffer.from(JSON.stringify(value)))).toEqual({ schema: null, value })
+})

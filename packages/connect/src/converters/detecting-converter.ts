@@ -58,8 +58,8 @@ class DetectingConverter implements Converter {
   constructor(properties: Properties, isKey: boolean) {
     this.#properties = { ...KEEP_NULLS, ...properties }
     this.#isKey = isKey
-    this.#plain = new JsonConverter({ ...this.#properties, 'schemas.enable': 'false' })
-    this.#enveloped = new JsonConverter({ ...this.#properties, 'schemas.enable': 'true' })
+    this.#plain = new JsonConverter({ ...this.#properties, 'schemas.enable': 'false' }, { keepsLargeIntegers: true })
+    this.#enveloped = new JsonConverter({ 'schemas.enable': 'true', ...this.#properties }, { keepsLargeIntegers: true })
     this.#registry = properties['schema.registry.url'] ? serdeOptions(properties, isKey).registry : undefined
   }
 

@@ -35,7 +35,7 @@ it.each<[string, string, Cell, Cell]>([
 })
 
 it('rejects a missing column, an unsuitable type and an overflow', () => {
-  expect(() => partition('b', 'int', 1)).toThrow('no primitive field b')
+  expect(() => partition('b', 'int', 1)).toThrow('no primitive field b to partition the table by; it has a')
   expect(() => partition('day(a)', 'boolean', true)).toThrow('cannot partition by day of the boolean column a')
   expect(() => partition('truncate(a, 10)', 'int', -(2 ** 31))).toThrow('below the range')
 })

@@ -16,7 +16,9 @@ export function createSpec(schema: StructType, terms: readonly PartitionTerm[]):
   const fields = terms.map(({ column, transform }, index) => {
     const source = columns.find(({ name }) => name === column)
     if (source === undefined)
-      throw new DataError(`the record has no primitive field ${column} to partition the table by`)
+      throw new DataError(
+        `the record has no primitive field ${column} to partition the table by; it has ${columns.map(({ name }) => name).join(', ')}`,
+      )
     let name = column
     if (transform !== 'identity') {
       name = `${column.replaceAll('.', '_')}_${transform.replace(/(ate)?\[.*/, '')}`

@@ -3,6 +3,12 @@ import { listAncestors, type TableMetadata } from './metadata.ts'
 /** The key of a table's `Progress`, as JSON, in each snapshot summary and in the table's properties. */
 export const PROGRESS_KEY = 'ottla.progress'
 
+/** The table property that says whether the sink appends or upserts. */
+export const MODE_PROPERTY = 'ottla.mode'
+
+/** The table property that marks a table of dead letters, which has no positions. */
+export const DEAD_LETTERS_PROPERTY = 'ottla.dead-letters'
+
 /** How far a table has read one topic. */
 export interface TopicProgress {
   readonly topic: string

@@ -111,7 +111,7 @@ it('infers columns from JSON, and never rounds a fraction', () => {
 
 it.each<[string, ConnectValue]>([
   ['the name of another column', { id: 1, ID: 2 }],
-  ['the name of another column', { a: { b: 1 }, 'a.b': 2 }],
+  ['the name of another column, because a dot', { a: { b: 1 }, 'a.b': 2 }],
   ['not a valid column name', { '': 1 }],
   ['no field from which', { a: null }],
   ['more than 2000 columns', { a: Object.fromEntries(Array.from({ length: 2001 }, (_, index) => [index, 1])) }],

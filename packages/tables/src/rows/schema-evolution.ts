@@ -1,4 +1,4 @@
-import { type ConnectValue, DataError, TypedNumber } from '@ottla/connect'
+import { type ConnectValue, DataError, Decimal, TypedNumber } from '@ottla/connect'
 import { shorten } from '@ottla/platform'
 import { parsePrimitive } from '../format/cells.ts'
 import { childrenOf } from '../format/columns.ts'
@@ -29,7 +29,7 @@ export class SchemaEvolution {
   include(shape: Shape, samples: Samples = { own: [], later: () => [] }): void {
     const knownId = this.lastColumnId
     this.schema = { ...this.schema, fields: this.#mergeFields(this.schema.fields, shape, samples) }
-    if (this.lastColumnId > knownId) checkNames(this.schema, '', new Set())
+    if (this.lastColumnId > knownId) checkNames(this.schema, '', new Map())
   }
 
   makeOptional(id: number): void {
@@ -86,15 +86,18 @@ export class SchemaEvolution {
     if (shape.children.size > COLUMNS_MAX) throw tooManyColumns()
     const children = Array.from(shape.children, ([key, child]) => this.#create(key, child, narrow(samples, shape, key)))
     let type = children.length > 0 ? assemble(shape.type, children) : shape.type
-    // JSON does not distinguish a price of 10 from a count, so the following records help to decide.
-    if (!shape.isDeclared && (type === 'int' || type === 'long'))
-      type = samples
-        .later()
-        .some((value) => hasFraction(value) || (value instanceof TypedNumber && value.type === 'float64'))
-        ? 'double'
-        : 'long'
+    if (!shape.isDeclared && ['int', 'long'].includes(shape.type))
+      type = chooseNumberType([...samples.own, ...samples.later()])
     return { id, name, required: false, type }
   }
+}
+
+/** JSON does not distinguish a price of 10 from a count or a hash, so the following records help to decide. */
+function chooseNumberType(values: readonly ConnectValue[]): string {
+  if (!values.some((value) => hasFraction(value) || (value instanceof TypedNumber && value.type === 'float64')))
+    return values.some((value) => value instanceof Decimal) ? `decimal(${PRECISION_MAX}, 0)` : 'long'
+  // A double would round a large integer, so the fractions get a second column.
+  return values.some((value) => typeof value === 'bigint') ? 'long' : 'double'
 }
 
 function narrow({ own, later }: Samples, parent: Shape, name: string): Samples {
@@ -126,16 +129,20 @@ function assemble(kind: string, fields: readonly StructField[]): IcebergType {
 }
 
 /** Engines cannot read a table in which two full names are equal, and most of them ignore case. */
-function checkNames(parent: IcebergType, prefix: string, seen: Set<string>): void {
+function checkNames(parent: IcebergType, prefix: string, seen: Map<string, string>): void {
   for (const { name, type } of childrenOf(parent)) {
     const fullName = prefix + name
     if (name === '' || name.length > NAME_LENGTH_MAX || /[\0\p{Surrogate}]/u.test(name))
       throw new DataError(`${JSON.stringify(shorten(fullName, 80))} is not a valid column name`)
+    if (seen.get(fullName.toLowerCase()) === fullName)
+      throw new DataError(
+        `the field ${fullName} has the name of another column, because a dot also marks a nested field; rename it`,
+      )
     if (seen.has(fullName.toLowerCase()))
       throw new DataError(
         `the field ${fullName} has the name of another column, ignoring case; rename it, or set iceberg.tables.schema-case-insensitive`,
       )
-    if (seen.add(fullName.toLowerCase()).size > COLUMNS_MAX) throw tooManyColumns()
+    if (seen.set(fullName.toLowerCase(), fullName).size > COLUMNS_MAX) throw tooManyColumns()
     checkNames(type, `${fullName}.`, seen)
   }
 }

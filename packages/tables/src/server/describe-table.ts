@@ -1,7 +1,7 @@
 import type { Client } from '@ottla/client'
 import type { TableDescription, TableSummary } from '@ottla/operations'
 import { currentSchemaOf, headOf, type IcebergType, specOf, type TableMetadata } from '../format/metadata.ts'
-import { type Incident, readProgress } from '../format/progress.ts'
+import { DEAD_LETTERS_PROPERTY, type Incident, MODE_PROPERTY, readProgress } from '../format/progress.ts'
 import type { Connector } from './table-connectors.ts'
 
 /** A table has no metadata before its first record, and no connector after that was deleted. */
@@ -10,6 +10,8 @@ export interface FoundTable {
   readonly topics: readonly string[]
   readonly metadata: TableMetadata | undefined
   readonly connector: Connector | undefined
+  /** Whether the connector's schema registry differs from the one that a new table would get. */
+  readonly hasOtherRegistry: boolean
   /** Why the connectors are unknown. */
   readonly connectProblem: string | undefined
 }
@@ -21,6 +23,10 @@ export interface ReaderAccess {
   readonly hasLogins: boolean
 }
 
+/** A task waits for an unreachable registry without failing, so its state does not show this cause of lag. */
+const OTHER_REGISTRY =
+  'the table uses another schema registry than this server; if the registry has moved, delete the table without purging it, and create it again'
+
 export async function summarizeTable(table: FoundTable, client: Client): Promise<TableSummary> {
   const { name, topics, metadata, connector, connectProblem } = table
   const head = metadata && headOf(metadata)
@@ -30,7 +36,7 @@ export async function summarizeTable(table: FoundTable, client: Client): Promise
     name,
     topics,
     state: hasFailed ? 'FAILED' : (connector?.status.connector.state ?? (connectProblem ? 'UNKNOWN' : 'DETACHED')),
-    mode: metadata?.properties?.['ottla.mode'] ?? null,
+    mode: metadata?.properties?.[MODE_PROPERTY] ?? null,
     rows: total('records') - total('position-deletes'),
     sizeBytes: total('files-size'),
     lag: await measureLag(table, client),
@@ -49,8 +55,9 @@ export async function describeTable(
   const { lastRejection, gaps = [] } = metadata ? readProgress(metadata) : {}
   const states = connector ? [connector.status.connector, ...connector.status.tasks] : []
   const format = ({ timestampMs, message }: Incident) => `${new Date(timestampMs).toISOString()}: ${message}`
+  const summary = await summarizeTable(table, client)
   return {
-    ...(await summarizeTable(table, client)),
+    ...summary,
     connector: connector?.info.name ?? null,
     location: metadata?.location ?? null,
     columns: (schema?.fields ?? []).map(({ name, type, required }) => ({
@@ -58,18 +65,11 @@ export async function describeTable(
       type: formatType(type),
       isRequired: required,
     })),
-    partitionedBy: (metadata ? specOf(metadata).fields : []).map(
-      (field) => `${field.transform}(${findPath(schema!, field['source-id'])})`,
-    ),
+    partitionedBy: metadata ? describePartitioning(metadata) : [],
     errors: [
       ...(connectProblem ? [connectProblem] : []),
-      ...states.flatMap(
-        ({ trace }) =>
-          trace
-            ?.split('\n')
-            .filter((line) => /^\S/.test(line))
-            .join(' ') ?? [],
-      ),
+      ...states.flatMap(({ trace }) => (trace ? summarizeTrace(trace) : [])),
+      ...(table.hasOtherRegistry && summary.lag ? [OTHER_REGISTRY] : []),
       ...(lastRejection ? [`last rejected record, ${format(lastRejection)}`] : []),
       ...gaps.map((gap) => `gap, ${format(gap)}`),
     ],
@@ -77,7 +77,25 @@ export async function describeTable(
   }
 }
 
+export function describePartitioning(metadata: TableMetadata): string[] {
+  const schema = currentSchemaOf(metadata)
+  return specOf(metadata).fields.map((field) => `${field.transform}(${findPath(schema, field['source-id'])})`)
+}
+
+/** Returns the messages of a stack trace, without the causes that an earlier message quotes. */
+function summarizeTrace(trace: string): string {
+  return trace
+    .split('\n')
+    .filter((line) => /^\S/.test(line))
+    .reduce(
+      (summary, line) => (summary.includes(line.replace(/^Caused by: \w+: /, '')) ? summary : `${summary} ${line}`),
+      '',
+    )
+    .replace(/^ (PermanentError: )?/, '')
+}
+
 async function measureLag({ topics, metadata }: FoundTable, { admin }: Client): Promise<number | null> {
+  if (metadata?.properties?.[DEAD_LETTERS_PROPERTY]) return 0
   const progress = metadata ? readProgress(metadata).topics : []
   let lag = 0
   for (const topic of topics) {

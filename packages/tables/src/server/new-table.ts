@@ -9,7 +9,7 @@ import { PermanentError } from '../format/permanent-error.ts'
 
 const CONVERTERS = {
   auto: { 'value.converter': 'DetectingConverter' },
-  json: { 'value.converter': 'org.apache.kafka.connect.json.JsonConverter', 'value.converter.schemas.enable': 'false' },
+  json: { 'value.converter': 'DetectingConverter', 'value.converter.schemas.enable': 'false' },
   string: { 'value.converter': 'org.apache.kafka.connect.storage.StringConverter' },
   bytes: { 'value.converter': 'org.apache.kafka.connect.converters.ByteArrayConverter' },
 }
@@ -18,7 +18,7 @@ const CONVERTERS = {
 const RESERVED = /^(name$|connector\.class$|topics(\.regex)?$|iceberg\.(tables$|tables\.dynamic-enabled$))/
 
 export const newTable = z.strictObject({
-  topic: z.string().regex(/^(?!\.\.?$)[\w.-]{1,249}$/, 'is not the name of a topic'),
+  topic: z.string().regex(/^(?!\.\.?$)[\w.-]{1,249}$/, 'must be one name of up to 249 letters, digits, dots, _ and -'),
   name: z
     .string()
     .max(200)

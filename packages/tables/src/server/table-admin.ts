@@ -2,14 +2,17 @@ import { HttpError } from '@ottla/http-server'
 import { messageOf, splitList } from '@ottla/platform'
 import { BuiltInCatalog } from '../catalog/built-in-catalog.ts'
 import type { Catalog, TableName } from '../catalog/catalog.ts'
-import type { StringMap } from '../format/metadata.ts'
-import type { FoundTable } from './describe-table.ts'
+import type { StringMap, TableMetadata } from '../format/metadata.ts'
+import { parsePartitionTerms } from '../format/partition-terms.ts'
+import { MODE_PROPERTY } from '../format/progress.ts'
+import { describePartitioning, type FoundTable } from './describe-table.ts'
 import { buildConnectorSettings, defaultTableName, type NewTableRequest } from './new-table.ts'
 import type { Connector, TableConnectors } from './table-connectors.ts'
 import { listTopics, type Viewer } from './viewer.ts'
 
 /** The connector that this server creates for a table has the table's name after this prefix. */
 const CONNECTOR_PREFIX = 'table-'
+const REGISTRY_URL = 'value.converter.schema.registry.url'
 
 interface KnownConnectors {
   readonly all: ReadonlyMap<string, Connector>
@@ -30,15 +33,8 @@ export class TableAdmin {
 
   async *list(user: Viewer): AsyncGenerator<FoundTable> {
     const connectors = await this.#listConnectors(user)
-    const stored = this.#catalog instanceof BuiltInCatalog ? await this.#catalog.listNames() : undefined
-    if (stored === undefined && connectors.problem) throw new HttpError(503, connectors.problem)
-    const names = [
-      ...(stored ?? []).map(({ namespace, name }) => [...namespace, name].join('.')),
-      ...[...connectors.all.keys()]
-        .filter((name) => name.startsWith(CONNECTOR_PREFIX))
-        .map((name) => name.slice(CONNECTOR_PREFIX.length)),
-    ]
-    for (const name of new Set(names.sort())) {
+    if (!(this.#catalog instanceof BuiltInCatalog) && connectors.problem) throw new HttpError(503, connectors.problem)
+    for (const name of await this.#listNames(connectors)) {
       const table = await this.#load(name, connectors)
       if (table !== undefined && (await user.mayRead(table.topics))) yield table
     }
@@ -60,10 +56,13 @@ export class TableAdmin {
     if (!(await user.mayRead([topic]))) throw new HttpError(403, `there is no topic ${topic}, or you may not read it`)
     const settings = await buildConnectorSettings(request, this.#defaults, user.client)
     const name = settings['iceberg.tables']!
-    const existing = await this.#load(name, { all: await this.#connectors.list(user) })
+    const connectors = { all: await this.#connectors.list(user) }
+    const existing = await this.#load(name, connectors)
     // A table whose connector was deleted continues from its position, but never with another topic.
     if (existing?.connector || existing?.topics.some((other) => other !== topic))
       throw new HttpError(409, `the table ${name} exists; choose another name`)
+    await this.#checkName(name, settings, connectors)
+    if (existing?.metadata) checkResumable(name, existing.metadata, request)
     const [described] = await user.client.admin.topics.describe([topic])
     await this.#connectors.create(user, CONNECTOR_PREFIX + name, settings)
     return { name, connector: CONNECTOR_PREFIX + name, hasTopic: !described!.error, isResumed: existing !== undefined }
@@ -87,17 +86,48 @@ export class TableAdmin {
     return { name, isPurged: purges }
   }
 
+  async #listNames(connectors: KnownConnectors): Promise<string[]> {
+    const stored = this.#catalog instanceof BuiltInCatalog ? await this.#catalog.listNames() : []
+    const names = [
+      ...stored.map(({ namespace, name }) => [...namespace, name].join('.')),
+      ...[...connectors.all.keys()]
+        .filter((name) => name.startsWith(CONNECTOR_PREFIX))
+        .map((name) => name.slice(CONNECTOR_PREFIX.length)),
+    ]
+    return [...new Set(names.sort())]
+  }
+
+  async #checkName(name: string, settings: StringMap, connectors: KnownConnectors): Promise<void> {
+    const names = await this.#listNames(connectors)
+    if (!names.includes(name) && names.some((other) => other.toLowerCase() === name.toLowerCase()))
+      throw new HttpError(
+        409,
+        `${name} differs from another table only in case, which most engines ignore; choose another name`,
+      )
+    const settingsOf = (table: string) =>
+      table === name ? settings : connectors.all.get(CONNECTOR_PREFIX + table)?.info.config
+    for (const owner of [name, name.replace(/_dlq$/, '')]) {
+      if (settingsOf(owner)?.['tables.on.error'] === 'table' && settingsOf(`${owner}_dlq`))
+        throw new HttpError(
+          409,
+          `${owner}_dlq cannot hold both a topic and the dead letters of ${owner}; choose another name`,
+        )
+    }
+  }
+
   async #load(name: string, { all, problem }: KnownConnectors): Promise<FoundTable | undefined> {
     if (!/^[^.]+(\.[^.]+)+$/.test(name)) return undefined
     const metadata = (await this.#catalog.loadTable(parseName(name)))?.metadata
     const own = all.get(CONNECTOR_PREFIX + name)
     if (metadata === undefined && own === undefined) return undefined
     const topics = [...new Set([...(metadata ? listTopics(metadata) : []), ...splitList(own?.info.config.topics)])]
+    const registries = [own?.info.config[REGISTRY_URL], this.#defaults[REGISTRY_URL]]
     return {
       name,
       topics,
       metadata,
       connector: own ?? all.get(metadata?.properties?.['ottla.connector'] ?? ''),
+      hasOtherRegistry: registries.every(Boolean) && registries[0] !== registries[1],
       connectProblem: problem,
     }
   }
@@ -114,6 +144,16 @@ export class TableAdmin {
       (error) => unknown(messageOf(error)),
     )
   }
+}
+
+function checkResumable(name: string, metadata: TableMetadata, { mode = 'auto', partitionBy }: NewTableRequest): void {
+  const conflict = (property: string) =>
+    new HttpError(409, `the table ${name} has ${property}, which cannot be changed; purge it, or choose another name`)
+  const storedMode = metadata.properties?.[MODE_PROPERTY] ?? mode
+  if (mode !== 'auto' && mode !== storedMode) throw conflict(`the mode ${storedMode}`)
+  if (partitionBy === undefined) return
+  const wanted = parsePartitionTerms(partitionBy)?.map(({ transform, column }) => `${transform}(${column})`)
+  if (wanted && wanted.join() !== describePartitioning(metadata).join()) throw conflict('another partitioning')
 }
 
 function parseName(name: string): TableName {

@@ -39,6 +39,7 @@ export class DeadLetters {
   async #open(table: string, topics: readonly SourceTopic[]): Promise<TableWriter> {
     const writer = new TableWriter(this.#host, {
       label: `${table}_dlq`,
+      holdsDeadLetters: true,
       creates: true,
       evolves: true,
       mode: 'upsert',

@@ -375,3 +375,48 @@ it.each([
     Object.keys(await icebergSink.validate!({ 'iceberg.catalog.warehouse': '/warehouse', [name]: value })),
   ).toEqual([name])
 })
+
+describe('large integers in JSON', () => {
+  const DETECTING = { 'value.converter': 'DetectingConverter' }
+
+  scenario('get a column that keeps every digit', async (scene) => {
+    await scene.send('{"hash":1,"n":9007199254740993}', '{"hash":18446744073709551615,"n":1.5}')
+    await scene.start(DETECTING)
+    expect(await scene.rows()).toEqual(
+      expect.arrayContaining([
+        expect.objectContaining({ hash: 1, n: 9007199254740993n }),
+        expect.objectContaining({ hash: 18446744073709551615n, n_double: 1.5 }),
+      ]),
+    )
+  })
+
+  scenario('do not wrap around in a long column', async (scene) => {
+    await scene.send({ id: 1 })
+    await scene.start(DETECTING)
+    await scene.send('{"id":9223372036854775808}')
+    expect(scene.failure).toContain('the long column id cannot hold')
+  })
+})
+
+describe('mistakes in the settings', () => {
+  const dead = { 'tables.on.error': 'table' }
+  const ordinary = { ...dead, 'iceberg.tables': 'default.orders_dlq', 'tables.mode': 'upsert' }
+
+  it.each([
+    [ordinary, dead],
+    [dead, ordinary],
+  ])('never mix dead letters and rows in one table (%#)', (first, second) =>
+    SinkScene.run(async (scene) => {
+      await scene.send(['a', { id: 'a' }], ['b', '{'])
+      await scene.start(first)
+      await scene.stop()
+      await scene.start(second)
+      expect(await scene.ids('default.orders_dlq')).toHaveLength(1)
+      expect(scene.failure).toContain('both dead letters and')
+    }),
+  )
+
+  scenario('include a misspelled name', async (scene) => {
+    await expect(scene.start({ 'tables.on.gaps': 'continue' })).rejects.toThrow('tables.on.gaps is unknown')
+  })
+})

@@ -4,7 +4,7 @@ import { messageOf, splitList } from '@ottla/platform'
 import type { TableName } from '../catalog/catalog.ts'
 import type { StringMap } from '../format/metadata.ts'
 import { parsePartitionTerms } from '../format/partition-terms.ts'
-import type { SinkSettings } from './settings.ts'
+import { type SinkSettings, sinkSettings } from './settings.ts'
 
 /** The settings with the defaults that depend on other settings. */
 export type SinkConfig = ReturnType<typeof resolveConfig>
@@ -34,6 +34,7 @@ export function resolveConfig(settings: SinkSettings, properties: Properties) {
       const own = withPrefix(properties, `iceberg.table.${label}.`)
       return {
         label,
+        holdsDeadLetters: false,
         creates: settings['iceberg.tables.auto-create-enabled'] ?? !isApache,
         evolves: settings['iceberg.tables.evolve-schema-enabled'] ?? !isApache,
         mode: settings['tables.mode'] ?? (isApache ? 'append' : 'auto'),
@@ -104,6 +105,10 @@ function findValueProblem(
   { tables, routeField, isDynamic }: SinkConfig,
 ): string | undefined {
   if (name === 'consumer.override.isolation.level' && value !== 'read_committed') return 'must be read_committed'
+  if (name.startsWith('tables.') && !(name in sinkSettings)) {
+    const known = Object.keys(sinkSettings).filter((other) => other.startsWith('tables.'))
+    return `is unknown; the settings with this prefix are ${known.join(', ')}`
+  }
   if (!name.startsWith('iceberg.table')) return undefined
   const table = /^iceberg\.table\.(.+)\./.exec(name)?.[1]
   if (table !== undefined && tables.length > 0 && !tables.includes(table))

@@ -3,7 +3,7 @@ import { placeholderBytes } from '@ottla/connect/formats'
 import { once } from '@ottla/platform'
 import { ConflictError } from '../catalog/catalog.ts'
 import { PermanentError } from '../format/permanent-error.ts'
-import { progressPropertyOf } from '../format/progress.ts'
+import { DEAD_LETTERS_PROPERTY, MODE_PROPERTY, progressPropertyOf } from '../format/progress.ts'
 import { findField, isChangeEvent, type RowChange, readChange } from '../rows/change-events.ts'
 import type { MappingOptions } from '../rows/row-mapper.ts'
 import { type IndexBudget, KeyIndex } from '../table/key-index.ts'
@@ -16,8 +16,6 @@ import { parseTableLabel, type SinkConfig, type TableConfig } from './sink-confi
 import { isCompacted, verifyTopics } from './source-topics.ts'
 import { CREATOR_PROPERTY, type TableLedger } from './table-ledger.ts'
 import { TombstoneWatch } from './tombstone-watch.ts'
-
-const MODE_PROPERTY = 'ottla.mode'
 
 /** The parts of a session that its writers share. */
 export interface WriterHost extends Pick<TableOptions, 'catalog' | 'files'> {
@@ -215,6 +213,7 @@ export class TableWriter {
       ...(config.maintains && { 'write.metadata.delete-after-commit.enabled': 'true' }),
       ...config.createProperties,
       [MODE_PROPERTY]: this.#mode,
+      ...(this.config.holdsDeadLetters && { [DEAD_LETTERS_PROPERTY]: 'true' }),
       [CREATOR_PROPERTY]: context.connectorName,
       [progressPropertyOf(this.config.branch)]: JSON.stringify(this.ledger.progress),
     }
@@ -234,7 +233,15 @@ export class TableWriter {
 
   #attach(table: Table): void {
     const { config, indexBudget, signal } = this.#host
-    this.#mode = table.metadata.properties?.[MODE_PROPERTY] ?? this.#mode
+    const properties = table.metadata.properties ?? {}
+    if (
+      CREATOR_PROPERTY in properties &&
+      Object.hasOwn(properties, DEAD_LETTERS_PROPERTY) !== this.config.holdsDeadLetters
+    )
+      throw new PermanentError(
+        `the table ${table.label} cannot hold both dead letters and a topic's rows; choose another name for one of the tables`,
+      )
+    this.#mode = properties[MODE_PROPERTY] ?? this.#mode
     if (this.config.mode !== 'auto' && this.config.mode !== this.#mode)
       throw new PermanentError(
         `the table ${table.label} was written with tables.mode=${this.#mode}; keep that mode, or write to a new table`,

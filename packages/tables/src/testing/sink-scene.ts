@@ -1,5 +1,6 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
 import { Client, succeeded } from '@ottla/client'
+import { detectingConverter } from '@ottla/connect'
 import { type Herder, startWorker } from '@ottla/connect/worker'
 import { World } from '@ottla/platform/simulated'
 import { type Progress, readProgress } from '../format/progress.ts'
@@ -38,7 +39,7 @@ export class SinkScene {
         'key.converter': 'StringConverter',
         'value.converter': 'StringConverter',
       }
-      const plugins = [scene.warehouse.createSink((...request) => scene.intercept(...request))]
+      const plugins = [detectingConverter, scene.warehouse.createSink((...request) => scene.intercept(...request))]
       scene.herder = (
         await startWorker({ plugins, platform: scene.world.node('worker').platform, rest: false, properties })
       ).herder

@@ -39,13 +39,13 @@ export class JsonConverter extends DataAndHeaderConverter {
   readonly #known = new Map<string, KnownSchema>()
   #last: { readonly start: Buffer; readonly known: KnownSchema } | undefined
 
-  constructor(properties: Properties) {
+  constructor(properties: Properties, { keepsLargeIntegers = false } = {}) {
     super()
     this.#settings = parseConfig(jsonSettings, properties)
     const replacesNull = this.#settings['replace.null.with.default']
     const writesNumericDecimals = /numeric/i.test(this.#settings['decimal.format'])
     this.#writer = new JsonWriter({ writesNumericDecimals, replacesNull })
-    this.#reader = new JsonValueReader({ replacesNull })
+    this.#reader = new JsonValueReader({ replacesNull, keepsLargeIntegers })
     const content = this.#settings['schema.content']
     const schema = content === null || content === '' ? null : this.#readSchema(parseJson(content, 'every digit'))
     this.#given = schema === null ? undefined : known(schema)

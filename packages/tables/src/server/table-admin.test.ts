@@ -1,0 +1,76 @@
+import { expect, it } from 'vitest'
+import { SinkScene } from '../testing/sink-scene.ts'
+import { describeTable } from './describe-table.ts'
+import { newTable } from './new-table.ts'
+import { TableAdmin } from './table-admin.ts'
+import type { TableConnectors } from './table-connectors.ts'
+import { Viewer } from './viewer.ts'
+
+/** Manages the scene's tables with connectors that are only recorded. */
+function manage(scene: SinkScene, defaults = {}) {
+  const all = new Map()
+  const connectors: Pick<TableConnectors, 'list' | 'create'> = {
+    list: async () => all,
+    async create(_user, name, config) {
+      all.set(name, { info: { name, config }, status: scene.herder.status('sink') })
+    },
+  }
+  const admin = new TableAdmin(scene.warehouse, connectors as TableConnectors, defaults)
+  const user = new Viewer(scene.client, undefined)
+  const access = { uri: '', warehouse: undefined, hasLogins: false }
+  return {
+    create: (request: object) => admin.create(user, newTable.parse({ topic: 'orders', ...request })),
+    describe: async (name: string) => describeTable(await admin.find(user, name), scene.client, access),
+  }
+}
+
+it.each([
+  [{}, { topic: 'Orders' }, 'only in case'],
+  [{ onError: 'table' }, { topic: 'orders-dlq' }, 'dead letters of default.orders'],
+  [{ topic: 'orders.dlq' }, { onError: 'table' }, 'dead letters of default.orders'],
+])('rejects a name that clashes with another table (%#)', (first, second, message) =>
+  SinkScene.run(async (scene) => {
+    const { create } = manage(scene)
+    await create(first)
+    await expect(create(second)).rejects.toThrow(message)
+  }),
+)
+
+it('resumes a table only with its mode and partitioning', () =>
+  SinkScene.run(async (scene) => {
+    await scene.send({ id: 1 })
+    await scene.start({ 'iceberg.tables.default-partition-by': 'id,bucket(_kafka.offset,4)' })
+    const { create } = manage(scene)
+    await expect(create({ mode: 'upsert' })).rejects.toThrow('has the mode append')
+    await expect(create({ partitionBy: 'id' })).rejects.toThrow('has another partitioning')
+    expect(await create({ mode: 'auto', partitionBy: 'id, bucket(_kafka.offset, 4)' })).toMatchObject({
+      isResumed: true,
+    })
+  }))
+
+it('shows the cause of a failure once', () =>
+  SinkScene.run(async (scene) => {
+    await scene.send({ id: 1 }, { id: 'n/a' })
+    await scene.start()
+    const tables = manage(scene)
+    await tables.create({})
+    expect((await tables.describe('orders')).errors).toEqual([expect.stringMatching(/^cannot write .*such records$/)])
+  }))
+
+it("points out that a lagging table uses another registry than the server's", () =>
+  SinkScene.run(async (scene) => {
+    const setting = 'value.converter.schema.registry.url'
+    await scene.start()
+    const tables = manage(scene, { [setting]: 'http://new' })
+    await tables.create({ name: 'stuck', settings: { [setting]: 'http://old' } })
+    expect((await tables.describe('stuck')).errors).toEqual([])
+    await scene.send({ id: 1 })
+    expect((await tables.describe('stuck')).errors).toEqual([expect.stringContaining('another schema registry')])
+  }))
+
+it('shows no lag for a dead-letter table', () =>
+  SinkScene.run(async (scene) => {
+    await scene.send({ id: 1 }, '{')
+    await scene.start({ 'tables.on.error': 'table' })
+    expect(await manage(scene).describe('orders_dlq')).toMatchObject({ rows: 1, lag: 0 })
+  }))
