@@ -143,3 +143,16 @@ it('commits its position again after an explicit commit of an earlier offset', (
     await consumer.commit()
     expect(stub.committed.get('0 t')).toBe(2)
   }))
+
+it('looks up the position of a partition that is revoked before its first fetch', () =>
+  play(async ({ stub, consume }) => {
+    stub.committed.set('0 t', 2)
+    const positions = []
+    const consumer = consume({
+      topics: undefined,
+      onRevoked: async () => positions.push(await consumer.position(t0)),
+    })
+    await consumer.assign([t0])
+    await consumer.assign([])
+    expect(positions).toEqual([2])
+  }))

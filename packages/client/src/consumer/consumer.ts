@@ -335,13 +335,16 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     this.#waiter.wake()
   }
 
-  /** Returns the offset of the next record to be delivered from a partition. */
+  /** Returns the offset of the next record to be delivered from a partition. Throws if it is unassigned or lost. */
   async position(partition: TopicPartition): Promise<number> {
     const { assignment, finder } = this.#parts
     while (assignment.get(partition).position === undefined) {
-      await this.#withinApiTimeout('position', finder.find())
+      const state = assignment.get(partition)
+      await this.#withinApiTimeout('position', finder.find(state))
       this.#waiter.throwIfFailed()
       if (this.#waiter.isEnding) throw new ClientError('closed', 'the consumer was closed')
+      if (state.isLost)
+        throw new ClientError('invalid-state', `${state} has no position, because this consumer has lost it`)
     }
     return assignment.get(partition).position!
   }

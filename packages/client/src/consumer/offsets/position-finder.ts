@@ -30,6 +30,7 @@ export class PositionFinder {
   readonly #options: PositionFinderOptions
   /** Partitions whose position was out of range. They skip the committed offset, which would be out of range too. */
   readonly #lost = new WeakSet<AssignedPartition>()
+  readonly #requested = new WeakSet<AssignedPartition>()
   #search: Promise<void> | undefined
   #isClosed = false
 
@@ -37,8 +38,12 @@ export class PositionFinder {
     this.#options = options
   }
 
-  /** Resolves when all assigned partitions have a position. Fatal errors go to `onFailed`. */
-  find(): Promise<void> {
+  /**
+   * Resolves when all assigned partitions have a position. It skips lost partitions, and those that are being revoked
+   * unless they are `requested`. Fatal errors go to `onFailed`.
+   */
+  find(requested?: AssignedPartition): Promise<void> {
+    if (requested !== undefined) this.#requested.add(requested)
     this.#search ??= this.#run().finally(() => {
       this.#search = undefined
     })
@@ -77,9 +82,14 @@ export class PositionFinder {
     this.#isClosed = true
   }
 
+  #needsPosition(partition: AssignedPartition): boolean {
+    if (partition.position !== undefined) return false
+    return !partition.isLeaving || (this.#requested.has(partition) && !partition.isLost)
+  }
+
   async #run(): Promise<void> {
     for (let failureCount = 0; !this.#isClosed; ) {
-      const missing = this.#options.partitions().filter((one) => one.position === undefined && !one.isLeaving)
+      const missing = this.#options.partitions().filter((one) => this.#needsPosition(one))
       if (missing.length === 0) return
       try {
         await this.#locate(missing)
@@ -116,7 +126,7 @@ export class PositionFinder {
       }
       onFound()
     }
-    const without = missing.filter((partition) => partition.position === undefined && !partition.isLeaving)
+    const without = missing.filter((partition) => this.#needsPosition(partition))
     // A deleted topic stays assigned until the next rebalance, and must not hold up the others.
     const isDeleted = ({ topic }: AssignedPartition) => isUnknownTopic(cluster.metadata.errors.get(topic))
     const deleted = without.filter(isDeleted)

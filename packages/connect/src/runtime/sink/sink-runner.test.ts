@@ -126,3 +126,27 @@ test('a sink survives a long broker outage', () =>
     await client.produce('in', [{ value: 'd' }])
     await eventually(async () => expect([puts, await committed()]).toEqual([['abc', 'd'], 4]))
   }))
+
+test('skips a partition that is lost before it is opened, and reads it after rejoining', () =>
+  simulateConnect(async ({ client, start, world, eventually }) => {
+    await client.produce('in', [{ value: 'a' }])
+    const seen: unknown[] = []
+    const startTask = (_settings: unknown, context: SinkContext): SinkTask => {
+      // The first put begins before the assignment arrives, and delays `open` until the session has expired.
+      const busy = context.platform.clock.sleep(30_000)
+      context.timeout(1)
+      return {
+        open: () => void seen.push('open'),
+        put: (records) => busy.then(() => void seen.push(...records.map(({ value }) => value))),
+      }
+    }
+    const { herder } = await start('worker', [
+      defineSink({ name: 'Slow', version: '1', settings: {}, start: startTask }),
+    ])
+    await herder.putConnector('s', { 'connector.class': 'Slow', topics: 'in' })
+    await world.sleep(4_000)
+    world.node('worker').pause()
+    await world.sleep(15_000)
+    world.node('worker').resume()
+    await eventually(() => expect([herder.status('s')?.tasks[0]?.trace, seen]).toEqual([undefined, ['open', 'a']]))
+  }))

@@ -1,4 +1,11 @@
-import { type Client, type ConsumedRecord, type Consumer, type ConsumerOptions, isRetriableError } from '@ottla/client'
+import {
+  type Client,
+  ClientError,
+  type ConsumedRecord,
+  type Consumer,
+  type ConsumerOptions,
+  isRetriableError,
+} from '@ottla/client'
 import { RetriableError } from '@ottla/connect-data'
 import { backoffAfter, Mutex, nextTurn } from '@ottla/platform'
 import { parseConfig } from '../../config/config-def.ts'
@@ -28,6 +35,8 @@ const SESSION_MS = 10_000
 const RETRY_MIN_MS = 100
 const RETRY_MAX_MS = 10_000
 
+const keyOf = ({ topic, partition }: TopicPartition) => `${topic}-${partition}`
+
 /**
  * Runs a sink task. Rebalance callbacks run concurrently with the poll loop, so a mutex ensures that the task gets one
  * call at a time.
@@ -39,6 +48,8 @@ export class SinkRunner {
   readonly #partitions = new SinkPartitions()
   readonly #committer: SinkCommitter
   readonly #mutex = new Mutex()
+  /** Partitions that the consumer has begun to give up since they were last assigned. */
+  readonly #leaving = new Set<string>()
   #task!: SinkTask
   #client!: Client
   #consumer!: Consumer
@@ -95,7 +106,13 @@ export class SinkRunner {
       },
       topics: pattern === '' ? topics.filter((topic) => topic !== '') : new JavaPattern(pattern).whole,
       signal,
-      onAssigned: (partitions) => this.#rebalance(() => this.#open(partitions)),
+      onAssigned: (partitions) => {
+        for (const partition of partitions) this.#leaving.delete(keyOf(partition))
+        return this.#rebalance(() => this.#open(partitions))
+      },
+      onLeaving: (partitions) => {
+        for (const partition of partitions) this.#leaving.add(keyOf(partition))
+      },
       onRevoked: (partitions) => this.#rebalance(() => this.#close(partitions, { isLost: false })),
       onLost: (partitions) => this.#rebalance(() => this.#close(partitions, { isLost: true })),
     })
@@ -136,8 +153,7 @@ export class SinkRunner {
   /** Advances the read offsets past transaction markers and aborted records, which the consumer does not deliver. */
   async #skipUndelivered(): Promise<void> {
     const states = this.#readable().filter(({ lost, seekTo }) => lost === undefined && seekTo === undefined)
-    const positions = await Promise.all(states.map((state) => this.#consumer.position(state)))
-    for (const [index, state] of states.entries()) state.read = positions[index]!
+    for (const position of await this.#findPositions(states)) this.#partitions.get(position).read = position.offset
   }
 
   #context(): SinkContext {
@@ -258,20 +274,28 @@ export class SinkRunner {
   }
 
   async #open(partitions: readonly TopicPartition[]): Promise<void> {
-    if (partitions.length === 0) return
-    const positions = await Promise.all(partitions.map((partition) => this.#positionOf(partition)))
+    const positions = await this.#findPositions(partitions)
+    if (positions.length === 0) return
     for (const position of positions) this.#partitions.add(position)
     this.#applyPauses()
-    await this.#scope.call('open', () => this.#task.open?.(partitions.map(nameOf)))
+    await this.#scope.call('open', () => this.#task.open?.(positions.map(nameOf)))
     await this.#applySeeks()
   }
 
-  async #positionOf(partition: TopicPartition): Promise<PartitionOffset> {
+  /** Omits lost partitions. Their `onLost` callback cannot run while the caller holds the mutex. */
+  async #findPositions(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
+    const positions = await Promise.all(partitions.map((partition) => this.#findPosition(nameOf(partition))))
+    return positions.filter((position) => position !== undefined)
+  }
+
+  async #findPosition(partition: TopicPartition): Promise<PartitionOffset | undefined> {
     const { clock, signal } = this.#scope
     for (;;) {
       try {
         return { ...partition, offset: await this.#consumer.position(partition) }
       } catch (error) {
+        if (error instanceof ClientError && error.kind === 'invalid-state' && this.#leaving.has(keyOf(partition)))
+          return undefined
         if (!isRetriableError(error) || signal.aborted) throw error
         await pause(clock, RETRY_MIN_MS, signal)
       }
