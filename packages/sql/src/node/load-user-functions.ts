@@ -52,7 +52,11 @@ function listModules(path: string): string[] {
 
 function findFunctions(exported: { readonly default?: unknown }): UserFunction[] {
   // The default export of a CommonJS module holds all its exports.
-  const values = [exported, ...Object.values(exported), ...Object.values(exported.default ?? {})].flat()
+  const values = [
+    exported.default ?? exported,
+    ...Object.values(exported),
+    ...Object.values(exported.default ?? {}),
+  ].flat()
   return values.filter((value) => ['scalar', 'aggregate', 'table'].includes(value?.kind))
 }
 
