@@ -34,6 +34,7 @@ export type { MaybePromise } from './maybe-promise.ts'
 export type { Aggregator, Initializer, Reducer } from './operators/aggregate.ts'
 export type { Merger } from './operators/session-aggregate.ts'
 export type { KeyValueMapper, Pair, ValueMapper } from './operators/stateless.ts'
+export { timedValueMapper } from './operators/stateless.ts'
 export type { ValueJoiner } from './operators/stream-join.ts'
 export type { GlobalTableJoiner } from './operators/table-lookup.ts'
 export type { ValueTransformer } from './operators/table-transform.ts'
@@ -57,6 +58,7 @@ export type {
 export type { KeyPartitioning, KeyQueryMetadata, StreamsMetadata } from './query/streams-metadata.ts'
 export type { RecordMetadata } from './record.ts'
 export { StreamRecord } from './record.ts'
+export type { InPlaceSerde } from './runtime/input-record.ts'
 export type { HostInfo } from './runtime/instance-view.ts'
 export type {
   DeadLetter,

@@ -16,7 +16,7 @@ export function whenReady<T, R>(value: MaybePromise<T>, next: (value: T) => Mayb
 
 /** Calls `act` for each item in turn, waiting for any promise before the next item. */
 export function inOrder<T>(items: Iterable<T>, act: (item: T) => MaybePromise<void>): MaybePromise<void> {
-  if (Array.isArray(items)) return inOrderFrom(items as T[], 0, act)
+  if (Array.isArray(items)) return inOrderWith(items as T[], act, apply)
   const iterator = items[Symbol.iterator]()
   for (let item = iterator.next(); !item.done; item = iterator.next()) {
     const acted = act(item.value)
@@ -24,9 +24,31 @@ export function inOrder<T>(items: Iterable<T>, act: (item: T) => MaybePromise<vo
   }
 }
 
-function inOrderFrom<T>(items: readonly T[], start: number, act: (item: T) => MaybePromise<void>): MaybePromise<void> {
+// The functions below take the `state` that a closure would hold, and use `bind` for promises. A function that contains
+// a closure allocates its scope at each call.
+
+/** Like `whenReady`, for code that runs for each record. */
+export function continueWith<T, S, R>(
+  value: MaybePromise<T>,
+  state: S,
+  next: (state: S, value: T) => MaybePromise<R>,
+): MaybePromise<R> {
+  return isPromise(value) ? value.then(next.bind(undefined, state)) : next(state, value)
+}
+
+/** Like `inOrder`, for code that runs for each record. */
+export function inOrderWith<T, S>(
+  items: readonly T[],
+  state: S,
+  act: (state: S, item: T) => MaybePromise<void>,
+  start = 0,
+): MaybePromise<void> {
   for (let index = start; index < items.length; index++) {
-    const acted = act(items[index]!)
-    if (isPromise(acted)) return acted.then(() => inOrderFrom(items, index + 1, act))
+    const acted = act(state, items[index]!)
+    if (isPromise(acted)) return acted.then((inOrderWith<T, S>).bind(undefined, items, state, act, index + 1))
   }
+}
+
+function apply<T>(act: (item: T) => MaybePromise<void>, item: T): MaybePromise<void> {
+  return act(item)
 }

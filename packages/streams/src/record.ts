@@ -2,11 +2,12 @@ import type { RecordHeader } from '@ottla/protocol/record'
 
 /** A record that a processor receives and forwards. It is immutable: the `with...` methods return a copy. */
 export class StreamRecord<K, V> {
-  readonly key: K
-  readonly value: V
-  readonly timestamp: number
+  // The fields are only declared, because initializing them first would double the cost of the constructor.
+  declare readonly key: K
+  declare readonly value: V
+  declare readonly timestamp: number
   /** The record's headers. The array is shared with other processors, so copy it before changing it. */
-  readonly headers: RecordHeader[]
+  declare readonly headers: RecordHeader[]
 
   constructor(key: K, value: V, timestamp: number, headers: RecordHeader[] = []) {
     if (timestamp < 0) throw new RangeError(`a record cannot have the negative timestamp ${timestamp}`)

@@ -39,7 +39,11 @@ export function serialize<T>(
   headers: RecordHeader[],
 ): MaybePromise<Uint8Array | null> {
   if (value === null || value === undefined) return null
-  return whenReady(serde.serialize(value, context, headers), (data) => (data === null ? null : toBytes(data)))
+  return whenReady(serde.serialize(value, context, headers), toBytesOrNull)
+}
+
+function toBytesOrNull(data: Uint8Array | string | null): Uint8Array | null {
+  return data === null ? null : toBytes(data)
 }
 
 /** Lets the serdes of a store load their schemas, so that later calls are synchronous. */

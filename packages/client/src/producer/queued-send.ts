@@ -157,13 +157,18 @@ export class QueuedSend {
   }
 
   #checked(bytes: unknown, part: string): Serialized {
-    if (typeof bytes === 'string' || bytes === null || bytes instanceof Uint8Array) return bytes
+    if (typeof bytes === 'string' || bytes === null || isBytes(bytes)) return bytes
     throw new ClientError(
       'serialization',
       `the ${part} of ${this.#name} is ${kindOf(bytes)}, not a string or bytes: ` +
         'give the topic a serde, as in topic(name, { value: json() }), or serialize the value first',
     )
   }
+}
+
+/** `instanceof` would walk the chain of prototypes, which costs as much as copying a small record. */
+function isBytes(value: unknown): value is Uint8Array {
+  return ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === 'Uint8Array'
 }
 
 /** Bytes are ruled out first, because `instanceof` would walk their long chain of prototypes. */

@@ -384,7 +384,8 @@ export class RecordCursor implements RecordIterator {
     while (this.moveNext()) yield this.toRecord()
   }
 
-  private view(position: number, size: number): Uint8Array {
+  /** Returns a view of a part of `bytes`. */
+  view(position: number, size: number): Uint8Array {
     const { memory } = this
     if (memory === undefined) return this.bytes.subarray(position, position + size)
     return new Uint8Array(memory, this.memoryPosition + position, size)

@@ -28,9 +28,15 @@ export function createKafkaCodec({ name, type }: Field): RowCodec {
         (bytes) => Buffer.from(bytes),
       )
     case 'INTEGER':
-      return codecOf(writeInt32, (bytes) => readInt32(sized(bytes, 4), 0))
+      return {
+        ...codecOf(writeInt32, (bytes) => readInt32(sized(bytes, 4), 0)),
+        deserializeAt: (bytes, start, end) => (end - start === 4 ? [readInt32(bytes, start)] : undefined),
+      }
     case 'BIGINT':
-      return codecOf(writeInt64, (bytes) => readInt64(sized(bytes, 8)))
+      return {
+        ...codecOf(writeInt64, (bytes) => readInt64(sized(bytes, 8))),
+        deserializeAt: (bytes, start, end) => (end - start === 8 ? [readInt64(bytes, start)] : undefined),
+      }
     case 'TIMESTAMP':
       return codecOf(writeInt64, (bytes) => {
         const timeMs = readInt64(sized(bytes, 8))
@@ -67,9 +73,9 @@ function writeInt64(integer: number | bigint): Buffer {
   return slab.finish()
 }
 
-function readInt64(bytes: Uint8Array): number | bigint {
-  const integer = readInt32(bytes, 0) * TWO_TO_32 + (readInt32(bytes, 4) >>> 0)
-  return Number.isSafeInteger(integer) ? integer : toBigintValue(bufferOf(bytes).readBigInt64BE(0))
+function readInt64(bytes: Uint8Array, at = 0): number | bigint {
+  const integer = readInt32(bytes, at) * TWO_TO_32 + (readInt32(bytes, at + 4) >>> 0)
+  return Number.isSafeInteger(integer) ? integer : toBigintValue(bufferOf(bytes).readBigInt64BE(at))
 }
 
 function writeDouble(value: number): Buffer {

@@ -6,4 +6,6 @@ export interface RowCodec {
   serialize(row: Row): Uint8Array | string | null
   /** Returns a new array with one value for each column, or null if the bytes stand for null. */
   deserialize(bytes: Uint8Array): Value[] | null
+  /** Reads a part of a record batch. Returns undefined if `deserialize` must read it. */
+  deserializeAt?(bytes: Uint8Array, start: number, end: number): Value[] | null | undefined
 }

@@ -10,7 +10,8 @@ import { rowSerde } from './row-encoding.ts'
 export type RecordKey = Row | Windowed<Row | null> | null
 
 export function keyColumnsOf(key: RecordKey): Row | null {
-  return key instanceof Windowed ? key.key : key
+  // `isArray` is much faster than `instanceof`, which walks the chain of prototypes.
+  return key === null || Array.isArray(key) ? (key as Row | null) : (key as Windowed<Row | null>).key
 }
 
 export function withWindow(inner: Serde<Row>, window: KeyWindow | undefined): Serde<RecordKey> {
@@ -24,7 +25,13 @@ export function withWindow(inner: Serde<Row>, window: KeyWindow | undefined): Se
 export function createKeySerde({ part, window }: KeyEncoding): Serde<RecordKey> {
   const inner = part === undefined ? rowSerde : createRowSerde(part, '', undefined)
   const retaining = retainingSerde(inner, () => true)
-  return withWindow(retaining, window)
+  return withWindow(Object.assign(retaining, { numberOf }), window)
+}
+
+function numberOf(key: Row): number | undefined {
+  const first = key[0]
+  // The bytes of 0 and -0 differ.
+  return key.length === 1 && typeof first === 'number' && first !== 0 ? first : undefined
 }
 
 /** Converts a key to a value, so that it can travel inside a row. */

@@ -1,4 +1,5 @@
 import type { StepOf } from '../catalog/query-plan.ts'
+import { CodeWriter } from '../expressions/code-writer.ts'
 import {
   type CompiledAggregate,
   compileAggregate,
@@ -57,8 +58,9 @@ export function compileAggregates(
     const next = compiled.map((aggregate, index) => (lost.includes(index) ? null : step(aggregate, index)))
     return lost.length === 0 ? next : [...next, [...new Set(lost)]]
   }
-  const fit: RowAggregator['fit'] = (key, state, maxBytes) => {
-    if (stateSerde.canRetain!(state)) return state
+  const fit: RowAggregator['fit'] = (key, state, maxBytes) =>
+    stateSerde.canRetain!(state) ? state : shrink(key, state, maxBytes)
+  const shrink: RowAggregator['fit'] = (key, state, maxBytes) => {
     // The key's own format can be longer than this encoding.
     const roomBytes = maxBytes - RECORD_OVERHEAD_BYTES - 2 * measureRow(key)
     if (measureRow(state) <= roomBytes) return state
@@ -73,17 +75,16 @@ export function compileAggregates(
       maxBytes,
     )
   }
+  const code = new CodeWriter()
+  const sums = compiled.map(({ add }, index) => `${code.constant(add)}(state[${index}], row)`)
+  const addToAll = code.build<RowAggregator['add']>(`(state, row) => [${sums.join(', ')}]`)
+  const addToRest: RowAggregator['add'] = (state, row) =>
+    update(lostOf(state), (aggregate, index) => aggregate.add(state[index] as Value, row))
   return {
     fit,
-    narrow: (row) => pickFields(row, fields),
+    narrow: code.build(`(row) => [${fields.map((field) => `row[${code.index(field)}]`).join(', ')}]`),
     init: () => compiled.map((aggregate) => aggregate.init()),
-    add(state, row) {
-      if (state.length > count)
-        return update(lostOf(state), (aggregate, index) => aggregate.add(state[index] as Value, row))
-      const next: Value[] = new Array(count)
-      for (let index = 0; index < count; index++) next[index] = compiled[index]!.add(state[index] as Value, row)
-      return next
-    },
+    add: (state, row) => (state.length > count ? addToRest(state, row) : addToAll(state, row)),
     remove: (state, row) => update(lostOf(state), (aggregate, index) => aggregate.remove(state[index] as Value, row)),
     merge: (a, b) =>
       update([...lostOf(a), ...lostOf(b)], (aggregate, index) => aggregate.merge(a[index] as Value, b[index] as Value)),

@@ -45,20 +45,21 @@ export function createRowReader(
   }
 }
 
-/** Like `createRowReader`, but faster. Returns undefined unless each field is a column of only the key or only the value. */
+/** Like `createRowReader`, but faster. Returns undefined unless each field is ROWTIME, or a column of only the key or only the value. */
 export function compileColumnReader(
   source: RowSource,
   fields: readonly number[],
-): ((value: Row | null, key: RecordKey) => Row | null) | undefined {
+): ((value: Row | null, key: RecordKey, timestamp: number) => Row | null) | undefined {
   const code = new CodeWriter()
   const indexes = { key: indexColumns(source, 'key'), value: indexColumns(source, 'value') }
   const reads = fields.map((field) => {
+    if (field === ROWTIME) return 'timestamp'
     const column = source.columns[field - SYSTEM_COLUMNS.length]
     const [inKey, inValue] = [indexes.key.get(column!), indexes.value.get(column!)]
     if (inKey === undefined) return inValue === undefined ? undefined : `value[${inValue}]`
     return inValue === undefined ? `${code.constant(keyColumnsOf)}(key)?.[${inKey}] ?? null` : undefined
   })
-  return reads.includes(undefined) ? undefined : code.build(`(value, key) => value && [${reads.join(', ')}]`)
+  return reads.includes(undefined) ? undefined : code.build(`(value, key, timestamp) => value && [${reads.join(', ')}]`)
 }
 
 function indexColumns({ columns }: RowSource, part: 'key' | 'value'): Map<Column, number> {

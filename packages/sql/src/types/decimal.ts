@@ -5,8 +5,9 @@ import { formatPlainDecimal } from '@ottla/java-compat/decimal'
  * prints an exponent, as in ksqlDB.
  */
 export class SqlDecimal {
-  readonly unscaled: bigint
-  readonly scale: number
+  // The fields are only declared, because initializing them first would double the cost of the constructor.
+  declare readonly unscaled: bigint
+  declare readonly scale: number
 
   constructor(unscaled: bigint, scale: number) {
     this.unscaled = unscaled

@@ -24,12 +24,12 @@ export class RangeCursor {
   next(buffers: readonly MemoryRows[], files: readonly SortedFile[]): [RowKey, Uint8Array] | undefined {
     if (files !== this.#files) this.#seek(files)
     let key: RowKey | undefined
-    let source: MemoryRows | FileCursor | undefined
+    let source: Uint8Array | FileCursor | undefined
     for (const buffer of buffers) {
-      const candidate = buffer.size === 0 ? undefined : buffer.sortedKeys.next(this.#range, this.#last)
-      if (!this.#precedes(candidate, key)) continue
-      key = candidate
-      source = buffer
+      const candidate = buffer.next(this.#range, this.#last)
+      if (candidate === undefined || !this.#precedes(candidate[0], key)) continue
+      key = candidate[0]
+      source = candidate[1]
     }
     for (const cursor of this.#cursors) {
       if (cursor.key !== undefined && cursor.key === this.#last) cursor.advance()
@@ -39,7 +39,7 @@ export class RangeCursor {
     }
     if (key === undefined || !isInRange(key, this.#range)) return undefined
     this.#last = key
-    return [key, source instanceof FileCursor ? source.value() : source!.get(key)!]
+    return [key, source instanceof FileCursor ? source.value() : source!]
   }
 
   #seek(files: readonly SortedFile[]): void {

@@ -2,6 +2,7 @@ import type { DiskFile } from '@ottla/platform'
 import { crc32c } from '@ottla/protocol'
 import { copyBytes, copyRange, writeInt32 } from '../bytes.ts'
 import { type MemoryRows, TOMBSTONE } from '../state/rows/memory-rows.ts'
+import type { PackedKeys } from '../state/rows/packed-keys.ts'
 import {
   BLOCK_BYTES,
   BLOCK_HEADER_SIZE,
@@ -16,7 +17,6 @@ import {
 import type { BlockCache } from './block-cache.ts'
 import { BloomFilter, hashBytes } from './bloom-filter.ts'
 import { encodeIndex, type FileIndex } from './file-index.ts'
-import { PackedKeys } from './packed-keys.ts'
 import { SortedFile } from './sorted-file.ts'
 
 /** The size of one write. It limits the writer's memory and how long it blocks the event loop. */
@@ -46,10 +46,9 @@ export class SortedFileWriter {
 
   /** Sorts and adds a write buffer, which must not change in the meantime. */
   async addAll(buffer: MemoryRows): Promise<void> {
-    const { keys, valueAt } = buffer.list()
-    const packed = new PackedKeys(keys)
-    for (const index of packed.sortedOrder()) {
-      this.#add(packed, index, valueAt(index))
+    const { keys, order, valueAt } = buffer.list()
+    for (const index of order) {
+      this.#add(keys, index, valueAt(index))
       if (this.isFull) await this.drain()
     }
   }

@@ -1,6 +1,7 @@
-import { inOrder, isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
-import type { Processor } from '../processor.ts'
+import { continueWith, inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
+import type { FixedKeyProcessor, Processor } from '../processor.ts'
 import { StreamRecord } from '../record.ts'
+import { InlineOperator } from './inline-operator.ts'
 import { operator } from './operator.ts'
 
 /** A function of a record's value and, optionally, its key. It may be asynchronous. */
@@ -13,24 +14,18 @@ export type KeyValueMapper<K, V, R> = (key: K, value: V) => MaybePromise<R>
 export type Pair<K, V> = readonly [key: K, value: V]
 
 export function filtering<K, V>(predicate: ValueMapper<K, V, boolean>, isWanted: boolean): Processor<K, V, K, V> {
-  return operator((context) => {
-    const next = (record: StreamRecord<K, V>, fits: boolean) =>
-      Boolean(fits) === isWanted ? context.forward(record) : undefined
-    return (record) => {
-      const result = predicate(record.value, record.key)
-      return isPromise(result) ? resume(result, record, next) : next(record, result)
-    }
-  })
+  return new InlineOperator(isWanted ? 'keep' : 'drop', predicate)
 }
 
 export function mappingValues<K, V, V2>(mapper: ValueMapper<K, V, V2>): Processor<K, V, K, V2> {
-  return operator((context) => {
-    const next = (record: StreamRecord<K, V>, value: V2) => context.forward(record.withValue(value))
-    return (record) => {
-      const result = mapper(record.value, record.key)
-      return isPromise(result) ? resume(result, record, next) : next(record, result)
-    }
-  })
+  return new InlineOperator('value', mapper)
+}
+
+/** Creates a processor for `processValues` that is as fast as `mapValues`, and also passes the record's timestamp. */
+export function timedValueMapper<K, V, V2>(
+  mapper: (value: V, key: K, timestamp: number) => MaybePromise<V2>,
+): FixedKeyProcessor<K, V, V2> {
+  return new InlineOperator('timed value', mapper as (value: V, key: K) => unknown) as never
 }
 
 export function mappingToMany<K, V, V2>(mapper: ValueMapper<K, V, Iterable<V2>>): Processor<K, V, K, V2> {
@@ -43,22 +38,13 @@ export function mappingToMany<K, V, V2>(mapper: ValueMapper<K, V, Iterable<V2>>)
 }
 
 export function selectingKey<K, V, K2>(mapper: KeyValueMapper<K, V, K2>): Processor<K, V, K2, V> {
-  return operator((context) => {
-    const next = (record: StreamRecord<K, V>, key: K2) => context.forward(record.withKey(key))
-    return (record) => {
-      const result = mapper(record.key, record.value)
-      return isPromise(result) ? resume(result, record, next) : next(record, result)
-    }
-  })
+  return new InlineOperator('key', (value: V, key: K) => mapper(key, value))
 }
 
 export function mapping<K, V, K2, V2>(mapper: KeyValueMapper<K, V, Pair<K2, V2>>): Processor<K, V, K2, V2> {
   return operator((context) => {
     const next = (record: StreamRecord<K, V>, pair: Pair<K2, V2>) => context.forward(withPair(record, pair))
-    return (record) => {
-      const result = mapper(record.key, record.value)
-      return isPromise(result) ? resume(result, record, next) : next(record, result)
-    }
+    return (record) => continueWith(mapper(record.key, record.value), record, next)
   })
 }
 
@@ -75,17 +61,11 @@ export function mappingToPairs<K, V, K2, V2>(
 
 /** Creates a processor that calls a function for each record before forwarding it. */
 export function peeking<K, V>(look: ValueMapper<K, V, void>): Processor<K, V, K, V> {
-  return operator((context) => {
-    const next = (record: StreamRecord<K, V>) => context.forward(record)
-    return (record) => {
-      const result = look(record.value, record.key)
-      return isPromise(result) ? resume(result, record, next) : next(record)
-    }
-  })
+  return new InlineOperator('none', look)
 }
 
 export function passingOn<K, V>(): Processor<K, V, K, V> {
-  return operator((context) => (record) => context.forward(record))
+  return new InlineOperator('none')
 }
 
 /** Creates a processor that forwards a record to the child of the first matching predicate, or drops it. */
@@ -102,18 +82,6 @@ export function branching<K, V>(
     }
     return (record) => offer(record, 0)
   })
-}
-
-/**
- * Calls `next` when the promise of a user function resolves. The most common operators use this instead of `whenReady`,
- * which needs a closure for each record even if the function is synchronous.
- */
-function resume<R, T>(
-  result: Promise<T>,
-  record: R,
-  next: (record: R, result: T) => MaybePromise<void>,
-): Promise<void> {
-  return result.then((ready) => next(record, ready))
 }
 
 function withPair<K, V>(record: StreamRecord<unknown, unknown>, [key, value]: Pair<K, V>): StreamRecord<K, V> {

@@ -1,4 +1,4 @@
-import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
+import { continueWith, inOrder, inOrderWith, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
 import { StreamRecord } from '../record.ts'
 import type { SerdeWindowStore, WindowStore } from '../state/window-store.ts'
@@ -27,12 +27,12 @@ export interface StreamJoinSideOptions<K> {
 export function keepingWindow<K, V>(storeName: string): Processor<K, V, K, V> {
   return operator((context) => {
     const store = context.getStateStore<SerdeWindowStore<K, V>>(storeName)
-    return (record) =>
-      whenReady(context.forward(record), () => {
-        if (record.key === null) return
-        store.put(record.key, record.value, record.timestamp)
-        if (store.hasExpired(record.timestamp)) context.dropLate(record.timestamp)
-      })
+    const keep = (record: StreamRecord<K, V>) => {
+      if (record.key === null) return
+      store.put(record.key, record.value, record.timestamp)
+      if (store.hasExpired(record.timestamp)) context.dropLate(record.timestamp)
+    }
+    return (record) => continueWith(context.forward(record), record, keep)
   })
 }
 
@@ -52,18 +52,17 @@ export function joiningStreams<K>(options: StreamJoinSideOptions<K>): Processor<
     const forwardAlone = (record: StreamRecord<K, unknown>) =>
       whenReady(joined(record, null), (value) => context.forward(record.withValue(value)))
 
+    const forward = (record: StreamRecord<K, unknown>, result: unknown) => context.forward(record.withValue(result))
+    const match = (record: StreamRecord<K, unknown>, other: readonly [timestamp: number, value: unknown]) => {
+      unmatched?.store.delete(!isLeft, record.key, other[0])
+      const later = other[0] > record.timestamp ? record.withTimestamp(other[0]) : record
+      return continueWith(joined(record, other[1]), later, forward)
+    }
     const meet = (record: StreamRecord<K, unknown>): MaybePromise<void> => {
       const { key, value, timestamp } = record
       const untilMs = Math.max(0, timestamp + afterMs)
       const found = others.probe(key, Math.max(0, timestamp - beforeMs), untilMs)
-      if (found.length > 0) {
-        return inOrder(found, ([otherTimestamp, other]) => {
-          unmatched?.store.delete(!isLeft, key, otherTimestamp)
-          return whenReady(joined(record, other), (result) =>
-            context.forward(new StreamRecord(key, result, Math.max(timestamp, otherTimestamp), record.headers)),
-          )
-        })
-      }
+      if (found.length > 0) return inOrderWith(found, record, match)
       if (!isOuter) return
       if (!unmatched?.awaitsMatch(untilMs)) return forwardAlone(record)
       unmatched.add(key, timestamp, value)
@@ -73,7 +72,7 @@ export function joiningStreams<K>(options: StreamJoinSideOptions<K>): Processor<
       const isNewest = unmatched?.advanceTo(record.timestamp)
       if (record.value === null) return
       if (record.key === null) return isOuter ? forwardAlone(record) : undefined
-      return whenReady(isNewest ? unmatched!.emitClosed(record.headers) : undefined, () => meet(record))
+      return isNewest ? continueWith(unmatched!.emitClosed(record.headers), record, meet) : meet(record)
     }
   })
 }

@@ -1,4 +1,4 @@
-import { inOrder, isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
+import { continueWith, inOrderWith, isPromise, type MaybePromise } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
 import type { Change, StreamRecord } from '../record.ts'
 import type { ValueAndTimestamp } from '../state/value-form.ts'
@@ -123,6 +123,10 @@ export class WindowUpdates<K, V, A> {
     const timestamp = Math.max(record.timestamp, found?.timestamp ?? -1)
     const added = add(record.key, record.value, before)
     if (!isPromise(added)) return this.put(record, window, added, timestamp, before)
+    return this.#putLater(record, window, added, timestamp, before)
+  }
+
+  #putLater(record: StreamRecord<K, V>, window: Window, added: Promise<A | null>, timestamp: number, before: A) {
     return added.then((value) => this.put(record, window, value, timestamp, before))
   }
 
@@ -163,16 +167,23 @@ export class FixedWindowAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     clock: StreamClock,
   ): (record: StreamRecord<K, V>) => MaybePromise<void> {
     const windows = this.#windows
+    let closeTime = -1
+    let current: readonly Window[] = []
+    /** All timestamps of one advance have the same windows, if the size is a multiple of the advance. */
+    const stepMs = windows instanceof TimeWindows && windows.sizeMs % windows.advanceMs === 0 ? windows.advanceMs : 0
+    const add = (record: StreamRecord<K, V>, window: Window) => {
+      if (window.endMs > closeTime) return updates.add(record, window, updates.store.fetch(record.key, window.startMs))
+      updates.context.dropLate(record.timestamp)
+    }
+    const emit = (record: StreamRecord<K, V>) => results?.emit(closeTime, record.headers)
     return (record) => {
-      if (record.key === null) return
-      clock.advance(record.timestamp)
-      const closeTime = clock.time - windows.graceMs
-      const added = inOrder(windows.windowsFor(record.timestamp), (window) => {
-        if (window.endMs > closeTime)
-          return updates.add(record, window, updates.store.fetch(record.key, window.startMs))
-        updates.context.dropLate(record.timestamp)
-      })
-      return whenReady(added, () => results?.emit(closeTime, record.headers))
+      const { key, timestamp } = record
+      if (key === null) return
+      clock.advance(timestamp)
+      closeTime = clock.time - windows.graceMs
+      const sinceMs = current.length === 0 ? -1 : timestamp - current[current.length - 1]!.startMs
+      if (sinceMs < 0 || sinceMs >= stepMs) current = [...windows.windowsFor(timestamp)]
+      return continueWith(inOrderWith(current, record, add), record, emit)
     }
   }
 

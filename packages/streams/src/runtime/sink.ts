@@ -95,7 +95,9 @@ export class Sink implements Processor<unknown, unknown> {
       const chosen = this.#node.partitioner?.(record.key, record.value, count, topic, record.headers)
       if (isPromise(chosen)) throw notSynchronous(`the partitioner of ${this.#node.name}`, chosen)
       return whenReady(chosen ?? this.#windowPartition(record, serialized.target as Target, count), (found) => {
-        for (const partition of typeof found === 'object' ? found : [found]) this.#send({ ...serialized, partition })
+        const { target, key, value, headers, timestampMs, source } = serialized
+        for (const partition of typeof found === 'object' ? found : [found])
+          this.#send({ target, key, value, headers, timestampMs, partition, source })
       })
     })
   }

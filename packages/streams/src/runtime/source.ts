@@ -1,9 +1,10 @@
-import { isTransientFailure, type Serde, type SerdeContext, TransientError } from '@ottla/client'
+import { isTransientFailure, type SerdeContext, TransientError } from '@ottla/client'
 import { messageOf } from '@ottla/platform'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import { notSynchronous } from '../operators/synchronous.ts'
 import { StreamRecord } from '../record.ts'
 import type { SourceNode, TimestampExtractor } from '../topology/topology-node.ts'
+import { type InPlaceSerde, InputRecord } from './input-record.ts'
 import type { Step } from './step.ts'
 import type { RecordToProcess } from './task-host.ts'
 import type { TaskWork } from './task-work.ts'
@@ -16,8 +17,8 @@ export class Source {
   /** The largest timestamp that was read. */
   partitionTime = -1
   readonly #task: TaskWork
-  readonly #key: Serde<unknown>
-  readonly #value: Serde<unknown>
+  readonly #key: InPlaceSerde<unknown>
+  readonly #value: InPlaceSerde<unknown>
   readonly #keyContext: SerdeContext
   readonly #valueContext: SerdeContext
   readonly #timestamps: TimestampExtractor
@@ -42,11 +43,22 @@ export class Source {
    * later.
    */
   read(bare: RecordToProcess): MaybePromise<StreamRecord<unknown, unknown> | undefined> {
-    let key: unknown = null
-    let value: unknown = null
+    let key: unknown
+    let value: unknown
     try {
-      if (bare.value !== null) value = this.#value.deserialize(bare.value, this.#valueContext, bare.headers)
-      if (bare.key !== null) key = this.#key.deserialize(bare.key, this.#keyContext, bare.headers)
+      if (bare instanceof InputRecord) {
+        const { cursor, keyPosition, keySize, valuePosition, valueSize } = bare
+        if (keySize >= 0) key = this.#key.deserializeAt?.(cursor.bytes, keyPosition, keyPosition + keySize)
+        if (valueSize >= 0) value = this.#value.deserializeAt?.(cursor.bytes, valuePosition, valuePosition + valueSize)
+      }
+      if (value === undefined) {
+        const bytes = bare.value
+        value = bytes && this.#value.deserialize(bytes, this.#valueContext, bare.headers)
+      }
+      if (key === undefined) {
+        const bytes = bare.key
+        key = bytes && this.#key.deserialize(bytes, this.#keyContext, bare.headers)
+      }
     } catch (error) {
       if (!isPromise(value)) return this.#fail(bare, error)
       key = Promise.reject(error)
@@ -70,26 +82,32 @@ export class Source {
   }
 
   #finish(bare: RecordToProcess, key: unknown, value: unknown): StreamRecord<unknown, unknown> | undefined {
-    const { topic, partition, offset } = bare
     let { timestamp } = bare
     // The default timestamp extractor would return a valid timestamp unchanged. Not calling it saves one clock read per
     // record.
-    if (timestamp < 0 || this.#timestamps !== failOnInvalidTimestamp) {
-      const record = { key, value, timestamp, topic, partition, offset }
-      timestamp = this.#timestamps(record, this.partitionTime, this.#task.host.now())
-      if (isPromise(timestamp)) throw notSynchronous(`the timestamp extractor of ${this.step.name}`, timestamp)
-    }
-    if (!(timestamp >= 0)) {
-      this.#task.droppedCount++
-      this.#task.host.warn(
-        `skipped the record at ${topic}-${partition}, offset ${offset}: its timestamp is ${timestamp}`,
-      )
-      return undefined
+    if (!(timestamp >= 0) || this.#timestamps !== failOnInvalidTimestamp) {
+      timestamp = this.#extractTimestamp(bare, key, value)
+      if (!(timestamp >= 0)) return undefined
     }
     const record = new StreamRecord(key, value, timestamp, bare.headers)
     if (timestamp > this.#acceptedUntil && this.#skipIfAhead(bare, record)) return undefined
     if (timestamp > this.partitionTime) this.partitionTime = timestamp
     return record
+  }
+
+  #extractTimestamp({ topic, partition, offset, timestamp }: RecordToProcess, key: unknown, value: unknown): number {
+    const task = this.#task
+    const time = this.#timestamps(
+      { key, value, timestamp, topic, partition, offset },
+      this.partitionTime,
+      task.host.now(),
+    )
+    if (isPromise(time)) throw notSynchronous(`the timestamp extractor of ${this.step.name}`, time)
+    if (!(time >= 0)) {
+      task.droppedCount++
+      task.host.warn(`skipped the record at ${topic}-${partition}, offset ${offset}: its timestamp is ${time}`)
+    }
+    return time
   }
 
   #skipIfAhead(bare: RecordToProcess, { key, value, timestamp }: StreamRecord<unknown, unknown>): boolean {

@@ -1,5 +1,6 @@
 import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
+import { InlineOperator } from '../operators/inline-operator.ts'
 import {
   Operator,
   type OperatorContext,
@@ -8,7 +9,7 @@ import {
   type Work,
 } from '../operators/operator.ts'
 import type { Cancellable, Processor, Schedule } from '../processor.ts'
-import type { RecordMetadata, StreamRecord } from '../record.ts'
+import { type RecordMetadata, StreamRecord } from '../record.ts'
 import type { RecordContext, StateStore } from '../state/state-store.ts'
 import { retryDuringOutage } from './outages.ts'
 import type { TaskWork } from './task-work.ts'
@@ -28,6 +29,7 @@ export class Step implements OperatorContext<unknown, unknown> {
   /** The function of a built-in operator, which saves two calls for each record. */
   #work: Work<unknown, unknown> | undefined
 
+  readonly #inline: InlineOperator<unknown, unknown, unknown, unknown> | undefined
   protected readonly task: TaskWork
   protected readonly processor: Processor<unknown, unknown, unknown, unknown>
 
@@ -35,6 +37,7 @@ export class Step implements OperatorContext<unknown, unknown> {
     this.name = name
     this.task = task
     this.processor = processor
+    this.#inline = processor instanceof InlineOperator ? processor : undefined
   }
 
   init(): void {
@@ -46,16 +49,43 @@ export class Step implements OperatorContext<unknown, unknown> {
     this.processor.close?.()
   }
 
-  process(record: AnyRecord): MaybePromise<void> {
+  /** Processes a record in this step, and in the chain of inline operators that it starts. */
+  process(input: AnyRecord): MaybePromise<void> {
     const task = this.task
     const before = task.current
-    task.current = record
-    this.processedCount++
+    let { key, value } = input
+    let step: Step = this
+    let pending: Promise<unknown> | undefined
+    // Only the timestamp and the headers matter to an inline operator's failure, and the chain changes neither.
+    task.current = input
     try {
-      const done = this.#work === undefined ? this.work(record) : this.#work(record)
-      if (done !== undefined && isPromise(done)) return this.#finishLater(done, before)
+      for (; ; step = step.children[0]!) {
+        step.processedCount++
+        const inline = step.#inline
+        if (inline === undefined || step.children.length !== 1) break
+        const { call, effect } = inline
+        if (call === undefined) continue
+        const result = effect === 'timed value' ? call(value, key, input.timestamp) : call(value, key)
+        if (isPromise(result)) {
+          pending = result
+          break
+        }
+        if (effect === 'value' || effect === 'timed value') value = result ?? null
+        else if (effect === 'key') key = result ?? null
+        else if (effect === (result ? 'drop' : 'keep')) {
+          task.current = before
+          return
+        }
+      }
+      let record = input
+      if (step !== this) {
+        record = new StreamRecord(key, value, input.timestamp, input.headers)
+        task.current = record
+      }
+      const done = pending ? step.#inline!.finish(record, pending) : step.#work ? step.#work(record) : step.work(record)
+      if (done !== undefined && isPromise(done)) return step.#finishLater(done, before)
     } catch (error) {
-      task.failed(this.name, error)
+      task.failed(step.name, error)
     }
     task.current = before
   }

@@ -2,8 +2,10 @@ import { TransientError } from '@ottla/platform'
 import { StateFailure } from '../disk/state-failure.ts'
 import { StreamsError } from '../errors.ts'
 import { inOrder, isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
+import { InlineOperator } from '../operators/inline-operator.ts'
 import { Operator } from '../operators/operator.ts'
 import { ProcessingFailure } from '../operators/processing-failure.ts'
+import { filtering, passingOn } from '../operators/stateless.ts'
 import type { Cancellable, Schedule } from '../processor.ts'
 import { type RecordMetadata, StreamRecord } from '../record.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext } from '../state/state-store.ts'
@@ -11,6 +13,7 @@ import { matchesWhole, type Topology } from '../topology/topology.ts'
 import type { SourceNode, TopologyNode } from '../topology/topology-node.ts'
 import { EventTime } from './event-time.ts'
 import { handleFailure } from './failures.ts'
+import { LiveRecord } from './live-record.ts'
 import { retryDuringOutage } from './outages.ts'
 import { ProcessorStep } from './processor-step.ts'
 import { Punctuations } from './punctuations.ts'
@@ -51,11 +54,11 @@ export class Task implements StoreContext, TaskWork {
   readonly shared = new Map<object, unknown>()
   readonly beforeCommit: (() => MaybePromise<void>)[] = []
   readonly time: EventTime
+  readonly liveRecord: RecordContext = new LiveRecord(this)
   droppedCount = 0
   lateCount = 0
   punctuationCount = 0
   current: StreamRecord<unknown, unknown> | undefined
-  metadata: RecordMetadata | undefined
   isCommitRequested = false
   /** True if a processor has run since the last commit. */
   mayHaveWritten = false
@@ -72,6 +75,8 @@ export class Task implements StoreContext, TaskWork {
   /** True if caches and buffers must keep the input record's bytes, because a later failure may need them. */
   readonly #keepsSources: boolean
   #source: RecordToProcess | undefined
+  /** The origin of an update that was delayed in a cache or buffer. It applies while `#source` is undefined. */
+  #delayedMetadata: RecordMetadata | undefined
   #sourceBytes: RecordContext['sourceBytes']
   readonly #waitingFor: Promise<void>[] = []
 
@@ -156,7 +161,6 @@ export class Task implements StoreContext, TaskWork {
   processRead(source: Source, bare: RecordToProcess, record: StreamRecord<unknown, unknown>): MaybePromise<void> {
     this.#source = bare
     this.#sourceBytes = undefined
-    this.metadata = { topic: bare.topic, partition: bare.partition, offset: bare.offset }
     if (record.timestamp > this.time.streamTime) this.time.streamTime = record.timestamp
     this.time.hasNewRecords = true
     this.mayHaveWritten = true
@@ -169,9 +173,20 @@ export class Task implements StoreContext, TaskWork {
     throw new StreamsError('processing', `no source of the task ${this.id} reads ${topic}`)
   }
 
+  /** Like `metadata`, but it may keep the record's batch in memory. */
+  get origin(): RecordMetadata | undefined {
+    return this.#source ?? this.#delayedMetadata
+  }
+
+  get metadata(): RecordMetadata | undefined {
+    const source = this.#source
+    if (source === undefined) return this.#delayedMetadata
+    return { topic: source.topic, partition: source.partition, offset: source.offset }
+  }
+
   get sourceRecord(): RecordToProcess | undefined {
-    if (this.metadata === undefined) return undefined
     if (this.#source !== undefined) return this.#source
+    if (this.metadata === undefined) return undefined
     // The input record is no longer available, because its update was delayed in a cache or buffer. Rebuild it from the
     // saved metadata and bytes.
     const { timestamp, headers } = this.record
@@ -277,12 +292,20 @@ export class Task implements StoreContext, TaskWork {
 
   get record(): RecordContext {
     const { current } = this
-    if (current === undefined) return noContext
-    const { timestamp, headers } = current
-    if (!this.#keepsSources) return { timestamp, headers, metadata: this.metadata }
-    // The bytes are copied because a view would keep the whole fetch response in memory.
+    if (current === undefined || !this.#keepsSources) return this.recordWithoutSource
+    return {
+      timestamp: current.timestamp,
+      headers: current.headers,
+      metadata: this.metadata,
+      sourceBytes: this.sourceBytes,
+    }
+  }
+
+  get sourceBytes(): RecordContext['sourceBytes'] {
+    if (!this.#keepsSources) return undefined
+    // The bytes are copied because a view would keep the whole batch in memory.
     this.#sourceBytes ??= this.#source && { key: copyOf(this.#source.key), value: copyOf(this.#source.value) }
-    return { timestamp, headers, metadata: this.metadata, sourceBytes: this.#sourceBytes }
+    return this.#sourceBytes
   }
 
   changelogTopic(store: string): string {
@@ -296,15 +319,17 @@ export class Task implements StoreContext, TaskWork {
   }
 
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void> {
-    const { current, metadata } = this
-    const [source, sourceBytes] = [this.#source, this.#sourceBytes]
+    const { current } = this
+    const metadata = this.#delayedMetadata
+    const source = this.#source
+    const sourceBytes = this.#sourceBytes
     this.#source = undefined
     this.#sourceBytes = record.sourceBytes
     this.current = new StreamRecord(null, null, record.timestamp, record.headers)
-    this.metadata = record.metadata
+    this.#delayedMetadata = record.metadata
     return whenReady(act(), () => {
       this.current = current
-      this.metadata = metadata
+      this.#delayedMetadata = metadata
       this.#source = source
       this.#sourceBytes = sourceBytes
     })
@@ -320,7 +345,7 @@ export class Task implements StoreContext, TaskWork {
     this.mayHaveWritten = true
     // Any record that the action forwards or stores gets this timestamp.
     this.current = new StreamRecord(null, null, timestamp)
-    this.metadata = undefined
+    this.#delayedMetadata = undefined
     this.#source = undefined
     this.#sourceBytes = undefined
     const done = () => {
@@ -370,15 +395,17 @@ export class Task implements StoreContext, TaskWork {
   #addStep(node: TopologyNode): void {
     const { stores } = this.#topology
     if (node.kind === 'source') {
-      const step: Step = new Step(node.name, this, {
-        process: (record) => (node.skipsTombstones && record.value === null ? undefined : step.forward(record)),
-      })
+      const step = new Step(
+        node.name,
+        this,
+        node.skipsTombstones ? filtering((value) => value === null, false) : passingOn(),
+      )
       this.#steps.set(node.name, step)
       this.#sources.push({ node, step })
       return
     }
     const processor = node.kind === 'sink' ? new Sink(node, this) : node.make()
-    const isOwn = processor instanceof Operator || processor instanceof Sink
+    const isOwn = processor instanceof Operator || processor instanceof InlineOperator || processor instanceof Sink
     const step = new (isOwn ? Step : ProcessorStep)(node.name, this, processor)
     this.#steps.set(node.name, step)
     for (const parent of node.parents) this.#steps.get(parent)!.children.push(step)

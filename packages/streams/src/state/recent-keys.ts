@@ -27,6 +27,25 @@ export function recentRowKey(bytes: Uint8Array): RowKey {
   return rowKeys[slot]!
 }
 
+const numbers = new Float64Array(SLOT_COUNT)
+const numberOwners = new Int32Array(SLOT_COUNT)
+const numberKeys = new Array<RowKey>(SLOT_COUNT).fill('')
+let ownerCount = 0
+
+/** Returns a function that works like `serialize`, but does not call it for a key whose number it has seen recently. */
+export function rememberNumberedKeys<K>(serialize: (key: K) => RowKey): (key: K, number: number) => RowKey {
+  const owner = ++ownerCount
+  return (key, number) => {
+    const slot = slotOf(number ^ (owner << 20))
+    if (numbers[slot] !== number || numberOwners[slot] !== owner) {
+      numberKeys[slot] = serialize(key)
+      numbers[slot] = number
+      numberOwners[slot] = owner
+    }
+    return numberKeys[slot]!
+  }
+}
+
 const starts = new Float64Array(SLOT_COUNT).fill(Number.NaN)
 const plainKeys = new Array<RowKey>(SLOT_COUNT).fill('')
 const windowKeys = new Array<RowKey>(SLOT_COUNT).fill('')

@@ -59,3 +59,22 @@ test('serializes only the first and the last update of a key between two flushes
   store.flush()
   expect([seen[0], calls.serialize]).toEqual([['a', '100', 99], 2])
 })
+
+test('stores whose keys have the same numbers keep their own bytes', () => {
+  const stores = ['a', 'b'].map((name) => {
+    const key = {
+      serialize: (id) => `${name}${id}`,
+      deserialize: (bytes) => Buffer.from(bytes).toString(),
+      numberOf: (id) => id,
+    }
+    const host = { cacheMaxBytes: 0, persistentRows: () => new MemoryRows() }
+    const store = timestampedKeyValueStore(name, { key, value: key }).build(host)
+    store.init(open(false).context)
+    return store
+  })
+  // These share a slot of the cache.
+  const ids = [1, 1.5, 2 ** 32 + 1]
+  for (const id of [...ids, ...ids]) for (const store of stores) store.put(id, { value: id, timestamp: 0 })
+  for (const store of stores)
+    expect(Array.from(store.all(), ([key]) => key)).toEqual(ids.map((id) => `${store.name}${id}`))
+})

@@ -11,6 +11,8 @@ export interface RetainingSerde<T> extends Serde<T> {
    * object and serializing it cannot fail. A value must also be small, because the record cache does not measure it.
    */
   canRetain?(value: T): boolean
+  /** Returns a number that stands for a key, if there is one. Keys with the same number must have the same bytes. */
+  numberOf?(key: T): number | undefined
   /** True if nobody changes a deserialized object, so that a join may use it for several matches. */
   readonly isImmutable?: boolean
 }

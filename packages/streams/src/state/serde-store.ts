@@ -2,7 +2,7 @@ import type { Serde } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import { asyncSerdeError, deserializeNow, prepareSerdes, toBytes } from '../serde-calls.ts'
-import { recentRowKey } from './recent-keys.ts'
+import { recentRowKey, rememberNumberedKeys } from './recent-keys.ts'
 import type { RetainingSerde } from './retaining-serde.ts'
 import { fromRowKey, type RowKey, type RowRange, toRowKey } from './rows/rows.ts'
 import type { StoredRows } from './rows/stored-rows.ts'
@@ -39,6 +39,7 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
   /** The last key that was serialized, and its bytes. An aggregate reads and then writes the same key. */
   #lastKey: K | undefined
   #lastRowKey: RowKey | undefined
+  readonly #numberedRowKeyOf = rememberNumberedKeys((key: K) => rowKeyOf(this.#key, key, this.topic))
 
   constructor({ name, isPersistent, rows, key, form }: SerdeStoreParts<K, E>) {
     this.name = name
@@ -82,8 +83,15 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
 
   /** Sets the listener for the changes that the cache flushes. */
   onChange(listener: (change: StoreChange<LookupKey, E>, record: RecordContext) => MaybePromise<void>): void {
-    this.rows.onChange = ({ key, newRow, oldRow }, record) =>
-      listener({ key: this.lookupKeyOf(key), newEntry: this.entryOf(newRow), oldEntry: this.entryOf(oldRow) }, record)
+    this.rows.onChange = ({ key, newRow, oldRow, retained }, record) =>
+      listener(
+        {
+          key: this.lookupKeyOf(key),
+          newEntry: (retained as E) ?? this.entryOf(newRow),
+          oldEntry: this.entryOf(oldRow),
+        },
+        record,
+      )
   }
 
   flush(): MaybePromise<void> {
@@ -153,9 +161,10 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
   }
 
   protected putRow(rowKey: RowKey, entry: E | null): void {
-    if (entry !== null && this.#form.canRetain?.(entry) && this.rows.retain(rowKey, entry)) return
-
-    this.rows.put(rowKey, entry === null ? null : this.#form.toRow(entry, this.topic))
+    const canRetain = entry !== null && this.#form.canRetain?.(entry)
+    if (canRetain && this.rows.retain(rowKey, entry)) return
+    const row = entry === null ? null : this.#form.toRow(entry, this.topic)
+    this.rows.put(rowKey, row, canRetain && row !== null ? entry : undefined)
   }
 
   protected entryOf(row: Uint8Array): E
@@ -165,6 +174,8 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
   }
 
   protected rowKeyOf(key: K): RowKey {
+    const number = key === null || key === undefined ? undefined : this.#key.numberOf?.(key)
+    if (number !== undefined) return this.#numberedRowKeyOf(key, number)
     if (this.#lastRowKey !== undefined && Object.is(key, this.#lastKey)) return this.#lastRowKey
     const rowKey = rowKeyOf(this.#key, key, this.topic)
     if (typeof key !== 'object' || this.#key.canRetain?.(key)) {

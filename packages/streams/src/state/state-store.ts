@@ -17,6 +17,8 @@ export interface StoreContext {
   readonly record: RecordContext
   /** Like `record`, but does not copy `sourceBytes`. For callers that do not keep the context. */
   readonly recordWithoutSource?: RecordContext
+  /** Like `record`, but it may change with the next record, so copy the fields that you keep. */
+  readonly liveRecord?: RecordContext
   /** Returns the name of a store's changelog topic, which is also passed to its serdes. */
   changelogTopic(store: string): string
   /** Writes a record to a store's changelog. */

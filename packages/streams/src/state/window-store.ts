@@ -118,10 +118,14 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
       probe = this.#readProbe(rowKey, fromMs, toMs)
       this.#probes.set(rowKey, probe)
     } else this.rows.counts.scan++
-    const found: (readonly [number, E])[] = []
-    for (const { startMs, read } of probe.entries)
-      if (startMs >= fromMs && startMs <= toMs && !this.hasExpired(startMs)) found.push([startMs, read()])
-    return found
+    let found: (readonly [number, E])[] | undefined
+    for (const { startMs, read } of probe.entries) {
+      if (startMs < fromMs || startMs > toMs || this.hasExpired(startMs)) continue
+      // Most probes find one entry, and the first `push` to an empty array reserves 17.
+      if (found === undefined) found = [[startMs, read()]]
+      else found.push([startMs, read()])
+    }
+    return found ?? []
   }
 
   backwardFetch(key: K, fromMs: number, toMs: number): Iterable<readonly [number, E]> {

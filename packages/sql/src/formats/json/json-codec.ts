@@ -33,6 +33,10 @@ export class JsonCodec implements RowCodec {
     return this.read(bytes, 0)
   }
 
+  deserializeAt(bytes: Uint8Array, start: number, end: number): Value[] | undefined {
+    return this.#bareColumn === undefined ? scanner.scanAt(bytes, start, end, this.#shape) : undefined
+  }
+
   /** Reads the JSON that begins at `start`. */
   read(bytes: Uint8Array, start: number): Value[] | null {
     let value = scanner.scan(bytes, start, this.#shape)

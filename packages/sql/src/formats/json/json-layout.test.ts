@@ -63,3 +63,25 @@ test('follows a producer to a new layout, and keeps it after a large record', ()
   expect([scan(`{"id":1,"a":"${large}"}`, shape), shape.missCount]).toEqual([[large], 1])
   expect([scan('{"id":2,"a":"z"}', shape), shape.missCount]).toEqual([['z'], 0])
 })
+
+test('reads a record inside its batch as it reads the record alone, whatever is next to it', () => {
+  const [compiled, plain] = prepare([TYPES[3], TYPES[1]], '{"a":"x","b":1}')
+  const texts = Array.from({ length: 600 }, (_, id) => {
+    const text = `{"a":${id % 3 ? `"${'é'.repeat(+(id % 7 === 0))}${`${id}/`.repeat(id % 200 === 1 ? 2000 : id % 9)}"` : VALUES[id % VALUES.length]},"b":${id}}`
+    // A record that is cut off must not be completed by the bytes that follow it.
+    return id % 11 === 0 ? [text.slice(0, id % text.length), text.slice(id % text.length)] : text
+  }).flat()
+  const expected = texts.map((text) => scan(text, plain))
+  const batches = [0, 1].map((shift) => Buffer.from(' '.repeat(shift) + texts.join('')))
+  let [start, readCount] = [0, 0]
+  for (const [index, text] of texts.entries()) {
+    const shift = index > 500 ? index % 2 : 0
+    const end = start + Buffer.byteLength(text)
+    const row = scanner.scanAt(batches[shift], start + shift, end + shift, compiled)
+    if (index % 150 === 0) scan(text, plain)
+    if (row !== undefined) readCount++
+    expect([undefined, expected[index]], text).toContainEqual(row)
+    start = end
+  }
+  expect(readCount).toBeGreaterThan(350)
+})

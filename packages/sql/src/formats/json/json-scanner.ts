@@ -37,6 +37,8 @@ const REMEMBERED_NAME_BYTES_MAX = 200
 const LAYOUT_PROPERTIES_MAX = 64
 /** A larger record gets a buffer of its own. */
 const SCRATCH_BYTES = 64 * 1024
+/** This much of a batch is copied and converted to a string at a time. A string value can keep as much in memory. */
+const WINDOW_BYTES = 4096
 
 /** The scanner throws this one instance, because creating an error costs more than reading a record. */
 const UNUSUAL = new Error('The JSON needs the general parser.')
@@ -68,6 +70,41 @@ export class JsonScanner {
   #position = 0
   /** The record with one character for each byte. Slicing ASCII strings from it saves a native call for each. */
   #latin1: string | undefined
+  /** The batch of which `#bytes` holds `#length` bytes, starting at `#batchPosition`. */
+  #batch: Uint8Array | undefined
+  #batchPosition = 0
+
+  /** Reads a record inside its batch. Returns undefined unless it has the shape's usual layout. */
+  scanAt(batch: Uint8Array, start: number, end: number, shape: JsonShape): Value[] | undefined {
+    const { readLayout } = shape
+    if (readLayout === undefined || end - start > WINDOW_BYTES) return undefined
+    if (batch !== this.#batch || start < this.#batchPosition || end > this.#batchPosition + this.#length)
+      this.#copyWindow(batch, start, end)
+    const view = this.#view
+    const last = end - this.#batchPosition
+    // `#latin1` may get these zeros too. No string value can start in the four bytes after another key or value.
+    const hiddenWord = view.getInt32(last, true)
+    view.setInt32(last, 0, true)
+    let row: Value[] | undefined
+    try {
+      row = readLayout(start - this.#batchPosition, last)
+    } catch {
+      // `scan` reads the record again.
+    }
+    view.setInt32(last, hiddenWord, true)
+    if (row !== undefined && shape.missCount > 0) shape.missCount--
+    return row
+  }
+
+  #copyWindow(batch: Uint8Array, start: number, end: number): void {
+    // If the records of several batches take turns, most of a window would be copied in vain.
+    const window = batch.subarray(start, batch === this.#batch ? start + WINDOW_BYTES : end)
+    this.#bytes.set(window)
+    this.#batch = batch
+    this.#batchPosition = start
+    this.#length = window.length
+    this.#latin1 = undefined
+  }
 
   /** Returns the value that starts at `start`, or undefined if the general parser must read it. */
   scan(bytes: Uint8Array, start: number, shape: JsonShape): Value | undefined {
@@ -75,6 +112,8 @@ export class JsonScanner {
     if (start > length) return undefined
     const isLarge = length + WORD_BYTES > SCRATCH_BYTES
     if (isLarge) this.#allocate(length + WORD_BYTES)
+    this.#batch = undefined
+    this.#latin1 = undefined
     this.#bytes.set(bytes)
     this.#view.setInt32(length, 0)
     this.#length = length

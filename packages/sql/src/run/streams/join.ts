@@ -1,8 +1,9 @@
 import { JoinWindows, KStream } from '@ottla/streams'
 import type { StepOf } from '../../catalog/query-plan.ts'
+import { CodeWriter } from '../../expressions/code-writer.ts'
 import { compilePredicate, compileProjection } from '../../expressions/compile.ts'
 import type { JoinWindow } from '../../syntax/query.ts'
-import type { Row, Value } from '../../types/value.ts'
+import type { Row } from '../../types/value.ts'
 import type { RunEnvironment } from '../environment.ts'
 import { createKeySerde, keyColumnsOf, type RecordKey } from '../record-key.ts'
 import { rowSerde } from '../row-encoding.ts'
@@ -92,14 +93,14 @@ function compileJoiner(
   environment: RunEnvironment,
   leftMayMatch: Guard | undefined,
 ): Joiner {
-  const concatenate: Joiner = (left, right, key) => {
-    const row: Value[] = new Array(leftWidth + rightWidth)
-    for (let index = 0; index < leftWidth; index++) row[index] = left === null ? null : (left[index] as Value)
-    for (let index = 0; index < rightWidth; index++)
-      row[leftWidth + index] = right === null ? null : (right[index] as Value)
-    for (let index = 0; index < keyWidth; index++) row.push(keyColumnsOf(key)?.[index] ?? null)
-    return row
-  }
+  const code = new CodeWriter()
+  const read = (row: string, width: number) => Array.from({ length: width }, (_, index) => `${row}?.[${index}] ?? null`)
+  const values = [
+    ...read('left', leftWidth),
+    ...read('right', rightWidth),
+    ...read(`${code.constant(keyColumnsOf)}(key)`, keyWidth),
+  ]
+  const concatenate = code.build<Joiner>(`(left, right, key) => [${values.join(', ')}]`)
   if (condition === undefined && leftMayMatch === undefined) return concatenate
   const matches = condition && compilePredicate(condition, environment)
   return (left, right, key) => {

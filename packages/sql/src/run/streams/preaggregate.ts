@@ -1,7 +1,7 @@
 import type { KStream } from '@ottla/streams'
 import { PREAGGREGATE_SETTING } from '../../catalog/command.ts'
 import type { Step, StepOf } from '../../catalog/query-plan.ts'
-import type { Row } from '../../types/value.ts'
+import type { Row, Value } from '../../types/value.ts'
 import type { RunEnvironment } from '../environment.ts'
 import type { RecordKey } from '../record-key.ts'
 import { decodeRow, toRowKey } from '../row-encoding.ts'
@@ -38,9 +38,15 @@ export function preaggregate(
   { fieldCount, maxKeys }: { readonly fieldCount: number; readonly maxKeys: number },
 ): KStream<Row, Row> {
   const nulls = new Array(fieldCount).fill(null)
+  // The state is overwritten, because a new one for each row would keep the garbage collector busy.
+  const add = (_id: unknown, row: Row, state: Row) => {
+    const next = aggregator.add(state, aggregator.narrow(row))
+    for (let index = 0; index < next.length; index++) (state as Value[])[index] = next[index] as Value
+    return state
+  }
   return rows
     .selectKey((_key, row) => toId(groupOf(row)))
-    .preaggregate(aggregator.init, (_id, row, state) => aggregator.add(state, aggregator.narrow(row)), { maxKeys })
+    .preaggregate(aggregator.init, add, { maxKeys })
     .map<Row, Row>((id, state) => [
       typeof id === 'string' ? decodeRow(Buffer.from(id, 'latin1')) : [id],
       [...nulls, state],

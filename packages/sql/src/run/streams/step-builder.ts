@@ -4,6 +4,7 @@ import {
   type OffsetReset,
   StreamsBuilder,
   type TimestampExtractor,
+  timedValueMapper,
 } from '@ottla/streams'
 import { isTableStep, listSteps, type Step, type StepOf } from '../../catalog/query-plan.ts'
 import { hasUnreliableOldRows, skipRowSteps } from '../../catalog/volatility.ts'
@@ -131,7 +132,7 @@ export class StepBuilder {
 
   #read({ input, source, fields }: StepOf<'read'>): RowStream {
     const readColumns = compileColumnReader(source, fields)
-    if (readColumns !== undefined) return this.stream(input).mapValues(readColumns)
+    if (readColumns !== undefined) return this.stream(input).processValues(() => timedValueMapper(readColumns))
     const readRow = createRowReader(source, fields)
     return this.stream(input).processValues<Row | null>(() => {
       let context: FixedKeyProcessorContext<RecordKey, Row | null>

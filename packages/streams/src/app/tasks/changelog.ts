@@ -82,7 +82,9 @@ export class Changelog {
     for (; count < countMax; count++) {
       const record = cursor.peek()
       if (record === undefined || record.offset >= limit) break
-      if (record.key !== null) this.#store.restore(record as ChangelogRecord)
+      const { topic, partition, offset, key, value, timestamp, headers } = record
+      if (key !== null)
+        this.#store.restore({ topic, partition, offset, key, value, timestamp, headers } as ChangelogRecord)
       cursor.pass()
     }
     this.offset = Math.max(this.offset, Math.min(cursor.offset!, limit))

@@ -1,6 +1,7 @@
 import type { ConsumedBatch } from '@ottla/client'
 import type { PartitionFeed } from '@ottla/client/parts'
-import type { RecordIterator } from '@ottla/protocol/record'
+import { BatchView, RecordCursor, type RecordIterator } from '@ottla/protocol/record'
+import { InputRecord } from '../../runtime/input-record.ts'
 import type { RecordToProcess } from '../../runtime/task-host.ts'
 
 /** Iterates over the fetched records of a partition, one at a time. */
@@ -10,6 +11,7 @@ export class FeedCursor {
   #batch: ConsumedBatch | undefined
   /** The index of the next one to open among the record batches in `#batch`. */
   #nextIndex = 0
+  #isCopied = true
   #records: RecordIterator | undefined
   #current: RecordToProcess | undefined
 
@@ -24,8 +26,8 @@ export class FeedCursor {
 
   /** The offset of the next record to consume. Undefined while the start position is being looked up. */
   get offset(): number | undefined {
-    const next = this.#current ?? this.#nextInBatch()
-    return next === undefined ? this.feed.position : next.offset
+    this.#current ??= this.#nextInBatch()
+    return this.#current === undefined ? this.feed.position : this.#current.offset
   }
 
   get endOffset(): number {
@@ -34,10 +36,13 @@ export class FeedCursor {
 
   /** Returns the next fetched record, if any, without consuming it. `pass` consumes it. */
   peek(): RecordToProcess | undefined {
-    while (this.#current === undefined && this.#nextInBatch() === undefined) {
+    this.#current ??= this.#nextInBatch()
+    while (this.#current === undefined) {
       this.#batch = this.feed.take()
       this.#nextIndex = 0
+      this.#isCopied = true
       if (this.#batch === undefined) break
+      this.#current = this.#nextInBatch()
     }
     return this.#current
   }
@@ -53,23 +58,36 @@ export class FeedCursor {
     let records = this.#records
     do {
       while (records === undefined || !records.moveNext()) {
-        records = batch.recordBatches[this.#nextIndex++]?.read()
+        records = this.#openNext(batch)
         this.#records = records
         if (records === undefined) return undefined
       }
     } while (records.offset < batch.firstOffset)
-    const { topic, partition } = batch
-    const { offset, timestamp, key, value, headers } = records
-    // The headers are copied because processors may change them in place.
-    this.#current = {
-      topic,
-      partition,
-      offset,
-      timestamp,
-      key,
-      value,
-      headers: headers.length === 0 ? [] : [...headers],
+    if (records instanceof RecordCursor) return new InputRecord(batch, records)
+    // The older message formats have no headers.
+    return { ...records.toRecord(), topic: batch.topic, partition: batch.partition, headers: [] }
+  }
+
+  /**
+   * Opens a copy of the next record batch, so that the response's memory can be reused. A response waits long enough to
+   * need a full garbage collection, whereas a copy dies young.
+   */
+  #openNext(batch: ConsumedBatch): RecordIterator | undefined {
+    const opened = batch.recordBatches[this.#nextIndex++]
+    if (opened === undefined) {
+      if (this.#isCopied) batch.release()
+      this.#batch = undefined
+      return undefined
     }
-    return this.#current
+    const { bytes, position } = opened
+    const { magic, compression, sizeBytes } = new BatchView(bytes, position)
+    if (magic < 2 || compression !== 'none') {
+      const records = opened.read()
+      // If these are views of the response, it is left to the garbage collector.
+      this.#isCopied &&= records.bytes.buffer !== bytes.buffer
+      return records
+    }
+    const { buffer, byteOffset } = Buffer.from(bytes.subarray(position, position + sizeBytes))
+    return new BatchView(new Uint8Array(buffer, byteOffset, sizeBytes), 0).recordCursor()
   }
 }

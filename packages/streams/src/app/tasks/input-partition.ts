@@ -1,6 +1,7 @@
 import { type TopicPartition, TransientError } from '@ottla/client'
 import { isPromise, type MaybePromise } from '../../maybe-promise.ts'
 import type { StreamRecord } from '../../record.ts'
+import { sizeOfInput } from '../../runtime/input-record.ts'
 import type { Source } from '../../runtime/source.ts'
 import type { Task } from '../../runtime/task.ts'
 import type { FeedCursor } from './feed-cursor.ts'
@@ -55,7 +56,7 @@ export class InputPartition implements TopicPartition {
       const bare = this.cursor.peek()
       if (bare === undefined) return
       this.recordCount++
-      this.byteCount += (bare.key?.length ?? 0) + (bare.value?.length ?? 0)
+      this.byteCount += sizeOfInput(bare)
       try {
         const record = this.source.read(bare)
         if (isPromise(record)) return this.#acceptLater(record)

@@ -97,7 +97,16 @@ export class Output {
 
   send({ topic, partition, key, value, timestamp, headers }: RecordToWrite): void {
     this.#uncommittedBytes += (key?.length ?? 0) + (value?.length ?? 0)
-    this.#add(topic, { key, value, headers, partition, timestampMs: timestamp })
+    // The fields are those of a `SinkRecord`, so that the producer sees one kind of object.
+    this.#add(topic, {
+      target: undefined,
+      key,
+      value,
+      headers,
+      timestampMs: timestamp,
+      partition,
+      source: undefined,
+    } as Outgoing)
   }
 
   sendResult(record: SinkRecord): void {

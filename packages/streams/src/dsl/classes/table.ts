@@ -1,8 +1,8 @@
 import type { Serde } from '@ottla/client'
 import { GraphNode } from '../../graph/graph-node.ts'
-import { operator } from '../../operators/operator.ts'
 import { regrouping } from '../../operators/regroup.ts'
 import type { KeyValueMapper, Pair } from '../../operators/stateless.ts'
+import { mappingValues } from '../../operators/stateless.ts'
 import { synchronous, synchronousOrNull } from '../../operators/synchronous.ts'
 import { TableMap } from '../../operators/table-map.ts'
 import { TableTransform, type ValueTransformer } from '../../operators/table-transform.ts'
@@ -270,7 +270,7 @@ export class KTable<K, V> {
 }
 
 function toRecords<K, V>(): Processor<K, Change<V>, K, V | null> {
-  return operator((context) => (record) => context.forward(record.withValue(record.value.newValue)))
+  return mappingValues(({ newValue }) => newValue)
 }
 
 /** A table of which every instance has a complete copy. Streams can join it by any key. */

@@ -1,12 +1,14 @@
-import type { RowKey, RowRange, RowTable } from './rows.ts'
-import { SortedKeys } from './sorted-keys.ts'
+import { PackedKeys } from './packed-keys.ts'
+import { isInRange, type RowKey, type RowRange, type RowTable } from './rows.ts'
+import { SortedSet } from './sorted-keys.ts'
 import { ValueArena } from './value-arena.ts'
 
 /** Marks a deleted key in a write buffer, where it hides older values on disk. Compared by identity. */
 export const TOMBSTONE: Uint8Array = new Uint8Array(0)
 const TOMBSTONE_ADDRESS = -1
+const DELETED_ADDRESS = -2
 
-/** The heap that a key needs beyond its characters: a string header and a map entry. */
+/** The memory that a key needs beyond its bytes: its position, its address, and its entries in both indexes. */
 const KEY_OVERHEAD_BYTES = 64
 /** The amount of overwritten data that is always tolerated, so that small stores rarely compact. */
 const GARBAGE_BYTES_MIN = 256 * 1024
@@ -17,61 +19,75 @@ const GARBAGE_BYTES_MIN = 256 * 1024
  */
 export class MemoryRows implements RowTable {
   readonly marks: Record<string, number> = {}
-  readonly #addresses = new Map<RowKey, number>()
+  size = 0
+  /** A deleted key stays here until the next compaction. */
+  #keys = new PackedKeys()
+  /** The address of each key's value. */
+  #addresses: number[] = []
   #arena = new ValueArena()
-  #sorted: SortedKeys | undefined
+  #sorted: SortedSet<number> | undefined
   #keyBytes = 0
-
-  get size(): number {
-    return this.#addresses.size
-  }
+  #deletedKeyBytes = 0
 
   get memoryBytes(): number {
-    return this.#keyBytes + this.#arena.allocatedBytes
-  }
-
-  get sortedKeys(): SortedKeys {
-    this.#sorted ??= new SortedKeys(this.#addresses.keys())
-    return this.#sorted
+    return this.#keyBytes + this.#deletedKeyBytes + this.#arena.allocatedBytes
   }
 
   get(key: RowKey): Uint8Array | undefined {
-    const address = this.#addresses.get(key)
-    return address === undefined ? undefined : this.#valueAt(address)
+    const index = this.size === 0 ? -1 : this.#keys.find(key)
+    return index < 0 ? undefined : this.#valueAt(index)
   }
 
-  /** Lists all entries in no particular order. The result is valid until the next write. */
-  list(): { readonly keys: readonly RowKey[]; valueAt(index: number): Uint8Array } {
-    const addresses = [...this.#addresses.values()]
-    return { keys: [...this.#addresses.keys()], valueAt: (index) => this.#valueAt(addresses[index]!) }
+  /** Lists all entries, with their indexes in the order of their keys. The result is valid until the next write. */
+  list(): { readonly keys: PackedKeys; readonly order: Uint32Array; valueAt(index: number): Uint8Array } {
+    const order = new Uint32Array(this.size)
+    for (let index = 0, count = 0; count < order.length; index++)
+      if (this.#addresses[index] !== DELETED_ADDRESS) order[count++] = index
+    return { keys: this.#keys, order: this.#keys.sort(order), valueAt: (index) => this.#valueAt(index)! }
   }
 
   set(key: RowKey, value: Uint8Array): void {
-    const previous = this.#addresses.get(key)
-    this.#addresses.set(key, value === TOMBSTONE ? TOMBSTONE_ADDRESS : this.#arena.add(value))
-    if (previous !== undefined) {
+    const found = this.#keys.find(key)
+    const index = found < 0 ? this.#keys.addMissing() : found
+    const previous = found < 0 ? DELETED_ADDRESS : this.#addresses[index]!
+    this.#addresses[index] = value === TOMBSTONE ? TOMBSTONE_ADDRESS : this.#arena.add(value)
+    if (previous !== DELETED_ADDRESS) {
       this.#release(previous)
       return
     }
+    this.size++
     this.#keyBytes += key.length + KEY_OVERHEAD_BYTES
-    this.#sorted?.add(key)
+    if (found >= 0) this.#deletedKeyBytes -= key.length + KEY_OVERHEAD_BYTES
+    this.#sorted?.add(index)
   }
 
   delete(key: RowKey): void {
-    const address = this.#addresses.get(key)
-    if (address === undefined) return
-    this.#addresses.delete(key)
+    const index = this.#keys.find(key)
+    const address = index < 0 ? DELETED_ADDRESS : this.#addresses[index]!
+    if (address === DELETED_ADDRESS) return
+    this.#addresses[index] = DELETED_ADDRESS
+    this.size--
     this.#keyBytes -= key.length + KEY_OVERHEAD_BYTES
-    this.#sorted?.delete(key)
+    this.#deletedKeyBytes += key.length + KEY_OVERHEAD_BYTES
+    this.#sorted?.delete(index)
     this.#release(address)
   }
 
+  /** Iterates over a range. Each step continues after the last returned key, so the store may change meanwhile. */
   *range(range: RowRange): Iterable<readonly [RowKey, Uint8Array]> {
-    for (const key of this.sortedKeys.range(range)) {
-      const value = this.get(key)
-      // The store may have been closed since the iteration began.
-      if (value !== undefined) yield [key, value]
-    }
+    for (let row = this.next(range); row !== undefined; row = this.next(range, row[0])) yield row
+  }
+
+  /** Returns the first entry of a range, or the one that follows `last`. */
+  next(range: RowRange, last?: RowKey): [RowKey, Uint8Array] | undefined {
+    if (this.size === 0) return undefined
+    this.#sorted ??= new SortedSet(Array.from(this.list().order), this.#keys)
+    const start = last ?? (range.isReverse ? range.to : range.from)
+    const loaded = start === undefined ? undefined : this.#keys.load(start)
+    const index = range.isReverse ? this.#sorted.lastBefore(loaded) : this.#sorted.firstFrom(loaded, last === undefined)
+    if (index === undefined) return undefined
+    const key = this.#keys.keyOf(index)
+    return isInRange(key, range) ? [key, this.#valueAt(index)!] : undefined
   }
 
   drop(): void {
@@ -79,28 +95,36 @@ export class MemoryRows implements RowTable {
   }
 
   close(): void {
-    this.#addresses.clear()
+    this.#keys = new PackedKeys()
+    this.#addresses = []
     this.#arena = new ValueArena()
     this.#sorted = undefined
+    this.size = 0
     this.#keyBytes = 0
+    this.#deletedKeyBytes = 0
   }
 
-  #valueAt(address: number): Uint8Array {
-    return address === TOMBSTONE_ADDRESS ? TOMBSTONE : this.#arena.view(address)
+  #valueAt(index: number): Uint8Array | undefined {
+    const address = this.#addresses[index]!
+    if (address >= 0) return this.#arena.view(address)
+    return address === TOMBSTONE_ADDRESS ? TOMBSTONE : undefined
   }
 
   #release(address: number): void {
-    if (address === TOMBSTONE_ADDRESS) return
-    this.#arena.release(address)
-    const { allocatedBytes, liveBytes } = this.#arena
-    if (allocatedBytes - liveBytes > liveBytes + this.#keyBytes + GARBAGE_BYTES_MIN) this.#compact()
+    if (address >= 0) this.#arena.release(address)
+    if (this.memoryBytes > 2 * (this.#arena.liveBytes + this.#keyBytes) + GARBAGE_BYTES_MIN) this.#compact()
   }
 
   #compact(): void {
-    const compacted = new ValueArena()
-    this.#addresses.forEach((address, key) => {
-      if (address !== TOMBSTONE_ADDRESS) this.#addresses.set(key, compacted.add(this.#arena.view(address)))
+    const [keys, addresses, arena] = [this.#keys, this.#addresses, this.#arena]
+    if (this.#deletedKeyBytes < this.#keyBytes / 2) {
+      this.#arena = new ValueArena()
+      this.#addresses = addresses.map((address) => (address < 0 ? address : this.#arena.add(arena.view(address))))
+      return
+    }
+    this.close()
+    addresses.forEach((address, index) => {
+      if (address !== DELETED_ADDRESS) this.set(keys.keyOf(index), address < 0 ? TOMBSTONE : arena.view(address))
     })
-    this.#arena = compacted
   }
 }

@@ -15,8 +15,10 @@ export class CachedChange {
   order = 0
   /** True if the new value has already been copied from the cache to the underlying `Rows`. */
   isStaged = true
-  /** A newer value than the one at `newAddress`, which is serialized only when its bytes are needed. */
+  /** The new value as an object, if its serde allows that. It is serialized only when its bytes are needed. */
   retained: unknown
+  /** False if `retained` is newer than the bytes at `newAddress`. */
+  isSerialized = true
   #timestamp = -1
   #headers: RecordHeader[] | undefined
   #topic: string | undefined
@@ -79,7 +81,7 @@ export class RowCache {
     this.#serialize = serialize
   }
 
-  /** Returns the entry that `retain` has kept for a key, unless it has been serialized since. */
+  /** Returns the entry that `retain` or `put` has kept for a key. */
   getRetained(key: RowKey): unknown {
     return this.bytes === 0 ? undefined : this.#find(key)?.retained
   }
@@ -93,6 +95,7 @@ export class RowCache {
     if (change === undefined || change.newAddress === NO_ROW || record.sourceBytes !== undefined) return false
     if (record.headers.length > 0 && sizeOfHeaders(record.headers) > change.bytes) return false
     change.retained = entry
+    change.isSerialized = false
     this.#touch(change, record)
     return true
   }
@@ -122,7 +125,7 @@ export class RowCache {
   }
 
   /** Caches a change and returns by how many bytes the cache grew. */
-  put(key: RowKey, row: Uint8Array | null, record: RecordContext): number {
+  put(key: RowKey, row: Uint8Array | null, record: RecordContext, entry?: unknown): number {
     const change = this.#find(key) ?? this.#begin(key)
     const { metadata, sourceBytes } = record
     let bytes = key.length + (row?.length ?? 0) + (metadata?.topic.length ?? 0) + CHANGE_OVERHEAD_BYTES
@@ -133,6 +136,7 @@ export class RowCache {
     this.bytes += growth
     this.#touch(change, record)
     this.#setRow(change, row)
+    change.retained = entry
 
     return growth
   }
@@ -179,13 +183,13 @@ export class RowCache {
   }
 
   #settle(change: CachedChange): void {
-    if (change.retained !== undefined) this.#setRow(change, this.#serialize(change.retained))
+    if (!change.isSerialized) this.#setRow(change, this.#serialize(change.retained))
   }
 
   #setRow(change: CachedChange, row: Uint8Array | null): void {
     if (change.newAddress !== NO_ROW) this.#arena.release(change.newAddress)
     change.newAddress = row === null ? NO_ROW : this.#arena.add(row)
-    change.retained = undefined
+    change.isSerialized = true
     if (this.#arena.allocatedBytes > 2 * this.#arena.liveBytes + this.bytes + GARBAGE_BYTES_MIN) this.#compact()
   }
 

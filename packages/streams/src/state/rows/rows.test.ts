@@ -95,3 +95,33 @@ test.each([false, true])('entries expire by time, also after reopening (with a w
     expect([...tables.values()].filter(({ size }) => size > 0).length).toBeLessThanOrEqual(5)
   }
 })
+
+test('rows in memory agree with a Map while they grow, are overwritten and shrink', { tags: 'slow' }, () => {
+  const { random } = new World(2)
+  const [rows, model] = [new MemoryRows(), new Map<string, string>()]
+  const anyKey = () => Array.from({ length: random.integer(12) }, () => random.pick(['\0', 'a', '\xff'])).join('')
+  const expectRange = (range: Parameters<typeof isInRange>[1]) => {
+    const keys = [...model.keys()].filter((key) => isInRange(key, range)).sort()
+    const found = Array.from(rows.range(range), ([key, value]) => key + toRowKey(value))
+    expect(range.isReverse ? found.reverse() : found).toEqual(keys.map((key) => key + model.get(key)))
+  }
+  for (let round = 0; round < 12; round++) {
+    for (let step = 0; step < 4000; step++) {
+      const key = anyKey()
+      const found = rows.get(key)
+      expect(found && toRowKey(found)).toBe(model.get(key))
+      model.set(key, `${step}`.repeat(random.integer(key.length < 4 ? 400 : 3)))
+      rows.set(key, fromRowKey(model.get(key)!))
+    }
+    for (const key of model.keys()) {
+      if (random.integer(10) > (round % 4 === 3 ? 8 : 0)) continue
+      model.delete(key)
+      rows.delete(key)
+    }
+    expect(rows.size).toBe(model.size)
+    for (const isReverse of [false, true]) {
+      expectRange({ isReverse })
+      expectRange({ from: anyKey(), to: anyKey(), isReverse })
+    }
+  }
+})

@@ -31,6 +31,8 @@ export interface RowChange {
   readonly key: RowKey
   readonly newRow: Uint8Array | undefined
   readonly oldRow: Uint8Array | undefined
+  /** `newRow` as an object, if the cache has kept it. */
+  readonly retained?: unknown
 }
 
 const noTiming = (): Timing => ({ count: 0, sumMs: 0 })
@@ -107,7 +109,8 @@ export class StoredRows {
 
   /** Updates a key that is in the cache, without serializing the entry. If it returns false, use `put`. */
   retain(key: RowKey, entry: unknown): boolean {
-    if (!this.isCached || !this.#cache.retain(key, entry, this.#context!.record)) return false
+    if (!this.isCached || !this.#cache.retain(key, entry, this.#context!.liveRecord ?? this.#context!.record))
+      return false
     this.counts.put++
     return true
   }
@@ -121,9 +124,10 @@ export class StoredRows {
     return this.#cache.has(key)
   }
 
-  put(key: RowKey, row: Uint8Array | null): void {
+  /** `entry` is the row as an object that the cache may keep. */
+  put(key: RowKey, row: Uint8Array | null, entry?: unknown): void {
     const startMs = this.#startOf(row === null ? this.counts.delete++ : this.counts.put++)
-    if (this.isCached) this.#hold(key, row)
+    if (this.isCached) this.#hold(key, row, entry)
     else {
       this.#write(key, row)
       this.#logEvictions()
@@ -152,7 +156,7 @@ export class StoredRows {
     // while it processes one change.
     for (const { key, newAddress } of changes) this.#write(key, cache.rowAt(newAddress) ?? null)
     const lastKey = changes.at(-1)!.key
-    return inOrder(changes, ({ key, newAddress, oldAddress, record }) => {
+    return inOrder(changes, ({ key, newAddress, oldAddress, record, retained }) => {
       const newRow = cache.rowAt(newAddress)
       const oldRow = cache.rowAt(oldAddress)
       // A key that was created and deleted between two cache flushes was never visible downstream.
@@ -161,7 +165,7 @@ export class StoredRows {
       return context.runFor(record.timestamp < 0 ? { ...record, timestamp: 0 } : record, () => {
         this.#log(key, newRow ?? null)
         if (key === lastKey) this.#logEvictions()
-        return this.#onChange?.({ key, newRow, oldRow }, record)
+        return this.#onChange?.({ key, newRow, oldRow, retained }, record)
       })
     })
   }
@@ -185,9 +189,9 @@ export class StoredRows {
     timing.sumMs += this.#context!.monotonicMs!() - startMs
   }
 
-  #hold(key: RowKey, row: Uint8Array | null): void {
+  #hold(key: RowKey, row: Uint8Array | null, entry: unknown): void {
     const { cacheRoom, record } = this.#context!
-    cacheRoom.usedBytes += this.#cache.put(key, row, record)
+    cacheRoom.usedBytes += this.#cache.put(key, row, record, entry)
     // A second flush would overtake the first, and log a newer value of a key before an older one.
     if (cacheRoom.usedBytes <= cacheRoom.maxBytes || this.#isEvicting) return
     const flushed = this.flush()
@@ -221,7 +225,7 @@ export class StoredRows {
     const { name, isLogged, toLogged } = this.#options
     if (!isLogged) return
     const context = this.#context!
-    const { value, timestamp, headers } = toLogged(row, context.recordWithoutSource ?? context.record)
+    const { value, timestamp, headers } = toLogged(row, context.liveRecord ?? context.record)
     context.log(name, { key: fromRowKey(key), value, timestamp, headers })
   }
 }
