@@ -48,15 +48,13 @@ export function describeLink(name: string, options: LinksOptions): Promise<void>
 }
 
 export function promoteLink(name: string, options: LinksOptions): Promise<void> {
-  return cutOver(name, options, 'once nothing is missing', ({ admin }, cutover) =>
+  return cutOver(name, options, 'promote', ({ admin }, cutover) =>
     admin.links.promote(name, { ...cutover, stillMs: options.still }),
   )
 }
 
 export function failOverLink(name: string, options: LinksOptions): Promise<void> {
-  return cutOver(name, options, 'without the missing records', ({ admin }, cutover) =>
-    admin.links.failover(name, cutover),
-  )
+  return cutOver(name, options, 'failover', ({ admin }, cutover) => admin.links.failover(name, cutover))
 }
 
 export const deleteLink = withConfirmation(
@@ -79,7 +77,7 @@ export const deleteLink = withConfirmation(
 function cutOver(
   name: string,
   options: LinksOptions,
-  condition: string,
+  kind: 'promote' | 'failover',
   run: (client: Client, cutover: CutoverOptions) => Promise<LinkDescription>,
 ): Promise<void> {
   const { topics, timeout: timeoutMs } = options
@@ -89,7 +87,11 @@ function cutOver(
       const unknown = topics?.find((wanted) => !link.topics.some((topic) => topic.name === wanted))
       if (unknown !== undefined) throw new KafkaError('INVALID_REQUEST', `link ${name} has no topic ${unknown}`)
       printLink(link, options)
+      const failed = link.topics.find((topic) => topic.state === 'failed' && (topics?.includes(topic.name) ?? true))
+      if (kind === 'promote' && failed !== undefined)
+        throw new KafkaError('POLICY_VIOLATION', `topic ${failed.name} has failed: ${failed.cause}`)
     }
+    const condition = kind === 'promote' ? 'once nothing is missing' : 'without the missing records'
     const subject = `${topics === undefined ? 'all topics' : listed('topic', topics)} of link ${name}`
     if (!(await isConfirmed(options, `permanently stop copying ${subject}, and allow writes ${condition}`))) return
     const onWait = ([first, ...others]: readonly string[]) =>

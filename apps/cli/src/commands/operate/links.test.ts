@@ -41,6 +41,17 @@ it('creates, alters, promotes, fails over and deletes a link', { tags: 'slow' },
     .toMatch(/create link old from .*, topics orders,payments.*failover link old/s)
 })
 
+it('fails the dry run of a promotion that includes a failed topic', { tags: 'slow' }, async () => {
+  for (const topic of ['kept', 'gone']) await run(`topics create ${topic}`, source)
+  await run(`links create broken --source ${source.bootstrap} --topics kept,gone`)
+  await run('topics delete gone --yes', source)
+  await run('topics create gone', source)
+  await expect.poll(() => run('links describe broken'), { timeout: 60_000 }).toMatch(/gone +failed/)
+  expect(await run('links promote broken --dry-run')).toMatch(/^1 .*topic gone has failed: .*links failover/s)
+  expect(await run('links promote broken --topics kept --dry-run')).toMatch(/^link .*would permanently stop/s)
+  expect(await run('links failover broken --dry-run')).toMatch(/^link .*would permanently stop/s)
+})
+
 it.each([
   ['links create new --source 127.0.0.1:1', /^2 .*--topics or --topic-pattern/],
   ['links create new --source 127.0.0.1:1 --topics shop.*', /^2 .*use --topic-pattern/],
