@@ -199,6 +199,8 @@ export interface SinkReader {
    * topic. Their records are not contiguous with earlier ones until the task seeks.
    */
   lostPositions(): readonly (TopicPartition & { readonly truncatedTo: number | undefined })[]
+  /** Shows why the running task makes no progress, in its status trace. Null clears it. */
+  reportProblem(problem: string | null): void
 }
 
 /** The context of a sink task, through which it controls its consumer and reports bad records. */

@@ -67,6 +67,7 @@ function remoteHost(port: MessagePort): TaskHost {
   return {
     started: notify('started'),
     usedTopic: notify('usedTopic'),
+    reportProblem: notify('reportProblem'),
     committedOffsets: notify('committedOffsets'),
     readOffset: request('readOffset'),
     storeOffsets: request('storeOffsets'),

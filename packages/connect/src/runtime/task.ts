@@ -24,6 +24,7 @@ export interface TaskSpec {
 export interface TaskHost {
   started(): void
   usedTopic(topic: string): void
+  reportProblem(problem: string | null): void
   readOffset(partition: SourcePosition): Promise<SourcePosition | null>
   storeOffsets(offsets: readonly PlaceOffset[]): Promise<void>
   /** Returns the records that the task must write in its transaction to store these offsets. */

@@ -3,6 +3,7 @@ import { messageOf } from '@ottla/platform'
 import { parseConfig } from '../config/config-def.ts'
 import { launchInThread } from '../node/thread-task.ts'
 import { launchTask } from '../runtime/launch-task.ts'
+import { traceOf } from '../runtime/redaction.ts'
 import type { TaskHandle, TaskHost, TaskLaunch, TaskSpec } from '../runtime/task.ts'
 import { TaskCounters, taskCalls } from '../runtime/task-counters.ts'
 import { isolationSettings } from '../settings/worker-settings.ts'
@@ -24,6 +25,7 @@ export class TaskRun extends JobRun {
   #offsets: ConnectorOffsets | undefined
   #hasStarted = false
   #isCutOff = false
+  #problem: string | null = null
 
   get isCurrent(): boolean {
     return this.options.parts.configs.state.configOf(this.options.job) === this.#properties
@@ -51,13 +53,15 @@ export class TaskRun extends JobRun {
     this.options.onStatus()
   }
 
-  /** Reports a task that stays in one call for too long, in the log and in its status trace. */
+  /** Reports a task that stays in one call for too long, in the log and in its status trace, or else its own problem. */
   checkBlocked(): void {
     if (this.stopping.signal.aborted) return
     const { config, platform } = this.options.parts
     const sinceMs = this.counters.get('callSinceMs')
     const isBlocked = sinceMs > 0 && platform.clock.now() - sinceMs >= config['task.blocked.warn.ms']
-    const trace = isBlocked ? `The task has been in ${this.#call} since ${new Date(sinceMs).toISOString()}.` : null
+    const trace = isBlocked
+      ? `The task has been in ${this.#call} since ${new Date(sinceMs).toISOString()}.`
+      : this.#problem
     if (trace === this.trace) return
     if (isBlocked) platform.logger.warn(this.fields, 'a task is blocked')
     this.report(this.state ?? 'UNASSIGNED', trace)
@@ -164,6 +168,9 @@ export class TaskRun extends JobRun {
       },
       usedTopic: (topic) => {
         if (parts.config['topic.tracking.enable'] && this.isCurrent) parts.statuses.trackTopic(job, topic)
+      },
+      reportProblem: (problem) => {
+        this.#problem = problem && traceOf(problem, this.secrets)
       },
       readOffset: (partition) => offsets.get(partition),
       storeOffsets: async (stored) => {

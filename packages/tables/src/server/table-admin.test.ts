@@ -1,3 +1,4 @@
+import { RemoteStorageError } from '@ottla/tiered-storage'
 import { expect, it } from 'vitest'
 import { SinkScene } from '../testing/sink-scene.ts'
 import { describeTable } from './describe-table.ts'
@@ -12,7 +13,12 @@ function manage(scene: SinkScene, defaults = {}) {
   const connectors: Pick<TableConnectors, 'list' | 'create'> = {
     list: async () => all,
     async create(_user, name, config) {
-      all.set(name, { info: { name, config }, status: scene.herder.status('sink') })
+      all.set(name, {
+        info: { name, config },
+        get status() {
+          return scene.herder.status('sink')
+        },
+      })
     },
   }
   const admin = new TableAdmin(scene.warehouse, connectors as TableConnectors, defaults)
@@ -74,3 +80,25 @@ it('shows no lag for a dead-letter table', () =>
     await scene.start({ 'tables.on.error': 'table' })
     expect(await manage(scene).describe('orders_dlq')).toMatchObject({ rows: 1, lag: 0 })
   }))
+
+it.each(['write data', 'commit'])('shows an outage at the step "%s" until a commit succeeds', (failing) =>
+  SinkScene.run(async (scene) => {
+    await scene.start()
+    const tables = manage(scene)
+    await tables.create({})
+    scene.intercept = (step, request) =>
+      step === failing ? Promise.reject(new RemoteStorageError('unavailable', 'no route to the lake')) : request()
+    await scene.send({ id: 1 })
+    await scene.world.sleep(10_000)
+    for (let look = 0; look < 10; look++) {
+      await scene.world.sleep(700)
+      expect(await tables.describe('orders')).toMatchObject({
+        state: 'RUNNING',
+        errors: [expect.stringMatching(/^retrying since .*no route to the lake/)],
+      })
+    }
+    scene.intercept = (_step, request) => request()
+    await scene.world.sleep(15_000)
+    expect(await tables.describe('orders')).toMatchObject({ rows: 1, errors: [] })
+  }),
+)

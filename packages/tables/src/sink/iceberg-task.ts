@@ -30,6 +30,7 @@ export class IcebergTask implements SinkTask {
   #commitAtMs = 0
   #hasCaughtUp = false
   #failureCount = 0
+  #failingSince: string | undefined
 
   constructor(config: SinkConfig, context: SinkContext, warehouse: Warehouse) {
     if (context.reader === undefined)
@@ -46,7 +47,7 @@ export class IcebergTask implements SinkTask {
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
-    if (this.#checkpoints.size === 0) return
+    if (this.#checkpoints.size === 0) return this.#clearFailures()
     // The commit saves the buffered records, which the log may no longer have.
     if (this.#context.reader!.lostPositions().length > 0 || this.#session?.isCrowded) await this.#finishSession()
     try {
@@ -63,7 +64,10 @@ export class IcebergTask implements SinkTask {
       this.#context.timeout(
         backoffAfter(this.#failureCount, { ...OUTAGE_BACKOFF, random: this.#context.platform.random }),
       )
-      throw new RetriableError(`the tables could not be written: ${messageOf(error)}`, { cause: error })
+      const message = `the tables could not be written: ${messageOf(error)}`
+      this.#failingSince ??= new Date(this.#context.platform.clock.now()).toISOString()
+      this.#context.reader!.reportProblem(`retrying since ${this.#failingSince}, because ${message}`)
+      throw new RetriableError(message, { cause: error })
     }
   }
 
@@ -125,7 +129,13 @@ export class IcebergTask implements SinkTask {
   async #commit(session: Session): Promise<void> {
     await session.commit()
     this.#noteCheckpoints(session)
+    this.#clearFailures()
+  }
+
+  #clearFailures(): void {
     this.#failureCount = 0
+    this.#failingSince = undefined
+    this.#context.reader!.reportProblem(null)
   }
 
   #noteCheckpoints(session: Session): void {

@@ -49,7 +49,7 @@ export class SinkScene {
 
   /** The trace of the failed task. */
   get failure(): string | undefined {
-    return this.herder.status('sink')?.tasks.find(({ trace }) => trace)?.trace
+    return this.herder.status('sink')?.tasks.find(({ state }) => state === 'FAILED')?.trace
   }
 
   get progress(): Progress {

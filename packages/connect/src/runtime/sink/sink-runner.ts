@@ -147,6 +147,7 @@ export class SinkRunner {
       parse: (record) => this.#intake.parse(record),
       position: (partition) => this.#partitions.get(partition).read,
       lostPositions: () => this.#partitions.all.flatMap(({ lost }) => lost ?? []),
+      reportProblem: (problem) => this.#scope.host.reportProblem(problem),
     }
   }
 
