@@ -288,8 +288,17 @@ export async function main(argv: readonly string[]): Promise<number> {
   )
   command(program, 'tables', "the Iceberg sink; the peer kafka is Apache Iceberg's sink in Kafka Connect", 1, '4.3.1')
     .option('--rows <count>', 'orders in JSON, of about 300 bytes, to write to each table', Number, 1_000_000)
-    .option('--interval-ms <ms>', 'the time between commits; 1,000 partitions are written with a minute', Number, 5000)
-    .addOption(new Option('--only <part...>', 'run only these parts').choices(Object.keys(tablesParts)))
+    .option(
+      '--interval-ms <ms>',
+      'the time between commits; 1,000 partitions are written with two minutes',
+      Number,
+      5000,
+    )
+    .addOption(
+      new Option('--only <part...>', 'run only these parts')
+        .choices(Object.keys(tablesParts))
+        .default(['unpartitioned', '1000-partitions']),
+    )
     .action((options: TablesOptions) => report(options, tablesColumns, (onRound) => benchTables(options, onRound)))
   command(program, 'http', 'REST proxy produce, consume and streaming throughput, compared with the client')
     .option('--seconds <seconds>', 'duration of each produce run', Number, 3)

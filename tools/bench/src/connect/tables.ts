@@ -31,8 +31,14 @@ export const tablesColumns: readonly Column[] = [
   { measure: 'readableMs', title: 'readable after ms', digits: 0, better: 'less' },
 ]
 
-/** The partitioning of each measured table. */
-export const tablesParts = { unpartitioned: '', '1000-partitions': 'shop' }
+const PARTITION_BY = 'iceberg.tables.default-partition-by'
+
+/** The settings of each measured table. Apache's sink has no upserts. */
+export const tablesParts = {
+  unpartitioned: {},
+  '1000-partitions': { [PARTITION_BY]: 'shop' },
+  upserts: { 'connector.class': 'IcebergSink', 'iceberg.tables.default-id-columns': 'id' },
+}
 
 interface Stage {
   readonly broker: BrokerProcess
@@ -44,9 +50,10 @@ interface Stage {
 const SHOPS = 1000
 const ROWS_PER_WRITE = 10_000
 const WARM_UP_ROWS = 100_000
-/** Apache's sink takes longer than a short interval to open and close 1,000 files, and then commits after every poll. */
-const PARTITIONED_INTERVAL_MS = 60_000
+/** Apache's sink needs about 30 CPU seconds to open and close 1,000 files, so it gets the time to do that only once. */
+const PARTITIONED_INTERVAL_MS = 120_000
 const TASK_RESTART_MS = 5000
+const COPY_MS_MAX = 600_000
 /** With Kafka's default heap of 2 GB, Apache's sink runs out of memory at 1,000 partitions. */
 const JAVA_FLAGS = ['-Xms256M', '-Xmx8G']
 
@@ -63,14 +70,15 @@ export async function benchTables(options: TablesOptions, onRound: (round: Round
   await using catalog = await startJavaCatalog(broker.folder)
   let runCount = 0
   for (let round = 0; round < options.rounds; round += 1) {
-    for (const [row, partitionBy] of Object.entries(tablesParts)) {
+    for (const [row, part] of Object.entries(tablesParts)) {
       if (options.only?.includes(row) === false) continue
       for (const program of inTurn(programs, round)) {
+        if (row === 'upserts' && program.name !== 'ottla') continue
         const measures = await measureSink(
           { broker, client, catalogUri: catalog.uri, options },
           program,
           `orders${runCount++}`,
-          partitionBy,
+          part,
         )
         onRound({ row, broker: program.name, measures })
       }
@@ -83,7 +91,7 @@ async function measureSink(
   stage: Stage,
   program: ConnectProgram,
   name: string,
-  partitionBy: string,
+  part: Readonly<Record<string, string>>,
 ): Promise<Measures> {
   const { broker, client, catalogUri, options } = stage
   const settings = {
@@ -112,10 +120,10 @@ async function measureSink(
     'iceberg.tables': `bench.${name}`,
     'iceberg.tables.auto-create-enabled': 'true',
     'iceberg.tables.evolve-schema-enabled': 'true',
-    ...(partitionBy && { 'iceberg.tables.default-partition-by': partitionBy }),
     'iceberg.control.topic': `control-${name}`,
     'iceberg.control.commit.interval-ms': String(options.intervalMs),
     'iceberg.control.commit.timeout-ms': '300000',
+    ...part,
   }
   await worker.put(name, config)
   let total = 0
@@ -134,7 +142,7 @@ async function measureSink(
   // This row is written just after a commit, so it waits for a whole interval.
   await copy(1, 1)
   const readableMs = performance.now() - sinceMs
-  if (partitionBy !== '') {
+  if (PARTITION_BY in part) {
     await worker.put(name, { ...config, 'iceberg.control.commit.interval-ms': String(PARTITIONED_INTERVAL_MS) })
     await delay(TASK_RESTART_MS)
   }
@@ -151,15 +159,19 @@ async function measureSink(
 async function waitForRows(url: string, expected: number, worker: ConnectProcess): Promise<void> {
   let [rows, pollCount] = [0, 0]
   let failure: string | undefined
-  await worker.until(`${expected} rows`, async () => {
-    const { metadata } = (await (await fetch(url)).json()) as {
-      metadata?: { snapshots: { summary: Record<string, string> }[] }
-    }
-    rows = Number(metadata?.snapshots.at(-1)?.summary['total-records'] ?? 0)
-    // The worker is asked rarely, because a request costs it CPU time.
-    if (++pollCount % 30 === 0) failure = (await worker.tasks())[0]?.trace
-    return rows >= expected || failure !== undefined || delay(200)
-  })
+  await worker.until(
+    `${expected} rows`,
+    async () => {
+      const { metadata } = (await (await fetch(url)).json()) as {
+        metadata?: { snapshots: { summary: Record<string, string> }[] }
+      }
+      rows = Number(metadata?.snapshots.at(-1)?.summary['total-records'] ?? 0)
+      // The worker is asked rarely, because a request costs it CPU time.
+      if (++pollCount % 30 === 0) failure = (await worker.tasks()).find(({ state }) => state === 'FAILED')?.trace
+      return rows >= expected || failure !== undefined || delay(200)
+    },
+    COPY_MS_MAX,
+  )
   if (rows !== expected)
     throw new ToolError(`${worker.name} wrote ${rows} rows instead of ${expected}. ${failure ?? ''}`)
 }
