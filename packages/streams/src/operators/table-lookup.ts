@@ -1,4 +1,4 @@
-import { type MaybePromise, whenReady } from '../maybe-promise.ts'
+import { continueWith, type MaybePromise } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
 import type { StreamRecord } from '../record.ts'
 import type { JoinBuffer } from '../state/join-buffer.ts'
@@ -27,18 +27,16 @@ export function lookingUp<K, V, KT, VT, J>(options: TableLookupOptions<K, V, KT,
   const { view, keyOf, join, isLeft, buffer: waiting } = options
   return operator((context) => {
     const table = view.open(context)
-    const joined = (record: StreamRecord<K, V>): MaybePromise<void> => {
+    const forward = (record: StreamRecord<K, V>, result: J) => context.forward(record.withValue(result))
+    const lookUp = (record: StreamRecord<K, V>, chosen: KT | null) => {
       const { key, value, timestamp } = record
-      return whenReady(keyOf(key, value), (chosen) => {
-        const tableKey = chosen ?? null
-        const found =
-          tableKey === null ? null : table.isVersioned ? table.readAt(tableKey, timestamp) : table.read(tableKey)
-        if (found === null && !isLeft) return
-        return whenReady(join(value, found?.value ?? null, key, tableKey), (result) =>
-          context.forward(record.withValue(result)),
-        )
-      })
+      const tableKey = chosen ?? null
+      const found =
+        tableKey === null ? null : table.isVersioned ? table.readAt(tableKey, timestamp) : table.read(tableKey)
+      if (found !== null || isLeft)
+        return continueWith(join(value, found?.value ?? null, key, tableKey), record, forward)
     }
+    const joined = (record: StreamRecord<K, V>) => continueWith(keyOf(record.key, record.value), record, lookUp)
     if (waiting === undefined) return (record) => (record.value === null ? undefined : joined(record))
     const buffer = context.getStateStore<JoinBuffer<K, V>>(waiting.store)
     const clock = context.streamClock(waiting.store)

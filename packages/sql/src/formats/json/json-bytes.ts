@@ -34,12 +34,40 @@ export function parseDigitWord(word: number): number {
 }
 
 /** Converts a number below 10,000 to a little-endian word of digits, with leading zeros. */
-export function formatDigitWord(number: number): number {
+function formatDigitWord(number: number): number {
   const hundreds = (number / 100) | 0
   const pairs = hundreds | ((number - hundreds * 100) << 16)
   // Multiplying by 103 / 1024 divides both pairs of digits by ten.
   const tens = (Math.imul(pairs, 103) >> 10) & 0x000f000f
   return tens | ((pairs - tens * 10) << 8) | 0x30303030
+}
+
+/** The room that `writeInteger` needs. */
+export const INTEGER_BYTES_MAX = 20
+
+/** Writes a safe integer and returns the position after it. It may overwrite the three bytes that follow. */
+export function writeInteger(view: DataView, position: number, integer: number): number {
+  let at = position
+  if (integer < 0) view.setUint8(at++, MINUS)
+  const size = Math.abs(integer)
+  // Two halves that fit 32 bits avoid a floating-point division for each word.
+  const high = Math.floor(size / 1e8) | 0
+  const low = (size - high * 1e8) | 0
+  const first = high > 0 ? high : low
+  const word = formatDigitWord(first < 10_000 ? first : (first / 10_000) | 0)
+  // The lowest set bit is in the first digit that is not zero, or else in the last digit.
+  const digits = (word & 0x0f0f0f) | 0x1000000
+  const zeroCount = (31 - Math.clz32(digits & -digits)) >> 3
+  view.setInt32(at, word >> (8 * zeroCount), true)
+  at += WORD_BYTES - zeroCount
+  if (first >= 10_000) {
+    view.setInt32(at, formatDigitWord(first % 10_000), true)
+    at += WORD_BYTES
+  }
+  if (high === 0) return at
+  view.setInt32(at, formatDigitWord((low / 10_000) | 0), true)
+  view.setInt32(at + WORD_BYTES, formatDigitWord(low % 10_000), true)
+  return at + 2 * WORD_BYTES
 }
 
 /** Returns whether all bytes of a word are ASCII characters that a JSON string holds without an escape. */

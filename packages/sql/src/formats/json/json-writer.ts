@@ -9,14 +9,13 @@ import {
   CLOSING_BRACKET,
   COLON,
   COMMA,
-  formatDigitWord,
+  INTEGER_BYTES_MAX,
   MINUS,
   OPENING_BRACE,
   OPENING_BRACKET,
   POINT,
   QUOTE,
-  WORD_BYTES,
-  ZERO,
+  writeInteger,
 } from './json-bytes.ts'
 import * as Kind from './json-kind.ts'
 import type { JsonShape } from './json-shape.ts'
@@ -57,10 +56,17 @@ export class JsonWriter {
     this.#byte(OPENING_BRACE)
     for (let index = 0; index < children.length; index++) {
       const label = labels[index]!
-      slab.reserve(label.sizeBytes + WORD_BYTES)
-      label.copyTo(slab.view, slab.position)
-      slab.position += label.sizeBytes
-      this.#value(values[index] as Value, children[index]!)
+      const value = values[index] as Value
+      const shape = children[index]!
+      slab.reserve(label.sizeBytes + INTEGER_BYTES_MAX)
+      const { view, position } = slab
+      label.copyTo(view, position)
+      const at = position + label.sizeBytes
+      if (typeof value === 'number' && shape.kind <= Kind.TIME) slab.position = writeInteger(view, at, value)
+      else {
+        slab.position = at
+        this.#value(value, shape)
+      }
     }
     this.#byte(CLOSING_BRACE)
   }
@@ -99,40 +105,15 @@ export class JsonWriter {
     const whole = Math.floor(size / unit)
     this.#integer(whole)
     if (unit === 1) return
-    this.#byte(POINT)
-    this.#digits((size - whole * unit) | 0, decimal.scale)
+    // Adding the unit keeps the fraction's leading zeros, and the point replaces its digit.
+    this.#integer(size - whole * unit + unit)
+    this.#slab.bytes[this.#slab.position - decimal.scale - 1] = POINT
   }
 
   #integer(integer: number): void {
-    if (integer < 0) this.#byte(MINUS)
-    const size = Math.abs(integer)
-    if (size < 1e8) this.#digits(size | 0, countDigits(size | 0))
-    else {
-      // Two halves that fit 32 bits avoid a floating-point division for each digit.
-      const high = Math.floor(size / 1e8)
-      this.#digits(high | 0, countDigits(high | 0))
-      this.#digits((size - high * 1e8) | 0, 8)
-    }
-  }
-
-  /** Writes the last `count` digits of an integer, from right to left. */
-  #digits(integer: number, count: number): void {
     const slab = this.#slab
-    slab.reserve(count)
-    const { bytes, view, position: start } = slab
-    let end = start + count
-    let rest = integer
-    slab.position = end
-    for (; end - start >= WORD_BYTES; end -= WORD_BYTES) {
-      const quotient = (rest / 10_000) | 0
-      view.setInt32(end - WORD_BYTES, formatDigitWord(rest - quotient * 10_000), true)
-      rest = quotient
-    }
-    while (end > start) {
-      const quotient = (rest / 10) | 0
-      bytes[--end] = ZERO + rest - quotient * 10
-      rest = quotient
-    }
+    slab.reserve(INTEGER_BYTES_MAX)
+    slab.position = writeInteger(slab.view, slab.position, integer)
   }
 
   #string(text: string): void {
@@ -173,10 +154,4 @@ export class JsonWriter {
     slab.reserve(1)
     slab.bytes[slab.position++] = byte
   }
-}
-
-function countDigits(integer: number): number {
-  let count = 1
-  for (let limit = 10; limit <= integer; limit *= 10) count++
-  return count
 }
