@@ -117,7 +117,7 @@ export class Pipeline {
   /** Deserializes a consumed record and applies the transforms. */
   decode(raw: ConsumedRecord): Later<SinkRecord | null> {
     const key = this.#enter(this.#key).toConnectData(raw.topic, raw.key, raw.headers)
-    return key instanceof Promise ? key.then((data) => this.#decodeValue(raw, data)) : this.#decodeValue(raw, key)
+    return key instanceof Promise ? key.then(this.#decodeValue.bind(this, raw)) : this.#decodeValue(raw, key)
   }
 
   parseValue(raw: ConsumedRecord): SchemaAndValue {
@@ -146,7 +146,11 @@ export class Pipeline {
     if (mayDefer && this.#value.instance.isPlainJson?.(raw.value, raw.headers))
       return this.#sinkRecord(raw, key, UNPARSED)
     const value = this.#enter(this.#value).toConnectData(raw.topic, raw.value, raw.headers)
-    if (value instanceof Promise) return value.then((data) => this.transform(this.#sinkRecord(raw, key, data)))
+    if (value instanceof Promise) return value.then(this.#transformDecoded.bind(this, raw, key))
+    return this.#transformDecoded(raw, key, value)
+  }
+
+  #transformDecoded(raw: ConsumedRecord, key: SchemaAndValue, value: SchemaAndValue): SinkRecord | null {
     return this.transform(this.#sinkRecord(raw, key, value))
   }
 

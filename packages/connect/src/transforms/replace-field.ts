@@ -44,7 +44,8 @@ export const replaceField = keyAndValueTransforms('ReplaceField', settings, (con
   const excluded = new Set(config.exclude)
   const included = new Set(config.include)
   const newNames = new Map(config.renames.map((pair) => pair.split(':') as [string, string]))
-  const isKept = (name: string) => !excluded.has(name) && (included.size === 0 || included.has(name))
+  const isKept = (name: string) =>
+    (excluded.size === 0 || !excluded.has(name)) && (included.size === 0 || included.has(name))
   const newName = (name: string) => newNames.get(name) ?? name
   const takesDefault = config['replace.null.with.default']
   const changed = memoizeBySchema((schema) => {

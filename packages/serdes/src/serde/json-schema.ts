@@ -1,5 +1,7 @@
 import type { Serde } from '@ottla/client'
 import { bufferOf } from '@ottla/platform'
+import { LayoutReader } from '../json-values/layout-reader.ts'
+import { writePlainJson } from '../json-values/plain-writer.ts'
 import type { Decoder, Encoder, Format, GivenSchema, ReadTarget } from './format.ts'
 import { compileJsonSchema, type JsonType } from './json-check.ts'
 import { jsonFields } from './json-fields.ts'
@@ -103,20 +105,32 @@ class JsonFormat implements Format {
   }
 }
 
+/** A value that does not fit into the rest of the output's slab is written twice, so large values go through a string. */
+const DIRECT_BYTES_MAX = 4096
+
 class JsonEncoder implements Encoder {
   readonly path = new Uint8Array(0)
   readonly #type: JsonType
+  #lastSizeBytes = 0
 
   constructor(type: JsonType) {
     this.#type = type
   }
 
   encode(value: unknown, output: PrefixedWriter, prefix: Uint8Array): Uint8Array {
+    let bytes = this.#lastSizeBytes <= DIRECT_BYTES_MAX ? output.write(prefix, value, writePlainJson) : undefined
+    if (bytes === undefined) bytes = output.text(prefix, this.#stringify(value))
+    else checked(value, this.#type)
+    this.#lastSizeBytes = bytes.length
+    return bytes
+  }
+
+  #stringify(value: unknown): string {
     const text = JSON.stringify(value) as string | undefined
     if (text === undefined) throw new TypeError(`a ${typeof value} cannot be serialized as JSON`)
     // Validate what readers will see: a Date, or anything else with `toJSON`, changes when it is serialized.
     checked(isPlain(value) ? value : JSON.parse(text), this.#type)
-    return output.text(prefix, text)
+    return text
   }
 
   fields(tags: MetadataTags): FieldMap {
@@ -136,6 +150,7 @@ class JsonDecoder implements Decoder {
   readonly settle?: (value: unknown) => unknown
   readonly #type: JsonType | undefined
   readonly #checked: JsonType | undefined
+  readonly #layouts = new LayoutReader()
 
   constructor(recordName: string | undefined, { type, isChecked, isMigrated = false }: JsonReading) {
     this.recordName = recordName
@@ -146,8 +161,7 @@ class JsonDecoder implements Decoder {
   }
 
   decode(bytes: Uint8Array, start: number): unknown {
-    const text = bufferOf(bytes).toString('utf8', start)
-    const value = JSON.parse(text) as unknown
+    const value: unknown = this.#layouts.read(bytes, start) ?? JSON.parse(bufferOf(bytes).toString('utf8', start))
     return this.#checked === undefined ? value : checked(value, this.#checked)
   }
 

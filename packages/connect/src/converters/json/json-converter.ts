@@ -14,6 +14,7 @@ import {
   parseWholeJson,
   utf8Text,
 } from '@ottla/connect-data'
+import { LayoutReader } from '@ottla/serdes/json-values'
 import { type ConfigOf, type Properties, parseConfig } from '../../config/config-def.ts'
 import { DataAndHeaderConverter } from '../data-and-header-converter.ts'
 import { jsonSettings } from './json-settings.ts'
@@ -32,6 +33,7 @@ export class JsonConverter extends DataAndHeaderConverter {
   readonly #settings: ConfigOf<typeof jsonSettings>
   readonly #writer: JsonWriter
   readonly #reader: JsonValueReader
+  readonly #layouts = new LayoutReader()
   readonly #given: KnownSchema | undefined
   /** Caches the serialized envelope prefix (everything before the payload) for each schema. */
   readonly #envelopes = new WeakMap<ConnectSchema, Buffer>()
@@ -71,8 +73,10 @@ export class JsonConverter extends DataAndHeaderConverter {
   toConnectData(_topic: string, bytes: Uint8Array | null): SchemaAndValue {
     if (bytes === null) return { schema: null, value: null }
     if (this.#settings['schemas.enable']) return this.#readWithLastPrefix(bytes) ?? this.#readTyped(jsonText(bytes))
-    const text = jsonText(bytes)
     // For schemaless data, the result of JSON.parse is already a valid Connect value.
+    const value = this.#layouts.read(bytes) as ConnectValue
+    if (value !== undefined) return { schema: null, value }
+    const text = jsonText(bytes)
     const plain = parsePlain(text, 'type') as ConnectValue
     return { schema: null, value: plain ?? this.#reader.readerOf(null)(new JsonParser(text).parse()) }
   }
