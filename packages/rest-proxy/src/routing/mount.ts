@@ -57,7 +57,9 @@ async function serve({ request, reply, params, query }: Call, route: Route, { ap
       client: caller.client,
       params,
       query: route.query && checked(route.query, query, 'the query', 400),
-      body: takesBody ? checked(route.body, parseBody(bytes), 'the body', api.invalidStatus) : undefined,
+      body: takesBody
+        ? (route.readUsualBody?.(bytes, raw) ?? checked(route.body, parseBody(bytes), 'the body', api.invalidStatus))
+        : undefined,
       bytes,
       baseUrl: (services.advertisedUrl ?? `${request.protocol}://${raw.headers.host ?? 'localhost'}`) + prefix,
       request: raw,

@@ -26,6 +26,8 @@ export interface Route<Body = unknown, Query = unknown, Result = unknown> extend
   readonly query?: z.ZodType<Query>
   readonly body?: z.ZodType<Body>
   readonly result?: z.ZodType<Result>
+  /** A fast path that replaces parsing and validating the body, unless it returns undefined. It never reports an error. */
+  readUsualBody?(bytes: Buffer, request: IncomingMessage): NoInfer<Body> | undefined
   handle(call: Call<Body, Query>): Promise<NoInfer<Result> | HttpResponse>
 }
 

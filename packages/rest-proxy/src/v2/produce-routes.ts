@@ -1,3 +1,4 @@
+import type { IncomingMessage } from 'node:http'
 import { HttpError } from '@ottla/http-server'
 import { HttpResponse } from '@ottla/http-server/api'
 import { z } from 'zod'
@@ -14,8 +15,9 @@ import {
 import { count, instant, mediaTypeOf } from '../routing/input.ts'
 import { explainError } from '../routing/responses.ts'
 import { type Call, route } from '../routing/route.ts'
+import { readCompactRecords } from './compact-records.ts'
 import { type Format, formatOf, formatTypes, V2_TYPE } from './formats.ts'
-import { findRecordSpans, type Span } from './record-spans.ts'
+import { findRecordSpans, type RecordSpans } from './record-spans.ts'
 
 const INVALID = 422
 /**
@@ -61,7 +63,7 @@ const result = z.object({
 type ProduceCall = Call<z.output<typeof body>>
 type Encodings = Readonly<Record<'key' | 'value', Encoding>>
 
-const shared = { method: 'POST', body, bodyTypes: formatTypes, result, handle: produce } as const
+const shared = { method: 'POST', body, bodyTypes: formatTypes, result, readUsualBody, handle: produce } as const
 
 export const produceRoutes = [
   route({ ...shared, path: '/topics/{topic_name}', summary: 'Produce to a topic' }),
@@ -93,6 +95,10 @@ async function produce(call: ProduceCall): Promise<HttpResponse> {
   )
 }
 
+function readUsualBody(bytes: Buffer, { headers }: IncomingMessage): ProduceCall['body'] | undefined {
+  return formatOf(mediaTypeOf(headers['content-type'])) === 'json' ? readCompactRecords(bytes) : undefined
+}
+
 function formatOfBody({ request }: ProduceCall): Format {
   const type = mediaTypeOf(request.headers['content-type'])
   const format = type === V2_TYPE || type === 'application/vnd.kafka+json' ? 'binary' : formatOf(type)
@@ -120,21 +126,24 @@ async function encodingOf(call: ProduceCall, format: Format, part: 'key' | 'valu
 
 function recordsOf({ body, bytes, params, services }: ProduceCall, format: Format, encodings: Encodings): NewRecord[] {
   const needsTexts = format !== 'binary' && format !== 'text'
-  const spans = needsTexts ? findRecordSpans(bytes) : undefined
+  let spans: RecordSpans[] | undefined
   const fixed = params.partition_id === undefined ? undefined : partitionNumberOf(params.partition_id)
   const { buffer, byteOffset } = bytes
-  const encode = (parsed: unknown, span: Span | undefined, place: string, part: 'key' | 'value') => {
+  const encode = (parsed: unknown, index: number, part: 'key' | 'value') => {
     if (parsed === undefined || parsed === null) return null
+    if (parsed instanceof Uint8Array) return parsed
+    if (needsTexts) spans ??= findRecordSpans(bytes)
+    const span = spans?.[index]?.[part]
     if (format === 'json' && span?.isCompact)
       return new Uint8Array(buffer, byteOffset + span.start, span.end - span.start)
     const text = span && bytes.toString('latin1', span.start, span.end)
-    return bytesOf({ parsed, text, place: `${place}.${part}` }, encodings[part], INVALID)
+    return bytesOf({ parsed, text, place: `records[${index}].${part}` }, encodings[part], INVALID)
   }
   return body.records.map((given, index) => {
     const place = `records[${index}]`
     const record = {
-      key: encode(given.key, spans?.[index]?.key, place, 'key'),
-      value: encode(given.value, spans?.[index]?.value, place, 'value'),
+      key: encode(given.key, index, 'key'),
+      value: encode(given.value, index, 'value'),
       partition: fixed ?? given.partition ?? undefined,
       timestampMs: given.timestamp ?? undefined,
       headers: given.headers?.map(({ key, value }) => ({
