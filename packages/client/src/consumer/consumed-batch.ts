@@ -151,22 +151,32 @@ class RecordWalk<K, V> implements IterableIterator<ConsumedRecord<K, V>> {
     this.#batches = batches
   }
 
+  /** This is small and has one result object, so V8 inlines it into the caller's loop and does not allocate that object. */
   next(): IteratorResult<ConsumedRecord<K, V>, undefined> {
+    const value = this.#decodeNext()
+    return { done: value === undefined, value } as IteratorResult<ConsumedRecord<K, V>, undefined>
+  }
+
+  #decodeNext(): ConsumedRecord<K, V> | undefined {
     const batches = this.#batches()
     for (;;) {
       const cursor = this.#cursor
-      if (cursor === undefined) {
-        const batch = batches[this.#nextBatch]
-        if (batch === undefined) return { done: true, value: undefined }
-        this.#nextBatch += 1
-        this.#cursor = batch.read()
-        this.#origin = { partition: this.#place.partition, timestampType: batch.timestampType }
-      } else if (!cursor.moveNext()) this.#cursor = undefined
-      else if (cursor.offset >= this.#place.firstOffset) {
+      if (cursor === undefined || !cursor.moveNext()) {
+        if (!this.#openNext(batches)) return undefined
+      } else if (cursor.offset >= this.#place.firstOffset) {
         const record = this.#decoder.decode(cursor, this.#origin!) as ConsumedRecord<K, V> | undefined
-        if (record !== undefined) return { done: false, value: record }
+        if (record !== undefined) return record
       }
     }
+  }
+
+  #openNext(batches: readonly OpenBatch[]): boolean {
+    this.#cursor = undefined
+    if (this.#nextBatch === batches.length) return false
+    const batch = batches[this.#nextBatch++]!
+    this.#cursor = batch.read()
+    this.#origin = { partition: this.#place.partition, timestampType: batch.timestampType }
+    return true
   }
 
   [Symbol.iterator](): this {

@@ -1,6 +1,7 @@
 import { isTransientFailure, messageOf, TransientError } from '@ottla/platform'
-import type { RecordHeader, RecordIterator } from '@ottla/protocol/record'
+import type { RecordIterator } from '@ottla/protocol/record'
 import { ClientError } from '../errors.ts'
+import { keepBytes } from '../serde/bytes.ts'
 import type { Deserializer, SerdeContext } from '../serde/index.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
 import { originalTopicOf } from './failed-records.ts'
@@ -50,11 +51,16 @@ export interface RecordOrigin {
   readonly timestampType: 'create' | 'append'
 }
 
+type Decoded<K, V> = ConsumedRecord<K, V> | undefined
+type Later<T> = T | null | Promise<T | null>
+
 /** Deserializes the records of one topic. */
 export class RecordDecoder<K, V> {
   readonly topic: string
   /** Whether `decode` is always synchronous, so that records can be decoded lazily. */
   readonly isImmediate: boolean
+  /** Whether keys and values stay bytes. */
+  readonly #isRaw: boolean
   readonly #key: Deserializer<K>
   readonly #value: Deserializer<V>
   readonly #keyContext: SerdeContext
@@ -79,48 +85,49 @@ export class RecordDecoder<K, V> {
     this.#valueContext = { topic, part: 'value' }
     this.#undecodable = options.undecodable
     this.#decoderOf = options.decoderOf
+    this.#isRaw =
+      options.decoderOf === undefined &&
+      [options.key, options.value].every((one) => Object.is(one.deserialize, keepBytes))
     this.isImmediate =
       options.key.isImmediate === true && options.value.isImmediate === true && typeof options.undecodable === 'string'
   }
 
   /** Decodes the record at the cursor. Returns `undefined` for a skipped record. */
-  decode(
-    cursor: RecordIterator,
-    { partition, timestampType }: RecordOrigin,
-  ): ConsumedRecord<K, V> | undefined | Promise<ConsumedRecord<K, V> | undefined> {
-    const { offset, timestamp: timestampMs, headers, key: keyBytes, value: valueBytes } = cursor
-    const { topic } = this
+  decode(cursor: RecordIterator, { partition, timestampType }: RecordOrigin): Decoded<K, V> | Promise<Decoded<K, V>> {
+    const { offset, timestamp: timestampMs, headers, key, value } = cursor
+    const raw = { topic: this.topic, partition, offset, timestampMs, timestampType, key, value, headers }
+    return this.#isRaw ? (raw as ConsumedRecord<K, V>) : this.#deserialize(raw)
+  }
+
+  /** This runs for every record, so it has no closures, whose scope V8 would allocate at each call. */
+  #deserialize(raw: ConsumedRecord): Decoded<K, V> | Promise<Decoded<K, V>> {
+    const { headers } = raw
     const original = this.#decoderOf === undefined ? undefined : originalTopicOf(headers)
-    const known = original === undefined || original === topic ? this : this.#decoderOf!(original)
+    const known = original === undefined || original === raw.topic ? this : this.#decoderOf!(original)
     try {
-      const key = keyBytes === null ? null : known.#key.deserialize(keyBytes, known.#keyContext, headers)
-      const value = valueBytes === null ? null : known.#deserializeValue(valueBytes, headers, isPromise(key))
-      if (!isPromise(key) && !isPromise(value)) {
-        return { topic, partition, offset, timestampMs, timestampType, key, value, headers }
-      }
-      return Promise.all([key, value]).then(
-        ([key, value]) => ({ topic, partition, offset, timestampMs, timestampType, key, value, headers }),
-        (error: unknown) =>
-          this.#reject(
-            { topic, partition, offset, timestampMs, timestampType, key: keyBytes, value: valueBytes, headers },
-            error,
-          ),
-      )
+      const key = raw.key === null ? null : known.#key.deserialize(raw.key, known.#keyContext, headers)
+      if (isPromise(key)) return this.#finishLater(raw, key, known.#deserializeValueAsync(raw))
+      const value = known.#deserializeValue(raw)
+      return isPromise(value) ? this.#finishLater(raw, key, value) : replaceBytes(raw, key, value)
     } catch (error) {
-      return this.#reject(
-        { topic, partition, offset, timestampMs, timestampType, key: keyBytes, value: valueBytes, headers },
-        error,
-      )
+      return this.#reject(raw, error)
     }
   }
 
-  /**
-   * Deserializes the value. While the key is still being deserialized asynchronously, an exception is returned as a
-   * rejected promise, because throwing would leave a later rejection of the key's promise unhandled.
-   */
-  #deserializeValue(bytes: Uint8Array, headers: readonly RecordHeader[], isKeyPending: boolean): V | Promise<V> {
-    if (!isKeyPending) return this.#value.deserialize(bytes, this.#valueContext, headers)
-    return new Promise((resolve) => resolve(this.#value.deserialize(bytes, this.#valueContext, headers)))
+  #finishLater(raw: ConsumedRecord, key: Later<K>, value: Later<V>): Promise<Decoded<K, V>> {
+    return Promise.all([key, value]).then(
+      ([key, value]) => replaceBytes<K, V>(raw, key, value),
+      (error: unknown) => this.#reject(raw, error),
+    )
+  }
+
+  #deserializeValue({ value, headers }: ConsumedRecord): Later<V> {
+    return value === null ? null : this.#value.deserialize(value, this.#valueContext, headers)
+  }
+
+  /** Rejects instead of throwing, which would leave a later rejection of the key's promise unhandled. */
+  #deserializeValueAsync(raw: ConsumedRecord): Promise<V | null> {
+    return new Promise((resolve) => resolve(this.#deserializeValue(raw)))
   }
 
   #reject(record: ConsumedRecord, cause: unknown): undefined | Promise<undefined> {
@@ -130,6 +137,13 @@ export class RecordDecoder<K, V> {
     if (this.#undecodable === 'stop') throw error
     return Promise.resolve(this.#undecodable(record, error)).then(() => undefined)
   }
+}
+
+function replaceBytes<K, V>(raw: ConsumedRecord, key: K | null, value: V | null): ConsumedRecord<K, V> {
+  const record: { key: unknown; value: unknown } = raw
+  record.key = key
+  record.value = value
+  return record as ConsumedRecord<K, V>
 }
 
 export function isPromise<T>(value: T | Promise<T>): value is Promise<T> {

@@ -24,7 +24,7 @@ export class Progress {
       return
     }
     this.#first += 1
-    while (this.#done.delete(this.#open[this.#first]!)) this.#first += 1
+    while (this.#done.size > 0 && this.#done.delete(this.#open[this.#first]!)) this.#first += 1
     if (this.#first === this.#open.length) {
       // Usually the array holds only one offset, and `pop` is the fastest way to empty it.
       if (this.#first === 1) this.#open.pop()
