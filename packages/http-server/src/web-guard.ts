@@ -38,6 +38,7 @@ export class WebGuard {
   readonly #options: WebGuardOptions
   readonly #origins: ReadonlySet<string>
   readonly #hosts: ReadonlySet<string>
+  #lastKnownHost = 'localhost'
 
   constructor(options: WebGuardOptions) {
     this.#options = options
@@ -62,7 +63,10 @@ export class WebGuard {
   admitsPlainly({ headers }: IncomingMessage): boolean {
     const { takesAnyHost, rejectsLinks } = this.#options
     if (headers.origin !== undefined || rejectsLinks) return false
-    return takesAnyHost || isKnownHost(headers.host ?? 'localhost', this.#hosts)
+    const { host = 'localhost' } = headers
+    if (!takesAnyHost && host !== this.#lastKnownHost && !isKnownHost(host, this.#hosts)) return false
+    this.#lastKnownHost = host
+    return true
   }
 
   /** Throws an `HttpError` with status 403 if the request is not allowed, and sets the CORS headers for an allowed origin. */

@@ -1,5 +1,8 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { cpuSecondsOf, memoryOf, type SqlProcess } from '@ottla/rig'
+import { adopt, cpuSecondsOf, memoryOf, type SqlProcess, workspaceFolder } from '@ottla/rig'
 import { runHttpLoad } from '../load/http-load.ts'
 import { runHttp2Load } from '../load/http2-load.ts'
 import type { Measures } from '../report.ts'
@@ -18,6 +21,8 @@ export interface ServerRow {
 export const serverRows: readonly ServerRow[] = [
   { name: 'lookups, HTTP/1.1', measure: (stage, name, seconds) => measureLookups(stage, name, seconds, loadHttp1) },
   { name: 'lookups, HTTP/2', measure: (stage, name, seconds) => measureLookups(stage, name, seconds, loadHttp2) },
+  { name: 'empty server, HTTP/1.1', measure: (_stage, _name, seconds) => measureEmpty('http', seconds, loadHttp1) },
+  { name: 'empty server, HTTP/2', measure: (_stage, _name, seconds) => measureEmpty('http2', seconds, loadHttp2) },
   { name: 'ready', measure: measureReady },
   { name: '100 idle queries', measure: measureIdle },
 ]
@@ -56,15 +61,35 @@ async function measureLookups(stage: Stage, name: string, seconds: number, load:
     const { id, email } = createPerson((index * 7919) % PERSON_COUNT)
     return { body: JSON.stringify({ sql: `SELECT * FROM people WHERE id = ${id};` }), expected: `"${email}"` }
   })
-  const { pid } = server.process
   const port = Number(new URL(server.url).port)
-  await load(port, seconds, lookups)
-  const cpuBefore = await cpuSecondsOf(pid)
-  const result = await load(port, seconds, lookups)
-  const cpuSeconds = (await cpuSecondsOf(pid)) - cpuBefore
-  const peakMb = (await memoryOf(pid)).peakBytes / 1e6
+  const measures = await measureWarm(server.process.pid, () => load(port, seconds, lookups))
   await server.process.stop()
   await removeRun(stage, run)
+  return measures
+}
+
+/** Measures a Node server that does no work, which is the upper limit for lookups. */
+async function measureEmpty(protocol: string, seconds: number, load: Load): Promise<Measures> {
+  const server = spawn(process.execPath, [
+    join(workspaceFolder(), 'tools/bench/drivers/sql/empty-server.mjs'),
+    protocol,
+  ])
+  adopt(server)
+  try {
+    const port = Number(await once(server.stdout, 'data'))
+    const lookups = [{ body: '{"sql":"SELECT * FROM people WHERE id = 1000;"}', expected: 'row' }]
+    return await measureWarm(server.pid!, () => load(port, seconds, lookups))
+  } finally {
+    server.kill()
+  }
+}
+
+async function measureWarm(pid: number, run: () => ReturnType<Load>): Promise<Measures> {
+  await run()
+  const cpuBefore = await cpuSecondsOf(pid)
+  const result = await run()
+  const cpuSeconds = (await cpuSecondsOf(pid)) - cpuBefore
+  const peakMb = (await memoryOf(pid)).peakBytes / 1e6
   const { count } = result
   return {
     perSecond: count / result.seconds,
