@@ -48,7 +48,7 @@ const formats = {
 export const brokerSupport = [
   { format: 'script', entries: { 'cached-script': join(root, 'packages/app-kit/src/cached-script.ts') } },
   { format: 'script', entries: { tasks: join(root, 'apps/broker/src/tasks.ts') } },
-  { format: 'script', entries: { 's3-sdk': join(root, 'packages/tiered-storage/src/objects/s3-sdk.ts') } },
+  { format: 'script', entries: { 's3-sdk': join(root, 'packages/tiered-storage/src/thread/s3-thread.ts') } },
 ]
 
 /** A cached script is read and checksummed at every start, so the large AWS SDK stays in its own file of `brokerSupport`. */

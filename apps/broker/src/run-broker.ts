@@ -115,6 +115,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
       unformatted: loaded.wasZooKeeperMode ? 'format' : unformatted,
       ...storage,
       workers: platform.workers,
+      s3ThreadModule: new URL('../s3-sdk.cjs', import.meta.url),
       onFatal,
       telemetry: monitoring?.exporter,
       stopSignal: stop.signal,

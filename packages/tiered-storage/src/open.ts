@@ -12,6 +12,8 @@ export interface OpenRemoteStorageOptions {
   readonly settings: ReadonlyMap<string, string>
   /** A store to use instead of the one that the settings name, for example in a simulation. */
   readonly objects?: ObjectStore | undefined
+  /** The CommonJS bundle of `thread/s3-thread.ts`. With it, an S3 store runs on a thread of its own. */
+  readonly s3ThreadModule?: URL | undefined
 }
 
 /**
@@ -25,7 +27,12 @@ export async function openRemoteStorage({ platform, ...options }: OpenRemoteStor
     platform.logger.info({ names: ineffective.join(', ') }, 'some settings of remote storage have no effect')
   const keyRing =
     layout.kind === 'aiven' && layout.encryption ? await KeyRing.load(platform.disk, layout.encryption) : undefined
-  const objects = options.objects ?? (await openObjectStore(platform, settings.store))
+  let { objects } = options
+  if (settings.store.kind === 's3' && options.s3ThreadModule !== undefined) {
+    const { ThreadedObjectStore } = await import('./thread/threaded-store.ts')
+    objects ??= await ThreadedObjectStore.start(options.s3ThreadModule, options.settings, platform.logger)
+  }
+  objects ??= await openObjectStore(platform, settings.store)
   const opened =
     layout.kind === 'local'
       ? new LocalLayout(objects, layout.prefix)

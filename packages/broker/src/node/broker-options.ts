@@ -25,6 +25,8 @@ export interface BrokerOptions {
   readonly codecs?: Codecs
   /** A store for tiered storage that replaces the one in the settings. Simulations pass one that fails at times. */
   readonly objects?: ObjectStore | undefined
+  /** The bundle that runs tiered storage's S3 client on a thread of its own. Without it, the client uses this thread. */
+  readonly s3ThreadModule?: URL | undefined
   /** Worker threads that can run `compactionTasks`. Without them, compaction shares the event loop. */
   readonly workers?: Workers
   /** The buffer pool for large requests and responses. Tests pass one that overwrites released buffers. */

@@ -280,7 +280,7 @@ export class BrokerRole {
 
   async #openTieredStorage(): Promise<void> {
     if (!this.#config.remoteLogStorageSystemEnable) return
-    const { platform, codecs = threadedCodecs, objects } = this.#parts.options
+    const { platform, codecs = threadedCodecs, objects, s3ThreadModule } = this.#parts.options
     const { TieredStorage } = await loadTieredStorage()
     this.#tiered = await TieredStorage.open({
       platform: loggingAs('kafka.log.remote', platform),
@@ -294,6 +294,7 @@ export class BrokerRole {
       memory: this.#responses,
       codecs,
       objects,
+      s3ThreadModule,
       clusterId: this.#logs.clusterId,
       readGroups: (partition) =>
         this.#coordinators.groups.runtimeAt(partition).run((shard) => ({ records: [], response: shard.progress() })),

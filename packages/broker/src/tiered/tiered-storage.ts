@@ -43,6 +43,7 @@ export interface TieredStorageOptions extends ClusterSources, Pick<OtherBrokersO
   readonly codecs: Codecs
   /** A store that replaces the one in the settings. */
   readonly objects: ObjectStore | undefined
+  readonly s3ThreadModule?: URL | undefined
 }
 
 const FAILURE_LOG_INTERVAL_MS = 60_000
@@ -86,12 +87,12 @@ export class TieredStorage implements RemoteRecords {
 
   /** Opens the store and checks it. Rejects if the settings or the permissions are wrong. */
   static async open(options: TieredStorageOptions): Promise<TieredStorage> {
-    const { platform, objects } = options
+    const { platform, objects, s3ThreadModule } = options
     const { clock, logger } = platform
     const config = options.config()
     const { unused } = describeMetadataTopic(config)
     if (unused.length > 0) logger.warn({ settings: unused }, 'settings have no effect here')
-    const storage = await openRemoteStorage({ platform, settings: config.layers.static, objects })
+    const storage = await openRemoteStorage({ platform, settings: config.layers.static, objects, s3ThreadModule })
     const fields = { location: storage.objects.location }
     let isStarting = true
     const check = storage.check(config.nodeId).then(

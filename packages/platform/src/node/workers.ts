@@ -107,7 +107,7 @@ interface ErrorParts {
 }
 
 /** The `nice` value of task threads. Background tasks are less urgent than produce requests. */
-const NICENESS = 10
+export const NICENESS = 10
 
 /**
  * The thread's source, as a string so that a single-file bundle needs no second file.

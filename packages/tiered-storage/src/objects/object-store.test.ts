@@ -8,12 +8,14 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { CreateMultipartUploadCommand, ListMultipartUploadsCommand } from '@aws-sdk/client-s3'
-import { NodeDisk } from '@ottla/platform/node'
+import { MessageChannel, NodeDisk } from '@ottla/platform/node'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { openRemoteStorage } from '../open.ts'
 import type { RemoteStorage } from '../remote-storage.ts'
 import { hasMinio, type Minio, startMinio } from '../testing/minio.ts'
 import { readToEnd, testPlatform, testSegment, toProperties } from '../testing/test-segments.ts'
+import { serve } from '../thread/s3-thread.ts'
+import { ThreadedObjectStore } from '../thread/threaded-store.ts'
 import type { ObjectStore } from './object-store.ts'
 
 const MIB = 1024 * 1024
@@ -127,6 +129,23 @@ describe.skipIf(!hasMinio)('S3 (needs MinIO)', { tags: 'databases' }, () => {
   afterAll(() => minio.stop())
 
   behavesAsAStore(() => open(url(), { ...key(), 'storage.s3.multipart.upload.part.size': String(5 * MIB) }))
+
+  describe('through the channels of its thread', () => {
+    behavesAsAStore(async () => {
+      const partSize = { 'storage.s3.multipart.upload.part.size': String(5 * MIB) }
+      const settings = toProperties({ 'remote.log.storage.url': url(), ...key(), ...partSize })
+      const { port1, port2 } = new MessageChannel()
+      const served = serve(port2, settings)
+      const [location] = await once(port1, 'message')
+      const terminate = () => {
+        port1.close()
+        return served.then(() => 0)
+      }
+      const objects = new ThreadedObjectStore({ postMessage: port1.postMessage.bind(port1), terminate }, location)
+      opened.push(await openRemoteStorage({ platform, settings, objects }))
+      return opened.at(-1)!
+    })
+  })
 
   it('aborts the upload of a killed broker when its segment is deleted', async () => {
     const storage = await open(url(), key())

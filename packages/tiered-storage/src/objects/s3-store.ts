@@ -10,7 +10,7 @@ import { PartUploads } from './part-uploads.ts'
 import { RequestBodies, TURN_BYTES } from './request-bodies.ts'
 import * as sdk from './s3-sdk.ts'
 
-type S3Platform = Pick<Platform, 'clock' | 'disk' | 'logger'>
+type S3Platform = Pick<Platform, 'clock' | 'disk'> & { readonly logger: Pick<Platform['logger'], 'warn'> }
 
 const CONNECT_TIMEOUT_MS = 5000
 const ABORT_TIMEOUT_MS = 3000
