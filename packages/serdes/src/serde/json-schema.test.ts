@@ -72,3 +72,16 @@ it('registers the JSON Schema of a zod schema and infers its types', async () =>
   // @ts-expect-error: an id is a number.
   expect(() => serde.serialize({ id: 'x' }, context, [])).toThrow('/id must be integer')
 })
+
+it('keeps a long run of small and large values intact, and still validates those with a known layout', async () => {
+  const serde = jsonSchema({ registry, schema: customer })
+  const values = Array.from({ length: 1200 }, (_, index) => ({
+    name: 'é'.repeat(index % 500 < 2 ? 40_000 : index % 70),
+  }))
+  const written: Uint8Array[] = []
+  for (const value of values) written.push((await serde.serialize(value, context, [])) as Uint8Array)
+  for (const [index, bytes] of written.entries())
+    expect(await serde.deserialize(bytes, context, [])).toEqual(values[index])
+  expect(() => serde.serialize({ name: 1 }, context, [])).toThrow('/name must be string')
+  expect(() => serde.deserialize(Buffer.from('\0\0\0\0\x07{"name":1}'), context, [])).toThrow('/name must be string')
+})

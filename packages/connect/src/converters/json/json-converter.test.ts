@@ -49,3 +49,14 @@ test('writes each struct correctly, whichever of its fields are the same as in e
     }
   }
 })
+
+test('reads schemaless records in the same way after it has learned their layout', () => {
+  const create = () => new JsonConverter({ 'schemas.enable': 'false' })
+  const converter = create()
+  for (let index = 0; index < 1100; index++) read(converter, Buffer.from(`{"n":${index}}`))
+  for (const text of ['7', '-0.5', '1.0', '-0', '007', '1e2', '9007199254740993', '"größer"', 'null', '1} {']) {
+    const bytes = Buffer.from(`{"n":${text}}`)
+    expect(read(converter, bytes), text).toStrictEqual(read(create(), bytes))
+  }
+  expect(() => read(converter, Buffer.from('{"n":"\xff"}', 'latin1'))).toThrow('not valid UTF-8')
+})
