@@ -6,6 +6,7 @@ import { bufferOf } from '@ottla/platform'
 import { z } from 'zod'
 import type { StringMap } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
+import { defaultTableOf } from '../sink/sink-config.ts'
 
 const CONVERTERS = {
   auto: { 'value.converter': 'DetectingConverter' },
@@ -41,10 +42,6 @@ export function checkDefaults(defaults: StringMap): void {
   if (reserved !== undefined) throw new PermanentError(`${reserved} cannot be set for all tables`)
 }
 
-export function defaultTableName(topic: string): string {
-  return `default.${topic.replace(/[.-]/g, '_')}`
-}
-
 export async function buildConnectorSettings(
   request: NewTableRequest,
   defaults: StringMap,
@@ -73,7 +70,7 @@ export async function buildConnectorSettings(
     ...Object.fromEntries(chosen),
     'connector.class': 'IcebergSink',
     topics: topic,
-    'iceberg.tables': name === undefined ? defaultTableName(topic) : name.includes('.') ? name : `default.${name}`,
+    'iceberg.tables': name === undefined ? defaultTableOf(topic) : name.includes('.') ? name : `default.${name}`,
   }
 }
 

@@ -5,8 +5,9 @@ import type { Catalog, TableName } from '../catalog/catalog.ts'
 import type { StringMap, TableMetadata } from '../format/metadata.ts'
 import { parsePartitionTerms } from '../format/partition-terms.ts'
 import { MODE_PROPERTY } from '../format/progress.ts'
+import { defaultTableOf } from '../sink/sink-config.ts'
 import { describePartitioning, type FoundTable } from './describe-table.ts'
-import { buildConnectorSettings, defaultTableName, type NewTableRequest } from './new-table.ts'
+import { buildConnectorSettings, type NewTableRequest } from './new-table.ts'
 import type { Connector, TableConnectors } from './table-connectors.ts'
 import { listTopics, type Viewer } from './viewer.ts'
 
@@ -43,7 +44,7 @@ export class TableAdmin {
   /** Accepts a full name, a name in the default namespace, or the topic after which a table was named. */
   async find(user: Viewer, given: string): Promise<FoundTable> {
     const connectors = await this.#listConnectors(user)
-    for (const name of new Set([given.includes('.') ? given : `default.${given}`, defaultTableName(given)])) {
+    for (const name of new Set([given.includes('.') ? given : `default.${given}`, defaultTableOf(given)])) {
       const table = await this.#load(name, connectors)
       if (table !== undefined && (await user.mayRead(table.topics))) return table
     }
