@@ -66,10 +66,19 @@ export class SqlUsers {
       if ('view' in operation && queryId !== null) this.#queryIds.set(operation.view.name, queryId)
     } catch (error) {
       const cause = causeOf(error)
-      if (cause instanceof SqlError && CONFLICTS.includes(cause.code)) request.outcome = { kind: 'rejected' }
+      if (cause instanceof SqlError && this.#isConflict(cause)) request.outcome = { kind: 'rejected' }
       else if (!isOutage(cause)) throw new Violation(`${server.node.name} has failed to run ${text}`, { cause })
     }
     return request.outcome
+  }
+
+  #isConflict({ code, message }: SqlError): boolean {
+    if (CONFLICTS.includes(code)) return true
+    // A DROP whose server was killed keeps its topic reserved for a minute.
+    const topic = /not finished deleting the topic (\w+)/.exec(message)?.[1]
+    return this.requests.some(
+      ({ text, outcome }) => outcome.kind === 'unknown' && text.includes(` ${topic} DELETE TOPIC`),
+    )
   }
 
   async #sendStatements(random: SeededRandom): Promise<void> {
