@@ -1,6 +1,7 @@
 import { continueWith, inOrderWith, isPromise, type MaybePromise } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
 import type { Change, StreamRecord } from '../record.ts'
+import type { CachedChange } from '../state/rows/row-cache.ts'
 import type { ValueAndTimestamp } from '../state/value-form.ts'
 import type { SerdeWindowStore } from '../state/window-store.ts'
 import { type Window, Windowed } from '../windowed.ts'
@@ -117,13 +118,19 @@ export class WindowUpdates<K, V, A> {
   }
 
   /** Adds the record to the window's aggregate, initializing the aggregate if needed. */
-  add(record: StreamRecord<K, V>, window: Window, found: ValueAndTimestamp<A> | null): MaybePromise<void> {
+  add(
+    record: StreamRecord<K, V>,
+    window: Window,
+    found: ValueAndTimestamp<A> | null,
+    change?: CachedChange,
+  ): MaybePromise<void> {
     const { begin, add } = this.options
     const before = found === null ? begin() : found.value
     const timestamp = Math.max(record.timestamp, found?.timestamp ?? -1)
     const added = add(record.key, record.value, before)
-    if (!isPromise(added)) return this.put(record, window, added, timestamp, before)
-    return this.#putLater(record, window, added, timestamp, before)
+    if (isPromise(added)) return this.#putLater(record, window, added, timestamp, before)
+    if (change !== undefined && added !== null && this.store.putAt(change, { value: added, timestamp })) return
+    return this.put(record, window, added, timestamp, before)
   }
 
   #putLater(record: StreamRecord<K, V>, window: Window, added: Promise<A | null>, timestamp: number, before: A) {
@@ -167,13 +174,18 @@ export class FixedWindowAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     clock: StreamClock,
   ): (record: StreamRecord<K, V>) => MaybePromise<void> {
     const windows = this.#windows
+    const areConsecutive = windows instanceof TimeWindows
     let closeTime = -1
     let current: readonly Window[] = []
     /** All timestamps of one advance have the same windows, if the size is a multiple of the advance. */
     const stepMs = windows instanceof TimeWindows && windows.sizeMs % windows.advanceMs === 0 ? windows.advanceMs : 0
+    const { store } = updates
+    /** The cached change of the window that the current record has updated last. */
+    let change: CachedChange | undefined
     const add = (record: StreamRecord<K, V>, window: Window) => {
-      if (window.endMs > closeTime) return updates.add(record, window, updates.store.fetch(record.key, window.startMs))
-      updates.context.dropLate(record.timestamp)
+      if (window.endMs <= closeTime) return updates.context.dropLate(record.timestamp)
+      change = store.findChange(record.key, window.startMs, areConsecutive ? change : undefined)
+      return updates.add(record, window, store.fetchAt(change, record.key, window.startMs), change)
     }
     const emit = (record: StreamRecord<K, V>) => results?.emit(closeTime, record.headers)
     return (record) => {
@@ -183,6 +195,7 @@ export class FixedWindowAggregate<K, V, A> extends WindowAggregate<K, V, A> {
       closeTime = clock.time - windows.graceMs
       const sinceMs = current.length === 0 ? -1 : timestamp - current[current.length - 1]!.startMs
       if (sinceMs < 0 || sinceMs >= stepMs) current = [...windows.windowsFor(timestamp)]
+      change = undefined
       return continueWith(inOrderWith(current, record, add), record, emit)
     }
   }

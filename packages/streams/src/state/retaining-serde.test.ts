@@ -1,6 +1,9 @@
 // @ts-nocheck
+import { string } from '@ottla/client'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { StreamsBuilder, TimeWindows } from '../index.ts'
+import { TopologyTestDriver } from '../testing/index.ts'
 import { timestampedKeyValueStore } from './key-value-stores.ts'
 import { MemoryRows } from './rows/memory-rows.ts'
 
@@ -77,4 +80,40 @@ test('stores whose keys have the same numbers keep their own bytes', () => {
   for (const id of [...ids, ...ids]) for (const store of stores) store.put(id, { value: id, timestamp: 0 })
   for (const store of stores)
     expect(Array.from(store.all(), ([key]) => key)).toEqual(ids.map((id) => `${store.name}${id}`))
+})
+
+test('hopping windows that retain values write the same as others, also if the cache flushes between them', async () => {
+  const run = async (retains, records, cacheMaxBytes) => {
+    const value = {
+      serialize: (number) => String(number).padStart(3, '0'),
+      deserialize: (bytes) => Number(Buffer.from(bytes).toString()),
+      ...(retains && { canRetain: (number) => number % 5 > 0 }),
+    }
+    const add = (_key, action, sum) => ({ add: sum + 1, wait: Promise.resolve(sum + 1), delete: null })[action]
+    const builder = new StreamsBuilder()
+    builder
+      .stream('in', { key: string(), value: string() })
+      .groupByKey()
+      .windowedBy(TimeWindows.ofSizeAndGrace(10, 5).advanceBy(3))
+      .aggregate(() => 0, add, { value })
+      .toStream()
+      .to('out')
+    const driver = new TopologyTestDriver(builder.build(), { cacheMaxBytes })
+    for (const [key, action, timestamp, headerBytes] of records) {
+      const headers = headerBytes === 0 ? [] : [{ key: 'trace', value: new Uint8Array(headerBytes) }]
+      const record = { topic: 'in', key: Buffer.from(key), value: Buffer.from(action), timestamp, headers }
+      await driver.pipe(record, { commit: false })
+    }
+    await driver.commit()
+    return driver.written.map(({ topic, key, value, timestamp }) => `${topic} ${[...key]} ${value} ${timestamp}`)
+  }
+  const action = fc.constantFrom('add', 'add', 'add', 'add', 'wait', 'delete')
+  // A large header fills the cache while the record's windows are already in it.
+  const record = fc.tuple(fc.constantFrom('a', 'b'), action, fc.nat(20), fc.constantFrom(0, 0, 0, 2000))
+  await fc.assert(
+    fc.asyncProperty(fc.array(record, { minLength: 30 }), fc.integer({ min: 100, max: 1500 }), async (...input) => {
+      expect(await run(true, ...input)).toEqual(await run(false, ...input))
+    }),
+    { seed: 1, numRuns: 50 },
+  )
 })

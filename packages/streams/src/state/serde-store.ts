@@ -156,13 +156,14 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
   }
 
   protected getRow(rowKey: RowKey): E | null {
-    const retained = this.#form.canRetain === undefined ? undefined : this.rows.getRetained(rowKey)
+    const retained =
+      this.#form.canRetain === undefined ? undefined : this.rows.getRetained(this.rows.findChange(rowKey))
     return retained === undefined ? this.entryOf(this.rows.get(rowKey)) : (retained as E)
   }
 
   protected putRow(rowKey: RowKey, entry: E | null): void {
     const canRetain = entry !== null && this.#form.canRetain?.(entry)
-    if (canRetain && this.rows.retain(rowKey, entry)) return
+    if (canRetain && this.rows.retain(this.rows.findChange(rowKey), entry)) return
     const row = entry === null ? null : this.#form.toRow(entry, this.topic)
     this.rows.put(rowKey, row, canRetain && row !== null ? entry : undefined)
   }

@@ -5,6 +5,7 @@ import { type Probe, ProbeCache, type ProbedEntry } from './probe-cache.ts'
 import { recentWindowRowKey } from './recent-keys.ts'
 import type { RetainingSerde } from './retaining-serde.ts'
 import type { ExpiringRows } from './rows/expiring-rows.ts'
+import type { CachedChange } from './rows/row-cache.ts'
 import type { RowKey, RowRange } from './rows/rows.ts'
 import { SerdeStore, type SerdeStoreParts } from './serde-store.ts'
 import type { ChangelogRecord, StateStore } from './state-store.ts'
@@ -86,6 +87,28 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
       hasDuplicates ? windowRowKey(bytes, startMs, nextSequence(times.marks)) : recentWindowRowKey(bytes, startMs),
       entry,
     )
+  }
+
+  /**
+   * Returns the cached change of a window. `previous` is that of the key's window just before it. The two are linked, so
+   * that a record needs one lookup for all its hopping windows.
+   */
+  findChange(key: K, startMs: number, previous: CachedChange | undefined): CachedChange | undefined {
+    if (previous?.next !== undefined) return previous.next
+    if (!this.isCached || this.#parts.form.canRetain === undefined) return undefined
+    const change = this.rows.findChange(recentWindowRowKey(this.rowKeyOf(key), startMs))
+    if (previous !== undefined) previous.next = change
+    return change
+  }
+
+  /** Like `fetch`, with the result of `findChange`. */
+  fetchAt(change: CachedChange | undefined, key: K, startMs: number): E | null {
+    return (this.rows.getRetained(change) as E | undefined) ?? this.fetch(key, startMs)
+  }
+
+  /** Replaces the entry of a cached change. If it returns false, use `put`. */
+  putAt(change: CachedChange, entry: E): boolean {
+    return this.#parts.form.canRetain!(entry) && this.rows.retain(change, entry)
   }
 
   override flush(): MaybePromise<void> {

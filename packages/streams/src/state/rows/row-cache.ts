@@ -19,6 +19,8 @@ export class CachedChange {
   retained: unknown
   /** False if `retained` is newer than the bytes at `newAddress`. */
   isSerialized = true
+  /** The change of the same key's next window, once an aggregate has looked it up. */
+  next: CachedChange | undefined
   #timestamp = -1
   #headers: RecordHeader[] | undefined
   #topic: string | undefined
@@ -81,18 +83,16 @@ export class RowCache {
     this.#serialize = serialize
   }
 
-  /** Returns the entry that `retain` or `put` has kept for a key. */
-  getRetained(key: RowKey): unknown {
-    return this.bytes === 0 ? undefined : this.#find(key)?.retained
+  find(key: RowKey): CachedChange | undefined {
+    return this.bytes === 0 ? undefined : this.#find(key)
   }
 
   /**
    * Replaces a cached value with an entry of about the same size, without serializing it. Returns false if the key has
    * no cached value, or if the record's headers or bytes must be counted.
    */
-  retain(key: RowKey, entry: unknown, record: RecordContext): boolean {
-    const change = this.#find(key)
-    if (change === undefined || change.newAddress === NO_ROW || record.sourceBytes !== undefined) return false
+  retain(change: CachedChange, entry: unknown, record: RecordContext): boolean {
+    if (change.newAddress === NO_ROW || record.sourceBytes !== undefined) return false
     if (record.headers.length > 0 && sizeOfHeaders(record.headers) > change.bytes) return false
     change.retained = entry
     change.isSerialized = false
@@ -162,8 +162,11 @@ export class RowCache {
   /** Returns the changes in the order of each key's last write. */
   changes(): CachedChange[] {
     const changes = [...this.#changes.values()]
-    for (const change of changes) this.#settle(change)
-
+    for (const change of changes) {
+      this.#settle(change)
+      // A full cache can flush between two windows of one record. The next window must then be looked up again.
+      change.next = undefined
+    }
     return changes.length === this.#putCount ? changes : changes.sort((a, b) => a.order - b.order)
   }
 

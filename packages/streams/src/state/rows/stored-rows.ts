@@ -2,7 +2,7 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import { inOrder, isPromise, type MaybePromise } from '../../maybe-promise.ts'
 import type { RecordContext, StoreContext } from '../state-store.ts'
 import type { Timing } from '../store-usage.ts'
-import { RowCache } from './row-cache.ts'
+import { type CachedChange, RowCache } from './row-cache.ts'
 import { fromRowKey, type RowKey, type Rows } from './rows.ts'
 
 /** Reading the clock costs as much as a cached read, so only one call in this many is timed. */
@@ -98,9 +98,14 @@ export class StoredRows {
     return row
   }
 
-  /** Returns the entry that `retain` has kept for a key. If it returns undefined, `get` has the key's bytes. */
-  getRetained(key: RowKey): unknown {
-    const entry = this.#cache.getRetained(key)
+  /** Returns the cached change of a key. It is valid until the next `put` or `flush`. */
+  findChange(key: RowKey): CachedChange | undefined {
+    return this.#cache.find(key)
+  }
+
+  /** Returns the entry that `retain` or `put` has kept. If it returns undefined, `get` has the key's bytes. */
+  getRetained(change: CachedChange | undefined): unknown {
+    const entry = change?.retained
     if (entry === undefined) return undefined
     this.counts.get++
     this.counts.cacheHit++
@@ -108,8 +113,8 @@ export class StoredRows {
   }
 
   /** Updates a key that is in the cache, without serializing the entry. If it returns false, use `put`. */
-  retain(key: RowKey, entry: unknown): boolean {
-    if (!this.isCached || !this.#cache.retain(key, entry, this.#context!.liveRecord ?? this.#context!.record))
+  retain(change: CachedChange | undefined, entry: unknown): boolean {
+    if (change === undefined || !this.#cache.retain(change, entry, this.#context!.liveRecord ?? this.#context!.record))
       return false
     this.counts.put++
     return true
