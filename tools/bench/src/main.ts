@@ -390,6 +390,7 @@ async function report(
     rounds.push(round)
     process.stderr.write(`${round.row}, ${round.broker}: ${describeRound(round, columns)}\n`)
   })
+  if (rounds.length === 0) throw new Error('no row was measured; check --only')
   const summary = hasSeveralPeers ? compareFirstWithEach(rounds, columns) : summarize(rounds, columns, hasPeer)
   process.stdout.write(
     options.json === true ? `${JSON.stringify({ summary, rounds }, null, 2)}\n` : renderSummaries(summary, columns),
