@@ -42,6 +42,11 @@ export interface OperatorContext<K, V> extends ProcessorContext<K, V> {
   onWatermark(operator: TimedOperator): void
   /** Returns a value that is created once per task and `owner`, for operators that share state. */
   shared<T>(owner: object, create: () => T): T
+  /**
+   * Returns a value that this step shares with the same step of the thread's other tasks. These tasks commit together,
+   * and the value is discarded when they roll back.
+   */
+  sharedInThread<T>(create: () => T): T
   /** Runs `act` once, at the next commit, after the caches have flushed. */
   beforeCommit(act: () => MaybePromise<void>): void
   /**

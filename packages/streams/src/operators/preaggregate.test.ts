@@ -1,7 +1,8 @@
-import { json, string, topic } from '@ottla/client'
+import { json, string, TransientError, topic } from '@ottla/client'
 import { expect, test } from 'vitest'
 import { type FailedRecord, type KStream, StreamsBuilder } from '../index.ts'
 import { type TestDriverOptions, TopologyTestDriver } from '../testing/index.ts'
+import { Scene } from '../testing/scene.ts'
 
 type Pages = KStream<string, string>
 const text = { key: string(), value: string() }
@@ -80,3 +81,40 @@ test.each<[string, (pages: Pages) => unknown]>([
 ])('rejects a wrong use: %s', async (message, define) => {
   await expect(run(define, ['a'])).rejects.toThrow(message)
 })
+
+test.for(
+  ['at_least_once', 'exactly_once_v2'].flatMap((guarantee) =>
+    ['commit', 'rollback', 'rebalance', 'crash'].map((event) => [guarantee, event]),
+  ),
+)('with %s, aggregates that tasks share count each record once across a %s', ([processingGuarantee, event]) =>
+  Scene.run(async (scene) => {
+    let seenCount = 0
+    const builder = new StreamsBuilder({ defaults: text })
+    builder
+      .stream(topic('in', text))
+      .peek(() => {
+        if (++seenCount === 6 && event === 'rollback') throw new TransientError('no registry')
+      })
+      .preaggregate(zero, (_page, _click, sum) => sum + 1, { value: json<number>(), acrossTasks: true })
+      .to('out', { partitioner: () => 0 })
+    const topology = builder.build()
+    const start = (machine: string) =>
+      scene.start(machine, topology, { processingGuarantee: processingGuarantee as never, commitIntervalMs: 5000 })
+    const click = () =>
+      scene.client.produce(
+        'in',
+        [0, 1, 2, 0, 1, 2].map((partition) => ({ key: 'home', value: 'x', partition })),
+      )
+    await start('one')
+    await click()
+    await scene.until(() => seenCount >= 6)
+    expect(await scene.read('out', 'read-uncommitted')).toEqual([])
+    if (event === 'rebalance') await start('two')
+    if (event === 'crash') await start('one')
+    await scene.expectRecords('out', ['6'])
+    await click()
+    await scene.world.sleep(20_000)
+    const counts = (await scene.read('out')).map(Number).sort()
+    expect(counts).toEqual(event === 'rebalance' ? [2, 4, 6] : [6, 6])
+  }, 3),
+)

@@ -11,7 +11,8 @@ import { notSynchronous } from './synchronous.ts'
 const KEY_LENGTH_MAX = 256
 
 /** An aggregate with the context of its first record, which exception handlers and dead letters need. */
-interface Held<A> extends RecordContext {
+interface Held<K, A> extends RecordContext {
+  readonly key: K
   aggregate: A
   timestamp: number
 }
@@ -23,16 +24,20 @@ interface Held<A> extends RecordContext {
 export function preaggregating<K, V, A>(
   begin: Initializer<A>,
   add: (key: K, value: V, aggregate: A) => A,
-  maxKeys: number,
+  { maxKeys, acrossTasks }: { readonly maxKeys: number; readonly acrossTasks: boolean },
 ): Processor<K, V, K, A> {
   return operator((context) => {
-    let held = new Map<K, Held<A>>()
+    const create = () => new Map<K, Held<K, A>>()
+    const open = acrossTasks ? context.sharedInThread(create) : create()
+    /** The aggregates that this task has begun, and must forward. */
+    let held: Held<K, A>[] = []
     const forwardAll = () => {
       const all = held
-      held = new Map()
-      return inOrder(all, ([key, entry]) =>
+      held = []
+      open.clear()
+      return inOrder(all, (entry) =>
         context.runFor(entry, () =>
-          context.forward(new StreamRecord(key, entry.aggregate, entry.timestamp, entry.headers)),
+          context.forward(new StreamRecord(entry.key, entry.aggregate, entry.timestamp, entry.headers)),
         ),
       )
     }
@@ -40,7 +45,7 @@ export function preaggregating<K, V, A>(
       const { key, value, timestamp } = record
       if (key === null || value === null) return
       if (typeof key === 'object') throw new TypeError('preaggregate needs keys that are strings, numbers or bigints')
-      const found = held.get(key)
+      const found = open.get(key)
       const aggregate = add(key, value, found === undefined ? begin() : found.aggregate)
       if (isPromise(aggregate)) throw notSynchronous(`the aggregator of ${context.name}`, aggregate)
       if (found !== undefined) {
@@ -48,11 +53,13 @@ export function preaggregating<K, V, A>(
         found.timestamp = Math.max(found.timestamp, timestamp)
         return
       }
-      if (held.size >= maxKeys || (typeof key === 'string' && key.length > KEY_LENGTH_MAX))
+      if (held.length >= maxKeys || (typeof key === 'string' && key.length > KEY_LENGTH_MAX))
         return context.forward(record.withValue(aggregate))
-      if (held.size === 0) context.beforeCommit(forwardAll)
+      if (held.length === 0) context.beforeCommit(forwardAll)
       const { metadata, sourceBytes } = context.recordContext
-      held.set(key, { aggregate, timestamp, headers: copyHeaders(record.headers), metadata, sourceBytes })
+      const entry = { key, aggregate, timestamp, headers: copyHeaders(record.headers), metadata, sourceBytes }
+      held.push(entry)
+      open.set(key, entry)
     }
   })
 }

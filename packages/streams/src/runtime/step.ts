@@ -179,6 +179,12 @@ export class Step implements OperatorContext<unknown, unknown> {
     return shared.get(owner) as T
   }
 
+  sharedInThread<T>(create: () => T): T {
+    const shared = this.task.host.threadState?.() ?? new Map()
+    if (!shared.has(this.name)) shared.set(this.name, create())
+    return shared.get(this.name) as T
+  }
+
   beforeCommit(act: () => MaybePromise<void>): void {
     this.task.beforeCommit.push(act)
   }

@@ -65,6 +65,8 @@ export interface TaskHost extends StoreHost {
   send(record: RecordToWrite): void
   /** Writes the output of a sink without copying it. If absent, `send` is used. */
   sendResult?(record: SinkRecord): void
+  /** Returns the values that the running tasks of a thread share, by step name. A rollback replaces the map. */
+  threadState?(): Map<string, unknown>
   partitionCount(topic: string): MaybePromise<number>
   /** Backs off during a serde outage and returns the delay. Returns undefined if the task must give up. */
   waitForRetry?(waitedMs: number, error: unknown, failureCount: number): Promise<number | undefined>

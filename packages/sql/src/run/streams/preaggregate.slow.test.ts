@@ -44,9 +44,9 @@ async function countRepartitioned(table: string): Promise<number> {
 }
 
 test.each([
-  ['ALL_KEYS', 'shop', 'SUM(price), MIN(price), MAX(weight), AVG(LEN(city)), COUNT(city)', 100, [8, 150]],
-  ['FEW_KEYS', 'shop', 'SUM(price)', 2, [100, 299]],
-  ['TWO_COLUMNS', 'shop, city', 'SUM(price)', 100, [16, 199]],
+  ['ALL_KEYS', 'shop', 'SUM(price), MIN(price), MAX(weight), AVG(LEN(city)), COUNT(city)', 100, [4, 150]],
+  ['FEW_KEYS', 'shop', 'SUM(price)', 1, [100, 299]],
+  ['TWO_COLUMNS', 'shop, city', 'SUM(price)', 100, [8, 199]],
   ['DOUBLES', 'shop', 'SUM(weight)', 100, [ROW_COUNT, ROW_COUNT]],
   ['STRINGS', 'shop', 'MAX(city)', 100, [ROW_COUNT, ROW_COUNT]],
 ] as const)(

@@ -46,7 +46,7 @@ export function preaggregate(
   }
   return rows
     .selectKey((_key, row) => toId(groupOf(row)))
-    .preaggregate(aggregator.init, add, { maxKeys })
+    .preaggregate(aggregator.init, add, { maxKeys, acrossTasks: true })
     .map<Row, Row>((id, state) => [
       typeof id === 'string' ? decodeRow(Buffer.from(id, 'latin1')) : [id],
       [...nulls, state],

@@ -4,7 +4,7 @@ import { ProcessingFailure } from '../../operators/processing-failure.ts'
 import type { TaskHost } from '../../runtime/task-host.ts'
 import type { Instance } from '../instance.ts'
 
-export interface TaskOutput extends Pick<TaskHost, 'send' | 'sendResult'> {
+export interface TaskOutput extends Pick<TaskHost, 'send' | 'sendResult' | 'threadState'> {
   /** Returns whether the thread has to stop or rebalance, and so cannot wait for a serde to become available. */
   readonly isInterrupted: () => boolean
 }

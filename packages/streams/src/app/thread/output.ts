@@ -47,6 +47,8 @@ const recordErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
  */
 export class Output {
   readonly producer: Producer
+  /** Results that the tasks combine before they write them, which must be discarded together with the writes. */
+  readonly shared = new Map<string, unknown>()
   hasUncommitted = false
   readonly #isExactlyOnce: boolean
   readonly #handlesRejections: boolean

@@ -129,6 +129,7 @@ export class StreamThread {
       output: {
         send: (record) => this.#output!.send(record),
         sendResult: (record) => this.#output!.sendResult(record),
+        threadState: () => this.#output!.shared,
         isInterrupted: () => this.#isStopping || this.#parts.group.change !== undefined,
       },
       writes: {

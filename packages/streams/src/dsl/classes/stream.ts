@@ -127,6 +127,9 @@ export class KStream<K, V> {
    * `maxKeys` keys, by default 10,000, and forwards the records of other keys at once, each as an aggregate of its own.
    * It does not hold a string key of more than 256 characters. `add` must be synchronous.
    *
+   * With `acrossTasks`, all tasks of a thread add to the same aggregates, which makes fewer records. Any of these tasks
+   * may forward an aggregate, so no store may follow before the next topic.
+   *
    * An aggregate has the largest timestamp of its records, and the headers of the first. If a later step fails, the
    * exception handler and the dead-letter topic get only that first record, and `'continue'` skips the whole aggregate.
    *
@@ -138,7 +141,7 @@ export class KStream<K, V> {
    * declare const clicks: KStream<string, { page: string }>
    * const views = clicks
    *   .selectKey((_user, click) => click.page, { key: string() })
-   *   .preaggregate(() => 0, (_page, _click, count) => count + 1, { value: json<number>() })
+   *   .preaggregate(() => 0, (_page, _click, count) => count + 1, { value: json<number>(), acrossTasks: true })
    *   .groupByKey()
    *   .reduce((total, count) => total + count)
    * ```
@@ -146,10 +149,14 @@ export class KStream<K, V> {
   preaggregate<A>(
     begin: () => A,
     add: (key: K, value: V, aggregate: A) => A,
-    { maxKeys = 10_000, ...options }: Named & { value?: Serde<A> | undefined; maxKeys?: number | undefined } = {},
+    {
+      maxKeys = 10_000,
+      acrossTasks = false,
+      ...options
+    }: Named & { value?: Serde<A> | undefined; maxKeys?: number | undefined; acrossTasks?: boolean | undefined } = {},
   ): KStream<K, A> {
     if (!(maxKeys >= 0)) throw new RangeError(`preaggregate: maxKeys must be at least 0, but is ${maxKeys}`)
-    const make = () => preaggregating(begin, add, maxKeys)
+    const make = () => preaggregating(begin, add, { maxKeys, acrossTasks })
     const node = this.#step('KSTREAM-PREAGGREGATE-', options, make, { changesValue: true })
     return this.#with<K, A>({ node, value: options.value })
   }
