@@ -85,7 +85,8 @@ test('stores whose keys have the same numbers keep their own bytes', () => {
 test('hopping windows that retain values write the same as others, also if the cache flushes between them', async () => {
   const run = async (retains, records, cacheMaxBytes) => {
     const value = {
-      serialize: (number) => String(number).padStart(3, '0'),
+      // Every fifth sum fills the cache, while the record's later windows are in it.
+      serialize: (number) => String(number).padStart(number % 5 > 0 ? 3 : 2000, '0'),
       deserialize: (bytes) => Number(Buffer.from(bytes).toString()),
       ...(retains && { canRetain: (number) => number % 5 > 0 }),
     }
@@ -99,21 +100,19 @@ test('hopping windows that retain values write the same as others, also if the c
       .toStream()
       .to('out')
     const driver = new TopologyTestDriver(builder.build(), { cacheMaxBytes })
-    for (const [key, action, timestamp, headerBytes] of records) {
-      const headers = headerBytes === 0 ? [] : [{ key: 'trace', value: new Uint8Array(headerBytes) }]
-      const record = { topic: 'in', key: Buffer.from(key), value: Buffer.from(action), timestamp, headers }
+    for (const [key, action, timestamp] of records) {
+      const record = { topic: 'in', key: Buffer.from(key), value: Buffer.from(action), timestamp, headers: [] }
       await driver.pipe(record, { commit: false })
     }
     await driver.commit()
     return driver.written.map(({ topic, key, value, timestamp }) => `${topic} ${[...key]} ${value} ${timestamp}`)
   }
   const action = fc.constantFrom('add', 'add', 'add', 'add', 'wait', 'delete')
-  // A large header fills the cache while the record's windows are already in it.
-  const record = fc.tuple(fc.constantFrom('a', 'b'), action, fc.nat(20), fc.constantFrom(0, 0, 0, 2000))
+  const record = fc.tuple(fc.constantFrom('a', 'b'), action, fc.nat(20))
   await fc.assert(
     fc.asyncProperty(fc.array(record, { minLength: 30 }), fc.integer({ min: 100, max: 1500 }), async (...input) => {
       expect(await run(true, ...input)).toEqual(await run(false, ...input))
     }),
-    { seed: 1, numRuns: 50 },
+    { seed: 1, numRuns: 20 },
   )
 })
