@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
-import { workspaceFolder } from '@ottla/rig'
+import { ToolError, workspaceFolder } from '@ottla/rig'
 import { Command, Option } from 'commander'
 import { benchDelays, type DelaysOptions, delaysColumns } from './broker/delays.ts'
 import { benchGroups, type GroupsOptions, groupsColumns } from './broker/groups.ts'
@@ -43,7 +43,14 @@ import { benchGrowth, type GrowthOptions } from './growth/index.ts'
 import { growthColumns } from './growth/meter.ts'
 import { benchHttp, type HttpOptions, httpColumns } from './http.ts'
 import { benchLinks, type LinksOptions, linksColumns, linksParts } from './links.ts'
-import { brokersOf, type CommonOptions, parseBytes, type ThroughputOptions } from './options.ts'
+import {
+  brokersOf,
+  type CommonOptions,
+  parseBytes,
+  parseNumber,
+  parseRounds,
+  type ThroughputOptions,
+} from './options.ts'
 import { benchProduction, prepareProduction, productionParts } from './production/index.ts'
 import { type ProductionOptions, productionColumns } from './production/stage.ts'
 import { benchQuorum, type QuorumOptions, quorumColumns } from './quorum/index.ts'
@@ -77,14 +84,14 @@ export async function main(argv: readonly string[]): Promise<number> {
     command(program, 'duel', 'two brokers under the load of the franz-go client, in alternating rounds', 3, '4.4.0'),
     300e6,
   )
-    .option('--scale <factor>', 'multiply the number of records in every row', Number, 1)
+    .option('--scale <factor>', 'multiply the number of records in every row', parseNumber, 1)
     .option(
       '--warm-ups <count>',
       'the most runs before the rounds of a row; fewer if CPU time stops falling',
-      Number,
+      parseNumber,
       100,
     )
-    .option('--warm-up-seconds <seconds>', 'the least time for those runs, for each broker', Number, 10)
+    .option('--warm-up-seconds <seconds>', 'the least time for those runs, for each broker', parseNumber, 10)
     .option('--replay', 'replay prebuilt batches instead; --bytes and the other options that shape the load imply it')
     .action(async (options: DuelOptions, duel: Command) => {
       const shapesLoad = REPLAY_OPTIONS.some((name) => duel.getOptionValueSource(name) === 'cli')
@@ -96,14 +103,14 @@ export async function main(argv: readonly string[]): Promise<number> {
       else await report(options, clientDuelColumns, (onRound) => benchClientDuel(options, onRound))
     })
   command(program, 'latency', 'end-to-end latency at a steady rate')
-    .option('--rate <records>', 'records per second, one per request', Number, 1_000)
-    .option('--seconds <seconds>', 'duration of a round', Number, 10)
+    .option('--rate <records>', 'records per second, one per request', parseNumber, 1_000)
+    .option('--seconds <seconds>', 'duration of a round', parseNumber, 10)
     .option('--record-bytes <size>', 'record size', parseBytes, 1_000)
-    .option('--acks <acks>', "the producer's acks setting: -1, 0 or 1", Number, -1)
+    .option('--acks <acks>', "the producer's acks setting: -1, 0 or 1", parseNumber, -1)
     .action((options: LatencyOptions) => report(options, latencyColumns, (onRound) => benchLatency(options, onRound)))
   command(program, 'startup', 'time from exec to the first ApiVersions response')
-    .option('--topics <count>', 'topics that exist when the broker is killed', Number, 50)
-    .option('--partitions <count>', 'partitions per topic', Number, 20)
+    .option('--topics <count>', 'topics that exist when the broker is killed', parseNumber, 50)
+    .option('--partitions <count>', 'partitions per topic', parseNumber, 20)
     .action((options: StartupOptions) => report(options, startupColumns, (onRound) => benchStartup(options, onRound)))
   command(program, 'first-byte', 'time from exec to the first output of the CLI, against plain Node').action(
     (options: CommonOptions) => report(options, firstByteColumns, (onRound) => benchFirstByte(options, onRound)),
@@ -112,8 +119,8 @@ export async function main(argv: readonly string[]): Promise<number> {
     (options: CommonOptions) => report(options, nativeColumns, (onRound) => benchNative(options, onRound)),
   )
   command(program, 'test-broker', 'startup time and memory of the @ottla/testing broker, alone and in a test suite')
-    .option('--brokers <count>', 'number of concurrent brokers', Number, 100)
-    .option('--files <count>', 'number of test files in the suite', Number, 20)
+    .option('--brokers <count>', 'number of concurrent brokers', parseNumber, 100)
+    .option('--files <count>', 'number of test files in the suite', parseNumber, 20)
     .action((options: TestBrokerOptions) =>
       report(options, testBrokerColumns, (onRound) => benchTestBroker(options, onRound)),
     )
@@ -124,31 +131,36 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--only <subject...>', "run only these subjects, such as partitions or '1,000 groups'")
     .action((options: GrowthOptions) => report(options, growthColumns, (onRound) => benchGrowth(options, onRound)))
   command(program, 'requests', 'Heartbeat, OffsetCommit and waiting Fetch requests of many clients', 3, '4.4.0')
-    .option('--clients <count>', 'connections, each with one request in flight', Number, 100)
-    .option('--requests <count>', 'requests per round', Number, 40_000)
-    .option('--warm-ups <count>', 'unmeasured rounds before the measured ones', Number, 3)
+    .option('--clients <count>', 'connections, each with one request in flight', parseNumber, 100)
+    .option('--requests <count>', 'requests per round', parseNumber, 40_000)
+    .option('--warm-ups <count>', 'unmeasured rounds before the measured ones', parseNumber, 3)
     .addOption(new Option('--only <row...>', 'run only these rows').choices(smallRequestsRows))
     .action((options: SmallRequestsOptions) =>
       report(options, smallRequestsColumns, (onRound) => benchSmallRequests(options, onRound)),
     )
   command(program, 'partitions', 'first writes to many partitions, their stop, new topics and log rolls', 3, '4.4.0')
-    .option('--partitions <count>', 'partitions to create, write and stop, rounded up to thousands', Number, 10_000)
-    .option('--topics <count>', 'topics to create one by one', Number, 200)
+    .option(
+      '--partitions <count>',
+      'partitions to create, write and stop, rounded up to thousands',
+      parseNumber,
+      10_000,
+    )
+    .option('--topics <count>', 'topics to create one by one', parseNumber, 200)
     .option('--bytes <size>', 'data to produce per round of rolls', parseBytes, 200e6)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(partitionsParts).default(partitionsParts))
     .action((options: PartitionsOptions) =>
       report(options, partitionsColumns, (onRound) => benchPartitions(options, onRound)),
     )
   command(program, 'groups', 'rebalances, offset commits, and listing and loading groups')
-    .option('--members <count>', 'members of the rebalancing group', Number, 100)
-    .option('--groups <count>', 'groups to list and to load', Number, 10_000)
-    .option('--commits <count>', 'offset commits per round', Number, 200_000)
+    .option('--members <count>', 'members of the rebalancing group', parseNumber, 100)
+    .option('--groups <count>', 'groups to list and to load', parseNumber, 10_000)
+    .option('--commits <count>', 'offset commits per round', parseNumber, 200_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: GroupsOptions) => report(options, groupsColumns, (onRound) => benchGroups(options, onRound)))
   command(program, 'share', 'throughput of share group workers that drain a backlog', 3, '4.4.0')
-    .option('--records <count>', 'JSON events of about 300 bytes in the backlog', Number, 1_000_000)
-    .option('--workers <count>', 'members of the share group', Number, 10)
-    .option('--delayed <count>', 'number of delayed records', Number, 1_000_000)
+    .option('--records <count>', 'JSON events of about 300 bytes in the backlog', parseNumber, 1_000_000)
+    .option('--workers <count>', 'members of the share group', parseNumber, 10)
+    .option('--delayed <count>', 'number of delayed records', parseNumber, 1_000_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action(async (options: ShareOptions) => {
       // This downloads Kafka if necessary, which is not possible in the network namespace.
@@ -166,23 +178,23 @@ export async function main(argv: readonly string[]): Promise<number> {
   )
     .option('--bytes <size>', 'data to copy and to read back per round', parseBytes, 2e9)
     .option('--segment-bytes <size>', 'segment size', parseBytes, 128e6)
-    .option('--seconds <seconds>', 'duration of each latency measurement', Number, 20)
+    .option('--seconds <seconds>', 'duration of each latency measurement', parseNumber, 20)
     .option('--background-rate <size>', 'bytes per second of writes and of cold reads during it', parseBytes, 25e6)
     .option('--segments <count...>', 'remote segments at startup', ['100', '100000', '1000000'])
     .addOption(new Option('--only <part...>', 'run only these parts').choices(tieredParts).default(tieredParts))
     .action((options: TieredOptions) => report(options, tieredColumns, (onRound) => benchTiered(options, onRound)))
   command(program, 'delays', 'memory use and delivery lateness of delayed share group records', 1)
-    .option('--records <count>', 'number of delayed 100-byte records', Number, 1_000_000)
-    .option('--lead-seconds <seconds>', 'time until the first record is due', Number, 20)
-    .option('--seconds <seconds>', 'time between the first and the last due record', Number, 60)
+    .option('--records <count>', 'number of delayed 100-byte records', parseNumber, 1_000_000)
+    .option('--lead-seconds <seconds>', 'time until the first record is due', parseNumber, 20)
+    .option('--seconds <seconds>', 'time between the first and the last due record', parseNumber, 60)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: DelaysOptions) =>
       report(options, delaysColumns, (onRound) => benchDelays(options, onRound), { hasPeer: false }),
     )
   command(program, 'transactions', 'transactions per second, and their effect on throughput')
-    .option('--producers <count>', 'number of producers that run one-record transactions', Number, 100)
-    .option('--transactions <count>', 'one-record transactions per round', Number, 50_000)
-    .option('--seconds <seconds>', 'duration of each throughput run', Number, 10)
+    .option('--producers <count>', 'number of producers that run one-record transactions', parseNumber, 100)
+    .option('--transactions <count>', 'one-record transactions per round', parseNumber, 50_000)
+    .option('--seconds <seconds>', 'duration of each throughput run', parseNumber, 10)
     .option('--batch-bytes <size>', 'batch size in the throughput runs', parseBytes, 64_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: TransactionsOptions) =>
@@ -190,28 +202,28 @@ export async function main(argv: readonly string[]): Promise<number> {
     )
   command(program, 'security', 'the cost of ACLs, idle TLS connections and failing logins', 5)
     .option('--bytes <size>', 'data to produce per round, with and without ACLs', parseBytes, 1e9)
-    .option('--connections <count>', 'idle TLS connections', Number, 10_000)
-    .option('--seconds <seconds>', 'duration of the failing logins in each round', Number, 5)
+    .option('--connections <count>', 'idle TLS connections', parseNumber, 10_000)
+    .option('--seconds <seconds>', 'duration of the failing logins in each round', parseNumber, 5)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(securityParts))
     .action((options: SecurityOptions) =>
       report(options, securityColumns, (onRound) => benchSecurity(options, onRound)),
     )
   command(program, 'quorum', 'controller failover and metadata changes')
-    .option('--topics <count>', 'topics to create, in one request and one by one', Number, 1_000)
-    .option('--changes <count>', 'config changes per round', Number, 20_000)
-    .option('--partitions <count>', 'partitions in the metadata of the restarted controller', Number, 100_000)
+    .option('--topics <count>', 'topics to create, in one request and one by one', parseNumber, 1_000)
+    .option('--changes <count>', 'config changes per round', parseNumber, 20_000)
+    .option('--partitions <count>', 'partitions in the metadata of the restarted controller', parseNumber, 100_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: QuorumOptions) => report(options, quorumColumns, (onRound) => benchQuorum(options, onRound)))
   command(program, 'cluster', 'replication cost and failover time with three brokers')
     .option('--bytes <size>', 'data to produce per round', parseBytes, 1e9)
     .option('--batch-bytes <size>', 'batch size', parseBytes, 1_000_000)
-    .option('--partitions <count>', 'partitions that change leader at once', Number, 10_000)
-    .option('--followed <count>', 'partitions that the restarted or idle broker follows', Number, 2_000)
+    .option('--partitions <count>', 'partitions that change leader at once', parseNumber, 10_000)
+    .option('--followed <count>', 'partitions that the restarted or idle broker follows', parseNumber, 2_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: ClusterOptions) => report(options, clusterColumns, (onRound) => benchCluster(options, onRound)))
   command(program, 'production', 'three brokers with TLS and ACLs: replication, transactions, many groups', 3, '4.4.0')
-    .option('--seconds <seconds>', 'duration of a round', Number, 3)
-    .option('--warm-up-seconds <seconds>', 'the longest warm-up of a cluster for each part', Number, 60)
+    .option('--seconds <seconds>', 'duration of a round', parseNumber, 3)
+    .option('--warm-up-seconds <seconds>', 'the longest warm-up of a cluster for each part', parseNumber, 60)
     .option('--record-bytes <size>', 'average size of the JSON events', parseBytes, 1_000)
     .option('--backlog-bytes <size>', 'data that a consumer reads from the disk', parseBytes, 500e6)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(productionParts))
@@ -222,11 +234,11 @@ export async function main(argv: readonly string[]): Promise<number> {
       else await report(options, productionColumns, (onRound) => benchProduction(options, onRound))
     })
   command(program, 'connect', 'Connect workers: file connector throughput, startup time and rebalance time')
-    .option('--lines <count>', 'orders in JSON, of about 300 bytes, to copy in each direction', Number, 2_000_000)
+    .option('--lines <count>', 'orders in JSON, of about 300 bytes, to copy in each direction', parseNumber, 2_000_000)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(['files', 'start', 'cluster']))
     .action((options: ConnectOptions) => report(options, connectColumns, (onRound) => benchConnect(options, onRound)))
   command(program, 'mirror', 'MirrorMaker throughput when replicating a backlog')
-    .option('--records <count>', 'orders in JSON, of about 300 bytes, in the backlog', Number, 3_000_000)
+    .option('--records <count>', 'orders in JSON, of about 300 bytes, in the backlog', parseNumber, 3_000_000)
     .action((options: MirrorOptions) => report(options, mirrorColumns, (onRound) => benchMirror(options, onRound)))
   command(
     program,
@@ -235,18 +247,23 @@ export async function main(argv: readonly string[]): Promise<number> {
     1,
     '4.3.1',
   )
-    .option('--records <count>', 'orders in JSON, of about 300 bytes, in the backlog', Number, 5_000_000)
-    .option('--partitions <count>', 'idle partitions, of which 1,000 are promoted', Number, 10_000)
+    .option('--records <count>', 'orders in JSON, of about 300 bytes, in the backlog', parseNumber, 5_000_000)
+    .option('--partitions <count>', 'idle partitions, of which 1,000 are promoted', parseNumber, 10_000)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(linksParts).default(linksParts))
     .action((options: LinksOptions) => report(options, linksColumns, (onRound) => benchLinks(options, onRound)))
   command(program, 'streams', 'Streams applications: map, count, windows, join and restore; the peer is kafka-streams')
-    .option('--records <count>', '100-byte records that each application processes', Number, 3_000_000)
-    .option('--keys <count>', 'keys in the store that is written and restored', Number, 1_000_000)
+    .option('--records <count>', '100-byte records that each application processes', parseNumber, 3_000_000)
+    .option('--keys <count>', 'keys in the store that is written and restored', parseNumber, 1_000_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: StreamsOptions) => report(options, streamsColumns, (onRound) => benchStreams(options, onRound)))
   command(program, 'sql', 'the SQL server: Nexmark-style queries, lookups, startup and idle cost; the peer is flink')
-    .option('--records <count>', 'bids that are measured; slow queries read a half or a quarter', Number, 1_000_000)
-    .option('--seconds <seconds>', 'duration of the lookups and of the idle measurement', Number, 4)
+    .option(
+      '--records <count>',
+      'bids that are measured; slow queries read a half or a quarter',
+      parseNumber,
+      1_000_000,
+    )
+    .option('--seconds <seconds>', 'duration of the lookups and of the idle measurement', parseNumber, 4)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .option('--no-hand-written', 'skip the topologies that are written by hand in @ottla/streams')
     .option('--profile <directory>', 'write a CPU profile of each Node process, named after its row')
@@ -260,12 +277,12 @@ export async function main(argv: readonly string[]): Promise<number> {
     'store-engines',
     'the Streams disk engine compared with lmdb and classic-level, which are installed on first use',
   )
-    .option('--keys <count>', 'keys with values of 100 bytes', Number, 1_000_000)
+    .option('--keys <count>', 'keys with values of 100 bytes', parseNumber, 1_000_000)
     .action((options: StoreEnginesOptions) =>
       report(options, streamsColumns, (onRound) => benchStoreEngines(options, onRound), { hasPeer: false }),
     )
   command(program, 'databases', 'PostgreSQL connectors, with the JDBC sink compared with the plain driver')
-    .option('--rows <count>', 'rows to copy per round', Number, 500_000)
+    .option('--rows <count>', 'rows to copy per round', parseNumber, 500_000)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(['insert', 'upsert', 'source', 'cdc']))
     .action((options: DatabasesOptions) =>
       report(options, databasesColumns, (onRound) => benchDatabases(options, onRound)),
@@ -274,24 +291,24 @@ export async function main(argv: readonly string[]): Promise<number> {
     .addOption(
       new Option('--database <name>', 'the database to capture').choices(Object.keys(cdcDatabases)).default('postgres'),
     )
-    .option('--rows <count>', 'rows to capture per round', Number, 1_000_000)
+    .option('--rows <count>', 'rows to capture per round', parseNumber, 1_000_000)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(cdcParts))
     .option(
       '--debezium-version <version>',
       'the Debezium version to use as the peer (default: 2.7.4.Final, or 3.6.1.Final for MongoDB)',
     )
     .option('--schemas', 'include the schema in each JSON record')
-    .option('--heap-mb <size>', 'limit the heap of each worker; Kafka defaults to 2,048', Number)
+    .option('--heap-mb <size>', 'limit the heap of each worker; Kafka defaults to 2,048', parseNumber)
     .action((options: CdcOptions) => report(options, cdcColumns, (onRound) => benchCdc(options, onRound)))
   command(program, 'connectors', 'the CSV source and the S3 sink compared with their underlying libraries').action(
     (options: CommonOptions) => report(options, connectorColumns, (onRound) => benchConnectors(options, onRound)),
   )
   command(program, 'tables', "the Iceberg sink; the peer kafka is Apache Iceberg's sink in Kafka Connect", 1, '4.3.1')
-    .option('--rows <count>', 'orders in JSON, of about 300 bytes, to write to each table', Number, 1_000_000)
+    .option('--rows <count>', 'orders in JSON, of about 300 bytes, to write to each table', parseNumber, 1_000_000)
     .option(
       '--interval-ms <ms>',
       'the time between commits; 1,000 partitions are written with two minutes',
-      Number,
+      parseNumber,
       5000,
     )
     .addOption(
@@ -301,24 +318,24 @@ export async function main(argv: readonly string[]): Promise<number> {
     )
     .action((options: TablesOptions) => report(options, tablesColumns, (onRound) => benchTables(options, onRound)))
   command(program, 'http', 'REST proxy produce, consume and streaming throughput, compared with the client')
-    .option('--seconds <seconds>', 'duration of each produce run', Number, 3)
-    .option('--records <count>', 'records to stream and consume', Number, 200_000)
-    .option('--connections <count>', 'concurrent producing connections', Number, 16)
+    .option('--seconds <seconds>', 'duration of each produce run', parseNumber, 3)
+    .option('--records <count>', 'records to stream and consume', parseNumber, 200_000)
+    .option('--connections <count>', 'concurrent producing connections', parseNumber, 16)
     .action((options: HttpOptions) => report(options, httpColumns, (onRound) => benchHttp(options, onRound)))
   command(program, 'console', "the console's time to first paint in Chromium, with many topics and groups", 5)
-    .option('--count <count>', 'number of topics, and also of groups', Number, 10_000)
+    .option('--count <count>', 'number of topics, and also of groups', parseNumber, 10_000)
     .action((options: ConsoleOptions) => report(options, consoleColumns, (onRound) => benchConsole(options, onRound)))
   command(program, 'registry', 'schema registry: cached reads, registrations, and startup with many schemas')
-    .option('--seconds <seconds>', 'duration of each run', Number, 5)
-    .option('--connections <count>', 'concurrent connections', Number, 16)
-    .option('--schemas <count>', 'schemas that exist before startup', Number, 100_000)
+    .option('--seconds <seconds>', 'duration of each run', parseNumber, 5)
+    .option('--connections <count>', 'concurrent connections', parseNumber, 16)
+    .option('--schemas <count>', 'schemas that exist before startup', parseNumber, 100_000)
     .addOption(new Option('--only <part>', 'run only this part').choices(['server', 'serdes']))
     .action((options: RegistryOptions) =>
       report(options, registryColumns, (onRound) => benchRegistry(options, onRound), { hasPeer: false }),
     )
   command(program, 'client', "Ottla's client compared with four other Node clients, which are installed on first use")
-    .option('--seconds <seconds>', 'how long each client sends', Number, 4)
-    .option('--records <count>', 'records that each client reads, up to 500 MB', Number, 2_000_000)
+    .option('--seconds <seconds>', 'how long each client sends', parseNumber, 4)
+    .option('--records <count>', 'records that each client reads, up to 500 MB', parseNumber, 2_000_000)
     .option('--clients <name...>', 'only these of kafkajs, platformatic, kafka-crab-js and confluent')
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: ClientOptions) =>
@@ -328,7 +345,12 @@ export async function main(argv: readonly string[]): Promise<number> {
     .command('regress')
     .description('the headline rows on this build and on another; fails if one has lost more than its noise')
     .requiredOption('--peer <path>', 'a built checkout of the other build, or its bin/ottla.js')
-    .option('--rounds <count>', "rounds per row; the broker's short rows get twice as many, and one more", Number, 3)
+    .option(
+      '--rounds <count>',
+      "rounds per row; the broker's short rows get twice as many, and one more",
+      parseRounds,
+      3,
+    )
     .addOption(new Option('--only <part...>', 'run only these parts').choices(regressParts))
     .action(async (options: RegressOptions) => {
       if (!(await benchRegress(options, (line) => process.stdout.write(`${line}\n`)))) exitCode = 1
@@ -359,7 +381,7 @@ function command(program: Command, name: string, description: string, rounds = 3
     .option('--bootstrap <host:port>', 'measure a running broker instead of starting one')
     .option('--peer <program>', 'also run the work on another broker: kafka, or the bin/ottla.js of another build')
     .option('--kafka-version <version>', 'the Apache Kafka version to use as the peer', kafkaVersion)
-    .option('--rounds <count>', 'rounds per row; the table shows the median', Number, rounds)
+    .option('--rounds <count>', 'rounds per row; the table shows the median', parseRounds, rounds)
     .option('--override <name=value...>', 'settings for the brokers that are started', [])
     .option('--folder <path>', 'parent directory for the data of started brokers, which selects the disk')
     .option('--json', 'print every round and the summary as JSON')
@@ -369,11 +391,11 @@ function loadOptions(parent: Command, bytes = 1e9): Command {
   return parent
     .option('--bytes <size>', 'data to transfer per round, before compression', parseBytes, bytes)
     .option('--batch-bytes <size>', 'batch size before compression', parseBytes, 1_000_000)
-    .option('--connections <count>', 'connections of the load generator', Number, 4)
-    .option('--in-flight <count>', 'produce requests in flight per connection', Number, 5)
-    .option('--partitions <count>', 'partitions of the topic', Number, 8)
-    .option('--acks <acks>', "the producer's acks setting: -1 or 1", Number, -1)
-    .option('--passes <count>', 'how many times a consume round reads the topic', Number, 5)
+    .option('--connections <count>', 'connections of the load generator', parseNumber, 4)
+    .option('--in-flight <count>', 'produce requests in flight per connection', parseNumber, 5)
+    .option('--partitions <count>', 'partitions of the topic', parseNumber, 8)
+    .option('--acks <acks>', "the producer's acks setting: -1 or 1", parseNumber, -1)
+    .option('--passes <count>', 'how many times a consume round reads the topic', parseNumber, 5)
     .option('--only <row...>', 'only rows whose name equals or contains one of these')
     .option('--no-librdkafka', 'skip the librdkafka rows')
 }
@@ -390,7 +412,7 @@ async function report(
     rounds.push(round)
     process.stderr.write(`${round.row}, ${round.broker}: ${describeRound(round, columns)}\n`)
   })
-  if (rounds.length === 0) throw new Error('no row was measured; check --only')
+  if (rounds.length === 0) throw new ToolError('no row was measured; check --only')
   const summary = hasSeveralPeers ? compareFirstWithEach(rounds, columns) : summarize(rounds, columns, hasPeer)
   process.stdout.write(
     options.json === true ? `${JSON.stringify({ summary, rounds }, null, 2)}\n` : renderSummaries(summary, columns),

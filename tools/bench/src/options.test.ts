@@ -1,11 +1,17 @@
 import { expect, test } from 'vitest'
-import { inTurn, parseBytes } from './options.ts'
+import { inTurn, parseBytes, parseNumber, parseRounds } from './options.ts'
 
 test('parses sizes with units', () => {
   expect(parseBytes('1500')).toBe(1500)
   expect(parseBytes('64KB')).toBe(64_000)
   expect(parseBytes('1.5g')).toBe(1_500_000_000)
   expect(() => parseBytes('a lot')).toThrow('not a number of bytes')
+})
+
+test('rejects a number that is none, and a run without rounds', () => {
+  expect([parseNumber('-1'), parseRounds('5')]).toEqual([-1, 5])
+  expect(() => parseNumber('abc')).toThrow('not a number: abc')
+  expect(() => parseRounds('0')).toThrow('--rounds must be at least 1, not 0')
 })
 
 test('reverses the broker order on every round', () => {

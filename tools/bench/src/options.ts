@@ -77,6 +77,16 @@ export function parseBytes(text: string): number {
   return Number(match[1]) * (unit === undefined ? 1 : factors[unit])
 }
 
+export function parseNumber(text: string): number {
+  if (Number.isNaN(Number(text))) throw new ToolError(`not a number: ${text}`)
+  return Number(text)
+}
+
+export function parseRounds(text: string): number {
+  if (!(Number(text) >= 1)) throw new ToolError(`--rounds must be at least 1, not ${text}`)
+  return Number(text)
+}
+
 /**
  * Reverses the order of the brokers in odd benchmark rounds, so that no broker always inherits the other's disk state.
  */
