@@ -33,7 +33,8 @@ function utf16(buffer: Buffer, isBigEndian: boolean): string {
  * exponents and negative zero. A false positive inside a string only causes the slower parser to be used.
  */
 const inexact = /(?:^|[:,[])\s*(?:-0|-?[\d.]{16}|-?\d+\.0+(?!\d)|-?\d+(?:\.\d+)?[eE])/
-const longNumber = /(?:^|[:,[])\s*-?[\d.]{16}/
+/** A positive exponent can also make an integer that a double does not hold exactly. */
+const longNumber = /(?:^|[:,[])\s*-?(?:[\d.]{16}|[\d.]+[eE][+\d])/
 
 /**
  * How much of a number the parser must preserve: every digit, enough to distinguish int64 from float64 (`type`), or

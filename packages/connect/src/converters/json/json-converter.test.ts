@@ -60,3 +60,12 @@ test('reads schemaless records in the same way after it has learned their layout
   }
   expect(() => read(converter, Buffer.from('{"n":"\xff"}', 'latin1'))).toThrow('not valid UTF-8')
 })
+
+test.each(['int32', 'int64'])('reads an %s with an exponent the same way in the first and in later records', (type) => {
+  for (const number of ['9.00719925475e18', '1e19', '-1.5E+30', '1E400']) {
+    const converter = new JsonConverter({})
+    const bytes = Buffer.from(`{"schema":{"type":"${type}"},"payload":${number}}`)
+    const [first, ...later] = [1, 2, 3].map(() => read(converter, bytes).value)
+    expect(later).toEqual([first, first])
+  }
+})
