@@ -127,8 +127,8 @@ export class KStream<K, V> {
    * `maxKeys` keys, by default 10,000, and forwards the records of other keys at once, each as an aggregate of its own.
    * It does not hold a string key of more than 256 characters. `add` must be synchronous.
    *
-   * With `acrossTasks`, all tasks of a thread add to the same aggregates, which makes fewer records. Any of these tasks
-   * may forward an aggregate, so no store may follow before the next topic.
+   * With `acrossTasks`, all tasks of a thread add to the same aggregates, which makes fewer records. The task that saw a
+   * key first forwards it, so a later `process` cannot rely on getting the records of its own partition.
    *
    * An aggregate has the largest timestamp of its records, and the headers of the first. If a later step fails, the
    * exception handler and the dead-letter topic get only that first record, and `'continue'` skips the whole aggregate.
