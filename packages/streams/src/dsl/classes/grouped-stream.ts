@@ -2,6 +2,7 @@ import { int64, type Serde } from '@ottla/client'
 import type { MaybePromise } from '../../maybe-promise.ts'
 import type { Aggregator, Initializer, Reducer } from '../../operators/aggregate.ts'
 import type { Merger } from '../../operators/session-aggregate.ts'
+import { retainingSerde } from '../../state/retaining-serde.ts'
 import type { Windowed } from '../../windowed.ts'
 import { type FixedWindows, SessionWindows, SlidingWindows } from '../../windows.ts'
 import type { EmitStrategy, Materialized, Named } from '../options.ts'
@@ -23,7 +24,7 @@ export class KGroupedStream<K, V> {
   /** Counts the records of each key. */
   count(options: Materialized<K, number> & Named = {}): KTable<K, number> {
     skipNameOfCount(this.group, options)
-    return this.#aggregate('KSTREAM-AGGREGATE-', () => 0, counting, options, int64())
+    return this.#aggregate('KSTREAM-AGGREGATE-', () => 0, counting, options, countSerde())
   }
 
   /** Combines the values of each key, starting with the first value. Returning null deletes the key. */
@@ -98,7 +99,7 @@ export class TimeWindowedKStream<K, V> {
   /** Counts the records of each key in each window. */
   count(options: Materialized<K, number> & Named = {}): KTable<Windowed<K>, number> {
     if (!(this.#windows instanceof SlidingWindows)) skipNameOfCount(this.#group, options)
-    return this.#aggregate('KSTREAM-AGGREGATE-', () => 0, counting, options, int64())
+    return this.#aggregate('KSTREAM-AGGREGATE-', () => 0, counting, options, countSerde())
   }
 
   /** Combines the values in each window, starting with the first value. */
@@ -150,7 +151,7 @@ export class SessionWindowedKStream<K, V> {
   count(options: Materialized<K, number> & Named = {}): KTable<Windowed<K>, number> {
     skipNameOfCount(this.#group, options)
     const merge = (_key: K, first: number, second: number) => first + second
-    return this.#aggregate('KSTREAM-AGGREGATE-', () => 0, counting, merge, options, int64())
+    return this.#aggregate('KSTREAM-AGGREGATE-', () => 0, counting, merge, options, countSerde())
   }
 
   /** Combines the values in each session, starting with the first value. */
@@ -193,4 +194,9 @@ function counting(_key: unknown, _value: unknown, count: number): number {
 
 function reducing<V>(reducer: Reducer<V>, aggregate: V | null, value: V): MaybePromise<V> {
   return aggregate === null ? value : (reducer(aggregate, value) as MaybePromise<V>)
+}
+
+/** The record cache keeps a count as a number, and serializes it when it flushes. */
+function countSerde(): Serde<number> {
+  return retainingSerde(int64(), Number.isSafeInteger)
 }
