@@ -20,7 +20,8 @@ const RUN_AXE = `axe.run({ resultTypes: ['violations'], preload: false }).then((
  * serious and critical findings, and reports a page that is wider than the window.
  */
 export async function inspectView(page: Page, name: string): Promise<string[]> {
-  await page.waitForFunction("document.querySelector('.loading') === null")
+  // `waitForFunction` would evaluate a string in the page, which the console's content security policy forbids.
+  await page.locator('.loading').first().waitFor({ state: 'detached' })
   if (await page.evaluate("typeof axe === 'undefined'")) {
     await page.evaluate(`${readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')};0`)
   }
