@@ -1,16 +1,18 @@
 /**
- * Repeatedly serializes or deserializes one value with one library and format. Prints operations per CPU second. Run it
+ * Repeatedly serializes or deserializes one value in one format. Prints each library's operations per CPU second. Run it
  * in the directory in which Confluent's client is installed.
  *
  * ```
- * node serdes.mjs LIBRARY FORMAT WORK SECONDS REGISTRY_URL
+ * node serdes.mjs FORMAT WORK SECONDS REGISTRY_URL LIBRARY...
  * ```
  */
+import { fork } from 'node:child_process'
+import { once } from 'node:events'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
-const [library, format, work, seconds, url] = process.argv.slice(2)
+const [format, work, seconds, url, ...names] = process.argv.slice(2)
 const own = createRequire(join(import.meta.dirname, '../../../packages/serdes/package.json'))
 const foreign = createRequire(join(process.cwd(), 'package.json'))
 const load = (require, name) => import(pathToFileURL(require.resolve(name)))
@@ -141,24 +143,46 @@ async function protobufMessage(require) {
   return { registry, type, value: create(type, value) }
 }
 
-const [write, read] = await libraries[library]()
-const bytes = Buffer.from(await write())
-await read(bytes)
-const run = work === 'written' ? write : () => read(bytes)
+const TURN_MS = 50
+const WARM_UP_TURNS = 10
 
-/** Measures by CPU time, because the machine may be shared. */
-async function measure(ms) {
-  const before = process.cpuUsage()
-  for (let count = 0; ; ) {
-    for (let index = 0; index < 1000; index++, count++) {
-      const result = run()
-      if (result instanceof Promise) await result
+/** Runs one library for a turn whenever the parent asks. Measures by CPU time, because the machine may be shared. */
+async function compete(name) {
+  const [write, read] = await libraries[name]()
+  const bytes = Buffer.from(await write())
+  await read(bytes)
+  const run = work === 'written' ? write : () => read(bytes)
+  process.on('disconnect', () => process.exit(0))
+  process.on('message', async () => {
+    const before = process.cpuUsage()
+    for (let count = 0; ; ) {
+      for (let index = 0; index < 1000; index++, count++) {
+        const result = run()
+        if (result instanceof Promise) await result
+      }
+      const { user, system } = process.cpuUsage(before)
+      if (user + system >= TURN_MS * 1000) return process.send((count / (user + system)) * 1e6)
     }
-    const { user, system } = process.cpuUsage(before)
-    if (user + system >= ms * 1000) return (count / (user + system)) * 1e6
-  }
+  })
+  process.send('ready')
 }
 
-await measure(500)
-console.log(await measure(Number(seconds) * 1000))
-process.exit(0)
+/** Lets the libraries' processes take short turns, so that changes in the machine's speed affect them alike. */
+async function compare() {
+  const children = names.map((name) => fork(import.meta.filename, [format, work, seconds, url, name]))
+  for (const child of children) child.on('exit', () => process.exit(1))
+  await Promise.all(children.map((child) => once(child, 'message')))
+  const turnCount = Math.ceil((Number(seconds) * 1000) / TURN_MS)
+  const rates = names.map(() => 0)
+  for (let turn = -WARM_UP_TURNS; turn < turnCount; turn++) {
+    for (const [index, child] of children.entries()) {
+      child.send('run')
+      const [rate] = await once(child, 'message')
+      if (turn >= 0) rates[index] += rate / turnCount
+    }
+  }
+  console.log(JSON.stringify(rates))
+  process.exit(0)
+}
+
+await (process.send === undefined ? compare() : compete(names[0]))

@@ -12,14 +12,11 @@ export async function benchSerdes(url: string, seconds: number, onRound: (round:
   const folder = await bringConfluent()
   for (const format of formats) {
     for (const work of works) {
-      const measure = async (library: string): Promise<number> => {
-        const driver = join(workspaceFolder(), 'tools/bench/drivers/serdes.mjs')
-        const args = [driver, library, format, work, String(seconds), url]
-        const { code, stdout, stderr } = await runProgram(process.execPath, args, { cwd: folder, timeoutMs: 300_000 })
-        if (code !== 0) throw new Error(`${library}, ${format}: ${lastLines(stderr, 5)}`)
-        return Number(lastLines(stdout.toString(), 1))
-      }
-      const [own, bare, confluent] = [await measure('ottla'), await measure('bare'), await measure('confluent')]
+      const driver = join(workspaceFolder(), 'tools/bench/drivers/serdes.mjs')
+      const args = [driver, format, work, String(seconds), url, 'ottla', 'bare', 'confluent']
+      const { code, stdout, stderr } = await runProgram(process.execPath, args, { cwd: folder, timeoutMs: 300_000 })
+      if (code !== 0) throw new Error(`${format}, ${work}: ${lastLines(stderr, 15)}`)
+      const [own, bare, confluent] = JSON.parse(lastLines(stdout.toString(), 1)) as [number, number, number]
       const row = `${format}, ${work}`
       const measures = { perCpuSecond: own, ofBare: own / bare, ofConfluent: own / confluent }
       onRound({ row, broker: 'ottla', measures })

@@ -14,13 +14,14 @@ type Options = Readonly<Record<string, string>>
 
 const START_MS_MAX = 120_000
 
-/** Starts one JVM for all queries, so that Flink's code stays compiled between them. */
+/** Starts one JVM for all queries with a state backend, so that Flink's code stays compiled between them. */
 export async function startFlink(
   broker: BrokerProcess,
   { flinkVersion, flinkConnectorVersion }: FlinkVersions,
-): Promise<{ readonly engines: readonly Engine[]; readonly process: AppProcess }> {
+  backend: 'hashmap' | 'rocksdb',
+): Promise<Engine & { readonly process: AppProcess }> {
   const [{ java }, jars] = [await findJava(), await flinkJars(flinkVersion, flinkConnectorVersion)]
-  const name = `flink ${flinkVersion}`
+  const name = `flink ${flinkVersion}${backend === 'rocksdb' ? ', RocksDB' : ''}`
   const app = new AppProcess(name, java, [
     // The parallel collector spends the least CPU time for each record.
     ...['-Xmx2G', '-XX:+UseParallelGC'],
@@ -33,8 +34,9 @@ export async function startFlink(
     const text = await response.text()
     if (!response.ok) throw new Error(`${name} failed: ${text}`)
   }
-  const withBackend = (name: string, backend: string): Engine => ({
+  return {
     name,
+    process: app,
     async start(query, run) {
       const settings = Object.entries(chooseSettings(query, backend, join(broker.folder, `${run}-state`)))
       const script = [
@@ -46,8 +48,7 @@ export async function startFlink(
       await post('/start', script.join(';'))
       return { process: app, stop: () => post('/stop', '') }
     },
-  })
-  return { engines: [withBackend(name, 'hashmap'), withBackend(`${name}, RocksDB`, 'rocksdb')], process: app }
+  }
 }
 
 function chooseSettings({ results, usesEventTime }: Query, backend: string, stateDir: string): Options {

@@ -1,13 +1,14 @@
 import { connect } from '@ottla/client'
-import { BrokerProcess, ottla, SqlProcess, ToolError } from '@ottla/rig'
-import { type CommonOptions, inTurn, parentFolderOf, settingsOf } from '../options.ts'
+import { type AppProcess, BrokerProcess, ottla, SqlProcess, ToolError } from '@ottla/rig'
+import { type CommonOptions, parentFolderOf, settingsOf } from '../options.ts'
 import type { Column, Round } from '../report.ts'
 import { createHandWrittenEngine, createServerEngine, SERVER_NAME } from './engines.ts'
 import { type FlinkVersions, startFlink } from './flink.ts'
 import { Input } from './input.ts'
+import { ROUNDS_MAX } from './nexmark.ts'
 import { queries } from './queries.ts'
 import { serverRows } from './server.ts'
-import { measureThroughput, prepareWork, type Stage } from './throughput.ts'
+import { measureThroughput, type Stage } from './throughput.ts'
 
 export interface SqlOptions extends CommonOptions, FlinkVersions {
   readonly records: number
@@ -33,6 +34,8 @@ export async function benchSql(options: SqlOptions, onRound: (round: Round) => v
     throw new ToolError('sql starts its own broker, and its only peer is flink')
   if (!(options.records >= 1000 && options.records <= 100e6))
     throw new ToolError(`--records must be a number from 1000 to 100000000, not ${options.records}`)
+  if (options.rounds > ROUNDS_MAX)
+    throw new ToolError(`sql has input for at most ${ROUNDS_MAX} rounds, not ${options.rounds}`)
   const rows = [...queries, ...serverRows]
   const unknown = options.only?.find((part) => !rows.some(({ name }) => name.includes(part)))
   if (unknown !== undefined)
@@ -58,25 +61,22 @@ export async function benchSql(options: SqlOptions, onRound: (round: Round) => v
 }
 
 async function compareEngines(stage: Stage, options: SqlOptions, onRound: (round: Round) => void): Promise<void> {
-  const works = choose(queries, options).map((query) => prepareWork(query, options.records))
-  if (works.length === 0) return
+  const chosen = choose(queries, options)
+  if (chosen.length === 0) return
   const engines = [createServerEngine(stage)]
   if (options.handWritten) engines.push(await createHandWrittenEngine(stage))
-  const flink = options.peer === undefined ? undefined : await startFlink(stage.broker, options)
+  const jvms: AppProcess[] = []
   try {
-    if (flink !== undefined) {
-      engines.push(...flink.engines)
+    for (const backend of options.peer === undefined ? [] : (['hashmap', 'rocksdb'] as const)) {
+      const flink = await startFlink(stage.broker, options, backend)
+      jvms.push(flink.process)
+      engines.push(flink)
       // A new JVM needs more than the warm-up of one row to compile the code that all queries share.
-      await measureThroughput(flink.engines[0]!, works[0]!, stage)
+      await measureThroughput([flink], chosen[0]!, stage, { ...options, rounds: 0 }, onRound)
     }
-    for (let round = 0; round < options.rounds; round++) {
-      for (const work of works) {
-        for (const engine of inTurn(engines, round))
-          onRound({ row: work.query.name, broker: engine.name, measures: await measureThroughput(engine, work, stage) })
-      }
-    }
+    for (const query of chosen) await measureThroughput(engines, query, stage, options, onRound)
   } finally {
-    await flink?.process.kill()
+    for (const jvm of jvms) await jvm.kill()
   }
 }
 

@@ -3,8 +3,11 @@
  * result can be checked without keeping the input in memory.
  */
 
-/** The input has two parts with separate auctions: 0 warms an engine up, and 1 is measured. */
-export type Part = 0 | 1
+/** The input has parts with separate auctions: 0 warms an engine up, and each later one is a round. */
+export type Part = number
+
+/** The event times of this many rounds lie in the past. */
+export const ROUNDS_MAX = 20
 
 export const PERSON_COUNT = 20_000
 export const BIDS_PER_MS = 10
@@ -90,11 +93,11 @@ export function findPerson(id: number): ReturnType<typeof createPerson> {
 }
 
 export function timeOf(part: Part, bidIndex: number): number {
-  return START_MS + (1 + 12 * part) * HOUR_MS + Math.floor(bidIndex / BIDS_PER_MS)
+  return START_MS + (1 + 2 * part) * HOUR_MS + Math.floor(bidIndex / BIDS_PER_MS)
 }
 
 function locate(serial: number): [Part, number] {
-  return [serial < IDS_PER_PART ? 0 : 1, serial % IDS_PER_PART]
+  return [Math.floor(serial / IDS_PER_PART), serial % IDS_PER_PART]
 }
 
 function pick(choices: readonly string[], serial: number, field: number): string {

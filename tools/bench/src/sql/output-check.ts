@@ -21,12 +21,12 @@ interface Output {
 const SAMPLE_COUNT = 1000
 
 /** Computes the expected results of each part of the input, without any of the engines. */
-export function createChecks({ results }: Query, bidCounts: readonly [number, number]): OutputCheck[] {
+export function createChecks({ results }: Query, bidCounts: readonly number[]): OutputCheck[] {
   const totals = new Map<string, number>()
-  return ([0, 1] as const).map((part) =>
+  return bidCounts.map((bidCount, part) =>
     'groupsOf' in results
-      ? checkCounts(countGroups(results, part, bidCounts[part], totals))
-      : checkRecords(results, part, bidCounts[part]),
+      ? checkCounts(countGroups(results, part, bidCount, totals))
+      : checkRecords(results, part, bidCount),
   )
 }
 

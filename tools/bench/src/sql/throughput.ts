@@ -4,8 +4,9 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Client, succeeded } from '@ottla/client'
 import { type AppProcess, cpuSecondsOf, lastLines, memoryOf } from '@ottla/rig'
-import type { Measures } from '../report.ts'
-import type { Engine, EngineSetup } from './engines.ts'
+import { inTurn } from '../options.ts'
+import type { Measures, Round } from '../report.ts'
+import type { Engine, EngineSetup, RunningQuery } from './engines.ts'
 import { type Input, listPartitions, PARTITION_COUNT } from './input.ts'
 import { countAuctions, type Part } from './nexmark.ts'
 import { createChecks, type OutputCheck } from './output-check.ts'
@@ -16,11 +17,11 @@ export interface Stage extends EngineSetup {
   readonly input: Input
 }
 
-/** A query with the number of bids and the expected results of each part of its input. */
-export interface Work {
-  readonly query: Query
-  readonly bidCounts: readonly [warmUp: number, measured: number]
-  readonly checks: readonly OutputCheck[]
+/** A running query, whose output has been checked up to `ends`. */
+interface Contestant extends RunningQuery {
+  readonly name: string
+  readonly run: string
+  ends: readonly number[]
 }
 
 interface Sample {
@@ -39,43 +40,60 @@ const IDLE_CPU_SECONDS = 0.015
 const IDLE_SAMPLE_COUNT = 3
 const SILENCE_MS_MAX = 60_000
 
-export function prepareWork(query: Query, records: number): Work {
-  const bidCounts = [Math.ceil(records * query.share * WARM_UP_SHARE), Math.ceil(records * query.share)] as const
-  return { query, bidCounts, checks: createChecks(query, bidCounts) }
+/**
+ * Warms a query up on each engine, and then lets the engines take turns with one backlog for each round. They keep running
+ * between rounds, so the measurements of a round are seconds apart, and changes in the machine's speed affect them alike.
+ */
+export async function measureThroughput(
+  engines: readonly Engine[],
+  query: Query,
+  stage: Stage,
+  { records, rounds }: { readonly records: number; readonly rounds: number },
+  onRound: (round: Round) => void,
+): Promise<void> {
+  const { client, input } = stage
+  const bidCount = Math.ceil(records * query.share)
+  const bidCounts = [WARM_UP_SHARE * bidCount, ...new Array<number>(rounds).fill(bidCount)]
+  const checks = createChecks(query, bidCounts)
+  const write = async (run: string, part: Part) => {
+    await input.write(run, query.sources, part, bidCounts[part]!)
+    if (query.usesEventTime) await input.advanceTime(run, query.sources, part, bidCounts[part]!)
+  }
+  const contestants: Contestant[] = []
+  for (const engine of engines) {
+    const run = createRunName()
+    await input.createTopics([...query.sources, 'out'].map((name) => `${run}-${name}`))
+    await write(run, 0)
+    const running = await engine.start(query, run)
+    resetPeakMemory(running.process.pid)
+    const { ends } = await watchOutput(running.process, client, `${run}-out`, checks[0]!)
+    contestants.push({ ...running, name: engine.name, run, ends })
+  }
+  for (let part = 1; part <= rounds; part++) {
+    for (const contestant of inTurn(contestants, part - 1)) {
+      const { name, run, process: app } = contestant
+      // The engine is suspended, so that the measurement covers exactly this backlog and does not compete with its producer.
+      process.kill(app.pid, 'SIGSTOP')
+      await write(run, part)
+      process.kill(app.pid, 'SIGCONT')
+      const { samples, ends } = await watchOutput(app, client, `${run}-out`, checks[part]!, contestant.ends)
+      contestant.ends = ends
+      const peakMb = (await memoryOf(app.pid)).peakBytes / 1e6
+      onRound({ row: query.name, broker: name, measures: { ...computeRates(query, bidCount, samples), peakMb } })
+    }
+  }
+  for (const { run, stop } of contestants) {
+    await stop()
+    await removeRun(stage, run)
+  }
 }
 
-/**
- * Runs a query over the warm-up input, and then measures it over a backlog. The engine's process is suspended while the
- * backlog is written, so the measurement covers exactly those records and does not compete with the producer.
- */
-export async function measureThroughput(engine: Engine, work: Work, stage: Stage): Promise<Measures> {
-  const { query, bidCounts, checks } = work
-  const { client, input } = stage
-  const run = createRunName()
-  const write = async (part: Part) => {
-    await input.write(run, query.sources, part, bidCounts[part])
-    if (query.usesEventTime) await input.advanceTime(run, query.sources, part, bidCounts[part])
-  }
-  await input.createTopics([...query.sources, 'out'].map((name) => `${run}-${name}`))
-  await write(0)
-  const running = await engine.start(query, run)
-  const app = running.process
-  resetPeakMemory(app.pid)
-  const warmUp = await watchOutput(app, client, `${run}-out`, checks[0]!)
-
-  process.kill(app.pid, 'SIGSTOP')
-  await write(1)
-  process.kill(app.pid, 'SIGCONT')
-  const { samples } = await watchOutput(app, client, `${run}-out`, checks[1]!, warmUp.ends)
-  const peakMb = (await memoryOf(app.pid)).peakBytes / 1e6
-  await running.stop()
-  await removeRun(stage, run)
-
-  const count = bidCounts[1] + (query.sources.includes('auctions') ? countAuctions(bidCounts[1]) : 0)
+function computeRates(query: Query, bidCount: number, samples: readonly Sample[]): Measures {
+  const count = bidCount + (query.sources.includes('auctions') ? countAuctions(bidCount) : 0)
   const cpuSeconds = samples.at(-1)!.cpuSeconds - samples[0]!.cpuSeconds
   // The last counts wait for the next commit or mini-batch, which says nothing about the engine's speed.
   const seconds = sumSeconds(samples, 'groupsOf' in query.results)
-  return { perSecond: count / seconds, perCpuSecond: count / cpuSeconds, cpuMicros: (1e6 * cpuSeconds) / count, peakMb }
+  return { perSecond: count / seconds, perCpuSecond: count / cpuSeconds, cpuMicros: (1e6 * cpuSeconds) / count }
 }
 
 export function createRunName(): string {
