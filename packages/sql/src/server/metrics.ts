@@ -1,5 +1,4 @@
 import { counter, defineMetrics, gauge, type MetricDefinition, type Metrics } from '@ottla/platform'
-import type { QueryStatus } from './cluster/peers.ts'
 import type { PullQueries } from './queries/pull-queries.ts'
 import type { QueryRunner } from './queries/query-runner.ts'
 import type { StatementParts } from './statements/statement-runner.ts'
@@ -7,7 +6,11 @@ import type { StatementParts } from './statements/statement-runner.ts'
 /** The metrics of a SQL server. Each describes only the server that reports it. */
 export const sqlMetrics = defineMetrics({
   queries: gauge('ottla_sql_persistent_queries', ['state'], 'The persistent queries in each state.'),
-  lag: gauge('ottla_sql_query_lag', ['query'], "The input records that a query's tasks have not committed yet."),
+  lag: gauge(
+    'ottla_sql_query_lag',
+    ['query'],
+    "The input records that a query's tasks have not committed yet. It is missing until the tasks know their positions.",
+  ),
   rate: gauge('ottla_sql_query_records_per_second', ['query'], 'The input records that a query processes per second.'),
   restarts: counter('ottla_sql_query_restarts_total', ['query'], 'The restarts of a query after a failure.'),
   failedRecords: counter(
@@ -53,9 +56,12 @@ export function observeService(
   const runners = () => [...persistent.runners.values()]
   const observe = (definition: MetricDefinition, read: () => number) =>
     metrics.observeAll?.(definition, () => [{ labels: {}, value: read() }])
-  const observeQueries = (definition: MetricDefinition, read: (runner: QueryRunner) => number) =>
+  const observeQueries = (definition: MetricDefinition, read: (runner: QueryRunner) => number | undefined) =>
     metrics.observeAll?.(definition, () =>
-      runners().map((runner) => ({ labels: { query: runner.query.id }, value: read(runner) })),
+      runners().flatMap((runner) => {
+        const value = read(runner)
+        return value === undefined ? [] : { labels: { query: runner.query.id }, value }
+      }),
     )
   metrics.observeAll?.(sqlMetrics.queries, () =>
     ['RUNNING', 'PAUSED', 'ERROR'].map((state) => ({
@@ -63,7 +69,7 @@ export function observeService(
       value: runners().filter((runner) => runner.state === state).length,
     })),
   )
-  observeQueries(sqlMetrics.lag, (runner) => sumLag(runner.report()))
+  observeQueries(sqlMetrics.lag, sumLag)
   observeQueries(sqlMetrics.rate, (runner) => runner.report().recordsPerSecond)
   observeQueries(sqlMetrics.restarts, (runner) => runner.restartCount)
   observeQueries(sqlMetrics.failedRecords, (runner) => runner.log.failedRecordCount)
@@ -86,8 +92,10 @@ export function observeService(
   observe(sqlMetrics.droppedLogEntries, () => context.logs.droppedCount)
 }
 
-function sumLag({ tasks }: QueryStatus): number {
-  const inputs = tasks.flatMap(({ topicOffsets }) => topicOffsets)
+/** Returns undefined if the lag is unknown, because 0 would tell an operator that the query has caught up. */
+function sumLag(runner: QueryRunner): number | undefined {
+  const inputs = runner.report().tasks.flatMap(({ isActive, topicOffsets }) => (isActive ? topicOffsets : []))
+  if (runner.current?.app.state !== 'running' || inputs.some(({ endOffset }) => endOffset < 0)) return undefined
   return inputs.reduce(
     (sum, { endOffset, committedOffset }) => sum + Math.max(0, endOffset - Math.max(0, committedOffset)),
     0,

@@ -216,3 +216,22 @@ test('DESCRIBE FUNCTION marks optional and constant arguments', () =>
       ['', 'constant', 'optional, constant'].map((description) => ({ description })),
     )
   }))
+
+test.each([0, 3])('a starting query reports no lag until it has found its backlog of %i records', (count) => {
+  const readers = new Map<string, () => Iterable<{ value: number }>>()
+  const metrics = { observeAll: ({ name }, read) => void readers.set(name, read) } as Metrics
+  return run(
+    async (sql) => {
+      for (let n = 0; n < count; n++) await sql.execute(`INSERT INTO s VALUES ('a', ${n});`)
+      await sql.execute(SUMS)
+      const lags = new Set<number | undefined>()
+      for (let step = 0; step < 2000 && !lags.has(0); step++) {
+        lags.add([...readers.get('ottla_sql_query_lag')!()][0]?.value)
+        await sql.world.sleep(2)
+      }
+      expect([...lags]).toEqual([...new Set([undefined, count, 0])])
+    },
+    { 'auto.offset.reset': 'earliest' },
+    { metrics },
+  )
+})
