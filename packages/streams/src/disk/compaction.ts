@@ -1,4 +1,5 @@
 import { readInt32 } from '../bytes.ts'
+import type { RowKey } from '../state/rows/rows.ts'
 import { ENTRY_HEADER_SIZE, entryAt, entryCount, TOMBSTONE_SIZE, valueSize } from './block.ts'
 import type { SortedFile } from './sorted-file.ts'
 import type { SortedFileWriter } from './sorted-file-writer.ts'
@@ -32,6 +33,8 @@ export interface MergeOptions {
    * hide.
    */
   readonly keepsTombstones: boolean
+  /** Blocks that end before this key are left out. */
+  readonly from: RowKey
   isCancelled(): boolean
 }
 
@@ -44,7 +47,7 @@ export async function mergeFiles(
   writer: SortedFileWriter,
   options: MergeOptions,
 ): Promise<void> {
-  let scans = files.map((file) => new FileScan(file))
+  let scans = files.map((file) => new FileScan(file, file.seekBlock(options.from)))
   while (!options.isCancelled()) {
     for (const scan of scans) if (scan.isEmpty) await scan.refill()
     scans = scans.filter((scan) => !scan.isEmpty)
@@ -77,10 +80,11 @@ class FileScan {
   readonly #file: SortedFile
   readonly #buffer: Buffer
   #blocks: Buffer[] = []
-  #readCount = 0
+  #readCount: number
   #entryIndex = 0
 
-  constructor(file: SortedFile) {
+  constructor(file: SortedFile, firstBlock: number) {
+    this.#readCount = firstBlock
     this.#file = file
     this.#buffer = Buffer.allocUnsafeSlow(Math.min(READ_BYTES, file.summary.indexAt))
     this.block = this.#buffer

@@ -32,6 +32,8 @@ export class DiskRows implements RowTable {
    * would scan all its tombstones on each read.
    */
   #floor: RowKey = ''
+  /** Compaction leaves out the entries before this key. */
+  #firstKept: RowKey = ''
 
   constructor(folder: TaskFiles, files: readonly SortedFile[] = [], marks: Readonly<Record<string, number>> = {}) {
     this.#folder = folder
@@ -108,6 +110,17 @@ export class DiskRows implements RowTable {
     })
   }
 
+  discardBefore(key: RowKey): void {
+    // This waits in the queue, because an earlier checkpoint must still save the entries.
+    void this.#folder.enqueue(() => {
+      this.#firstKept = key
+      this.#count = undefined
+      const unused = this.files.filter((file) => !this.#merging.has(file) && file.seekBlock(key) === file.blockCount)
+      this.files = this.files.filter((file) => !unused.includes(file))
+      return this.#folder.release(unused)
+    })
+  }
+
   drop(): void {
     this.isDropped = true
     this.#buffers[0]!.close()
@@ -165,7 +178,11 @@ export class DiskRows implements RowTable {
   }
 
   async #merge(inputs: readonly SortedFile[]): Promise<void> {
-    const options = { keepsTombstones: inputs.length < this.files.length, isCancelled: () => this.#isAbandoned() }
+    const options = {
+      keepsTombstones: inputs.length < this.files.length,
+      from: this.#firstKept,
+      isCancelled: () => this.#isAbandoned(),
+    }
     const entryCount = inputs.reduce((sum, { summary }) => sum + summary.entryCount, 0)
     const merged = await this.#folder.write(entryCount, (writer) => mergeFiles(inputs, writer, options))
     if (this.#isAbandoned()) return this.#folder.enqueue(() => this.#folder.release([merged, ...inputs]))

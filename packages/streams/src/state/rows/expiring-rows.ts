@@ -46,11 +46,6 @@ export class ExpiringRows implements Rows, Expirable {
    * thousands of segments before the watermark passes them, which would be too many tables.
    */
   #ahead: RowTable | undefined
-  /**
-   * The last expired segment in that table. Its entries would have to be deleted one by one, so they wait in case the
-   * whole table can be dropped, as it can once a backlog is over.
-   */
-  #lingering: Segment | undefined
   #sharedCount = 0
   #latest: number
   /** The largest time that was written, which is later than `#latest` while the limit holds that back. */
@@ -240,14 +235,11 @@ export class ExpiringRows implements Rows, Expirable {
   #dropShared(expired: Segment[]): void {
     this.#sharedCount -= expired.length
     if (this.#sharedCount > 0) {
-      this.#lingering?.drop()
-      this.#lingering = expired.pop()
       for (const rows of expired) rows.drop()
       return
     }
     this.#ahead?.drop()
     this.#ahead = undefined
-    this.#lingering = undefined
     delete this.marks.hasAhead
   }
 }

@@ -31,6 +31,8 @@ export interface RowTable extends Rows {
    * Numbers that a store needs again after a restart, such as its stream time. They are saved with the store's entries.
    */
   readonly marks: Record<string, number>
+  /** Frees the entries before a key, which the caller will neither read nor write again. Some may stay until later. */
+  discardBefore?(key: RowKey): void
   /** Deletes the table. It must not be used afterwards. */
   drop(): void
 }

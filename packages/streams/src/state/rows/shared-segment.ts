@@ -8,7 +8,7 @@ export type Segment = Rows & Pick<RowTable, 'drop'>
 export class SharedSegment implements Segment {
   /** The entries are counted in the size of the shared table. */
   readonly size = 0
-  readonly #table: Rows
+  readonly #table: RowTable
   readonly #prefix: RowKey
   readonly #end: RowKey
 
@@ -22,7 +22,7 @@ export class SharedSegment implements Segment {
     }
   }
 
-  constructor(table: Rows, segment: number) {
+  constructor(table: RowTable, segment: number) {
     this.#table = table
     this.#prefix = timeBytes(segment)
     this.#end = timeBytes(segment + 1)
@@ -45,8 +45,10 @@ export class SharedSegment implements Segment {
     for (const [key, value] of this.#table.range(bounds)) yield [key.slice(TIME_SIZE), value]
   }
 
+  /** Drops the table's oldest segment, which this must be. */
   drop(): void {
-    for (const key of Array.from(this.range({}), ([key]) => key)) this.delete(key)
+    if (this.#table.discardBefore !== undefined) this.#table.discardBefore(this.#end)
+    else for (const key of Array.from(this.range({}), ([key]) => key)) this.delete(key)
   }
 
   close(): void {
