@@ -13,7 +13,7 @@ import { isRecoverable } from './recoverable.ts'
 type Outgoing = SinkRecord | (RecordToSend & { readonly headers: RecordHeader[]; readonly target?: undefined })
 
 interface Chunk {
-  readonly records: Outgoing[]
+  records: Outgoing[]
   sizeBytes: number
   oldestTimestamp: number
 }
@@ -193,6 +193,8 @@ export class Output {
     if (chunk === undefined) return
     this.#chunks.delete(topic)
     const { records, sizeBytes, oldestTimestamp } = chunk
+    // The Map's replaced tables refer to the chunk until a full garbage collection, and would keep its records alive.
+    chunk.records = []
     this.#unacknowledgedBytes += sizeBytes
     // Holding in-flight records burdens the garbage collector, so they are kept only if error handling needs them.
     const kept = this.#handlesRejections || records.length === 1 ? records : undefined
