@@ -1,8 +1,9 @@
 // @ts-nocheck
 import { expect, it } from 'vitest'
 import { planScript } from '../testing/statement-outcomes.ts'
+import { estimateSize } from '../types/heap-size.ts'
 import { PullEvaluator } from './pull-evaluator.ts'
-import { estimateSize, MemoryBudget } from './row-pipeline.ts'
+import { MemoryBudget } from './row-pipeline.ts'
 
 async function start(sql, maxBytes = 1_000_000) {
   const { pull, runner } = await planScript(`SET 'ksql.query.pull.max.memory.bytes'='${maxBytes}'; ${sql}`)

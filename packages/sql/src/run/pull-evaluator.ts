@@ -4,16 +4,10 @@ import { compileProjection, type ExpressionEnvironment } from '../expressions/co
 import { evaluateConstant } from '../plan/constants.ts'
 import type { PullPlan } from '../plan/pull-query.ts'
 import { comparatorFor } from '../types/compare.ts'
+import { estimateSize } from '../types/heap-size.ts'
 import type { Row, Value } from '../types/value.ts'
 import { toRowKey } from './row-encoding.ts'
-import {
-  connectSteps,
-  DEFAULT_MEMORY_BYTES,
-  estimateSize,
-  MEMORY_SETTING,
-  MemoryBudget,
-  type RowSink,
-} from './row-pipeline.ts'
+import { connectSteps, DEFAULT_MEMORY_BYTES, MEMORY_SETTING, MemoryBudget, type RowSink } from './row-pipeline.ts'
 
 /** The smallest and the largest value that a column can have. Both are included. */
 export interface Range {

@@ -5,6 +5,7 @@ import { bufferOf } from '@ottla/platform'
 import type { RetainingSerde } from '@ottla/streams'
 import { SlabWriter } from '../formats/slab-writer.ts'
 import { SqlDecimal } from '../types/decimal.ts'
+import { estimateSize } from '../types/heap-size.ts'
 import type { Row, Value } from '../types/value.ts'
 
 // The encoding of rows in stores, changelogs and repartition topics. docs/formats/sql.md describes it. Equal values have
@@ -256,6 +257,7 @@ function readValue(): Value {
 export const rowSerde: RetainingSerde<Row> = {
   isImmediate: true,
   isImmutable: true,
+  sizeOf: estimateSize,
   serialize: encodeRow,
   deserialize: decodeRow,
 }

@@ -3,8 +3,8 @@ import { allFieldsOf } from '../catalog/source-row.ts'
 import { SqlError } from '../errors.ts'
 import { compilePredicate, compileProjection, type ExpressionEnvironment } from '../expressions/compile.ts'
 import type { PushPlan } from '../plan/push-query.ts'
-import { SqlDecimal } from '../types/decimal.ts'
-import type { Row, Value } from '../types/value.ts'
+import { estimateSize } from '../types/heap-size.ts'
+import type { Row } from '../types/value.ts'
 import { toRowKey } from './row-encoding.ts'
 import { compileAggregates, compileFlatten, pickFields } from './row-functions.ts'
 
@@ -39,17 +39,6 @@ export class MemoryBudget {
 
 export const MEMORY_SETTING = 'ksql.query.pull.max.memory.bytes'
 export const DEFAULT_MEMORY_BYTES = 256 * 1024 * 1024
-
-/** Estimates the heap size of a value. */
-export function estimateSize(value: Value): number {
-  if (typeof value === 'string') return 24 + 2 * value.length
-  if (typeof value !== 'object' || value === null) return 16
-  if (value instanceof SqlDecimal) return 64
-  if (value instanceof Uint8Array) return 128 + value.length
-  let size = 64
-  for (const element of value) size += estimateSize(element)
-  return size
-}
 
 /** Runs steps in memory, over the full rows of their only source. */
 export function connectSteps(

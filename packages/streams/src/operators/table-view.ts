@@ -30,7 +30,7 @@ export function storeView<K, V>(store: string): TableView<K, V> {
       return {
         isVersioned: table.isVersioned,
         cache: table.cache,
-        read: (key) => table.read(key),
+        read: (key) => (table.lookUp === undefined ? table.read(key) : table.lookUp(key)),
         readAt: (key, timestamp) => (table.readAt === undefined ? table.read(key) : table.readAt(key, timestamp)),
       }
     },

@@ -1,6 +1,9 @@
 import type { MaybePromise } from '../maybe-promise.ts'
 import { SerdeKeyValueStore } from './key-value-store.ts'
 import { builderFor, type KeyValueStoreOptions } from './key-value-stores.ts'
+import { LookupCache } from './lookup-cache.ts'
+import type { RowKey } from './rows/rows.ts'
+import type { ChangelogRecord, StoreContext } from './state-store.ts'
 import type { StoreBuilder } from './store-builder.ts'
 import type { PutOutcome, TableCache, TableChange, TableStore } from './table-store.ts'
 import { inFormat, type StoreFormat, timestampedForm, type ValueAndTimestamp } from './value-form.ts'
@@ -11,6 +14,7 @@ export class KeyValueTableStore<K, V> extends SerdeKeyValueStore<K, ValueAndTime
   readonly cache: TableCache<K> | undefined = this.isCached
     ? { idOf: (key) => this.rowKeyOf(key), holdsBack: (key) => this.rows.hasCachedChange(this.rowKeyOf(key)) }
     : undefined
+  #lookups: LookupCache<ValueAndTimestamp<V>> | undefined
 
   static builder<K, V>(
     name: string,
@@ -20,6 +24,38 @@ export class KeyValueTableStore<K, V> extends SerdeKeyValueStore<K, ValueAndTime
     const { isCached = true } = options
     const form = inFormat(format, timestampedForm(options.value))
     return builderFor(name, { ...options, isCached }, form, (parts) => new KeyValueTableStore(parts))
+  }
+
+  override init(context: StoreContext): void {
+    super.init(context)
+    const { isImmutable, sizeOf } = this.valueSerde
+    // A store in memory may evict by recency, and must then see every read.
+    if (this.isCached && this.isPersistent && isImmutable && sizeOf) this.#lookups = new LookupCache(context.cacheRoom)
+  }
+
+  override restore(record: ChangelogRecord): void {
+    this.#lookups?.clear()
+    super.restore(record)
+  }
+
+  override close(): void {
+    this.#lookups?.clear()
+    super.close()
+  }
+
+  lookUp(key: K): ValueAndTimestamp<V> | null {
+    if (this.#lookups === undefined) return this.get(key)
+    const number = this.numberOf(key)
+    const kept = this.#lookups.get(number ?? this.rowKeyOf(key))
+    if (kept !== undefined) {
+      this.rows.counts.get++
+      this.rows.counts.cacheHit++
+      return kept
+    }
+    const rowKey = this.rowKeyOf(key)
+    const entry = this.getRow(rowKey)
+    this.#lookups.set(rowKey, number, entry, entry === null ? 0 : this.valueSerde.sizeOf!(entry.value))
+    return entry
   }
 
   read(key: K): ValueAndTimestamp<V> | null {
@@ -42,5 +78,11 @@ export class KeyValueTableStore<K, V> extends SerdeKeyValueStore<K, ValueAndTime
         headers,
       }),
     )
+  }
+
+  protected override putRow(rowKey: RowKey, entry: ValueAndTimestamp<V> | null): void {
+    // This comes first, because the write can flush the record cache, and so run a join.
+    this.#lookups?.invalidate(rowKey)
+    super.putRow(rowKey, entry)
   }
 }

@@ -15,6 +15,8 @@ export interface RetainingSerde<T> extends Serde<T> {
   numberOf?(key: T): number | undefined
   /** True if nobody changes a deserialized object, so that a join may use it for several matches. */
   readonly isImmutable?: boolean
+  /** Estimates the heap bytes of a deserialized object. With `isImmutable`, it lets a table keep its values for joins. */
+  sizeOf?(value: T): number
 }
 
 /** Returns a serde that works like `inner`, and lets stores keep the objects for which `canRetain` returns true. */

@@ -174,8 +174,16 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
     return row === undefined ? null : this.#form.fromRow(row, this.topic)
   }
 
+  protected get valueSerde(): RetainingSerde<unknown> {
+    return this.#form.serde
+  }
+
+  protected numberOf(key: K): number | undefined {
+    return key === null || key === undefined ? undefined : this.#key.numberOf?.(key)
+  }
+
   protected rowKeyOf(key: K): RowKey {
-    const number = key === null || key === undefined ? undefined : this.#key.numberOf?.(key)
+    const number = this.numberOf(key)
     if (number !== undefined) return this.#numberedRowKeyOf(key, number)
     if (this.#lastRowKey !== undefined && Object.is(key, this.#lastKey)) return this.#lastRowKey
     const rowKey = rowKeyOf(this.#key, key, this.topic)

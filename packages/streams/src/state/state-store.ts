@@ -46,6 +46,8 @@ export interface ChangelogRecord {
 export interface CacheRoom {
   readonly maxBytes: number
   usedBytes: number
+  /** The size of the table entries that are kept for joins, to which `maxBytes` applies separately. */
+  lookupBytes?: number
 }
 
 /** The lifecycle methods of every state store. Implement it to write a custom store. */

@@ -34,6 +34,8 @@ export interface TableStore<K, V> extends StateStore {
   readonly isVersioned: boolean
   readonly cache?: TableCache<K> | undefined
   read(key: K): ValueAndTimestamp<V> | null
+  /** Like `read`, for a join, which reads a key many times between its writes. */
+  lookUp?(key: K): ValueAndTimestamp<V> | null
   readAt?(key: K, timestamp: number): ValueAndTimestamp<V> | null
   write(key: K, value: V | null, timestamp: number): PutOutcome
   whenSentOn(listener: (change: TableChange<K, V>) => MaybePromise<void>): void

@@ -3,7 +3,6 @@ import type { MaybePromise } from '../maybe-promise.ts'
 import { Windowed } from '../windowed.ts'
 import { type Probe, ProbeCache, type ProbedEntry } from './probe-cache.ts'
 import { recentWindowRowKey } from './recent-keys.ts'
-import type { RetainingSerde } from './retaining-serde.ts'
 import type { ExpiringRows } from './rows/expiring-rows.ts'
 import type { CachedChange } from './rows/row-cache.ts'
 import type { RowKey, RowRange } from './rows/rows.ts'
@@ -199,7 +198,7 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
 
   /** Reads a time range. The probe also covers the empty time after it, into which the next ranges will extend. */
   #readProbe(key: RowKey, fromMs: number, toMs: number): Probe<E> {
-    const { isImmutable } = this.#parts.form.serde as RetainingSerde<unknown>
+    const { isImmutable } = this.valueSerde
     const aheadMs = toMs + Math.max(0, toMs - fromMs)
     const entries: ProbedEntry<E>[] = []
     for (const [startMs, row] of this.#rowsOfKey(key, fromMs, aheadMs, false)) {
