@@ -2,18 +2,27 @@
 import { expect, test } from 'vitest'
 import { observeService, sqlMetrics } from './metrics.ts'
 
-test('each metric reads its own value, and unknown offsets add no lag', () => {
+test('each metric reads its own value, and an unknown lag is missing', () => {
   const topicOffsets = [
     [9, 4],
     [3, -1],
-    [-1, 2],
   ].map(([endOffset, committedOffset]) => ({ endOffset, committedOffset }))
+  const unknown = [{ endOffset: -1, committedOffset: 2 }]
   const runner = (id, state, watermark) => ({
     state,
     query: { id },
+    current: state === 'RUNNING' ? { app: { state: 'running' } } : undefined,
     restartCount: 1,
     log: { failedRecordCount: 2, lateRecordCount: 3 },
-    report: () => ({ id, watermark, recordsPerSecond: 4, tasks: [{ topicOffsets }] }),
+    report: () => ({
+      id,
+      watermark,
+      recordsPerSecond: 4,
+      tasks: [
+        { isActive: true, topicOffsets },
+        { isActive: id === 'B', topicOffsets: unknown },
+      ],
+    }),
   })
   const runners = [
     runner('A', 'RUNNING', { timestamp: 1500, heldBy: null }),
@@ -40,7 +49,7 @@ test('each metric reads its own value, and unknown offsets add no lag', () => {
     Object.fromEntries(Object.entries(sqlMetrics).map(([name, definition]) => [name, format(definition)])),
   ).toEqual({
     queries: 'RUNNING:2 PAUSED:0 ERROR:1',
-    lag: 'A:8 B:8 C:8',
+    lag: 'A:8',
     rate: 'A:4 B:4 C:4',
     restarts: 'A:1 B:1 C:1',
     failedRecords: 'A:2 B:2 C:2',
