@@ -9,7 +9,7 @@ export const sqlMetrics = defineMetrics({
   lag: gauge(
     'ottla_sql_query_lag',
     ['query'],
-    "The input records that a query's tasks have not committed yet. It is missing until the tasks know their positions.",
+    "The records of input and repartition topics that a query's tasks on this server have not committed yet. It is missing while the query starts or rebalances, and after a failure.",
   ),
   rate: gauge('ottla_sql_query_records_per_second', ['query'], 'The input records that a query processes per second.'),
   restarts: counter('ottla_sql_query_restarts_total', ['query'], 'The restarts of a query after a failure.'),

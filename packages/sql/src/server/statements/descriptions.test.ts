@@ -235,3 +235,16 @@ test.each([0, 3])('a starting query reports no lag until it has found its backlo
     { metrics },
   )
 })
+
+test('a paused query follows the end of its input after its fetches have stopped', () =>
+  run(async (sql) => {
+    await sql.execute(SUMS)
+    await sql.world.sleep(2000)
+    await sql.execute(`PAUSE ${ID};`)
+    for (let count = 1; count <= 6; count++) {
+      await sql.execute("INSERT INTO s VALUES ('a', 1);")
+      await sql.world.sleep(8000)
+      const { queryDescription } = await sql.execute(`EXPLAIN ${ID};`)
+      expect(queryDescription.tasksMetadata[0].topicOffsets[0].endOffset).toBe(count)
+    }
+  }))

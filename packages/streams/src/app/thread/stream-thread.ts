@@ -26,6 +26,7 @@ const LAST_WRITES_MS = 5000
 const RECOVERY_PAUSE_MS = 100
 /** The longest sleep of a thread that waits only for records, whose arrival wakes it. */
 const IDLE_REST_MS = 2000
+const LAG_REFRESH_MS = 5000
 /**
  * How many times the final commit of revoked tasks is attempted. If all attempts fail, the uncommitted records are
  * processed again.
@@ -46,6 +47,7 @@ export class StreamThread {
   #output: Output | undefined
   #lastChange: GroupChange['kind'] | undefined
   #isStopping = false
+  #lagDueMs = 0
   #failingSinceMs: number | undefined
 
   constructor(instance: Instance, index: number, events: ThreadEvents) {
@@ -151,9 +153,20 @@ export class StreamThread {
     const isRequested = output.needsCommit || this.tasks.running.some(({ task }) => task.isCommitRequested)
     if (isRequested || client.clock.monotonicMs() >= this.#committer.dueMs) await this.#commit()
     const restMs = client.clock.monotonicMs()
+    if (processedCount > 0 || restMs >= this.#lagDueMs) {
+      if (processedCount === 0) this.#refreshLag()
+      this.#lagDueMs = restMs + LAG_REFRESH_MS
+    }
     const untilCommitMs = settings.commitIntervalMs === 0 ? settings.pollMs : Math.ceil(this.#committer.dueMs - restMs)
     await wakeup.rest(restoredCount + processedCount > 0 ? 0 : Math.min(this.#chooseRestMs(), untilCommitMs))
     this.sensors.poll.record(1, client.clock.monotonicMs() - restMs)
+  }
+
+  /** Looks up the end offsets of a paused or stalled thread, whose fetches stop when their buffers are full. */
+  #refreshLag(): void {
+    const partitions = this.tasks.running.flatMap(({ input }) => input!.partitions)
+    if (!partitions.some(({ lag = 0 }) => lag > 0)) return
+    for (const { cursor } of partitions) cursor.feed.confirmEnd(Number.POSITIVE_INFINITY)
   }
 
   #chooseRestMs(): number {
