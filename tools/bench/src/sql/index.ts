@@ -5,7 +5,6 @@ import type { Column, Round } from '../report.ts'
 import { createHandWrittenEngine, createServerEngine, SERVER_NAME } from './engines.ts'
 import { type FlinkVersions, startFlink } from './flink.ts'
 import { Input } from './input.ts'
-import { ROUNDS_MAX } from './nexmark.ts'
 import { queries } from './queries.ts'
 import { serverRows } from './server.ts'
 import { measureThroughput, type Stage } from './throughput.ts'
@@ -34,14 +33,13 @@ export async function benchSql(options: SqlOptions, onRound: (round: Round) => v
     throw new ToolError('sql starts its own broker, and its only peer is flink')
   if (!(options.records >= 1000 && options.records <= 100e6))
     throw new ToolError(`--records must be a number from 1000 to 100000000, not ${options.records}`)
-  if (options.rounds > ROUNDS_MAX)
-    throw new ToolError(`sql has input for at most ${ROUNDS_MAX} rounds, not ${options.rounds}`)
   const rows = [...queries, ...serverRows]
   const unknown = options.only?.find((part) => !rows.some(({ name }) => name.includes(part)))
   if (unknown !== undefined)
     throw new ToolError(`--only ${unknown}: the rows are ${rows.map(({ name }) => name).join('; ')}`)
   await SqlProcess.build()
-  const settings = { 'group.initial.rebalance.delay.ms': '0', ...settingsOf(options) }
+  // The input's timestamps are older than the default retention.
+  const settings = { 'group.initial.rebalance.delay.ms': '0', 'log.retention.ms': '-1', ...settingsOf(options) }
   const broker = await BrokerProcess.launch(ottla(), { settings, ...parentFolderOf(options) })
   try {
     const client = await connect({ bootstrapServers: broker.bootstrap })

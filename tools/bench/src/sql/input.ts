@@ -2,21 +2,13 @@ import { type Client, succeeded } from '@ottla/client'
 import { KafkaError, partitionForKey } from '@ottla/protocol'
 import { produceApi } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
-import {
-  countAuctions,
-  createAuction,
-  createBid,
-  createPerson,
-  HOUR_MS,
-  type Part,
-  PERSON_COUNT,
-  START_MS,
-  timeOf,
-} from './nexmark.ts'
+import { countAuctions, createAuction, createBid, createPerson, type Part, PERSON_COUNT, timeOf } from './nexmark.ts'
 
 export const PARTITION_COUNT = 4
 /** The input is encoded in slices of this many bids. A slice has one batch for each partition. */
 export const BIDS_PER_SLICE = 5000
+/** Slices beyond this size are encoded again for each run. */
+const KEPT_BYTES_MAX = 2 * 1024 ** 3
 
 /** `bids` is keyed by auction. `bids_by_bidder` has the same bids, partitioned like `persons`. */
 export type Source = 'persons' | 'auctions' | 'bids' | 'bids_by_bidder'
@@ -32,6 +24,7 @@ const keyColumns = { persons: 'id', auctions: 'id', bids: 'auction', bids_by_bid
 export class Input {
   readonly #client: Client
   readonly #slices = new Map<string, Slice>()
+  #keptBytes = 0
 
   constructor(client: Client) {
     this.#client = client
@@ -73,7 +66,7 @@ export class Input {
    */
   async advanceTime(run: string, sources: readonly Source[], part: Part, bidCount: number): Promise<void> {
     for (const [position, source] of sources.entries()) {
-      const timeMs = source === 'persons' ? START_MS + 47 * HOUR_MS : timeOf(part, bidCount) + 60_000
+      const timeMs = source === 'persons' ? Date.now() : timeOf(part, bidCount) + 60_000
       const events = Array.from({ length: PARTITION_COUNT }, (_, partition) => {
         let key = -1000 * (position + 1)
         while (partitionForKey(encodeKey(key), PARTITION_COUNT) !== partition) key -= 1
@@ -85,8 +78,11 @@ export class Input {
 
   #encodeOnce(source: Source, range: string, create: () => Event[]): Slice {
     const name = `${source} ${range}`
-    const slice = this.#slices.get(name) ?? encodeSlice(source, create())
-    this.#slices.set(name, slice)
+    const kept = this.#slices.get(name)
+    if (kept !== undefined) return kept
+    const slice = encodeSlice(source, create())
+    for (const { records } of slice) this.#keptBytes += records.buffer.byteLength
+    if (this.#keptBytes <= KEPT_BYTES_MAX) this.#slices.set(name, slice)
     return slice
   }
 

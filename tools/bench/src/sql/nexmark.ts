@@ -6,14 +6,12 @@
 /** The input has parts with separate auctions: 0 warms an engine up, and each later one is a round. */
 export type Part = number
 
-/** The event times of this many rounds lie in the past. */
-export const ROUNDS_MAX = 20
-
 export const PERSON_COUNT = 20_000
 export const BIDS_PER_MS = 10
-export const HOUR_MS = 3_600_000
-/** The time of the persons. It is recent, so that no topic's retention deletes the records. */
-export const START_MS = (Math.floor(Date.now() / HOUR_MS) - 48) * HOUR_MS
+/** The time of the persons. It is long ago, because brokers reject records from the future. */
+const START_MS = Date.UTC(2020, 0, 1)
+/** The distance between the starts of two parts, which is longer than the largest part. */
+const PART_MS = 8 * 3_600_000
 
 /** Nexmark's ratio of bids to auctions. */
 const BIDS_PER_AUCTION = 46 / 3
@@ -93,7 +91,7 @@ export function findPerson(id: number): ReturnType<typeof createPerson> {
 }
 
 export function timeOf(part: Part, bidIndex: number): number {
-  return START_MS + (1 + 2 * part) * HOUR_MS + Math.floor(bidIndex / BIDS_PER_MS)
+  return START_MS + (1 + part) * PART_MS + Math.floor(bidIndex / BIDS_PER_MS)
 }
 
 function locate(serial: number): [Part, number] {
