@@ -1,6 +1,7 @@
 import { inOrder, isPromise } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
 import { StreamRecord } from '../record.ts'
+import { IdMap } from '../state/id-map.ts'
 import { copyHeaders } from '../state/record-context.ts'
 import type { RecordContext } from '../state/state-store.ts'
 import type { Initializer } from './aggregate.ts'
@@ -27,7 +28,7 @@ export function preaggregating<K, V, A>(
   { maxKeys, acrossTasks }: { readonly maxKeys: number; readonly acrossTasks: boolean },
 ): Processor<K, V, K, A> {
   return operator((context) => {
-    const create = () => new Map<K, Held<K, A>>()
+    const create = () => new IdMap<K, Held<K, A>>()
     const open = acrossTasks ? context.sharedInThread(create) : create()
     /** The aggregates that this task has begun, and must forward. */
     let held: Held<K, A>[] = []

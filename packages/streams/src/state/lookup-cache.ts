@@ -1,3 +1,4 @@
+import { IdMap } from './id-map.ts'
 import { fromRowKey, type RowKey, toRowKey } from './rows/rows.ts'
 import type { CacheRoom } from './state-store.ts'
 
@@ -17,7 +18,7 @@ export class LookupCache<E> {
   readonly #room: CacheRoom
   readonly #byBytes = new Map<RowKey, Kept<E>>()
   /** Finds a key that has a number without serializing it. */
-  readonly #byNumber = new Map<number, Kept<E>>()
+  readonly #byNumber = new IdMap<number, Kept<E>>()
   #sizeBytes = 0
   #missCount = 0
 

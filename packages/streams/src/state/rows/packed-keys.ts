@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto'
 import type { RowKey } from './rows.ts'
 
 /** Producers must not be able to choose keys that collide. No result depends on this number. */
-const HASH_SEED = randomInt(2 ** 30)
+export const HASH_SEED = randomInt(2 ** 30)
 
 /** The number of radix sort buckets: one for the end of a key, and one for each byte value. */
 const BUCKET_COUNT = 257
