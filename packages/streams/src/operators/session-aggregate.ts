@@ -50,8 +50,10 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
         sendsOldValues: this.#sendsOldValues,
       })
       // The timestamp of a result is the end of its session.
-      store.onChange(({ key, newEntry, oldEntry }, { headers }) =>
-        forwarder.sendOn({ key, newValue: newEntry, oldValue: oldEntry, timestamp: key.window.endMs, headers }),
+      store.onChange(
+        ({ key, newEntry, oldEntry }, { headers }) =>
+          forwarder.sendOn({ key, newValue: newEntry, oldValue: oldEntry, timestamp: key.window.endMs, headers }),
+        this.#sendsOldValues,
       )
       const results = new FinalResults<K, A>(context, storeName, function* (after, until) {
         for (const [key, value] of store.endingBetween(after, until - 1))

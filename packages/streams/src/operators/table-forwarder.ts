@@ -13,8 +13,10 @@ export class TableForwarder<K, V> {
     this.#context = context
     this.#isCached = store.isCached
     this.#sendsOldValues = sendsOldValues
-    store.whenSentOn(({ key, newValue, oldValue, isLatest, timestamp, headers }) =>
-      context.forward(new StreamRecord(key, this.#change(newValue, oldValue, isLatest), timestamp, headers)),
+    store.whenSentOn(
+      ({ key, newValue, oldValue, isLatest, timestamp, headers }) =>
+        context.forward(new StreamRecord(key, this.#change(newValue, oldValue, isLatest), timestamp, headers)),
+      sendsOldValues,
     )
   }
 

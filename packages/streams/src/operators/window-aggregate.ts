@@ -52,14 +52,16 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
         sendsOldValues: this.#sendsOldValues,
       })
       if (!isFinalOnly)
-        store.onChange(({ key, newEntry, oldEntry }, { timestamp, headers }) =>
-          forwarder.sendOn({
-            key,
-            newValue: newEntry?.value ?? null,
-            oldValue: oldEntry?.value ?? null,
-            timestamp: newEntry?.timestamp ?? timestamp,
-            headers,
-          }),
+        store.onChange(
+          ({ key, newEntry, oldEntry }, { timestamp, headers }) =>
+            forwarder.sendOn({
+              key,
+              newValue: newEntry?.value ?? null,
+              oldValue: oldEntry?.value ?? null,
+              timestamp: newEntry?.timestamp ?? timestamp,
+              headers,
+            }),
+          this.#sendsOldValues,
         )
       // A window that expired while waiting for the emit interval must still be emitted.
       const includesExpired = context.emitIntervalMs > 0 || emitsExpired

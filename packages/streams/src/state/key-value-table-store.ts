@@ -2,7 +2,7 @@ import type { MaybePromise } from '../maybe-promise.ts'
 import { SerdeKeyValueStore } from './key-value-store.ts'
 import { builderFor, type KeyValueStoreOptions } from './key-value-stores.ts'
 import { LookupCache } from './lookup-cache.ts'
-import type { RowKey } from './rows/rows.ts'
+import { type RowKey, toRowKey } from './rows/rows.ts'
 import type { ChangelogRecord, StoreContext } from './state-store.ts'
 import type { StoreBuilder } from './store-builder.ts'
 import type { PutOutcome, TableCache, TableChange, TableStore } from './table-store.ts'
@@ -34,7 +34,7 @@ export class KeyValueTableStore<K, V> extends SerdeKeyValueStore<K, ValueAndTime
   }
 
   override restore(record: ChangelogRecord): void {
-    this.#lookups?.clear()
+    this.#lookups?.invalidate(toRowKey(record.key))
     super.restore(record)
   }
 
@@ -67,16 +67,18 @@ export class KeyValueTableStore<K, V> extends SerdeKeyValueStore<K, ValueAndTime
     return 'latest'
   }
 
-  whenSentOn(listener: (change: TableChange<K, V>) => MaybePromise<void>): void {
-    this.onChange(({ key, newEntry, oldEntry }, { timestamp, headers }) =>
-      listener({
-        key,
-        newValue: newEntry === null ? null : newEntry.value,
-        oldValue: oldEntry === null ? null : oldEntry.value,
-        isLatest: true,
-        timestamp: newEntry?.timestamp ?? timestamp,
-        headers,
-      }),
+  whenSentOn(listener: (change: TableChange<K, V>) => MaybePromise<void>, needsOldValues = true): void {
+    this.onChange(
+      ({ key, newEntry, oldEntry }, { timestamp, headers }) =>
+        listener({
+          key,
+          newValue: newEntry === null ? null : newEntry.value,
+          oldValue: oldEntry === null ? null : oldEntry.value,
+          isLatest: true,
+          timestamp: newEntry?.timestamp ?? timestamp,
+          headers,
+        }),
+      needsOldValues,
     )
   }
 

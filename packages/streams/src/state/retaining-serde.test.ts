@@ -63,6 +63,21 @@ test('serializes only the first and the last update of a key between two flushes
   expect([seen[0], calls.serialize]).toEqual([['a', '100', 99], 2])
 })
 
+test.each([
+  [true, { value: 1, timestamp: 0 }],
+  [false, null],
+])('reports an old entry only to a listener that needs it (%s), and a deletion to both', (needsOld, oldEntry) => {
+  const { store } = open(true)
+  store.put('a', { value: 1, timestamp: 0 })
+  store.flush()
+  const changes = []
+  store.onChange((change) => void changes.push(change), needsOld)
+  store.put('a', null)
+  store.put('never stored', null)
+  store.flush()
+  expect(changes).toEqual([{ key: 'a', newEntry: null, oldEntry }])
+})
+
 test('stores whose keys have the same numbers keep their own bytes', () => {
   const stores = ['a', 'b'].map((name) => {
     const key = {

@@ -81,8 +81,12 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
     return () => this.rows.watchers.delete(onRow)
   }
 
-  /** Sets the listener for the changes that the cache flushes. */
-  onChange(listener: (change: StoreChange<LookupKey, E>, record: RecordContext) => MaybePromise<void>): void {
+  /** Sets the listener for the changes that the cache flushes. Without `needsOldEntries`, their old entries are null. */
+  onChange(
+    listener: (change: StoreChange<LookupKey, E>, record: RecordContext) => MaybePromise<void>,
+    needsOldEntries = true,
+  ): void {
+    this.rows.reportsOldRows = needsOldEntries
     this.rows.onChange = ({ key, newRow, oldRow, retained }, record) =>
       listener(
         {

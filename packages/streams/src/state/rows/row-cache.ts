@@ -4,7 +4,7 @@ import type { RecordContext } from '../state-store.ts'
 import type { RowKey, Rows } from './rows.ts'
 import { ValueArena } from './value-arena.ts'
 
-const NO_ROW = -1
+export const NO_ROW = -1
 
 /** All changes to one key since the last flush. */
 export class CachedChange {

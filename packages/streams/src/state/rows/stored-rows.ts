@@ -2,7 +2,7 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import { inOrder, isPromise, type MaybePromise } from '../../maybe-promise.ts'
 import type { RecordContext, StoreContext } from '../state-store.ts'
 import type { Timing } from '../store-usage.ts'
-import { type CachedChange, RowCache } from './row-cache.ts'
+import { type CachedChange, NO_ROW, RowCache } from './row-cache.ts'
 import { fromRowKey, type RowKey, type Rows } from './rows.ts'
 
 /** Reading the clock costs as much as a cached read, so only one call in this many is timed. */
@@ -48,6 +48,8 @@ export class StoredRows {
   readonly timings = { get: noTiming(), put: noTiming(), delete: noTiming() }
   /** Converts an entry that `retain` has kept to its bytes. A store that calls `retain` sets it. */
   serialize: ((entry: unknown) => Uint8Array) | undefined
+  /** If false, `onChange` gets no `oldRow`. */
+  reportsOldRows = false
   readonly #rows: Rows
   readonly #options: StoredRowsOptions
   #cache: RowCache
@@ -163,9 +165,9 @@ export class StoredRows {
     const lastKey = changes.at(-1)!.key
     return inOrder(changes, ({ key, newAddress, oldAddress, record, retained }) => {
       const newRow = cache.rowAt(newAddress)
-      const oldRow = cache.rowAt(oldAddress)
+      const oldRow = this.reportsOldRows ? cache.rowAt(oldAddress) : undefined
       // A key that was created and deleted between two cache flushes was never visible downstream.
-      if (this.#onChange !== undefined && newRow === undefined && oldRow === undefined) return
+      if (this.#onChange !== undefined && newAddress === NO_ROW && oldAddress === NO_ROW) return
       // A write from `init` or from a test belongs to no record, and so has no timestamp.
       return context.runFor(record.timestamp < 0 ? { ...record, timestamp: 0 } : record, () => {
         this.#log(key, newRow ?? null)
@@ -195,8 +197,8 @@ export class StoredRows {
   }
 
   #hold(key: RowKey, row: Uint8Array | null, entry: unknown): void {
-    const { cacheRoom, record } = this.#context!
-    cacheRoom.usedBytes += this.#cache.put(key, row, record, entry)
+    const { cacheRoom, liveRecord } = this.#context!
+    cacheRoom.usedBytes += this.#cache.put(key, row, liveRecord ?? this.#context!.record, entry)
     // A second flush would overtake the first, and log a newer value of a key before an older one.
     if (cacheRoom.usedBytes <= cacheRoom.maxBytes || this.#isEvicting) return
     const flushed = this.flush()
