@@ -73,6 +73,8 @@ const REPLAY_OPTIONS = 'replay bytes batchBytes connections inFlight partitions 
 export async function main(argv: readonly string[]): Promise<number> {
   let exitCode = 0
   const program = new Command('bench').description('Benchmarks of Ottla, optionally compared with Apache Kafka')
+  // Bad arguments exit with 2, because 1 means that a comparison has failed.
+  program.exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))
 
   loadOptions(command(program, 'produce', 'produce throughput, latency and broker cost').option(...TLS)).action(
     (options: ThroughputOptions) => report(options, throughputColumns, (onRound) => benchProduce(options, onRound)),
@@ -379,7 +381,10 @@ function command(program: Command, name: string, description: string, rounds = 3
     .command(name)
     .description(description)
     .option('--bootstrap <host:port>', 'measure a running broker instead of starting one')
-    .option('--peer <program>', 'also run the work on another broker: kafka, or the bin/ottla.js of another build')
+    .option(
+      '--peer <program>',
+      "also run the work on the command's own peer, or else on kafka or another build's bin/ottla.js",
+    )
     .option('--kafka-version <version>', 'the Apache Kafka version to use as the peer', kafkaVersion)
     .option('--rounds <count>', 'rounds per row; the table shows the median', parseRounds, rounds)
     .option('--override <name=value...>', 'settings for the brokers that are started', [])

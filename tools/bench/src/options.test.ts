@@ -10,8 +10,8 @@ test('parses sizes with units', () => {
 
 test('rejects a number that is none, and a run without rounds', () => {
   expect([parseNumber('-1'), parseRounds('5')]).toEqual([-1, 5])
-  expect(() => parseNumber('abc')).toThrow('not a number: abc')
-  expect(() => parseRounds('0')).toThrow('--rounds must be at least 1, not 0')
+  expect(() => parseNumber('abc')).toThrow('Expected a number.')
+  for (const text of ['0', '1.5']) expect(() => parseRounds(text)).toThrow('Expected an integer of at least 1.')
 })
 
 test('reverses the broker order on every round', () => {

@@ -8,6 +8,7 @@ import {
   ottlaBuild,
   ToolError,
 } from '@ottla/rig'
+import { InvalidArgumentError } from 'commander'
 
 /** Options shared by all benchmark commands. */
 export interface CommonOptions {
@@ -78,12 +79,12 @@ export function parseBytes(text: string): number {
 }
 
 export function parseNumber(text: string): number {
-  if (Number.isNaN(Number(text))) throw new ToolError(`not a number: ${text}`)
+  if (Number.isNaN(Number(text))) throw new InvalidArgumentError('Expected a number.')
   return Number(text)
 }
 
 export function parseRounds(text: string): number {
-  if (!(Number(text) >= 1)) throw new ToolError(`--rounds must be at least 1, not ${text}`)
+  if (!/^0*[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Expected an integer of at least 1.')
   return Number(text)
 }
 

@@ -36,6 +36,8 @@ const WARM_UP_SHARE = 2
 const SAMPLE_MS = 40
 /** An engine is idle in a sample if it has used at most one tick of the 10 ms in which Linux counts CPU time. */
 const IDLE_CPU_SECONDS = 0.015
+/** A shorter round has too few of these ticks for a rate. */
+const MEASURED_CPU_SECONDS_MIN = 0.1
 /** The output is read only after this many idle samples, so that the check takes no CPU time from the engine. */
 const IDLE_SAMPLE_COUNT = 3
 const SILENCE_MS_MAX = 60_000
@@ -93,6 +95,7 @@ function computeRates(query: Query, bidCount: number, samples: readonly Sample[]
   const cpuSeconds = samples.at(-1)!.cpuSeconds - samples[0]!.cpuSeconds
   // The last counts wait for the next commit or mini-batch, which says nothing about the engine's speed.
   const seconds = sumSeconds(samples, 'groupsOf' in query.results)
+  if (cpuSeconds < MEASURED_CPU_SECONDS_MIN) return {}
   return { perSecond: count / seconds, perCpuSecond: count / cpuSeconds, cpuMicros: (1e6 * cpuSeconds) / count }
 }
 
