@@ -2,8 +2,8 @@ import type { MaybePromise } from '../maybe-promise.ts'
 import { SerdeKeyValueStore } from './key-value-store.ts'
 import { builderFor, type KeyValueStoreOptions } from './key-value-stores.ts'
 import { LookupCache } from './lookup-cache.ts'
-import { type RowKey, toRowKey } from './rows/rows.ts'
-import type { ChangelogRecord, StoreContext } from './state-store.ts'
+import type { RowKey } from './rows/rows.ts'
+import type { StoreContext } from './state-store.ts'
 import type { StoreBuilder } from './store-builder.ts'
 import type { PutOutcome, TableCache, TableChange, TableStore } from './table-store.ts'
 import { inFormat, type StoreFormat, timestampedForm, type ValueAndTimestamp } from './value-form.ts'
@@ -31,11 +31,6 @@ export class KeyValueTableStore<K, V> extends SerdeKeyValueStore<K, ValueAndTime
     const { isImmutable, sizeOf } = this.valueSerde
     // A store in memory may evict by recency, and must then see every read.
     if (this.isCached && this.isPersistent && isImmutable && sizeOf) this.#lookups = new LookupCache(context.cacheRoom)
-  }
-
-  override restore(record: ChangelogRecord): void {
-    this.#lookups?.invalidate(toRowKey(record.key))
-    super.restore(record)
   }
 
   override close(): void {
@@ -80,6 +75,11 @@ export class KeyValueTableStore<K, V> extends SerdeKeyValueStore<K, ValueAndTime
         }),
       needsOldValues,
     )
+  }
+
+  protected override restoreRow(rowKey: RowKey, row: Uint8Array | null): void {
+    this.#lookups?.invalidate(rowKey)
+    super.restoreRow(rowKey, row)
   }
 
   protected override putRow(rowKey: RowKey, entry: ValueAndTimestamp<V> | null): void {

@@ -81,7 +81,7 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
     return () => this.rows.watchers.delete(onRow)
   }
 
-  /** Sets the listener for the changes that the cache flushes. Without `needsOldEntries`, their old entries are null. */
+  /** Sets the listener for the changes that the cache flushes. If `needsOldEntries` is false, their old entries are null. */
   onChange(
     listener: (change: StoreChange<LookupKey, E>, record: RecordContext) => MaybePromise<void>,
     needsOldEntries = true,
@@ -108,7 +108,7 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
   }
 
   restore({ key, value, timestamp, headers }: ChangelogRecord): void {
-    this.rows.restore(toRowKey(key), value === null ? null : this.#form.fromLogged(value, timestamp ?? -1, headers))
+    this.restoreRow(toRowKey(key), value === null ? null : this.#form.fromLogged(value, timestamp ?? -1, headers))
   }
 
   usage(): StoreUsage {
@@ -170,6 +170,10 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
     if (canRetain && this.rows.retain(this.rows.findChange(rowKey), entry)) return
     const row = entry === null ? null : this.#form.toRow(entry, this.topic)
     this.rows.put(rowKey, row, canRetain && row !== null ? entry : undefined)
+  }
+
+  protected restoreRow(rowKey: RowKey, row: Uint8Array | null): void {
+    this.rows.restore(rowKey, row)
   }
 
   protected entryOf(row: Uint8Array): E

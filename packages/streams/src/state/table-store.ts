@@ -38,6 +38,6 @@ export interface TableStore<K, V> extends StateStore {
   lookUp?(key: K): ValueAndTimestamp<V> | null
   readAt?(key: K, timestamp: number): ValueAndTimestamp<V> | null
   write(key: K, value: V | null, timestamp: number): PutOutcome
-  /** Sets the listener for the changes that the cache flushes. Without `needsOldValues`, their old values are null. */
+  /** Sets the listener for the changes that the cache flushes. If `needsOldValues` is false, their old values are null. */
   whenSentOn(listener: (change: TableChange<K, V>) => MaybePromise<void>, needsOldValues?: boolean): void
 }
