@@ -253,12 +253,20 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--partitions <count>', 'idle partitions, of which 1,000 are promoted', parseNumber, 10_000)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(linksParts).default(linksParts))
     .action((options: LinksOptions) => report(options, linksColumns, (onRound) => benchLinks(options, onRound)))
-  command(program, 'streams', 'Streams applications: map, count, windows, join and restore; the peer is kafka-streams')
+  command(
+    program,
+    'streams',
+    'Streams applications: map, count, windows, join and restore; the peer is kafka-streams or another build',
+  )
     .option('--records <count>', '100-byte records that each application processes', parseNumber, 3_000_000)
     .option('--keys <count>', 'keys in the store that is written and restored', parseNumber, 1_000_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: StreamsOptions) => report(options, streamsColumns, (onRound) => benchStreams(options, onRound)))
-  command(program, 'sql', 'the SQL server: Nexmark-style queries, lookups, startup and idle cost; the peer is flink')
+  command(
+    program,
+    'sql',
+    'the SQL server: Nexmark-style queries, lookups, startup and idle cost; the peer is flink or another build',
+  )
     .option(
       '--records <count>',
       'bids that are measured; slow queries read a half or a quarter',

@@ -5,7 +5,7 @@ test('parses sizes with units', () => {
   expect(parseBytes('1500')).toBe(1500)
   expect(parseBytes('64KB')).toBe(64_000)
   expect(parseBytes('1.5g')).toBe(1_500_000_000)
-  expect(() => parseBytes('a lot')).toThrow('not a number of bytes')
+  expect(() => parseBytes('a lot')).toThrow('Expected a size such as')
 })
 
 test('rejects a number that is none, and a run without rounds', () => {

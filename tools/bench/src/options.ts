@@ -1,4 +1,5 @@
-import { resolve } from 'node:path'
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import {
   apacheKafka,
   type BrokerProgram,
@@ -49,6 +50,20 @@ export async function brokersOf(options: CommonOptions): Promise<(BrokerProgram 
   return [own, options.peer === 'kafka' ? await apacheKafka(options.kafkaVersion) : ottlaBuild(resolve(options.peer))]
 }
 
+/** Returns the directory of the checkout that `--peer` names. */
+export function checkoutOf(peer: string, expected = 'a built checkout of Ottla'): string {
+  const checkout = resolve(peer).replace(/\/apps\/cli\/bin\/ottla\.js$/, '')
+  if (existsSync(join(checkout, 'apps/cli/dist'))) return checkout
+  throw new ToolError(`--peer must be ${expected}, but ${checkout} has no apps/cli/dist`)
+}
+
+/** Like `checkoutOf`, for a command that has a peer of its own, and can also run without any. */
+export function otherCheckoutOf({ peer }: CommonOptions, ownPeer: string): string | undefined {
+  return peer === undefined || peer === ownPeer
+    ? undefined
+    : checkoutOf(peer, `${ownPeer} or a built checkout of Ottla`)
+}
+
 export function programsOf(brokers: readonly (BrokerProgram | BrokerTarget)[]): BrokerProgram[] {
   return brokers.map((broker) => {
     if ('bootstrap' in broker) throw new ToolError('this command starts brokers itself and takes no --bootstrap')
@@ -72,7 +87,7 @@ export function parentFolderOf({ folder }: CommonOptions): { parentFolder?: stri
 /** Parses a size such as `1500`, `64KB` or `1GB`. Units are decimal. */
 export function parseBytes(text: string): number {
   const match = /^(\d+(?:\.\d+)?)\s*(K|M|G)?B?$/i.exec(text)
-  if (match === null) throw new ToolError(`not a number of bytes: ${text} (1500, 64KB, 1GB)`)
+  if (match === null) throw new InvalidArgumentError('Expected a size such as 1500, 64KB or 1GB.')
   const factors = { K: 1e3, M: 1e6, G: 1e9 } as const
   const unit = match[2]?.toUpperCase() as keyof typeof factors | undefined
   return Number(match[1]) * (unit === undefined ? 1 : factors[unit])

@@ -1,7 +1,6 @@
-import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { lastLines, runProgram, ToolError, workspaceFolder } from '@ottla/rig'
-import { inTurn } from './options.ts'
+import { checkoutOf, inTurn } from './options.ts'
 import type { Round } from './report.ts'
 import { median } from './statistics.ts'
 
@@ -13,42 +12,39 @@ export interface RegressOptions {
 
 interface Part {
   readonly args: readonly string[]
+  /** The rows to run, if not all. */
+  readonly only?: readonly string[]
   /** The cost that is compared. */
   readonly measure: string
-  /** The contestant that counts, if each build runs its own benchmark. Otherwise this build's benchmark runs both brokers. */
+  /** Whether the rounds are so short that it takes more of them. */
+  readonly isShort?: true
+  /** The contestant that counts, if each build runs its own benchmark. Otherwise this build's benchmark runs both builds. */
   readonly contestant?: string
 }
 
 const parts: Readonly<Record<string, Part>> = {
-  startup: { args: ['startup'], measure: 'readyMs' },
+  startup: { args: ['startup', '--topics', '10'], measure: 'readyMs', isShort: true },
   broker: {
-    args: ['duel', '--warm-up-seconds', '2', '--only', '1kb-in', '100b-in', 'lz4-in', '1kb-out', '100-clients'],
+    args: ['duel', '--scale', '0.5', '--warm-up-seconds', '2'],
+    only: ['1kb-in', '100b-in', 'lz4-in', '1kb-out', '100-clients'],
     measure: 'cpuMs',
+    isShort: true,
   },
   client: {
-    args: ['client', '--seconds', '1', '--clients', 'none', '--only', '100 B'],
+    args: ['client', '--seconds', '1', '--clients', 'none'],
+    only: ['100 B'],
     measure: 'cpuPerMillion',
     contestant: 'ottla',
   },
   streams: {
-    args: ['streams', '--records', '1000000', '--only', 'filter, exactly', 'count by key', 'windowed count, exactly'],
+    args: ['streams', '--records', '1000000'],
+    only: ['filter, exactly', 'count by key', 'windowed count, exactly'],
     measure: 'cpuPerMillion',
-    contestant: '@ottla/streams',
   },
   sql: {
-    args: [
-      'sql',
-      '--records',
-      '500000',
-      '--no-hand-written',
-      '--only',
-      'projection',
-      'grouped',
-      'window',
-      'stream-stream',
-    ],
+    args: ['sql', '--records', '300000', '--no-hand-written'],
+    only: ['projection', 'grouped', 'window', 'stream-stream'],
     measure: 'cpuMicros',
-    contestant: 'ottla-sql',
   },
 }
 
@@ -68,9 +64,7 @@ export function judge(own: readonly number[], peer: readonly number[]) {
 
 /** Runs the headline rows on this build and on another. Returns whether no row has lost more than its noise. */
 export async function benchRegress(options: RegressOptions, print: (line: string) => void): Promise<boolean> {
-  const peer = resolve(options.peer).replace(/\/apps\/cli\/bin\/ottla\.js$/, '')
-  if (!existsSync(join(peer, BENCH)))
-    throw new ToolError(`--peer must be a built checkout of Ottla, but ${peer} has no ${BENCH}`)
+  const peer = checkoutOf(options.peer)
   if (!(options.rounds >= 2)) throw new ToolError('--rounds must be at least 2, to show the noise')
   let isKept = true
   for (const name of options.only ?? regressParts) {
@@ -87,17 +81,12 @@ export async function benchRegress(options: RegressOptions, print: (line: string
   return isKept
 }
 
-async function runPart(
-  { args, contestant }: Part,
-  peer: string,
-  count: number,
-): Promise<[own: Round[], peer: Round[]]> {
+async function runPart(part: Part, peer: string, count: number): Promise<[own: Round[], peer: Round[]]> {
+  const { only, isShort, contestant } = part
+  const args = only === undefined ? part.args : [...part.args, '--only', ...only]
   if (contestant === undefined) {
-    const all = await runBench(
-      workspaceFolder(),
-      [...args, '--peer', join(peer, 'apps/cli/bin/ottla.js')],
-      2 * count + 1,
-    )
+    const withPeer = [...args, '--peer', join(peer, 'apps/cli/bin/ottla.js')]
+    const all = await runBench(workspaceFolder(), withPeer, isShort ? 2 * count + 1 : count)
     const rounds = all.filter(({ broker }) => broker !== 'node')
     const isOwn = ({ broker }: Round) => broker === rounds[0]!.broker
     return [rounds.filter(isOwn), rounds.filter((round) => !isOwn(round))]

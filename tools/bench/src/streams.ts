@@ -12,7 +12,7 @@ import {
   ToolError,
   workspaceFolder,
 } from '@ottla/rig'
-import { type CommonOptions, inTurn, parentFolderOf, settingsOf } from './options.ts'
+import { type CommonOptions, inTurn, otherCheckoutOf, parentFolderOf, settingsOf } from './options.ts'
 import type { Column, Measures, Round } from './report.ts'
 
 export interface StreamsOptions extends CommonOptions {
@@ -57,6 +57,7 @@ const rows: readonly Row[] = [
   { name: 'new keys on disk, then restore', work: 'table' },
 ]
 
+const DRIVERS = 'tools/bench/drivers'
 const PARTITION_COUNT = 4
 /** The number of distinct keys in the `records` topic, which is also the size of the joined table. */
 const HOT_KEY_COUNT = 10_000
@@ -74,7 +75,7 @@ export async function benchStreams(options: StreamsOptions, onRound: (round: Rou
   try {
     const client = await connect({ bootstrapServers: broker.bootstrap })
     try {
-      await writeInput(client, options)
+      await writeInput(client, options.records, chosen.some(({ work }) => work === 'table') ? options.keys : 0)
       for (let round = 0; round < options.rounds; round++) {
         for (const row of chosen) {
           for (const library of inTurn(libraries, round))
@@ -89,13 +90,19 @@ export async function benchStreams(options: StreamsOptions, onRound: (round: Rou
   }
 }
 
-async function librariesOf({ bootstrap, peer, kafkaVersion }: StreamsOptions): Promise<Library[]> {
-  if (bootstrap !== undefined || (peer ?? 'kafka-streams') !== 'kafka-streams')
-    throw new ToolError('streams starts its own broker, and its only peer is kafka-streams')
+async function librariesOf(options: StreamsOptions): Promise<Library[]> {
+  const { bootstrap, peer, kafkaVersion } = options
+  if (bootstrap !== undefined) throw new ToolError('streams starts its own broker and takes no --bootstrap')
+  const checkout = otherCheckoutOf(options, 'kafka-streams')
   await compile('packages/streams')
-  const drivers = join(workspaceFolder(), 'tools/bench/drivers')
+  const drivers = join(workspaceFolder(), DRIVERS)
   const own: Library = { name: '@ottla/streams', command: [process.execPath, join(drivers, 'streams.mjs')] }
   if (peer === undefined) return [own]
+  if (checkout !== undefined)
+    return [
+      own,
+      { name: `${own.name} of ${checkout}`, command: [process.execPath, join(checkout, DRIVERS, 'streams.mjs')] },
+    ]
   const [{ java }, jars] = [await findJava(), await kafkaStreamsTestJars(kafkaVersion)]
   const command = [java, '-Xmx1G', '-cp', join(jars, '*'), join(drivers, 'StreamsBench.java')] as const
   return [own, { name: `kafka-streams ${kafkaVersion}`, command }]
@@ -105,7 +112,7 @@ async function librariesOf({ bootstrap, peer, kafkaVersion }: StreamsOptions): P
  * Writes the input topics. The table's records have the earliest timestamps, so both libraries process them before the
  * join input.
  */
-async function writeInput(client: Client, { records, keys }: StreamsOptions): Promise<void> {
+async function writeInput(client: Client, records: number, keys: number): Promise<void> {
   const producer = client.producer()
   let timeMs = Date.now() - (HOT_KEY_COUNT + records + keys) / RECORDS_PER_MS - 1000
   const fill = async (name: string, count: number, keyCount: number) => {

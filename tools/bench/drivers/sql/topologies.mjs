@@ -2,7 +2,8 @@
 import { int64, json } from '@ottla/client'
 import { JoinWindows, KafkaStreams, StreamsBuilder, TimeWindows } from '@ottla/streams'
 
-const [query, bootstrapServers, stateDir, run, commitMs] = process.argv.slice(2)
+const [query, bootstrapServers, stateDir, run, intervals] = process.argv.slice(2)
+const { commitIntervalMs, sessionTimeoutMs } = JSON.parse(intervals)
 
 const builder = new StreamsBuilder({ defaults: { key: int64(), value: json() } })
 const stream = (source) => builder.stream(`${run}-${source}`)
@@ -67,7 +68,8 @@ const app = new KafkaStreams(builder.build(), {
   applicationId: run,
   bootstrapServers,
   stateDir,
-  commitIntervalMs: Number(commitMs),
+  commitIntervalMs,
+  consumer: { sessionTimeoutMs },
 })
 process.on('SIGTERM', () => void app.close())
 await app.start()

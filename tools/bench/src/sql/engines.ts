@@ -6,7 +6,13 @@ import { type Query, sourceColumns } from './queries.ts'
 export interface Engine {
   readonly name: string
   /** Starts a query that reads the topics `RUN-SOURCE` from their beginning, and writes to `RUN-out`. */
-  start(query: Query, run: string): Promise<RunningQuery>
+  start(query: Query, run: string, intervals: Intervals): Promise<RunningQuery>
+}
+
+export interface Intervals {
+  readonly commitIntervalMs: number
+  /** Applies to the engines that join a consumer group. */
+  readonly sessionTimeoutMs: number
 }
 
 export interface RunningQuery {
@@ -21,15 +27,18 @@ export interface EngineSetup {
 }
 
 export const SERVER_NAME = 'ottla-sql'
-/** The SQL server's default. The other engines commit or checkpoint at the same interval. */
-export const COMMIT_INTERVAL_MS = 2000
 
 export function driverPathOf(name: string): string {
   return join(workspaceFolder(), 'tools/bench/drivers/sql', name)
 }
 
 /** Starts the SQL server of a new service. `row` names its CPU profile. */
-export function startServer(setup: EngineSetup, run: string, row: string): Promise<SqlProcess> {
+export function startServer(
+  setup: EngineSetup,
+  run: string,
+  row: string,
+  { intervals, checkout }: { readonly intervals?: Intervals; readonly checkout?: string | undefined } = {},
+): Promise<SqlProcess> {
   const settings = {
     'bootstrap.servers': setup.broker.bootstrap,
     'ksql.service.id': `${run}-`,
@@ -37,8 +46,13 @@ export function startServer(setup: EngineSetup, run: string, row: string): Promi
     'ksql.streams.auto.offset.reset': 'earliest',
     // This corresponds to the mini-batches that Flink is given.
     'ksql.preaggregate.max.keys': '50000',
+    ...(intervals && {
+      'ksql.streams.commit.interval.ms': intervals.commitIntervalMs,
+      'ksql.streams.session.timeout.ms': intervals.sessionTimeoutMs,
+    }),
   }
-  return SqlProcess.start(settings, listProfileFlags(setup, `sql ${row}`))
+  const flags = listProfileFlags(setup, `${checkout === undefined ? 'sql' : 'peer'} ${row}`)
+  return SqlProcess.start(settings, flags, checkout && join(checkout, 'apps/sql-server/bin/ottla-sql.js'))
 }
 
 export function declareSource(source: Source, run: string): string {
@@ -53,11 +67,12 @@ export function declareQuery({ results, ksql }: Query, name: string, topic: stri
     WITH (KAFKA_TOPIC='${topic}', PARTITIONS=${PARTITION_COUNT}) AS ${ksql};`
 }
 
-export function createServerEngine(setup: EngineSetup): Engine {
+/** Describes the SQL server of this workspace, or of another checkout. */
+export function createServerEngine(setup: EngineSetup, checkout?: string): Engine {
   return {
-    name: SERVER_NAME,
-    async start(query, run) {
-      const server = await startServer(setup, run, query.name)
+    name: checkout === undefined ? SERVER_NAME : `${SERVER_NAME} of ${checkout}`,
+    async start(query, run, intervals) {
+      const server = await startServer(setup, run, query.name, { intervals, checkout })
       const sources = query.sources.map((source) => declareSource(source, run))
       await server.execute([...sources, declareQuery(query, 'results', `${run}-out`)].join('\n'))
       return { process: server.process, stop: () => server.process.stop() }
@@ -70,12 +85,12 @@ export async function createHandWrittenEngine(setup: EngineSetup): Promise<Engin
   const name = '@ottla/streams'
   return {
     name,
-    async start(query, run) {
+    async start(query, run, intervals) {
       const stateDir = join(setup.broker.folder, `${run}-state`)
       const app = new AppProcess(name, process.execPath, [
         ...listProfileFlags(setup, `streams ${query.name}`),
         driverPathOf('topologies.mjs'),
-        ...[query.name, setup.broker.bootstrap, stateDir, run, String(COMMIT_INTERVAL_MS)],
+        ...[query.name, setup.broker.bootstrap, stateDir, run, JSON.stringify(intervals)],
       ])
       return { process: app, stop: () => app.stop() }
     },

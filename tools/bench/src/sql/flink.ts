@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { AppProcess, type BrokerProcess, findJava, flinkJars } from '@ottla/rig'
-import { COMMIT_INTERVAL_MS, driverPathOf, type Engine } from './engines.ts'
+import { driverPathOf, type Engine } from './engines.ts'
 import type { Source } from './input.ts'
 import { type Query, sourceColumns } from './queries.ts'
 
@@ -37,8 +37,9 @@ export async function startFlink(
   return {
     name,
     process: app,
-    async start(query, run) {
-      const settings = Object.entries(chooseSettings(query, backend, join(broker.folder, `${run}-state`)))
+    async start(query, run, { commitIntervalMs }) {
+      const stateDir = join(broker.folder, `${run}-state`)
+      const settings = Object.entries(chooseSettings(query, backend, stateDir, commitIntervalMs))
       const script = [
         settings.map((setting) => setting.join('=')).join('\n'),
         ...query.sources.map((source) => declareSource(source, query, run, broker.bootstrap)),
@@ -51,14 +52,19 @@ export async function startFlink(
   }
 }
 
-function chooseSettings({ results, usesEventTime }: Query, backend: string, stateDir: string): Options {
+function chooseSettings(
+  { results, usesEventTime }: Query,
+  backend: string,
+  stateDir: string,
+  commitIntervalMs: number,
+): Options {
   return {
     'parallelism.default': '1',
     'pipeline.object-reuse': 'true',
     'state.backend.type': backend,
     'execution.checkpointing.incremental': String(backend === 'rocksdb'),
     'execution.checkpointing.mode': 'AT_LEAST_ONCE',
-    'execution.checkpointing.interval': `${COMMIT_INTERVAL_MS} ms`,
+    'execution.checkpointing.interval': `${commitIntervalMs} ms`,
     'execution.checkpointing.dir': pathToFileURL(stateDir).href,
     'restart-strategy.type': 'none',
     'table.local-time-zone': 'UTC',
@@ -70,7 +76,7 @@ function chooseSettings({ results, usesEventTime }: Query, backend: string, stat
     ...('groupsOf' in results &&
       !usesEventTime && {
         'table.exec.mini-batch.enabled': 'true',
-        'table.exec.mini-batch.allow-latency': `${COMMIT_INTERVAL_MS} ms`,
+        'table.exec.mini-batch.allow-latency': `${commitIntervalMs} ms`,
         'table.exec.mini-batch.size': '1000000',
       }),
   }

@@ -1,6 +1,6 @@
 import { connect } from '@ottla/client'
 import { type AppProcess, BrokerProcess, ottla, SqlProcess, ToolError } from '@ottla/rig'
-import { type CommonOptions, parentFolderOf, settingsOf } from '../options.ts'
+import { type CommonOptions, otherCheckoutOf, parentFolderOf, settingsOf } from '../options.ts'
 import type { Column, Round } from '../report.ts'
 import { createHandWrittenEngine, createServerEngine, SERVER_NAME } from './engines.ts'
 import { type FlinkVersions, startFlink } from './flink.ts'
@@ -29,8 +29,8 @@ export const sqlColumns: readonly Column[] = [
 
 /** Runs the same queries on the SQL server, as hand-written topologies and on Flink SQL, against one Ottla broker. */
 export async function benchSql(options: SqlOptions, onRound: (round: Round) => void): Promise<void> {
-  if (options.bootstrap !== undefined || (options.peer ?? 'flink') !== 'flink')
-    throw new ToolError('sql starts its own broker, and its only peer is flink')
+  if (options.bootstrap !== undefined) throw new ToolError('sql starts its own broker and takes no --bootstrap')
+  const checkout = otherCheckoutOf(options, 'flink')
   if (!(options.records >= 1000 && options.records <= 100e6))
     throw new ToolError(`--records must be a number from 1000 to 100000000, not ${options.records}`)
   const rows = [...queries, ...serverRows]
@@ -45,7 +45,7 @@ export async function benchSql(options: SqlOptions, onRound: (round: Round) => v
     const client = await connect({ bootstrapServers: broker.bootstrap })
     try {
       const stage = { broker, client, input: new Input(client), profile: options.profile }
-      await compareEngines(stage, options, onRound)
+      await compareEngines(stage, checkout, options, onRound)
       for (let round = 0; round < options.rounds; round++) {
         for (const { name, measure } of choose(serverRows, options))
           onRound({ row: name, broker: SERVER_NAME, measures: await measure(stage, name, options.seconds) })
@@ -58,14 +58,20 @@ export async function benchSql(options: SqlOptions, onRound: (round: Round) => v
   }
 }
 
-async function compareEngines(stage: Stage, options: SqlOptions, onRound: (round: Round) => void): Promise<void> {
+async function compareEngines(
+  stage: Stage,
+  checkout: string | undefined,
+  options: SqlOptions,
+  onRound: (round: Round) => void,
+): Promise<void> {
   const chosen = choose(queries, options)
   if (chosen.length === 0) return
   const engines = [createServerEngine(stage)]
   if (options.handWritten) engines.push(await createHandWrittenEngine(stage))
+  if (checkout !== undefined) engines.push(createServerEngine(stage, checkout))
   const jvms: AppProcess[] = []
   try {
-    for (const backend of options.peer === undefined ? [] : (['hashmap', 'rocksdb'] as const)) {
+    for (const backend of options.peer === 'flink' ? (['hashmap', 'rocksdb'] as const) : []) {
       const flink = await startFlink(stage.broker, options, backend)
       jvms.push(flink.process)
       engines.push(flink)

@@ -7,7 +7,7 @@ import { countAuctions, createAuction, createBid, createPerson, type Part, PERSO
 export const PARTITION_COUNT = 4
 /** The input is encoded in slices of this many bids. A slice has one batch for each partition. */
 export const BIDS_PER_SLICE = 5000
-/** Slices beyond this size are encoded again for each run. */
+/** Slices beyond this size are encoded again for each query. */
 const KEPT_BYTES_MAX = 2 * 1024 ** 3
 
 /** `bids` is keyed by auction. `bids_by_bidder` has the same bids, partitioned like `persons`. */
@@ -46,8 +46,8 @@ export class Input {
   }
 
   /** Writes `bidCount` bids, or the auctions for them, to the topics `RUN-SOURCE`. Persons belong to part 0. */
-  async write(run: string, sources: readonly Source[], part: Part, bidCount: number): Promise<void> {
-    if (part === 0 && sources.includes('persons')) await this.writePersons(`${run}-persons`)
+  async write(runs: readonly string[], sources: readonly Source[], part: Part, bidCount: number): Promise<void> {
+    if (part === 0 && sources.includes('persons')) for (const run of runs) await this.writePersons(`${run}-persons`)
     for (let first = 0; first < bidCount; first += BIDS_PER_SLICE) {
       const end = Math.min(bidCount, first + BIDS_PER_SLICE)
       for (const source of sources.filter((each) => each !== 'persons')) {
@@ -55,7 +55,8 @@ export class Input {
           source === 'auctions'
             ? createRange(countAuctions(first), countAuctions(end), (index) => createAuction(part, index))
             : createRange(first, end, (index) => createBid(part, index))
-        await this.#send(`${run}-${source}`, this.#encodeOnce(source, `${part} ${first} ${end}`, create))
+        const slice = this.#encodeOnce(source, `${part} ${first} ${end}`, create)
+        for (const run of runs) await this.#send(`${run}-${source}`, slice)
       }
     }
   }
@@ -64,7 +65,7 @@ export class Input {
    * Writes a record with a later time to each partition, so that Flink's watermark passes all bids of the part. The
    * records have negative keys that differ between the sources, so they join with nothing.
    */
-  async advanceTime(run: string, sources: readonly Source[], part: Part, bidCount: number): Promise<void> {
+  async advanceTime(runs: readonly string[], sources: readonly Source[], part: Part, bidCount: number): Promise<void> {
     for (const [position, source] of sources.entries()) {
       const timeMs = source === 'persons' ? Date.now() : timeOf(part, bidCount) + 60_000
       const events = Array.from({ length: PARTITION_COUNT }, (_, partition) => {
@@ -72,7 +73,7 @@ export class Input {
         while (partitionForKey(encodeKey(key), PARTITION_COUNT) !== partition) key -= 1
         return { [keyColumns[source]]: key, date_time: timeMs }
       })
-      await this.#send(`${run}-${source}`, encodeSlice(source, events))
+      for (const run of runs) await this.#send(`${run}-${source}`, encodeSlice(source, events))
     }
   }
 

@@ -102,7 +102,7 @@ export const queries: readonly Query[] = [
   },
   {
     name: 'stream-table join',
-    share: 0.5,
+    share: 0.25,
     sources: ['persons', 'bids_by_bidder'],
     results: {
       resultOf: ({ bidder, id, auction, price }) => {

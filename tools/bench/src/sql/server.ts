@@ -145,7 +145,7 @@ async function measureReady(stage: Stage, name: string): Promise<Measures> {
 async function measureIdle(stage: Stage, name: string, seconds: number): Promise<Measures> {
   const run = createRunName()
   await stage.input.createTopics([`${run}-bids`])
-  await stage.input.write(run, ['bids'], 0, BIDS_PER_SLICE / 5)
+  await stage.input.write([run], ['bids'], 0, BIDS_PER_SLICE / 5)
   const server = await startServer(stage, run, name)
   const kinds = queries.filter((query) => query.name === 'filter' || query.name === 'grouped count')
   const topics = Array.from({ length: IDLE_QUERY_COUNT }, (_, index) => `${run}-out-${index}`)
