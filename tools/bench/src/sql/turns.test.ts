@@ -61,5 +61,5 @@ test('names the engine that wrote a wrong result', async () => {
 test('fails if an engine has exited', async () => {
   const { app, timed } = await startEngine(() => 1)
   await app.kill()
-  await expect(takeTurns([timed.turns(async () => undefined)])).rejects.toThrow('the engine exited unexpectedly')
+  await expect(takeTurns([timed.turns(async () => undefined)])).rejects.toThrow('exited unexpectedly with SIGKILL')
 })

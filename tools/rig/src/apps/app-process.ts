@@ -40,7 +40,9 @@ export class AppProcess {
   }
 
   requireAlive(): void {
-    if (this.#hasExited) throw new Error(`${this.name} exited unexpectedly:\n${lastLines(this.output, 30)}`)
+    if (!this.#hasExited) return
+    const { exitCode, signalCode } = this.#child
+    throw new Error(`${this.name} exited unexpectedly with ${exitCode ?? signalCode}:\n${lastLines(this.output, 30)}`)
   }
 
   /** Waits until the process's output matches the pattern. */
