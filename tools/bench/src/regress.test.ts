@@ -12,6 +12,10 @@ test.each([
   expect(judge(costs, [100, 100, 100]).hasLost).toBe(hasLost)
 })
 
+test('does not let one disturbed round among five hide a loss', () => {
+  expect(judge([125, 126, 124, 125, 125], [100, 100, 100, 300, 100]).hasLost).toBe(true)
+})
+
 test('rejects a peer that is not a checkout', async () => {
   await expect(benchRegress({ peer: 'kafka', rounds: 3 }, () => {})).rejects.toThrow('must be a built checkout')
 })

@@ -54,11 +54,15 @@ export const regressParts = Object.keys(parts)
 const NOISE_MIN = 0.1
 const BENCH = 'tools/bench/bin/bench.js'
 
-/** Compares two builds' costs of a row. The noise is half the range of the rounds' ratios. */
+/**
+ * Compares two builds' costs of a row. The noise is half the range of the rounds' ratios. With five rounds or more, that
+ * leaves out the highest and the lowest, because one disturbed round would otherwise hide any loss.
+ */
 export function judge(own: readonly number[], peer: readonly number[]) {
   const ratios = own.map((cost, round) => peer[round]! / cost)
   const ratio = median(ratios)
-  const noise = Math.max(NOISE_MIN, (Math.max(...ratios) - Math.min(...ratios)) / 2)
+  const usual = ratios.length < 5 ? ratios : ratios.toSorted((a, b) => a - b).slice(1, -1)
+  const noise = Math.max(NOISE_MIN, (Math.max(...usual) - Math.min(...usual)) / 2)
   return { ratio, noise, hasLost: !(ratio >= 1 - noise) }
 }
 
