@@ -47,6 +47,7 @@ import {
   brokersOf,
   type CommonOptions,
   parseBytes,
+  parseFolder,
   parseNumber,
   parseRounds,
   type ThroughputOptions,
@@ -256,7 +257,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   command(
     program,
     'streams',
-    'Streams applications: map, count, windows, join and restore; the peer is kafka-streams or another build',
+    'Streams applications: map, count, windows, join and restore; the peer is kafka-streams or a built checkout',
   )
     .option('--records <count>', '100-byte records that each application processes', parseNumber, 3_000_000)
     .option('--keys <count>', 'keys in the store that is written and restored', parseNumber, 1_000_000)
@@ -265,7 +266,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   command(
     program,
     'sql',
-    'the SQL server: Nexmark-style queries, lookups, startup and idle cost; the peer is flink or another build',
+    'the SQL server: Nexmark-style queries, lookups, startup and idle cost; the peer is flink or a built checkout',
   )
     .option(
       '--records <count>',
@@ -357,7 +358,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .requiredOption('--peer <path>', 'a built checkout of the other build, or its bin/ottla.js')
     .option(
       '--rounds <count>',
-      "rounds per row; the broker's short rows get twice as many, and one more",
+      'rounds per row; the short rows of startup and broker get twice as many, and one more',
       parseRounds,
       3,
     )
@@ -391,12 +392,12 @@ function command(program: Command, name: string, description: string, rounds = 3
     .option('--bootstrap <host:port>', 'measure a running broker instead of starting one')
     .option(
       '--peer <program>',
-      "also run the work on the command's own peer, or else on kafka or another build's bin/ottla.js",
+      "also run the work on the peer named above; if none is, on kafka or another build's apps/cli/bin/ottla.js",
     )
     .option('--kafka-version <version>', 'the Apache Kafka version to use as the peer', kafkaVersion)
     .option('--rounds <count>', 'rounds per row; the table shows the median', parseRounds, rounds)
     .option('--override <name=value...>', 'settings for the brokers that are started', [])
-    .option('--folder <path>', 'parent directory for the data of started brokers, which selects the disk')
+    .option('--folder <path>', 'parent directory for the data of started brokers, which selects the disk', parseFolder)
     .option('--json', 'print every round and the summary as JSON')
 }
 

@@ -1,11 +1,20 @@
 import { expect, test } from 'vitest'
-import { inTurn, parseBytes, parseNumber, parseRounds } from './options.ts'
+import { checkoutOf, inTurn, parseBytes, parseFolder, parseNumber, parseRounds } from './options.ts'
 
 test('parses sizes with units', () => {
   expect(parseBytes('1500')).toBe(1500)
   expect(parseBytes('64KB')).toBe(64_000)
   expect(parseBytes('1.5g')).toBe(1_500_000_000)
   expect(() => parseBytes('a lot')).toThrow('Expected a size such as')
+})
+
+test('says why a directory cannot be used', () => {
+  const here = import.meta.dirname
+  expect(() => checkoutOf(`${here}/missing`)).toThrow('missing does not exist')
+  expect(() => checkoutOf(here)).toThrow('has no apps/cli')
+  expect(parseFolder(here)).toBe(here)
+  expect(() => parseFolder(`${here}/missing`)).toThrow('Expected an existing directory')
+  expect(() => parseFolder(`${here}/options.ts`)).toThrow('Expected an existing directory')
 })
 
 test('rejects a number that is none, and a run without rounds', () => {

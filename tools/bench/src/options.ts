@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import {
   apacheKafka,
@@ -54,7 +54,9 @@ export async function brokersOf(options: CommonOptions): Promise<(BrokerProgram 
 export function checkoutOf(peer: string, expected = 'a built checkout of Ottla'): string {
   const checkout = resolve(peer).replace(/\/apps\/cli\/bin\/ottla\.js$/, '')
   if (existsSync(join(checkout, 'apps/cli/dist'))) return checkout
-  throw new ToolError(`--peer must be ${expected}, but ${checkout} has no apps/cli/dist`)
+  let problem = 'is not built. Run pnpm install and pnpm build there.'
+  if (!existsSync(join(checkout, 'apps/cli'))) problem = existsSync(checkout) ? 'has no apps/cli' : 'does not exist'
+  throw new ToolError(`--peer must be ${expected}, but ${checkout} ${problem}`)
 }
 
 /** Like `checkoutOf`, for a command that has a peer of its own, and can also run without any. */
@@ -91,6 +93,11 @@ export function parseBytes(text: string): number {
   const factors = { K: 1e3, M: 1e6, G: 1e9 } as const
   const unit = match[2]?.toUpperCase() as keyof typeof factors | undefined
   return Number(match[1]) * (unit === undefined ? 1 : factors[unit])
+}
+
+export function parseFolder(path: string): string {
+  if (existsSync(path) && statSync(path).isDirectory()) return path
+  throw new InvalidArgumentError('Expected an existing directory.')
 }
 
 export function parseNumber(text: string): number {

@@ -68,7 +68,10 @@ const ROW_MS_MAX = 600_000
 /** Runs the same topologies on Ottla Streams and Kafka Streams, against one Ottla broker. */
 export async function benchStreams(options: StreamsOptions, onRound: (round: Round) => void): Promise<void> {
   const chosen = rows.filter(({ name }) => options.only?.some((part) => name.includes(part)) ?? true)
-  if (chosen.length === 0) throw new ToolError(`--only: the rows are ${rows.map(({ name }) => name).join('; ')}`)
+  if (chosen.length === 0)
+    throw new ToolError(
+      `--only ${options.only?.join(' ')} matches no row. The rows are ${rows.map(({ name }) => name).join('; ')}`,
+    )
   const libraries = await librariesOf(options)
   const settings = { 'group.initial.rebalance.delay.ms': '0', ...settingsOf(options) }
   const broker = await BrokerProcess.launch(ottla(), { settings, ...parentFolderOf(options) })

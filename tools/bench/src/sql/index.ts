@@ -36,7 +36,7 @@ export async function benchSql(options: SqlOptions, onRound: (round: Round) => v
   const rows = [...queries, ...serverRows]
   const unknown = options.only?.find((part) => !rows.some(({ name }) => name.includes(part)))
   if (unknown !== undefined)
-    throw new ToolError(`--only ${unknown}: the rows are ${rows.map(({ name }) => name).join('; ')}`)
+    throw new ToolError(`--only ${unknown} matches no row. The rows are ${rows.map(({ name }) => name).join('; ')}`)
   await SqlProcess.build()
   // The input's timestamps are older than the default retention.
   const settings = { 'group.initial.rebalance.delay.ms': '0', 'log.retention.ms': '-1', ...settingsOf(options) }
