@@ -1,23 +1,25 @@
 import { readFileSync } from 'node:fs'
+import type { Client } from '@ottla/client'
 import { AppProcess } from '@ottla/rig'
 import { expect, onTestFinished, test } from 'vitest'
+import type { OutputCheck } from './output-check.ts'
 import { TimedQuery, takeTurns } from './turns.ts'
 
 const onLinux = test.runIf(process.platform === 'linux')
-const isSuspended = (app) => /^State:\s+T/m.test(readFileSync(`/proc/${app.pid}/status`, 'utf8'))
+const isSuspended = (app: AppProcess) => /^State:\s+T/m.test(readFileSync(`/proc/${app.pid}/status`, 'utf8'))
 
 /** Starts an idle engine whose output topic has as many records as `countOutput` returns. */
-async function startEngine(countOutput) {
+async function startEngine(countOutput: (app: AppProcess) => number) {
   const app = new AppProcess('the engine', process.execPath, ['-e', 'console.log("up"); setInterval(() => {}, 1e6)'])
   onTestFinished(() => app.kill())
   await app.printed(/up/, 60_000)
   const client = { admin: { partitions: { offsetsAt: async () => [countOutput(app), 0, 0, 0] } } }
-  return { app, timed: new TimedQuery(app, client, 'out') }
+  return { app, timed: new TimedQuery(app, client as unknown as Client, 'out') }
 }
 
 test('rotates among the unfinished generators, and returns their results in order', async () => {
   let order = ''
-  async function* work(name, turnCount) {
+  async function* work(name: string, turnCount: number): AsyncGenerator<undefined, string> {
     for (let turn = 1; turn < turnCount; turn++) {
       order += name
       yield
@@ -37,8 +39,8 @@ onLinux('suspends an engine outside its turns, and checks each part of its outpu
     count = Math.min(total, count + 1)
     return count
   })
-  const checked = []
-  const check = async ({ starts, ends }) => {
+  const checked: string[] = []
+  const check: OutputCheck = async ({ starts, ends }) => {
     await expect.poll(() => isSuspended(app), { timeout: 30_000 }).toBe(true)
     checked.push(`${starts[0]} to ${ends[0]}`)
     if (ends[0] !== 7) return undefined
