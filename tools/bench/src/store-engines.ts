@@ -1,7 +1,14 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheFolder, compile, lastLines, runProgram, ToolError, workspaceFolder } from '@ottla/rig'
+import {
+  cacheFolder,
+  compile,
+  lastLines,
+  makeTemporaryFolder,
+  runProgram,
+  ToolError,
+  workspaceFolder,
+} from '@ottla/rig'
 import { type CommonOptions, inTurn } from './options.ts'
 import type { Measures, Round } from './report.ts'
 
@@ -18,7 +25,7 @@ export async function benchStoreEngines(options: StoreEnginesOptions, onRound: (
   const driver = join(workspaceFolder(), 'tools/bench/drivers/store-engines.mjs')
   for (let round = 0; round < options.rounds; round++) {
     for (const engine of inTurn(['ottla', ...Object.keys(peers)], round)) {
-      const folder = mkdtempSync(join(options.folder ?? tmpdir(), 'ottla-engine-'))
+      const folder = makeTemporaryFolder('ottla-engine-', options.folder)
       const args = [driver, engine, folder, String(options.keys), peersFolder]
       const { code, stdout, stderr } = await runProgram(process.execPath, args, { timeoutMs: 600_000 }).finally(() =>
         rmSync(folder, { recursive: true, force: true }),

@@ -1,7 +1,14 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { BrokerProcess, lastLines, memoryOf, runProgram, ToolError, workspaceFolder } from '@ottla/rig'
+import {
+  BrokerProcess,
+  lastLines,
+  makeTemporaryFolder,
+  memoryOf,
+  runProgram,
+  ToolError,
+  workspaceFolder,
+} from '@ottla/rig'
 import { brokersOf, type CommonOptions, programsOf } from './options.ts'
 import type { Column, Measures, Round } from './report.ts'
 
@@ -100,7 +107,7 @@ export async function benchTestBroker(options: TestBrokerOptions, onRound: (roun
 }
 
 async function installedProject(files: number): Promise<string> {
-  const project = mkdtempSync(join(tmpdir(), 'ottla-bench-testing-'))
+  const project = makeTemporaryFolder('ottla-bench-testing-')
   const tarballs = join(project, 'tarballs')
   mkdirSync(tarballs)
   writeFileSync(join(project, 'package.json'), '{ "private": true }')

@@ -1,9 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { connect } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type ConnectionOptions, connect as connectTls } from 'node:tls'
 import type { BrokerPlace, BrokerProgram } from './broker-program.ts'
@@ -11,6 +9,7 @@ import type { BrokerTarget } from './broker-target.ts'
 import { adopt, lastLines } from './child-program.ts'
 import { freePorts } from './free-port.ts'
 import { apiVersionsGreeting } from './raw-connection.ts'
+import { makeTemporaryFolder } from './temporary-folder.ts'
 import { ToolError } from './tool-error.ts'
 
 export function externalBroker(bootstrap: string): BrokerTarget {
@@ -66,7 +65,7 @@ export class BrokerProcess implements BrokerTarget {
   private constructor(program: BrokerProgram, ports: readonly number[], options: LaunchOptions) {
     this.#program = program
     this.#isTemporary = options.folder === undefined
-    this.folder = options.folder ?? mkdtempSync(join(options.parentFolder ?? tmpdir(), 'ottla-rig-'))
+    this.folder = options.folder ?? makeTemporaryFolder('ottla-rig-', options.parentFolder)
     this.#place = { folder: this.folder, ports, settings: { ...program.settings, ...options.settings } }
     this.#readyWithinMs = options.readyWithinMs ?? 60_000
     this.#tls = options.tls

@@ -53,6 +53,14 @@ export function adopt(child: ChildProcess): void {
   child.once('exit', () => living.delete(child))
 }
 
+const cleanups: (() => void)[] = []
+
+/** Registers a function to run if SIGINT or SIGTERM ends this process, after its children have been killed. */
+export function onInterrupt(cleanup: () => void): void {
+  installExitHooks()
+  cleanups.push(cleanup)
+}
+
 let hooked = false
 
 function installExitHooks(): void {
@@ -62,6 +70,11 @@ function installExitHooks(): void {
     for (const child of living) child.kill('SIGKILL')
   })
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(signal, () => process.exit(128 + (signal === 'SIGINT' ? 2 : 15)))
+    process.once(signal, () => {
+      process.on('exit', () => {
+        for (const cleanup of cleanups) cleanup()
+      })
+      process.exit(128 + (signal === 'SIGINT' ? 2 : 15))
+    })
   }
 }

@@ -1,13 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { decodeResponse, encodeRequest, KafkaError } from '@ottla/protocol'
 import { fetchApi, produceApi } from '@ottla/protocol/messages'
 import { batches } from '@ottla/protocol/record'
-import type { BrokerTarget } from '@ottla/rig'
+import { type BrokerTarget, makeTemporaryFolder } from '@ottla/rig'
 import { makeTopic, measured, settleDisk, withContestants } from '../contest.ts'
 import { ReplayConnection } from '../load/replay-connection.ts'
 import { buildBatches } from '../load/workload.ts'
@@ -164,7 +163,7 @@ const writtenBackMb = 1_500
 
 /** Runs `work` while another process continuously writes and syncs on the same disk. */
 async function whileWritingBack<T>(work: () => Promise<T>): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), 'ottla-bench-'))
+  const folder = makeTemporaryFolder('ottla-bench-')
   let isOver = false
   let writer: ChildProcess | undefined
   const writing = async () => {

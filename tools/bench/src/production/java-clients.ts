@@ -1,10 +1,18 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { adopt, findJava, kafkaJars, lastLines, runProgram, ToolError, workspaceFolder } from '@ottla/rig'
+import {
+  adopt,
+  findJava,
+  kafkaJars,
+  lastLines,
+  makeTemporaryFolder,
+  runProgram,
+  ToolError,
+  workspaceFolder,
+} from '@ottla/rig'
 
 /** The loads and their arguments are documented in `drivers/production`. */
 export interface JavaLoad {
@@ -36,7 +44,7 @@ export class JavaClients {
 
   static async launch(kafkaVersion: string, recordBytes: number): Promise<JavaClients> {
     const [{ java }, jars] = [await findJava(), join(await kafkaJars(kafkaVersion), '*')]
-    const folder = mkdtempSync(join(tmpdir(), 'ottla-bench-'))
+    const folder = makeTemporaryFolder('ottla-bench-')
     const sourceFolder = join(workspaceFolder(), 'tools/bench/drivers/production')
     const sources = readdirSync(sourceFolder).map((name) => join(sourceFolder, name))
     const javac = ['-XX:TieredStopAtLevel=1', '-cp', jars, 'com.sun.tools.javac.Main', '-proc:none', '-d', folder]

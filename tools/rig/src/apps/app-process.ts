@@ -40,9 +40,7 @@ export class AppProcess {
   }
 
   requireAlive(): void {
-    if (!this.#hasExited) return
-    const { exitCode, signalCode } = this.#child
-    throw new Error(`${this.name} exited unexpectedly with ${exitCode ?? signalCode}:\n${lastLines(this.output, 30)}`)
+    if (this.#hasExited) throw this.#createExitError('exited unexpectedly')
   }
 
   /** Waits until the process's output matches the pattern. */
@@ -64,12 +62,17 @@ export class AppProcess {
     clearTimeout(timer)
     const { exitCode, signalCode } = this.#child
     if (exitCode === 0 || exitCode === 143 || signalCode === 'SIGTERM') return
-    throw new Error(`${this.name} stopped with ${exitCode ?? signalCode}:\n${lastLines(this.output, 30)}`)
+    throw this.#createExitError('stopped')
   }
 
   kill(): Promise<void> {
     this.#child.kill('SIGKILL')
     return this.#exited
+  }
+
+  #createExitError(event: string): Error {
+    const { exitCode, signalCode } = this.#child
+    return new Error(`${this.name} ${event} with ${exitCode ?? signalCode}:\n${lastLines(this.output, 30)}`)
   }
 }
 
