@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { lastLines, runProgram, workspaceFolder } from '@ottla/rig'
 import { installPeers } from './client-peers.ts'
 import { type Contestant, makeTopic, measured, removeTopic, withContestants } from './contest.ts'
-import { type CommonOptions, inTurn, settingsOf } from './options.ts'
+import { type CommonOptions, chooseRows, inTurn, settingsOf } from './options.ts'
 import type { Column, Round } from './report.ts'
 
 export interface ClientOptions extends CommonOptions {
@@ -52,6 +52,7 @@ const rows: readonly Row[] = [
 
 /** Compares Node clients against each broker. Each client runs in its own process. */
 export async function benchClient(options: ClientOptions, onRound: (round: Round) => void): Promise<void> {
+  const chosen = chooseRows(rows, options)
   const peers = await installPeers((name) => options.clients?.includes(name) ?? true)
   // Each consumer is alone in a new group, so the broker need not wait for more members.
   const settings = { 'group.initial.rebalance.delay.ms': '0', ...settingsOf(options) }
@@ -59,8 +60,7 @@ export async function benchClient(options: ClientOptions, onRound: (round: Round
     options,
     async (contestants) => {
       for (const contestant of contestants) {
-        for (const row of rows) {
-          if (options.only !== undefined && !options.only.some((part) => row.name.includes(part))) continue
+        for (const row of chosen) {
           // Skip the plain socket in the memory test, because it has no state that could grow.
           const clients = ['ottla', ...peers.keys(), ...(row.work === 'both' ? [] : [SOCKET])]
           const filled = row.work === 'consume' ? await makeTopic(contestant, PARTITION_COUNT) : undefined

@@ -47,9 +47,9 @@ import {
   brokersOf,
   type CommonOptions,
   parseBytes,
+  parseCount,
   parseFolder,
   parseNumber,
-  parseRounds,
   type ThroughputOptions,
 } from './options.ts'
 import { benchProduction, prepareProduction, productionParts } from './production/index.ts'
@@ -161,7 +161,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: GroupsOptions) => report(options, groupsColumns, (onRound) => benchGroups(options, onRound)))
   command(program, 'share', 'throughput of share group workers that drain a backlog', 3, '4.4.0')
-    .option('--records <count>', 'JSON events of about 300 bytes in the backlog', parseNumber, 1_000_000)
+    .option('--records <count>', 'JSON events of about 300 bytes in the backlog', parseCount, 1_000_000)
     .option('--workers <count>', 'members of the share group', parseNumber, 10)
     .option('--delayed <count>', 'number of delayed records', parseNumber, 1_000_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
@@ -187,7 +187,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .addOption(new Option('--only <part...>', 'run only these parts').choices(tieredParts).default(tieredParts))
     .action((options: TieredOptions) => report(options, tieredColumns, (onRound) => benchTiered(options, onRound)))
   command(program, 'delays', 'memory use and delivery lateness of delayed share group records', 1)
-    .option('--records <count>', 'number of delayed 100-byte records', parseNumber, 1_000_000)
+    .option('--records <count>', 'number of delayed 100-byte records', parseCount, 1_000_000)
     .option('--lead-seconds <seconds>', 'time until the first record is due', parseNumber, 20)
     .option('--seconds <seconds>', 'time between the first and the last due record', parseNumber, 60)
     .option('--only <row...>', 'only rows whose name contains one of these')
@@ -241,7 +241,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .addOption(new Option('--only <part...>', 'run only these parts').choices(['files', 'start', 'cluster']))
     .action((options: ConnectOptions) => report(options, connectColumns, (onRound) => benchConnect(options, onRound)))
   command(program, 'mirror', 'MirrorMaker throughput when replicating a backlog')
-    .option('--records <count>', 'orders in JSON, of about 300 bytes, in the backlog', parseNumber, 3_000_000)
+    .option('--records <count>', 'orders in JSON, of about 300 bytes, in the backlog', parseCount, 3_000_000)
     .action((options: MirrorOptions) => report(options, mirrorColumns, (onRound) => benchMirror(options, onRound)))
   command(
     program,
@@ -250,7 +250,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     1,
     '4.3.1',
   )
-    .option('--records <count>', 'orders in JSON, of about 300 bytes, in the backlog', parseNumber, 5_000_000)
+    .option('--records <count>', 'orders in JSON, of about 300 bytes, in the backlog', parseCount, 5_000_000)
     .option('--partitions <count>', 'idle partitions, of which 1,000 are promoted', parseNumber, 10_000)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(linksParts).default(linksParts))
     .action((options: LinksOptions) => report(options, linksColumns, (onRound) => benchLinks(options, onRound)))
@@ -259,7 +259,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     'streams',
     'Streams applications: map, count, windows, join and restore; the peer is kafka-streams or a built checkout',
   )
-    .option('--records <count>', '100-byte records that each application processes', parseNumber, 3_000_000)
+    .option('--records <count>', '100-byte records that each application processes', parseCount, 3_000_000)
     .option('--keys <count>', 'keys in the store that is written and restored', parseNumber, 1_000_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: StreamsOptions) => report(options, streamsColumns, (onRound) => benchStreams(options, onRound)))
@@ -268,12 +268,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     'sql',
     'the SQL server: Nexmark-style queries, lookups, startup and idle cost; the peer is flink or a built checkout',
   )
-    .option(
-      '--records <count>',
-      'bids that are measured; slow queries read a half or a quarter',
-      parseNumber,
-      1_000_000,
-    )
+    .option('--records <count>', 'bids that are measured; slow queries read a part of them', parseCount, 1_000_000)
     .option('--seconds <seconds>', 'duration of the lookups and of the idle measurement', parseNumber, 4)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .option('--no-hand-written', 'skip the topologies that are written by hand in @ottla/streams')
@@ -330,7 +325,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action((options: TablesOptions) => report(options, tablesColumns, (onRound) => benchTables(options, onRound)))
   command(program, 'http', 'REST proxy produce, consume and streaming throughput, compared with the client')
     .option('--seconds <seconds>', 'duration of each produce run', parseNumber, 3)
-    .option('--records <count>', 'records to stream and consume', parseNumber, 200_000)
+    .option('--records <count>', 'records to stream and consume', parseCount, 200_000)
     .option('--connections <count>', 'concurrent producing connections', parseNumber, 16)
     .action((options: HttpOptions) => report(options, httpColumns, (onRound) => benchHttp(options, onRound)))
   command(program, 'console', "the console's time to first paint in Chromium, with many topics and groups", 5)
@@ -346,7 +341,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     )
   command(program, 'client', "Ottla's client compared with four other Node clients, which are installed on first use")
     .option('--seconds <seconds>', 'how long each client sends', parseNumber, 4)
-    .option('--records <count>', 'records that each client reads, up to 500 MB', parseNumber, 2_000_000)
+    .option('--records <count>', 'records that each client reads, up to 500 MB', parseCount, 2_000_000)
     .option('--clients <name...>', 'only these of kafkajs, platformatic, kafka-crab-js and confluent')
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: ClientOptions) =>
@@ -359,7 +354,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option(
       '--rounds <count>',
       'rounds per row; the short rows of startup and broker get twice as many, and one more',
-      parseRounds,
+      parseCount,
       3,
     )
     .addOption(new Option('--only <part...>', 'run only these parts').choices(regressParts))
@@ -392,10 +387,10 @@ function command(program: Command, name: string, description: string, rounds = 3
     .option('--bootstrap <host:port>', 'measure a running broker instead of starting one')
     .option(
       '--peer <program>',
-      "also run the work on the peer named above; if none is, on kafka or another build's apps/cli/bin/ottla.js",
+      'also run the work on the peer named above; if none is, on kafka, a built checkout or an ottla.js',
     )
     .option('--kafka-version <version>', 'the Apache Kafka version to use as the peer', kafkaVersion)
-    .option('--rounds <count>', 'rounds per row; the table shows the median', parseRounds, rounds)
+    .option('--rounds <count>', 'rounds per row; the table shows the median', parseCount, rounds)
     .option('--override <name=value...>', 'settings for the brokers that are started', [])
     .option('--folder <path>', 'parent directory for the data of started brokers, which selects the disk', parseFolder)
     .option('--json', 'print every round and the summary as JSON')

@@ -1,5 +1,14 @@
 import { expect, test } from 'vitest'
-import { checkoutOf, inTurn, parseBytes, parseFolder, parseNumber, parseRounds } from './options.ts'
+import {
+  checkoutOf,
+  chooseRows,
+  inTurn,
+  parseBytes,
+  parseCount,
+  parseFolder,
+  parseNumber,
+  programOf,
+} from './options.ts'
 
 test('parses sizes with units', () => {
   expect(parseBytes('1500')).toBe(1500)
@@ -17,10 +26,22 @@ test('says why a directory cannot be used', () => {
   expect(() => parseFolder(`${here}/options.ts`)).toThrow('Expected an existing directory')
 })
 
-test('rejects a number that is none, and a run without rounds', () => {
-  expect([parseNumber('-1'), parseRounds('5')]).toEqual([-1, 5])
+test('rejects a number that is none, and a count that is not positive', () => {
+  expect([parseNumber('-1'), parseCount('5')]).toEqual([-1, 5])
   expect(() => parseNumber('abc')).toThrow('Expected a number.')
-  for (const text of ['0', '1.5']) expect(() => parseRounds(text)).toThrow('Expected an integer of at least 1.')
+  for (const text of ['0', '1.5']) expect(() => parseCount(text)).toThrow('Expected an integer of at least 1.')
+})
+
+test('takes a file as the program of a peer, and a directory as a checkout', () => {
+  expect(programOf(import.meta.filename)).toBe(import.meta.filename)
+  expect(() => programOf(import.meta.dirname)).toThrow('has no apps/cli')
+})
+
+test('rejects an unknown row even if another one matches', () => {
+  const rows = [{ name: 'filter' }, { name: 'table join' }, { name: 'stream join' }]
+  expect(chooseRows(rows, {})).toEqual(rows)
+  expect(chooseRows(rows, { only: ['join'] })).toEqual(rows.slice(1))
+  expect(() => chooseRows(rows, { only: ['join', 'filtre'] })).toThrow('filtre matches no row. The rows are filter;')
 })
 
 test('reverses the broker order on every round', () => {

@@ -47,7 +47,13 @@ export interface ThroughputOptions extends CommonOptions {
 export async function brokersOf(options: CommonOptions): Promise<(BrokerProgram | BrokerTarget)[]> {
   const own = options.bootstrap === undefined ? ottla() : externalBroker(options.bootstrap)
   if (options.peer === undefined) return [own]
-  return [own, options.peer === 'kafka' ? await apacheKafka(options.kafkaVersion) : ottlaBuild(resolve(options.peer))]
+  return [own, options.peer === 'kafka' ? await apacheKafka(options.kafkaVersion) : ottlaBuild(programOf(options.peer))]
+}
+
+/** Returns the `ottla.js` of the build that `--peer` names, either by that file or by its checkout. */
+export function programOf(peer: string): string {
+  if (statSync(peer, { throwIfNoEntry: false })?.isFile()) return resolve(peer)
+  return join(checkoutOf(peer, 'kafka, an ottla.js or a built checkout of Ottla'), 'apps/cli/bin/ottla.js')
 }
 
 /** Returns the directory of the checkout that `--peer` names. */
@@ -64,6 +70,18 @@ export function otherCheckoutOf({ peer }: CommonOptions, ownPeer: string): strin
   return peer === undefined || peer === ownPeer
     ? undefined
     : checkoutOf(peer, `${ownPeer} or a built checkout of Ottla`)
+}
+
+/** Returns the rows that `--only` selects. Rejects a value that selects none. */
+export function chooseRows<Row extends { readonly name: string }>(
+  rows: readonly Row[],
+  { only }: { readonly only?: readonly string[] },
+  matches = (name: string, part: string) => name.includes(part),
+): Row[] {
+  const unknown = only?.find((part) => !rows.some(({ name }) => matches(name, part)))
+  if (unknown !== undefined)
+    throw new ToolError(`--only ${unknown} matches no row. The rows are ${rows.map(({ name }) => name).join('; ')}`)
+  return rows.filter(({ name }) => only?.some((part) => matches(name, part)) ?? true)
 }
 
 export function programsOf(brokers: readonly (BrokerProgram | BrokerTarget)[]): BrokerProgram[] {
@@ -105,7 +123,7 @@ export function parseNumber(text: string): number {
   return Number(text)
 }
 
-export function parseRounds(text: string): number {
+export function parseCount(text: string): number {
   if (!/^0*[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Expected an integer of at least 1.')
   return Number(text)
 }

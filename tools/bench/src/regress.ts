@@ -1,4 +1,3 @@
-import { join } from 'node:path'
 import { lastLines, runProgram, ToolError, workspaceFolder } from '@ottla/rig'
 import { checkoutOf, inTurn } from './options.ts'
 import type { Round } from './report.ts'
@@ -89,7 +88,7 @@ async function runPart(part: Part, peer: string, count: number): Promise<[own: R
   const { only, isShort, contestant } = part
   const args = only === undefined ? part.args : [...part.args, '--only', ...only]
   if (contestant === undefined) {
-    const withPeer = [...args, '--peer', join(peer, 'apps/cli/bin/ottla.js')]
+    const withPeer = [...args, '--peer', peer]
     const all = await runBench(workspaceFolder(), withPeer, isShort ? 2 * count + 1 : count)
     const rounds = all.filter(({ broker }) => broker !== 'node')
     const isOwn = ({ broker }: Round) => broker === rounds[0]!.broker

@@ -65,7 +65,7 @@ export function compareFirstWithEach(rounds: readonly Round[], columns: readonly
 
 export function renderSummaries(summaries: readonly Summary[], columns: readonly Column[]): string {
   const table = new Table({
-    head: ['', 'broker', ...columns.map(({ title }) => title)],
+    head: ['', 'program', ...columns.map(({ title }) => title)],
     style: { head: [], border: [], compact: true },
     colAligns: ['left', 'left', ...columns.map(() => 'right' as const)],
   })

@@ -12,7 +12,7 @@ import {
   ToolError,
   workspaceFolder,
 } from '@ottla/rig'
-import { type CommonOptions, inTurn, otherCheckoutOf, parentFolderOf, settingsOf } from './options.ts'
+import { type CommonOptions, chooseRows, inTurn, otherCheckoutOf, parentFolderOf, settingsOf } from './options.ts'
 import type { Column, Measures, Round } from './report.ts'
 
 export interface StreamsOptions extends CommonOptions {
@@ -67,11 +67,7 @@ const ROW_MS_MAX = 600_000
 
 /** Runs the same topologies on Ottla Streams and Kafka Streams, against one Ottla broker. */
 export async function benchStreams(options: StreamsOptions, onRound: (round: Round) => void): Promise<void> {
-  const chosen = rows.filter(({ name }) => options.only?.some((part) => name.includes(part)) ?? true)
-  if (chosen.length === 0)
-    throw new ToolError(
-      `--only ${options.only?.join(' ')} matches no row. The rows are ${rows.map(({ name }) => name).join('; ')}`,
-    )
+  const chosen = chooseRows(rows, options)
   const libraries = await librariesOf(options)
   const settings = { 'group.initial.rebalance.delay.ms': '0', ...settingsOf(options) }
   const broker = await BrokerProcess.launch(ottla(), { settings, ...parentFolderOf(options) })

@@ -1,7 +1,7 @@
 import { succeeded } from '@ottla/client'
 import { memoryOf } from '@ottla/rig'
 import { type Contestant, makeTopic, measured, withContestants } from '../contest.ts'
-import type { CommonOptions } from '../options.ts'
+import { type CommonOptions, chooseRows } from '../options.ts'
 import type { Column, Round } from '../report.ts'
 import { percentile } from '../statistics.ts'
 
@@ -24,12 +24,14 @@ const DELIVER_AT = 'ottla.deliver.at.ms'
 const SEND_RECORDS = 5_000
 const MB = 1024 * 1024
 
-/** Functions that map a record's relative position in the log to its relative due time, both from 0 to 1. */
-const ORDERS: Readonly<Record<string, (place: number, index: number) => number>> = {
-  'due in the order of the log': (place) => place,
+/** Maps a record's relative position in the log to its relative due time, both from 0 to 1. */
+type Order = (place: number, index: number) => number
+
+const ORDERS: readonly { readonly name: string; readonly order: Order }[] = [
+  { name: 'due in the order of the log', order: (place) => place },
   // Golden-ratio steps give adjacent records very different due times.
-  'due in scattered order': (_place, index) => (index * 0.618_033_988_75) % 1,
-}
+  { name: 'due in scattered order', order: (_place, index) => (index * 0.618_033_988_75) % 1 },
+]
 
 /**
  * Measures delayed delivery of 100-byte records from one partition to one share consumer. Each order of due times is
@@ -37,8 +39,7 @@ const ORDERS: Readonly<Record<string, (place: number, index: number) => number>>
  */
 export async function benchDelays(options: DelaysOptions, onRound: (round: Round) => void): Promise<void> {
   for (let round = 0; round < options.rounds; round++) {
-    for (const [row, order] of Object.entries(ORDERS)) {
-      if (options.only?.some((part) => row.includes(part)) === false) continue
+    for (const { name: row, order } of chooseRows(ORDERS, options)) {
       await withContestants(options, async (contestants) => {
         for (const contestant of contestants) {
           const { result, use } = await measured(contestant, () => run(contestant, options, order))
@@ -49,7 +50,7 @@ export async function benchDelays(options: DelaysOptions, onRound: (round: Round
   }
 }
 
-async function run(contestant: Contestant, options: DelaysOptions, order: (typeof ORDERS)[string]) {
+async function run(contestant: Contestant, options: DelaysOptions, order: Order) {
   const { client, pid } = contestant
   const topic = await makeTopic(contestant, 1)
   const settings = { 'share.auto.offset.reset': 'earliest', 'share.delivery.delay.headers.enable': 'true' }

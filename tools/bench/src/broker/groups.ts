@@ -5,7 +5,7 @@ import { BrokerProcess } from '@ottla/rig'
 import { type Contestant, makeTopic, measured, withContestants } from '../contest.ts'
 import { type BenchMember, ClassicMember, ConsumerMember } from '../load/group-members.ts'
 import { framed, Pipeline, throwIfFailed, untilServed } from '../load/pipeline.ts'
-import { type CommonOptions, inTurn, settingsOf } from '../options.ts'
+import { type CommonOptions, chooseRows, inTurn, settingsOf } from '../options.ts'
 import type { Column, Round } from '../report.ts'
 import { Latencies } from '../statistics.ts'
 
@@ -52,6 +52,7 @@ interface Row {
 
 /** Benchmarks the group coordinator: rebalances, offset commits, loading and listing groups. */
 export async function benchGroups(options: GroupsOptions, onRound: (round: Round) => void): Promise<void> {
+  const chosen = chooseRows(rows(options), options)
   const contest = async (contestants: readonly Contestant[]) => {
     for (const { target } of contestants) {
       const pipeline = await Pipeline.open(target)
@@ -59,8 +60,7 @@ export async function benchGroups(options: GroupsOptions, onRound: (round: Round
       await untilServed(asked, ({ coordinators }) => coordinators[0]!.errorCode)
       pipeline.close()
     }
-    for (const { name, run, restarts } of rows(options)) {
-      if (!(options.only?.some((part) => name.includes(part)) ?? true)) continue
+    for (const { name, run, restarts } of chosen) {
       for (const contestant of contestants) await run(contestant, warmUp(options))
       for (let round = 0; round < options.rounds; round++) {
         for (const contestant of inTurn(contestants, round)) {

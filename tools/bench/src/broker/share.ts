@@ -3,7 +3,7 @@ import { type Client, connect, type ShareBatch, type ShareRecord, succeeded } fr
 import { ToolError } from '@ottla/rig'
 import { orderEvent, orderId } from '../connect/order-events.ts'
 import { type Contestant, makeTopic, measured, withContestants } from '../contest.ts'
-import { type CommonOptions, inTurn, settingsOf } from '../options.ts'
+import { type CommonOptions, chooseRows, inTurn, settingsOf } from '../options.ts'
 import { untilIdle } from '../production/cluster-use.ts'
 import type { Column, Measures, Round } from '../report.ts'
 import { KERNEL_TUNED_BUFFERS } from '../same-network.ts'
@@ -60,7 +60,8 @@ const SETTINGS = {
 
 /** Measures share group workers that drain a backlog of JSON events, with the same client for each broker. */
 export async function benchShare(options: ShareOptions, onRound: (round: Round) => void): Promise<void> {
-  const isWanted = (name: string) => options.only?.some((part) => name.includes(part)) ?? true
+  const chosen = chooseRows([...rows, { name: DELAYED_ROW }], options)
+  const isWanted = (name: string) => chosen.some((row) => row.name === name)
   const contest = async (contestants: readonly Contestant[]) => {
     const values = makeValues()
     const processes = contestants.flatMap(({ pid }) => (pid === undefined ? [] : [{ pid }]))

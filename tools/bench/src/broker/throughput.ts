@@ -12,7 +12,7 @@ import {
 import { runConsumeLoad } from '../load/consume-load.ts'
 import { type LoadResult, type ProduceLoad, runProduceLoad } from '../load/produce-load.ts'
 import { type BuiltBatch, buildBatches, type Workload, workloads } from '../load/workload.ts'
-import { inTurn, type ThroughputOptions } from '../options.ts'
+import { chooseRows, inTurn, type ThroughputOptions } from '../options.ts'
 import type { Column, Measures, Round } from '../report.ts'
 import { benchLibrdkafka } from './librdkafka.ts'
 
@@ -164,10 +164,9 @@ export function produceLoadOf(
 }
 
 /** Selects workloads by name. An exact match takes precedence over substring matches. */
-function chosen({ only }: ThroughputOptions): readonly Workload[] {
-  if (only === undefined) return workloads
+function chosen(options: ThroughputOptions): readonly Workload[] {
   const isWhole = (part: string) => workloads.some(({ name }) => name === part)
-  return workloads.filter(({ name }) => only.some((part) => (isWhole(part) ? name === part : name.includes(part))))
+  return chooseRows(workloads, options, (name, part) => (isWhole(part) ? name === part : name.includes(part)))
 }
 
 /**

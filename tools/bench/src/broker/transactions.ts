@@ -13,7 +13,7 @@ import { type Contestant, makeTopic, measured, settleDisk, withContestants } fro
 import { framed, Pipeline, throwIfFailed, untilServed } from '../load/pipeline.ts'
 import { SequencedBatch } from '../load/sequenced-batch.ts'
 import { type BuiltBatch, buildBatches } from '../load/workload.ts'
-import { type CommonOptions, inTurn } from '../options.ts'
+import { type CommonOptions, chooseRows, inTurn } from '../options.ts'
 import type { Column, Round } from '../report.ts'
 import { Latencies } from '../statistics.ts'
 
@@ -43,7 +43,9 @@ const pipelinesOfStream = 4
 const inFlight = 5
 
 export async function benchTransactions(options: TransactionsOptions, onRound: (round: Round) => void): Promise<void> {
-  const isChosen = (name: string) => options.only?.some((part) => name.includes(part)) ?? true
+  const small = `${options.producers} producers, one record of 100 B each`
+  const streamed = `1 KB records, ${transactionMs} ms a transaction`
+  const chosen = chooseRows([{ name: small }, { name: streamed }], options).map(({ name }) => name)
   await withContestants(options, async (contestants) => {
     for (const { target } of contestants) {
       const pipeline = await Pipeline.open(target)
@@ -51,8 +53,7 @@ export async function benchTransactions(options: TransactionsOptions, onRound: (
       await untilServed(asked, ({ coordinators }) => coordinators[0]!.errorCode)
       pipeline.close()
     }
-    const small = `${options.producers} producers, one record of 100 B each`
-    if (isChosen(small)) {
+    if (chosen.includes(small)) {
       for (const contestant of contestants) await smallTransactions(contestant, options)
       for (let round = 0; round < options.rounds; round++) {
         for (const contestant of inTurn(contestants, round)) {
@@ -61,8 +62,7 @@ export async function benchTransactions(options: TransactionsOptions, onRound: (
         }
       }
     }
-    const streamed = `1 KB records, ${transactionMs} ms a transaction`
-    if (!isChosen(streamed)) return
+    if (!chosen.includes(streamed)) return
     const batches = await buildBatches({ name: '1 KB', recordBytes: 1_000, compression: 'none' }, options.batchBytes, 8)
     for (let round = -1; round < options.rounds; round++) {
       for (const contestant of inTurn(contestants, round + 2)) {

@@ -6,7 +6,7 @@ import { settleDisk } from '../contest.ts'
 import { Pipeline } from '../load/pipeline.ts'
 import { type LoadResult, runProduceLoad } from '../load/produce-load.ts'
 import { type BuiltBatch, buildBatches } from '../load/workload.ts'
-import { type CommonOptions, inTurn, settingsOf } from '../options.ts'
+import { type CommonOptions, chooseRows, inTurn, settingsOf } from '../options.ts'
 import { BenchCluster, FIRST_BROKER_ID } from '../quorum/bench-cluster.ts'
 import { makesOf } from '../quorum/index.ts'
 import type { Column, Measures, Round } from '../report.ts'
@@ -55,8 +55,7 @@ const WRITE_MS = 3_000
 
 /** Measures replication cost and failover time with three brokers and a controller on this machine. */
 export async function benchCluster(options: ClusterOptions, onRound: (round: Round) => void): Promise<void> {
-  const isWanted = ({ name }: Row) => options.only?.some((part) => name.includes(part)) ?? true
-  const wanted = rowsOf(options).filter(isWanted)
+  const wanted = chooseRows(rowsOf(options), options)
   const batches = await buildBatches({ name: '', recordBytes: 1_000, compression: 'none' }, options.batchBytes, 8)
   const stages: Stage[] = []
   try {

@@ -1,5 +1,13 @@
 import { BrokerProcess } from '@ottla/rig'
-import { brokersOf, type CommonOptions, inTurn, parentFolderOf, programsOf, settingsOf } from '../options.ts'
+import {
+  brokersOf,
+  type CommonOptions,
+  chooseRows,
+  inTurn,
+  parentFolderOf,
+  programsOf,
+  settingsOf,
+} from '../options.ts'
 import type { Round } from '../report.ts'
 import { Meter } from './meter.ts'
 import { manyConnections, manyGroups, manyPartitions, messagesOf } from './subjects.ts'
@@ -31,7 +39,7 @@ const READY_WITHIN_MS = 600_000
  */
 export async function benchGrowth(options: GrowthOptions, onRound: (round: Round) => void): Promise<void> {
   const programs = programsOf(await brokersOf(options))
-  const wanted = subjects.filter(({ name }) => options.only?.some((part) => ` ${name}`.includes(` ${part}`)) ?? true)
+  const wanted = chooseRows(subjects, options, (name, part) => ` ${name}`.includes(` ${part}`))
   const settings = { 'message.max.bytes': '60000000', ...settingsOf(options) }
   const launch = { settings, readyWithinMs: READY_WITHIN_MS, ...parentFolderOf(options) }
   for (const { name, run } of wanted) {

@@ -1,11 +1,10 @@
 import { randomUUID } from 'node:crypto'
-import { resolve } from 'node:path'
 import { plainSettings, tlsSettings } from '@ottla/broker/testing'
 import { type Client, connect, succeeded } from '@ottla/client'
 import { TestAuthority } from '@ottla/platform/testing'
 import { BrokerProcess, type ClusterNodeOptions, freePorts, kafkaNode, ottlaNode } from '@ottla/rig'
 import { untilKnown } from '../cluster/topic-metadata.ts'
-import { type CommonOptions, parentFolderOf, settingsOf } from '../options.ts'
+import { type CommonOptions, parentFolderOf, programOf, settingsOf } from '../options.ts'
 import { CLUSTER_ID } from '../quorum/bench-cluster.ts'
 import { KERNEL_TUNED_BUFFERS } from '../same-network.ts'
 
@@ -64,7 +63,7 @@ export class SecuredCluster {
       const program =
         peer === 'kafka'
           ? await kafkaNode(options.kafkaVersion, { ...node, isForBenchmark: true })
-          : ottlaNode(node, peer === undefined ? undefined : () => resolve(peer))
+          : ottlaNode(node, peer === undefined ? undefined : () => programOf(peer))
       const listeners = LISTENERS.map((name, index) => `${name}://127.0.0.1:${portsOf(id)[index]}`).join()
       const settings = { listeners, ...SETTINGS, ...tlsSettings(authority), ...settingsOf(options) }
       const launch = { settings, ports: portsOf(id), readyWithinMs: READY_WITHIN_MS, ...parentFolderOf(options) }

@@ -3,7 +3,7 @@ import { type Client, connect, succeeded } from '@ottla/client'
 import { incrementalAlterConfigsApi, metadataApi } from '@ottla/protocol/messages'
 import { memoryOf, ToolError } from '@ottla/rig'
 import { Pipeline } from '../load/pipeline.ts'
-import { type CommonOptions, inTurn, settingsOf } from '../options.ts'
+import { type CommonOptions, chooseRows, inTurn, settingsOf } from '../options.ts'
 import type { Column, Measures, Round } from '../report.ts'
 import { Latencies } from '../statistics.ts'
 import { BenchCluster, CLUSTER_ID } from './bench-cluster.ts'
@@ -32,8 +32,9 @@ interface Row {
 /** Measures controller failover and metadata changes with three controllers and two brokers. */
 export async function benchQuorum(options: QuorumOptions, onRound: (round: Round) => void): Promise<void> {
   const makes = makesOf(options)
-  const isWanted = ({ name }: { readonly name: string }) => options.only?.some((part) => name.includes(part)) ?? true
-  const wanted = rows(options).filter(isWanted)
+  const startRow = { name: `a start with ${options.partitions} partitions` }
+  const chosen = chooseRows([...rows(options), startRow], options)
+  const wanted = chosen.filter((row): row is Row => row !== startRow)
   const clusters: BenchCluster[] = []
   try {
     for (const kafkaVersion of wanted.length === 0 ? [] : makes) {
@@ -51,12 +52,11 @@ export async function benchQuorum(options: QuorumOptions, onRound: (round: Round
   } finally {
     await Promise.all(clusters.map((cluster) => cluster.dispose()))
   }
-  const name = `a start with ${options.partitions} partitions`
-  if (!isWanted({ name })) return
+  if (!chosen.includes(startRow)) return
   for (let round = 0; round < options.rounds; round++) {
     for (const kafkaVersion of inTurn(makes, round)) {
       const { broker, measures } = await startWithPartitions(kafkaVersion, options)
-      onRound({ row: name, broker, measures })
+      onRound({ row: startRow.name, broker, measures })
     }
   }
 }

@@ -1,11 +1,11 @@
 import { connect } from '@ottla/client'
 import { type AppProcess, BrokerProcess, ottla, SqlProcess, ToolError } from '@ottla/rig'
-import { type CommonOptions, otherCheckoutOf, parentFolderOf, settingsOf } from '../options.ts'
+import { type CommonOptions, chooseRows, otherCheckoutOf, parentFolderOf, settingsOf } from '../options.ts'
 import type { Column, Round } from '../report.ts'
 import { createHandWrittenEngine, createServerEngine, SERVER_NAME } from './engines.ts'
 import { type FlinkVersions, startFlink } from './flink.ts'
 import { Input } from './input.ts'
-import { queries } from './queries.ts'
+import { type Query, queries } from './queries.ts'
 import { serverRows } from './server.ts'
 import { measureThroughput, type Stage } from './throughput.ts'
 
@@ -33,10 +33,7 @@ export async function benchSql(options: SqlOptions, onRound: (round: Round) => v
   const checkout = otherCheckoutOf(options, 'flink')
   if (!(options.records >= 1000 && options.records <= 100e6))
     throw new ToolError(`--records must be a number from 1000 to 100000000, not ${options.records}`)
-  const rows = [...queries, ...serverRows]
-  const unknown = options.only?.find((part) => !rows.some(({ name }) => name.includes(part)))
-  if (unknown !== undefined)
-    throw new ToolError(`--only ${unknown} matches no row. The rows are ${rows.map(({ name }) => name).join('; ')}`)
+  const chosen = chooseRows([...queries, ...serverRows], options)
   await SqlProcess.build()
   // The input's timestamps are older than the default retention.
   const settings = { 'group.initial.rebalance.delay.ms': '0', 'log.retention.ms': '-1', ...settingsOf(options) }
@@ -45,9 +42,10 @@ export async function benchSql(options: SqlOptions, onRound: (round: Round) => v
     const client = await connect({ bootstrapServers: broker.bootstrap })
     try {
       const stage = { broker, client, input: new Input(client), profile: options.profile }
-      await compareEngines(stage, checkout, options, onRound)
+      const chosenQueries = queries.filter((row) => chosen.includes(row))
+      if (chosenQueries.length > 0) await compareEngines(chosenQueries, stage, checkout, options, onRound)
       for (let round = 0; round < options.rounds; round++) {
-        for (const { name, measure } of choose(serverRows, options))
+        for (const { name, measure } of serverRows.filter((row) => chosen.includes(row)))
           onRound({ row: name, broker: SERVER_NAME, measures: await measure(stage, name, options.seconds) })
       }
     } finally {
@@ -59,13 +57,12 @@ export async function benchSql(options: SqlOptions, onRound: (round: Round) => v
 }
 
 async function compareEngines(
+  chosen: readonly Query[],
   stage: Stage,
   checkout: string | undefined,
   options: SqlOptions,
   onRound: (round: Round) => void,
 ): Promise<void> {
-  const chosen = choose(queries, options)
-  if (chosen.length === 0) return
   const engines = [createServerEngine(stage)]
   if (options.handWritten) engines.push(await createHandWrittenEngine(stage))
   if (checkout !== undefined) engines.push(createServerEngine(stage, checkout))
@@ -82,8 +79,4 @@ async function compareEngines(
   } finally {
     for (const jvm of jvms) await jvm.kill()
   }
-}
-
-function choose<Row extends { readonly name: string }>(rows: readonly Row[], { only }: SqlOptions): Row[] {
-  return rows.filter(({ name }) => only?.some((part) => name.includes(part)) ?? true)
 }
