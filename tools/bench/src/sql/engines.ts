@@ -5,6 +5,7 @@ import { type Query, sourceColumns } from './queries.ts'
 
 export interface Engine {
   readonly name: string
+  readonly usesRocksDb?: boolean
   /** Starts a query that reads the topics `RUN-SOURCE` from their beginning, and writes to `RUN-out`. */
   start(query: Query, run: string, intervals: Intervals): Promise<RunningQuery>
 }

@@ -36,6 +36,7 @@ export async function startFlink(
   }
   return {
     name,
+    usesRocksDb: backend === 'rocksdb',
     process: app,
     async start(query, run, { commitIntervalMs }) {
       const stateDir = join(broker.folder, `${run}-state`)

@@ -73,7 +73,8 @@ export class Input {
         while (partitionForKey(encodeKey(key), PARTITION_COUNT) !== partition) key -= 1
         return { [keyColumns[source]]: key, date_time: timeMs }
       })
-      for (const run of runs) await this.#send(`${run}-${source}`, encodeSlice(source, events))
+      const slice = encodeSlice(source, events)
+      for (const run of runs) await this.#send(`${run}-${source}`, slice)
     }
   }
 

@@ -18,6 +18,8 @@ export interface Query {
   readonly name: string
   /** The share of `--records` that the query reads. It is lower for slow queries, to keep a round short. */
   readonly share: number
+  /** The share for Flink with RocksDB, if that would otherwise work alone for most of a round. */
+  readonly rocksDbShare?: number
   readonly sources: readonly Source[]
   readonly results: RecordResults | CountResults
   readonly ksql: string
@@ -83,7 +85,8 @@ export const queries: readonly Query[] = [
   },
   {
     name: 'hopping window',
-    share: 0.25,
+    share: 0.5,
+    rocksDbShare: 0.25,
     sources: ['bids'],
     results: {
       groupsOf: ({ auction, date_time }) =>
@@ -102,7 +105,8 @@ export const queries: readonly Query[] = [
   },
   {
     name: 'stream-table join',
-    share: 0.25,
+    share: 1,
+    rocksDbShare: 0.125,
     sources: ['persons', 'bids_by_bidder'],
     results: {
       resultOf: ({ bidder, id, auction, price }) => {
@@ -120,7 +124,8 @@ export const queries: readonly Query[] = [
   },
   {
     name: 'stream-stream join',
-    share: 0.25,
+    share: 0.5,
+    rocksDbShare: 0.125,
     sources: ['auctions', 'bids'],
     results: {
       resultOf: ({ auction, id, bidder, price }) => {

@@ -7,13 +7,20 @@ import type { Measures, Round } from '../report.ts'
 import type { Engine, EngineSetup } from './engines.ts'
 import type { Input } from './input.ts'
 import { countAuctions, type Part } from './nexmark.ts'
-import { createChecks } from './output-check.ts'
+import { createChecks, type OutputCheck } from './output-check.ts'
 import type { Query } from './queries.ts'
 import { TimedQuery, type Times, takeTurns } from './turns.ts'
 
 export interface Stage extends EngineSetup {
   readonly client: Client
   readonly input: Input
+}
+
+/** The input of the runs that read the same number of bids. Its part 0 is the warm-up. */
+interface Backlog {
+  readonly runs: string[]
+  readonly bidCounts: readonly number[]
+  readonly checks: readonly OutputCheck[]
 }
 
 /** Flink's JVM stays warm from row to row, so the other engines need this long to compile their code too. */
@@ -25,7 +32,7 @@ const SESSION_TIMEOUT_MS = 600_000
 /** Linux counts CPU time in ticks of 10 ms, and a shorter round has too few of them for a rate. */
 const MEASURED_CPU_SECONDS_MIN = 0.1
 
-/** Warms a query up on each engine, and then gives all of them the same backlog in each round. */
+/** Warms a query up on each engine, and then gives all of them a backlog in each round. */
 export async function measureThroughput(
   engines: readonly Engine[],
   query: Query,
@@ -34,38 +41,50 @@ export async function measureThroughput(
   onRound: (round: Round) => void,
 ): Promise<void> {
   const { client, input } = stage
-  const bidCount = Math.ceil(records * query.share)
-  const bidCounts = [WARM_UP_SHARE * bidCount, ...new Array<number>(rounds).fill(bidCount)]
-  const checks = createChecks(query, bidCounts)
-  const runs = engines.map(createRunName)
+  const backlogs = new Map<number, Backlog>()
+  const entrants = engines.map((engine) => {
+    const share = (engine.usesRocksDb ? query.rocksDbShare : undefined) ?? query.share
+    const backlog = backlogs.get(share) ?? planBacklog(query, Math.ceil(records * share), rounds)
+    backlogs.set(share, backlog)
+    const run = createRunName()
+    backlog.runs.push(run)
+    return { engine, run, ...backlog }
+  })
   const write = async (part: Part) => {
-    await input.write(runs, query.sources, part, bidCounts[part]!)
-    if (query.usesEventTime) await input.advanceTime(runs, query.sources, part, bidCounts[part]!)
+    for (const { runs, bidCounts } of backlogs.values()) {
+      await input.write(runs, query.sources, part, bidCounts[part]!)
+      if (query.usesEventTime) await input.advanceTime(runs, query.sources, part, bidCounts[part]!)
+    }
   }
-  await input.createTopics(runs.flatMap((run) => [...query.sources, 'out'].map((name) => `${run}-${name}`)))
+  await input.createTopics(entrants.flatMap(({ run }) => [...query.sources, 'out'].map((name) => `${run}-${name}`)))
   await write(0)
   const intervals = { commitIntervalMs: COMMIT_INTERVAL_MS * engines.length, sessionTimeoutMs: SESSION_TIMEOUT_MS }
   const started = []
-  for (const [index, engine] of engines.entries()) {
-    const run = runs[index]!
-    const { process: app, stop } = await engine.start(query, run, intervals)
+  for (const entrant of entrants) {
+    const { process: app, stop } = await entrant.engine.start(query, entrant.run, intervals)
     resetPeakMemory(app.pid)
-    started.push({ name: engine.name, run, pid: app.pid, stop, timed: new TimedQuery(app, client, `${run}-out`) })
+    started.push({ ...entrant, pid: app.pid, stop, timed: new TimedQuery(app, client, `${entrant.run}-out`) })
   }
-  await takeTurns(started.map(({ timed }) => timed.turns(checks[0]!)))
+  await takeTurns(started.map(({ timed, checks }) => timed.turns(checks[0]!)))
   for (let part = 1; part <= rounds; part++) {
     for (const { timed } of started) timed.suspend()
     await write(part)
-    const times = await takeTurns(started.map(({ timed }) => timed.turns(checks[part]!)))
-    for (const [index, { name, pid }] of started.entries()) {
+    const times = await takeTurns(started.map(({ timed, checks }) => timed.turns(checks[part]!)))
+    for (const [index, { engine, pid, bidCounts }] of started.entries()) {
       const peakMb = (await memoryOf(pid)).peakBytes / 1e6
-      onRound({ row: query.name, broker: name, measures: { ...computeRates(query, bidCount, times[index]!), peakMb } })
+      const rates = computeRates(query, bidCounts[part]!, times[index]!)
+      onRound({ row: query.name, broker: engine.name, measures: { ...rates, peakMb } })
     }
   }
   for (const { run, stop } of started) {
     await stop()
     await removeRun(stage, run)
   }
+}
+
+function planBacklog(query: Query, bidCount: number, rounds: number): Backlog {
+  const bidCounts = [WARM_UP_SHARE * bidCount, ...new Array<number>(rounds).fill(bidCount)]
+  return { runs: [], bidCounts, checks: createChecks(query, bidCounts) }
 }
 
 function computeRates(query: Query, bidCount: number, { cpuSeconds, seconds, busySeconds }: Times): Measures {
