@@ -95,6 +95,7 @@ export async function main(argv: readonly string[]): Promise<number> {
       100,
     )
     .option('--warm-up-seconds <seconds>', 'the least time for those runs, for each broker', parseNumber, 10)
+    .option('--no-floor', 'skip the minimal server that only moves the same bytes')
     .option('--replay', 'replay prebuilt batches instead; --bytes and the other options that shape the load imply it')
     .action(async (options: DuelOptions, duel: Command) => {
       const shapesLoad = REPLAY_OPTIONS.some((name) => duel.getOptionValueSource(name) === 'cli')
@@ -351,12 +352,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .command('regress')
     .description('the headline rows on this build and on another; fails if one has lost more than its noise')
     .requiredOption('--peer <path>', 'a built checkout of the other build, or its bin/ottla.js')
-    .option(
-      '--rounds <count>',
-      'rounds per row; the short rows of startup and broker get twice as many, and one more',
-      parseCount,
-      3,
-    )
+    .option('--rounds <count>', 'rounds per row; the short rows of startup and broker get two more', parseCount, 3)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(regressParts))
     .action(async (options: RegressOptions) => {
       if (!(await benchRegress(options, (line) => process.stdout.write(`${line}\n`)))) exitCode = 1

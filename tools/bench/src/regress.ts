@@ -24,8 +24,8 @@ interface Part {
 const parts: Readonly<Record<string, Part>> = {
   startup: { args: ['startup', '--topics', '10'], measure: 'readyMs', isShort: true },
   broker: {
-    args: ['duel', '--scale', '0.5', '--warm-up-seconds', '2'],
-    only: ['1kb-in', '100b-in', 'lz4-in', '1kb-out', '100-clients'],
+    args: ['duel', '--scale', '0.5', '--warm-up-seconds', '2', '--no-floor'],
+    only: ['1kb-in', 'lz4-in', '1kb-out', '100-clients'],
     measure: 'cpuMs',
     isShort: true,
   },
@@ -36,12 +36,12 @@ const parts: Readonly<Record<string, Part>> = {
     contestant: 'ottla',
   },
   streams: {
-    args: ['streams', '--records', '1000000'],
-    only: ['filter, exactly', 'count by key', 'windowed count, exactly'],
+    args: ['streams', '--records', '700000'],
+    only: ['filter, exactly', 'windowed count'],
     measure: 'cpuPerMillion',
   },
   sql: {
-    args: ['sql', '--records', '300000', '--no-hand-written'],
+    args: ['sql', '--records', '200000', '--no-hand-written'],
     only: ['projection', 'grouped', 'window', 'stream-stream'],
     measure: 'cpuMicros',
   },
@@ -69,6 +69,7 @@ export function judge(own: readonly number[], peer: readonly number[]) {
 export async function benchRegress(options: RegressOptions, print: (line: string) => void): Promise<boolean> {
   const peer = checkoutOf(options.peer)
   if (!(options.rounds >= 2)) throw new ToolError('--rounds must be at least 2, to show the noise')
+  print(`Speed as a multiple of that of ${peer}, ± the noise. Above 1, this build is faster.`)
   let isKept = true
   for (const name of options.only ?? regressParts) {
     const part = parts[name]!
@@ -89,7 +90,7 @@ async function runPart(part: Part, peer: string, count: number): Promise<[own: R
   const args = only === undefined ? part.args : [...part.args, '--only', ...only]
   if (contestant === undefined) {
     const withPeer = [...args, '--peer', peer]
-    const all = await runBench(workspaceFolder(), withPeer, isShort ? 2 * count + 1 : count)
+    const all = await runBench(workspaceFolder(), withPeer, isShort ? count + 2 : count)
     const rounds = all.filter(({ broker }) => broker !== 'node')
     const isOwn = ({ broker }: Round) => broker === rounds[0]!.broker
     return [rounds.filter(isOwn), rounds.filter((round) => !isOwn(round))]

@@ -20,6 +20,7 @@ export interface DuelOptions extends ThroughputOptions {
   readonly warmUps: number
   /** The least time for those runs, for each broker. */
   readonly warmUpSeconds: number
+  readonly floor: boolean
 }
 
 export const clientDuelColumns: readonly Column[] = [
@@ -105,7 +106,7 @@ async function runRow(
   for (let round = 0; round < options.rounds; round++) {
     const runs = new Map<string, Measures>()
     for (const contestant of inTurn(contestants, round)) runs.set(contestant.name, await run(contestant))
-    const floorMs = await measureFloor(contestants.at(-1)!, row, storedBytes)
+    const floorMs = options.floor ? await measureFloor(contestants.at(-1)!, row, storedBytes) : undefined
     for (const [broker, measures] of runs)
       onRound({
         row: row.name,
