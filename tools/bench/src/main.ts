@@ -23,6 +23,7 @@ import { benchTransactions, type TransactionsOptions, transactionsColumns } from
 import { chartPath, drawChart } from './chart.ts'
 import { benchClient, type ClientOptions, clientColumns } from './client.ts'
 import { benchCluster, type ClusterOptions, clusterColumns } from './cluster/index.ts'
+import { command, loadOptions } from './commands.ts'
 import { benchCdc, type CdcOptions, cdcColumns } from './connect/cdc.ts'
 import { cdcDatabases, cdcParts } from './connect/cdc-databases.ts'
 import { benchConnect, type ConnectOptions, connectColumns } from './connect/connect-worker.ts'
@@ -48,7 +49,6 @@ import {
   type CommonOptions,
   parseBytes,
   parseCount,
-  parseFolder,
   parseNumber,
   type ThroughputOptions,
 } from './options.ts'
@@ -374,35 +374,6 @@ export async function main(argv: readonly string[]): Promise<number> {
   }
   await program.parseAsync(argv, { from: 'user' })
   return exitCode
-}
-
-function command(program: Command, name: string, description: string, rounds = 3, kafkaVersion = '3.9.1'): Command {
-  return program
-    .command(name)
-    .description(description)
-    .option('--bootstrap <host:port>', 'measure a running broker instead of starting one')
-    .option(
-      '--peer <program>',
-      'also run the work on the peer named above; if none is, on kafka, a built checkout or an ottla.js',
-    )
-    .option('--kafka-version <version>', 'the Apache Kafka version to use as the peer', kafkaVersion)
-    .option('--rounds <count>', 'rounds per row; the table shows the median', parseCount, rounds)
-    .option('--override <name=value...>', 'settings for the brokers that are started', [])
-    .option('--folder <path>', 'parent directory for the data of started brokers, which selects the disk', parseFolder)
-    .option('--json', 'print every round and the summary as JSON')
-}
-
-function loadOptions(parent: Command, bytes = 1e9): Command {
-  return parent
-    .option('--bytes <size>', 'data to transfer per round, before compression', parseBytes, bytes)
-    .option('--batch-bytes <size>', 'batch size before compression', parseBytes, 1_000_000)
-    .option('--connections <count>', 'connections of the load generator', parseNumber, 4)
-    .option('--in-flight <count>', 'produce requests in flight per connection', parseNumber, 5)
-    .option('--partitions <count>', 'partitions of the topic', parseNumber, 8)
-    .option('--acks <acks>', "the producer's acks setting: -1 or 1", parseNumber, -1)
-    .option('--passes <count>', 'how many times a consume round reads the topic', parseNumber, 5)
-    .option('--only <row...>', 'only rows whose name equals or contains one of these')
-    .option('--no-librdkafka', 'skip the librdkafka rows')
 }
 
 /** Runs a benchmark. Prints each round to stderr as it finishes, and the medians to stdout. */

@@ -27,7 +27,7 @@ test('says why a directory cannot be used', () => {
 })
 
 test('rejects a number that is none, and a count that is not positive', () => {
-  expect([parseNumber('-1'), parseCount('5')]).toEqual([-1, 5])
+  expect([parseNumber('-1'), parseCount('5'), parseCount('1e6')]).toEqual([-1, 5, 1_000_000])
   expect(() => parseNumber('abc')).toThrow('Expected a number.')
   for (const text of ['0', '1.5']) expect(() => parseCount(text)).toThrow('Expected an integer of at least 1.')
 })

@@ -124,7 +124,8 @@ export function parseNumber(text: string): number {
 }
 
 export function parseCount(text: string): number {
-  if (!/^0*[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Expected an integer of at least 1.')
+  if (!Number.isInteger(Number(text)) || Number(text) < 1)
+    throw new InvalidArgumentError('Expected an integer of at least 1.')
   return Number(text)
 }
 

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { memoryOf, ToolError } from '@ottla/rig'
+import { memoryOf } from '@ottla/rig'
 import { makeTopic, withContestants } from '../contest.ts'
 import { runProduceLoad } from '../load/produce-load.ts'
 import { buildBatches, workloads } from '../load/workload.ts'
@@ -13,7 +13,6 @@ const idleMs = 3_000
 
 /** Measures a broker's memory when idle, at peak load and after the load. Each round uses a new process. */
 export async function benchMemory(options: ThroughputOptions, onRound: (round: Round) => void): Promise<void> {
-  if (options.only !== undefined) throw new ToolError('memory has one workload and takes no --only')
   // Reject an external broker, because this benchmark needs a new process for each round.
   programsOf(await brokersOf(options))
   const [workload] = workloads
