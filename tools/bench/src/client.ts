@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { lastLines, runProgram, workspaceFolder } from '@ottla/rig'
+import { lastLines, runProgram, ToolError, workspaceFolder } from '@ottla/rig'
 import { installPeers } from './client-peers.ts'
 import { type Contestant, makeTopic, measured, removeTopic, withContestants } from './contest.ts'
 import { type CommonOptions, chooseRows, inTurn, settingsOf } from './options.ts'
@@ -142,6 +142,7 @@ async function runOne(
     readonly residentMb: number
     readonly grownMb?: number
   }
+  if (count === 0) throw new ToolError(`${client} had no records left after its warm-up; raise --records or --seconds`)
   return {
     recordsPerSecond: count / seconds,
     cpuPerMillion: (cpuSeconds / count) * 1e6,

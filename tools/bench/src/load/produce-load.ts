@@ -65,6 +65,8 @@ export async function runProduceLoad(target: BrokerTarget, load: ProduceLoad): P
     })
     pipelines.push(pipeline)
     for (let count = 0; count < load.inFlight; count++) sendNext()
+    // The other connections may have taken all of a small load.
+    if (sentAt.length === 0) finish()
     return Promise.race([finished, pipeline.failed]).then(() => {
       if (failure !== undefined) throw failure
     })

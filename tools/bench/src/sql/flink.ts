@@ -25,6 +25,8 @@ export async function startFlink(
   const app = new AppProcess(name, java, [
     // The parallel collector spends the least CPU time for each record.
     ...['-Xmx2G', '-XX:+UseParallelGC'],
+    // Flink leaves large files in its temporary directory.
+    `-Djava.io.tmpdir=${broker.folder}`,
     ...['lang', 'util'].map((part) => `--add-opens=java.base/java.${part}=ALL-UNNAMED`),
     ...['-cp', join(jars, '*'), driverPathOf('FlinkBench.java')],
   ])
