@@ -7,7 +7,7 @@ const SERIES = [
   ['Broker throughput', 'CPU ratio', 'Broker: work per CPU second, times Apache Kafka'],
   ['The client', 'CPU ratio', 'Client: records per CPU second, times the best other Node.js client'],
   ['Streams', 'Times Kafka Streams', 'Streams: records per second, times Kafka Streams'],
-  ['SQL', 'Times Flink', 'SQL: records per CPU second, times Flink with its state on the heap'],
+  ['SQL', 'CPU ratio', 'SQL: records per CPU second, times Flink with its state on the heap'],
 ] as const
 
 const WIDTH = 760

@@ -35,7 +35,7 @@ export function command(
     new Option('--bootstrap <host:port>', 'measure a running broker instead of starting one'),
     new Option(
       '--peer <program>',
-      'also run the work on the peer named above; if none is, on kafka, a built checkout or an ottla.js',
+      'what to compare with: kafka, a built checkout or an ottla.js, unless the description says otherwise',
     ),
     new Option('--kafka-version <version>', 'the Apache Kafka version to use as the peer').default(kafkaVersion),
     new Option('--rounds <count>', 'rounds per row; the table shows the median').argParser(parseCount).default(rounds),
@@ -58,7 +58,7 @@ export function loadOptions(parent: Command, bytes = 1e9): Command {
     .option('--acks <acks>', "the producer's acks setting: -1 or 1", parseNumber, -1)
     .option('--passes <count>', 'how many times a consume round reads the topic', parseNumber, 5)
   return addOptions(parent, [
-    new Option('--only <row...>', 'only rows whose name equals or contains one of these'),
+    new Option('--only <row...>', 'only rows with one of these names, or else whose name contains it'),
     new Option('--no-librdkafka', 'skip the librdkafka rows'),
   ])
 }

@@ -269,7 +269,12 @@ export async function main(argv: readonly string[]): Promise<number> {
     'sql',
     'the SQL server: Nexmark-style queries, lookups, startup and idle cost; the peer is flink or a built checkout',
   )
-    .option('--records <count>', 'bids that are measured; slow queries read a part of them', parseCount, 1_000_000)
+    .option(
+      '--records <count>',
+      'bids that are measured; slow queries read a part, and too few give no rates',
+      parseCount,
+      1_000_000,
+    )
     .option('--seconds <seconds>', 'duration of the lookups and of the idle measurement', parseNumber, 4)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .option('--no-hand-written', 'skip the topologies that are written by hand in @ottla/streams')
