@@ -7,7 +7,7 @@ packages:
 
 catalog:
   "@aws-sdk/client-s3": 3.1194.0
-  "@biomejs/biome": 2.6.8
+  "@biomejs/biome": 2.6.12
   "@bokuweb/zstd-wasm": 0.0.27
   "@bufbuild/cel": 0.6.2
   "@bufbuild/protobuf": 2.17.0
@@ -16,15 +16,15 @@ catalog:
   "@codemirror/commands": 6.11.2
   "@codemirror/lang-sql": 6.10.0
   "@codemirror/language": 6.13.1
-  "@codemirror/view": 6.44.3
+  "@codemirror/view": 6.44.5
   "@fastify/cookie": 11.1.0
   "@fastify/helmet": 13.2.0
   "@jitl/quickjs-singlefile-mjs-release-sync": 0.32.0
   "@lezer/highlight": 1.2.5
   "@modelcontextprotocol/sdk": 1.32.3
   "@mongodb-js/zstd": 1.2.2
-  "@nestjs/common": 11.2.12
-  "@nestjs/core": 11.2.12
+  "@nestjs/common": 11.2.14
+  "@nestjs/core": 11.2.14
   "@nestjs/microservices": 11.2.12
   "@noble/ciphers": 2.5.0
   "@node-rs/crc32": 1.10.8
@@ -35,7 +35,7 @@ catalog:
   "@types/node-forge": 1.3.14
   "@types/pg": 8.23.1
   "@types/ws": 8.18.2
-  ajv: 8.20.0
+  ajv: 8.21.0
   ajv-formats: 3.0.1
   avsc: 5.7.9
   aws-msk-iam-sasl-signer-js: 1.0.3
@@ -51,7 +51,7 @@ catalog:
   github-slugger: 2.0.0
   hyparquet: 1.35.0
   hyparquet-writer: 0.17.0
-  iconv-lite: 0.7.3
+  iconv-lite: 0.7.4
   ioredis: 6.2.0
   jose: 6.3.1
   jsonata: 2.3.3
@@ -61,11 +61,11 @@ catalog:
   koffi: 3.3.6
   lz4-napi: 2.10.0
   lz4-wasm-nodejs: 0.9.2
-  markdown-it: 15.0.3
+  markdown-it: 15.2.2
   minisearch: 7.2.0
   mongodb: 7.10.1
   mysql2: 3.27.0
-  node-forge: 1.4.5
+  node-forge: 1.6.0
   nx: 24.1.1
   pg: 8.23.1
   pino: 10.4.0
@@ -75,7 +75,7 @@ catalog:
   quickjs-emscripten-core: 0.32.0
   randexp: 0.7.0
   reflect-metadata: 0.2.2
-  re2js: 2.10.0
+  re2js: 2.12.0
   rxjs: 7.8.2
   s3rver: 3.7.1
   sirv: 3.0.2
@@ -84,7 +84,7 @@ catalog:
   stemmer: 2.0.1
   sucrase: 3.35.1
   turbo: 2.11.14
-  typescript: 7.0.2
+  typescript: 7.1.2
   uplot: 1.6.32
   vitest: 4.1.12
   wabt: 1.0.39

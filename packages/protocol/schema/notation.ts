@@ -85,12 +85,7 @@ export interface Api {
 }
 
 export type RecordKind =
-  | 'header'
-  | 'coordinator-key'
-  | 'coordinator-value'
-  | 'metadata'
-  | 'remote-log-metadata'
-  | 'data'
+  'header' | 'coordinator-key' | 'coordinator-value' | 'metadata' | 'remote-log-metadata' | 'data'
 
 /** A message that is not a request or a response: a header, or a record in a log or a file. */
 export interface RecordSchema extends Fields {

@@ -1,11 +1,5 @@
 export type DecodeErrorKind =
-  | 'truncated'
-  | 'negative-length'
-  | 'absurd-length'
-  | 'bad-varint'
-  | 'bad-utf8'
-  | 'unexpected-null'
-  | 'bad-value'
+  'truncated' | 'negative-length' | 'absurd-length' | 'bad-varint' | 'bad-utf8' | 'unexpected-null' | 'bad-value'
 
 /**
  * The input is not a valid encoding. The reader of a request closes the connection, and the reader of a file treats the

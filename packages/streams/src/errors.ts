@@ -11,14 +11,7 @@
  * - `timeout`: no commit has succeeded within `task.timeout.ms`
  */
 export type StreamsErrorKind =
-  | 'topology'
-  | 'config'
-  | 'serde'
-  | 'processing'
-  | 'state'
-  | 'assignment'
-  | 'production'
-  | 'timeout'
+  'topology' | 'config' | 'serde' | 'processing' | 'state' | 'assignment' | 'production' | 'timeout'
 
 /** The error class of this package. `kind` is its category, and `cause` the underlying error, if any. */
 export class StreamsError extends Error {

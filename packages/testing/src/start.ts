@@ -54,8 +54,7 @@ type Hook = (run: () => Promise<void>) => unknown
 
 /** The hooks of a test runner, under the names of jest and vitest, or of mocha and node:test. */
 export type Hooks =
-  | { readonly beforeAll: Hook; readonly afterAll: Hook }
-  | { readonly before: Hook; readonly after: Hook }
+  { readonly beforeAll: Hook; readonly afterAll: Hook } | { readonly before: Hook; readonly after: Hook }
 
 /**
  * Starts Kafka before the tests of a file or `describe` block, and closes it after them. It uses the runner's global

@@ -1,20 +1,17 @@
-import { createVirtualFileSystem } from 'typescript/unstable/fs'
-import { API } from 'typescript/unstable/sync'
+import { createFileSystem } from 'typescript/fs'
+import { API } from 'typescript/sync'
 import { afterAll, describe, expect, it } from 'vitest'
 import { applyEdit, type Change, changesOf } from './changes.ts'
 import { addSwitches } from './switches.ts'
 
 let text = ''
-const files = createVirtualFileSystem({ '/tsconfig.json': '{"files":["a.ts"]}', '/a.ts': '' })
-const api = new API({
-  cwd: '/',
-  fs: { ...files, readFile: (path) => (path === '/a.ts' ? text : files.readFile!(path)) },
-})
+const api = new API({ cwd: '/' })
 afterAll(() => api.close())
 
 function findChanges(source: string): Change[] {
   text = source
-  const snapshot = api.updateSnapshot({ openProjects: ['/tsconfig.json'], fileChanges: { changed: ['/a.ts'] } })
+  const fileSystem = createFileSystem(Object.entries({ '/tsconfig.json': '{"files":["a.ts"]}', '/a.ts': source }))
+  const snapshot = api.createSnapshot({ openProjects: ['/tsconfig.json'], fileSystem })
   const tree = snapshot.getProjects()[0]!.program.getSourceFile('/a.ts')!
   return changesOf(tree, (node) => (node.text === 'up' ? 'down' : undefined))
 }

@@ -28,7 +28,7 @@ import {
   type SourceFile,
   type StringLiteral,
   SyntaxKind,
-} from 'typescript/unstable/ast'
+} from 'typescript/ast'
 
 /** Replaces the range from `start` to `end` with `text`. */
 export interface Edit {

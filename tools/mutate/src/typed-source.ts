@@ -1,8 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { ToolError } from '@ottla/rig'
-import type { StringLiteral } from 'typescript/unstable/ast'
-import { API, type Project, type Snapshot, TypeFlags, type UnionType } from 'typescript/unstable/sync'
+import type { StringLiteral } from 'typescript/ast'
+import { createFileSystemLayer } from 'typescript/fs'
+import { API, type Project, type Snapshot, TypeFlags, type UnionType } from 'typescript/sync'
 import { applyEdit, type Change, changesOf } from './changes.ts'
 
 export interface Mutation extends Change {
@@ -19,13 +20,9 @@ export class TypedSources {
   #snapshot: Snapshot
 
   constructor(paths: readonly string[]) {
-    const readFile = (path: string) => {
-      const mutation = this.#applied.get(path)
-      return mutation && applyEdit(mutation.source, mutation)
-    }
-    this.#api = new API({ cwd: process.cwd(), fs: { readFile } })
+    this.#api = new API({ cwd: process.cwd() })
     try {
-      this.#snapshot = this.#api.updateSnapshot({ openProjects: [...new Set(paths.map(projectOf))] })
+      this.#snapshot = this.#api.createSnapshot({ openProjects: [...new Set(paths.map(projectOf))] })
       this.mutationsByFile = paths.map((path) => {
         const project = this.#projectOf(path)
         const tree = project.program.getSourceFile(path)
@@ -42,11 +39,11 @@ export class TypedSources {
   /** Returns the mutations whose files still type-check. Each snapshot is costly, so it has one mutation of every file. */
   selectValid(mutations: readonly Mutation[]): Mutation[] {
     if (mutations.length === 0) return []
-    const reverted = [...this.#applied.keys()]
+    const files = new Map([...this.#applied].map(([path, { source }]) => [path, source]))
     this.#applied = new Map(mutations.map((mutation) => [mutation.path, mutation]))
-    const changed = [...new Set([...reverted, ...this.#applied.keys()])]
+    for (const [path, mutation] of this.#applied) files.set(path, applyEdit(mutation.source, mutation))
     const previous = this.#snapshot
-    this.#snapshot = this.#api.updateSnapshot({ fileChanges: { changed } })
+    this.#snapshot = previous.update({ fileSystem: createFileSystemLayer([...files]), ensurePrograms: true })
     previous.dispose()
     const valid = [...this.#applied.values()].filter(({ path }) => {
       const { program } = this.#projectOf(path)
@@ -61,7 +58,7 @@ export class TypedSources {
   }
 
   #projectOf(path: string): Project {
-    const project = this.#snapshot.getProject(projectOf(path))
+    const project = this.#snapshot.getConfiguredProject(projectOf(path))
     if (project === undefined) throw new ToolError(`${projectOf(path)} cannot be loaded`)
     return project
   }

@@ -14,8 +14,7 @@ import type { KafkaError } from '@ottla/protocol'
  * ```
  */
 export type Outcome<Name extends object, Value extends object = object> =
-  | (Name & Value & { readonly error: undefined })
-  | (Name & { readonly error: KafkaError })
+  (Name & Value & { readonly error: undefined }) | (Name & { readonly error: KafkaError })
 
 /** Returns the outcomes if all of them succeeded, and otherwise throws the first error. */
 export function succeeded<Name extends object, Value extends object>(

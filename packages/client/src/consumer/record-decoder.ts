@@ -12,9 +12,7 @@ import { originalTopicOf } from './failed-records.ts'
  * such as a schema registry outage, are always retried instead.
  */
 export type UndecodableRecords =
-  | 'stop'
-  | 'skip'
-  | ((record: ConsumedRecord, error: DeserializationError) => void | Promise<void>)
+  'stop' | 'skip' | ((record: ConsumedRecord, error: DeserializationError) => void | Promise<void>)
 
 /**
  * Thrown for a record that cannot be deserialized. To skip it, call `consumer.seek({ topic, partition }, offset + 1)`.

@@ -26,10 +26,7 @@ export interface RecordToPlace {
  * - A function that returns the partition, or `undefined` to treat the record as one without a key.
  */
 export type Partitioner =
-  | 'default'
-  | 'round-robin'
-  | 'consistent-random'
-  | ((record: RecordToPlace) => number | undefined)
+  'default' | 'round-robin' | 'consistent-random' | ((record: RecordToPlace) => number | undefined)
 
 export interface PartitionerOptions {
   readonly partitioner: Partitioner

@@ -24,8 +24,7 @@ type FailureVerdict = 'release' | 'reject'
 
 /** Whether to release or reject the records of a failed handler, or a function that decides. */
 export type ShareFailurePolicy =
-  | FailureVerdict
-  | ((error: unknown, first: FailedDelivery) => FailureVerdict | Promise<FailureVerdict>)
+  FailureVerdict | ((error: unknown, first: FailedDelivery) => FailureVerdict | Promise<FailureVerdict>)
 
 /** The record whose handler failed, or the first record of such a batch. */
 export interface FailedDelivery {

@@ -16,13 +16,7 @@ export interface JsonReaderOptions {
 
 /** The result of `JSON.parse`, except that every number other than a safe integer is an `N`. */
 export type PlainJson<N> =
-  | null
-  | boolean
-  | number
-  | string
-  | N
-  | readonly PlainJson<N>[]
-  | { readonly [name: string]: PlainJson<N> }
+  null | boolean | number | string | N | readonly PlainJson<N>[] | { readonly [name: string]: PlainJson<N> }
 
 /**
  * Parses exactly one value, and keeps the digits of its numbers and the order of its keys.

@@ -13,13 +13,7 @@ import { RecordBatchBuilder } from './record-batch-builder.ts'
  * ```
  */
 export type ControlRecordType =
-  | 'ABORT'
-  | 'COMMIT'
-  | 'LEADER_CHANGE'
-  | 'SNAPSHOT_HEADER'
-  | 'SNAPSHOT_FOOTER'
-  | 'KRAFT_VERSION'
-  | 'KRAFT_VOTERS'
+  'ABORT' | 'COMMIT' | 'LEADER_CHANGE' | 'SNAPSHOT_HEADER' | 'SNAPSHOT_FOOTER' | 'KRAFT_VERSION' | 'KRAFT_VOTERS'
 
 /** The control record types, indexed by their id in the key. */
 export const controlRecordTypes: readonly ControlRecordType[] = [

@@ -27,12 +27,7 @@ export interface StateQueryRequest<R> {
 
 /** Why a query failed on a partition, under Kafka's names. */
 export type FailureReason =
-  | 'UNKNOWN_QUERY_TYPE'
-  | 'NOT_ACTIVE'
-  | 'NOT_UP_TO_BOUND'
-  | 'NOT_PRESENT'
-  | 'DOES_NOT_EXIST'
-  | 'STORE_EXCEPTION'
+  'UNKNOWN_QUERY_TYPE' | 'NOT_ACTIVE' | 'NOT_UP_TO_BOUND' | 'NOT_PRESENT' | 'DOES_NOT_EXIST' | 'STORE_EXCEPTION'
 
 /** The result of a query that succeeded on one partition. */
 export interface QuerySuccess<R> {

@@ -5,9 +5,7 @@ import { Caller } from '../security/secured-broker.ts'
 
 /** The raw result of one request. */
 export type Reply =
-  | { readonly kind: 'frame'; readonly frame: Uint8Array }
-  | { readonly kind: 'closed' }
-  | { readonly kind: 'silence' }
+  { readonly kind: 'frame'; readonly frame: Uint8Array } | { readonly kind: 'closed' } | { readonly kind: 'silence' }
 
 const PRODUCE_KEY = 0
 const LENGTH_BYTES = 4

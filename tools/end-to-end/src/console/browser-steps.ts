@@ -31,7 +31,7 @@ export function useBrowser(): void {
 export const sees = (text: string | RegExp) => page.getByText(text).first().waitFor()
 export const press = (name: string) => page.getByRole('button', { name, exact: true }).first().click()
 export const follow = (name: string) => page.getByRole('link', { name, exact: true }).first().click()
-export const dialog = () => page.getByRole('dialog')
+export const dialog = (): ReturnType<Page['getByRole']> => page.getByRole('dialog')
 export const textOf = async (selector: string) => (await page.locator(selector).allInnerTexts()).join('\n')
 export const rows = () => page.locator('main tbody tr').allInnerTexts()
 export const expectRows = (...parts: string[]) =>

@@ -24,8 +24,7 @@ interface ReceivedMessage {
 
 /** A consumed message. The variant with `size` and no headers is the format before Kafka 0.11. */
 export type KafkaMessage =
-  | (ReceivedMessage & { size: number; headers?: never })
-  | (ReceivedMessage & { headers: IHeaders; size?: never })
+  (ReceivedMessage & { size: number; headers?: never }) | (ReceivedMessage & { headers: IHeaders; size?: never })
 
 /** The messages for one topic. */
 export interface TopicMessages {

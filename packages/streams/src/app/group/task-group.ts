@@ -20,8 +20,7 @@ export interface ThreadAssignment {
  * commit them.
  */
 export type GroupChange =
-  | { readonly kind: 'lost' }
-  | { readonly kind: 'assigned'; readonly assignment: ThreadAssignment }
+  { readonly kind: 'lost' } | { readonly kind: 'assigned'; readonly assignment: ThreadAssignment }
 
 export interface TaskGroupParts {
   readonly instance: Instance

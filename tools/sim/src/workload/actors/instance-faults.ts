@@ -40,15 +40,7 @@ export function restarting<I extends Instance = Instance>(end: (instance: I) => 
 
 /** The faults that apply to any application on a single broker. */
 export type InstanceFault =
-  | 'close'
-  | 'kill'
-  | 'crash'
-  | 'lose disk'
-  | 'reset connections'
-  | 'kill broker'
-  | 'stop broker'
-  | 'freeze'
-  | 'cut'
+  'close' | 'kill' | 'crash' | 'lose disk' | 'reset connections' | 'kill broker' | 'stop broker' | 'freeze' | 'cut'
 
 export const instanceInjections: Readonly<Record<InstanceFault, Injection>> = {
   close: restarting((instance) => instance.close()),

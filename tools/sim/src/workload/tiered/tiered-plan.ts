@@ -7,11 +7,7 @@ import { type ClusterFault, type ClusterLoss, type ClusterPlan, drawClusterPlan 
  * - `stall in upload` freezes a broker at the end of an upload until the next leader gives that copy up.
  */
 export type TieredFault =
-  | ClusterFault
-  | 'delete records'
-  | 'delete records on slow disks'
-  | 'expire'
-  | 'stall in upload'
+  ClusterFault | 'delete records' | 'delete records on slow disks' | 'expire' | 'stall in upload'
 
 export interface TieredTurn {
   /**
