@@ -20,7 +20,7 @@ jobs:
       matrix:
         node: [20, 24]
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
         with:
@@ -31,7 +31,17 @@ jobs:
           node-version: ${{ matrix.node }}
       - uses: mamba-org/setup-micromamba@v2
       # .ci/run installs Debian's packages only as root.
-      - run: sudo env "PATH=$PATH" CI=true bash .ci/run
+      - run: sudo env "PATH=$PATH" bash .ci/run
+
+  audit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v4
+      - uses: pnpm/action-setup@v4
+      # Users do not install the development tools, so only their severe vulnerabilities fail the job.
+      - run: pnpm audit --prod
+      - run: pnpm audit --audit-level high
 
   first-tier-on-macos:
     strategy:

@@ -15,9 +15,12 @@ jobs:
   test:
     uses: ./.github/workflows/ci.yml
 
+  release-tier:
+    uses: ./.github/workflows/nightly.yml
+
   # Packing is a separate job, so that the install scripts of dependencies cannot get a token for publishing.
   pack:
-    needs: test
+    needs: [test, release-tier]
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:

@@ -33,6 +33,7 @@ for (const name of names) {
   const recipe = recipes[name].find(({ probe }) => succeeds(probe, 'ignore'))
   if (recipe === undefined) {
     console.log(`${name}: skipped, because this fails: ${recipes[name][0].probe.join(' ')}`)
+    if (process.env.CI === 'true') process.exitCode = 1
   } else if (succeeds(recipe.run, 'inherit')) {
     console.log(`${name}: passed`)
   } else {

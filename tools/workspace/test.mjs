@@ -1,6 +1,6 @@
 /**
- * `npm test` and, with `--second-tier`, `npm run test:all`. Installs and compiles the workspace, and then passes control to
- * the compiled `src/tiers/main.ts`.
+ * `npm test`, `npm run test:all` (`--second-tier`) and `npm run test:release` (`--release`). Installs and compiles the
+ * workspace, and then passes control to the compiled `src/tiers/main.ts`.
  *
  * With other arguments, `npm test` builds the CLI and passes them to vitest.
  */
@@ -19,12 +19,13 @@ const args = process.argv.slice(2)
 if (['--help', '-h'].includes(args[0])) {
   console.log(`npm test                       run the checks, and the quick tests of what has changed
 npm test -- --all              run the checks, and all quick tests
-npm test -- PATH [-t TITLE]    run the matching tests of either tier; takes vitest's options
-npm run test:all -- --help     list the suites of the second tier`)
+npm test -- PATH [-t TITLE]    run the matching tests of any tier; takes vitest's options
+npm run test:all -- --help     list the suites of the second tier
+npm run test:release -- --help list the suites of the release tier`)
   process.exit(0)
 }
 await install()
-if (args.length > 0 && !['--second-tier', '--all'].includes(args[0])) {
+if (args.length > 0 && !['--second-tier', '--release', '--all'].includes(args[0])) {
   await bundleProgram()
   process.exit(await run(bin('vitest'), ['run', ...args]))
 }

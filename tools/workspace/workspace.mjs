@@ -102,7 +102,7 @@ export async function runQuietly(command, args, options = {}) {
   }
 }
 
-function isInterrupted(code) {
+export function isInterrupted(code) {
   return FORWARDED.some((signal) => code === SIGNALLED + constants.signals[signal])
 }
 

@@ -7,6 +7,7 @@ import {
   externalBroker,
   findJava,
   ottla,
+  reportSkip,
   ToolError,
 } from '@ottla/rig'
 import { Command, type CommandOptions, Option } from 'commander'
@@ -407,8 +408,8 @@ async function judgeSteps(judge: (onStep: OnStep) => Promise<unknown>): Promise<
     return count === 0 || failedCount > 0 ? 1 : 0
   } catch (error) {
     if (!(error instanceof ToolError)) throw error
-    process.stdout.write(`skipped: ${error.message}\n`)
-    return 0
+    reportSkip(error.message)
+    return failedCount > 0 ? 1 : 0
   }
 }
 
@@ -476,6 +477,8 @@ async function judgeClients(
   const names = [columns.map(({ name }) => name), rows.map(({ name }) => name)] as const
   process.stdout.write(`\n${renderTable(cells, ...names)}\n`)
   process.stdout.write(`${Math.round((performance.now() - startedAt) / 1000)} s: ${renderCount(cells)}`)
+  const unused = names[0].filter((name) => cells.every((cell) => cell.client !== name || cell.verdict === 'not here'))
+  if (unused.length > 0) reportSkip(`no scenario ran with ${unused.join(', ')}`)
   return cells.some(({ verdict }) => verdict === 'fail') ? 1 : 0
 }
 

@@ -32,7 +32,7 @@ describe.skipIf(directory === '')('recordings outside the repository (needs --ou
       command: `folder kafka/4.4.0/data/${stop}.tar.gz kafka/4.4.0/data/expected.jsonl`,
       last: ['0 differences'],
     })),
-    ...['9c55fcf', '535c6d43', 'ab21fa77'].map((release) => ({
+    ...['9c55fcf', '535c6d43', 'ab21fa77', '002ba8ce'].map((release) => ({
       command: `folder releases/${release}/killed.tar.gz releases/${release}/expected.jsonl`,
       last: ['0 differences'],
     })),

@@ -1,4 +1,4 @@
-import { apacheKafka, ottla } from '@ottla/rig'
+import { apacheKafka, ottla, reportSkip } from '@ottla/rig'
 import { Command } from 'commander'
 import { addClusterCommands } from './cluster/commands.ts'
 import { killConnectWorkers } from './connect/index.ts'
@@ -46,7 +46,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action(async ({ rounds, seed }: { rounds: number; seed: number }) => {
       say(`seed ${seed}`)
       const report = await killUnderLoad({ rounds, seed, say })
-      if (!report.isWithKcat) say('kcat is not installed (Debian: kcat): librdkafka did not take part')
+      if (!report.isWithKcat) reportSkip('kcat is not installed (Debian: kcat): librdkafka did not take part')
       say(`${report.kills} kills, ${report.acknowledgedRecords} acknowledged records kept, ${report.records} in all`)
     })
 
@@ -112,7 +112,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('sql-upgrade')
     .description('upgrade two SQL servers in turn under a windowed query, kill one, and check the final windows')
-    .argument('<commit>', 'the release to start with')
+    .argument('<release>', 'the version or commit to start with')
     .option('--kafka <version>', 'run on Apache Kafka; needs Java')
     .action(async (commit: string, { kafka }: { kafka?: string }) =>
       checkWatermarks(kafka === undefined ? ottla() : await apacheKafka(kafka), commit, say),
@@ -168,7 +168,7 @@ export async function main(argv: readonly string[]): Promise<number> {
       const asked = { rounds, recordsPerPartition, processorsPerStage, seed, downMsMax, say, ...program }
       const report = await transformExactlyOnce(asked)
       if (typeof report === 'string') {
-        say(`not tried: ${report}`)
+        reportSkip(report)
         return
       }
       const { broker, processor, frozen } = report.kills
@@ -193,7 +193,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .description('fill a log directory under load; needs permission to mount a small disk')
     .action(async () => {
       const reason = await fillTheDisk(say)
-      if (reason !== undefined) say(`skipped: no small disk can be mounted here: ${reason}`)
+      if (reason !== undefined) reportSkip(`no small disk can be mounted here: ${reason}`)
     })
 
   program

@@ -24,7 +24,7 @@ export interface TableQuery {
  */
 export type TableRow = Readonly<Record<string, unknown>>
 
-/** The interpreter for which `.ci/run` installs PyIceberg and DuckDB. */
+/** The interpreter for which `.ci/install` installs PyIceberg and DuckDB. */
 export function tableReadersPython(): string {
   return join(cacheFolder(), 'iceberg-readers/bin/python')
 }
@@ -43,7 +43,7 @@ export class TableReader {
 
   static async start(name: (typeof TableReader.NAMES)[number]): Promise<TableReader> {
     if (name === 'java') return new TableReader(name, spawn(...(await buildJavaCommand('IcebergReader.java'))))
-    if (!hasTableReaders()) throw new ToolError('PyIceberg and DuckDB are not installed; .ci/run shows how')
+    if (!hasTableReaders()) throw new ToolError('PyIceberg and DuckDB are not installed; .ci/install shows how')
     const env = { ...process.env, AWS_EC2_METADATA_DISABLED: 'true' }
     return new TableReader(name, spawn(tableReadersPython(), [driverPath('iceberg-reader.py'), name], { env }))
   }

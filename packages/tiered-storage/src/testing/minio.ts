@@ -25,7 +25,7 @@ export interface Minio {
 const PORT_ATTEMPTS = 5
 const POLL_MS = 100
 
-/** The last place is where `.ci/run` installs the server. */
+/** The last place is where `.ci/install` installs the server. */
 const program = [
   process.env.OTTLA_MINIO ?? '',
   ...(process.env.PATH ?? '').split(delimiter).map((directory) => join(directory, 'minio')),

@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { reportSkip } from '@ottla/rig'
 import { readLines } from '../connect/recording.ts'
 import type { ReplayedDatabase } from './database.ts'
 import { replayMongodb } from './mongodb.ts'
@@ -33,7 +34,7 @@ export async function replayDebezium(
       .filter(({ name }) => isWanted(name))
     if (scenarios.length === 0) continue
     if (database.skipReason !== undefined) {
-      process.stderr.write(`skipped the scenarios of ${database.name}: ${database.skipReason}\n`)
+      reportSkip(`the scenarios of ${database.name}: ${database.skipReason}`)
       continue
     }
     for (const outcome of await runScenarios(database, scenarios))

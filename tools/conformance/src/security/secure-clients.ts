@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { type DiskBroker, listenerSettings, tlsSettings } from '@ottla/broker/testing'
 import { connect, succeeded } from '@ottla/client'
 import { TestAuthority } from '@ottla/platform/testing'
+import { reportSkip } from '@ottla/rig'
 import { Tally } from '../operating/recorded-lines.ts'
 import { type Login, type Pem, writers } from './client-logins.ts'
 import { addressOf, startSecured, UNSECURED_VALIDATOR, WITH_AUTHORIZER } from './secured-broker.ts'
@@ -24,7 +25,7 @@ const REJECTION =
 export async function judgeSecureClients(only = ''): Promise<boolean> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-logins-'))
   const authority = new TestAuthority()
-  if (missingForRealm !== undefined) process.stdout.write(`GSSAPI is skipped: ${missingForRealm}\n`)
+  if (missingForRealm !== undefined) reportSkip(`GSSAPI: ${missingForRealm}`)
   const services = ['localhost', '127.0.0.1'].map((host) => [`kafka/${host}`, `other/${host}`] as const)
   const keytabs = { ann: ['ann'], broker: services.map(([own]) => own), other: services.map(([, other]) => other) }
   const realm = missingForRealm === undefined ? await TestRealm.start(keytabs) : undefined

@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os'
-import { ottla } from '@ottla/rig'
+import { ottla, reportSkip } from '@ottla/rig'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { goBackAndForward } from '../upgrade/going-back.ts'
 import { oldBuild } from '../upgrade/old-build.ts'
@@ -44,7 +44,7 @@ export function addClusterCommands(program: Command, say: Say, setExitCode: (cod
   program
     .command('upgrade')
     .description('run a rolling upgrade of three nodes under load, from earlier releases built from the git history')
-    .option('--from <commit...>', 'upgrade from these commits instead of the known releases')
+    .option('--from <release...>', 'upgrade from these versions or commits instead of the known releases')
     .action(async ({ from }: { from?: string[] }) => {
       for (const release of from?.map(releaseAt) ?? oldReleases) {
         say(`from ${release.revision}, ${release.description}`)
@@ -63,7 +63,7 @@ export function addClusterCommands(program: Command, say: Say, setExitCode: (cod
     .description(
       'run a rolling upgrade of nodes, schema registries, Connect workers and a Streams application under load',
     )
-    .option('--from <commit>', 'upgrade from this commit', '535c6d43')
+    .option('--from <release>', 'upgrade from this version or commit', '535c6d43')
     .action(async ({ from }: { from: string }) => {
       if (!tell(await upgradePlatform(from, say), say)) setExitCode(1)
     })
@@ -80,8 +80,9 @@ async function runCluster({ only, rounds, seed, hold, loopback, verbose }: Clust
       await ottla().prepare({ folder: tmpdir(), ports: [], settings: {} })
       return runInSandbox([...process.argv.slice(2), '--seed', `${seed}`])
     }
-    say(`left out, because they need namespaces, iproute2 and nftables (${obstacle}):`)
-    say(`   ${sandboxed.map(({ name }) => name).join(', ')}`)
+    const reason = `${sandboxed.map(({ name }) => name).join(', ')} need namespaces, iproute2 and nftables (${obstacle})`
+    if (loopback) say(`left out: ${reason}`)
+    else reportSkip(reason)
     chosen = chosen.filter(({ needsSandbox }) => !needsSandbox)
     if (chosen.length === 0) return 1
   }

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { BrokerProcess, ConnectProcess, ottla, ottlaFile, ToolError } from '@ottla/rig'
+import { BrokerProcess, ConnectProcess, ottla, ottlaFile, reportSkip, ToolError } from '@ottla/rig'
 import { parquetReadObjects } from 'hyparquet'
 import { startApi, startRedis, startStore } from './targets.ts'
 
@@ -35,7 +35,7 @@ export async function killConnectors({ rounds, rows, say }: ConnectorsOptions): 
   for (const name of ['in', 'done', 'bad']) mkdirSync(join(folder, name))
   const [store, api, redis] = await Promise.all([startStore(join(folder, 's3')), startApi(), startRedis(folder)])
   if (redis === undefined)
-    say('redis-server is not installed (Debian: redis-server): the Redis sink does not take part')
+    reportSkip('redis-server is not installed (Debian: redis-server): the Redis sink does not take part')
   // A killed worker stays in its groups until the session timeout.
   const sessionMs = rounds > 0 ? '6000' : '60000'
   const settings = {

@@ -1,4 +1,4 @@
-import { until } from '@ottla/rig'
+import { reportSkip, until } from '@ottla/rig'
 import { SmallDisk } from '../full-disk/small-disk.ts'
 import { Cluster, CONTROLLER_IDS } from './cluster.ts'
 import { TopicCreator } from './topic-creator.ts'
@@ -15,7 +15,7 @@ export async function fillController(say: (line: string) => void): Promise<void>
     for (const id of CONTROLLER_IDS) {
       const disk = await SmallDisk.mount(DISK_BYTES)
       if (typeof disk === 'string') {
-        say(`a full disk was not tried: a small disk cannot be mounted here (${disk})`)
+        reportSkip(`the full disk: a small disk cannot be mounted here (${disk})`)
         return
       }
       disks.set(id, disk)

@@ -5,8 +5,10 @@ import { cacheFolder, lastLines, runProgram, ToolError, workspaceFolder } from '
 
 const STEP_WITHIN_MS = 15 * 60_000
 const PROGRAM = 'apps/cli/bin/ottla.js'
+/** The code of each version. A clone may lack the tags. */
+const COMMITS: Readonly<Record<string, string>> = { '0.2.0': 'ab21fa77', '0.3.0': '002ba8ce' }
 
-/** Builds an earlier commit into the cache, unless it is already there, and returns the path of its `bin/ottla.js`. */
+/** Builds an earlier version or commit into the cache, unless it is already there, and returns the path of its `bin/ottla.js`. */
 export async function oldBuild(revision: string, say: (line: string) => void): Promise<string> {
   const commit = await commitOf(revision)
   const folder = join(cacheFolder('builds'), commit)
@@ -41,7 +43,7 @@ export async function oldSqlBuild(revision: string, say: (line: string) => void)
 }
 
 async function commitOf(revision: string): Promise<string> {
-  const args = ['rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{commit}`]
+  const args = ['rev-parse', '--verify', '--quiet', '--end-of-options', `${COMMITS[revision] ?? revision}^{commit}`]
   const { code, stdout } = await runProgram('git', args, { cwd: workspaceFolder() })
   if (code !== 0)
     throw new ToolError(`${revision} is not a commit of this clone; a shallow clone needs git fetch --unshallow`)

@@ -19,6 +19,8 @@ export const oldReleases: readonly OldRelease[] = [
   { revision: 'b9a7409d', description: 'the first release with replicas', hasReplicas: true },
   { revision: '76000ce1', description: 'a later release with replicas', hasReplicas: true },
   { revision: '535c6d43', description: 'a release with the whole platform', hasReplicas: true },
+  { revision: '0.2.0', description: 'a release with tiered storage', hasReplicas: true },
+  { revision: '0.3.0', description: 'a release with cluster links', hasReplicas: true },
 ]
 
 /** A downtime longer than the broker session timeout, so that other nodes take over. */

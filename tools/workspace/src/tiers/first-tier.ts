@@ -1,7 +1,7 @@
-import { execFileSync, spawnSync } from 'node:child_process'
-import { createHash } from 'node:crypto'
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { hashFiles } from './file-hashes.ts'
 import type { Outcome } from './results.ts'
 import { findChangedFiles, type LastRun, selectMembers } from './selection.ts'
 import { OUTSIDE_TESTS, runTests } from './test-runner.ts'
@@ -60,23 +60,6 @@ export async function runFirstTier(
 function readLastRun(file: string): LastRun | undefined {
   const last = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as LastRun) : undefined
   return last?.nodeVersion === process.version ? last : undefined
-}
-
-/** Returns undefined outside a git repository, as in an unpacked archive. */
-function hashFiles(root: string): Record<string, string> | undefined {
-  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard']
-  const { status, stdout } = spawnSync('git', args, {
-    cwd: root,
-    encoding: 'utf8',
-    maxBuffer: Number.POSITIVE_INFINITY,
-  })
-  if (status !== 0 || stdout === '') return undefined
-  const files = stdout.split('\0').filter((file) => statSync(join(root, file), { throwIfNoEntry: false })?.isFile())
-  const hash = (file: string) =>
-    createHash('sha1')
-      .update(readFileSync(join(root, file)))
-      .digest('base64')
-  return Object.fromEntries(files.map((file) => [file, hash(file)]))
 }
 
 function findAffected({ root, members, bin }: Workspace, files: readonly string[]): string[] {

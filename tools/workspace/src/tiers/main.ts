@@ -1,11 +1,17 @@
 import { runFirstTier } from './first-tier.ts'
 import type { Options } from './options.ts'
+import { releaseSuites } from './release-suites.ts'
+import { runReleaseTier } from './release-tier.ts'
 import { formatSummary, type Outcome } from './results.ts'
 import { runTests } from './test-runner.ts'
 import type { Workspace } from './workspace.ts'
 
 /** Runs the tiers that the options and the environment ask for, and returns the exit code. */
 export async function main(options: Options, workspace: Workspace): Promise<number> {
+  if (options.release) {
+    const suites = releaseSuites.filter(({ name }) => !options.hasNames || options.names.includes(name))
+    return runReleaseTier({ ...options, suites }, workspace, console.log)
+  }
   const { env } = process
   env.OTTLA_TEST_COMPILED = '1'
   if (options.outside !== undefined) env.OTTLA_TEST_OUTSIDE = options.outside

@@ -3,10 +3,17 @@ export interface Suite {
   readonly name: string
   readonly description: string
   readonly files: RegExp
+  /** The option without which the suite cannot run. */
+  readonly needs?: 'outside'
 }
 
 /** A file belongs to the first suite that matches it. The suites start in this order, so the long files come first. */
 export const suites: readonly Suite[] = [
+  {
+    name: 'release',
+    description: 'Test files of the release tier; runs only if it is named',
+    files: /\.release\.test\.ts$/,
+  },
   {
     name: 'manual',
     description: 'Every page of the manual, and the examples in TSDoc',
@@ -21,6 +28,7 @@ export const suites: readonly Suite[] = [
     name: 'outside',
     description: 'Recordings that are not in this repository; needs --outside DIR',
     files: /^tools\/conformance\/src\/outside\./,
+    needs: 'outside',
   },
   {
     name: 'conformance',

@@ -8,5 +8,7 @@ export interface Workspace {
   /** The names of the steps other than tests that have failed so far. */
   readonly failedSteps: string[]
   bin(name: string): string
+  isInterrupted(exitCode: number): boolean
+  run(command: string, args: readonly string[], options: { cwd: string; env: NodeJS.ProcessEnv }): Promise<number>
   runQuietly(command: string, args: readonly string[]): Promise<number>
 }

@@ -1,0 +1,51 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "23 2 * * *"
+  workflow_dispatch:
+  workflow_call:
+
+permissions:
+  contents: read
+
+env:
+  BASE_IMAGE: docker.io/library/node:24-bookworm-slim
+
+jobs:
+  list:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    outputs:
+      suites: ${{ steps.list.outputs.suites }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - id: list
+        run: |
+          suites=$(npm run --silent test:release -- --list --base-image "$BASE_IMAGE")
+          echo "suites=$(jq --raw-input --null-input --compact-output '[inputs]' <<<"$suites")" >>"$GITHUB_OUTPUT"
+
+  release-tier:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ${{ fromJSON(needs.list.outputs.suites) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    env:
+      SUITE: ${{ matrix.suite }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The upgrade tests build the earlier releases.
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - uses: mamba-org/setup-micromamba@v2
+      # .ci/install installs Debian's packages only as root.
+      - run: sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" npm run test:release -- "$SUITE" --base-image "$BASE_IMAGE"

@@ -1,0 +1,105 @@
+import { suites } from './suites.ts'
+
+/** A part of `npm run test:release`. Split a suite before it needs 30 minutes on two cores. */
+export interface ReleaseSuite {
+  readonly name: string
+  /** Shell commands that run in the root, one after the other. */
+  readonly steps: readonly string[]
+  /** The option without which the suite cannot run. Its steps get the value as `$INPUT`. */
+  readonly needs?: 'outside' | 'base-image'
+}
+
+const commandsOf =
+  (tool: string) =>
+  (...commands: string[]) =>
+    commands.map((command) => `node tools/${tool}/bin/${tool}.js ${command}`)
+const conformance = commandsOf('conformance')
+const endToEnd = commandsOf('end-to-end')
+const sim = commandsOf('sim')
+
+const TEST = 'node tools/workspace/test.mjs'
+const RECORDINGS = 'tools/conformance/recordings'
+
+/** Returns the suites in which nodes of a Kafka version and of Ottla form one cluster. */
+function listMixedSuites(version: string): ReleaseSuite[] {
+  const quorums = [0, 1, 2, 3].map((count) => ({
+    name: `quorum-${version}-${count}`,
+    steps: conformance(`quorum --only '${count} kafka ${version}'`),
+  }))
+  const clusters = [1, 2].map((count) => ({
+    name: `mixed-${version}-${count}`,
+    steps: conformance(`cluster --only '${count} kafka ${version}'`),
+  }))
+  const migrations = ['by reassignment', 'in place'].map((way) => ({
+    name: `migrate-${version}-${way.replace(' ', '-')}`,
+    steps: conformance(`cluster --only 'from kafka ${version} to ottla and back, ${way}'`),
+  }))
+  return [...quorums, ...clusters, ...migrations]
+}
+
+/** A command without a seed draws a new one, and prints it. */
+export const releaseSuites: readonly ReleaseSuite[] = [
+  ...[20, 22, 24, 26].map((major) => ({
+    name: `node-${major}`,
+    steps: [`npm exec --yes --package=node@${major} -- ${TEST} --all`],
+  })),
+  ...suites.map(
+    ({ name }): ReleaseSuite =>
+      name === 'outside'
+        ? { name, steps: [`${TEST} --second-tier outside --outside "$INPUT"`], needs: 'outside' }
+        : { name, steps: [`${TEST} --second-tier ${name}`] },
+  ),
+  { name: 'sweep', steps: sim('sweep --for 20m') },
+  { name: 'replication', steps: endToEnd('replication --minutes 15 --seed "$RANDOM"') },
+  { name: 'disks', steps: endToEnd('full-disk', 'lost-disk', 'rot') },
+  { name: 'broker-faults', steps: endToEnd('cluster', 'kill', 'quorum', 'grow', 'eos') },
+  { name: 'service-faults', steps: endToEnd('sql', 'streams', 'registry', 'connect', 'connectors') },
+  { name: 'upgrade-brokers', steps: endToEnd('upgrade') },
+  {
+    name: 'upgrade-services',
+    steps: endToEnd('upgrade-platform', 'upgrade-platform --from 0.3.0', 'sql-upgrade 0.2.0', 'sql-upgrade 0.3.0'),
+  },
+  { name: 'deploy', steps: endToEnd('deploy') },
+  { name: 'images', steps: endToEnd('build-images --base "$INPUT"', 'deploy --images'), needs: 'base-image' },
+  { name: 'soak', steps: endToEnd('soak --minutes 20') },
+  {
+    name: 'recordings',
+    steps: conformance(
+      `tools ${RECORDINGS}/tools --in-process`,
+      `kafka-acls ${RECORDINGS}/tools/tool-runs.jsonl`,
+      `kafka-configs ${RECORDINGS}/tools/tool-runs.jsonl`,
+      `quotas ${RECORDINGS}/security/quotas.jsonl`,
+      `debezium ${RECORDINGS}/debezium`,
+    ),
+  },
+  { name: 'clients-java', steps: conformance('clients --client java', 'secure-clients', 'share') },
+  {
+    name: 'clients-other',
+    steps: [
+      ...conformance('registry', 'http', 'sql-clients'),
+      'node examples/test-broker/run.mjs',
+      'node tools/workspace/try-testing.mjs',
+    ],
+  },
+  { name: 'failover-java', steps: conformance('clients --failover --client java') },
+  { name: 'failover-native', steps: conformance('clients --failover --client kcat kafka-python confluent-kafka') },
+  { name: 'failover-node', steps: conformance("clients --failover --client kafkajs platformatic 'ottla client'") },
+  { name: 'kafka-responses', steps: conformance('release 4.4.0', 'compare', 'compare-deletes') },
+  { name: 'kafka-broker', steps: [...conformance('client --broker kafka'), ...endToEnd('sql --kafka 4.4.0')] },
+  { name: 'kafka-directories', steps: conformance('handover', 'zookeeper') },
+  { name: 'kafka-nodes', steps: conformance('combined', 'secure-cluster', 'tiered-cluster') },
+  { name: 'kafka-links', steps: conformance('links') },
+  {
+    name: 'kafka-streams',
+    steps: conformance(
+      'streams-fuzz --seeds "$((first = RANDOM * 1000))-$((first + 999))"',
+      'streams-mixed',
+      'streams-mixed --protocol streams',
+    ),
+  },
+  {
+    name: 'kafka-connect',
+    steps: conformance('connect-group', 'mirror-maker', 'debezium-takeover mysql', 'debezium-takeover mariadb'),
+  },
+  ...['4.4.0', '3.9.1'].flatMap(listMixedSuites),
+]
