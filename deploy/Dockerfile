@@ -5,7 +5,7 @@
 # Targets: broker, connect, schema-registry, rest-proxy, sql, console, and platform (all of them in one container; the default).
 
 # Any Debian image with Node.js 20.19 or later, and npm. Azure's packages support only Node.js 22 and later.
-ARG NODE_IMAGE=node:22-bookworm-slim
+ARG NODE_IMAGE=node:24-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /source
