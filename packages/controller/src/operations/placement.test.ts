@@ -66,6 +66,28 @@ describe('placeReplicas', () => {
     }
   })
 
+  it.each([
+    ['machines', 1, 2400],
+    ['machines', 2400, 1],
+    ['racks', 1, 2400],
+    ['racks', 400, 6],
+  ])('spreads replicas within %s of unequal size, for %i topics of %i partitions', (kind, topics, partitions) => {
+    const groups = [8, 8, 32].map((length, group) =>
+      Array.from({ length }, (_, index) => ({
+        id: 1000 * index + group,
+        rack: kind === 'racks' ? `rack-${group}` : null,
+        endpoints: kind === 'machines' ? [{ host: `host-${group}` }] : [],
+        isFenced: false,
+      })),
+    )
+    const placed = Array.from({ length: topics }, (_, seed) => place(groups.flat(), partitions, 3, seed)).flat(2)
+    for (const group of groups) {
+      const counts = group.map(({ id }) => placed.filter((one) => one === id).length)
+      expect(counts.reduce((sum, count) => sum + count)).toBe(2400)
+      for (const count of counts) expect(count).toBeLessThan((1.5 * 2400) / group.length)
+    }
+  })
+
   it('rotates the followers of each leader', () => {
     const followers = place(brokers(4), 12, 2).map(([leader, follower]) => `${leader}-${follower}`)
     expect(new Set(followers).size).toBe(12)

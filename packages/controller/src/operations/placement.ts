@@ -59,8 +59,9 @@ export function placeReplicas({ brokers, partitionCount, replicationFactor, rand
     random,
   )
   const start = random.integer(order.length)
+  const counts = new Map<PlaceableBroker, number>()
   return Array.from({ length: partitionCount }, (_, partition) =>
-    replicasOf({ order, fenced, start: start + partition, replicationFactor }),
+    replicasOf({ order, fenced, start: start + partition, replicationFactor, counts, random }),
   )
 }
 
@@ -69,9 +70,12 @@ interface Places {
   readonly fenced: readonly PlaceableBroker[]
   readonly start: number
   readonly replicationFactor: number
+  /** The number of replicas that each broker has got so far. */
+  readonly counts: Map<PlaceableBroker, number>
+  readonly random: Random
 }
 
-function replicasOf({ order, fenced, start, replicationFactor }: Places): number[] {
+function replicasOf({ order, fenced, start, replicationFactor, counts, random }: Places): number[] {
   const leader = order[start % order.length]!
   const others = [...rotated(order, start + 1)].filter((broker) => broker !== leader)
   // Shift the followers by one after each full round, so that a leader does not always get the same followers.
@@ -79,27 +83,36 @@ function replicasOf({ order, fenced, start, replicationFactor }: Places): number
   const replicas = [leader]
   for (const candidates of [[...rotated(others, round)], [...rotated(fenced, start)]]) {
     while (replicas.length < replicationFactor && candidates.length > 0) {
-      replicas.push(...candidates.splice(farthestFrom(replicas, candidates), 1))
+      const farthest = farthestFrom(replicas, candidates)
+      let chosen = farthest[0]!
+      // If it were always the next suitable broker, the one after a large rack or machine would get all of its followers.
+      if (farthest.length < candidates.length) {
+        const emptiest = selectLowest(farthest, (broker) => counts.get(broker) ?? 0)
+        chosen = emptiest[emptiest.length === 1 ? 0 : random.integer(emptiest.length)]!
+      }
+      replicas.push(chosen)
+      candidates.splice(candidates.indexOf(chosen), 1)
     }
   }
   assert(new Set(replicas).size >= replicationFactor, 'the replicas of a partition are on different brokers')
+  for (const broker of replicas) counts.set(broker, (counts.get(broker) ?? 0) + 1)
   return replicas.map(({ id }) => id)
 }
 
 /**
- * Returns the index of the first candidate that shares neither a rack nor a machine with the replicas chosen so far.
- * Falls back to a candidate in another rack, and then to one on another machine.
+ * Returns the candidates that share neither a rack nor a machine with the replicas chosen so far. Falls back to those in
+ * another rack, and then to those on another machine.
  */
-function farthestFrom(replicas: readonly PlaceableBroker[], candidates: readonly PlaceableBroker[]): number {
+function farthestFrom(replicas: readonly PlaceableBroker[], candidates: readonly PlaceableBroker[]): PlaceableBroker[] {
   const racks = new Set(replicas.map(({ rack }) => rack))
   const machines = new Set(replicas.map(machineOf))
-  let best = { index: 0, closeness: Number.POSITIVE_INFINITY }
-  for (const [index, candidate] of candidates.entries()) {
-    const closeness = (racks.has(candidate.rack) ? 2 : 0) + (machines.has(machineOf(candidate)) ? 1 : 0)
-    if (closeness < best.closeness) best = { index, closeness }
-    if (closeness === 0) break
-  }
-  return best.index
+  return selectLowest(candidates, (one) => (racks.has(one.rack) ? 2 : 0) + (machines.has(machineOf(one)) ? 1 : 0))
+}
+
+function selectLowest(brokers: readonly PlaceableBroker[], scoreOf: (broker: PlaceableBroker) => number) {
+  const scores = brokers.map(scoreOf)
+  const lowest = scores.reduce((one, other) => Math.min(one, other))
+  return brokers.filter((_, index) => scores[index] === lowest)
 }
 
 export function machineOf({ id, endpoints }: PlaceableBroker): string {
