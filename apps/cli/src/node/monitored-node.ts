@@ -1,4 +1,5 @@
 import type { Health } from '@ottla/broker'
+import type { Clock } from '@ottla/platform'
 import type { Monitored } from 'ottla-broker/metrics-server'
 import type { BrokerProcesses } from './broker-processes.ts'
 import { mergeMetrics } from './merged-metrics.ts'
@@ -24,5 +25,22 @@ export function monitoredNode(processes: BrokerProcesses, isStarted: () => boole
     syncHealth: () => askAll('syncHealth'),
     jolokia: (request, brokerId = processes.states[0]?.id ?? -1) =>
       processes.ask(brokerId, { subject: 'jolokia', request }),
+  }
+}
+
+const IN_SYNC_TIMEOUT_MS = 600_000
+const POLL_MS = 500
+
+/** Waits until a restarted broker has caught up. It asks the process itself, because a client would need a login. */
+export async function untilInSync(processes: BrokerProcesses, id: number, clock: Clock): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + IN_SYNC_TIMEOUT_MS
+  for (;;) {
+    const health = (await processes.ask(id, { subject: 'syncHealth' })) as Health | undefined
+    if (health?.isReady) return
+    if (clock.monotonicMs() > deadlineMs) {
+      const reasons = health?.reasons.join('; ') ?? 'it does not respond'
+      throw new Error(`broker ${id} is not in sync after ${IN_SYNC_TIMEOUT_MS / 1000} s: ${reasons}`)
+    }
+    await clock.sleep(POLL_MS)
   }
 }

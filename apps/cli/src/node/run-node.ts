@@ -14,25 +14,22 @@ import { loadBrokerConfig } from 'ottla-broker/broker-config'
 import type { Monitored } from 'ottla-broker/metrics-server'
 import { parseBrokerArguments } from '../companions/broker-arguments.ts'
 import { InputError } from '../errors/report.ts'
+import { chooseBrokerCount } from './broker-count.ts'
 import { launchBroker, type Member } from './broker-process.ts'
 import { BrokerProcesses, MemberStartError } from './broker-processes.ts'
 import { divideNode, folderOf, type Share, ShareError } from './divide-node.ts'
-import { untilInSync } from './in-sync.ts'
-import { monitoredNode } from './monitored-node.ts'
+import { monitoredNode, untilInSync } from './monitored-node.ts'
 
 export interface NodeOptions {
   readonly override?: readonly string[]
   readonly brokers?: number
 }
 
-/** How long a rolling restart waits for a restarted broker to catch up. */
-const IN_SYNC_MS = 600_000
-
 /** Runs `ottla node start`, which supervises several brokers of one cluster until it receives a signal. */
 export async function runNode(file: string | undefined, { override = [], brokers }: NodeOptions): Promise<void> {
   const args = [...(file === undefined ? [] : [file]), ...override.flatMap((text) => ['--override', text])]
   const config = configOf(args)
-  const shares = sharesOf(config, brokers ?? availableCores())
+  const shares = sharesOf(config, brokers)
   const logger = createProcessLogger({ level: 'info' })
   const clock = new NodeClock()
   const processes = new BrokerProcesses({
@@ -63,7 +60,7 @@ export async function runNode(file: string | undefined, { override = [], brokers
     // On a second stop signal the supervisor exits at once. The brokers complete their shutdown without it.
     onForce: () => process.exit(exitCode.failed),
   })
-  restartOnSignal(processes, logger)
+  restartOnSignal(processes, clock, logger)
   let metricsServer: HttpServer | undefined
   try {
     metricsServer = await serveMetrics(
@@ -98,12 +95,13 @@ function configOf(args: readonly string[]): BrokerConfig {
   throw new InputError(`the brokers cannot start with these settings:\n  ${parsed.problems.join('\n  ')}`)
 }
 
-function sharesOf(config: BrokerConfig, count: number): Share[] {
+function sharesOf(config: BrokerConfig, requested: number | undefined): Share[] {
   // Use the container's memory limit, which may be lower than the machine's memory. If there is no limit,
   // `constrainedMemory` returns 0 or more than the machine has.
   const limit = process.constrainedMemory()
   const memoryBytes = limit > 0 ? Math.min(limit, totalmem()) : totalmem()
   try {
+    const count = chooseBrokerCount(config, { requested, cores: availableCores() })
     const shares = divideNode({ config, count, memoryBytes })
     if (count > 1) for (const folder of config.logDirs) rejectMountPoint(folder)
     return shares
@@ -174,7 +172,7 @@ async function format({ logDirs, metadataLogDir }: BrokerConfig, nodeId: number,
 }
 
 /** Performs a rolling restart on SIGUSR2. The new processes load the current code and settings. */
-function restartOnSignal(processes: BrokerProcesses, logger: Logger): void {
+function restartOnSignal(processes: BrokerProcesses, clock: NodeClock, logger: Logger): void {
   let isRestarting = false
   process.on('SIGUSR2', () => {
     if (isRestarting) {
@@ -182,12 +180,8 @@ function restartOnSignal(processes: BrokerProcesses, logger: Logger): void {
       return
     }
     isRestarting = true
-    const isBack = async (id: number) => {
-      const { bootstrap } = processes.states.find((state) => state.id === id)!
-      if (bootstrap !== undefined) await untilInSync(id, bootstrap, IN_SYNC_MS)
-    }
     processes
-      .restartInTurn(isBack)
+      .restartInTurn((id) => untilInSync(processes, id, clock))
       .catch((error: unknown) =>
         logger.error({ error }, 'the rolling restart failed; the remaining brokers keep running'),
       )

@@ -6,6 +6,8 @@ import { freePortRange, ottla } from '@ottla/rig'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { OttlaCommand } from './ottla-command.ts'
 
+const LOGIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="secret"'
+
 let folder: string
 let node: OttlaCommand
 let client: Client
@@ -17,7 +19,12 @@ beforeAll(async () => {
   port = await freePortRange(103)
   node = start()
   await node.printed('restart with')
-  client = await connect({ bootstrapServers: `127.0.0.1:${port}` })
+  client = await connect({
+    bootstrapServers: `127.0.0.1:${port}`,
+    'security.protocol': 'SASL_PLAINTEXT',
+    'sasl.mechanism': 'PLAIN',
+    'sasl.jaas.config': `${LOGIN};`,
+  })
 })
 afterAll(async () => {
   await client?.close()
@@ -29,7 +36,12 @@ afterAll(async () => {
 
 function start(...more: string[]): OttlaCommand {
   const settings = {
-    listeners: `PLAINTEXT://127.0.0.1:${port}`,
+    listeners: `SASL_PLAINTEXT://127.0.0.1:${port}`,
+    'inter.broker.listener.name': 'SASL_PLAINTEXT',
+    'listener.security.protocol.map': 'SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+    'sasl.enabled.mechanisms': 'PLAIN',
+    'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+    'listener.name.sasl_plaintext.plain.sasl.jaas.config': `${LOGIN} user_admin="secret";`,
     'log.dirs': join(folder, 'data'),
     'metrics.listen': `127.0.0.1:${port + 2}`,
     'broker.session.timeout.ms': '3000',
@@ -72,7 +84,7 @@ it('reports the health of both brokers, forwards Jolokia requests, and applies a
   await vi.waitFor(() => expect(node.errors).toMatch(/"brokerId":1001,"api":"DescribeConfigs"/), 60_000)
 })
 
-it('restarts the brokers one at a time on SIGUSR2', async () => {
+it('restarts the brokers one at a time on SIGUSR2, although clients must log in', async () => {
   const before = await processes()
   node.signal('SIGUSR2')
   await vi.waitFor(() => expect(node.errors).toContain('all brokers were restarted'), 240_000)
