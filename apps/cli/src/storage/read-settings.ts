@@ -5,6 +5,19 @@ import { TextFileError } from '@ottla/app-kit/text-file'
 import { type StorageSettings, StorageToolError, storageSettings } from '@ottla/log-tools/storage'
 import { ConfigProviderError } from '@ottla/platform'
 import { nodeConfigProviders } from '@ottla/platform/node'
+import { loadBrokerConfig } from 'ottla-broker/broker-config'
+
+/**
+ * Throws if a node would not start with this file, because formatting cannot be repeated after a correction. The secrets
+ * of a config provider may not exist yet, so a file that uses one only gets a warning.
+ */
+export function checkStartable(file: string): void {
+  const { problems } = loadBrokerConfig({ file, overrides: new Map() }).parsed
+  if (problems.length === 0) return
+  const message = `a node cannot start with ${file}:\n  ${problems.join('\n  ')}`
+  if (!readSettingsFile(file).entries.has('config.providers')) throw new StorageToolError(message)
+  process.stderr.write(`ottla: warning: ${message}\n`)
+}
 
 export function readStorageSettings(file: string): StorageSettings {
   try {

@@ -8,7 +8,7 @@ import { StorageError } from '@ottla/storage'
 import { FormatError, newUuid } from '@ottla/storage/format'
 import { type OutputFormat, printData, printOutcome } from '../output/format.ts'
 import { printFeatureDependencies, printVersionMapping } from './features.ts'
-import { readStorageSettings } from './read-settings.ts'
+import { checkStartable, readStorageSettings } from './read-settings.ts'
 import { showTruncated } from './truncated.ts'
 
 /** The flags of `ottla storage format`. */
@@ -55,6 +55,7 @@ export async function runStorage(action: (actions: StorageActions) => Promise<vo
 
 async function format(options: FormatOptions): Promise<void> {
   const settings = readStorageSettings(options.config)
+  checkStartable(options.config)
   const { initialControllers, output } = options
   const say = (line: string) => void (output === 'table' ? process.stdout : process.stderr).write(`${line}\n`)
   const outcome = await formatStorage(

@@ -1,7 +1,7 @@
 import { splitList } from '@ottla/platform'
 import { StorageToolError } from './storage-tool-error.ts'
 
-/** The settings from server.properties that formatting needs. The broker validates the rest at startup. */
+/** The settings from server.properties that formatting needs. */
 export interface StorageSettings {
   /** The directories in `log.dirs`, in order. */
   readonly logDirs: readonly string[]

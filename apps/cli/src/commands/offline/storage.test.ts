@@ -1,8 +1,15 @@
-import { writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryDirectory } from '@ottla/platform/testing'
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { runOttlaOrThrow } from '../../testing/run-ottla.ts'
+
+const COMBINED = `process.roles=broker,controller
+node.id=1
+controller.quorum.voters=1@localhost:9093
+controller.listener.names=CONTROLLER
+listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093
+`
 
 let folder: string
 beforeEach(() => {
@@ -15,10 +22,7 @@ const storage = (...args: string[]) => runOttlaOrThrow('storage', ...args)
 describe('ottla storage', () => {
   it('formats a directory, rejects a second format, and describes the result', async () => {
     const config = join(folder, 'server.properties')
-    writeFileSync(
-      config,
-      `process.roles=broker,controller\nnode.id=1\ncontroller.quorum.voters=1@localhost:9093\nlog.dirs=${folder}/data\n`,
-    )
+    writeFileSync(config, `${COMBINED}log.dirs=${folder}/data\n`)
     expect(await storage('info', '-c', config)).toMatchObject({ code: 1 })
     const id = (await storage('random-uuid')).out.trim()
     expect(id).toMatch(/^[A-Za-z0-9_][\w-]{21}$/)
@@ -51,6 +55,29 @@ describe('ottla storage', () => {
     expect((await storage(...format, '-I', 'bad')).err).toContain("'bad' is not id@host:port:directory")
     expect((await storage(...format, '-N')).out).toContain('Formatting metadata directory')
   })
+
+  it.each([
+    ['log.retention.hours=one week', 'log.retention.hours', false],
+    ['controller.listener.names=QUORUM', 'controller.listener.names', false],
+    [
+      `config.providers=file
+config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider
+ssl.key.password=\${file:/missing/secrets:key}`,
+      '/missing/secrets',
+      true,
+    ],
+  ])(
+    'reports a file that the start would reject, and formats only if a secret may come later: %s',
+    async (lines, cause, formats) => {
+      const config = join(folder, 'server.properties')
+      writeFileSync(config, `${COMBINED}log.dirs=${folder}/data\n${lines}\n`)
+      expect(await storage('format', '-c', config, '-t', 'id')).toMatchObject({
+        code: formats ? 0 : 1,
+        err: expect.stringContaining(cause),
+      })
+      expect(existsSync(join(folder, 'data'))).toBe(formats)
+    },
+  )
 
   it('reports invalid input in one line', async () => {
     expect(await storage('format', '-c', join(folder, 'none'), '-t', 'id')).toMatchObject({ code: 1 })
