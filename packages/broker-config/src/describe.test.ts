@@ -7,6 +7,7 @@ import {
   describeClientMetricsConfig,
   describeGroupConfig,
   describeTopicConfig,
+  findHiddenSettings,
 } from './describe.ts'
 import { parseBrokerConfig, withDynamicConfigs } from './parse-broker-config.ts'
 import { singleNodeSettings } from './single-node.ts'
@@ -197,4 +198,27 @@ it('masks the password of a URL in a value and in its synonyms', () => {
   const described = JSON.stringify(describeBrokerConfig(config!))
   expect(described).toContain('https://broker:[redacted]@registry:8081')
   expect(described).not.toContain('opensesame')
+})
+
+it.each([
+  ['unclean.leader.election.enable', 'True', 'true'],
+  ['cleanup.policy', 'compact, delete', 'compact,delete'],
+  ['segment.ms', '+0600000', '600000'],
+  ['retention.ms', ' +9223372036854775806 ', '9223372036854775806'],
+  ['min.cleanable.dirty.ratio', '1', '1.0'],
+  ['compression.type', ' lz4 ', 'lz4'],
+])('describes %s=%s in its parsed form', (name, typed, value) => {
+  const [described] = describeTopicConfig(broker(), new Map([[name, typed]]), [name])
+  expect([described!.value, described!.synonyms[0]!.value]).toEqual([value, value])
+})
+
+it('finds the settings of the file that a different stored value hides, and shows no secret', () => {
+  const stored = { 'min.insync.replicas': '1', 'log.retention.ms': '5000', 'log.cleanup.policy': 'delete, compact' }
+  expect(
+    findHiddenSettings(broker(stored, { 'ssl.keystore.password': 'new' }, { 'min.insync.replicas': '2' })),
+  ).toEqual([
+    { inFile: 'log.retention.minutes=600', stored: 'log.retention.ms=5000' },
+    { inFile: 'ssl.keystore.password=[redacted]', stored: 'ssl.keystore.password=[redacted]' },
+    { inFile: 'min.insync.replicas=2', stored: 'min.insync.replicas=1' },
+  ])
 })

@@ -1,6 +1,7 @@
 import { maskUrlPasswords } from '@ottla/platform'
 import { configTypes, setting as defineSetting, type Setting, type SettingTexts, string } from '@ottla/platform/config'
 import type { BrokerConfig, ConfigLayers } from './broker-config.ts'
+import { canonicalText } from './canonical-text.ts'
 import {
   brokerDefinition,
   brokerSettingOf,
@@ -41,9 +42,7 @@ export interface DescribedSynonym {
   readonly source: number
 }
 
-/**
- * One entry of a DescribeConfigs response. The value is the configured string, or Kafka's default as Kafka prints it.
- */
+/** One entry of a DescribeConfigs response. */
 export interface DescribedSetting {
   readonly name: string
   /** null for a setting that is unset, secret or unknown. */
@@ -80,8 +79,28 @@ export function describeBrokerDefaults(dynamicDefault: SettingTexts, names: Name
     .toSorted()
     .map((name) => {
       const described = describeBrokerSetting(name, brokerSettingOf(name)?.setting, layers)
-      return { ...described, synonyms: described.synonyms.filter(({ source }) => source !== configSources.default) }
+      const synonyms = described.synonyms.filter(({ source }) => source !== configSources.default)
+      // Kafka does not parse the values of this resource.
+      return { ...described, value: displayValue(name, dynamicDefault.get(name)!), synonyms }
     })
+}
+
+/** Lists the settings of the properties file that have no effect, because the cluster stores another value for them. */
+export function findHiddenSettings({ layers }: BrokerConfig) {
+  return [...layers.static].flatMap(([name, text]) => {
+    const setting = brokerSettingOf(name)?.setting
+    if (setting === undefined) return []
+    // A setting in a finer unit also hides this one.
+    const names = synonymNames(name)
+    for (const storedName of names.slice(0, names.indexOf(name) + 1)) {
+      const stored = layers.dynamicBroker.get(storedName) ?? layers.dynamicDefault.get(storedName)
+      if (stored === undefined || brokerSettingOf(storedName)?.setting.updateMode === 'read-only') continue
+      if (storedName === name && canonicalText(setting, stored) === canonicalText(setting, text)) return []
+      const format = (key: string, value: string) => `${key}=${displayValue(key, value) ?? '[redacted]'}`
+      return [{ inFile: format(name, text), stored: format(storedName, stored) }]
+    }
+    return []
+  })
 }
 
 /** Describes the settings of a topic whose overrides are `own`. */
@@ -116,7 +135,7 @@ function describeInherited(
     const fromSelf =
       setting.synonym === undefined && ownSource === configSources.group ? defaultSynonym(name, setting) : []
     const synonyms = [
-      ...(text === undefined ? [] : [{ name, value: text, source: ownSource }]),
+      ...(text === undefined ? [] : [{ name, value: canonicalText(setting, text), source: ownSource }]),
       ...fromBroker,
       ...fromSelf,
     ]
@@ -164,6 +183,7 @@ function selectSettings(settings: ReadonlyMap<string, Setting>, own: SettingText
  */
 const UNLISTED: readonly string[] = [
   'metrics.listen',
+  'min.insync.replicas.follow.file',
   'group.lag.history.enable',
   'allow.insecure.listeners',
   'socket.sendfile.enable',
@@ -269,7 +289,7 @@ function describe(
   const source = synonyms[0]?.source ?? configSources.default
   return {
     name,
-    value: isSensitive(setting) || value === null ? null : maskUrlPasswords(value),
+    value: isSensitive(setting) || value === null ? null : maskUrlPasswords(canonicalText(setting!, value)),
     isReadOnly,
     isSensitive: isSensitive(setting),
     isDefault: source === configSources.default,

@@ -31,6 +31,7 @@ export {
   describeClientMetricsConfig,
   describeGroupConfig,
   describeTopicConfig,
+  findHiddenSettings,
 } from './describe.ts'
 export { resolveConsumerGroupConfig } from './group-config.ts'
 export { groupSessionProblem, groupValuesOutOfLimits, ownValue, valueInForce } from './group-values.ts'

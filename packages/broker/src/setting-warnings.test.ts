@@ -57,3 +57,13 @@ it('logs one line for many topics', () => {
   warnOfSettings(logger, { ...EMPTY_IMAGE, configs }, EMPTY_IMAGE, configs.keys())
   expect(lines).toMatchObject([{ settings: ['compression.lz4.level'], more: 2 }])
 })
+
+it('warns if a stored value hides a setting of the file', async () => {
+  const served = await ServedBroker.start('hidden settings', { 'min.insync.replicas': '2' })
+  const hidden = () =>
+    served.world.log.lines().flatMap(({ level, fields }) => (level === 'warn' && fields.hidden) || [])
+  expect(hidden()).toEqual([])
+  const configs = [{ name: 'min.insync.replicas', configOperation: 0, value: '1' }]
+  await served.send(incrementalAlterConfigsApi, { resources: [{ resourceType: BROKER, resourceName: '', configs }] })
+  expect(hidden()).toEqual([{ inFile: 'min.insync.replicas=2', stored: 'min.insync.replicas=1' }])
+})

@@ -45,6 +45,7 @@ export {
   healthStatus,
   pingBroker,
 } from './health.ts'
+export { describeHiddenSettings } from './hidden-settings.ts'
 export type { TableDescription, TableSummary } from './iceberg-tables.ts'
 export { comparePartitions, compareText, groupByTopic, partitionName, sortPartitions } from './partition-order.ts'
 export {

@@ -1,6 +1,6 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import type { Client } from '@ottla/client'
-import { checkHealth, findDrainedBrokers, findUnreachable } from '@ottla/operations'
+import { checkHealth, describeHiddenSettings, findDrainedBrokers, findUnreachable } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { impatient } from '../connection/partial-results.ts'
 import { InputError } from '../errors/user-errors.ts'
@@ -53,6 +53,10 @@ export function showHealth(options: ClusterOptions): Promise<void> {
   return withClient(impatient(options), async (client) => {
     await printDrained(client)
     const { status, findings, partitions } = await checkHealth(client)
+    const isReachable = (id: number) =>
+      !findings.some(({ problem, node }) => problem === 'broker unreachable' && node === id)
+    const hidden = await describeHiddenSettings(client.admin, [...client.metadata.brokers.keys()].filter(isReachable))
+    for (const notice of hidden) printNotice(printable(notice))
     if (status !== 'healthy') process.exitCode = exitCode.failed
     // One list, with the fields of a partition in every row, so that a script that tests for rows misses no problem.
     const noPartition = { topic: null, partition: null, leader: null, replicas: [], isr: [] }

@@ -64,6 +64,7 @@ log.dirs: /var/lib/ottla/data
 metrics.listen: ':9404'
 default.replication.factor: {{ $replicas }}
 min.insync.replicas: {{ $minIsr }}
+min.insync.replicas.follow.file: 'true'
 {{- if $isBroker }}
 inter.broker.listener.name: INTERNAL
 offsets.topic.replication.factor: {{ $replicas }}

@@ -169,6 +169,17 @@ export const logSettings = {
     'The minimum number of in-sync replicas for a write with acks=all to be accepted.',
     { importance: 'high' },
   ),
+  'min.insync.replicas.follow.file': setting(
+    boolean().default('false'),
+    'read-only',
+    "Whether a change of min.insync.replicas in the active controller's file replaces the value that the cluster stores. When it is first turned on, it only raises that value. Apache Kafka does not have this setting.",
+  ),
+  'min.insync.replicas.last.file.value': setting(
+    int32().min(1).unset(),
+    'cluster-wide',
+    'The controller stores this for min.insync.replicas.follow.file, to detect a change of its file.',
+    { isInternal: true },
+  ),
   'max.decompressed.message.bytes': setting(
     int32().min(1).max(2_147_483_639).default('2147483639'),
     'cluster-wide',

@@ -1,4 +1,4 @@
-import { type BrokerConfig, withDynamicConfigs } from '@ottla/broker-config'
+import { type BrokerConfig, findHiddenSettings, withDynamicConfigs } from '@ottla/broker-config'
 import { type BrokerLifecycle, DirectoryReporter, startBrokerLifecycle, unlessStopped } from '@ottla/controller'
 import {
   ConfigResourceType,
@@ -600,11 +600,15 @@ export class BrokerRole {
     this.#listeners?.limitAddresses()
     if (problems.length > 0)
       this.#parts.options.platform.logger.warn({ problems }, 'settings in the metadata log are unreadable')
+    const hidden = findHiddenSettings(config)
+    if (hidden.length > 0) this.#parts.options.platform.logger.warn({ hidden }, HIDDEN_SETTINGS_WARNING)
     if (await this.#dynamicListeners.apply(config, image))
       this.#registration?.advertise(this.#dynamicListeners.endpoints)
   }
 }
 
+const HIDDEN_SETTINGS_WARNING =
+  'settings of the file have no effect, because the cluster stores other values; change those with ottla configs set'
 const CONTROLLED_SHUTDOWN_MS = 10_000
 const DIRECTORY_REPORT_RETRY_MS = 1_000
 

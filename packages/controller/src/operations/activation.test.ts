@@ -1,4 +1,4 @@
-import { bootstrapRecords, MetadataError } from '@ottla/metadata'
+import { bootstrapRecords, MetadataError, type MetadataRecord, metadataRecord } from '@ottla/metadata'
 import { encodeCheckpoint } from '@ottla/metadata/log'
 import { describe, expect, it } from 'vitest'
 import { featureRecords, summary, TestState, testConfig } from '../testing/test-state.ts'
@@ -79,4 +79,23 @@ describe('checkFeatures', () => {
     expect(() => checkFeatures(new Map())).toThrow('has no metadata.version')
     expect(() => firstRecords(encodeCheckpoint([], 1))).toThrow('has no metadata.version')
   })
+})
+
+// Each step is a start with a value in the file, with or without the setting, or a change by an operator.
+it.each([
+  ['plain 1, plain 2', 1],
+  ['plain 1, follow 2', 2],
+  ['follow 1, follow 2', 2],
+  ['follow 2, follow 1', 1],
+  ['plain 2, set 3, follow 2', 3],
+  ['follow 2, set 1, follow 2', 1],
+])('after the steps "%s", min.insync.replicas is %i', (steps, expected) => {
+  let log: MetadataRecord[] = []
+  for (const [kind, value = ''] of steps.split(', ').map((step) => step.split(' '))) {
+    const name = 'min.insync.replicas'
+    const state = new TestState(log, testConfig({ [name]: value, [`${name}.follow.file`]: String(kind === 'follow') }))
+    const { records } = activate(state, { hasOpenTransaction: false, bootstrap: firstRecords(undefined) })
+    log = log.concat(kind === 'set' ? metadataRecord('config', 0, { resourceType: 4, name, value }) : records)
+  }
+  expect(new TestState(log).config.minInsyncReplicas).toBe(expected)
 })

@@ -11,6 +11,7 @@ import {
   newestFeatures,
 } from '@ottla/metadata'
 import { decodeCheckpoint } from '@ottla/metadata/log'
+import { followMinInsyncReplicas } from './configs.ts'
 import { clusterMinInsyncReplicas } from './features.ts'
 import type { ControllerState, Outcome } from './operation.ts'
 
@@ -41,17 +42,22 @@ function recordsIn(checkpoint: Uint8Array): readonly MetadataRecord[] {
 
 /**
  * Returns the first records that a newly active controller writes: an abort of the metadata transaction that its
- * predecessor left open, and the bootstrap records of a new cluster.
+ * predecessor left open, the bootstrap records of a new cluster, and a changed `min.insync.replicas`.
  */
 export function activate(state: ControllerState, facts: ActivationFacts): Outcome<void> {
   const abort = facts.hasOpenTransaction
     ? [metadataRecord('abortTransaction', 0, { reason: 'the controller that began it is no longer active' })]
     : []
   // The bootstrap records include a feature level, so an image with features is already bootstrapped.
-  if (facts.bootstrap === undefined || state.image.features.size > 0) return { records: abort, response: undefined }
+  if (facts.bootstrap === undefined || state.image.features.size > 0)
+    return { records: [...abort, ...followMinInsyncReplicas(state)], response: undefined }
   const records = facts.bootstrap
   const features = finalizedBy(records)
-  const all = [...records, ...(isElrEnabled(features) ? clusterMinInsyncReplicas(state) : [])]
+  const all = [
+    ...records,
+    ...(isElrEnabled(features) ? clusterMinInsyncReplicas(state) : []),
+    ...followMinInsyncReplicas(state),
+  ]
   if (!hasMetadataTransactions(features)) return { records: [...abort, ...all], response: undefined }
   return {
     records: [

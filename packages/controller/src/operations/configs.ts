@@ -202,6 +202,25 @@ function checkMinInsyncReplicasChange(image: MetadataImage, scope: ConfigScope, 
 }
 
 /**
+ * Returns the records of `min.insync.replicas.follow.file`. Only a change of the file counts, so that a controller
+ * failover does not undo a value that an operator has set during an outage.
+ */
+export function followMinInsyncReplicas(state: ControllerState): MetadataRecord[] {
+  const { image, config } = state
+  if (!config.minInsyncReplicasFollowFile) return []
+  const inFile = state.configIn({ ...image, configs: new Map() }).minInsyncReplicas
+  const last = config.minInsyncReplicasLastFileValue
+  if (last === inFile) return []
+  const stored = config.layers.dynamicDefault.get(MIN_INSYNC_REPLICAS)
+  const isReplaced = stored !== undefined && (last !== undefined || Number(stored) < inFile)
+  const resource = { resourceType: ConfigResourceType.BROKER, resourceName: '' }
+  const records = ['min.insync.replicas.last.file.value', ...(isReplaced ? [MIN_INSYNC_REPLICAS] : [])].map((name) =>
+    metadataRecord('config', 0, { ...resource, name, value: String(inFile) }),
+  )
+  return [...records, ...minInsyncReplicasRecords(state, records)]
+}
+
+/**
  * Returns the partition changes that clear the eligible leader replicas (ELR) of partitions that no longer need them
  * after `min.insync.replicas` is lowered.
  */

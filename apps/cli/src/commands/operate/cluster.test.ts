@@ -5,7 +5,7 @@ import { type CommandFixture, startCommandFixture } from '../../testing/command-
 let kafka: CommandFixture
 let brokerId: number
 beforeAll(async () => {
-  kafka = await startCommandFixture()
+  kafka = await startCommandFixture({ 'log.retention.hours': '720' })
   await kafka.topic('small', 1, [{ value: 'a' }])
   await kafka.topic('large', 2, [{ value: 'a'.repeat(5_000), partition: 1 }])
   brokerId = [...kafka.client.metadata.brokers.keys()][0]!
@@ -52,4 +52,11 @@ it('shows the API versions of a broker, one line per API in ndjson', async () =>
   const lines = (await kafka.ottla('api-versions', '-o', 'ndjson')).out.trimEnd().split('\n')
   const served = (await kafka.client.anyConnection()).versionsOf(1)
   expect(JSON.parse(lines[1]!)).toEqual({ key: 1, name: 'Fetch', ...served, brokers: [brokerId] })
+})
+
+it('reports a setting of the file that a stored value hides', async () => {
+  expect(await kafka.ottla('cluster', 'health')).toMatchObject({ err: '' })
+  await kafka.ottla('configs', 'set', '--broker-defaults', 'log.retention.ms=3600000')
+  const notice = `log.retention.hours=720 in the file of broker ${brokerId} has no effect, because the cluster stores log.retention.ms=3600000`
+  expect(await kafka.ottla('cluster', 'health')).toMatchObject({ code: 0, err: expect.stringContaining(notice) })
 })

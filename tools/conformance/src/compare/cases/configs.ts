@@ -47,6 +47,39 @@ const OWN =
 
 export const configCases: readonly CompareCase[] = [
   {
+    name: 'describe configs: parsed form',
+    async run(probe) {
+      const topic = await probe.createTopic('a')
+      const ofBrokers = { 'log.preallocate': 'False', 'log.cleaner.min.cleanable.ratio': '.50' }
+      const ofTopic = {
+        'unclean.leader.election.enable': 'True',
+        'cleanup.policy': 'compact, delete',
+        'leader.replication.throttled.replicas': '0:1, 0:1',
+        'retention.ms': ' +09223372036854775806',
+        'min.cleanable.dirty.ratio': '1e-4',
+        'compression.type': ' lz4 ',
+      }
+      for (const [resourceType, resourceName, typed] of [
+        [TOPIC, topic.name, ofTopic],
+        [BROKER, '', ofBrokers],
+        [BROKER, '1', ofBrokers],
+      ] as const) {
+        const step = `${resourceType === TOPIC ? 'topic' : `broker '${resourceName}'`}`
+        const change = (operation: number) =>
+          increment(
+            resourceType,
+            resourceName,
+            ...Object.entries(typed).map(([name, text]): Change => [name, operation, text]),
+          )
+        await alter(probe, `${step}: set`, change(SET))
+        await probe.createTopic(`after-${resourceType}-${resourceName.length}`)
+        const resources = [{ resourceType, resourceName, configurationKeys: Object.keys(typed) }]
+        await describe(probe, step, 4, resources, { includeSynonyms: true })
+        await alter(probe, `${step}: delete`, change(DELETE))
+      }
+    },
+  },
+  {
     name: 'describe configs: topics',
     async run(probe) {
       const configs = { 'retention.ms': '5000', 'cleanup.policy': 'compact', 'segment.bytes': '1048576' }
