@@ -1,3 +1,4 @@
+import { COPIED_OFFSET_EPOCH } from '@ottla/coordinator'
 import { errorCodes, KafkaError, type MessageInput, ZERO_UUID } from '@ottla/protocol'
 import {
   type OffsetFetchRequest,
@@ -72,7 +73,11 @@ async function fetchGroup(
       if (budget.isExceeded) return { records: [], response: {} }
       const outcome = shard.fetchOffsets(wanted)
       // A read-only operation returns its response synchronously.
-      for (const { partitions = [] } of (outcome.response as Group).topics ?? []) budget.add(partitions.length)
+      for (const { partitions = [] } of (outcome.response as OffsetFetchResponseGroup).topics ?? []) {
+        budget.add(partitions.length)
+        for (const one of partitions)
+          if (one.committedLeaderEpoch === COPIED_OFFSET_EPOCH) one.committedLeaderEpoch = -1
+      }
       return outcome
     })
     const visible = (answer.topics ?? []).filter(({ name }) => rights.sees('DESCRIBE', 'TOPIC', name ?? ''))

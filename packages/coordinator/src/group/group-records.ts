@@ -1,8 +1,10 @@
 import {
+  asExtension,
   decodeCoordinatorKey,
   decodeCoordinatorValue,
   encodeCoordinatorKey,
   encodeCoordinatorValue,
+  hasExtension,
   type MessageInput,
 } from '@ottla/protocol'
 import {
@@ -10,12 +12,13 @@ import {
   groupMetadataKey,
   groupMetadataValue,
   legacyOffsetCommitKey,
+  linkOffset,
   offsetCommitKey,
   offsetCommitValue,
 } from '@ottla/protocol/records'
 import { codedRecord, tombstone } from '../coded-records.ts'
 import type { CoordinatorRecord } from '../shard.ts'
-import type { CommittedOffset, OffsetKey } from './offsets/committed-offset.ts'
+import { COPIED_OFFSET_EPOCH, type CommittedOffset, type OffsetKey } from './offsets/committed-offset.ts'
 
 /** The version of the group metadata record that Kafka 4.3 writes. */
 const GROUP_METADATA_VERSION = 3
@@ -45,15 +48,17 @@ export function readGroupMetadata(value: Uint8Array): GroupMetadataValue {
 
 export function offsetRecord(place: OffsetKey, committed: CommittedOffset, isForKafka3 = false): CoordinatorRecord {
   const { offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, topicId } = committed
-  const usualVersion = isForKafka3 ? KAFKA_3_OFFSET_COMMIT_VERSION : OFFSET_COMMIT_VERSION
+  const isCopied = leaderEpoch === COPIED_OFFSET_EPOCH
+  const usualVersion = isForKafka3 && !isCopied ? KAFKA_3_OFFSET_COMMIT_VERSION : OFFSET_COMMIT_VERSION
   const version = expireTimestampMs === undefined ? usualVersion : EXPIRING_OFFSET_COMMIT_VERSION
   const value = {
     offset,
-    leaderEpoch: leaderEpoch ?? NONE,
+    leaderEpoch: isCopied ? NONE : (leaderEpoch ?? NONE),
     metadata,
     topicId,
     commitTimestamp: commitTimestampMs,
     expireTimestamp: expireTimestampMs ?? NONE,
+    unknownTags: isCopied ? asExtension(linkOffset, {}) : [],
   }
   // The other versions omit fields, and the state must match what a restart would load.
   const decoded = version === OFFSET_COMMIT_VERSION ? new DecodedOffset(place, committed) : undefined
@@ -95,9 +100,10 @@ export function readOffsetKey(key: Uint8Array, isLegacy: boolean): OffsetKey {
  */
 export function readOffset(value: Uint8Array, recordOffset: number): CommittedOffset {
   const read = decodeCoordinatorValue(offsetCommitValue, value).value
+  const leaderEpoch = hasExtension(linkOffset, read) ? COPIED_OFFSET_EPOCH : read.leaderEpoch
   return {
     offset: read.offset,
-    leaderEpoch: read.leaderEpoch === NONE ? undefined : read.leaderEpoch,
+    leaderEpoch: leaderEpoch === NONE ? undefined : leaderEpoch,
     metadata: read.metadata,
     commitTimestampMs: read.commitTimestamp,
     expireTimestampMs: read.expireTimestamp === NONE ? undefined : read.expireTimestamp,

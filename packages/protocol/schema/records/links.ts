@@ -189,3 +189,10 @@ export const linkSupport = record({
   ...extension,
   fields: [],
 })
+
+export const linkOffset = record({
+  name: 'LinkOffset',
+  about: 'Ottla only, in an OffsetCommitValue: a cluster link has copied this offset, and may lower it.',
+  ...extension,
+  fields: [],
+})

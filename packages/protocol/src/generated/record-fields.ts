@@ -350,6 +350,8 @@ const linkCommandFields: StructFields = [
   { name: 'stillMs', from: 0, to: 0 },
   { name: 'waitMs', from: 0, to: 0 },
 ]
+const linkOffsetFields: StructFields = [
+]
 const linkPeerQueryCopiedOffsetFields: StructFields = [
   { name: 'partitionIndex', from: 0, to: 0 },
   { name: 'committedOffset', from: 0, to: 0 },
@@ -1095,6 +1097,7 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   LinkChange: linkChangeFields,
   LinkChangeResult: linkChangeResultFields,
   LinkCommand: linkCommandFields,
+  LinkOffset: linkOffsetFields,
   LinkPeerQuery: linkPeerQueryFields,
   LinkPeerReport: linkPeerReportFields,
   LinkQuery: linkQueryFields,

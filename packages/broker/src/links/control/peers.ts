@@ -1,5 +1,5 @@
 /** The requests of the link coordinator to the cluster's brokers, and their handling there. */
-import type { GroupShard, Operation } from '@ottla/coordinator'
+import { COPIED_OFFSET_EPOCH, type GroupShard, type Operation } from '@ottla/coordinator'
 import { linkedTopicOf } from '@ottla/metadata'
 import { asExtension, errorCodes, extensionIn, KafkaError } from '@ottla/protocol'
 import { describeLogDirsApi, type OffsetFetchResponseGroup, offsetCommitRequest } from '@ottla/protocol/messages'
@@ -61,14 +61,15 @@ function commitCopiedOffsets({ metadata }: LinkContext, group: CopiedGroup): Ope
       const changed = partitions.filter(({ partitionIndex, committedOffset, committedMetadata }) => {
         const own = stored.get(`${name}:${partitionIndex}`)
         if (own === undefined) return true
-        // Copied offsets have no leader epoch. One with an epoch is from a consumer that has already moved here.
-        if (own.committedLeaderEpoch >= 0 && own.committedOffset >= committedOffset) {
+        // An offset without the mark is from a consumer that has already moved here.
+        if (own.committedLeaderEpoch !== COPIED_OFFSET_EPOCH && own.committedOffset >= committedOffset) {
           isAhead ||= own.committedOffset > committedOffset
           return false
         }
         return own.committedOffset !== committedOffset || (own.metadata ?? '') !== committedMetadata
       })
-      return changed.length === 0 ? [] : [{ name, topicId, partitions: changed }]
+      const marked = changed.map((partition) => ({ ...partition, committedLeaderEpoch: COPIED_OFFSET_EPOCH }))
+      return marked.length === 0 ? [] : [{ name, topicId, partitions: marked }]
     })
     if (topics.length === 0) return { records: [], response: { errorCode: errorCodes.NONE, isAhead } }
     const outcome = shard.commitOffsets(offsetCommitRequest.create({ groupId, topics }), COMMITTER)

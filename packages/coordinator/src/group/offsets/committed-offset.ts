@@ -1,5 +1,11 @@
 import type { Uuid } from '@ottla/protocol'
 
+/**
+ * In memory, this leader epoch marks an offset that a cluster link has copied. Clients get -1 instead. So does the record,
+ * which has a tagged field for the mark, because Kafka and earlier releases would pass the epoch on to clients.
+ */
+export const COPIED_OFFSET_EPOCH = -2
+
 export interface OffsetKey {
   readonly groupId: string
   readonly topic: string

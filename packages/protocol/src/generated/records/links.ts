@@ -604,6 +604,42 @@ function createLinkCommand(value: MessageInput<LinkCommand> = {}): LinkCommand {
   return created
 }
 
+/** Ottla only, in an OffsetCommitValue: a cluster link has copied this offset, and may lower it. */
+export interface LinkOffset {
+  unknownTags?: UnknownTag[]
+}
+
+export const linkOffset: MessageCodec<LinkOffset> = {
+  name: 'LinkOffset',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readLinkOffset,
+  write: writeLinkOffset,
+  create: createLinkOffset,
+}
+
+function readLinkOffset(reader: Reader, version: number): LinkOffset {
+  checkVersion('LinkOffset', version, 0, 0)
+  const unknownTags = reader.unknownTags()
+  const value: LinkOffset = {}
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeLinkOffset(writer: Writer, value: MessageInput<LinkOffset>, version: number): void {
+  checkVersion('LinkOffset', version, 0, 0)
+  const { unknownTags } = value
+  writer.unknownTags(unknownTags)
+}
+
+function createLinkOffset(value: MessageInput<LinkOffset> = {}): LinkOffset {
+  const { unknownTags } = value
+  const created: LinkOffset = {}
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
 /** Ottla only, in a DescribeLogDirs request: the link coordinator asks for progress, or passes on group offsets. */
 export interface LinkPeerQuery {
   link: string
