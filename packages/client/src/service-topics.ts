@@ -75,6 +75,37 @@ export function serviceTopicNamed(topic: string): ServiceTopic | undefined {
 }
 
 /**
+ * Finds the groups whose offsets mean nothing in another cluster, because their state is in topics that are not copied.
+ * Returns the ids of those whose offsets must stay behind too, and notes for the operator.
+ *
+ * @internal
+ */
+export function findStatelessGroups(groupIds: readonly string[], uncopiedTopics: readonly string[]) {
+  const changelogs = uncopiedTopics.filter((topic) => topic.endsWith('-changelog'))
+  // A changelog is named APPLICATION-STORE-changelog, and both names can have dashes.
+  const owners = new Set(
+    changelogs.flatMap((topic) => [...topic.matchAll(/-(?!changelog$)/g)].map(({ index }) => topic.slice(0, index))),
+  )
+  const services = uncopiedTopics.flatMap((topic) => /^(_confluent-ksql-.*)_command_topic$/.exec(topic)?.[1] ?? [])
+  const stateless = groupIds.filter(
+    (id) => owners.has(id) || services.some((service) => id.startsWith(`${service}query_`)),
+  )
+  // A new query gets the id of the old one, and would continue from its offsets with empty state.
+  const omittedIds = new Set(stateless.filter((id) => id.startsWith('_confluent-ksql-')))
+  const notes = stateless
+    .filter((id) => !omittedIds.has(id))
+    .map(
+      (id) =>
+        `the Streams application ${id} gets its offsets but not its changelogs. Reset it, or its aggregates restart from zero`,
+    )
+  if (omittedIds.size > 0)
+    notes.unshift(
+      "the state and offsets of SQL queries stay behind. Run their statements again with 'auto.offset.reset'='earliest'",
+    )
+  return { omittedIds, notes }
+}
+
+/**
  * Recognizes the topic of a service by its name, by the brokers' settings, or by its first records. Returns `undefined`
  * for any other topic, and if the user lacks the permissions to find out.
  *

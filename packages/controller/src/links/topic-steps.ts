@@ -55,6 +55,7 @@ export function stepTopics(
       state,
       cause: cause === null ? before.cause : shorten(cause, CAUSE_LENGTH_MAX),
       ...(state === 'promoted' && { missingCount }),
+      ...(state === 'failing-over' && before.state === 'copying' && { isFailedOver: true }),
     }
     records.push(linkStateRecord(LINK_STATE.topicPrefix + topicId, after))
   }

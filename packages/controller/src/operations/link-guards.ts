@@ -58,7 +58,7 @@ export function unlinkRecords(image: MetadataImage, { id, name }: TopicImage): M
   const entry = linkStateOf(image).topics.get(id)
   if (entry === undefined) return []
   const removal = linkStateRecord(LINK_STATE.topicPrefix + id, null)
-  return entry.state === 'promoted'
+  return entry.state === 'promoted' && !entry.isFailedOver
     ? [removal, linkStateRecord(LINK_STATE.deletedPrefix + name, entry.link)]
     : [removal]
 }

@@ -50,6 +50,8 @@ export interface LinkedTopicImage {
   readonly createdMs?: number
   /** How many of the source's offsets a promoted topic lacks, or -1 if that is unknown. */
   readonly missingCount?: number
+  /** Whether a failover has made it writable. The source may then still be in use, as after a drill. */
+  readonly isFailedOver?: boolean
 }
 
 export interface LinkState {

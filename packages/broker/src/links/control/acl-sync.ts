@@ -6,7 +6,8 @@ import { KafkaError } from '@ottla/protocol'
 import { describeAclsApi } from '@ottla/protocol/messages'
 import { type AclBinding, ANY, patternTypes, permissionTypes, resourceTypes } from '@ottla/security/acl'
 import type { LinkContext } from '../link-context.ts'
-import { changeLink, ENTRIES_PER_CHANGE, listTopics } from './stored-links.ts'
+import { isOriginal, listSourceTopics } from './source-topics.ts'
+import { changeLink, ENTRIES_PER_CHANGE, type LinkedTopic, listTopics } from './stored-links.ts'
 
 const ALL_ACLS = {
   resourceTypeFilter: ANY,
@@ -36,7 +37,8 @@ export async function readSourceAcls(context: LinkContext, source: Client): Prom
 export async function syncAcls(context: LinkContext, source: Client, link: LinkImage): Promise<string[]> {
   const listed = await readSourceAcls(context, source)
   const { image } = context.metadata
-  const isCopied = selectAcls(context, link)
+  const topics = listTopics(context, link.name, 'copying', 'failed')
+  const isCopied = selectAcls(link, topics)
   const sourceKeys = new Set(listed.map(aclKey))
   const ownKeys = new Set([...image.acls.values()].map(aclKey))
   const isAllowing = (acl: AclBinding | undefined) => Number(acl?.permissionType === permissionTypes.ALLOW)
@@ -45,12 +47,14 @@ export async function syncAcls(context: LinkContext, source: Client, link: LinkI
     .filter((acl) => !ownKeys.has(aclKey(acl)) && isCopied(acl))
     .sort((one, other) => isAllowing(one) - isAllowing(other))
     .map((acl) => ({ ...acl, resourcePatternType: acl.patternType }))
-  const removed = [...linkStateOf(image).acls]
+  const gone = [...linkStateOf(image).acls]
     .flatMap(([id, owner]) => {
       const acl = image.acls.get(id)
       return owner === link.name && (acl === undefined || (!sourceKeys.has(aclKey(acl)) && isCopied(acl))) ? [id] : []
     })
     .sort((one, other) => isAllowing(image.acls.get(other)) - isAllowing(image.acls.get(one)))
+  const isKept = gone.length === 0 ? () => false : await selectKeptAcls(source, link, topics)
+  const removed = gone.filter((id) => !image.acls.has(id) || !isKept(image.acls.get(id)!))
   const problems: string[] = []
   while (added.length + removed.length > 0) {
     const addedAcls = added.splice(0, ENTRIES_PER_CHANGE)
@@ -60,8 +64,23 @@ export async function syncAcls(context: LinkContext, source: Client, link: LinkI
   return problems
 }
 
-function selectAcls(context: LinkContext, link: LinkImage): (acl: AclBinding) => boolean {
-  const names = listTopics(context, link.name, 'copying', 'failed').map(({ name }) => name)
+/**
+ * Selects the ACLs that stay although the source lacks them: those that name a topic which it has lost, or all of them if
+ * it has come back empty. Call it after reading the ACLs, so that a loss in between counts.
+ */
+async function selectKeptAcls(source: Client, link: LinkImage, topics: readonly LinkedTopic[]) {
+  const listed = await listSourceTopics(source, link)
+  const lost = topics.filter((topic) => !isOriginal(topic, listed.get(topic.name)))
+  const lostNames = new Set(lost.map(({ name }) => name))
+  const newestMs = lost.reduce((newest, { createdMs = 0 }) => Math.max(newest, createdMs), -1)
+  // An empty source can have gained new topics, so only an older one shows that it still has its state.
+  const hasSurvivor = topics.some(({ name, createdMs = 0 }) => !lostNames.has(name) && createdMs <= newestMs)
+  return ({ resourceType, resourceName }: AclBinding) =>
+    lost.length > 0 && (!hasSurvivor || (resourceType === resourceTypes.TOPIC && lostNames.has(resourceName)))
+}
+
+function selectAcls(link: LinkImage, linked: readonly LinkedTopic[]): (acl: AclBinding) => boolean {
+  const names = linked.map(({ name }) => name)
   const topics = new Set(names)
   const groups = compileLinearRegex(link.groupPattern, 'The group pattern')
   return ({ resourceType, resourceName, patternType }) => {

@@ -1,4 +1,5 @@
 import type { Client, CommittedOffset } from '@ottla/client'
+import { findStatelessGroups } from '@ottla/client/service-topics'
 import { compileLinearRegex } from '@ottla/coordinator'
 import { CONSUMER_OFFSETS, type LinkImage } from '@ottla/metadata'
 import { inTurns } from '@ottla/platform'
@@ -9,6 +10,7 @@ import { askPeer, type CopiedGroup, type GroupResult } from './peers.ts'
 import { collectProblems } from './problems.ts'
 import type { LeaderReports, Progress } from './progress.ts'
 import type { LinkedTopic } from './stored-links.ts'
+import type { TopicSync } from './topic-sync.ts'
 
 type GroupReport = LinkReport['links'][number]['groups'][number]
 
@@ -28,11 +30,15 @@ export class GroupSync {
   readonly reports = new Map<string, GroupReport>()
   /** The source's share groups, whose state is not copied. */
   shareGroupIds: readonly string[] = []
+  /** Describes the applications whose state is not copied. */
+  notes: readonly string[] = []
   readonly #context: LinkContext
   readonly #progress: Progress
+  readonly #topics: TopicSync
   #activeIds: ReadonlySet<string> = new Set()
 
-  constructor(context: LinkContext, progress: Progress) {
+  constructor(context: LinkContext, progress: Progress, topics: TopicSync) {
+    this.#topics = topics
     this.#context = context
     this.#progress = progress
   }
@@ -44,7 +50,7 @@ export class GroupSync {
     const byName = new Map(topics.map((topic) => [topic.name, topic]))
     const groupIds = await this.#listGroups(source, link)
     const problems: string[] = []
-    const groups: SourceGroup[] = []
+    const found: SourceGroup[] = []
     for (let start = 0; start < groupIds.length; start += GROUPS_PER_REQUEST) {
       for (const result of await readOffsets(
         source,
@@ -53,10 +59,16 @@ export class GroupSync {
         isFinal,
       )) {
         if (result.error !== undefined) problems.push(`the source's group ${result.groupId}: ${result.error.message}`)
-        else if (result.offsets.length > 0) groups.push(result)
+        else if (result.offsets.length > 0) found.push(result)
         else if (!isFinal) this.reports.delete(result.groupId)
       }
     }
+    const { omittedIds, notes } = findStatelessGroups(
+      found.map(({ groupId }) => groupId),
+      await this.#topics.listUncopied(source, link),
+    )
+    this.notes = notes
+    const groups = found.filter(({ groupId }) => !omittedIds.has(groupId))
     if (groups.length === 0) return problems
     const leaders = await this.#progress.askLeaders()
     const unled = isFinal ? topics.find((topic) => leaders.of(topic).includes(undefined)) : undefined

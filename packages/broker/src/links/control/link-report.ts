@@ -38,6 +38,7 @@ export async function describeLink(sync: LinkSync, cutover: Cutover): Promise<Li
     notes: [
       ...note('these topic settings are not copied', [...sync.topics.skippedSettings]),
       ...note('the state of these share groups is not copied', groups.shareGroupIds),
+      ...abridge(groups.notes),
     ],
     topics: listTopics(context, link.name)
       .sort((one, other) => (one.name < other.name ? -1 : 1))

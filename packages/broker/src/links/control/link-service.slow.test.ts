@@ -4,7 +4,7 @@ import { Connection } from '@ottla/client/connection'
 import { overwriteContent } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 import { asExtension, errorCodes } from '@ottla/protocol'
-import { describeLogDirsApi, initProducerIdApi, joinGroupApi, voteApi } from '@ottla/protocol/messages'
+import { describeLogDirsApi, initProducerIdApi, joinGroupApi, offsetFetchApi, voteApi } from '@ottla/protocol/messages'
 import { linkPeerQuery } from '@ottla/protocol/records'
 import { expect, it } from 'vitest'
 import { plainSettings } from '../../testing/secure-settings.ts'
@@ -502,4 +502,71 @@ it('waits longer than the default timeout if the source must be still for longer
   play({}, async ({ links, link }) => {
     await link()
     expect((await links.promote('old', { stillMs: 100_000 })).isClosed).toBe(true)
+  }))
+
+it("tells its own offsets from a consumer's commit without a leader epoch, also after a restart", () =>
+  play({}, async ({ client, target, links, link, settle, commit, committed }) => {
+    const restart = () => target.stop().then(() => target.start())
+    await commit(5)
+    await link()
+    await settle()
+    await restart()
+    await commit(2)
+    await settle()
+    const { groups } = await client.send(offsetFetchApi, { groups: [{ groupId: 'billing', topics: null }] })
+    expect(groups[0]?.topics[0]?.partitions).toMatchObject([{ committedOffset: 2, committedLeaderEpoch: -1 }])
+    await client.admin.groups.commit('billing', [{ ...PLACE, offset: 9 }])
+    await restart()
+    expect([(await links.promote('old')).groups[0]?.state, await committed()]).toEqual(['ahead', 9])
+  }))
+
+it.each([
+  [
+    ['orders', 'payments'],
+    ['billing', 'orders', 'payments'],
+  ],
+  [['orders'], ['orders']],
+])('if the source loses the topics %j and all ACLs, keeps the ACLs of %j', (lost, kept) =>
+  play({ source: AUTHORIZER, target: AUTHORIZER }, async ({ old, client, link, settle, write }) => {
+    const acl = { principal: 'User:ann', operation: 'read', permission: 'allow', resourceType: 'topic' } as const
+    await write(old, 'payments')
+    await old.admin.acls.create([
+      { ...acl, resourceName: 'orders' },
+      { ...acl, resourceName: 'payments' },
+      { ...acl, resourceName: 'billing', resourceType: 'group' },
+    ])
+    await link({ topicPattern: '.*', syncsAcls: true })
+    await settle()
+    await old.admin.topics.delete(lost)
+    await old.admin.acls.delete([{}])
+    await write(old, 'newer')
+    await settle()
+    expect((await client.admin.acls.list()).map(({ resourceName }) => resourceName).sort()).toEqual(kept)
+  }),
+)
+
+it('copies a topic and its offsets again after a drill', () =>
+  play({}, async ({ old, client, links, link, settle, write, commit, committed }) => {
+    await commit(4)
+    await link()
+    await settle()
+    await links.failover('old', { topics: ['orders'] })
+    await write(client)
+    await client.admin.groups.commit('billing', [{ ...PLACE, offset: 12 }])
+    await client.admin.topics.delete(['orders'])
+    await write(old)
+    expect((await links.promote('old')).topics).toMatchObject([{ lag: 0, partitions: [{ copiedOffset: 11 }, {}] }])
+    expect(await committed()).toBe(4)
+  }))
+
+it('leaves the offsets of SQL behind with its state, and names a Streams application without its changelog', () =>
+  play({}, async ({ old, client, links, link, commit, write }) => {
+    const query = '_confluent-ksql-default_query_CTAS_TOTALS_1'
+    for (const topic of ['_confluent-ksql-default__command_topic', 'billing-per-day-changelog']) await write(old, topic)
+    await old.admin.groups.commit(query, [{ ...PLACE, offset: 10 }])
+    await commit(10)
+    await link()
+    const { notes } = await links.promote('old')
+    expect(await client.admin.groups.committed(query)).toEqual([])
+    expect(notes).toEqual([expect.stringContaining('SQL'), expect.stringContaining('Streams application billing')])
   }))

@@ -46,7 +46,7 @@ export class LinkSync {
     this.#link = link
     this.progress = new Progress(context, link.name)
     this.topics = new TopicSync(context)
-    this.groups = new GroupSync(context, this.progress)
+    this.groups = new GroupSync(context, this.progress, this.topics)
     void this.#repeat('metadata', 1, () => this.syncMetadata())
     void this.#repeat('schemas', SCHEMA_INTERVALS, () => this.syncSchemas(false))
   }

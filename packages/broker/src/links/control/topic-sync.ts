@@ -66,6 +66,13 @@ export class TopicSync {
     return topics.filter(({ name }) => this.#confirmed.has(name))
   }
 
+  /** Lists the source's topics that the link does not have. It asks the source only if no run has yet. */
+  async listUncopied(source: Client, link: LinkImage): Promise<string[]> {
+    const names = this.#confirmed.size > 0 ? this.#confirmed : await listSourceTopics(source, link)
+    const linked = new Set(listTopics(this.#context, link.name).map(({ name }) => name))
+    return [...names.keys()].filter((name) => !linked.has(name))
+  }
+
   async #failLost(source: Client, link: LinkImage, suspects: readonly LinkedTopic[]): Promise<string[]> {
     const before = this.#lost
     const lost = suspects.length === 0 ? [] : await findLostTopics(source, link, suspects)
