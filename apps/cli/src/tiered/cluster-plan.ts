@@ -1,3 +1,4 @@
+import { findStatelessGroups } from '@ottla/client/service-topics'
 import type { RemoteStorage } from '@ottla/tiered-storage'
 import {
   ClusterSnapshot,
@@ -88,13 +89,18 @@ export async function planCluster(storage: RemoteStorage, snapshot: ClusterSnaps
   const unlisted = [...stored.values()]
     .filter(({ topicId }) => !topics.has(topicId))
     .map(({ topic, topicId }) => `the topic ${topic} with the id ${topicId}, which ottla tiered restore can bring back`)
+  const empty = [...topics.values()].filter(({ plans, records }) => plans.length + records.length === 0)
+  const { omittedIds, notes } = findStatelessGroups(
+    groups.map(({ groupId }) => groupId),
+    empty.map(({ name }) => name),
+  )
   return {
     ...metadata,
     savedMs,
     topics: [...topics.values()],
-    groups,
+    groups: groups.filter(({ groupId }) => !omittedIds.has(groupId)),
     losses,
-    omitted: [...metadata.omitted, ...unlisted],
+    omitted: [...metadata.omitted, ...unlisted, ...notes],
   }
 }
 

@@ -46,11 +46,11 @@ function makeStore(protection: 'encrypted' | 'unencrypted' | 'none') {
 }
 
 /** Starts a broker with a registry. All clusters have the same id, as when a deployment is recreated. */
-async function startCluster(store: Record<string, string>, format: { release?: string } = {}) {
+async function startCluster(store: Record<string, string>, format: { release?: string; clusterId?: string } = {}) {
   const disk = await startDiskBroker({
-    ...format,
     settings: { ...SETTINGS, ...store },
     clusterId: 'dGhyZWUtbm9kZXMtb2YtMQ',
+    ...format,
   })
   const client = await connect({ bootstrapServers: disk.bootstrap })
   const listeners = [{ host: '127.0.0.1', port: 0 }]
@@ -68,6 +68,7 @@ async function startCluster(store: Record<string, string>, format: { release?: s
   const ottla = (...args: string[]) => runOttla(...args, '-b', disk.bootstrap)
   return {
     id,
+    bootstrap: disk.bootstrap,
     client,
     admin: client.admin,
     snapshot,
@@ -226,4 +227,57 @@ it('restores no ACL until the new cluster enforces address ranges', async () => 
   expect(await next.restore()).toMatchObject({ code: 0 })
   const { out } = await run(next, 'acls why ann --operation read --topic orders --host 10.1.2.3 --host 11.1.2.3')
   expect(out).toMatch(/10\.1\.2\.3 +read +denied.*\n.*11\.1\.2\.3 +read +allowed/)
+})
+
+async function readAll(client: Client, topic: string) {
+  const values = []
+  for await (const { value } of client.read({ topic, partition: 0, from: 'earliest', until: 'end' }))
+    values.push(String(Buffer.from(value!)).trim())
+  return values
+}
+
+it("does not take over a drill's records in place of newer real ones, and its advice works", async () => {
+  const store = makeStore('none')
+  const [live, drill] = [await startCluster(store), await startCluster(store)]
+  const configs = { 'remote.storage.enable': 'true', 'internal.segment.bytes': '1000' }
+  await live.admin.createTopic({ name: 'orders', partitions: 1, configs })
+  const storeUpTo = async (remoteSegments: number, ids: readonly number[]) => {
+    for (const id of ids) await live.client.produce('orders', [{ value: `real ${id}`.padEnd(600) }])
+    await eventually(async () => {
+      expect(JSON.parse((await live.ottla('tiered', 'status', '-o', 'json')).out)).toMatchObject([{ remoteSegments }])
+    })
+  }
+  await storeUpTo(1, [0, 1])
+  await live.untilSaved()
+  expect(await drill.restore()).toMatchObject({ code: 0 })
+  await drill.client.produce('orders', [{ value: 'test' }, { value: 'test' }])
+  expect(await drill.restore()).toMatchObject({ code: 0 })
+  await storeUpTo(2, [2])
+  await live.stop()
+  expect(await drill.restore('--take-over')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('delete the topic'),
+  })
+  await drill.admin.deleteTopics(['orders'])
+  const { code, err } = await drill.restore('--take-over')
+  expect(code, err).toBe(0)
+  expect(await readAll(drill.client, 'orders')).toEqual(['real 0', 'real 1'])
+})
+
+it("restores neither the marker of a promotion nor SQL's offsets", async () => {
+  const store = { ...makeStore('none'), 'remote.log.snapshot.topics': 'prices' }
+  const source = await startCluster(makeStore('none'), { clusterId: 'c291cmNlLW9mLWEtbGluaw' })
+  await source.client.produce('prices', [{ key: 'tea', value: '3.50' }])
+  const old = await startCluster(store)
+  await old.admin.links.create({ name: 'first', source: source.bootstrap, topics: ['prices'] })
+  await old.admin.links.promote('first', { stillMs: 0 })
+  const query = '_confluent-ksql-default_query_CTAS_TOTALS_1'
+  await old.admin.createTopic({ name: `${query}-Aggregate-changelog`, partitions: 1 })
+  await old.admin.groups.commit(query, [{ topic: 'prices', partition: 0, offset: 1 }])
+  await old.untilSaved()
+  await old.stop()
+  const next = await startCluster(store)
+  const { err } = await next.restore()
+  expect(await readAll(next.client, 'prices')).toEqual(['3.50'])
+  expect([err, await next.admin.groups.committed(query)]).toEqual([expect.stringContaining('SQL queries'), []])
 })

@@ -1,5 +1,7 @@
 import { type Client, isRetriableError, succeeded } from '@ottla/client'
 import { findTopic } from '@ottla/operations'
+import { KafkaError } from '@ottla/protocol'
+import { offsetForLeaderEpochApi } from '@ottla/protocol/messages'
 import type { RemoteStorage } from '@ottla/tiered-storage'
 import { findStoredTopics, planRestore, type RestorePlan, type StoredTopic } from '@ottla/tiered-storage/recovery'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
@@ -78,8 +80,9 @@ export async function adoptTopic(
 ): Promise<boolean> {
   const leaderEpoch = plans.reduce((highest, plan) => Math.max(highest, plan.highestEpoch), -1) + 1
   const configs = { ...topic.configs, [SOURCE_SETTING]: `${topic.topicId}:${leaderEpoch}` }
-  const wasTakenOver = await createOnce(client, { ...topic, configs }, options)
+  const { wasTakenOver, firstEpoch } = await createOnce(client, { ...topic, configs }, options)
   await waitUntilServed(client, plans, options.timeout ?? TIMEOUT_MS)
+  if (firstEpoch !== undefined && !wasTakenOver) for (const plan of plans) await checkHistory(client, plan, firstEpoch)
   if (wasTakenOver || !options.takeOver) return wasTakenOver
   // This comes last, so that a topic from a failed restore can be deleted without deleting the objects.
   const changes = [{ name: TAKEOVER_SETTING, operation: 'set' as const, value: 'true' }]
@@ -87,12 +90,30 @@ export async function adoptTopic(
   return true
 }
 
-/** Creates the topic unless an earlier run has, and returns whether it is taken over already. */
+/** Throws if the old cluster has stored more records since an earlier restore, and new records have taken their offsets. */
+async function checkHistory(client: Client, plan: RestorePlan, firstEpoch: number): Promise<void> {
+  const { topic, partition } = plan.partition
+  const restoredEnd = await client.retrying(async () => {
+    const request = { topics: [{ topic, partitions: [{ partition, leaderEpoch: firstEpoch - 1 }] }] }
+    const { topics } = await (await client.leaderOf(topic, partition)).send(offsetForLeaderEpochApi, request)
+    const { errorCode, endOffset } = topics[0]!.partitions[0]!
+    const error = KafkaError.fromCode(errorCode)
+    if (error === undefined) return endOffset
+    await client.topic(topic, { fresh: true })
+    throw error
+  })
+  if (restoredEnd >= plan.endOffset) return
+  throw new InputError(
+    `partition ${partition} was restored up to offset ${restoredEnd} and then written to, but the store now has the old cluster's records up to ${plan.endOffset}. To get those, delete the topic in this cluster, which loses the records that were written here, and repeat the command`,
+  )
+}
+
+/** Creates the topic unless an earlier run has. In that case, `firstEpoch` is the leader epoch with which it began. */
 async function createOnce(
   client: Client,
   { topicId, ...topic }: RestoredTopic,
   { replicationFactor }: RestoreOptions,
-): Promise<boolean> {
+): Promise<{ wasTakenOver: boolean; firstEpoch?: number }> {
   const { name } = topic
   const existing = await findTopic(client, name)
   if (existing === undefined) {
@@ -101,7 +122,7 @@ async function createOnce(
     )
     if (created!.id !== topicId)
       throw new InputError(`the controller created ${name} with a new id, so it does not support a restore`)
-    return topic.configs[TAKEOVER_SETTING] === 'true'
+    return { wasTakenOver: topic.configs[TAKEOVER_SETTING] === 'true' }
   }
   if (existing.id !== topicId) {
     throw new InputError(
@@ -110,9 +131,10 @@ async function createOnce(
   }
   const [described] = succeeded(await client.admin.configs.describe([{ type: 'topic', name }]))
   const findValue = (wanted: string) => described!.settings.find((setting) => setting.name === wanted)?.value
-  if (!findValue(SOURCE_SETTING))
+  const source = findValue(SOURCE_SETTING)
+  if (!source)
     throw new InputError(`this cluster has ${name} already, so there is nothing to restore; use -b for the new cluster`)
-  return findValue(TAKEOVER_SETTING) === 'true'
+  return { wasTakenOver: findValue(TAKEOVER_SETTING) === 'true', firstEpoch: Number(source.split(':')[1]) }
 }
 
 async function planTopic(storage: RemoteStorage, topic: string, wantedId: string | undefined) {

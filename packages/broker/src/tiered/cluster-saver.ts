@@ -109,6 +109,9 @@ export class ClusterSaver {
       for (const batch of batches(await readAtLeader(this.#sources, topic, number, from))) {
         if (!batch.isCrcValid()) throw new KafkaError('CORRUPT_MESSAGE', `${topic.name}-${number} at offset ${next}`)
         if (batch.isTransactional) throw unsuitable('transactions')
+        next = batch.lastOffset + 1
+        // The promotion of a linked topic leaves a control batch.
+        if (batch.isControl) continue
         for (const { offset, key, value, timestamp, headers } of await batch.decodedRecords(RECORD_BYTES_MAX)) {
           if (offset < from) continue
           if (key === null) throw unsuitable('records without a key')
@@ -123,7 +126,6 @@ export class ClusterSaver {
           latest.delete(record.key)
           latest.set(record.key, record)
         }
-        next = batch.lastOffset + 1
       }
       if (next === from) throw new KafkaError('OFFSET_NOT_AVAILABLE', `${topic.name}-${number} at offset ${next}`)
     }
