@@ -6,43 +6,43 @@ import { isRetriedUnderLoad } from './overload.ts'
 import { scenarios as allScenarios } from './scenarios/index.ts'
 
 /**
- * Runs `pnpm conformance` as tests, without the Java clients. The run proceeds in the background, two clients at a
- * time, and each test waits for its own result.
+ * Runs `pnpm conformance` as tests, without the Java clients. A client's run proceeds in the background, and
+ * each test waits for its own result.
  */
 const columns = clientColumns.filter(({ isJava }) => !isJava)
 const scenarios = allScenarios.filter(({ needs }) => !needs.includes('console tools'))
-const retries: { client: string; scenario: string; reason: string }[] = []
-const conformance = new Conformance({
-  columns,
-  scenarios,
-  broker: ottla(),
-  parallel: 2,
-  isRetried({ client, scenario, reason }, attempts) {
-    const isRetried = isRetriedUnderLoad(reason, attempts)
-    if (isRetried) retries.push({ client, scenario, reason })
-    return isRetried
-  },
-})
 const wholeRunMs = 120 * 60_000
 
-let run: Promise<unknown>
+describe.each(columns.map((column) => [column.name, column] as const))('%s', (client, column) => {
+  const retries: { scenario: string; reason: string }[] = []
+  const conformance = new Conformance({
+    columns: [column],
+    scenarios,
+    broker: ottla(),
+    parallel: 1,
+    isRetried({ scenario, reason }, attempts) {
+      const isRetried = isRetriedUnderLoad(reason, attempts)
+      if (isRetried) retries.push({ scenario, reason })
+      return isRetried
+    },
+  })
+  let run: Promise<unknown>
 
-beforeAll(() => {
-  run = conformance.run()
-  // If the broker fails to start, all tests fail immediately and `afterAll` reports the cause.
-  run.catch((error: unknown) => process.stderr.write(`no conformance run: ${error}\n`))
-})
+  beforeAll(() => {
+    run = conformance.run()
+    // If the broker fails to start, all tests fail immediately and `afterAll` reports the cause.
+    run.catch((error: unknown) => process.stderr.write(`no conformance run: ${error}\n`))
+  })
 
-afterAll(() => run, wholeRunMs)
+  afterAll(() => run, wholeRunMs)
 
-describe.each(columns.map(({ name }) => name))('%s', (client) => {
   test.for(scenarios.map(({ name }) => name))('%s', { timeout: wholeRunMs }, async (scenario, { annotate, skip }) => {
     const cell = await Promise.race([
       conformance.cell(scenario, client),
       run.then(() => conformance.cell(scenario, client)),
     ])
     for (const retry of retries) {
-      if (retry.client === client && retry.scenario === scenario) await annotate(retry.reason, 'retry')
+      if (retry.scenario === scenario) await annotate(retry.reason, 'retry')
     }
     skip(cell.verdict === 'not here', `${cell.isClientLimit ? 'a limit of the client: ' : ''}${cell.reason}`)
     expect(cell.verdict === 'fail' ? cell.reason : '').toBe('')

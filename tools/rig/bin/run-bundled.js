@@ -56,6 +56,8 @@ async function makeBundle(toolFolder, entry, bundle, list) {
     format: 'esm',
     conditions: ['source'],
     sourcemap: 'inline',
+    // Node parses the map at every start, and stack traces do not need the sources.
+    sourcesContent: false,
     metafile: true,
     write: false,
     logLevel: 'warning',

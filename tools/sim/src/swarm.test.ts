@@ -26,14 +26,18 @@ function workloadOf(step: (seed: number) => Promise<string>): Workload {
 }
 
 describe.each(workloads.map((workload) => [workload.name, workload] as const))('%s', (workloadName, workload) => {
+  // Several tests look at the same seed, and a run can take seconds.
+  const runs = new Map<number, ReturnType<typeof runSeed>>()
+  const runOnce = (seed: number) => runs.get(seed) ?? runs.set(seed, runSeed(workload, seed)).get(seed)!
+
   it.each([...seedsBetween(0, SEED_COUNTS[workloadName]! - 1)])('seed %i', async (seed) => {
-    const { counts } = await runSeed(workload, seed)
+    const { counts } = await runOnce(seed)
     expect(counts.acknowledged).toBeGreaterThan(0)
   })
 
   const failed = failedSeeds().filter(({ workload: name }) => name === workload.name)
   it.for(failed)('regression seed $seed: $remark', async ({ seed, situation }) => {
-    const { situations = {} } = await runSeed(workload, seed)
+    const { situations = {} } = await runOnce(seed)
     expect(Object.keys(situations), `the seed takes another path now; run pnpm sim reseed ${workloadName}`).toContain(
       situation,
     )
@@ -41,7 +45,7 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
 
   it('produces the same run for the same seed', async () => {
     const { traceHash } = await runTwice(workload, 1)
-    expect((await runSeed(workload, 2)).traceHash).not.toBe(traceHash)
+    expect((await runOnce(2)).traceHash).not.toBe(traceHash)
   })
 })
 

@@ -1,4 +1,5 @@
 import { runFirstTier } from './first-tier.ts'
+import { longTests } from './long-tests.ts'
 import type { Options } from './options.ts'
 import { releaseSuites } from './release-suites.ts'
 import { runReleaseTier } from './release-tier.ts'
@@ -26,7 +27,13 @@ export async function main(options: Options, workspace: Workspace): Promise<numb
   }
   if (options['second-tier'] || runsBoth) {
     if (options.outside === undefined && !options.hasNames) console.log('not run  outside: no --outside DIR was given')
-    const run = { root: workspace.root, suites: options.names, rejectsSkips, print: console.log }
+    const run = {
+      root: workspace.root,
+      suites: options.names,
+      omitted: options.short ? longTests : {},
+      rejectsSkips,
+      print: console.log,
+    }
     outcomes.push(...(await runTests(run)).values())
   }
   console.log(formatSummary(outcomes, workspace.failedSteps))

@@ -58,6 +58,14 @@ it('fails on a skip only if skips are rejected', async () => {
   ])
 })
 
+it('neither runs nor counts an omitted test', async () => {
+  const files = oneFile(`let count = 0
+    describe('seeds', () => { it('1 to 9', () => { count++ }); it('10 to 99', () => { count++ }) })
+    it('counts', () => expect(count).toBe(1))`)
+  const omitted = { 'packages/a/src/a.test.ts': /^seeds 10/ }
+  expect(await summarize(files, { members, omitted, rejectsSkips: true })).toEqual(['2 passed, 0 failed, 0 skipped'])
+})
+
 it('lists retries', async () => {
   const files = oneFile("it('replays', ({ annotate }) => annotate('timed out', 'retry'))")
   expect(await summarize(files, { members })).toEqual([

@@ -11,6 +11,8 @@ export interface TestRun {
   readonly members?: readonly string[]
   /** The suites of the second tier that run. */
   readonly suites?: readonly string[]
+  /** The titles of the tests to leave out, by file. */
+  readonly omitted?: Readonly<Record<string, RegExp>>
   readonly rejectsSkips: boolean
   /** The reporters that print the details of failures. */
   readonly reporters?: readonly string[]
@@ -31,8 +33,11 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
     const file = module.relativeModuleId
     const ofFile = unfinished.get(file) ?? []
     unfinished.delete(file)
+    const wanted = [...module.children.allTests()].filter(
+      ({ fullName }) => !run.omitted?.[file]?.test(fullName.replaceAll(' > ', ' ')),
+    )
     for (const group of ofFile) {
-      const tests = [...module.children.allTests()].filter(({ tags }) => findGroup(run, file, tags) === group)
+      const tests = wanted.filter(({ tags }) => findGroup(run, file, tags) === group)
       results.get(group)!.addFile(module, tests, run.rejectsSkips)
       if (![...unfinished.values()].flat().includes(group)) run.print(formatOutcome(group, results.get(group)!))
     }
@@ -57,7 +62,11 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
       unfinished.set(file, ofFile)
       const untagged = suites.map(({ name }) => `!${name}`).join(' && ')
       const filter = ofFile.map((group) => (tagged.includes(group) ? group : `(${untagged})`)).join(' || ')
-      const options = suiteOfFile(file) === undefined ? { testTagsFilter: [filter] } : {}
+      const omitted = run.omitted?.[file]
+      const options = {
+        ...(suiteOfFile(file) === undefined && { testTagsFilter: [filter] }),
+        ...(omitted && { testNamePattern: new RegExp(`^(?!.*(?:${omitted.source}))`, 's') }),
+      }
       specifications.push([
         file === SMOKE_TEST ? -1 : groups.indexOf(ofFile[0]!),
         project.createSpecification(moduleId, options),
