@@ -13,6 +13,10 @@ describe.skipIf(!isInstalled('helm'))('the chart (needs helm)', () => {
     }
   })
 
+  test('accepts the value that a parent chart uses as its condition', async () => {
+    expect(await renderChart('combined', 'enabled=true')).toEqual(await renderChart('combined'))
+  })
+
   test('gives separate controllers their own IDs, and renders large numbers without an exponent', async () => {
     const manifests = await renderChart('separate', 'brokers.config.min\\.insync\\.replicas=1')
     const broker = findManifest(manifests, 'ConfigMap', 'ottla-broker').data!
