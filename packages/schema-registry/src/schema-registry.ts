@@ -61,7 +61,7 @@ export class SchemaRegistry {
   join(options: MembershipOptions): void {
     const { client, clock, logger } = this.#options
     this.groupId = options.groupId
-    this.#leadership = new Leadership({ ...options, client, clock, logger })
+    this.#leadership = new Leadership({ ...options, client, clock, logger, onElected: () => this.#schemas.repair() })
   }
 
   /** The ID of the Kafka cluster that has the schemas topic. */
@@ -77,6 +77,11 @@ export class SchemaRegistry {
 
   change<Answer>(decide: (state: RegistryState) => Change<Answer>): Promise<Answer> {
     return this.#schemas.change(decide)
+  }
+
+  /** Applies all changes that any node has acknowledged. Returns false if the brokers do not respond in time. */
+  async catchUp(topic: 'schemas' | 'keys'): Promise<boolean> {
+    return (await (topic === 'keys' ? this.#keys : this.#schemas))?.catchUp() ?? true
   }
 
   /** Returns the key store. Its topic is created and read on first use, because many deployments encrypt nothing. */

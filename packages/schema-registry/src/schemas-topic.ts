@@ -1,6 +1,6 @@
 import type { Client, ConsumedRecord, MetadataSnapshot } from '@ottla/client'
 import { CompactedTopicReader } from '@ottla/client/parts'
-import type { Logger } from '@ottla/platform'
+import { endsWithin, type Logger, Mutex, nextTurn } from '@ottla/platform'
 import { KafkaError, type Uuid } from '@ottla/protocol'
 import type { TopicRecord } from './registry/records.ts'
 import { RegistryError } from './registry/registry-error.ts'
@@ -16,6 +16,7 @@ export interface SchemasTopicOptions {
 
 const WAIT_FOR_BROKERS_MS = 30_000
 const READ_BACK_WITHIN_MS = 30_000
+const CATCH_UP_WITHIN_MS = 2_000
 const DELETED_TOPIC_ADVICE = 'The registry still serves reads, but accepts no changes. Restart it to start again'
 
 /** Reads the registry's topic from the beginning, and follows it for as long as the registry runs. */
@@ -25,6 +26,8 @@ export class SchemasTopic {
   readonly #options: SchemasTopicOptions
   readonly #reader: CompactedTopicReader
   readonly #stopWatching: () => void
+  readonly #reads = new Mutex()
+  #nextRead: Promise<void> | undefined
 
   /** Creates the topic if it does not exist, and resolves when it has been read to the end. */
   static async open(options: SchemasTopicOptions): Promise<SchemasTopic> {
@@ -62,6 +65,20 @@ export class SchemasTopic {
       'storeTimedOut',
       `The records written to ${this.#options.topic} could not be read back in time`,
     )
+  }
+
+  /** Reads to the current end, and returns whether that succeeded in time. Callers share one waiting lookup. */
+  async catchUp(): Promise<boolean> {
+    const { client, topic, logger } = this.#options
+    this.#nextRead ??= this.#reads.runExclusive(async () => {
+      await nextTurn(client.clock)
+      this.#nextRead = undefined
+      await this.#reader.readToEnd()
+    })
+    return endsWithin(client.clock, CATCH_UP_WITHIN_MS, this.#nextRead).catch((error: unknown) => {
+      logger.debug({ topic, error }, 'could not read to the end of the topic')
+      return false
+    })
   }
 
   /** Throws if the topic has been deleted or recreated since the registry started. */

@@ -1,5 +1,6 @@
 import type { Client } from '@ottla/client'
 import { type Clock, type Logger, Mutex, type Timer } from '@ottla/platform'
+import { KeySpellings } from './key-spellings.ts'
 import type { Leadership } from './nodes/leadership.ts'
 import type { Change, TopicRecord } from './registry/records.ts'
 import { SchemasTopic } from './schemas-topic.ts'
@@ -9,6 +10,8 @@ import { ReplacedError, SchemasWriter } from './schemas-writer.ts'
 export interface TopicState {
   /** Applies a record. An invalid record changes nothing, and the reason is returned. */
   apply(record: TopicRecord): string | undefined
+  /** Returns the records that must precede a change, so that compaction does not alter the state. */
+  findSafeguards?(change: readonly TopicRecord[]): TopicRecord[]
 }
 
 export interface TopicStoreOptions<State> {
@@ -31,6 +34,7 @@ export class NotLeaderError extends Error {}
  * Brokers expire a transactional ID after seven idle days, which would end the fencing, so the epoch is renewed daily.
  */
 const RENEW_AFTER_MS = 24 * 60 * 60 * 1000
+const REPAIRS_PER_BATCH = 500
 
 /** State that is stored in a topic. Every node reads it, and only the leader changes it. */
 export class TopicStore<State extends TopicState> {
@@ -38,6 +42,7 @@ export class TopicStore<State extends TopicState> {
   readonly #options: TopicStoreOptions<State>
   #topic!: SchemasTopic
   #writer!: SchemasWriter
+  readonly #spellings = new KeySpellings()
   readonly #changes = new Mutex()
   /**
    * The status of this node's producer epoch. `none`: another node may have written since. `uncertain`: a write by this
@@ -58,6 +63,7 @@ export class TopicStore<State extends TopicState> {
       replicationFactor: options.replicationFactor,
       logger,
       apply: (record, offset) => {
+        store.#spellings.apply(record)
         const problem = state.apply(record)
         if (problem !== undefined)
           logger.warn({ topic, offset, problem }, "skipped an invalid record in the registry's topic")
@@ -84,6 +90,16 @@ export class TopicStore<State extends TopicState> {
       if (records.length === 0) return answer
     }
     return this.#changes.runExclusive(() => this.#write(decide))
+  }
+
+  /** Applies all changes that any node has acknowledged. Returns false if the brokers do not respond in time. */
+  async catchUp(): Promise<boolean> {
+    return this.#hasEpoch || this.#topic.catchUp()
+  }
+
+  /** Protects the deletions of earlier leaders from compaction, without waiting for the next change. */
+  repair(): void {
+    if (this.#complete([]).length > 0) this.#renew()
   }
 
   /** Resolves when the changes in flight are complete. The topic is still being read. */
@@ -117,6 +133,10 @@ export class TopicStore<State extends TopicState> {
     return change.answer
   }
 
+  #complete(records: readonly TopicRecord[]): TopicRecord[] {
+    return this.#spellings.complete([...(this.state.findSafeguards?.(records) ?? []), ...records])
+  }
+
   async #write<Answer>(decide: (state: State) => Change<Answer>): Promise<Answer> {
     const leadership = this.#options.leadership()
     if (leadership?.isSelf !== true) throw new NotLeaderError('another registry node has become the leader')
@@ -124,7 +144,12 @@ export class TopicStore<State extends TopicState> {
       if (!this.#hasEpoch) await this.#beginEpoch(leadership.term)
       // Call `decide` again now that the mutex is held, because earlier changes may have altered the state.
       const { records, answer } = decide(this.state)
-      if (records.length > 0) await this.#append(records)
+      // A registry that was taken over may need more repairs than fit into one batch.
+      const repairs = this.#complete([])
+      for (let start = 0; start < repairs.length; start += REPAIRS_PER_BATCH) {
+        await this.#append(repairs.slice(start, start + REPAIRS_PER_BATCH))
+      }
+      if (records.length > 0) await this.#append(this.#complete(records))
       return answer
     } catch (error) {
       if (!(error instanceof ReplacedError)) throw error
@@ -149,7 +174,7 @@ export class TopicStore<State extends TopicState> {
 
   #renew(): void {
     const write = () => {
-      this.#epoch = 'uncertain'
+      if (this.#epoch === 'current') this.#epoch = 'uncertain'
       return this.#write(() => ({ records: [], answer: undefined }))
     }
     this.#changes.runExclusive(write).catch((error: unknown) => {

@@ -1,5 +1,5 @@
 import { type Algorithm, algorithms, type DataEncryptionKey, type KeyEncryptionKey } from '@ottla/serdes/schemas'
-import type { TopicRecord } from '../registry/records.ts'
+import { parseFields, type TopicRecord } from '../registry/records.ts'
 import type { KeyPlace } from './key.ts'
 
 /** Confluent's format supports several tenants. This registry has only the default one. */
@@ -55,8 +55,8 @@ export type KeyEntry =
   | { readonly type: 'DEK'; readonly place: KeyPlace; readonly version: number; readonly dek: DataEncryptionKey | null }
 
 export function readKeyRecord({ key, value, timestampMs }: TopicRecord): KeyEntry | undefined {
-  const id = fieldsOf(key)
-  const fields = value === null ? null : fieldsOf(value)
+  const id = parseFields(key)
+  const fields = value === null ? null : parseFields(value)
   if (id === undefined || fields === undefined) return undefined
   const written = timestampMs === undefined ? {} : { timestampMs }
   if (id.type === 'KEK' && isText(id.name)) {
@@ -95,15 +95,6 @@ function kekKey(name: string): string {
 
 function dekKey({ kekName, subject, algorithm, version }: DataEncryptionKey): string {
   return JSON.stringify({ tenant: TENANT, kekName, subject, algorithm, version, type: 'DEK' })
-}
-
-function fieldsOf(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(text)
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined
-  } catch {
-    return undefined
-  }
 }
 
 function isText(given: unknown): given is string {

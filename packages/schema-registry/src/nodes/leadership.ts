@@ -25,6 +25,7 @@ export interface LeadershipOptions {
   readonly address: Pick<NodeIdentity, 'scheme' | 'host' | 'port'>
   /** Whether this node can be elected leader. */
   readonly isEligible: boolean
+  readonly onElected?: () => void
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -161,6 +162,7 @@ export class Leadership implements GroupProtocol {
     const waiting = this.#waiting
     this.#waiting = []
     for (const wake of waiting) wake()
+    if (leader.isSelf) this.#options.onElected?.()
   }
 
   /**

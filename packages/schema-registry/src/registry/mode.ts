@@ -1,4 +1,4 @@
-import { type Change, type SchemaVersion, settingsRecord, subjectClearing } from './records.ts'
+import { type Change, type SchemaVersion, schemaTombstone, settingsRecord, subjectClearing } from './records.ts'
 import { RegistryError } from './registry-error.ts'
 import type { RegistryState } from './state.ts'
 import { ALL_CONTEXTS, contextOf, DEFAULT_CONTEXT, inContext, settingsOwners } from './subject.ts'
@@ -63,7 +63,8 @@ export function changeMode(
     throw new RegistryError('notPermitted', text)
   }
   const deleted = new Set(versions.map((version) => version.subject))
-  return { records: [...[...deleted].map(subjectClearing), record], answer: { mode } }
+  // Without tombstones, compaction would keep the versions, and they could claim the IDs of imported schemas.
+  return { records: [...[...deleted].map(subjectClearing), ...versions.map(schemaTombstone), record], answer: { mode } }
 }
 
 /** Returns the versions to which the mode of this subject or context applies. */

@@ -52,7 +52,7 @@ export function schemaRecord(version: SchemaVersion): TopicRecord {
   return { key: schemaKey(subject, version.version), value: JSON.stringify(value) }
 }
 
-export function schemaTombstone({ subject, version }: SchemaVersion): TopicRecord {
+export function schemaTombstone({ subject, version }: Pick<SchemaVersion, 'subject' | 'version'>): TopicRecord {
   return { key: schemaKey(subject, version), value: null }
 }
 
@@ -80,6 +80,24 @@ export function settingsRecord(
 export const noop: TopicRecord = { key: '{"keytype":"NOOP","magic":0}', value: null }
 
 /**
+ * Builds the record that keeps a context's highest ID after its schema has been deleted and compacted away. It is a
+ * no-op record, so that registries that do not know it skip it.
+ */
+export function lastIdRecord(context: string, lastId: number): TopicRecord {
+  return { key: subjectKey('NOOP', `:${context}:__LAST_ID`), value: JSON.stringify({ lastId }) }
+}
+
+/** Parses the key or value of a record. Returns undefined unless it is a JSON object. */
+export function parseFields(text: string): Readonly<Record<string, unknown>> | undefined {
+  try {
+    const value: unknown = JSON.parse(text)
+    return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as StoredSettings) : undefined
+  } catch {
+    return undefined
+  }
+}
+
+/**
  * Builds a context record or its tombstone. A context exists from its first schema until it is deleted, even if it is
  * empty.
  */
@@ -94,7 +112,7 @@ export function contextRecord(context: string, isThere: boolean): TopicRecord {
 /** Confluent's format supports several tenants. This registry has only the default one. */
 const TENANT = 'default'
 
-function schemaKey(subject: string, version: number): string {
+export function schemaKey(subject: string, version: number): string {
   return JSON.stringify({ keytype: 'SCHEMA', subject, version, magic: 1 })
 }
 

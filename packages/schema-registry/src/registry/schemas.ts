@@ -238,12 +238,12 @@ export function deleteSubject(
     const records = [...all.toReversed().map(schemaTombstone), ...settingsTombstones(state, subject)]
     return { records, answer: all.map(({ version }) => version) }
   }
-  const last = live.at(-1)
-  if (last === undefined) {
+  if (live.length === 0) {
     const text = `Subject '${subject}' was soft deleted. Set permanent=true to delete permanently`
     throw new RegistryError('subjectSoftDeleted', text)
   }
-  return { records: [subjectDeletion(subject, last.version)], answer: live.map(({ version }) => version) }
+  // Compaction keeps only the last of these records, so it must also cover the versions that an earlier one deleted.
+  return { records: [subjectDeletion(subject, all.at(-1)!.version)], answer: live.map(({ version }) => version) }
 }
 
 export function deleteVersion(

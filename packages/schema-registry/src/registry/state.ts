@@ -1,15 +1,23 @@
 import type { SchemaExtras } from '@ottla/serdes/schemas'
 import { guidFromBase64, guidOf, type SchemaReference } from '@ottla/serdes/schemas'
 import { Associations } from './association.ts'
-import type { SchemaVersion, StoredSettings, TopicRecord } from './records.ts'
+import {
+  lastIdRecord,
+  parseFields,
+  type SchemaVersion,
+  type StoredSettings,
+  schemaKey,
+  schemaRecord,
+  schemaTombstone,
+  type TopicRecord,
+} from './records.ts'
 import { contextOf, inContextOf } from './subject.ts'
 
 /** The schema IDs of one context, indexed by ID and by content GUID. */
 interface Context {
   readonly byId: Map<number, Set<SchemaVersion>>
-  readonly idByGuid: Map<string, number>
-  /** The highest ID assigned so far. IDs of deleted schemas are not reused. */
-  lastId: number
+  /** A schema has several IDs only after an import. */
+  readonly idsByGuid: Map<string, Set<number>>
 }
 
 /**
@@ -29,6 +37,12 @@ export class RegistryState {
   /** The versions that reference each subject, keyed by the referenced subject. */
   readonly #referrers = new Map<string, Set<SchemaVersion>>()
   readonly #contexts = new Map<string, Context>()
+  /** The highest ID of each context, even of a deleted one. IDs are not reused, because records still carry them. */
+  readonly #lastIds = new Map<string, number>()
+  /** The highest ID of each context that a `lastIdRecord` protects from compaction. */
+  readonly #savedLastIds = new Map<string, number>()
+  /** Schema records that compaction keeps although they were cleared or lost their ID to another schema, by key. */
+  readonly #overruled = new Map<string, Pick<SchemaVersion, 'subject' | 'version' | 'id'>>()
   readonly #settings = {
     CONFIG: new Map<string | null, StoredSettings>(),
     MODE: new Map<string | null, StoredSettings>(),
@@ -37,8 +51,8 @@ export class RegistryState {
   /** Applies a record. An invalid record changes nothing, and the reason is returned. */
   apply({ key, value, timestampMs }: TopicRecord): string | undefined {
     this.revision += 1
-    const keyFields = objectOf(key)
-    const valueFields = value === null ? null : objectOf(value)
+    const keyFields = parseFields(key)
+    const valueFields = value === null ? null : parseFields(value)
     if (keyFields === undefined || valueFields === undefined) return 'it is not a registry record in JSON'
     const { keytype, subject = null } = keyFields
     switch (keytype) {
@@ -48,7 +62,10 @@ export class RegistryState {
         return valueFields === null ? undefined : this.#deleteUpTo(valueFields)
       case 'CLEAR_SUBJECT':
         if (valueFields === null || typeof subject !== 'string') return undefined
-        for (const version of this.versionsOf(subject)) this.#remove(version)
+        for (const version of this.versionsOf(subject)) {
+          this.#remove(version)
+          this.#overruled.set(schemaKey(subject, version.version), version)
+        }
         return undefined
       case 'CONFIG':
       case 'MODE':
@@ -64,10 +81,43 @@ export class RegistryState {
       case 'ASSOC':
         return this.associations.apply(keyFields, valueFields, timestampMs)
       case 'NOOP':
+        if (typeof subject !== 'string' || !isNumber(valueFields?.lastId)) return undefined
+        this.#savedLastIds.set(contextOf(subject), valueFields.lastId)
+        this.#raiseLastId(contextOf(subject), valueFields.lastId)
         return undefined
       default:
         return `${String(keytype)} is not a kind of record that this registry knows`
     }
+  }
+
+  /**
+   * Returns the records that must precede a change, so that the compacted topic builds the same state as the whole one.
+   * They also make up for the deletions of other registries.
+   */
+  findSafeguards(change: readonly TopicRecord[]): TopicRecord[] {
+    const scoped = (subject: string, id: unknown) => `${contextOf(subject)} ${id}`
+    const [removedIds, writtenIds, subjects] = [new Set<string>(), new Set<string>(), new Set<string>()]
+    for (const { key, value } of change) {
+      const { keytype, subject, version } = parseFields(key)!
+      if (keytype !== 'SCHEMA' || typeof subject !== 'string') continue
+      subjects.add(subject)
+      const old = this.version(subject, version as number)
+      if (value === null) removedIds.add(scoped(subject, old?.id))
+      else writtenIds.add(scoped(subject, parseFields(value)!.id))
+    }
+    const records: TopicRecord[] = []
+    for (const [context, id] of this.#lastIds) {
+      const mayVanish = !this.#contexts.get(context)?.byId.has(id) || removedIds.has(`${context} ${id}`)
+      if (mayVanish && this.#savedLastIds.get(context) !== id) records.push(lastIdRecord(context, id))
+    }
+    // An overruled record takes effect again once compaction has removed the record that overruled it.
+    for (const one of this.#overruled.values()) {
+      const id = scoped(one.subject, one.id)
+      if (!subjects.has(one.subject) && !removedIds.has(id) && !writtenIds.has(id)) continue
+      const current = this.version(one.subject, one.version)
+      records.push(current === undefined ? schemaTombstone(one) : schemaRecord(current))
+    }
+    return records
   }
 
   /** Returns a subject's versions in ascending order, including soft-deleted ones. */
@@ -98,8 +148,8 @@ export class RegistryState {
 
   byGuid(guid: string): readonly { readonly context: string; readonly id: number }[] {
     const found: { context: string; id: number }[] = []
-    for (const [context, { idByGuid }] of this.#contexts) {
-      const id = idByGuid.get(guid)
+    for (const context of this.contexts()) {
+      const id = this.#findId(context, guid)
       if (id !== undefined) found.push({ context, id })
     }
     return found
@@ -107,13 +157,12 @@ export class RegistryState {
 
   /** Returns the highest ID assigned in a context, or 0 if it has had no schema. */
   lastId(context: string): number {
-    return this.#contexts.get(context)?.lastId ?? 0
+    return this.#lastIds.get(context) ?? 0
   }
 
   /** Returns the existing ID of a schema in this context, or else the next free ID. */
   idFor(context: string, guid: string): number {
-    const { idByGuid, lastId } = this.#contexts.get(context) ?? { idByGuid: new Map<string, number>(), lastId: 0 }
-    return idByGuid.get(guid) ?? lastId + 1
+    return this.#findId(context, guid) ?? this.lastId(context) + 1
   }
 
   /**
@@ -138,10 +187,21 @@ export class RegistryState {
     return this.#settings[kind].get(subject)
   }
 
+  /** Returns the lowest ID of a schema, because the order of its records can change with compaction. */
+  #findId(context: string, guid: string): number | undefined {
+    const ids = this.#contexts.get(context)?.idsByGuid.get(guid)
+    return ids && [...ids].reduce((one, other) => Math.min(one, other))
+  }
+
+  #raiseLastId(context: string, id: number): void {
+    this.#lastIds.set(context, Math.max(this.lastId(context), id))
+  }
+
   #applySchema(key: Fields, value: Fields | null, timestampMs: number | undefined): string | undefined {
     const { subject, version } = key
     if (typeof subject !== 'string' || !isNumber(version)) return 'its key has no subject or version'
     const old = this.version(subject, version)
+    this.#overruled.delete(schemaKey(subject, version))
     if (value === null) {
       if (old !== undefined) this.#remove(old)
       return undefined
@@ -159,7 +219,10 @@ export class RegistryState {
     const [same] = context.byId.get(id) ?? []
     // Two different schemas can have the same ID if two nodes both acted as leader. The first schema wins, because data
     // has been written with it.
-    if (same !== undefined && same.guid !== guid && same !== old) return `id ${id} belongs to another schema already`
+    if (same !== undefined && same.guid !== guid && same !== old) {
+      this.#overruled.set(schemaKey(subject, version), { subject, version, id })
+      return `id ${id} belongs to another schema already`
+    }
     if (old !== undefined) this.#remove(old)
     const isDeleted = deleted === true
     const written = timestampMs === undefined ? {} : { timestampMs }
@@ -188,8 +251,8 @@ export class RegistryState {
     const same = context.byId.get(version.id)
     if (same === undefined) context.byId.set(version.id, new Set([version]))
     else same.add(version)
-    if (!context.idByGuid.has(version.guid)) context.idByGuid.set(version.guid, version.id)
-    context.lastId = Math.max(context.lastId, version.id)
+    context.idsByGuid.set(version.guid, (context.idsByGuid.get(version.guid) ?? new Set<number>()).add(version.id))
+    this.#raiseLastId(contextOf(version.subject), version.id)
   }
 
   #remove(version: SchemaVersion): void {
@@ -208,7 +271,8 @@ export class RegistryState {
     same?.delete(version)
     if (same?.size !== 0) return
     context.byId.delete(id)
-    if (context.idByGuid.get(guid) === id) context.idByGuid.delete(guid)
+    const ids = context.idsByGuid.get(guid)
+    if (ids?.delete(id) && ids.size === 0) context.idsByGuid.delete(guid)
   }
 
   /** Removes a context, unless it still has schemas. In that case the context's tombstone is ignored. */
@@ -219,7 +283,7 @@ export class RegistryState {
   #context(name: string): Context {
     let context = this.#contexts.get(name)
     if (context === undefined) {
-      context = { byId: new Map(), idByGuid: new Map(), lastId: 0 }
+      context = { byId: new Map(), idsByGuid: new Map() }
       this.#contexts.set(name, context)
     }
     return context
@@ -227,15 +291,6 @@ export class RegistryState {
 }
 
 type Fields = Readonly<Record<string, unknown>>
-
-function objectOf(text: string): Fields | undefined {
-  try {
-    const value: unknown = JSON.parse(text)
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Fields) : undefined
-  } catch {
-    return undefined
-  }
-}
 
 function withoutSubject({ subject: _subject, ...settings }: Fields): StoredSettings {
   return settings

@@ -56,7 +56,7 @@ export class Forwarding {
     const deadline = this.#clock.monotonicMs() + FORWARD_WITHIN_MS
     for (;;) {
       try {
-        return await run()
+        return await this.#runLocally(run, request)
       } catch (error) {
         if (!(error instanceof NotLeaderError)) throw error
       }
@@ -67,14 +67,37 @@ export class Forwarding {
       const leader = await this.#registry.leader(leftMs)
       if (leader.isSelf) continue
       const response = await this.#ask(leader, request, leftMs)
-      if (response !== undefined)
+      if (response !== undefined) {
+        // The client's next read from this node should show its change.
+        if (response.status < 300) await this.#catchUp(request)
         return new HttpResponse(response.status, response.body, response.headers['content-type'] ?? 'application/json')
+      }
       await this.#clock.sleep(RETRY_AFTER_MS)
     }
   }
 
   close(): void {
     this.#forwarder.close()
+  }
+
+  /** Reports something as missing only after catching up, because another node may have just acknowledged it. */
+  async #runLocally(run: () => unknown, request: FastifyRequest): Promise<unknown> {
+    try {
+      return await run()
+    } catch (error) {
+      if (!(error instanceof RegistryError) || Math.floor(error.code / 100) !== 404) throw error
+      if (await this.#catchUp(request)) return run()
+      // Consumers treat a record with an unknown ID as corrupt, but they retry after a server error.
+      if (!/\/schemas\/(ids|guids)\//.test(request.url)) throw error
+      throw new RegistryError(
+        'storeTimedOut',
+        'This node does not have the schema, and cannot read its topic at the moment',
+      )
+    }
+  }
+
+  #catchUp({ url }: FastifyRequest): Promise<boolean> {
+    return this.#registry.catchUp(url.includes('/dek-registry/') ? 'keys' : 'schemas')
   }
 
   /** Forwards a request once. Returns undefined if it should be retried, because the leader may have changed. */
