@@ -18,6 +18,9 @@ export class Run {
   /** The addresses of the schema resources that have been entered, for `$dynamicRef`. */
   readonly scope: string[]
 
+  /** If set, a required property with a default may be missing, and the function that adds it is collected here. */
+  fills: (() => void)[] | undefined
+
   readonly #root: unknown
   #steps = 0
   #stepsMax: number | undefined
@@ -94,6 +97,8 @@ export interface Site {
   get(keyword: string, since?: Draft): Json | undefined
   number(keyword: string, since?: Draft): number | undefined
   compile(subschema: Json): Check
+  /** The `default` of a subschema, or of the schema that it refers to. */
+  findDefault(subschema: Json | undefined): Json | undefined
 }
 
 export const acceptAll: Check = () => true

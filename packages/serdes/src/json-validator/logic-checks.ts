@@ -26,10 +26,13 @@ export function* logicChecks(site: Site): Generator<Check> {
  * evaluated are added to `evaluated` only if it succeeds.
  */
 function attempt(check: Check, value: unknown, run: Run, evaluated: Evaluated | undefined): boolean {
-  if (evaluated === undefined) return check(value, run, undefined)
-  const own: Evaluated = new Set()
-  if (!check(value, run, own)) return false
-  for (const key of own) evaluated.add(key)
+  const fillCount = run.fills?.length ?? 0
+  const own: Evaluated | undefined = evaluated && new Set()
+  if (!check(value, run, own)) {
+    run.fills?.splice(fillCount)
+    return false
+  }
+  if (own !== undefined) for (const key of own) evaluated?.add(key)
   return true
 }
 

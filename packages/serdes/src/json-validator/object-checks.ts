@@ -1,4 +1,4 @@
-import { isJsonObject, type Json } from '@ottla/java-compat/json'
+import { isJsonObject, type Json, stringifyJson } from '@ottla/java-compat/json'
 import { type Check, isRecord, type JsonRecord, listOf, type Run, type Site } from './check.ts'
 import { Pattern } from './pattern.ts'
 
@@ -30,11 +30,19 @@ export function* objectChecks(site: Site): Generator<Check> {
   }
 }
 
-function requiredCheck(list: readonly Json[], messageOf: (name: string) => string): Check {
+function requiredCheck(list: readonly Json[], messageOf: (name: string) => string, site?: Site): Check {
   const names = list.filter((name) => typeof name === 'string')
+  const properties = site?.get('properties')
   return (value, run) => {
     if (!isRecord(value)) return true
-    for (const name of names) if (!Object.hasOwn(value, name)) return run.fail(messageOf(name))
+    for (const name of names) {
+      if (Object.hasOwn(value, name)) continue
+      const fallback = run.fills && isJsonObject(properties) ? site?.findDefault(properties.get(name)) : undefined
+      if (fallback === undefined) return run.fail(messageOf(name))
+      // A plain assignment would change the prototype if the name is `__proto__`.
+      const added = { [name]: run.scan(JSON.parse(stringifyJson(fallback))) }
+      run.fills?.push(() => Object.defineProperties(value, Object.getOwnPropertyDescriptors(added)))
+    }
     return true
   }
 }
@@ -49,7 +57,7 @@ function namesCheck(check: Check): Check {
 
 function membersCheck(site: Site): Check {
   const required = new Set(listOf(site.get('required'))?.filter((name) => typeof name === 'string'))
-  const checkRequired = requiredCheck([...required], (name) => `must have required property '${name}'`)
+  const checkRequired = requiredCheck([...required], (name) => `must have required property '${name}'`, site)
   const named = new Map(
     entriesOf(site.get('properties')).map(([name, json]) => [
       name,

@@ -57,6 +57,24 @@ export class Validator {
     }
   }
 
+  /** Compiles a function that adds the defaults of a value's missing required properties, if nothing else is wrong. */
+  compileDefaults(target: Target): (value: unknown) => void {
+    const link = this.#compileNow(target)
+    return (value) => {
+      const run = new Run(value, link.base)
+      run.fills = []
+      if (link.check(value, run, undefined)) for (const fill of run.fills) fill()
+    }
+  }
+
+  #findDefault(json: Json | undefined, place: Place, depth = 0): Json | undefined {
+    if (!isJsonObject(json) || depth > DEPTH_MAX) return undefined
+    const reference = json.get('$ref')
+    if (json.has('default') || typeof reference !== 'string') return json.get('default')
+    const target = this.#documents.findFrom(json, place, reference)
+    return target && this.#findDefault(target.json, target.place, depth + 1)
+  }
+
   #compileNow(target: Target): Link {
     const link = this.#link(target)
     for (let next = this.#pending.pop(); next !== undefined; next = this.#pending.pop()) {
@@ -100,6 +118,7 @@ export class Validator {
         const value = get(keyword, since)
         return value instanceof JsonNumber ? Number(value.text) : undefined
       },
+      findDefault: (subschema) => this.#findDefault(subschema, place),
       compile: (subschema) => {
         const check = this.#schema(subschema, place)
         hasReferences ||= this.#referring.has(check)

@@ -8,6 +8,7 @@ export type JsonCheck = (value: unknown) => string | undefined
 
 export interface JsonType {
   readonly problemOf: JsonCheck
+  readonly addDefaults: (value: unknown) => void
   readonly documents: JsonDocuments
 }
 
@@ -56,6 +57,7 @@ export async function compileJsonSchema(
   const parts = new Map<string, Validate>()
   return {
     problemOf: validator.compile(root),
+    addDefaults: validator.compileDefaults(root),
     documents: {
       root: address,
       find: (wanted) => documents.get(wanted),

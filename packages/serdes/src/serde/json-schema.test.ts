@@ -85,3 +85,27 @@ it('keeps a long run of small and large values intact, and still validates those
   expect(() => serde.serialize({ name: 1 }, context, [])).toThrow('/name must be string')
   expect(() => serde.deserialize(Buffer.from('\0\0\0\0\x07{"name":1}'), context, [])).toThrow('/name must be string')
 })
+
+it('gives an old record the defaults of required properties that were added since', async () => {
+  const closed = (properties: object) => ({
+    type: 'object',
+    properties,
+    required: Object.keys(properties),
+    additionalProperties: false,
+  })
+  const payments = [
+    { allOf: [{ required: ['fee'], properties: { fee: { default: 1 } } }, { required: ['card'] }] },
+    closed({ iban: { type: 'string' }, currency: { $ref: '#/definitions/currency' } }),
+  ]
+  const schema = {
+    ...closed({ note: { default: null }, payments: { type: 'array', items: { oneOf: payments } } }),
+    definitions: { currency: { type: 'string', default: 'EUR' } },
+  }
+  const serde = jsonSchema({ registry, schema })
+  const read = async (value: object) =>
+    serde.deserialize(Buffer.from(`\0\0\0\0\x07${JSON.stringify(value)}`), context, [])
+  const old = { payments: [{ iban: 'DE1' }] }
+  expect(await read(old)).toEqual({ note: null, payments: [{ iban: 'DE1', currency: 'EUR' }] })
+  await expect(read({ note: '' })).rejects.toThrow("required property 'payments'")
+  await expect(async () => serde.serialize(old, context, [])).rejects.toThrow('must')
+})

@@ -157,12 +157,12 @@ class JsonDecoder implements Decoder {
     this.#type = type
     const wanted = isChecked ? type : undefined
     this.#checked = isMigrated ? undefined : wanted
-    if (isMigrated && wanted !== undefined) this.settle = (value) => checked(value, wanted)
+    if (isMigrated && wanted !== undefined) this.settle = (value) => completed(value, wanted)
   }
 
   decode(bytes: Uint8Array, start: number): unknown {
     const value: unknown = this.#layouts.read(bytes, start) ?? JSON.parse(bufferOf(bytes).toString('utf8', start))
-    return this.#checked === undefined ? value : checked(value, this.#checked)
+    return this.#checked === undefined ? value : completed(value, this.#checked)
   }
 
   fields(tags: MetadataTags): FieldMap {
@@ -193,6 +193,13 @@ function isPlain(value: unknown): boolean {
 function titleOf({ schema }: SchemaText): string | undefined {
   const { title } = Object(JSON.parse(schema)) as { title?: unknown }
   return typeof title === 'string' ? title : undefined
+}
+
+/** The registry accepts a new required property if it has a default, so older records must get that default. */
+function completed(value: unknown, type: JsonType): unknown {
+  if (type.problemOf(value) === undefined) return value
+  type.addDefaults(value)
+  return checked(value, type)
 }
 
 function checked<V>(value: V, { problemOf }: JsonType): V {

@@ -62,7 +62,10 @@ export class JsonTypes {
     }
     const each = [...new Set(parts)].filter((part) => part !== 'unknown')
     if (each.length === 0) return 'unknown'
-    return each.length === 1 ? each[0]! : each.map(bracketed).join(' & ')
+    if (each.length === 1) return each[0]!
+    // A branch without a `type` is taken for an object, which would exclude the null that this schema allows.
+    const isNullable = json.get('nullable') === true || listOf(json.get('type')).includes('null')
+    return `${each.map(bracketed).join(' & ')}${isNullable ? ' | null' : ''}`
   }
 
   #reference(reference: string, place: Place): string {
@@ -76,7 +79,7 @@ export class JsonTypes {
 
   /** Generates the type from a schema's own keywords, excluding combinators such as `allOf`. */
   #ownType(json: JsonObject, place: Place): string {
-    if (json.has('const')) return literalType(json.get('const')!)
+    if (json.has('const') && place.draft >= 6) return literalType(json.get('const')!)
     const values = json.get('enum')
     if (Array.isArray(values)) return union((values as readonly Json[]).map(literalType))
     const given = json.get('type')
@@ -86,6 +89,7 @@ export class JsonTypes {
     }
     if (types.length === 0 && ['items', 'prefixItems'].some((key) => json.has(key))) types.push('array')
     if (types.length === 0) return 'unknown'
+    if (json.get('nullable') === true) types.push('null')
     return union(
       types.map((type) => {
         if (type === 'object') return this.#object(json, place)
@@ -110,7 +114,7 @@ export class JsonTypes {
     if (others === undefined) return objectType(members)
     // Declared properties may differ from the additional ones, so a shared index signature must be `unknown`.
     if (members.length === 0) return `{ [key: string]: ${others} }`
-    return objectType([...members, { name: INDEX, type: 'unknown' }]).replace(`'${INDEX}'`, '[key: string]')
+    return objectType(members, { isOpen: true })
   }
 
   /** Returns the type of undeclared properties, or `undefined` if no index signature is needed. */
@@ -126,7 +130,7 @@ export class JsonTypes {
 
   #array(json: JsonObject, place: Place): string {
     const items = json.get('items')
-    const first = listOf(Array.isArray(items) ? items : json.get('prefixItems'))
+    const first = listOf(Array.isArray(items) ? items : place.draft >= 2020 ? json.get('prefixItems') : undefined)
     const rest = Array.isArray(items) ? json.get('additionalItems') : items
     const restType = rest === undefined ? 'unknown' : this.#type(rest, place)
     const many = `${bracketed(restType)}[]`
@@ -138,9 +142,6 @@ export class JsonTypes {
   }
 }
 
-/** A placeholder member name for the index signature, replaced after printing. */
-const INDEX = '[key: string]'
-
 function listOf(json: Json | undefined): Json[] {
   return Array.isArray(json) ? [...(json as readonly Json[])] : []
 }
@@ -151,7 +152,7 @@ function asString(json: Json | undefined): string | undefined {
 
 function literalType(value: Json): string {
   if (typeof value === 'string') return literal(value)
-  if (value instanceof JsonNumber) return String(Number(value.text))
+  if (value instanceof JsonNumber) return Number.isFinite(Number(value.text)) ? String(Number(value.text)) : 'number'
   if (Array.isArray(value)) return `[${(value as readonly Json[]).map(literalType).join(', ')}]`
   if (!isJsonObject(value)) return stringifyJson(value)
   return objectType([...value].map(([name, one]) => ({ name, type: literalType(one) })))

@@ -48,10 +48,13 @@ export class TypeModule {
   }
 }
 
+const IDENTIFIER = /^[\p{L}_$][\p{L}\p{Nd}_$]*$/u
+const COMMENT_OR_STRING = /\/\*.*?\*\/|'(?:[^'\\]|\\.)*'/gs
+
 /** Reserved words, and global names that the generated types use. */
 const reserved = [
   ...'any bigint boolean never null number object string symbol undefined unknown void Buffer Uint8Array'.split(' '),
-  ...'Array BigInt Boolean Number Object String Symbol'.split(' '),
+  ...'Array BigInt Boolean Number Object String Symbol globalThis as infer intrinsic keyof readonly unique'.split(' '),
   ...'await break case catch class const continue debugger default delete do else enum export extends false'.split(' '),
   ...'finally for function if implements import in instanceof interface let new package private protected'.split(' '),
   ...'public return static super switch this throw true try typeof var while with yield'.split(' '),
@@ -64,8 +67,8 @@ export function capitalized(name: string): string {
 
 /** Converts a string to an identifier: `orders-value` -> `OrdersValue`. A valid identifier is unchanged. */
 function typeName(text: string): string {
-  if (/^[\p{L}_$][\p{L}\p{N}_$]*$/u.test(text)) return text
-  const words = text.split(/[^\p{L}\p{N}_$]+/u).filter((word) => word !== '')
+  if (IDENTIFIER.test(text)) return text
+  const words = text.split(/[^\p{L}\p{Nd}_$]+/u).filter((word) => word !== '')
   const name = words.map(capitalized).join('')
   return /^\p{N}/u.test(name) ? `_${name}` : name
 }
@@ -78,12 +81,13 @@ export interface Member {
 }
 
 /** Formats an object type, with one line per member. */
-export function objectType(members: readonly Member[]): string {
+export function objectType(members: readonly Member[], { isOpen = false } = {}): string {
   if (members.length === 0) return '{}'
   const lines = members.map(
     ({ name, type, isOptional = false, doc }) =>
-      `${comment(doc)}${/^[\p{L}_$][\p{L}\p{N}_$]*$/u.test(name) ? name : literal(name)}${isOptional ? '?' : ''}: ${type}`,
+      `${comment(doc)}${IDENTIFIER.test(name) ? name : literal(name)}${isOptional ? '?' : ''}: ${type}`,
   )
+  if (isOpen) lines.push('[key: string]: unknown')
   return `{\n${indented(lines.join('\n'))}\n}`
 }
 
@@ -117,17 +121,10 @@ function indented(text: string): string {
   return text.replaceAll(/^(?=.)/gm, '  ')
 }
 
-/** Returns the top level of a type, without the content of brackets and strings. */
+/** Returns the top level of a type, without the content of brackets, comments and strings. */
 function withoutBrackets(type: string): string {
-  let [depth, top, quoted] = [0, '', false]
-  for (let at = 0; at < type.length; at++) {
-    const one = type[at]!
-    if (quoted) {
-      if (one === '\\') at += 1
-      else if (one === "'") quoted = false
-      continue
-    }
-    if (one === "'") quoted = true
+  let [depth, top] = [0, '']
+  for (const one of type.replace(COMMENT_OR_STRING, '')) {
     if ('{[('.includes(one)) depth += 1
     if (depth === 0) top += one
     if ('}])'.includes(one)) depth -= 1
