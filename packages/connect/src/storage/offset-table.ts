@@ -12,11 +12,13 @@ export function partitionId(partition: SourcePosition): string {
  * Source offsets, built from records with the key `["connector",{partition}]`.
  *
  * A Java connector writes a partition's fields in the order of its hash map. This table finds a partition in any field
- * order, and keeps writing under the key that it first read. That way compaction works, and a Java worker still finds
+ * order, and keeps writing under the keys that it has read. That way compaction works, and a Java worker still finds
  * the offset.
  */
 export class OffsetTable {
   readonly #connectors = new Map<string, Map<string, TextRecord>>()
+  /** The keys that have a value in the topic, by connector and source partition. Each must be overwritten or deleted. */
+  readonly #spellings = new Map<string, Set<string>>()
 
   /** Applies an offset record. Throws if it is invalid. */
   apply(record: TextRecord): void {
@@ -24,6 +26,11 @@ export class OffsetTable {
     const records = this.#connectors.get(connector) ?? new Map<string, TextRecord>()
     this.#connectors.set(connector, records)
     const id = partitionId(partition)
+    const keys = this.#spellings.get(`${connector} ${id}`) ?? new Set()
+    if (offset === null) keys.delete(record.key)
+    else keys.add(record.key)
+    if (keys.size === 0) this.#spellings.delete(`${connector} ${id}`)
+    else this.#spellings.set(`${connector} ${id}`, keys)
     if (offset !== null) records.set(id, record)
     // Ignore a tombstone if its key lists the source partition's fields in a different order than the stored record's
     // key. Such a tombstone belongs to an earlier use of that source partition, and may be read late.
@@ -45,10 +52,12 @@ export class OffsetTable {
   }
 
   encode(connector: string, offsets: readonly PlaceOffset[]): TextRecord[] {
-    return offsets.map(({ partition, offset }) => ({
-      key: this.#find(connector, partition)?.key ?? stringifyExactJson([connector, partition]),
-      value: offset && stringifyExactJson(offset),
-    }))
+    return offsets.flatMap(({ partition, offset }) => {
+      const keys = this.#spellings.get(`${connector} ${partitionId(partition)}`) ?? [
+        stringifyExactJson([connector, partition]),
+      ]
+      return [...keys].map((key) => ({ key, value: offset && stringifyExactJson(offset) }))
+    })
   }
 
   #find(connector: string, partition: SourcePosition): TextRecord | undefined {
