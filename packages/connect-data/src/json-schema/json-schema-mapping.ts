@@ -11,7 +11,7 @@ import { ONE_OF } from './json-schema-names.ts'
 import { connectSchemaOfJson } from './json-schema-reader.ts'
 import { jsonSchemaText } from './json-schema-text.ts'
 
-const options = { replacesNull: true, hasNamedEntries: true, oneOf: ONE_OF }
+const options = { replacesNull: true, hasNamedEntries: true, oneOf: ONE_OF, ignoresZeroFraction: true }
 
 interface MappingConfig {
   readonly 'decimal.format': string

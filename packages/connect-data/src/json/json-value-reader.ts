@@ -14,6 +14,8 @@ export type ReadValue = (node: JsonNode | undefined) => ConnectValue
 interface ReaderOptions extends Omit<JsonWriterOptions, 'writesNumericDecimals'> {
   /** Whether a schemaless integer outside int64 becomes a Decimal. Java keeps only its lowest 64 bits. */
   readonly keepsLargeIntegers?: boolean
+  /** Whether `1.0` counts as an integer, as it does in JSON Schema. */
+  readonly ignoresZeroFraction?: boolean
 }
 
 /**
@@ -25,10 +27,18 @@ export class JsonValueReader {
   readonly #oneOf: string | undefined
   readonly #hasNamedEntries: boolean
   readonly #keepsLargeIntegers: boolean
+  readonly #normalize: (node: JsonNode | undefined) => JsonNode | undefined
   readonly #readers = new WeakMap<ConnectSchema, ReadValue>()
   readonly #structs = new StructCompiler<ReadValue>()
 
-  constructor({ replacesNull, oneOf, hasNamedEntries = false, keepsLargeIntegers = false }: ReaderOptions) {
+  constructor({
+    replacesNull,
+    oneOf,
+    hasNamedEntries = false,
+    keepsLargeIntegers = false,
+    ignoresZeroFraction,
+  }: ReaderOptions) {
+    this.#normalize = ignoresZeroFraction ? dropZeroFraction : (node) => node
     this.#keepsLargeIntegers = keepsLargeIntegers
     this.#replacesNull = replacesNull
     this.#oneOf = oneOf
@@ -60,7 +70,7 @@ export class JsonValueReader {
   #typedReader(schema: ConnectSchema): ReadValue {
     const logical = logicalTypeOf(schema)
     if (logical === 'decimal') return (node) => readDecimal(node, schema)
-    if (logical !== undefined) return (node) => dateOfNumber(logical, wholeNumberOf(node, logical))
+    if (logical !== undefined) return (node) => dateOfNumber(logical, wholeNumberOf(this.#normalize(node), logical))
     switch (schema.type) {
       case 'int8':
         return (node) => (lowBitsOf(node) << 24) >> 24
@@ -134,7 +144,7 @@ export class JsonValueReader {
   #oneOfReader(schema: ConnectSchema): ReadValue {
     const fields = (schema.fields ?? []).map(({ name, schema: field }) => ({ name, field, read: this.readerOf(field) }))
     return (node) => {
-      const found = fields.find(({ field }) => fits(node, field))
+      const found = fields.find(({ field }) => fits(this.#normalize(node), field))
       if (found === undefined)
         throw new DataError(`${kindOf(node)} does not match any of the types that the schema allows`)
       return Object.fromEntries(fields.map((each) => [each.name, each === found ? found.read(node) : null]))
@@ -175,6 +185,12 @@ function fits(node: JsonNode | undefined, { type, fields = [] }: ConnectSchema):
     return type.startsWith('float') || (isWhole && type.startsWith('int')) || type === 'bytes'
   }
   return typeof node === type
+}
+
+function dropZeroFraction(node: JsonNode | undefined): JsonNode | undefined {
+  // Up to 15 digits, a double cannot hide a fraction.
+  const isExact = node instanceof Numeral && node.text.length <= 16 && Number.isSafeInteger(node.toNumber())
+  return isExact ? node.toNumber() : node
 }
 
 function lowBitsOf(node: JsonNode | undefined): number {
@@ -225,6 +241,8 @@ function readUntyped(node: JsonNode | undefined, keepsLargeIntegers: boolean): C
 export function exactnessFor(schema: ConnectSchema | null | undefined, seen = new Set<unknown>()): Exactness {
   if (schema === null || schema === undefined) return 'type'
   if (logicalTypeOf(schema) === 'decimal') return 'every digit'
+  // Java rejects a timestamp of `1.0`, which JSON.parse would turn into an integer.
+  if (logicalTypeOf(schema) !== undefined) return 'type'
   if (seen.has(schema.fields)) return 'value'
   if (schema.fields !== undefined) seen.add(schema.fields)
   const inside = [

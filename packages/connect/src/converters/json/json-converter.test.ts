@@ -69,3 +69,15 @@ test.each(['int32', 'int64'])('reads an %s with an exponent the same way in the 
     expect(later).toEqual([first, first])
   }
 })
+
+test.each([
+  ['Timestamp', 'int64'],
+  ['Date', 'int32'],
+  ['Time', 'int32'],
+])('rejects a %s of 1.0, also once its schema is cached', (name, type) => {
+  const converter = new JsonConverter({})
+  const bytes = Buffer.from(
+    `{"schema":{"type":"${type}","name":"org.apache.kafka.connect.data.${name}"},"payload":1.0}`,
+  )
+  for (const _ of [1, 2, 3]) expect(() => read(converter, bytes)).toThrow('has to be an integer')
+})
