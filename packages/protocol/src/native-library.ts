@@ -1,4 +1,5 @@
-import { createRequire } from 'node:module'
+// webpack replaces the calls of an imported `createRequire`.
+const { createRequire } = process.getBuiltinModule('node:module')
 
 // `import.meta` is empty in CommonJS bundles.
 const require = createRequire(import.meta.url ?? __filename)

@@ -1,5 +1,3 @@
-import { createRequire } from 'node:module'
-
 /**
  * The subset of `@opentelemetry/api` that the client uses. It is declared here so that applications compile without
  * that package.
@@ -60,6 +58,8 @@ export interface OpenTelemetryTracer {
 
 /** Loads `@opentelemetry/api` if the application has it installed. */
 export function loadOpenTelemetry(): OpenTelemetryApi | undefined {
+  // webpack replaces the calls of an imported `createRequire`.
+  const { createRequire } = process.getBuiltinModule('node:module')
   // Bundlers that emit CommonJS leave `import.meta` empty.
   const require = createRequire(import.meta.url ?? __filename)
   try {

@@ -1,4 +1,5 @@
-import { createRequire } from 'node:module'
+// webpack replaces the calls of an imported `createRequire`.
+const { createRequire } = process.getBuiltinModule('node:module')
 
 /**
  * Loads an optional dependency. The name is hidden from bundlers, so that an application can be bundled without the

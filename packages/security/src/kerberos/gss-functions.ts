@@ -1,4 +1,3 @@
-import { createRequire } from 'node:module'
 import { SecurityConfigError } from '../security-config-error.ts'
 
 /** A pointer to an object of the C library. */
@@ -44,6 +43,8 @@ export function gssFunctions(): GssFunctions {
 }
 
 export function optionalPackage<Exports>(name: string): Exports {
+  // webpack replaces the calls of an imported `createRequire`.
+  const { createRequire } = process.getBuiltinModule('node:module')
   // `import.meta` is empty in CommonJS bundles.
   return createRequire(import.meta.url ?? __filename)(name)
 }

@@ -58,7 +58,8 @@ export function serverContextOf(options: TlsServerOptions): tls.SecureContext {
     context = tls.createSecureContext({
       ...contextOptionsOf(options),
       honorCipherOrder: true,
-      dhparam: 'auto',
+      // Bun's BoringSSL has no DHE ciphers, and rejects this option.
+      ...(process.versions.bun === undefined && { dhparam: 'auto' }),
       sessionIdContext: 'ottla',
       secureOptions: constants.SSL_OP_NO_RENEGOTIATION | resumption,
     })
