@@ -2508,6 +2508,9 @@ importers:
         specifier: 'catalog:'
         version: 0.5.29
     devDependencies:
+      prom-client:
+        specifier: 'catalog:'
+        version: 15.1.3
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))

@@ -3,7 +3,12 @@ import { openShop } from './shop.ts'
 const { client, orders } = await openShop()
 process.once('SIGINT', () => client.close())
 
-const consumer = client.consumer({ groupId: 'shipping', topics: [orders], autoOffsetReset: 'earliest' })
+const consumer = client.consumer({
+  groupId: 'shipping',
+  topics: [orders],
+  autoOffsetReset: 'earliest',
+  redeliverUnprocessed: true,
+})
 for await (const { key, value } of consumer) {
   if (value !== null) console.log(`shipping order ${value.id} to ${key} in ${value.country}`)
 }

@@ -6,6 +6,8 @@ export interface ClientPlatform {
   readonly network: Network
   readonly random: Random
   readonly logger?: Logger
+  /** Whether the process may be frozen, like a serverless function. Connections are then probed after a silence. */
+  readonly mayFreeze?: boolean
   /** Reads the files that settings such as `ssl.truststore.location` name. */
   readonly disk?: Pick<Disk, 'readFile' | 'stat'>
 }

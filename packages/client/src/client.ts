@@ -26,6 +26,7 @@ import { ClientError, describeError } from './errors.ts'
 import type { ClusterMetadata, TopicMetadata } from './metadata.ts'
 import type { ClientMetric } from './metrics/client-metrics.ts'
 import type { PrometheusOptions } from './metrics/metrics-server.ts'
+import { joinRegistry, type PrometheusRegistry } from './metrics/prom-client.ts'
 import { formatPrometheus } from './metrics/prometheus.ts'
 import type { OwnCodecs } from './own-codecs.ts'
 import type { ProduceOptions, RecordToProduce } from './producer/produce.ts'
@@ -119,6 +120,8 @@ export class Client implements Router {
   readonly #consumers = new Set<{ close(options: ConsumerCloseOptions): Promise<void> }>()
   readonly #simpleProducers: SimpleProducers
   readonly #telemetry: Telemetry | undefined
+  readonly #clientId: string
+  readonly #leaveRegistries: (() => void)[] = []
   #metricsServer: TextServer | undefined
   #isClosing = false
   #areProducersClosed = false
@@ -128,6 +131,7 @@ export class Client implements Router {
     const logger = chooseLogger(options.logger, options.platform)
     const config = configOf(options)
     this.hasDefaultLogger = typeof options.logger === 'object' && defaultLoggers.has(options.logger)
+    this.#clientId = config.clientId
     this.#inherited = pickSharedSettings(options, config)
     this.#retryTimeoutMs = options.retryTimeoutMs ?? 30_000
     const pool = new ConnectionPool({
@@ -137,6 +141,7 @@ export class Client implements Router {
       clientId: config.clientId,
       requestTimeoutMs: config.requestTimeoutMs,
       connectTimeoutMs: options.connectTimeoutMs ?? config.socketConnectionSetupTimeoutMs,
+      probesAfterSilence: options.platform.mayFreeze,
       reconnectBackoffMs: config.reconnectBackoffMs,
       reconnectBackoffMaxMs: config.reconnectBackoffMaxMs,
       ...(logger !== undefined && { logger }),
@@ -192,6 +197,12 @@ export class Client implements Router {
   /** Returns `metrics()` in Prometheus's text format, with names such as `kafka_producer_metrics_record_send_total`. */
   prometheusMetrics(): string {
     return formatPrometheus('kafka', this.metrics())
+  }
+
+  /** Adds `metrics()` to a registry of `prom-client`, with the label `client_id`, until the client closes. */
+  registerMetrics(registry: PrometheusRegistry): void {
+    this.#leaveRegistries.push(joinRegistry(registry, this.#clientId, () => this.metrics()))
+    this.cluster.measure()
   }
 
   /** The port of the server that the `prometheus` option of `connect` has started. */
@@ -337,7 +348,11 @@ export class Client implements Router {
     options: ConsumerOptions<K, V> & { readonly topics?: Selection | undefined } = {},
   ): Consumer<RecordOf<Selection, K, V>> {
     const consumer = new Consumer<RecordOf<Selection, K, V>>(this.cluster, options, {
-      send: (topic, record) => this.produce(topic, [record]),
+      send: (topic, record) => {
+        const forward = () => this.produce(topic, [record])
+        // A failed record must not get the trace of the request that has started the consumer.
+        return this.cluster.tracing?.runIn(undefined, forward) ?? forward()
+      },
       onClosed: () => this.#consumers.delete(consumer),
     })
     this.#consumers.add(consumer)
@@ -392,7 +407,7 @@ export class Client implements Router {
     )
     void this.#closeProducers()
     for (const producer of [this.#simpleProducers, ...this.#producers]) producer.giveUp(error)
-    this.#metricsServer?.close()
+    this.#stopServingMetrics()
     await this.cluster.close()
   }
 
@@ -400,9 +415,14 @@ export class Client implements Router {
     this.#isClosing = true
     await Promise.all([...this.#consumers].map((consumer) => consumer.close(options)))
     await this.#closeProducers()
-    this.#metricsServer?.close()
+    this.#stopServingMetrics()
     await this.#telemetry?.close()
     await this.cluster.close()
+  }
+
+  #stopServingMetrics(): void {
+    this.#metricsServer?.close()
+    for (const leave of this.#leaveRegistries.splice(0)) leave()
   }
 
   #closeProducers(): Promise<unknown> {

@@ -90,6 +90,12 @@ export function recoveryOf(error: unknown): Recovery {
   return 'abortable'
 }
 
+/** Whether the brokers have rejected the client's credentials, which an operator can fix while the client runs. */
+export function isRejectedLogin(error: unknown): boolean {
+  if (error instanceof ConnectionError) return error.kind === 'tls'
+  return error instanceof KafkaError && error.errorName.includes('SASL')
+}
+
 /** Whether a later attempt may succeed, for example after a broker has restarted. */
 export function isRetriableError(error: unknown): boolean {
   return recoveryOf(error) === 'retriable'

@@ -10,5 +10,6 @@ export function nodeClientPlatform(openStream?: StreamFactory): ClientPlatform {
     network: new NodeNetwork({ openStream }),
     random: new NodeRandom(),
     disk: new NodeDisk(),
+    mayFreeze: true,
   }
 }

@@ -1,14 +1,16 @@
-import { Readable, Writable } from 'node:stream'
+import { Readable, type Writable } from 'node:stream'
 import type { ConsumedRecord } from './consumer/consumed-record.ts'
 import type { Consumer } from './consumer/consumer.ts'
 import { ClientError } from './errors.ts'
 import type { Producer } from './producer/producer.ts'
+import { RecordWriter } from './producer/record-writer.ts'
 import type { Topic } from './serde/topic.ts'
 
 /**
  * Returns a consumer's records as a stream in object mode. Streams buffer records, so the consumer cannot know when one
  * is processed: a member of a group needs `enableAutoCommit: false`, and the last stage commits. The stream ends when the
- * consumer closes or its signal aborts.
+ * consumer closes or its signal aborts. If it fails, the consumer's next stream or loop starts at the uncommitted records.
+ * The consumer prefetches, so by default the stream itself buffers nothing.
  *
  * @example
  * ```ts
@@ -24,13 +26,17 @@ import type { Topic } from './serde/topic.ts'
  */
 export function createReadStream<R extends ConsumedRecord<unknown, unknown>>(
   consumer: Consumer<R>,
-  { highWaterMark = 16 }: { readonly highWaterMark?: number } = {},
+  { highWaterMark = 0 }: { readonly highWaterMark?: number } = {},
 ): Readable {
   if (consumer.commitsAutomatically) {
     const reason = 'auto-commit would commit records that are still buffered in the stream'
     throw new ClientError('invalid-argument', `createReadStream needs enableAutoCommit: false, because ${reason}`)
   }
-  return Readable.from(consumer, { highWaterMark })
+  const stream = Readable.from(consumer, { highWaterMark })
+  const isPiped = () => stream.listenerCount('data') > 0
+  // JavaScript callers also pass share consumers, which commit no offsets.
+  consumer.beginStream?.(() => !stream.readableEnded && (highWaterMark > 0 || stream.destroyed || isPiped()))
+  return stream
 }
 
 /**
@@ -52,12 +58,5 @@ export function createWriteStream<K, V>(
   topic: Topic<K, V> | string,
   { highWaterMark = 1_000 }: { readonly highWaterMark?: number } = {},
 ): Writable {
-  return new Writable({
-    objectMode: true,
-    highWaterMark,
-    writev(chunks, done) {
-      const records = chunks.map(({ chunk }) => chunk)
-      producer.send(topic, records).then(() => done(), done)
-    },
-  })
+  return new RecordWriter(producer, topic as Topic<unknown, unknown>, highWaterMark)
 }

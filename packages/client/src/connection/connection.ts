@@ -54,6 +54,8 @@ export interface ConnectionOptions {
    */
   readonly authenticate?: (connection: Connection) => Promise<LoginSession> | Promise<void>
   readonly observer?: ExchangeObserver
+  /** Whether to check that the broker still responds before a request is sent after a silence. */
+  readonly probesAfterSilence?: boolean | undefined
   /** Called when a request times out, before the connection closes. */
   readonly onTimeout?: () => void
 }
@@ -132,6 +134,9 @@ export class Connection {
   readonly #writing = new Set<(error?: unknown) => void>()
   readonly #hasOwnPool: boolean
   #lastUsedMs: number
+  readonly #probesAfterSilence: boolean
+  /** When the last request was sent, on the wall clock: the monotonic one may stop while the machine is suspended. */
+  #lastUsedWallMs = Number.POSITIVE_INFINITY
   #features: ReadonlyMap<string, number> = new Map()
 
   /** Connects, negotiates API versions and authenticates. Rejects with a `ConnectionError` if the transport fails. */
@@ -154,6 +159,7 @@ export class Connection {
     this.#clock = options.clock
     this.#clientId = options.clientId
     this.#observer = options.observer
+    this.#probesAfterSilence = options.probesAfterSilence === true
     this.#onTimeout = options.onTimeout
     this.#requestTimeoutMs = options.requestTimeoutMs ?? 30_000
     this.#hasOwnPool = options.responsePool !== undefined
@@ -237,7 +243,7 @@ export class Connection {
   ): void {
     const { versionMax, onDone } = options
     const socket = this.#openSocket()
-    if (this.#session.isHolding(api.key)) {
+    if (this.#isHolding(api)) {
       const send = () => this.sendWithoutResponse(api, request, options)
       this.#session.hold({ send, reject: (error) => onDone?.(error) })
       return
@@ -255,6 +261,21 @@ export class Connection {
     socket.write(chunks, () => {
       if (this.#writing.delete(onDone)) onDone()
     })
+  }
+
+  /** Whether a NAT gateway or a load balancer may have dropped the connection unnoticed. */
+  #isDoubtful(): boolean {
+    return (
+      this.#probesAfterSilence && this.#pending.length === 0 && this.#clock.now() - this.#lastUsedWallMs > SILENCE_MS
+    )
+  }
+
+  /** Whether a request must wait for a login or a probe. It is not sent meanwhile, so a retry cannot duplicate it. */
+  #isHolding({ key, name }: ApiInfo): boolean {
+    if (this.#session.isHolding(key)) return true
+    if (!this.#isDoubtful() || PROBES.includes(name) || name === 'SaslAuthenticate') return false
+    this.#session.holdUntil(this.#ask(apiVersionsApi, 0, {}))
+    return true
   }
 
   /** Whether the first request after version negotiation is in flight. */
@@ -332,16 +353,18 @@ export class Connection {
     api: ApiSpec<Request, Response>,
     version: number,
     request: MessageInput<Request>,
-    timeoutMs: number,
+    givenTimeoutMs: number,
     resolve: (response: Response) => void,
     reject: (error: unknown) => void,
   ): void {
     const socket = this.#openSocket()
-    if (this.#session.isHolding(api.key)) {
-      const send = () => this.#request(api, version, request, timeoutMs, resolve, reject)
+    if (this.#isHolding(api)) {
+      const send = () => this.#request(api, version, request, givenTimeoutMs, resolve, reject)
       this.#session.hold({ send, reject })
       return
     }
+    const isProbe = PROBES.includes(api.name) && this.#isDoubtful()
+    const timeoutMs = isProbe ? Math.min(givenTimeoutMs, PROBE_TIMEOUT_MS) : givenTimeoutMs
     const correlationId = this.#correlationId()
     const chunks = encodeRequest(api, version, { correlationId, clientId: this.#clientId }, request)
     const deadlineMs = this.#lastUsedMs + timeoutMs
@@ -457,6 +480,7 @@ export class Connection {
 
   #correlationId(): number {
     this.#lastUsedMs = this.#clock.monotonicMs()
+    if (this.#probesAfterSilence) this.#lastUsedWallMs = this.#clock.now()
     const id = this.#nextCorrelationId
     this.#nextCorrelationId = (id + 1) & 0x7fffffff
     return id
@@ -475,6 +499,11 @@ export class Connection {
     for (const onDone of writing) onDone(error)
   }
 }
+
+const SILENCE_MS = 10_000
+const PROBE_TIMEOUT_MS = 3_000
+/** A broker responds to these at once. If the SASL session has expired, it accepts only the second. */
+const PROBES = ['ApiVersions', 'SaslHandshake']
 
 /** The first two bytes of a TLS alert record (type 21, version 3.x), as read in place of a frame length. */
 const TLS_ALERT = 0x1503

@@ -51,8 +51,14 @@ export class Session {
     if (isRenewing) return true
     if (this.#clock.monotonicMs() < this.#renewAtMs) return false
     this.#held = []
-    this.begin().then(() => this.#release(), this.#onLost)
+    this.holdUntil(this.begin())
     return true
+  }
+
+  /** Makes requests wait for `check`. If it rejects, the connection is lost. */
+  holdUntil(check: Promise<unknown>): void {
+    this.#held ??= []
+    check.then(() => this.#release(), this.#onLost)
   }
 
   hold(request: Held): void {

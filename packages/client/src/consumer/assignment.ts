@@ -227,7 +227,7 @@ export class Assignment implements AssignmentOwner {
 
 const rebalanceErrors = ['REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID', 'STALE_MEMBER_EPOCH']
 
-function isCausedByRebalance(error: unknown): boolean {
+export function isCausedByRebalance(error: unknown): boolean {
   if (error instanceof ClientError) return error.kind === 'invalid-state'
   return error instanceof KafkaError && rebalanceErrors.includes(error.errorName)
 }

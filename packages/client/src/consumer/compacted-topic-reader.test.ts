@@ -1,6 +1,7 @@
 // @ts-nocheck
 
 import { KafkaError } from '@ottla/protocol'
+import { fetchApi } from '@ottla/protocol/messages'
 import { expect, it, vi } from 'vitest'
 import { ConnectionError } from '../connection/connection-error.ts'
 import { ClientError } from '../errors.ts'
@@ -64,4 +65,14 @@ it('keeps reporting the invalid record at which it has stopped', () =>
     stub.append('t', 0, ['{'])
     const { reader } = open(scene, { stopsAtInvalidRecord: true, apply: ({ value }) => JSON.parse(value) })
     for (const _ of [1, 2]) await expect(reader.readToEnd()).rejects.toThrow('offset 0 of t-0: SyntaxError')
+  }))
+
+it('continues when its login is accepted again', () =>
+  play(async (scene) => {
+    const { reader, apply } = open(scene)
+    scene.respond(fetchApi, new KafkaError('SASL_AUTHENTICATION_FAILED'))
+    scene.stub.append('t', 0, ['a'])
+    await scene.sleep(10_000)
+    await reader.readToEnd()
+    expect([scene.warnings.length, apply.mock.calls.length]).toEqual([1, 1])
   }))

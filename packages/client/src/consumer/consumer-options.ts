@@ -1,6 +1,7 @@
 import type { Logger } from '@ottla/platform'
 import { isWithoutEffect } from '../config/client-settings.ts'
 import { type ConfigOf, type OptionsOf, parseSettings } from '../config/parse-settings.ts'
+import { ClientError } from '../errors.ts'
 import type { Deserializer } from '../serde/index.ts'
 import type { RebalanceHandlers } from './assignment.ts'
 import { consumerSettings } from './consumer-settings.ts'
@@ -27,6 +28,11 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
    * that topic unchanged, with the `failureHeaders`.
    */
   readonly undecodable?: UndecodableRecords | { readonly deadLetterTopic: string } | undefined
+  /**
+   * Whether the record or batch at which a loop exits, by `break` or by an exception, is delivered again by the next
+   * loop, `poll` or `run`. By default they continue after it, and auto-commit stays before it until `commit` is called.
+   */
+  readonly redeliverUnprocessed?: boolean | undefined
   /** Chooses the offset reset policy per topic, overriding `auto.offset.reset`. */
   readonly offsetResetOf?: ((topic: string) => OffsetResetText) | undefined
   /**
@@ -44,7 +50,7 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
 
 const ownOptions = [
   ...['topics', 'key', 'value', 'undecodable', 'signal', 'onAssigned', 'onLeaving', 'onRevoked', 'onLost'],
-  ...['offsetResetOf', 'onPositionLost', 'rebalanceTimeoutMs'],
+  ...['offsetResetOf', 'onPositionLost', 'rebalanceTimeoutMs', 'redeliverUnprocessed'],
 ]
 
 export type ConsumerConfig = ConfigOf<typeof consumerSettings>
@@ -59,6 +65,11 @@ export function parseConsumerOptions(
     others: ownOptions,
     withoutEffect: isWithoutEffect,
   })
+  const { redeliverUnprocessed = false } = options
+  if (typeof redeliverUnprocessed !== 'boolean') {
+    const given = JSON.stringify(redeliverUnprocessed)
+    throw new ClientError('invalid-config', `redeliverUnprocessed=${given}: expected a boolean`)
+  }
   warnOfIneffectiveSettings(logger, options, config)
   return config
 }

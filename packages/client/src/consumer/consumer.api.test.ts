@@ -297,6 +297,7 @@ it('does not let a finished iterator disturb the next one', () =>
     const first = consumer[Symbol.asyncIterator]()
     await first.next()
     await first.return()
+    await consumer.commit()
     const second = consumer[Symbol.asyncIterator]()
     expect(await first.next()).toEqual({ done: true, value: undefined })
     await first.return()

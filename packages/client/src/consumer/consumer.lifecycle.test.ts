@@ -14,6 +14,7 @@ it('lets a rebalance wait for the current record, but not for the one at which a
     const onRevoked = vi.fn()
     const consumer = consume({ onRevoked })
     for await (const _record of consumer) break
+    await consumer.commit()
     for await (const { value } of consumer) {
       respond(heartbeatApi, 'REBALANCE_IN_PROGRESS')
       await sleep(4_000)

@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster.ts'
 import { warnOfCloseOptions, warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import type { OffsetToSend } from '../producer/transaction-requests.ts'
+import { isCausedByRebalance } from './assignment.ts'
 import { BlockWatch, callerOf } from './block-watch.ts'
 import { CloseWait, type ConsumerCloseOptions, SHORT_CLOSE_MS, STEP_CLOSE_MS } from './close-wait.ts'
 import type { ConsumedBatch } from './consumed-batch.ts'
@@ -14,6 +15,7 @@ import { ConsumerParts } from './consumer-parts.ts'
 import type { RetryTopic, SendRecord } from './failed-records.ts'
 import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import type { MaybeTaken, Taken } from './fetch/record-source.ts'
+import { LagWatch } from './lag-watch.ts'
 import { measuredConsumer } from './measured-consumer.ts'
 import { type Committer, fetchGroupOffsets } from './offsets/group-offsets.ts'
 import { listOffsets, timestampOfPosition } from './offsets/list-offsets.ts'
@@ -26,6 +28,7 @@ import { RecordWaiter } from './record-waiter.ts'
 import { type RunOptions, runHandlers } from './run.ts'
 import type { RetriedRecord, TopicSelection } from './topics.ts'
 import { type TracedReader, tracedHandlers, tracedIterator, tracedRecords } from './traced-reading.ts'
+import { UnconfirmedRecords } from './unconfirmed-records.ts'
 
 /**
  * An offset to commit, which is the offset after the last processed record. A consumed record can be passed instead.
@@ -58,7 +61,7 @@ const LAST_COMMIT_MS = 10_000
  *
  * A record counts as processed when the application requests the next one. Processed offsets are committed
  * periodically, before partitions are revoked, and on close. An iterator cannot tell `break` from an exception, so the
- * record at which a loop exits stays unprocessed until the application requests another record or calls `commit`. If
+ * record at which a loop exits stays unprocessed until the application calls `commit`; see `redeliverUnprocessed`. If
  * the loop body calls `close` without awaiting it, the loop ends normally and its last record counts as processed.
  *
  * @example
@@ -67,7 +70,7 @@ const LAST_COMMIT_MS = 10_000
  *
  * declare const client: Client
  * const orders = topic('orders', { value: json<{ total: number }>() })
- * const consumer = client.consumer({ groupId: 'billing', topics: [orders], autoOffsetReset: 'earliest' })
+ * const consumer = client.consumer({ groupId: 'billing', topics: [orders], redeliverUnprocessed: true })
  * for await (const { value } of consumer) console.log(value?.total)
  * ```
  */
@@ -77,6 +80,8 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   readonly #blocks: BlockWatch
   readonly #waiter: RecordWaiter
   readonly #closeWait: CloseWait
+  readonly #unconfirmed: UnconfirmedRecords
+  readonly #lags: LagWatch
   readonly #owner: ConsumerOwner
   readonly #stopMeasuring: () => void
   /** The records or batch delivered last. They count as processed when the application requests more. */
@@ -108,7 +113,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       onData: () => this.#waiter.wake(),
       onFailed: (error) => this.#fail(error),
     })
-    this.#stopMeasuring = cluster.metrics.addConsumer(measuredConsumer(this.#parts, this.#waiter))
+    this.#unconfirmed = new UnconfirmedRecords(this.#parts, cluster.logger, options.redeliverUnprocessed === true)
+    this.#lags = new LagWatch(cluster, this.#parts)
+    this.#stopMeasuring = cluster.metrics.addConsumer(measuredConsumer(this.#parts, this.#waiter, this.#lags))
     const { clock, logger } = cluster
     this.#blocks = new BlockWatch({ clock, logger, limitMs: this.#parts.config.heartbeatIntervalMs })
     options.signal?.addEventListener('abort', () => this.#waiter.end(), { once: true })
@@ -257,10 +264,11 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
 
   /**
    * Assigns these partitions manually, replacing any subscription or earlier assignment. Delivered records count as
-   * processed.
+   * processed, unless a loop has exited at them.
    */
   async assign(partitions: readonly TopicPartition[]): Promise<void> {
     const { assignment } = this.#parts
+    this.#passAbandoned()
     this.#finishDelivered()
     await this.#parts.switchToManualAssignment()
     const places = new Set(partitions.map(partitionKey))
@@ -278,6 +286,11 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   /** @internal Whether records are committed once the application has requested later ones. */
   get commitsAutomatically(): boolean {
     return this.#parts.committer !== undefined && this.#parts.config.enableAutoCommit
+  }
+
+  /** @internal Declares that a stream reads the current loop. */
+  beginStream(mayBuffer: () => boolean): void {
+    this.#unconfirmed.beginStream(mayBuffer)
   }
 
   /** The currently assigned partitions. */
@@ -306,6 +319,8 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       if (assigned.progress !== progress) return
       assigned.seek(offset)
     }
+    // The next stream must not undo the seek.
+    if (this.#unconfirmed.isStreamed) assigned.unconfirmed = undefined
     fetcher.pump()
     this.#waiter.wake()
   }
@@ -374,13 +389,11 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    * Returns the number of offsets between the position and the end, for one partition or summed over all assigned ones.
    */
   async lag(partition?: TopicPartition): Promise<number> {
-    const { config } = this.#parts
     const lags = this.#selectPartitions(partition === undefined ? undefined : [partition]).map(async (one) => {
       const position = await this.position(one)
-      const known = config.isolationLevel === 'read_committed' ? one.lastStableOffset : one.highWatermark
-      return consumerLag(
-        position,
-        known < 0 ? await this.#withinApiTimeout('lag', this.#offsetAt(one, 'latest')) : known,
+      return (
+        this.#lags.currentLag(one) ??
+        consumerLag(position, await this.#withinApiTimeout('lag', this.#offsetAt(one, 'latest')))
       )
     })
     return (await Promise.all(lags)).reduce((sum, lag) => sum + lag, 0)
@@ -410,9 +423,19 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   /** @internal Returns the offsets that `sendOffsets` commits. Throws if a partition is not assigned. */
   resolveOffsets(offsets: readonly OffsetToSend[]): OffsetToSend[] {
     return offsets.map((given) => {
+      if (this.#unconfirmed.isRevoked(given)) {
+        const reason = `it has lost ${given.topic}-${given.partition} since it delivered the record`
+        throw new ClientError('invalid-state', `the consumer cannot take part in a transaction: ${reason}`)
+      }
       const { timestampMs, ...rest } = given
       return { ...rest, offset: this.#resolveOffset(given, this.#parts.assignment.get(given), new WeakSet()) }
     })
+  }
+
+  /** @internal Notes that the application has declared the records before these offsets processed. */
+  confirmOffsets(offsets: readonly OffsetToSend[]): void {
+    const { assignment } = this.#parts
+    for (const one of offsets) if (assignment.has(one)) assignment.get(one).confirm(one.offset)
   }
 
   /** During a `run` by key, adds the record to `finished`, and does not pass any other unfinished record. */
@@ -433,32 +456,39 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
 
   /**
    * Commits the given offsets, or by default everything delivered so far, including the current record. Rejects with
-   * the `KafkaError` of the first partition that fails, or with a `ClientError` if the consumer is closed.
+   * the `KafkaError` of the first partition that fails, or with a `ClientError` if the consumer is closed. The commits of
+   * a stream do not fail because of a rebalance: the partition's next owner receives those records again.
    */
   async commit(offsets?: OffsetToCommit | readonly OffsetToCommit[]): Promise<void> {
     const { committer, assignment } = this.#parts
     if (committer === undefined) throw new ClientError('invalid-state', 'a consumer without group.id cannot commit')
     if (this.#isClosed) throw new ClientError('closed', 'cannot commit: the consumer was closed')
+    const { isStreamed } = this.#unconfirmed
+    let committing: Promise<void>
     if (offsets === undefined) {
       this.#finishDelivered()
-      await this.#withinApiTimeout('commit', committer.commitHandled(assignment.partitions))
-      return
-    }
-    const list = (Array.isArray(offsets) ? offsets : [offsets]) as readonly OffsetToCommit[]
-    const committing = committer.commit(
-      list.map((given) => {
+      this.#unconfirmed.confirmAll()
+      committing = committer.commitHandled(assignment.partitions)
+    } else {
+      let list = (Array.isArray(offsets) ? offsets : [offsets]) as readonly OffsetToCommit[]
+      if (isStreamed) list = list.filter((given) => !this.#unconfirmed.hasMoved(given))
+      if (isStreamed && list.length === 0) return
+      const resolved = list.map((given) => {
         const { topic, partition, metadata = '' } = given
         const assigned = assignment.has(given) ? assignment.get(given) : undefined
-        return {
-          topic,
-          partition,
-          offset: this.#resolveOffset(given, assigned, this.#committedByKey),
-          leaderEpoch: -1,
-          metadata,
-        }
-      }),
-    )
-    await this.#withinApiTimeout('commit', committing)
+        const offset = this.#resolveOffset(given, assigned, this.#committedByKey)
+        return { topic, partition, offset, leaderEpoch: -1, metadata }
+      })
+      this.confirmOffsets(resolved)
+      committing = committer.commit(resolved)
+    }
+    try {
+      await this.#withinApiTimeout('commit', committing)
+    } catch (error) {
+      // A rebalance cannot wait for the records in a stream's buffers, so their commits may come too late.
+      if (!isStreamed || !isCausedByRebalance(error)) throw error
+      this.#cluster.logger?.debug({ error }, 'a rebalance overtook the commit of a stream')
+    }
   }
 
   /**
@@ -504,9 +534,10 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     await membership?.leave('the consumer was closed')
     this.#stopMeasuring()
     this.#blocks.stop()
+    this.#lags.stop()
     finder.close()
-    fetcher.close()
     stop()
+    await fetcher.close()
     this.#owner.onClosed?.()
   }
 
@@ -531,7 +562,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   /** Starts a loop. `method` is the function that the application called, which locates the loop in stack traces. */
   #loop<Item>(take: () => MaybeTaken<Item>, method: object): AsyncIterator<Item, undefined> {
     const iterator = this.#iterator(take)
-    this.#closeWait.ownCaller.beginLoop(method)
+    if (this.#closeWait.ownCaller.beginLoop(method).isStream) this.beginStream(() => !this.#waiter.isEnding)
     const traced = this.#tracedReader
     return traced === undefined ? iterator : tracedIterator(iterator, traced)
   }
@@ -560,8 +591,11 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     return {
       next,
       return: () => {
-        this.#abandonDelivered()
-        if (this.#reader === reader) this.#reader = undefined
+        if (this.#reader === reader) {
+          this.#abandonDelivered()
+          this.#reader = undefined
+          this.#waiter.wake()
+        }
         return Promise.resolve(ended)
       },
     }
@@ -573,8 +607,14 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     take: () => MaybeTaken<Item>,
   ): Promise<IteratorResult<Item, undefined>> {
     try {
-      const taken = (await first) ?? (await this.#waiter.next(take))
-      if (taken !== undefined) {
+      // A stream that is destroyed ends its loop while this call waits. Nobody would receive the record then.
+      const takeIfWanted = () => (this.#reader === reader ? take() : null)
+      const taken = (await first) ?? (await this.#waiter.next<Taken<Item> | null>(takeIfWanted))
+      if (this.#reader !== reader) {
+        if (taken) this.#parts.assignment.giveBack(taken)
+        return ended
+      }
+      if (taken) {
         this.#deliver([taken])
         return { done: false, value: taken.item }
       }
@@ -601,6 +641,16 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       )
     }
     this.#reader = reader
+    this.#passAbandoned()
+    this.#unconfirmed.endStream()
+  }
+
+  /** Continues after a loop that has exited, without treating its last record as processed. */
+  #passAbandoned(): void {
+    if (!this.#isAbandoned) return
+    const abandoned = this.#delivered
+    this.#finishDelivered()
+    for (const taken of abandoned) this.#unconfirmed.addAbandoned(taken)
   }
 
   /**
@@ -622,6 +672,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   }
 
   #deliver(taken: readonly Taken<unknown>[], nowMs = this.#cluster.clock.monotonicMs()): void {
+    if (this.#unconfirmed.isStreamed) for (const one of taken) this.#unconfirmed.addStreamed(one)
     this.#delivered = taken
     this.#isAbandoned = false
     this.#deliveredMs = nowMs

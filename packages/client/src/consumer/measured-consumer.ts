@@ -1,9 +1,10 @@
 import type { MeasuredConsumer } from '../metrics/client-metrics.ts'
 import type { ConsumerParts } from './consumer-parts.ts'
+import type { LagWatch } from './lag-watch.ts'
 import type { RecordWaiter } from './record-waiter.ts'
 
 /** Exposes a consumer's state to the metrics. Values are computed when they are read. */
-export function measuredConsumer(parts: ConsumerParts, waiter: RecordWaiter): MeasuredConsumer {
+export function measuredConsumer(parts: ConsumerParts, waiter: RecordWaiter, lags: LagWatch): MeasuredConsumer {
   const { config, assignment, source, fetcher } = parts
   return {
     get labels() {
@@ -27,10 +28,16 @@ export function measuredConsumer(parts: ConsumerParts, waiter: RecordWaiter): Me
       return fetcher.fetchedBytes
     },
     get lagMax() {
-      const lags = assignment.partitions.flatMap(({ position, highWatermark }) =>
-        position === undefined || highWatermark < 0 ? [] : [Math.max(highWatermark - position, 0)],
-      )
-      return lags.length === 0 ? undefined : Math.max(...lags)
+      const known = assignment.partitions.flatMap((partition) => lags.recentLag(partition) ?? [])
+      return known.length === 0 ? undefined : known.reduce((one, other) => Math.max(one, other))
+    },
+    readPartitions() {
+      lags.start()
+      return assignment.partitions.map((one) => ({
+        tags: { group: config.groupId ?? '', topic: one.topic, partition: String(one.partition) },
+        lag: lags.recentLag(one),
+        recordCount: one.recordCount,
+      }))
     },
   }
 }

@@ -31,12 +31,18 @@ export class OwnCaller {
       onDone()
     }
     Object.defineProperty(this.awaitHandler, 'name', { value: this.#handlerFrame })
+    // JavaScriptCore, which Bun uses, names stack frames after this property.
+    Object.assign(this.awaitHandler, { displayName: this.#handlerFrame })
   }
 
-  /** Remembers the function that has called `method`, which is the one with the `for await` loop. */
-  beginLoop(method: object): void {
+  /**
+   * Remembers the function that has called `method`, which is the one with the `for await` loop. It belongs to Node.js
+   * if the consumer was passed to `Readable.from` or `pipeline`.
+   */
+  beginLoop(method: object): { readonly isStream: boolean } {
     const [site] = captureCallSites(method, 1)
     this.#loopFunction = site === undefined ? undefined : identifyFunction(site)
+    return { isStream: /^(node:)?internal[/:]streams\//.test(this.#loopFunction ?? '') }
   }
 
   /**

@@ -1,5 +1,5 @@
 import { type Clock, nextTurn } from '@ottla/platform'
-import { recoveryOf } from '../errors.ts'
+import { isRejectedLogin, recoveryOf } from '../errors.ts'
 import { isPromise } from './record-decoder.ts'
 
 /** The longest time to deliver buffered records without yielding to the event loop. */
@@ -16,7 +16,7 @@ export class RecordWaiter {
   #idleMs = 0
   #idleSinceMs: number | undefined
   #isEnding = false
-  #failure: { readonly error: unknown } | undefined
+  #failure: { readonly error: unknown; readonly isLasting: boolean } | undefined
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -34,7 +34,7 @@ export class RecordWaiter {
 
   /** Whether the consumer is closing or has failed fatally. */
   get isOver(): boolean {
-    return this.#isEnding || (this.#failure !== undefined && recoveryOf(this.#failure.error) === 'fatal')
+    return this.#isEnding || this.#failure?.isLasting === true
   }
 
   /**
@@ -80,15 +80,15 @@ export class RecordWaiter {
   }
 
   fail(error: unknown): void {
-    this.#failure ??= { error }
+    this.#failure ??= { error, isLasting: recoveryOf(error) === 'fatal' && !isRejectedLogin(error) }
     this.wake()
   }
 
-  /** Throws the pending failure. A fatal error is thrown on every call, and any other error only once. */
+  /** Throws the pending failure. A fatal error is thrown on every call, and a rejected login or any other error only once. */
   throwIfFailed(): void {
     const failure = this.#failure
     if (failure === undefined) return
-    if (recoveryOf(failure.error) !== 'fatal') this.#failure = undefined
+    if (!failure.isLasting) this.#failure = undefined
     throw failure.error
   }
 

@@ -23,6 +23,8 @@ export interface ClientMetric {
   readonly name: string
   readonly tags: Readonly<Record<string, string>>
   readonly value: number
+  /** The Prometheus type. All metrics of `client.metrics()` have one. */
+  readonly type?: 'counter' | 'gauge'
 }
 
 /** The values that a consumer supplies when metrics are read. */
@@ -35,6 +37,13 @@ export interface MeasuredConsumer {
   readonly byteCount: number
   /** The largest lag among its partitions; `undefined` if none is known yet. */
   readonly lagMax: number | undefined
+  readPartitions?(): MeasuredPartition[]
+}
+
+interface MeasuredPartition {
+  readonly tags: ClientMetric['tags']
+  readonly lag: number | undefined
+  readonly recordCount: number
 }
 
 export interface MeasuredProducer {
@@ -42,6 +51,7 @@ export interface MeasuredProducer {
 }
 
 export interface SentBatch {
+  readonly queue: { readonly topic: string }
   readonly recordCount: number
   readonly attemptCount: number
   readonly bytes: Uint8Array | undefined
@@ -67,6 +77,8 @@ const consumerApis: ReadonlySet<number> = new Set(
 
 /** The maximum number of joins in progress to track. */
 const JOINING_MAX = 100
+/** The maximum number of topics with their own counter. The one that was written least recently is dropped. */
+const TOPICS_MAX = 1_000
 
 /** The reported metrics: group, name, the underlying measure, and the statistics to derive from it. */
 const reported: readonly (readonly [group: string, name: string, measure: string, ...parts: Part[]])[] = [
@@ -95,6 +107,35 @@ const reported: readonly (readonly [group: string, name: string, measure: string
   ['consumer-coordinator', 'rebalance', 'rebalance-latency', 'total'],
 ]
 
+const ofRequests = ['request-latency-avg', 'request-latency-max', 'request-rate', 'request-total']
+
+/** Lists every metric that `read` can return, for registries that need the names in advance. */
+export function listClientMetrics() {
+  return [
+    ...reported.flatMap(([group, name, , ...parts]) => parts.map((part) => describeMetric(group, nameOf(name, part)))),
+    ...['producer', 'consumer'].flatMap((role) => [
+      ...[...ofRequests, 'connection-creation-rate', 'connection-creation-total'].map((name) =>
+        describeMetric(role, name),
+      ),
+      ...ofRequests.map((name) => describeMetric(`${role}-node`, name)),
+    ]),
+    describeMetric('producer-topic', 'record-send-total'),
+    describeMetric('consumer', 'poll-idle-ratio-avg'),
+    describeMetric('consumer-coordinator', 'assigned-partitions'),
+    describeMetric('consumer-fetch-manager', 'records-lag-max'),
+    describeMetric('consumer-fetch-manager', 'records-lag'),
+    describeMetric('consumer-partition', 'records-consumed-total'),
+  ]
+}
+
+function describeMetric(group: string, name: string) {
+  return { group: `${group}-metrics`, name, type: name.endsWith('-total') ? 'counter' : 'gauge' } as const
+}
+
+function nameOf(name: string, part: Part): string {
+  return `${name}-${part.replace('sum-', '')}`
+}
+
 /**
  * Collects a client's metrics. Nothing is measured until the application or a broker asks for them, which calls
  * `begin`. Existing counters are read from producers and consumers; the rest is derived from their requests.
@@ -109,6 +150,7 @@ export class ClientMetrics implements ExchangeObserver {
   readonly #measures = new Map<string, Measure>()
   /** The start time of each join in progress, by member id. */
   readonly #joining = new Map<string, number>()
+  readonly #sentByTopic = new Map<string, number>()
   #isMeasuring = false
 
   constructor(world: MetricsWorld) {
@@ -205,6 +247,7 @@ export class ClientMetrics implements ExchangeObserver {
     for (const batch of batches) {
       recordCount += batch.recordCount
       this.#measure('record-send').record(batch.recordCount)
+      this.#countSent(batch)
       this.#measure('batch-size').record(batch.bytes?.length ?? 0)
       if (batch.attemptCount > 1) this.#measure('record-retry').record(batch.recordCount)
       else this.#measure('record-queue-time').record(Math.max(nowMs - (batch.deadlineMs - holdMs), 0))
@@ -220,7 +263,7 @@ export class ClientMetrics implements ExchangeObserver {
   read(): ClientMetric[] {
     const metrics: ClientMetric[] = []
     const add = (group: string, name: string, value: number | undefined, tags: ClientMetric['tags'] = {}) => {
-      if (value !== undefined) metrics.push({ group: `${group}-metrics`, name, tags, value })
+      if (value !== undefined) metrics.push({ ...describeMetric(group, name), tags, value })
     }
     const nowMs = this.#world.clock.monotonicMs()
     const report = (
@@ -241,7 +284,7 @@ export class ClientMetrics implements ExchangeObserver {
           'sum-rate': reading.sumRate,
           'sum-total': reading.sum,
         }[part]
-        add(group, `${name}-${part.replace('sum-', '')}`, value, tags)
+        add(group, nameOf(name, part), value, tags)
       }
     }
     this.#advance('connections', this.#world.connectedCount())
@@ -259,7 +302,30 @@ export class ClientMetrics implements ExchangeObserver {
       }
     }
     for (const [group, name, measure, ...parts] of reported) report(group, name, measure, parts)
+    for (const [topic, count] of this.#sentByTopic) add('producer-topic', 'record-send-total', count, { topic })
+    for (const { tags, lag, recordCount } of this.#readPartitions()) {
+      add('consumer-fetch-manager', 'records-lag', lag, tags)
+      add('consumer-partition', 'records-consumed-total', recordCount, tags)
+    }
     return metrics
+  }
+
+  #countSent({ queue: { topic }, recordCount }: SentBatch): void {
+    const counts = this.#sentByTopic
+    const before = counts.get(topic) ?? 0
+    if (!counts.delete(topic) && counts.size === TOPICS_MAX) counts.delete(counts.keys().next().value!)
+    counts.set(topic, before + recordCount)
+  }
+
+  /** Consumers without a group can read the same partition. They are merged, because a series must be unique. */
+  #readPartitions(): Iterable<MeasuredPartition> {
+    const merged = new Map<string, MeasuredPartition>()
+    for (const one of [...this.#consumers].flatMap((consumer) => consumer.readPartitions?.() ?? [])) {
+      const key = JSON.stringify(one.tags)
+      const { lag = -1, recordCount = 0 } = merged.get(key) ?? {}
+      merged.set(key, { ...one, ...(lag > (one.lag ?? -1) && { lag }), recordCount: recordCount + one.recordCount })
+    }
+    return merged.values()
   }
 
   #readConsumers(nowMs: number, add: (group: string, name: string, value: number | undefined) => void): void {
@@ -272,7 +338,12 @@ export class ClientMetrics implements ExchangeObserver {
     const idleRatio = this.#measure('idle').read(nowMs).sumRate / 1_000 / Math.max(consumers.length, 1)
     add('consumer', 'poll-idle-ratio-avg', Math.min(idleRatio, 1))
     const lags = consumers.flatMap(({ lagMax }) => lagMax ?? [])
-    if (lags.length > 0) add('consumer-fetch-manager', 'records-lag-max', Math.max(...lags))
+    if (lags.length > 0)
+      add(
+        'consumer-fetch-manager',
+        'records-lag-max',
+        lags.reduce((one, other) => Math.max(one, other)),
+      )
     const assignedCount = consumers.reduce((all, consumer) => all + consumer.assignedCount, 0)
     add('consumer-coordinator', 'assigned-partitions', assignedCount)
   }

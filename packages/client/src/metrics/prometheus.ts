@@ -5,15 +5,27 @@ type Metric = Omit<ClientMetric, 'value'> & { readonly value: unknown }
 
 /** Formats metrics in Prometheus's text format, as `prefix_group_name`. Values that are not finite numbers are omitted. */
 export function formatPrometheus(prefix: string, metrics: readonly Metric[]): string {
-  const families = new Map<string, MetricFamily['samples'][number][]>()
-  for (const { group, name, tags, value } of metrics) {
+  return [...groupFamilies(prefix, metrics)]
+    .map(([name, { kind, samples }]) => formatMetricFamily({ name, kind }, samples, '{}'))
+    .join('')
+}
+
+/** Groups metrics by their Prometheus name. */
+export function groupFamilies(prefix: string, metrics: readonly Metric[]) {
+  const families = new Map<string, { kind: string; samples: MetricFamily['samples'][number][] }>()
+  for (const metric of metrics) {
+    const { tags, value, type = 'untyped' } = metric
     if (typeof value !== 'number' || !Number.isFinite(value)) continue
-    const family = identifier(`${prefix}_${group}_${name}`)
+    const name = formatFamilyName(prefix, metric)
     const labels = Object.fromEntries(Object.entries(tags).map(([tag, text]) => [identifier(tag), text]))
-    if (!families.has(family)) families.set(family, [])
-    families.get(family)!.push({ name: family, labels, value })
+    if (!families.has(name)) families.set(name, { kind: type, samples: [] })
+    families.get(name)!.samples.push({ name, labels, value })
   }
-  return [...families].map(([name, samples]) => formatMetricFamily({ name, kind: 'untyped' }, samples, '{}')).join('')
+  return families
+}
+
+export function formatFamilyName(prefix: string, { group, name }: Pick<Metric, 'group' | 'name'>): string {
+  return identifier(`${prefix}_${group}_${name}`)
 }
 
 function identifier(name: string): string {

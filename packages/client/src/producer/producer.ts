@@ -85,6 +85,8 @@ export class Producer {
   readonly #checkedFields = new Set<string>()
   /** Whether `transaction` could not abort, for example during an outage. Its next call tries again. */
   #isAbortOwed = false
+  /** Tells consumers which of their offsets the open transaction has committed. */
+  #onCommitted: (() => void)[] = []
   #closing: Promise<void> | undefined
 
   /** `onClosed` tells the client that created this producer that it has closed. */
@@ -248,6 +250,7 @@ export class Producer {
 
   /** Begins a transaction. The first call fences other producers with the same transactional id. */
   begin(): Promise<void> {
+    if (!this.#transactional.hasTransaction) this.#onCommitted = []
     return this.#transactional.begin()
   }
 
@@ -262,14 +265,19 @@ export class Producer {
       if (typeof group === 'string') return transactions.sendOffsets(offsets, { groupId: group })
       if (!('groupMember' in group)) return transactions.sendOffsets(offsets, group)
       const { groupMember } = group
-      return transactions.sendOffsets(group.resolveOffsets?.(offsets) ?? offsets, groupMember)
+      const resolved = group.resolveOffsets?.(offsets) ?? offsets
+      this.#onCommitted.push(() => group.confirmOffsets?.(resolved))
+      return transactions.sendOffsets(resolved, groupMember)
     }
     await transactions.track(send())
   }
 
   /** Waits for all records of the transaction and makes them visible together. Rejects if any of its sends has failed. */
   commit(): Promise<void> {
-    return this.#transactional.commit()
+    const listeners = this.#onCommitted
+    return this.#transactional.commit().then(() => {
+      for (const notify of listeners.splice(0)) notify()
+    })
   }
 
   /** Aborts the transaction. Consumers with `read_committed` see none of its records. */
@@ -301,12 +309,11 @@ export class Producer {
    * ```
    */
   async transaction<T>(fill: (transaction: Transaction) => Promise<T>): Promise<T> {
-    const transactions = this.#transactional
     if (this.#isAbortOwed) await this.#abortOwn()
-    await transactions.begin()
+    await this.begin()
     try {
       const result = await this.#fill(fill)
-      await transactions.commit()
+      await this.commit()
       return result
     } catch (error) {
       try {
@@ -330,6 +337,11 @@ export class Producer {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
+  }
+
+  /** @internal */
+  get tracing(): Cluster['tracing'] {
+    return this.#cluster.tracing
   }
 
   get #transactional(): TransactionManager {

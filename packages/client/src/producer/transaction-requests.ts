@@ -30,6 +30,8 @@ export interface GroupReader {
   readonly groupMember: TransactionGroup
   /** @internal Converts records to offsets, and throws for a partition that the consumer does not own. */
   resolveOffsets?(offsets: readonly OffsetToSend[]): OffsetToSend[]
+  /** @internal Called with the resolved offsets when their transaction has committed. */
+  confirmOffsets?(offsets: readonly OffsetToSend[]): void
 }
 
 /**

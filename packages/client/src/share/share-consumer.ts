@@ -132,14 +132,14 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
 
   /** Iterates over single records. Only one loop, `poll` or `run` may be active at a time. */
   [Symbol.asyncIterator](): AsyncIterator<R, undefined> {
-    this.#closeWait.ownCaller.beginLoop(this[Symbol.asyncIterator])
+    this.#beginLoop(this[Symbol.asyncIterator])
     return this.#iterator(this.#takeRecord) as AsyncIterator<R, undefined>
   }
 
   /** Iterates over the records of a partition that were acquired together, which is the fastest way to consume. */
   batches(): AsyncIterable<ShareBatchOf<R>> {
     const iterate = () => {
-      this.#closeWait.ownCaller.beginLoop(iterate)
+      this.#beginLoop(iterate)
       return this.#iterator(this.#takeBatch) as AsyncIterator<ShareBatchOf<R>>
     }
     return { [Symbol.asyncIterator]: iterate }
@@ -269,16 +269,28 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     return { item: new ShareBatch(delivery.records.slice(start, end), delivery, start), delivery, start, end }
   }
 
+  #beginLoop(method: object): void {
+    const { groupId, shareAcknowledgementMode } = this.#config
+    if (!this.#closeWait.ownCaller.beginLoop(method).isStream || shareAcknowledgementMode !== 'implicit') return
+    this.#cluster.logger?.warn(
+      { groupId },
+      "records are accepted while they still wait in a stream: set shareAcknowledgementMode: 'explicit', and accept them in the last stage",
+    )
+  }
+
   #iterator<Item extends AnyItem>(take: Take<Item>): AsyncIterator<Item, undefined> {
     const reader = this.#beginReading(STEP_CLOSE_MS)
+    // A stream that is destroyed ends its loop while `next` waits. Nobody would receive the record then.
+    const isStopped = () => this.#reader !== reader
     return {
       next: async () => {
         if (this.#reader !== reader) return ended
         try {
           const sinceMs = this.#cluster.tracing?.isOn === true ? this.#cluster.clock.now() : 0
-          const next = this.#next(take)
+          const next = this.#next(take, undefined, isStopped)
           const handed = isPromise(next) ? await next : next
-          if (handed !== undefined) return { done: false, value: this.#deliver(handed, sinceMs) }
+          if (isStopped()) handed?.delivery.settleRange(handed.start, handed.end, 'release')
+          else if (handed !== undefined) return { done: false, value: this.#deliver(handed, sinceMs) }
         } catch (error) {
           this.#endReading(reader)
           throw error
@@ -290,6 +302,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
         if (this.#reader !== reader) return ended
         this.#settleDelivered('release')
         this.#endReading(reader)
+        this.#waiter.wake()
         return ended
       },
     }

@@ -1,9 +1,12 @@
+import { PassThrough } from 'node:stream'
+import { finished } from 'node:stream/promises'
 import * as api from '@opentelemetry/api'
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node'
 import { World } from '@ottla/platform/simulated'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { Client } from '../client.ts'
 import { Consumer } from '../consumer/consumer.ts'
+import { createWriteStream } from '../node-streams.ts'
 import { ModelBroker } from '../testing/model-broker.ts'
 import { StubCluster } from '../testing/stub-cluster.ts'
 import { Tracing } from './tracing.ts'
@@ -119,3 +122,47 @@ it('stays off until the application registers a tracer provider', async () => {
   trace()
   expect(tracing?.isOn).toBe(true)
 })
+
+function asUser<Result>(value: string, act: () => Result): Result {
+  const baggage = api.propagation.createBaggage({ user: { value } })
+  return api.context.with(api.propagation.setBaggage(api.ROOT_CONTEXT, baggage), act)
+}
+const activeUser = () => api.propagation.getActiveBaggage()?.getEntry('user')?.value
+
+it('sends each record of a write stream in the context of its own writer', () =>
+  world.run(async () => {
+    trace()
+    const broker = new ModelBroker({ topic: 'orders' })
+    const bootstrapServers = await broker.listen(world.node('broker').platform.network, 'broker')
+    const client = new Client({ bootstrapServers, platform: world.node('client').platform, openTelemetry: api })
+    const users: Record<string, string | undefined> = {}
+    const onSend = <R extends { value: unknown }>(record: R) => {
+      users[String(record.value)] = activeUser()
+      return record
+    }
+    const stream = createWriteStream(client.producer({ interceptors: [{ onSend }] }), 'orders')
+    const shared = new PassThrough({ objectMode: true })
+    asUser('service', () => shared.pipe(stream, { end: false }))
+    for (const value of ['ann', 'bob']) asUser(value, () => stream.write({ value }))
+    asUser('cy', () => stream.write({ value: 'cy' }, () => stream.write({ value: 'callback' })))
+    await world.sleep(1_000)
+    shared.pause().write({ value: 'piped' })
+    asUser('dan', () => shared.resume())
+    await world.sleep(1_000)
+    await finished(asUser('eve', () => stream.end({ value: 'eve' })))
+    expect(users).toStrictEqual({ ann: 'ann', bob: 'bob', cy: 'cy', eve: 'eve', callback: undefined, piped: 'service' })
+    await client.close()
+  }))
+
+it('gives handlers nothing of the request that has started the consumer', () =>
+  world.run(async () => {
+    trace()
+    stub.append('orders', 0, ['a'], { traceparent, baggage: 'user=ann' })
+    stub.append('orders', 0, ['b'], { traceparent })
+    const consumer = consume()
+    const users: unknown[] = []
+    await asUser('admin', () =>
+      consumer.run({ eachRecord: () => users.push(activeUser()) === 2 && void consumer.close() }),
+    )
+    expect(users).toEqual(['ann', undefined])
+  }))

@@ -57,6 +57,16 @@ export class Tracing {
     return this.#isOn
   }
 
+  /** The caller's trace and baggage, for `runIn`. */
+  get activeContext(): unknown {
+    return this.#api.context.active()
+  }
+
+  /** Runs `act` in a saved context, or outside all traces if that is `undefined`. */
+  runIn<Result>(context: unknown, act: () => Result): Result {
+    return this.#api.context.with(context ?? this.#api.ROOT_CONTEXT, act)
+  }
+
   /** Runs `send` in a span and injects its context into the records. Records that already carry a context keep it. */
   send<Result>(
     topic: string,
@@ -111,7 +121,8 @@ export class Tracing {
     const attributes = this.#attributes('process', 'process', topic, groupId)
     locate(attributes, records)
     const [headers] = records.record === undefined ? [] : records.headers
-    const parent = headers === undefined ? context.active() : this.#contextOf(headers, context.active())
+    // The active context belongs to whichever request has started the consumer.
+    const parent = this.#contextOf(headers ?? [])
     const options = { kind: CONSUMER, attributes, links: this.#links([records]) }
     const span = this.#tracer.startSpan(`process ${topic}`, options, parent)
     try {
@@ -154,7 +165,7 @@ export class Tracing {
     for (const { headers } of records) {
       for (const one of headers) {
         if (links.length >= LINKS_MAX) return links
-        const context = this.#api.trace.getSpanContext(this.#contextOf(one, this.#api.ROOT_CONTEXT))
+        const context = this.#api.trace.getSpanContext(this.#contextOf(one))
         // The records of one send share a span.
         if (context === undefined || seen.has(context.spanId)) continue
         seen.add(context.spanId)
@@ -164,12 +175,12 @@ export class Tracing {
     return links
   }
 
-  #contextOf(headers: readonly RecordHeader[], base: unknown): unknown {
+  #contextOf(headers: readonly RecordHeader[]): unknown {
     const carrier: Record<string, string> = {}
     for (const { key, value } of headers) {
       if (value !== null) carrier[key.toLowerCase()] = bufferOf(value).toString()
     }
-    return this.#api.propagation.extract(base, carrier)
+    return this.#api.propagation.extract(this.#api.ROOT_CONTEXT, carrier)
   }
 }
 

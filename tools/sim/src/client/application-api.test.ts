@@ -1,5 +1,6 @@
 import { pipeline } from 'node:stream/promises'
 import {
+  Client,
   type ConsumedRecord,
   connect,
   createReadStream,
@@ -7,6 +8,8 @@ import {
   recoveryOf,
   valueAsString,
 } from '@ottla/client'
+import { errorCodes } from '@ottla/protocol'
+import { fetchApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
 import { play, readAll } from './stage.ts'
 
@@ -136,4 +139,53 @@ it('reports readiness and Prometheus metrics', () =>
     const closing = client.close()
     expect(await client.isReady()).toBe(false)
     await closing
+  }))
+
+it('closes its fetch sessions', () =>
+  play(async (stage, other) => {
+    const client = stage.client()
+    await client.consumer(inGroup).poll({ timeoutMs: 3_000 })
+    const { sessionId } = stage.sent('Fetch').at(-1)!.request
+    await client.close()
+    const { errorCode } = await other.send(fetchApi, { sessionId, sessionEpoch: 1 })
+    expect([sessionId === 0, errorCode]).toEqual([false, errorCodes.FETCH_SESSION_ID_NOT_FOUND])
+  }))
+
+it('redelivers the record of an aborted transaction, but not that of a committed one', () =>
+  play(async (_stage, client) => {
+    await client.produce('a', orders(2))
+    const consumer = client.consumer({ ...inGroup, redeliverUnprocessed: true })
+    const producer = client.producer({ transactionalId: 'billing' })
+    const seen: number[] = []
+    for (const end of ['abort', 'commit', 'commit'] as const) {
+      for await (const order of consumer) {
+        seen.push(order.offset)
+        await producer.begin()
+        await producer.sendOffsets([order], consumer)
+        await producer[end]()
+        break
+      }
+    }
+    expect(seen).toEqual([0, 0, 1])
+  }))
+
+it('replaces a connection that was dropped during a silence, without sending the record twice', () =>
+  play(async (stage, other) => {
+    const { options } = stage
+    const { network } = options.platform
+    const sockets: object[] = []
+    const open = network.connect.bind(network)
+    network.connect = async (address) => {
+      const socket = await open(address)
+      sockets.push(socket)
+      return socket
+    }
+    const client = new Client({ ...options, platform: { ...options.platform, mayFreeze: true } })
+    const producer = client.producer({ enableIdempotence: false, requestTimeoutMs: 15_000, deliveryTimeoutMs: 15_100 })
+    for (const isDropped of [false, false, true]) {
+      await stage.world.sleep(60_000)
+      if (isDropped) for (const socket of sockets) Object.assign(socket, { write: () => true })
+      await producer.send('a', { value: 'order' })
+    }
+    expect([stage.sent('Produce').length, (await readAll(other, 'a')).length]).toEqual([3, 3])
   }))

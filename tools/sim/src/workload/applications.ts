@@ -1,5 +1,6 @@
+import { pipeline } from 'node:stream/promises'
 import { SimulatedBroker } from '@ottla/broker/testing'
-import { Client, succeeded, valueAsString } from '@ottla/client'
+import { Client, createWriteStream, succeeded, valueAsString } from '@ottla/client'
 import { Mutex } from '@ottla/platform'
 import { demand } from '../checkers/violation.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
@@ -53,7 +54,7 @@ async function runApplications(seed: number, options: RunOptions = {}): Promise<
     plan,
     random,
     fail,
-    ledger: new HandlingLedger(plan.hasFaults),
+    ledger: new HandlingLedger(plan.hasFaults || plan.readsAhead),
     failuresLeft: new Map(),
     counts: {},
     lastEventMs: 0,
@@ -135,7 +136,14 @@ async function writeOrders(client: Client, { plan, world, failuresLeft }: Applic
       failuresLeft.set(value, random.chance(plan.failureProbability) ? random.pick(failureCounts) : 0)
       return { key: `customer-${random.integer(plan.keyCount)}`, value, partition: random.integer(plan.partitionCount) }
     })
-    await producer.send(TOPICS.input, records)
+    const write = (list: typeof records) =>
+      plan.writesThroughStream
+        ? pipeline(list, createWriteStream(producer, TOPICS.input, { highWaterMark: 3 }))
+        : producer.send(TOPICS.input, list)
+    // A failed send must leave the producer usable.
+    const [invalid] = await Promise.allSettled([write([{ ...records[0]!, value: 7 as never }])])
+    demand(invalid.status === 'rejected', () => 'a number was accepted as a value')
+    await write(records)
     await world.sleep(random.between([0, 1_500]))
   }
 }

@@ -52,6 +52,8 @@ export class AssignedPartition {
   highWatermark = -1
   lastStableOffset = -1
   logStartOffset = -1
+  /** When a broker last reported or confirmed the end offsets, on the monotonic clock. */
+  endKnownMs = Number.NEGATIVE_INFINITY
   /** The number of the last Fetch response that had records for this partition. The fetcher numbers its responses. */
   recordsResponse = 0
   /** The number of the last Fetch response that reported or confirmed the end offsets above. */
@@ -72,6 +74,10 @@ export class AssignedPartition {
   skippedOffsets = new Set<number>()
   /** The last offset that this consumer committed. */
   committedOffset: number | undefined
+  /** Delivered offsets that may be unprocessed, although the application has requested later ones. `to` is exclusive. */
+  unconfirmed: { from: number; readonly to: number } | undefined
+  /** The total records in opened batches, for metrics. */
+  recordCount = 0
 
   constructor(topic: string, partition: number) {
     this.topic = topic
@@ -85,6 +91,26 @@ export class AssignedPartition {
   /** The offset before which all records are processed. */
   get handledOffset(): number | undefined {
     return this.position === undefined ? undefined : this.progress.handledUpTo(this.position)
+  }
+
+  /** The offset to commit if the application names none. */
+  get committableOffset(): number | undefined {
+    const { handledOffset, unconfirmed } = this
+    return handledOffset && Math.min(handledOffset, unconfirmed?.from ?? handledOffset)
+  }
+
+  /** Keeps `committableOffset` from passing the records that were delivered from this offset on. */
+  holdFrom(offset: number): void {
+    const from = Math.max(offset, this.progress.confirmedOffset)
+    if (from < this.position!) this.unconfirmed = { from: this.unconfirmed?.from ?? from, to: this.position! }
+  }
+
+  /** Notes that the application has declared all records before this offset processed. */
+  confirm(offset: number): void {
+    this.progress.confirmedOffset = offset
+    if (this.unconfirmed === undefined) return
+    if (offset >= this.unconfirmed.to) this.unconfirmed = undefined
+    else this.unconfirmed.from = Math.max(this.unconfirmed.from, offset)
   }
 
   /** Whether the application is processing a record, including one that was delivered before a seek. */
@@ -101,6 +127,7 @@ export class AssignedPartition {
 
   /** Moves the position and drops buffered data. `undefined` leaves the position to be looked up. */
   moveTo(offset: number | undefined, leaderEpoch = -1): void {
+    if (offset === undefined || offset <= (this.unconfirmed?.from ?? -1)) this.unconfirmed = undefined
     this.position = offset
     this.positionEpoch = leaderEpoch
     this.fetchOffset = offset

@@ -62,7 +62,10 @@ export class EndRefresher {
     try {
       const options = { isCommittedOnly, timeoutMs: LOOKUP_TIMEOUT_MS, signal: this.#closing.signal }
       const found = await listOffsets(cluster, wanted, options)
-      for (const one of partitions) one[field] = Math.max(one[field], found.get(partitionKey(one))?.offset ?? -1)
+      for (const one of partitions) {
+        one[field] = Math.max(one[field], found.get(partitionKey(one))?.offset ?? -1)
+        one.endKnownMs = cluster.clock.monotonicMs()
+      }
     } catch (error) {
       // The fetcher meets the same failure, and reports it if it is permanent.
       cluster.logger?.debug({ error }, 'could not refresh end offsets; using the last known ones')

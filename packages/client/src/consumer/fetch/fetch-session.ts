@@ -42,6 +42,13 @@ export class FetchSession {
     }
   }
 
+  /** Returns the request that removes the session from the broker's cache, if there is a session. */
+  end() {
+    const sessionId = this.#id
+    this.reset({ isGone: true })
+    return sessionId === 0 ? undefined : { sessionId, sessionEpoch: -1, maxWaitMs: 0, minBytes: 0, topics: [] }
+  }
+
   /** Records a successful response. `sessionId` is 0 if the broker created no session. */
   accept(sessionId: number): void {
     if (sessionId !== this.#id) this.#epoch = 0

@@ -63,7 +63,7 @@ it('prefetches up to a limit and continues when there is room', async () => {
   partition.shiftChunk()
   fetcher.pump()
   await world.until(() => partition.fetchOffset === 4)
-  fetcher.close()
+  void fetcher.close()
 })
 
 it('resets its position in a recreated topic and discards the records fetched from it', async () => {
@@ -81,7 +81,7 @@ it('resets its position in a recreated topic and discards the records fetched fr
   for (const value of ['first', 'second']) stub.append('t', 0, [value])
   await world.advance(1_000)
   expect(events).toEqual(['data', 'lost undefined'])
-  fetcher.close()
+  void fetcher.close()
 })
 
 it('does not fetch while its buffer is full', async () => {
@@ -91,7 +91,7 @@ it('does not fetch while its buffer is full', async () => {
   stub.append('t', 0, ['y'])
   await world.advance(1_000)
   expect(partition.chunks).toHaveLength(1)
-  fetcher.close()
+  void fetcher.close()
 })
 
 it('discards a response for a position that has since moved', async () => {
@@ -101,7 +101,7 @@ it('discards a response for a position that has since moved', async () => {
   stub.append('t', 0, ['a', 'b'])
   await world.until(() => partition.chunks.length === 1)
   expect(requests()[1].topics[0].partitions[0].fetchOffset).toBe(1)
-  fetcher.close()
+  void fetcher.close()
 })
 
 it.each([
@@ -112,7 +112,7 @@ it.each([
   const { fetcher } = reading()
   await world.until(() => events.length > 0)
   expect(events).toEqual([told])
-  fetcher.close()
+  void fetcher.close()
 })
 
 it('reports the offset at which the log diverges (KIP-320)', async () => {
@@ -122,7 +122,7 @@ it('reports the offset at which the log diverges (KIP-320)', async () => {
   await world.until(() => events.length > 0)
   expect(requests()[0].topics[0].partitions[0]).toMatchObject({ fetchOffset: 9, lastFetchedEpoch: 4 })
   expect(events).toEqual(['lost 5'])
-  fetcher.close()
+  void fetcher.close()
 })
 
 it('continues after retriable errors and after the broker evicts the session', async () => {
@@ -135,7 +135,7 @@ it('continues after retriable errors and after the broker evicts the session', a
   fetcher.pump()
   await world.until(() => partition.chunks.length === 2)
   expect(events).toEqual(['data', 'data'])
-  fetcher.close()
+  void fetcher.close()
 })
 
 it('returns to the leader if a follower lacks consumed records, without consuming them again', async () => {
@@ -147,7 +147,7 @@ it('returns to the leader if a follower lacks consumed records, without consumin
   answerOnce({ divergingEpoch: { epoch: 0, endOffset: 0 } })
   await world.until(() => partition.preferredReplica === undefined)
   expect([events, partition.fetchOffset]).toEqual([['data'], 1])
-  fetcher.close()
+  void fetcher.close()
 })
 
 it('refreshes metadata and backs off if the preferred replica is unknown', async () => {
@@ -159,7 +159,7 @@ it('refreshes metadata and backs off if the preferred replica is unknown', async
   await world.advance(1_000)
   expect(refresh).toHaveBeenCalledWith({ topics: new Set(['t']) })
   expect(requests().length).toBeLessThan(30)
-  fetcher.close()
+  void fetcher.close()
   stub.answers.delete(fetchApi.key)
 })
 
@@ -172,7 +172,7 @@ it('fetches from the preferred replica until it returns an error (KIP-392)', asy
   answerOnce({ errorCode: errorCodes.OFFSET_OUT_OF_RANGE })
   await world.until(() => partition.preferredReplica === undefined)
   expect(events).toEqual([])
-  fetcher.close()
+  void fetcher.close()
 })
 
 it("keeps its position after a follower's error, even if the preferred replica was cleared during the request", async () => {
@@ -185,7 +185,7 @@ it("keeps its position after a follower's error, even if the preferred replica w
   })
   await world.until(() => requests().length > 3)
   expect(events).toEqual([])
-  fetcher.close()
+  void fetcher.close()
 })
 
 it('waits longer while no records arrive, and briefly again after the next one', async () => {
@@ -197,7 +197,7 @@ it('waits longer while no records arrive, and briefly again after the next one',
   partition.shiftChunk()
   await world.advance(300)
   expect(requests().at(-1).maxWaitMs).toBe(100)
-  fetcher.close()
+  void fetcher.close()
 })
 
 it('fetches idle partitions in one long request, and a new partition over the other connection', async () => {
@@ -217,7 +217,7 @@ it('fetches idle partitions in one long request, and a new partition over the ot
   const added = add('v')
   await world.advance(50)
   expect(added.chunks).toHaveLength(1)
-  fetcher.close()
+  void fetcher.close()
 })
 
 it.each([
@@ -229,5 +229,5 @@ it.each([
   const { fetcher } = reading({ maxBytes: 52_428_800, ...options })
   await world.until(() => requests().length > 0)
   expect(requests()[0].maxBytes).toBe(expected)
-  fetcher.close()
+  void fetcher.close()
 })

@@ -1,4 +1,4 @@
-import { backoffAfter, noteSituation, SharedMemory, type Timer } from '@ottla/platform'
+import { backoffAfter, endsWithin, noteSituation, SharedMemory, type Timer } from '@ottla/platform'
 import { type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
 import { type FetchResponse, fetchApi } from '@ottla/protocol/messages'
 import type { Cluster } from '../../cluster.ts'
@@ -83,6 +83,7 @@ const IDS_FROM = 13
 /** The first Fetch version in which the broker checks the last fetched epoch against its log (KIP-320, KIP-595). */
 const EPOCHS_FROM = 12
 const SESSIONS_FROM = 7
+const END_SESSIONS_MS = 1_000
 
 /** Partition errors that fail the consumer. All others are retried with fresh metadata. */
 const fatalErrors: ReadonlySet<ErrorName> = new Set([
@@ -140,11 +141,30 @@ export class Fetcher {
     })
   }
 
-  close(): void {
+  /** Stops fetching at once, and resolves when the fetch sessions and connections are closed. It never rejects. */
+  async close(): Promise<void> {
+    const { cluster } = this.#options
     this.#isClosed = true
     this.#retry?.cancel()
     this.#stopListening()
-    for (const { purpose } of [...this.#channels.values()].flat()) this.#options.cluster.closeConnections(purpose)
+    const channels = [...this.#channels.values()].flat()
+    const ending = channels.flatMap((channel) => this.#endSession(channel) ?? [])
+    if (ending.length > 0) await endsWithin(cluster.clock, END_SESSIONS_MS, Promise.all(ending))
+    for (const { purpose } of channels) cluster.closeConnections(purpose)
+  }
+
+  /**
+   * A session outlives its connection, and takes one of the broker's limited slots until it is evicted. Any connection
+   * can end it, so one without a long poll is preferred. None is opened, because the broker may be down.
+   */
+  #endSession({ nodeId, purpose, session }: Channel): Promise<unknown> | undefined {
+    const { cluster } = this.#options
+    const request = session.end()
+    if (request === undefined) return undefined
+    const open = [purpose, 'control' as const].flatMap((one) => cluster.openedConnection(nodeId, one) ?? [])
+    return (open.find(({ pendingCount }) => pendingCount === 0) ?? open[0])
+      ?.send(fetchApi, request)
+      .catch((error: unknown) => cluster.logger?.debug({ error, nodeId }, 'could not close a fetch session'))
   }
 
   get #bufferedBytes(): number {
@@ -247,7 +267,7 @@ export class Fetcher {
       channel.session.reset()
       if (this.#isClosed) return
       if (this.#options.cluster.isClosed) {
-        this.close()
+        void this.close()
         this.#options.onFailed(new ClientError('closed', 'the client was closed'))
         return
       }
@@ -303,9 +323,11 @@ export class Fetcher {
       session.accept(response.sessionId)
       this.responseCount += 1
       this.#handleResponse(asked, response)
+      const nowMs = cluster.clock.monotonicMs()
       // A fetch session omits a partition from the response if its end offsets have not changed.
       for (const [partition, { version }] of asked) {
         if (partition.version !== version || partition.failureCount > 0) continue
+        partition.endKnownMs = nowMs
         partition.endResponse = this.responseCount
         partition.responsesBeforeEnd = responsesBefore
       }

@@ -95,7 +95,7 @@ export class PartitionFeeds {
   close(): void {
     this.#finder.close()
     this.#ends.close()
-    this.#fetcher.close()
+    void this.#fetcher.close()
   }
 
   #losePosition(partition: AssignedPartition, truncatedTo: number | undefined): void {

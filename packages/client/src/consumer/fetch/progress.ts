@@ -3,6 +3,8 @@
  * offset is that of the first unfinished one.
  */
 export class Progress {
+  /** The offset that the application has last committed explicitly. */
+  confirmedOffset = 0
   /**
    * The start offset of each record or batch that was passed to the application, in order. Entries before the index
    * `#first` are processed.

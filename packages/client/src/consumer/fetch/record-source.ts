@@ -171,7 +171,7 @@ export class RecordSource<K, V> {
     const begin = (batch: OpenBatch | undefined): void => {
       if (batch === undefined) this.#endChunk(partition)
       else {
-        this.recordCount += Math.max(batch.recordCount, 0)
+        this.#count(partition, batch)
         const origin = { partition: partition.partition, timestampType: batch.timestampType }
         partition.reading = { batch, cursor: batch.read(), origin, decoder: this.#options.decoderOf(partition.topic) }
       }
@@ -179,6 +179,11 @@ export class RecordSource<K, V> {
     const chunk = partition.chunks[0]!
     chunk.isPartlyTaken = true
     return this.#guarded(partition, () => chunk.open(), begin)
+  }
+
+  #count(partition: AssignedPartition, { recordCount }: OpenBatch): void {
+    this.recordCount += Math.max(recordCount, 0)
+    partition.recordCount += Math.max(recordCount, 0)
   }
 
   #endChunk(partition: AssignedPartition): void {
@@ -194,7 +199,7 @@ export class RecordSource<K, V> {
       for (let batch = next; ; ) {
         if (batch === undefined) return this.#finishBatch(partition, opened, true)
         opened.push(batch)
-        this.recordCount += Math.max(batch.recordCount, 0)
+        this.#count(partition, batch)
         inflatedBytes += batch.inflatedBytes
         if (inflatedBytes > INFLATED_BYTES_MAX) return this.#finishBatch(partition, opened, false)
         const opening = chunk.open()

@@ -41,7 +41,7 @@ export class OffsetCommitter {
     return this.#commits.runExclusive(async () => {
       // Read the offsets inside the mutex, because more records may have been processed while waiting.
       const changed = partitions.flatMap((partition) => {
-        const { handledOffset: offset, committedOffset, topic, position, positionEpoch } = partition
+        const { committableOffset: offset, committedOffset, topic, position, positionEpoch } = partition
         if (offset === undefined || offset === committedOffset) return []
         const leaderEpoch = offset === position ? positionEpoch : -1
         return [{ topic, partition: partition.partition, offset, leaderEpoch, metadata: '' }]
@@ -64,7 +64,7 @@ export class OffsetCommitter {
       // If the application commits ahead of the processed offset, the next auto-commit must not move it back.
       const behind = offsets.flatMap((one) => {
         const partition = this.#options.assigned(one)
-        const handledOffset = partition?.handledOffset
+        const handledOffset = partition?.committableOffset
         return handledOffset === undefined || handledOffset >= one.offset ? [] : [{ partition, handledOffset }]
       })
       const [deleted] = await this.#commit(offsets)

@@ -28,6 +28,8 @@ export interface ApplicationHost {
   step(): void
   /** Reports that the next records of these partitions, or of all, may have any offset. */
   onMoved(partitions?: readonly TopicPartition[]): void
+  /** Calls `consume`, and again after each error of a handler if the member's plan says so. */
+  keepConsuming(consume: () => Promise<void>): Promise<void>
   /** Ends the process without closing anything, after a transaction with an unknown outcome. */
   crash(cause: unknown): Promise<never>
 }

@@ -1,4 +1,5 @@
-import { Client, type ConsumedRecord, recoveryOf, string, type TopicPartition } from '@ottla/client'
+import { pipeline } from 'node:stream/promises'
+import { Client, type ConsumedRecord, createReadStream, recoveryOf, string, type TopicPartition } from '@ottla/client'
 import { type Application, type ApplicationHost, BROKER, type Transact } from './application.ts'
 import { GROUP, SESSION_MS, TOPICS } from './applications-plan.ts'
 import { type Order, partitionOf } from './handling-ledger.ts'
@@ -41,7 +42,8 @@ export function startCoreApplication(host: ApplicationHost): Application {
     ...(plan.assignor === 'coordinator'
       ? { groupProtocol: 'consumer' }
       : { partitionAssignmentStrategy: [plan.assignor], sessionTimeoutMs: SESSION_MS, heartbeatIntervalMs: 700 }),
-    enableAutoCommit: !plan.isTransactional,
+    enableAutoCommit: !plan.isTransactional && own.way !== 'stream',
+    redeliverUnprocessed: !plan.readsAhead,
     autoCommitIntervalMs: own.autoCommitIntervalMs,
     onAssigned: onMoved,
     onRevoked: onMoved,
@@ -65,7 +67,7 @@ export function startCoreApplication(host: ApplicationHost): Application {
     try {
       await host.handle(records.map(toOrder), transact)
     } catch (error) {
-      if (plan.family === 'onFailure' || own.way === 'run by key') throw error
+      if (plan.family === 'onFailure' || own.way === 'run by key' || own.triesAgain) throw error
       await rewind(records).catch((cause: unknown) => host.crash(cause))
     }
   }
@@ -79,17 +81,35 @@ export function startCoreApplication(host: ApplicationHost): Application {
     }
   }
 
+  async function storeAll(records: AsyncIterable<OrderRecord>): Promise<void> {
+    for await (const record of records) {
+      await handle([record])
+      if (producer) continue
+      await consumer
+        .commit(record)
+        .catch((error: unknown) => (recoveryOf(error) === 'retriable' ? host.crash(error) : Promise.reject(error)))
+    }
+  }
+
   async function consume(): Promise<void> {
     const { way, concurrency } = own
     if (way === 'loop') for await (const record of consumer) await handle([record])
     else if (way === 'batches') for await (const batch of consumer.batches()) await handle(batch.records)
     else if (way === 'run batches') await consumer.run({ concurrency, eachBatch: (batch) => handle(batch.records) })
-    else if (way === 'poll') {
+    else if (way === 'stream') {
+      await pipeline(createReadStream(consumer, plan.readsAhead ? { highWaterMark: 16 } : {}), storeAll)
+    } else if (way === 'poll') {
       // Only the next poll marks the records as processed, so the loop ends after an empty one.
       for (let count = 1; count > 0 || !options.signal.aborted; ) {
         const records = await consumer.poll({ timeoutMs: 3_000 })
         count = records.length
-        await handle(records)
+        await handle(records).catch(async (error: unknown) => {
+          // `poll` cannot see the error, so the application must seek back.
+          if (own.triesAgain && producer) await rewind(records).catch((cause: unknown) => host.crash(cause))
+          else if (own.triesAgain)
+            for (const one of records.toReversed()) if (owns(one)) await consumer.seek(one, one.offset)
+          throw error
+        })
       }
     } else {
       await consumer.run({
@@ -102,7 +122,7 @@ export function startCoreApplication(host: ApplicationHost): Application {
   }
 
   return {
-    consuming: consume(),
+    consuming: host.keepConsuming(consume),
     close: () => client.close(),
     abort,
     pause() {
@@ -131,5 +151,5 @@ export function startShareApplication(host: ApplicationHost): Application {
     else await consumer.run({ ...common, eachBatch: (batch) => handle(batch.records) })
   }
 
-  return { consuming: consume(), close: () => client.close(), abort }
+  return { consuming: host.keepConsuming(consume), close: () => client.close(), abort }
 }

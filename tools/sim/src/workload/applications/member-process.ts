@@ -70,7 +70,7 @@ export class MemberProcess implements ApplicationHost {
     const { ledger, fail } = this.#scene
     if (this.#state === 'exited') return
     const isByKey = this.own.way === 'run by key'
-    const orderedBy = this.plan.family === 'share' ? 'nothing' : isByKey ? 'key' : 'partition'
+    const orderedBy = this.plan.family === 'share' || this.plan.readsAhead ? 'nothing' : isByKey ? 'key' : 'partition'
     const call: Call = { member: this, orders, orderedBy }
     const positions = orders.map(positionOf).join()
     this.platform.logger.info({ positions }, 'handling')
@@ -94,6 +94,23 @@ export class MemberProcess implements ApplicationHost {
       throw error
     } finally {
       this.step()
+    }
+  }
+
+  async keepConsuming(consume: () => Promise<void>): Promise<void> {
+    const { ledger, random } = this.#scene
+    for (;;) {
+      try {
+        return await consume()
+      } catch (error) {
+        if (!this.own.triesAgain || !this.#handlerErrors.has(error)) throw error
+      }
+      if (this.own.way === 'run by key') ledger.allowRepeats(() => true)
+      this.#delivered = []
+      // A loop that continues after the failed record leaves it to the partition's next owner.
+      if (this.plan.readsAhead) this.platform.clock.setTimer(8_000, () => this.apply('close'))
+      await this.platform.clock.sleep(random.pick([0, 500]))
+      if (this.#state !== 'running') return
     }
   }
 
@@ -138,8 +155,9 @@ export class MemberProcess implements ApplicationHost {
     else if (event === 'seek') this.#seek()
     else {
       this.#state = 'stopping'
-      // The README says to end a poll loop before closing.
-      if ((event === 'signal' || this.own.way === 'poll') && this.#application.abort) this.#application.abort()
+      // The README says to end a poll loop or a stream before closing.
+      if ((event === 'signal' || ['poll', 'stream'].includes(this.own.way)) && this.#application.abort)
+        this.#application.abort()
       else this.#close().catch(fail)
     }
   }

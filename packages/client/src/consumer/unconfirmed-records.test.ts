@@ -1,0 +1,148 @@
+import { Readable, Writable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import { heartbeatApi } from '@ottla/protocol/messages'
+import { describe, expect, it } from 'vitest'
+import { createReadStream } from '../node-streams.ts'
+import { play, t0 } from '../testing/consumer-scene.ts'
+import type { ConsumedRecord } from './consumed-record.ts'
+import type { Consumer } from './consumer.ts'
+
+const values = [...'abcdef']
+const manual = { enableAutoCommit: false }
+const pollOffsets = async (consumer: Consumer) => (await consumer.poll()).map(({ offset }) => offset)
+
+async function exitAt(consumer: Consumer, offset: number): Promise<void> {
+  for await (const record of consumer) if (record.offset === offset) break
+}
+
+const readToEnd: Record<string, (consumer: Consumer, see: (record: ConsumedRecord) => void) => Promise<void>> = {
+  async loop(consumer, see) {
+    for await (const record of consumer) see(record)
+  },
+  async batches(consumer, see) {
+    for await (const batch of consumer.batches()) batch.records.forEach(see)
+  },
+  async poll(consumer, see) {
+    for (const _ of [1, 2]) (await consumer.poll()).forEach(see)
+  },
+  run: (consumer, eachRecord) => consumer.run({ eachRecord }),
+}
+
+describe.each(Object.keys(readToEnd))('%s after a loop that has exited', (way) => {
+  it.each([
+    [false, [3, 4, 5], 2, 1],
+    [true, [2, 3, 4, 5], 6, 0],
+  ])(
+    'commits no unprocessed record with redeliverUnprocessed=%s',
+    (redeliverUnprocessed, offsets, committed, warningCount) =>
+      play(async ({ stub, consume, sleep, warnings }) => {
+        stub.append('t', 0, values)
+        const consumer = consume({ redeliverUnprocessed })
+        await exitAt(consumer, 2)
+        const seen: number[] = []
+        const reading = readToEnd[way]!(consumer, ({ offset }) => void seen.push(offset))
+        await sleep(11_000)
+        await Promise.all([consumer.close(), reading])
+        expect([seen, stub.committed.get('0 t'), warnings.length]).toEqual([offsets, committed, warningCount])
+      }),
+  )
+})
+
+it.each<[string, (consumer: Consumer) => Promise<void>, number]>([
+  ['commit()', (consumer) => consumer.commit(), 6],
+  ['a commit of the whole batch', (consumer) => consumer.commit({ ...t0, offset: 6 }), 6],
+  ['a commit of a part', (consumer) => consumer.commit({ ...t0, offset: 2 }), 2],
+  ['assign', (consumer) => consumer.assign([t0]), 0],
+])('commits an abandoned batch as far as %s confirms it', async (_name, act, committed) => {
+  for (const isLate of [false, true]) {
+    await play(async ({ stub, consume }) => {
+      stub.append('t', 0, values)
+      const consumer = consume({ topics: undefined })
+      await consumer.assign([t0])
+      for await (const _batch of consumer.batches()) break
+      if (isLate) await consumer.poll()
+      await act(consumer)
+      await consumer.poll()
+      await consumer.close()
+      expect(stub.committed.get('0 t')).toBe(committed)
+    })
+  }
+})
+
+it('skips a failed record after a seek', () =>
+  play(async ({ stub, consume }) => {
+    stub.append('t', 0, values)
+    expect(() => consume({ redeliverUnprocessed: 'true' as never })).toThrow('expected a boolean')
+    const consumer = consume({ redeliverUnprocessed: true })
+    await exitAt(consumer, 2)
+    await consumer.seek(t0, 3)
+    expect(await pollOffsets(consumer)).toEqual([3, 4, 5])
+  }))
+
+it('takes no record for a loop that has ended while it waited', () =>
+  play(async ({ stub, consume, sleep }) => {
+    const consumer = consume()
+    const iterator = consumer[Symbol.asyncIterator]()
+    const waiting = iterator.next()
+    await sleep(100)
+    await iterator.return!()
+    stub.append('t', 0, ['a'])
+    expect([(await waiting).done, await pollOffsets(consumer)]).toEqual([true, [0]])
+  }))
+
+describe('a read stream', () => {
+  const slowly = (store: (record: ConsumedRecord) => Promise<void>) =>
+    new Writable({ objectMode: true, write: (record, _encoding, done) => void store(record).then(() => done(), done) })
+
+  it.each([
+    ['commit(record)', createReadStream, 2],
+    ['commit(record)', Readable.from, 2],
+    ['commit()', createReadStream, 0],
+  ])('delivers its buffered records again after a failure, with %s', (call, open, committed) =>
+    play(async ({ stub, consume, sleep }) => {
+      stub.append('t', 0, values)
+      const consumer = consume(manual)
+      const target = slowly(async (record) => {
+        await sleep(10)
+        if (record.offset === 2) throw new Error('the database is down')
+        await consumer.commit(call === 'commit()' ? undefined : record)
+      })
+      await expect(pipeline(open(consumer), target)).rejects.toThrow('is down')
+      await consumer.commit()
+      expect([stub.committed.get('0 t'), (await pollOffsets(consumer))[0]]).toEqual([committed, committed])
+    }),
+  )
+
+  it('commits exactly the current record with commit() if nothing buffers', () =>
+    play(async ({ stub, consume, sleep }) => {
+      stub.append('t', 0, values)
+      const consumer = consume(manual)
+      for await (const { offset } of createReadStream(consumer)) {
+        await sleep(10)
+        await consumer.commit()
+        expect(stub.committed.get('0 t')).toBe(offset + 1)
+        if (offset === 5) break
+      }
+    }))
+
+  it('neither fails nor commits for the buffered records of a revoked partition', () =>
+    play(async ({ stub, consume, sleep, respond }) => {
+      stub.append('t', 0, values)
+      const consumer = consume(manual)
+      for await (const record of createReadStream(consumer, { highWaterMark: 16 })) {
+        respond(heartbeatApi, 'REBALANCE_IN_PROGRESS')
+        stub.committed.set('0 t', 6)
+        await sleep(4_000)
+        await consumer.commit(record)
+        expect(() => consumer.resolveOffsets([record])).toThrow('has lost t-0')
+        break
+      }
+      expect(stub.committed.get('0 t')).toBe(6)
+    }))
+
+  it('warns if Node.js reads a consumer with auto-commit', () =>
+    play(async ({ consume, warnings }) => {
+      Readable.from(consume())
+      expect(warnings).toMatchObject([{ message: expect.stringContaining('enableAutoCommit: false') }])
+    }))
+})
