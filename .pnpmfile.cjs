@@ -8,8 +8,10 @@ const LEGAL_FILES = ['LICENSE', 'NOTICE']
  * the files that tools/workspace/library.mjs builds.
  */
 function beforePacking(manifest, folder) {
-  const { devDependencies: _development, scripts: _scripts, ...published } = manifest
+  const { devDependencies: _development, scripts: _scripts, prebundled, ...published } = manifest
   published.dependencies = withRanges(manifest.dependencies)
+  for (const name of prebundled?.dependencies ?? []) delete published.dependencies[name]
+  if (process.env.OTTLA_PACK_PEERS) turnIntoPeers(published)
   copyLegalFiles(folder)
   published.files = manifest.files && [...manifest.files, ...LEGAL_FILES]
   // The publish command compares this field with the commit that is checked out.
@@ -58,6 +60,18 @@ function beforePacking(manifest, folder) {
           .map(([name, entry]) => [name.slice('./'.length), [filesOf('cjs', entry).types]]),
       ),
     },
+  }
+}
+
+/**
+ * For add.mjs: pnpm, Yarn and Bun look for a dependency in their registry even if the project has its tarball, but they
+ * take an optional peer from the project.
+ */
+function turnIntoPeers(manifest) {
+  for (const name of Object.keys(manifest.dependencies).filter((one) => one.startsWith('@ottla/'))) {
+    delete manifest.dependencies[name]
+    manifest.peerDependencies = { ...manifest.peerDependencies, [name]: '*' }
+    manifest.peerDependenciesMeta = { ...manifest.peerDependenciesMeta, [name]: { optional: true } }
   }
 }
 

@@ -265,7 +265,7 @@ overrides:
   '@hono/node-server': 2.1.13
   '@mongodb-js/zstd': 1.2.2
 
-pnpmfileChecksum: sha256-tfFHWlfEibposi5939lqFD4q6ULzdV8ACd3+Rofw18I=
+pnpmfileChecksum: sha256-bawV03VDX6u3VIYli9zQOoauVfk/WPZuf4I4qpQEATo=
 
 importers:
 

@@ -106,14 +106,18 @@ export async function bundleApp(folderUrl, bundles) {
     )
   }
   await Promise.all(bundles.map(buildBundle))
+  outputs.set(join(folder, 'dist', 'third-party-licenses.txt'), Buffer.from(collectLicenses(folder, inputs)))
+  replaceFiles(outputs, join(folder, 'dist'))
+}
+
+/** Returns the licenses of the third-party packages among esbuild's inputs, which are relative to `folder`. */
+export function collectLicenses(folder, inputs) {
   const bundledFolders = new Set()
   for (const input of inputs) {
     const [inPackage] = /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(input) ?? []
     if (inPackage !== undefined) bundledFolders.add(resolve(folder, inPackage))
   }
-  const licenses = [...bundledFolders].map(licenseOf).sort().join('\n')
-  outputs.set(join(folder, 'dist', 'third-party-licenses.txt'), Buffer.from(licenses))
-  replaceFiles(outputs, join(folder, 'dist'))
+  return [...bundledFolders].map(licenseOf).sort().join('\n')
 }
 
 /** Maps each export of the workspace's packages to its source file, so that the workspace need not be installed. */

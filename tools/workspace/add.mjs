@@ -1,5 +1,5 @@
 /**
- * Installs packages from this clone into the npm project in the current directory.
+ * Installs packages from this clone into the project in the current directory, with the project's package manager.
  *
  * The project lists every Ottla package that it needs, also indirect ones, because npm would otherwise look for them in
  * its registry. All of them are packed again on each run, so that they always come from the same sources.
@@ -7,7 +7,7 @@
 import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, join, posix } from 'node:path'
+import { basename, dirname, join, posix, relative } from 'node:path'
 import { CommandError, parseArguments, runCommand } from './release/command.mjs'
 import { publishedPackages, withDependencies } from './release/packages.mjs'
 import { pack, tarballPath } from './release/tarballs.mjs'
@@ -20,7 +20,12 @@ The name kafkajs installs @ottla/kafkajs in place of KafkaJS. Without names, it 
 
 const VENDOR = 'vendor/ottla'
 const SECTIONS = ['dependencies', 'devDependencies']
-const OTHER_LOCK_FILES = ['pnpm-lock.yaml', 'yarn.lock', 'bun.lock', 'bun.lockb']
+const LOCK_FILES = {
+  pnpm: ['pnpm-lock.yaml', 'pnpm-workspace.yaml'],
+  yarn: ['yarn.lock'],
+  bun: ['bun.lock', 'bun.lockb'],
+  npm: ['package-lock.json'],
+}
 
 const project = process.cwd()
 const manifestFile = join(project, 'package.json')
@@ -34,8 +39,9 @@ await runCommand(async (args) => {
   const sections = chooseSections(manifest, positionals, values['save-dev'] ? 'devDependencies' : 'dependencies')
   if (sections.size === 0) throw new CommandError(USAGE)
 
+  const manager = findPackageManager(project)
   const before = vendoredFiles(manifest)
-  const files = await vendor(withDependencies([...sections.keys()].map(packageFor)))
+  const files = await vendor(withDependencies([...sections.keys()].map(packageFor)), manager)
   for (const [name, section] of sections) {
     for (const other of SECTIONS) delete manifest[other]?.[name]
     manifest[section] = { ...manifest[section], [name]: `file:${files.get(packageFor(name))}` }
@@ -44,11 +50,11 @@ await runCommand(async (args) => {
   writeFileSync(manifestFile, `${JSON.stringify(manifest, null, indent)}\n`)
 
   const after = vendoredFiles(manifest)
-  if ((await run('npm', ['install'], { cwd: project })) !== 0) {
+  if (!(await install(manager))) {
     if (original === undefined) rmSync(manifestFile)
     else writeFileSync(manifestFile, original)
     removeExcept([...files.values()], before)
-    throw new CommandError('npm install failed; see its output above. package.json is unchanged.')
+    throw new CommandError(`${manager} install failed; see its output above. package.json is unchanged.`)
   }
   removeExcept(before, after)
   console.log(`Installed ${[...sections.keys()].sort().join(', ')} from ${VENDOR}.`)
@@ -57,12 +63,29 @@ await runCommand(async (args) => {
 function checkProject() {
   if (['package.json', ...memberFiles('package.json')].some((file) => join(root, file) === manifestFile))
     throw new CommandError(`${project} belongs to Ottla's workspace. Run this command in your own project.`)
-  const lockFile = OTHER_LOCK_FILES.find((name) => existsSync(join(project, name)))
-  if (lockFile !== undefined) {
-    throw new CommandError(
-      `This command installs with npm, but the project has a ${lockFile}. ` +
-        `For other package managers, see ${join(root, 'docs/start/install.md')}.`,
-    )
+}
+
+/** Finds the nearest `packageManager` field or lock file. In a monorepo, they are in a parent directory. */
+function findPackageManager(folder) {
+  const has = (name) => existsSync(join(folder, name))
+  const manifest = has('package.json') ? readFileSync(join(folder, 'package.json'), 'utf8') : ''
+  const declared = /"packageManager"\s*:\s*"(npm|pnpm|yarn|bun)@/.exec(manifest)?.[1]
+  const found = declared ?? Object.keys(LOCK_FILES).find((name) => LOCK_FILES[name].some(has))
+  // A parent that is no workspace says nothing about this project, and neither does the clone about its examples.
+  const isWorkspace = has('pnpm-workspace.yaml') || manifest.includes('"workspaces"')
+  if (found !== undefined && (folder === project || (isWorkspace && relative(root, folder) !== ''))) return found
+  return dirname(folder) === folder ? 'npm' : findPackageManager(dirname(folder))
+}
+
+/** Returns whether the installation succeeded. In CI, pnpm and Yarn need permission to change their lock files. */
+async function install(manager) {
+  const args = manager === 'pnpm' ? ['install', '--no-frozen-lockfile'] : ['install']
+  const env = { ...process.env, YARN_ENABLE_IMMUTABLE_INSTALLS: 'false' }
+  try {
+    return (await run(manager, args, { cwd: project, env })) === 0
+  } catch (error) {
+    console.error(`This project uses ${manager}, which could not be started: ${error.message}`)
+    return false
   }
 }
 
@@ -115,10 +138,10 @@ function vendoredFiles(manifest) {
  * Packs the packages into the project, and returns their paths by name. A file name includes a hash of the contents,
  * because npm keeps what it has installed if the path and the version are unchanged.
  */
-async function vendor(packages) {
+async function vendor(packages, manager) {
   const packed = mkdtempSync(join(tmpdir(), 'ottla-add-'))
   try {
-    await pack(packages, packed)
+    await pack(packages, packed, undefined, { usesPeers: manager !== 'npm' })
     mkdirSync(join(project, VENDOR), { recursive: true })
     const files = new Map()
     for (const member of packages) {

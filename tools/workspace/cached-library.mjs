@@ -5,13 +5,14 @@
  * The script has its own copy of the workspace's packages. It uses the installed ones only for:
  *
  * - the files that a package lists in `src/error-classes.ts`, so that `instanceof` works with the application's classes;
- * - the packages that the library itself imports lazily by name, such as the schema registry;
+ * - the packages that the library itself imports lazily by name, and the scripts of prebundle.mjs;
  * - third-party packages, which are resolved from the installed package that depends on them.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { join, relative, sep } from 'node:path'
 import { build, transform } from 'esbuild'
+import { findPrebundle } from './prebundle.mjs'
 import { root } from './workspace.mjs'
 
 const NODE = { bundle: true, platform: 'node', target: 'node20.19', legalComments: 'none', write: false }
@@ -132,6 +133,11 @@ function bundledCopies(library, shared) {
       if (kind === 'dynamic-import' && memberAt(importer) === library) return { path, namespace: 'imported' }
       const { folder, exports, sideEffects } = members.get(name)
       return { path: join(folder, exports[`.${entry}`].source), sideEffects }
+    })
+    onResolve({ filter: /^\./ }, (imported) => {
+      const owner = memberAt(imported.resolveDir)
+      const script = owner && findPrebundle(owner, imported)
+      return script && { path: `../cjs/${script}`, namespace: 'installed', pluginData: owner, sideEffects: false }
     })
     // A third-party package is loaded when one of its exports is first read. esbuild copies a module's own properties at
     // once but keeps its prototype, so the proxy is the prototype.

@@ -12,15 +12,19 @@
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { dirname, join, posix } from 'node:path'
+import { dirname, join, posix, relative } from 'node:path'
 import { build, transform } from 'esbuild'
 import { buildCachedLibrary } from './cached-library.mjs'
+import { buildPrebundle, findPrebundle } from './prebundle.mjs'
 import { bin, root, run } from './workspace.mjs'
 
 const folder = process.cwd()
 const dist = join(folder, 'dist')
 const MODULE_URL = "const moduleUrl = require('node:url').pathToFileURL(__filename).href;"
-const { exports, files, devDependencies = {} } = readManifest(folder)
+/** Stands for the path from a chunk to dist/cjs, which is not known until esbuild has placed the chunk. */
+const CJS_FOLDER = 'ottla-cjs-folder'
+const library = { ...readManifest(folder), folder }
+const { exports, files, devDependencies = {}, prebundled } = library
 const entries = Object.values(exports).filter((entry) => entry.source !== undefined)
 
 /**
@@ -50,6 +54,10 @@ const fewerModules = {
       const entry = inlinedEntry(path)
       return entry && { path: join(javaCompatFolder, entry.source), sideEffects: false }
     })
+    onResolve({ filter: /^\./ }, (imported) => {
+      const script = findPrebundle(library, imported)
+      return script && { path: `${CJS_FOLDER}/${script}`, external: true }
+    })
     // jose has no CommonJS build for jest, and most of it would be unused in an installation of the client.
     onResolve({ filter: /^jose\// }, ({ path, importer }) =>
       'jose' in devDependencies ? { path: createRequire(importer).resolve(path), sideEffects: false } : undefined,
@@ -74,7 +82,9 @@ const { outputFiles, metafile } = await build({
   logLevel: 'warning',
   write: false,
 })
-for (const { path, text } of outputFiles) {
+if (prebundled !== undefined) for (const { path, text } of await buildPrebundle(library)) write(path, text)
+for (const { path, text: built } of outputFiles) {
+  const text = built.replaceAll(CJS_FOLDER, relative(dirname(path), join(dist, 'cjs')))
   write(path, text)
   write(path.replace(join(dist, 'esm'), join(dist, 'cjs')), await toCommonJs(text))
 }
@@ -135,6 +145,11 @@ function copyTypes(name) {
   const text = readFileSync(`${source}.d.ts`, 'utf8')
   const imported = []
   const published = text
+    .replace(/^.* from '(@[^/]+\/[^/']+).*/gm, (line, name) =>
+      prebundled?.dependencies.includes(name)
+        ? `// @ts-ignore These types are any unless ${name} is installed.\n${line}`
+        : line,
+    )
     .replace(/^\/\/# sourceMappingURL=.*\n?/m, '')
     .replace(/(?<=(?:\bfrom |\bimport\()['"])@ottla\/java-compat[^'"]*/g, (specifier) => {
       const entry = inlinedEntry(specifier)

@@ -35,10 +35,8 @@ export async function startRegistry(
   bootstrapServers: readonly string[],
   platform: Platform,
 ): Promise<TestRegistry & Stoppable> {
-  const [{ SchemaRegistryServer }, { Client }] = await Promise.all([
-    import('@ottla/schema-registry'),
-    import('@ottla/client'),
-  ])
+  const { loadRegistry, loadClient } = await import('./service-libraries.ts')
+  const [{ SchemaRegistryServer }, { Client }] = await Promise.all([loadRegistry(), loadClient()])
   const { clock, logger } = platform
   const client = new Client({ ...HELPER_SETTINGS, bootstrapServers, platform })
   const release = () => client.cluster.close()
@@ -55,7 +53,8 @@ export async function startConnect(
   { plugins = [], settings }: ConnectOptions,
   around: { readonly bootstrap: string; readonly platform: Platform; readonly registryUrl: string | undefined },
 ): Promise<TestConnect & Stoppable> {
-  const { fileStreamSink, fileStreamSource, startWorker } = await import('@ottla/connect/worker')
+  const { loadConnect } = await import('./service-libraries.ts')
+  const { fileStreamSink, fileStreamSource, startWorker } = await loadConnect()
   const { bootstrap, platform, registryUrl } = around
   const converter = (part: string) => ({
     [`${part}.converter`]: 'org.apache.kafka.connect.json.JsonConverter',

@@ -40,11 +40,8 @@ export async function startSql(
   { bootstrap, platform, registryUrl, connectUrl }: Surroundings,
 ): Promise<TestSql & { stop(): Promise<void> }> {
   checkNames('sql', options, ['settings', 'functions'])
-  const [{ FunctionCatalog }, { SqlServer, SqlSettings }, { RegistryClient }] = await Promise.all([
-    import('@ottla/sql'),
-    import('@ottla/sql/server'),
-    import('@ottla/serdes'),
-  ])
+  const { loadSql } = await import('./service-libraries.ts')
+  const [{ FunctionCatalog }, { SqlServer, SqlSettings }, { RegistryClient }] = await loadSql()
   const functions = new FunctionCatalog(options.functions)
   const stateDir = await mkdtemp(join(tmpdir(), 'ottla-sql-'))
   const registry = registryUrl === undefined ? undefined : new RegistryClient({ urls: registryUrl })

@@ -31,6 +31,7 @@ export function withDependencies(names) {
     if (ordered.has(member)) return
     if (dependents.includes(name)) throw new CommandError(`dependency cycle: ${[...dependents, name].join(', ')}`)
     for (const [dependency, range] of Object.entries({ ...member.dependencies, ...member.optionalDependencies })) {
+      if (member.prebundled?.dependencies.includes(dependency)) continue
       if (range.startsWith('workspace:')) visit(dependency, [...dependents, name])
     }
     ordered.add(member)

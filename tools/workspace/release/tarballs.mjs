@@ -6,7 +6,7 @@ import { install, pnpmCommand, root, runQuietly } from '../workspace.mjs'
 import { CommandError, git } from './command.mjs'
 
 const REQUIRED_FILES = ['package.json', 'README.md', 'LICENSE', 'NOTICE']
-const BUILT_FILE = /^(bin|dist)\/(.*\.(c?js|d\.ts)|(cjs\/)?package\.json|third-party-licenses\.txt)$/
+const BUILT_FILE = /^(bin|dist)\/(.*\.(c?js|d\.ts)|(cjs\/)?(package\.json|third-party-licenses\.txt))$/
 const TEST_FILE = /\.test[.-]|(^|\/)testdata\//
 
 /** Returns the path of a package's tarball, relative to the output directory. */
@@ -25,7 +25,7 @@ export function cleanCommit() {
 }
 
 /** Builds the packages and packs them into `destination`. With a `commit`, each manifest records it as `gitHead`. */
-export async function pack(packages, destination, commit) {
+export async function pack(packages, destination, commit, { usesPeers = false } = {}) {
   await install()
   console.error(`Packing ${packages.length === 1 ? packages[0].name : `${packages.length} packages`} ...`)
   // pnpm packs several libraries at once. Without this build, each of them would compile the same dependencies.
@@ -34,7 +34,7 @@ export async function pack(packages, destination, commit) {
     throw new CommandError('the packages could not be compiled; see the errors above')
 
   const [pnpm, ...pnpmArguments] = pnpmCommand()
-  const env = { ...process.env, OTTLA_GIT_HEAD: commit ?? '' }
+  const env = { ...process.env, OTTLA_GIT_HEAD: commit ?? '', OTTLA_PACK_PEERS: usesPeers ? '1' : '' }
   const names = packages.map(({ name }) => name)
   for (const subdirectory of new Set(names.map(subdirectoryOf))) {
     const filters = names.filter((name) => subdirectoryOf(name) === subdirectory).map((name) => `--filter=${name}`)

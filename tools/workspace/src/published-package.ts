@@ -31,6 +31,14 @@ async function pack(filter: string, folder: string): Promise<string[]> {
   return tarballs.map((name) => join(folder, name))
 }
 
+/** Installs packages into a project with add.mjs. */
+export async function addFromClone(cwd: string, names: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<void> {
+  const args = [join(workspaceFolder(), 'tools/workspace/add.mjs'), ...names]
+  const options = { cwd, env: { ...process.env, npm_config_engine_strict: 'false', ...env }, timeoutMs: 900_000 }
+  const { code, stdout, stderr } = await runProgram(process.execPath, args, options)
+  if (code !== 0) throw new Error(`add.mjs failed: ${lastLines(`${stdout}${stderr}`, 20)}`)
+}
+
 /** Installs packages into `folder` with npm, as a user would. Throws `RegistryUnreachable` on network errors. */
 export async function npmInstall(folder: string, packages: readonly string[]): Promise<void> {
   const quiet = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline', '--fetch-retries=1']

@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runProgram, workspaceFolder } from '@ottla/rig'
-import { npmInstall, packWithDependencies } from './published-package.ts'
+import { addFromClone, npmInstall } from './published-package.ts'
 
 const beside = 'vitest@4 jest@30 mocha@11 bun@1 kafkajs@2 typescript@5.9 @types/node@20 @types/jest@30'.split(' ')
 const tsc = 'tsc --noEmit --strict --target es2022 --lib esnext,dom'
@@ -29,7 +29,8 @@ export async function main(args: readonly string[]): Promise<number> {
   let exitCode = 0
   try {
     cpSync(join(workspaceFolder(), 'tools/workspace/testdata/published-testing'), project, { recursive: true })
-    await npmInstall(project, [...(await packWithDependencies('@ottla/testing', project)), ...beside])
+    await addFromClone(project, ['@ottla/testing'])
+    await npmInstall(project, beside)
     for (const [name, line] of Object.entries(runs)) {
       const [program = '', ...words] = line.split(' ')
       const file = program === 'node' ? process.execPath : join(project, 'node_modules/.bin', program)

@@ -21,9 +21,14 @@ export class OwnCaller {
   #loopFunction: string | undefined
 
   constructor() {
+    // Bun takes the name of an async frame only from the source text.
+    const awaitNamed =
+      process.versions.bun === undefined
+        ? undefined
+        : new Function(`return async function ${this.#handlerFrame}(result) { await result }`)()
     this.awaitHandler = async (result, onDone, onFailed) => {
       try {
-        await result
+        await (awaitNamed?.(result) ?? result)
       } catch (error) {
         await onFailed(error)
         return
@@ -31,8 +36,6 @@ export class OwnCaller {
       onDone()
     }
     Object.defineProperty(this.awaitHandler, 'name', { value: this.#handlerFrame })
-    // JavaScriptCore, which Bun uses, names stack frames after this property.
-    Object.assign(this.awaitHandler, { displayName: this.#handlerFrame })
   }
 
   /**
@@ -40,7 +43,8 @@ export class OwnCaller {
    * if the consumer was passed to `Readable.from` or `pipeline`.
    */
   beginLoop(method: object): { readonly isStream: boolean } {
-    const [site] = captureCallSites(method, 1)
+    // Bun drops the frame of `method` if it has made a tail call to the caller of this function.
+    const site = captureCallSites(method, 1)[0] ?? captureCallSites(this.beginLoop, 2)[1]
     this.#loopFunction = site === undefined ? undefined : identifyFunction(site)
     return { isStream: /^(node:)?internal[/:]streams\//.test(this.#loopFunction ?? '') }
   }

@@ -1,0 +1,53 @@
+/**
+ * Builds the module that a package.json names under `prebundled` as one script, together with the dependencies listed
+ * there. The published package does not install those. All its formats share the script, which is in dist/cjs.
+ */
+import { isBuiltin } from 'node:module'
+import { basename, join } from 'node:path'
+import { build } from 'esbuild'
+import { collectLicenses } from '../../packages/app-kit/bundle.mjs'
+
+/** Returns the script's file name if an import, as esbuild describes it, refers to the prebundled module. */
+export function findPrebundle({ folder, prebundled }, { resolveDir, path }) {
+  if (prebundled === undefined || join(resolveDir, path) !== join(folder, 'src', `${prebundled.module}.ts`))
+    return undefined
+  return `${basename(prebundled.module)}.cjs`
+}
+
+/** Returns the script and the licenses of its contents, as esbuild's output files. */
+export async function buildPrebundle({ folder, prebundled, dependencies, optionalDependencies }) {
+  const installed = Object.keys({ ...dependencies, ...optionalDependencies }).filter(
+    (name) => !prebundled.dependencies.includes(name),
+  )
+  const isExternal = (path) => isBuiltin(path) || installed.some((name) => `${path}/`.startsWith(`${name}/`))
+  // jest does not support `import()` without a flag. It remains only for computed paths, such as those of plug-ins.
+  const setup = ({ onResolve, onLoad }) => {
+    onResolve({ filter: /^[^./]/ }, ({ path, kind }) => {
+      if (!isExternal(path)) return undefined
+      return kind === 'dynamic-import' ? { path, namespace: 'required' } : { path, external: true }
+    })
+    onLoad({ filter: /./, namespace: 'required' }, ({ path }) => ({ contents: `module.exports = require('${path}')` }))
+  }
+  const { outputFiles, metafile } = await build({
+    absWorkingDir: folder,
+    entryPoints: [`src/${prebundled.module}.ts`],
+    outfile: `dist/cjs/${basename(prebundled.module)}.cjs`,
+    bundle: true,
+    platform: 'node',
+    target: 'node20.19',
+    format: 'cjs',
+    define: {
+      'import.meta.url': 'undefined',
+      'process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED': '"true"',
+    },
+    plugins: [{ name: 'installed packages', setup }],
+    minifySyntax: true,
+    minifyWhitespace: true,
+    lineLimit: 200,
+    legalComments: 'none',
+    metafile: true,
+    write: false,
+  })
+  const text = collectLicenses(folder, Object.keys(metafile.inputs))
+  return [...outputFiles, { path: join(folder, 'dist/cjs/third-party-licenses.txt'), text }]
+}
