@@ -25,7 +25,7 @@ async function run(cwd: string, command: string, ...args: string[]): Promise<str
     timeoutMs: timeout,
   })
   expect(code, `${stdout}${stderr}`).toBe(0)
-  return stdout
+  return String(stdout)
 }
 
 /** Installs a tool, and returns its node_modules. */
