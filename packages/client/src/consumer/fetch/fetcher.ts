@@ -177,6 +177,8 @@ export class Fetcher {
     const { cluster, maxBytes, partitionMaxBytes } = this.#options
     const freeBytes = maxBytes - this.#bufferedBytes
     const isFull = freeBytes <= 0
+    // The records of paused partitions may stay in the buffer for good, and must not starve the other partitions.
+    const isStarved = isFull && [...this.#partitions].every(({ isPaused, chunks }) => isPaused || chunks.length === 0)
     const room = isFull ? partitionMaxBytes : freeBytes
     const now = cluster.clock.monotonicMs()
     const byNode = new Map<number, AssignedPartition[]>()
@@ -185,7 +187,7 @@ export class Fetcher {
     for (const partition of this.#partitions) {
       const isWanted = partition.fetchOffset !== undefined && !partition.isPaused && !partition.isLeaving
       if (!isWanted || partition.chunks.length > CHUNKS_AHEAD) continue
-      if (isFull && (!partition.isDemanded || partition.chunks.length > 0)) continue
+      if (isFull && !isStarved && (!partition.isDemanded || partition.chunks.length > 0)) continue
       if (partition.retryAtMs > now) {
         retryAtMs = Math.min(retryAtMs, partition.retryAtMs)
         continue
