@@ -16,6 +16,7 @@ async function read(text: string, options: CsvOptions = {}): Promise<string[]> {
 
 it.each([
   ['item,weight,price\n,kg,EUR\nflour,2,3.10\nsalt,1,0.90\n', 'line 2 looks like a row of units'],
+  ['item,weight,price\n,,-\nflour,2,3.10\nsalt,1,0.90\n', 'line 2 looks like a row of units'],
   ['item;speed\nname;[km/h]\nflour;2,5\nsalt;1\n', 'line 2 looks like a row of units'],
   ['item,price\nflour,3.10\nsalt,0.90\nTotal,4.00\n', 'line 4 looks like a row of totals'],
   ['id,item,price\n1,flour,$3\n2,salt,$1\n,Grand total:,$4\n', 'line 4 looks like a row of totals'],

@@ -19,6 +19,8 @@ const UNIT_NAME =
   '[kcmµnMGT]?([gmlsWVAJNB]|Wh|Hz|iB|Pa)[23²³]?|hPa|m?bar|psi|rpm|ppm|dB|°\\s?[CF]?|deg\\s?[CF]?|[CFKLht%]|\\p{Sc}|USD|EUR|GBP|CHF|JPY|' +
   'CNY|INR|CAD|AUD|sec|min|hours|days|years|pcs|pieces|units?|count|lbs?|oz|ft|in|mi|mph|percent'
 const UNIT = new RegExp(`^([[(][^\\d].*[)\\]]|(${UNIT_NAME})(/(${UNIT_NAME}))?)$`, 'u')
+/** Marks a column without a unit. */
+const DASH = /^[-–—]+$/
 
 /**
  * Detects spreadsheet rows that are not data: units under the header, totals, and the real header under a title. A
@@ -68,7 +70,8 @@ export class SummaryRows {
       cells.some((cell) => /total/i.test(cell)) && (cells.includes('') || Number.isFinite(this.#sums[0]))
     const isSummary =
       kind === 'units'
-        ? cells.some((cell, index) => UNIT.test(cell.trim()) && AMOUNT.test(next?.cells[index] ?? ''))
+        ? hasOnlyDashes(cells) ||
+          cells.some((cell, index) => UNIT.test(cell.trim()) && AMOUNT.test(next?.cells[index] ?? ''))
         : next === undefined || isSubtotal()
     if (!isSummary) return [this.#counted(row)]
     if (this.#isSkipping) return []
@@ -97,7 +100,12 @@ export class SummaryRows {
   }
 }
 
+function hasOnlyDashes(cells: readonly string[]): boolean {
+  return cells.length > 1 && DASH.test(cells.map((cell) => cell.trim()).join(''))
+}
+
 function mayBeUnits({ cells }: Row): boolean {
+  if (hasOnlyDashes(cells)) return true
   return !cells.some((cell) => AMOUNT.test(cell)) && cells.some((cell) => UNIT.test(cell.trim()))
 }
 

@@ -136,6 +136,17 @@ it.each([
   expect(destroy).toHaveBeenCalledOnce()
 })
 
+it('reads a credentials file in UTF-16, as PowerShell writes it', async () => {
+  const { store, send, platform } = setUp({ 'storage.aws.credentials.file': '/keys' })
+  await store.delete('k')
+  await replaceContent(
+    platform.disk,
+    '/keys',
+    Buffer.from('\ufeffaws.access.key.id=i\r\naws.secret.access.key=s', 'utf16le'),
+  )
+  expect(await send.mock.contexts[0].config.credentials()).toMatchObject({ accessKeyId: 'i', secretAccessKey: 's' })
+})
+
 it('reports a missing or incomplete credentials file, and lets its credentials expire', async () => {
   const { store, send, platform } = setUp({ 'storage.aws.credentials.file': '/keys' })
   await store.delete('k')

@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream'
 import type { S3ClientConfig, StorageClass } from '@aws-sdk/client-s3'
-import { type Platform, parseProperties } from '@ottla/platform'
+import { decodeText, type Platform, parseProperties } from '@ottla/platform'
 import { environmentVariable } from '@ottla/platform/node'
 import { hasKind, missingObject, RemoteStorageError } from '../errors.ts'
 import type { S3Config } from '../settings/tables.ts'
@@ -240,7 +240,7 @@ function credentialsOf({ disk, clock }: S3Platform, config: S3Config): S3ClientC
     const bytes = await disk.readFile(path).catch((cause: Error) => {
       throw new RemoteStorageError('settings', `cannot read the AWS credentials file: ${cause.message}`, { cause })
     })
-    const { entries: values } = parseProperties(new TextDecoder().decode(bytes))
+    const { entries: values } = parseProperties(decodeText(Buffer.from(bytes)).text)
     const [accessKeyId, secretAccessKey, sessionToken] = ['access.key.id', 'secret.access.key', 'session.token'].map(
       (name) => values.get(`aws.${name}`) ?? values.get(`rsm.config.storage.aws.${name}`),
     )
