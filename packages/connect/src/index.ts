@@ -66,6 +66,6 @@ export type {
   SourceRecordInput,
   TimestampType,
 } from './record.ts'
-export { sourceRecord } from './record.ts'
+export { sourceRecord, uniqueTopicOf } from './record.ts'
 export { transformations } from './transforms/index.ts'
 export { predicates } from './transforms/predicates.ts'

@@ -37,6 +37,11 @@ export interface SinkRecord<K = ConnectValue, V = ConnectValue> extends ConnectR
   readonly originalTopic: string
   readonly originalPartition: number
   readonly originalOffset: number
+  /**
+   * The topic's ID, if the connector has also read an earlier topic of that name. Only a task with `identifiesByOffset`
+   * gets it.
+   */
+  readonly incarnation?: string
   /** The record before conversion. Only a sink with `tracksPositions` gets it. */
   readonly consumed?: ConsumedRecord
   /** The error of a converter or transform, in which case the key and the value are null. See `tracksPositions`. */
@@ -80,4 +85,9 @@ export function sourceRecord(input: SourceRecordInput): SourceRecord {
     sourcePartition: input.sourcePartition ?? null,
     sourceOffset: input.sourceOffset ?? null,
   }
+}
+
+/** Returns the topic for a name that has the record's offset. It is `TOPIC~ID` if the topic was re-created. */
+export function uniqueTopicOf(record: SinkRecord, topic = record.originalTopic): string {
+  return record.incarnation === undefined ? topic : `${topic}~${record.incarnation}`
 }

@@ -201,6 +201,8 @@ function lowBitsOf(node: JsonNode | undefined): number {
 function numberOf(node: JsonNode | undefined): number {
   // Java parses -0.0 as a BigDecimal first, which has no negative zero.
   if (typeof node === 'number') return node + 0
+  // Java writes these as strings too, but reads them back as 0.
+  if (node === 'NaN' || node === 'Infinity' || node === '-Infinity') return Number(node)
   return node instanceof Numeral ? node.toNumber() : 0
 }
 

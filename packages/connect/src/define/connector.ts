@@ -199,6 +199,8 @@ export interface SinkReader {
    * topic. Their records are not contiguous with earlier ones until the task seeks.
    */
   lostPositions(): readonly (TopicPartition & { readonly truncatedTo: number | undefined })[]
+  /** Whether other tasks may be waiting until this one has committed the records that it has. See `needsKeyOrder`. */
+  isAwaited(): boolean
   /** Shows why the running task makes no progress, in its status trace. Null clears it. */
   reportProblem(problem: string | null): void
 }
@@ -216,6 +218,8 @@ export interface SinkContext extends TaskContext {
    * fails.
    */
   reportError(record: SinkRecord, error: Error): Promise<void>
+  /** Reads the records at these offsets of a partition, omitting those that are missing, filtered out or invalid. */
+  readAt?(partition: TopicPartition, offsets: readonly number[]): AsyncIterable<SinkRecord>
   /** Moves the consumer to the given offsets. */
   seek(offsets: readonly PartitionOffset[]): void
   /** Asks the worker to flush and commit offsets soon. */
@@ -235,7 +239,15 @@ export interface SinkContext extends TaskContext {
 
 /** A running task that writes to an external system. The worker never calls two of its methods concurrently. */
 export interface SinkTask<Key = ConnectValue, Value = ConnectValue> {
-  /** Called when partitions are assigned to the task. */
+  /**
+   * Whether a record replaces the earlier ones with its key. The worker then orders a topic's partitions by timestamp,
+   * because a key can move to another partition. Tasks may wait for each other's commits, so the default is false for a
+   * task with `preCommit`, and otherwise true.
+   */
+  readonly needsKeyOrder?: boolean
+  /** Whether the task builds names or IDs from offsets, which repeat in a re-created topic. See `uniqueTopicOf`. */
+  readonly identifiesByOffset?: boolean
+  /** Called when partitions are assigned to the task, and again after `close` if their offsets start again. */
   open?(partitions: readonly TopicPartition[]): void | Promise<void>
   /**
    * Receives a batch of records, which may be empty. After a RetriableError the worker delivers the same batch again.
@@ -248,6 +260,8 @@ export interface SinkTask<Key = ConnectValue, Value = ConnectValue> {
    * commit.
    */
   preCommit?(offsets: readonly PartitionOffset[]): readonly PartitionOffset[] | Promise<readonly PartitionOffset[]>
+  /** Called before `close` if the partitions were deleted or truncated, so buffered records cannot be read again. */
+  drain?(partitions: readonly TopicPartition[]): void | Promise<void>
   /**
    * Called when partitions are revoked or lost, and before the task stops. Revoked partitions are flushed first; lost
    * ones are not.

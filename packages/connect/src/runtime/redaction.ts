@@ -7,7 +7,24 @@ const DEPTH_MAX = 8
 const TRACE_LENGTH_MAX = 32_000
 
 export function redact(text: string, secrets: readonly string[]): string {
-  return secrets.reduce((rest, secret) => rest.replaceAll(secret, HIDDEN), text)
+  return secrets.flatMap(spellingsOf).reduce((rest, secret) => rest.replaceAll(secret, HIDDEN), text)
+}
+
+/** Returns the forms in which messages quote a secret, longest first: in JSON once or twice, in SQL and in URLs. */
+function spellingsOf(secret: string): string[] {
+  const inJson = (text: string) => JSON.stringify(text).slice(1, -1)
+  const forms = new Set([
+    secret,
+    inJson(secret),
+    inJson(inJson(secret)),
+    secret.replaceAll('\\', '\\\\'),
+    secret.replace(/['\\]/g, '\\$&'),
+    secret.replace(/['"\\]/g, '\\$&'),
+    secret.replaceAll("'", "''"),
+    encodeURIComponent(Buffer.from(secret).toString()),
+    new URLSearchParams({ '': secret }).toString().slice(1),
+  ])
+  return [...forms].sort((one, other) => other.length - one.length)
 }
 
 /** Formats an error and its causes for the `trace` field of a status, with secrets redacted. */

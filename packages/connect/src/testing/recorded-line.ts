@@ -143,6 +143,9 @@ function wantedOf(line: ConverterLine): string {
   if (line.error !== undefined) return errorText(line.error)
   if (line.op === 'from') return line.unstable ? `text ${line.text}` : `hex ${line.hex}`
   const schema = schemaFrom(line.schema)
+  // Java reads its own NaN and Infinity as 0, which Ottla does not copy.
+  const special = /"payload":"(NaN|-?Infinity)"\}$/.exec(line.text ?? '')?.[1]
+  if (special !== undefined && schema?.type.startsWith('float')) return shown({ schema, value: Number(special) })
   return shown({ schema, value: valueFrom(line.value ?? null, schema) })
 }
 

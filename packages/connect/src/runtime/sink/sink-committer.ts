@@ -41,7 +41,7 @@ export class SinkCommitter {
     const { clock, config, counters, logger } = this.#scope
     const changed = flushed.filter((state) => state.flushed !== state.committed)
     if (changed.length === 0) return counters.add('commitSkips')
-    const offsets = changed.map((state) => ({ ...nameOf(state), offset: state.flushed }))
+    const offsets = changed.map((state) => ({ ...nameOf(state), offset: state.flushed, metadata: state.origin ?? '' }))
     const sinceMs = clock.monotonicMs()
     try {
       await within(

@@ -1,4 +1,6 @@
-import type { ConsumedRecord } from '@ottla/client'
+import { type ConsumedRecord, isRetriableError } from '@ottla/client'
+import { RetriableError } from '@ottla/connect-data'
+import { messageOf } from '@ottla/platform'
 import type { SinkPlugin } from '../../define/connector.ts'
 import type { SinkRecord } from '../../record.ts'
 import { type Pipeline, type Stage, UNPARSED } from '../pipeline.ts'
@@ -56,6 +58,22 @@ export class SinkIntake {
       await this.settle()
     }
     return records.filter((record) => record !== null)
+  }
+
+  /** Converts records outside the task's input. A bad one is omitted, and is reported when the task reaches it. */
+  async *preview(consumed: AsyncIterable<ConsumedRecord>): AsyncGenerator<SinkRecord> {
+    try {
+      for await (const raw of consumed) {
+        const [record] = await this.#tolerance.convertAll(
+          [raw],
+          () => this.#pipeline.decode(raw),
+          () => null,
+        )
+        if (record) yield record
+      }
+    } catch (cause) {
+      throw isRetriableError(cause) ? new RetriableError(messageOf(cause), { cause }) : cause
+    }
   }
 
   isUnparsed(record: SinkRecord): boolean {

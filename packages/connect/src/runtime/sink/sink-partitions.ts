@@ -1,9 +1,19 @@
 import type { ConsumedRecord } from '@ottla/client'
 import { ConnectError } from '@ottla/connect-data'
 import type { PartitionOffset, TopicPartition } from '../../define/connector.ts'
+import type { SinkRecord } from '../../record.ts'
+
+/** Tells a topic from others with the same name. */
+export interface TopicIdentity {
+  /** `CLUSTER_ID/TOPIC_ID`, which is also the metadata of committed offsets. Old brokers have no topic IDs. */
+  readonly origin?: string | undefined
+  readonly incarnation?: string | undefined
+}
 
 /** A sink task's progress in one partition. Each offset is that of the next record. */
-export interface SinkPartition extends TopicPartition {
+export interface SinkPartition extends TopicPartition, TopicIdentity {
+  /** Consumed records that wait for their turn. */
+  queue: ConsumedRecord[]
   /** The offset up to which records have been consumed and converted. */
   read: number
   /** The offset up to which `put` has accepted records. */
@@ -37,27 +47,33 @@ export class SinkPartitions {
     return found
   }
 
-  add({ topic, partition, offset }: PartitionOffset): void {
+  add({ topic, partition, offset }: PartitionOffset, identity?: TopicIdentity): void {
     const partitions = this.#topics.get(topic) ?? new Map<number, SinkPartition>()
     const progress = { read: offset, taken: offset, flushed: offset, committed: undefined, seekTo: undefined }
-    this.#topics.set(topic, partitions.set(partition, { topic, partition, ...progress, isPaused: false }))
+    this.#topics.set(
+      topic,
+      partitions.set(partition, { topic, partition, ...identity, ...progress, queue: [], isPaused: false }),
+    )
   }
 
   delete({ topic, partition }: TopicPartition): void {
     this.#topics.get(topic)?.delete(partition)
   }
 
-  /**
-   * Advances each partition's read offset past these records and returns them. A record is dropped if its partition was
-   * lost or has a pending seek.
-   */
-  admit(records: readonly ConsumedRecord[]): ConsumedRecord[] {
-    return records.filter((record) => {
+  addIncarnations(records: readonly SinkRecord[]): void {
+    if (this.all.every(({ incarnation }) => incarnation === undefined)) return
+    for (const record of records) {
+      const { incarnation } = this.get({ topic: record.originalTopic, partition: record.originalPartition })
+      Object.assign(record, { incarnation })
+    }
+  }
+
+  /** Queues consumed records. A record is dropped if its partition was lost or has a pending seek. */
+  admit(records: readonly ConsumedRecord[]): void {
+    for (const record of records) {
       const state = this.find(record)
-      if (state === undefined || state.seekTo !== undefined) return false
-      state.read = record.offset + 1
-      return true
-    })
+      if (state !== undefined && state.seekTo === undefined) state.queue.push(record)
+    }
   }
 }
 

@@ -1,11 +1,4 @@
-import {
-  type Client,
-  ClientError,
-  type ConsumedRecord,
-  type Consumer,
-  type ConsumerOptions,
-  isRetriableError,
-} from '@ottla/client'
+import { ClientError, type ConsumedRecord, type Consumer, type ConsumerOptions, isRetriableError } from '@ottla/client'
 import { RetriableError } from '@ottla/connect-data'
 import { backoffAfter, Mutex, nextTurn } from '@ottla/platform'
 import { parseConfig } from '../../config/config-def.ts'
@@ -23,12 +16,19 @@ import { sinkSettings } from '../../settings/connector-settings.ts'
 import type { Pipeline } from '../pipeline.ts'
 import type { TaskScope } from '../task-scope.ts'
 import { pause } from '../waiting.ts'
+import type { Fetched } from './key-order.ts'
 import { SinkCommitter } from './sink-committer.ts'
+import { isQueueFull, SinkFeed } from './sink-feed.ts'
 import { SinkIntake } from './sink-intake.ts'
+import { SinkLog } from './sink-log.ts'
 import { nameOf, type SinkPartition, SinkPartitions } from './sink-partitions.ts'
+import { SinkProblems } from './sink-problems.ts'
+import { TopicWatch } from './topic-watch.ts'
 
 /** An idle task gets an empty `put` this often. */
 const POLL_MS = 500
+/** A task that waits for other tasks checks their commits this often. */
+const BARRIER_POLL_MS = 200
 /** The default session timeout of a worker. */
 const SESSION_MS = 10_000
 /** The bounds of the exponential backoff between `put` retries, unless the task sets its own timeout. */
@@ -51,11 +51,16 @@ export class SinkRunner {
   /** Partitions that the consumer has begun to give up since they were last assigned. */
   readonly #leaving = new Set<string>()
   #task!: SinkTask
-  #client!: Client
+  readonly #problems: SinkProblems
+  #log!: SinkLog
+  #feed!: SinkFeed
+  #watch!: TopicWatch
+  /** Whether the last turn has neither consumed nor released a record. */
+  #isIdle = true
   #consumer!: Consumer
   /** Records that `put` has not accepted yet. */
   #batch: readonly SinkRecord[] = []
-  #retry: { readonly atMs: number; readonly failureCount: number } | undefined
+  #retry: { readonly atMs: number; readonly failureCount: number; readonly reason: string } | undefined
   #timeoutMs: number | undefined
   #commitAtMs: number
 
@@ -63,6 +68,7 @@ export class SinkRunner {
     this.#plugin = plugin
     this.#scope = scope
     this.#intake = new SinkIntake(scope, pipeline, plugin)
+    this.#problems = new SinkProblems(scope)
     this.#committer = new SinkCommitter(scope, this.#partitions)
     this.#commitAtMs = scope.clock.monotonicMs() + scope.config['offset.flush.interval.ms']
   }
@@ -71,6 +77,8 @@ export class SinkRunner {
     const scope = this.#scope
     await this.#intake.open()
     this.#consumer = this.#createConsumer()
+    this.#feed = new SinkFeed(scope, this.#log, this.#consumer)
+    this.#watch = new TopicWatch(scope, this.#log.client)
     this.#task = await scope.call('start', () => this.#plugin.startTask(scope.spec.task, this.#context()))
     scope.host.started()
     while (!scope.signal.aborted) {
@@ -90,11 +98,12 @@ export class SinkRunner {
     const defaults = {
       'group.id': `connect-${spec.connectorName}`,
       'auto.offset.reset': 'earliest',
-      // With the client's default, a topic that a source creates a moment later would wait for five minutes.
-      ...(pattern !== '' && { 'metadata.max.age.ms': '10000' }),
+      // With the client's default, a new topic or partition would wait for five minutes.
+      'metadata.max.age.ms': '10000',
     }
     const lease = this.#scope.lease('consumer', defaults)
-    this.#client = lease.client
+    const isCommittedOnly = /read.committed/i.test(String(lease.consumer['isolation.level']))
+    this.#log = new SinkLog(lease.client, this.#plugin.tracksPositions || isCommittedOnly)
     const consumer = lease.client.consumer({
       ...this.#sessionDefaults(lease.consumer),
       ...(lease.consumer as ConsumerOptions),
@@ -103,6 +112,7 @@ export class SinkRunner {
       onPositionLost: (lost) => {
         const state = this.#partitions.find(lost)
         if (state !== undefined) state.lost = lost
+        this.#feed.reset(lost.topic)
       },
       topics: pattern === '' ? topics.filter((topic) => topic !== '') : new JavaPattern(pattern).whole,
       signal,
@@ -135,26 +145,79 @@ export class SinkRunner {
     const { clock, counters, isPaused } = this.#scope
     const { all } = this.#partitions
     if (last !== undefined) counters.set('caughtUpToMs', last.timestamp ?? clock.now())
-    else if (!isPaused && all.length > 0 && !all.some((partition) => partition.isPaused))
+    else if (!isPaused && all.length > 0 && !all.some((state) => state.isPaused || state.queue.length > 0))
       counters.set('caughtUpToMs', clock.now())
     else if (all.length === 0) counters.set('caughtUpToMs', 0)
   }
 
   #reader(): SinkReader {
     return {
-      client: this.#client,
+      client: this.#log.client,
+      isAwaited: () => this.#isAwaited,
       isUnparsed: (record) => this.#intake.isUnparsed(record),
       parse: (record) => this.#intake.parse(record),
       position: (partition) => this.#partitions.get(partition).read,
       lostPositions: () => this.#partitions.all.flatMap(({ lost }) => lost ?? []),
-      reportProblem: (problem) => this.#scope.host.reportProblem(problem),
+      reportProblem: (problem) => this.#problems.set('task', problem ?? undefined),
     }
   }
 
-  /** Advances the read offsets past transaction markers and aborted records, which the consumer does not deliver. */
-  async #skipUndelivered(): Promise<void> {
-    const states = this.#readable().filter(({ lost, seekTo }) => lost === undefined && seekTo === undefined)
-    for (const position of await this.#findPositions(states)) this.#partitions.get(position).read = position.offset
+  get #isAwaited(): boolean {
+    return (
+      this.#isIdle && this.#feed.hasBarrier && this.#partitions.all.some(({ read, committed }) => read !== committed)
+    )
+  }
+
+  /** Moves the records that are due from the queues to the batch. */
+  async #fillBatch(hasConsumed: boolean): Promise<void> {
+    const { counters, host } = this.#scope
+    const states = this.#readable().filter(
+      ({ isPaused, seekTo, lost }) => !isPaused && seekTo === undefined && lost === undefined,
+    )
+    const needsKeyOrder = this.#task.needsKeyOrder ?? this.#task.preCommit === undefined
+    const fetched = (await this.#findPositions(states)).map(
+      (position): Fetched => ({ state: this.#partitions.get(position), offset: position.offset }),
+    )
+    const due = await this.#feed.take(fetched, { needsKeyOrder, isIdle: !hasConsumed })
+    this.#isIdle = !hasConsumed && due.length === 0
+    if (due.length > 0) {
+      counters.add('read', due.length)
+      for (const { topic, read, taken } of states) if (read > taken) host.usedTopic(topic)
+      this.#batch = await this.#intake.convert(due)
+      this.#partitions.addIncarnations(this.#batch)
+    }
+    if (!this.#plugin.tracksPositions) return
+    // The consumer does not deliver transaction markers and aborted records.
+    for (const { state, offset } of fetched) if (state.lost === undefined) state.read = state.queue[0]?.offset ?? offset
+  }
+
+  /**
+   * Follows the partitions whose offsets no longer continue those that the task has. If they start again, the partition
+   * is closed and opened, so that the task forgets them.
+   */
+  async #followTopics(): Promise<void> {
+    const restarts: PartitionOffset[] = []
+    for (const state of this.#readable()) {
+      const { lost, read, queue } = state
+      if (this.#watch.isReplaced(state)) {
+        this.#scope.logger.warn({ ...nameOf(state) }, 'a topic was created again; reading it from its start')
+        restarts.push({ ...nameOf(state), offset: 0 })
+      } else if (lost !== undefined) {
+        const offset = lost.truncatedTo ?? queue[0]?.offset ?? (await this.#findPosition(state))?.offset ?? read
+        state.lost = undefined
+        if (offset < read) restarts.push({ ...nameOf(state), offset })
+        this.#problems.noteGap(
+          offset < read
+            ? `${keyOf(state)} was truncated after it was read up to offset ${read}`
+            : `records of ${keyOf(state)} from offset ${read} on were deleted before they were read`,
+        )
+      }
+    }
+    if (restarts.length === 0) return
+    await this.#close(restarts, { isLost: false, isRestart: true })
+    const assigned = restarts.filter((one) => !this.#leaving.has(keyOf(one)))
+    await Promise.all(assigned.map((one) => this.#consumer.seek(one, one.offset)))
+    await this.#open(assigned)
   }
 
   #context(): SinkContext {
@@ -167,6 +230,7 @@ export class SinkRunner {
       ...(this.#plugin.tracksPositions && { reader: this.#reader() }),
       canReportErrors: this.#intake.canReportErrors,
       reportError: (record, error) => this.#intake.report(record, error),
+      readAt: (partition, offsets) => this.#intake.preview(this.#log.readAt(partition, offsets)),
       assignment: () => this.#partitions.all.map(nameOf),
       pause: setPaused(true),
       resume: setPaused(false),
@@ -209,7 +273,9 @@ export class SinkRunner {
     const { clock, logger, signal, isPaused } = this.#scope
     const retryAtMs = isPaused ? undefined : this.#retry?.atMs
     const untilDueMs = Math.min(this.#commitAtMs, retryAtMs ?? Infinity) - clock.monotonicMs()
-    const timeoutMs = Math.max(1, Math.min(POLL_MS, untilDueMs, this.#timeoutMs ?? Infinity))
+    const hasWork = !this.#isIdle && this.#partitions.all.some(({ queue }) => queue.length > 0)
+    const waitMs = hasWork ? 1 : this.#feed.hasBarrier ? BARRIER_POLL_MS : POLL_MS
+    const timeoutMs = Math.max(1, Math.min(waitMs, untilDueMs, this.#timeoutMs ?? Infinity))
     this.#timeoutMs = undefined
     try {
       this.#applyPauses()
@@ -223,17 +289,26 @@ export class SinkRunner {
   }
 
   async #deliver(consumed: readonly ConsumedRecord[]): Promise<void> {
-    const { clock, config, counters, host, signal } = this.#scope
-    const admitted = this.#partitions.admit(consumed)
-    if (admitted.length > 0) {
-      counters.add('read', admitted.length)
-      for (const { topic, read, taken } of this.#partitions.all) if (read > taken) host.usedTopic(topic)
-      this.#batch = this.#batch.concat(await this.#intake.convert(admitted))
+    const { clock, config, signal } = this.#scope
+    this.#partitions.admit(consumed)
+    this.#isIdle = true
+    if (this.#batch.length === 0 && this.#retry === undefined) {
+      if (!this.#plugin.tracksPositions) await this.#followTopics()
+      await this.#fillBatch(consumed.length > 0)
     }
-    if (this.#plugin.tracksPositions && this.#retry === undefined) await this.#skipUndelivered()
     await this.#applySeeks()
-    const isHeld = this.#scope.isPaused && this.#batch.length > 0
+    // An empty batch would tell the task that it has caught up.
+    const isMerging =
+      !this.#feed.hasBarrier &&
+      this.#partitions.all.some((one) => !one.isPaused && one.queue.length > 0) &&
+      !this.#partitions.all.some(({ lost }) => lost)
+    const isHeld =
+      this.#batch.length > 0
+        ? this.#scope.isPaused
+        : isMerging && this.#retry === undefined && this.#feed.obstacle === undefined
     if (!isHeld && !signal.aborted && clock.monotonicMs() >= (this.#retry?.atMs ?? 0)) await this.#put()
+    this.#problems.noteStall(this.#retry?.reason ?? this.#feed.obstacle)
+    if (this.#retry === undefined && this.#isAwaited) this.#commitAtMs = 0
     await this.#applySeeks()
     if (clock.monotonicMs() < this.#commitAtMs || signal.aborted) return
     this.#commitAtMs = clock.monotonicMs() + config['offset.flush.interval.ms']
@@ -252,7 +327,11 @@ export class SinkRunner {
       if (!(error instanceof RetriableError)) throw error
       const failureCount = (this.#retry?.failureCount ?? 0) + 1
       const backoffMs = backoffAfter(failureCount, { backoffMs: RETRY_MIN_MS, backoffMaxMs: RETRY_MAX_MS })
-      this.#retry = { atMs: clock.monotonicMs() + (this.#timeoutMs ?? backoffMs), failureCount }
+      this.#retry = {
+        atMs: clock.monotonicMs() + (this.#timeoutMs ?? backoffMs),
+        failureCount,
+        reason: `retrying, because ${error.message}`,
+      }
       logger.warn({ error }, 'a put failed; retrying')
       return
     }
@@ -277,7 +356,18 @@ export class SinkRunner {
   async #open(partitions: readonly TopicPartition[]): Promise<void> {
     const positions = await this.#findPositions(partitions)
     if (positions.length === 0) return
-    for (const position of positions) this.#partitions.add(position)
+    for (const topic of new Set(positions.map((position) => position.topic))) {
+      const identity = this.#plugin.tracksPositions
+        ? undefined
+        : await this.#retrying(() => this.#watch.identify(topic, this.#task.identifiesByOffset ?? false))
+      for (const position of positions) if (position.topic === topic) this.#partitions.add(position, identity)
+      this.#feed.reset(topic)
+    }
+    const states = positions
+      .map((position) => this.#partitions.get(position))
+      .filter(({ origin, read }) => origin && read > 0)
+    for (const stale of await this.#retrying(() => this.#watch.findStaleCommits(this.#consumer, states)))
+      this.#partitions.get(stale).seekTo = 0
     this.#applyPauses()
     await this.#scope.call('open', () => this.#task.open?.(positions.map(nameOf)))
     await this.#applySeeks()
@@ -290,24 +380,44 @@ export class SinkRunner {
   }
 
   async #findPosition(partition: TopicPartition): Promise<PartitionOffset | undefined> {
+    try {
+      return { ...partition, offset: await this.#retrying(() => this.#consumer.position(partition)) }
+    } catch (error) {
+      if (error instanceof ClientError && error.kind === 'invalid-state' && this.#leaving.has(keyOf(partition)))
+        return undefined
+      throw error
+    }
+  }
+
+  async #retrying<Result>(request: () => Result | Promise<Result>): Promise<Result> {
     const { clock, signal } = this.#scope
     for (;;) {
       try {
-        return { ...partition, offset: await this.#consumer.position(partition) }
+        return await request()
       } catch (error) {
-        if (error instanceof ClientError && error.kind === 'invalid-state' && this.#leaving.has(keyOf(partition)))
-          return undefined
-        if (!isRetriableError(error) || signal.aborted) throw error
+        if (!(isRetriableError(error) || error instanceof RetriableError) || signal.aborted) throw error
         await pause(clock, RETRY_MIN_MS, signal)
       }
     }
   }
 
   /** Closes partitions. Nothing is committed for a lost partition, because another task may already be reading it. */
-  async #close(partitions: readonly TopicPartition[], { isLost }: { readonly isLost: boolean }): Promise<void> {
+  async #close(
+    partitions: readonly TopicPartition[],
+    { isLost, isRestart = false }: { readonly isLost: boolean; readonly isRestart?: boolean },
+  ): Promise<void> {
     const closing = partitions.flatMap((partition) => this.#partitions.find(partition) ?? [])
     if (closing.length === 0) return
-    if (!isLost) await this.#committer.commit(this.#consumer, await this.#flush(closing))
+    const gone = closing.filter((state) => isRestart || this.#watch.isGone(state))
+    if (!isLost) {
+      if (gone.length > 0)
+        await this.#retrying(() => this.#scope.call('flush', () => this.#task.drain?.(gone.map(nameOf))))
+      await this.#committer.commit(
+        this.#consumer,
+        (await this.#flush(closing)).filter((state) => !gone.includes(state)),
+      )
+    }
+    for (const { topic } of closing) this.#feed.reset(topic)
     this.#dropFromBatch(closing)
     try {
       await this.#scope.call('close', () => this.#task.close?.(closing.map(nameOf)))
@@ -322,7 +432,15 @@ export class SinkRunner {
     this.#dropFromBatch(moved)
     const seeks = moved.map((state) => {
       const offset = state.seekTo!
-      Object.assign(state, { read: offset, taken: offset, flushed: offset, seekTo: undefined, lost: undefined })
+      Object.assign(state, {
+        read: offset,
+        taken: offset,
+        flushed: offset,
+        seekTo: undefined,
+        lost: undefined,
+        queue: [],
+      })
+      this.#feed.reset(state.topic)
       return this.#consumer.seek(state, offset)
     })
     await Promise.all(seeks)
@@ -331,8 +449,9 @@ export class SinkRunner {
   #applyPauses(): void {
     const isAllPaused = this.#scope.isPaused || this.#retry !== undefined
     const readable = this.#readable()
-    this.#consumer.pause(readable.filter(({ isPaused }) => isAllPaused || isPaused))
-    if (!isAllPaused) this.#consumer.resume(readable.filter(({ isPaused }) => !isPaused))
+    const isHeld = (state: SinkPartition) => isAllPaused || state.isPaused || isQueueFull(state)
+    this.#consumer.pause(readable.filter(isHeld))
+    if (!isAllPaused) this.#consumer.resume(readable.filter((state) => !isHeld(state)))
   }
 
   /**

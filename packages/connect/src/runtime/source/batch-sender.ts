@@ -65,8 +65,9 @@ export class BatchSender {
   ): Promise<void> {
     const { counters, changes, signal } = this.#scope
     const count = batch.records.length
-    const records = task.commitRecord !== undefined || this.#tolerance?.isTolerant ? batch.records : []
     const { runs, sizeBytes } = this.#split(batch)
+    const mayBeTooLarge = runs.some(({ records }) => records.length === 1)
+    const records = task.commitRecord !== undefined || this.#tolerance?.isTolerant || mayBeTooLarge ? batch.records : []
     for (const { topic } of runs) await this.#prepareTopic(topic)
     const places = new Array<RecordMetadata | undefined>(count)
     this.#inFlightBytes += sizeBytes
@@ -170,7 +171,7 @@ export class BatchSender {
   }
 
   /** Says which limit a record exceeds and what to change. Returns an empty string if the error has another cause. */
-  #sizeAdvice(source: SourceRecord, record: EncodedRecord, error: unknown): string {
+  #sizeAdvice(source: SourceRecord | undefined, record: EncodedRecord, error: unknown): string {
     const sizeBytes = sizeOf(record)
     const { errorName = '' } = error as { errorName?: string }
     const isOverProducerLimit = /max\.request\.size|buffer\.memory/.test(messageOf(error))
@@ -179,7 +180,8 @@ export class BatchSender {
       ? `Set producer.override.max.request.size and producer.override.buffer.memory to at least ${sizeBytes}`
       : `Set max.message.bytes of the topic ${record.topic} to at least ${sizeBytes}, or set producer.override.compression.type`
     const skip = this.#tolerance === undefined ? '' : ' To skip such records instead, set errors.tolerance=all.'
-    return `. The record is from ${formatSourcePosition(source)}. ${remedy}, and restart the task.${skip}`
+    const origin = source === undefined ? '' : ` The record is from ${formatSourcePosition(source)}.`
+    return `.${origin} ${remedy}, and restart the task.${skip}`
   }
 }
 

@@ -176,3 +176,22 @@ test('reports a hung task, restarts it on request, and drops what it returns lat
     await simulated.world.sleep(10_000)
     expect([task()?.trace, await simulated.values('out'), await offset()]).toEqual([undefined, ['2'], 2])
   }))
+
+test.each([{}, { 'producer.override.max.request.size': '9000000' }])(
+  'names the limit that a large record exceeds with %j',
+  (settings) =>
+    simulateConnect(async ({ start, eventually }) => {
+      const records = ['a', 'x'.repeat(1_500_000)].map((value) => ({ topic: 'out', value }))
+      const source = defineSource({
+        name: 'Large',
+        version: '1',
+        settings: {},
+        start: () => ({ poll: async () => records.splice(0) }),
+      })
+      const { herder } = await start('worker', [source])
+      await herder.putConnector('s', { 'connector.class': 'Large', ...settings })
+      await eventually(() =>
+        expect(herder.status('s')?.tasks[0]?.trace).toMatch(/Set .*max\.(request\.size|message\.bytes)/),
+      )
+    }),
+)

@@ -1,0 +1,87 @@
+import type { ConsumedRecord, Consumer } from '@ottla/client'
+import type { Clock } from '@ottla/platform'
+import { GrowthBarriers } from './growth-barriers.ts'
+import type { SinkLog } from './sink-log.ts'
+import type { SinkPartition } from './sink-partitions.ts'
+
+/** An open partition, and the offset up to which the consumer has returned its records. */
+export interface Fetched {
+  readonly state: SinkPartition
+  readonly offset: number
+}
+
+/**
+ * Merges the partitions of one topic by timestamp, so that a key's records stay in order if it moves between them.
+ *
+ * It works in rounds. A round takes the end offsets, and merges the records before them. Every record that was written
+ * before one of those is in the round too, so an idle partition delays nothing.
+ */
+export class KeyOrder {
+  readonly #topic: string
+  readonly #log: SinkLog
+  readonly #clock: Clock
+  readonly #barriers: GrowthBarriers
+  #ends: readonly number[] = []
+
+  constructor(topic: string, log: SinkLog, consumer: Consumer, clock: Clock) {
+    this.#topic = topic
+    this.#log = log
+    this.#clock = clock
+    this.#barriers = new GrowthBarriers(log, consumer)
+  }
+
+  get hasBarrier(): boolean {
+    return this.#barriers.limitMs < Infinity
+  }
+
+  /** Removes the records that are due from the partitions' queues, and returns them in order. */
+  async take(partitions: readonly Fetched[], isIdle: boolean): Promise<ConsumedRecord[]> {
+    const due = this.#merge(partitions)
+    if (due.length > 0) return due
+    if (isIdle) await this.#barriers.advance()
+    if (partitions.every(({ state }) => state.queue.length === 0)) return []
+    const isOver = partitions.every(({ state, offset }) => (state.queue[0]?.offset ?? offset) >= this.#endOf(state))
+    // The record for which a barrier waits may have been written after this round began.
+    if (isOver || (isIdle && this.hasBarrier)) await this.#startRound(partitions.length)
+    return this.#merge(partitions)
+  }
+
+  async #startRound(ownCount: number): Promise<void> {
+    const topic = this.#topic
+    const { metadata, admin } = this.#log.client
+    const known = metadata.topic(topic)
+    const [found] = known?.partitions.length === ownCount ? [known] : await admin.topics.metadata([topic])
+    const all = (found?.partitions ?? []).map((_, partition) => ({ topic, partition }))
+    const ends = await this.#log.offsetsAt(all, 'latest')
+    if (ownCount < all.length) await this.#barriers.plan(all, ends, this.#clock.now())
+    this.#ends = ends
+  }
+
+  #merge(partitions: readonly Fetched[]): ConsumedRecord[] {
+    const inputs = partitions
+      .map(({ state, offset }) => ({ state, end: this.#endOf(state), isComplete: offset >= this.#endOf(state), at: 0 }))
+      .filter(({ state, isComplete }) => state.queue.length > 0 || !isComplete)
+      .sort((one, other) => one.state.partition - other.state.partition)
+    const due: ConsumedRecord[] = []
+    for (;;) {
+      let oldest: (typeof inputs)[number] | undefined
+      let oldestMs = this.#barriers.limitMs
+      for (const input of inputs) {
+        const head = input.state.queue[input.at]
+        // A record that has not been fetched yet may be the oldest.
+        const timeMs = head && head.offset < input.end ? head.timestampMs : input.isComplete ? Infinity : -Infinity
+        if (timeMs >= oldestMs) continue
+        oldest = input
+        oldestMs = timeMs
+      }
+      if (oldest === undefined || oldestMs === -Infinity) break
+      due.push(oldest.state.queue[oldest.at++]!)
+    }
+    for (const { state, at } of inputs) state.queue.splice(0, at)
+    return due
+  }
+
+  #endOf({ partition }: SinkPartition): number {
+    return this.#ends[partition] ?? 0
+  }
+}

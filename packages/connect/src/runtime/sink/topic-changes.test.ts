@@ -1,0 +1,132 @@
+import { succeeded } from '@ottla/client'
+import { RetriableError } from '@ottla/connect-data'
+import { expect, test } from 'vitest'
+import type { SinkTask } from '../../define/connector.ts'
+import { defineSink } from '../../define/define.ts'
+import { uniqueTopicOf } from '../../record.ts'
+import { type SimulatedConnect, simulateConnect } from '../../testing/simulated-connect.ts'
+
+async function startSink({ start, world }: SimulatedConnect, task: SinkTask, settings = {}) {
+  const tasks = (_settings: unknown, length: number) => Array.from({ length }, () => ({}))
+  const { herder } = await start('worker', [
+    defineSink({ name: 'Own', version: '1', settings: {}, tasks, start: () => task }),
+  ])
+  await herder.putConnector('s', { 'connector.class': 'Own', topics: 'in', ...settings })
+  return {
+    traces: () =>
+      herder
+        .status('s')!
+        .tasks.map(({ trace }) => trace)
+        .join(),
+    async become(state: 'PAUSED' | 'STOPPED' | 'STARTED') {
+      await herder.setTargetState('s', state)
+      await world.sleep(2000)
+    },
+  }
+}
+
+test(
+  "delivers a key's records in order from any partitions, although they overfill the fetch buffer",
+  { tags: 'slow' },
+  () =>
+    simulateConnect(async (simulated) => {
+      const { client, world, eventually } = simulated
+      succeeded(await client.admin.topics.create([{ name: 'in', partitions: 4 }]))
+      const sent: string[] = []
+      for (const partition of [2, 1, 0, 2, 0]) {
+        await client.produce(
+          'in',
+          Array.from({ length: 1200 }, () => ({
+            partition,
+            key: 'k',
+            value: String(sent.push(String(sent.length + 1))),
+          })),
+        )
+        await world.sleep(5)
+      }
+      const seen: unknown[] = []
+      const put: SinkTask['put'] = (records) => {
+        for (const { value } of records) seen.push(value)
+      }
+      await startSink(simulated, { put }, { 'consumer.override.fetch.max.bytes': '1000' })
+      await eventually(() => expect(seen.length).toBe(sent.length))
+      expect(seen).toEqual(sent)
+    }),
+)
+
+test('holds the records after added partitions until a slow task has written the older ones', { tags: 'slow' }, () =>
+  simulateConnect(async (simulated) => {
+    const { client, world, eventually } = simulated
+    succeeded(await client.admin.topics.create([{ name: 'in', partitions: 2 }]))
+    const rows = new Map<unknown, unknown>()
+    let isSlow = true
+    const put: SinkTask['put'] = (records) => {
+      if (isSlow && records.some(({ value, partition }) => value === 'old' && partition === 0))
+        throw new RetriableError('busy')
+      for (const { key, value } of records) rows.set(key, value)
+    }
+    const write = async (value: string) => {
+      await client.admin.topics.metadata(['in'])
+      await client.produce(
+        'in',
+        Array.from({ length: 30 }, (_, id) => ({ key: `k${id}`, value })),
+      )
+      await world.sleep(30_000)
+    }
+    const { traces } = await startSink(simulated, { put }, { 'tasks.max': '3' })
+    await write('first')
+    await write('old')
+    succeeded(await client.admin.topics.createPartitions([{ topic: 'in', count: 3 }]))
+    await write('new')
+    expect(traces()).toContain('retrying, because busy')
+    expect(traces()).toContain('waiting until all tasks have committed')
+    isSlow = false
+    await world.sleep(15_000)
+    await eventually(() => expect([[...rows.values()], traces()]).toEqual([Array(30).fill('new'), ',,']))
+  }),
+)
+
+test.each(['STARTED', 'PAUSED', 'STOPPED'] as const)(
+  'tells a topic from one that replaced it while the sink was %s',
+  (state) =>
+    simulateConnect(async (simulated) => {
+      const { client, eventually } = simulated
+      const calls: string[] = []
+      await client.produce('in', [{ value: 'a' }])
+      const { become } = await startSink(simulated, {
+        identifiesByOffset: true,
+        put: (records) => {
+          for (const record of records) calls.push(`${uniqueTopicOf(record)} ${record.offset} ${record.value}`)
+        },
+        drain: () => void calls.push('drain'),
+      })
+      await eventually(async () =>
+        expect(await client.admin.groups.committed('connect-s')).toMatchObject([{ offset: 1 }]),
+      )
+      const committed = await client.admin.groups.committed('connect-s')
+      await become(state)
+      succeeded(await client.admin.topics.delete(['in']))
+      succeeded(await client.admin.topics.create([{ name: 'in' }]))
+      const [{ id } = { id: '' }] = await client.admin.topics.metadata(['in'])
+      await client.produce('in', [{ value: 'b' }, { value: 'c' }])
+      // The old task's last commit can arrive this late.
+      if (state === 'STOPPED') await client.admin.groups.commit('connect-s', committed)
+      await become('STARTED')
+      await eventually(() =>
+        expect(calls).toEqual(['in 0 a', ...(state === 'STOPPED' ? [] : ['drain']), `in~${id} 0 b`, `in~${id} 1 c`]),
+      )
+    }),
+)
+
+test('shows in its status that retention has overtaken a sink', () =>
+  simulateConnect(async (simulated) => {
+    const { client, eventually } = simulated
+    await client.produce('in', [{ value: 'a' }])
+    const { become, traces } = await startSink(simulated, { put: () => {} })
+    await become('STARTED')
+    await become('STOPPED')
+    await client.produce('in', [{ value: 'b' }, { value: 'c' }])
+    await client.admin.topics.deleteRecords([{ topic: 'in', partition: 0, offset: 2 }])
+    await become('STARTED')
+    await eventually(() => expect(traces()).toContain('records of in-0 from offset 1 on were deleted'))
+  }))
