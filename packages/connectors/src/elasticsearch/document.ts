@@ -5,8 +5,10 @@ import {
   Decimal,
   millisecondsOf,
   type SinkRecord,
+  TypedNumber,
+  uniqueTopicOf,
 } from '@ottla/connect'
-import { bytesOf, described, isPlainObject, logicalTypeOf } from '@ottla/connect/formats'
+import { bytesOf, described, isPlainObject } from '@ottla/connect/formats'
 import type { ElasticsearchSettings } from './settings.ts'
 
 const ID_BYTES_MAX = 512
@@ -18,27 +20,51 @@ export function indexOf(topic: string): string {
   return topic.toLowerCase().replace(/^[-_]/, '')
 }
 
-/** Returns a record's lines for a bulk request, or undefined for an ignored tombstone. */
-export function bulkLines(record: SinkRecord, settings: ElasticsearchSettings): string | undefined {
-  const { value, originalTopic, originalPartition, originalOffset } = record
+/** A record's part of a bulk request. */
+export interface Action {
+  readonly record: SinkRecord
+  readonly operation: 'index' | 'create' | 'update' | 'delete'
+  /** The index and the ID, as members of a JSON object. */
+  readonly target: string
+  /** Further members, each with a comma before it. */
+  readonly options: string
+  /** The second line, if there is one. */
+  readonly source: string
+}
+
+export function formatAction({ operation, target, options, source }: Action): string {
+  return `{"${operation}":{${target}${options}}}\n${source}`
+}
+
+export function formatVersion(version: string | number, type = 'external'): string {
+  return `,"version_type":"${type}","version":${version}`
+}
+
+/** Returns undefined for an ignored tombstone. A data stream only appends, so its documents never have the key as ID. */
+export function planAction(record: SinkRecord, settings: ElasticsearchSettings, isStream = false): Action | undefined {
+  const { value, originalPartition, originalOffset } = record
   const onNull = settings['behavior.on.null.values']
   if (value === null && (onNull === 'IGNORE' || (onNull === 'DELETE' && record.key === null))) return undefined
   if (value === null && onNull === 'FAIL') throw new DataError('the value is null; set behavior.on.null.values')
-  const ignoresKey = settings['key.ignore'] || settings['topic.key.ignore'].includes(record.topic)
-  const id = ignoresKey ? `${originalTopic}+${originalPartition}+${originalOffset}` : idOf(record.key)
+  if (value === null && isStream)
+    throw new DataError('a data stream has no deletes; set behavior.on.null.values=ignore')
+  const ignoresKey = isStream || settings['key.ignore'] || settings['topic.key.ignore'].includes(record.topic)
+  const id = ignoresKey ? `${uniqueTopicOf(record)}+${originalPartition}+${originalOffset}` : idOf(record.key)
   const target = `"_index":${JSON.stringify(indexOf(record.topic))},"_id":${JSON.stringify(id)}`
   const isUpsert = settings['write.method'] === 'UPSERT'
   // An external document version prevents a redelivered record from replacing a newer document. Upserts cannot have an
   // external version; the server increments their version itself.
-  const version = ignoresKey || isUpsert ? '' : `,"version_type":"external","version":${versionOf(record, settings)}`
-  if (value === null) return `{"delete":{${target}${version}}}\n`
+  const options = ignoresKey || isUpsert ? '' : formatVersion(versionOf(record, settings))
+  if (value === null) return { record, operation: 'delete', target, options, source: '' }
   if (!isPlainObject(value))
     throw new DataError(
       `the value is ${described(value)}; a document needs a struct or a map, as JsonConverter returns`,
     )
-  return isUpsert
-    ? `{"update":{${target},"retry_on_conflict":5}}\n{"doc":${jsonOf(value)},"doc_as_upsert":true}\n`
-    : `{"index":{${target}${version}}}\n${jsonOf(value)}\n`
+  const json = jsonOf(value, record.valueSchema)
+  if (isStream || !isUpsert)
+    return { record, operation: isStream ? 'create' : 'index', target, options, source: `${json}\n` }
+  const source = `{"doc":${json},"doc_as_upsert":true}\n`
+  return { record, operation: 'update', target, options: ',"retry_on_conflict":5', source }
 }
 
 function idOf(key: ConnectValue): string {
@@ -60,43 +86,24 @@ function versionOf({ headers, originalOffset }: SinkRecord, settings: Elasticsea
  * Serializes a document. Unlike in JsonConverter, a date is in milliseconds, as the server expects, and a decimal is a
  * number.
  */
-function jsonOf(value: ConnectValue): string {
+function jsonOf(value: ConnectValue, schema: ConnectSchema | null | undefined): string {
   if (typeof value === 'bigint' || value instanceof Decimal) return String(value)
   if (value instanceof Date) return String(millisecondsOf(value))
-  // Write 1.0 rather than 1, because the server infers a field's type from its first value.
-  if (
-    value instanceof Number &&
-    Number.isSafeInteger(Number(value)) &&
-    'type' in value &&
-    value.type.startsWith('float')
-  )
-    return Number(value).toFixed(1)
-  if (Array.isArray(value)) return `[${value.map(jsonOf)}]`
+  if (typeof value === 'number' || value instanceof TypedNumber) {
+    const number = Number(value)
+    if (!Number.isFinite(number)) throw new DataError(`a document cannot hold the number ${number}`)
+    const isFloat = (value instanceof TypedNumber ? value : schema)?.type.startsWith('float')
+    // Write 1.0 rather than 1, because the server infers a field's type from its first value.
+    return isFloat && Number.isInteger(number) ? number.toFixed(1) : String(number)
+  }
+  const inner = schema?.valueSchema
+  if (Array.isArray(value)) return `[${value.map((item) => jsonOf(item, inner))}]`
   if (value instanceof Map)
-    return `[${[...value].map(([key, item]) => `{"key":${jsonOf(key)},"value":${jsonOf(item)}}`)}]`
-  if (isPlainObject(value))
-    return `{${Object.entries(value).map(([name, item]) => `${JSON.stringify(name)}:${jsonOf(item)}`)}}`
+    return `[${[...value].map(([key, item]) => `{"key":${jsonOf(key, schema?.keySchema)},"value":${jsonOf(item, inner)}}`)}]`
+  if (isPlainObject(value)) {
+    const fields = schema?.fields ?? Object.keys(value).map((name) => ({ name, schema: inner }))
+    const present = fields.filter(({ name }) => Object.hasOwn(value, name))
+    return `{${present.map((field) => `${JSON.stringify(field.name)}:${jsonOf(value[field.name], field.schema)}`)}}`
+  }
   return JSON.stringify(bytesOf(value)?.toString('base64') ?? value ?? null)
-}
-
-const fieldTypes = {
-  int8: 'byte',
-  int16: 'short',
-  int32: 'integer',
-  int64: 'long',
-  float32: 'float',
-  float64: 'double',
-  boolean: 'boolean',
-  bytes: 'binary',
-}
-
-/** Returns the index mapping for a schema, or undefined if the server must infer it. */
-export function mappingOf(schema: ConnectSchema | null | undefined): object | undefined {
-  if (!schema || schema.type === 'map') return undefined
-  const logical = logicalTypeOf(schema)
-  if (logical !== undefined) return { type: logical === 'decimal' ? 'double' : 'date' }
-  if (schema.type === 'array') return mappingOf(schema.valueSchema)
-  if (schema.type === 'string') return { type: 'text', fields: { keyword: { type: 'keyword', ignore_above: 256 } } }
-  if (schema.type !== 'struct') return { type: fieldTypes[schema.type] }
-  return { properties: Object.fromEntries(schema.fields!.map((field) => [field.name, mappingOf(field.schema)])) }
 }

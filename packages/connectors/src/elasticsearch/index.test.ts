@@ -1,4 +1,12 @@
-import { Decimal, float64, type Properties, type SinkContext, schemas, sinkContext } from '@ottla/connect'
+import {
+  Decimal,
+  float64,
+  type Properties,
+  RetriableError,
+  type SinkContext,
+  schemas,
+  sinkContext,
+} from '@ottla/connect'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { httpEndpoint } from '../testing/http-endpoint.ts'
 import { sinkRecord } from '../testing/sink-record.ts'
@@ -88,6 +96,24 @@ describe('with scripted responses', () => {
     expect(errors).toEqual(['orders-0 at offset 0: the server answered 400 some_exception: why'])
   })
 
+  test('writes a declared double with a fraction, and never turns NaN into null', async () => {
+    const { url, bulks } = await scripted([201])
+    const task = await start(url)
+    const valueSchema = schemas.struct({ rates: schemas.array(schemas.float64()) })
+    const put = (rate: number) => task.put([sinkRecord(0, { key: 'a', valueSchema, value: { rates: [rate] } })])
+    await put(0)
+    expect(bulks[0]).toContain('{"rates":[0.0]}')
+    await expect(put(Number.NaN)).rejects.toThrow('cannot hold the number NaN')
+  })
+
+  test.each([429, [429]].map((answer) => ({ answer })))(
+    'leaves long throttling to the worker: $answer',
+    async ({ answer }) => {
+      const task = await start((await scripted(answer)).url, { 'max.retries': '0' })
+      await expect(task.put(documents('a'))).rejects.toThrow(RetriableError)
+    },
+  )
+
   test('fails over to the next node', async () => {
     const [down, up] = [await scripted(503), await scripted([201])]
     await (await start(`${down.url},${up.url}/`)).put(documents('a'))
@@ -152,6 +178,75 @@ describe.skipIf(serverUrl === '')('with a real server', { tags: 'databases' }, (
     expect((await get('_mapping'))[topic]).toMatchObject({
       mappings: { properties: { total: { type: 'double' }, day: { type: 'date' } } },
     })
+  })
+
+  async function putTemplate(name: string, template: object) {
+    const body = JSON.stringify({ index_patterns: [name], ...template })
+    const response = await fetch(`${serverUrl}/_index_template/${name}`, {
+      method: 'PUT',
+      headers: { 'content-type': 'application/json' },
+      body,
+    })
+    expect(response.status).toBe(200)
+    onTestFinished(async () => {
+      for (const kind of ['_data_stream', '_index_template'])
+        await fetch(`${serverUrl}/${kind}/${name}`, { method: 'DELETE' })
+    })
+  }
+
+  test("keeps a template's types, maps the fields of a later schema, and stops before fractions are cut", async () => {
+    const { topic, get } = newIndex()
+    await putTemplate(topic, {
+      template: { mappings: { properties: { sku: { type: 'keyword' }, n: { type: 'long' } } } },
+    })
+    const task = await start(serverUrl)
+    const put = (fields: Parameters<typeof schemas.struct>[0]) =>
+      task.put([sinkRecord(0, { topic, key: 'a', value: {}, valueSchema: schemas.struct(fields) })])
+    await put({ sku: schemas.string() })
+    await put({ sku: schemas.string(), at: schemas.timestamp() })
+    expect((await get('_mapping'))[topic]).toMatchObject({
+      mappings: { properties: { sku: { type: 'keyword' }, at: { type: 'date' } } },
+    })
+    await expect(put({ n: schemas.float64() })).rejects.toThrow('maps n as an integer')
+  })
+
+  test('appends each record once to a new and to an existing data stream', async () => {
+    const { topic, get } = newIndex()
+    await putTemplate(topic, { data_stream: {} })
+    for (const offsets of [
+      [0, 1],
+      [1, 2],
+    ])
+      await (await start(serverUrl)).put(
+        offsets.map((offset) => sinkRecord(offset, { topic, key: 'a', value: { '@timestamp': new Date() } })),
+      )
+    await get('_refresh')
+    expect(await get('_count')).toMatchObject({ count: 3 })
+  })
+
+  test('tells a redelivered record from one whose key has moved', async () => {
+    const { topic, get } = newIndex()
+    const log = [
+      [0, 3],
+      [0, 9],
+      [1, 0],
+      [1, 1],
+    ].map(([partition, offset], n) => sinkRecord(offset!, { topic, partition: partition!, key: 'a', value: { n } }))
+    const task = await start(
+      serverUrl,
+      {},
+      {
+        async *readAt({ partition }, offsets) {
+          yield* log.filter((one) => one.partition === partition && offsets.includes(one.offset))
+        },
+      },
+    )
+    const seen = []
+    for (const n of [1, 0, 2, 3]) {
+      await task.put([log[n]!])
+      seen.push((await get('_source/a')).n)
+    }
+    expect(seen).toEqual([1, 1, 2, 3])
   })
 
   test('merges upserts, and reports a document that does not fit the mapping', async () => {

@@ -3,6 +3,7 @@ import { ConnectError, type SinkContext } from '@ottla/connect'
 import { backoffAfter } from '@ottla/platform'
 import { basicAuthorization, type HttpResponse, responseText } from '../http/http-client.ts'
 import { RetryingClient, type RetryingClientOptions } from '../http/retrying-client.ts'
+import type { Mapping } from './mapping.ts'
 import type { ElasticsearchSettings } from './settings.ts'
 
 export interface BulkItem {
@@ -34,6 +35,7 @@ export class SearchClient {
       tlsPrefix: hasOwnTls ? 'connection.' : 'elastic.https.',
       retriesMax: settings['max.retries'],
       isRetried: isRetriable,
+      outlastsOutages: context.properties['max.retries'] === undefined,
       pauseMs: (attempt) =>
         backoffAfter(attempt + 1, { backoffMs: settings['retry.backoff.ms'], backoffMaxMs: BACKOFF_MAX_MS }),
       exhaustedText: (reason) => `${reason} (after ${settings['max.retries']} of max.retries)`,
@@ -47,26 +49,50 @@ export class SearchClient {
     this.#node = firstNode
   }
 
-  /** Creates an index, unless an index, alias or data stream of that name exists. */
-  async ensureIndex(index: string, mappings: object | undefined): Promise<void> {
+  /**
+   * Creates an index, unless an index, alias or data stream of that name exists. It is created without a mapping, which
+   * would override its templates. The returned mapping is undefined unless the name is that of one readable index.
+   */
+  async ensureIndex(index: string): Promise<{ readonly isStream: boolean; readonly mapping?: Mapping | undefined }> {
     const path = encodeURIComponent(index)
-    const found = await this.#send('HEAD', path, undefined, ({ status }) => status === 404)
-    if (found.status !== 404) return
-    const isCreatedMeanwhile = ({ body }: HttpResponse) => body.includes('resource_already_exists_exception')
-    await this.#send('PUT', path, JSON.stringify({ mappings }), isCreatedMeanwhile)
+    if ((await this.#send('HEAD', path, undefined, ({ status }) => status === 404)).status === 404) {
+      const needsStream = ({ body }: HttpResponse) => body.includes('creates data streams only')
+      const isExpected = (response: HttpResponse) =>
+        needsStream(response) || response.body.includes('resource_already_exists_exception')
+      if (needsStream(await this.#send('PUT', path, '{}', isExpected))) return { isStream: true }
+    }
+    const found = parseBody<Record<string, { mappings?: Mapping }>>(
+      await this.#send('GET', `${path}/_mapping`, undefined, isForbidden),
+    )
+    return {
+      isStream: Object.keys(found ?? {}).some((name) => name.startsWith('.ds-')),
+      mapping: found?.[index]?.mappings,
+    }
+  }
+
+  /** Returns the reason if the server rejects the fields, for example because another task has just added them. */
+  async addMapping(index: string, mapping: Mapping): Promise<string | undefined> {
+    const isRejected = (response: HttpResponse) => response.status === 400 || isForbidden(response)
+    const response = await this.#send(
+      'PUT',
+      `${encodeURIComponent(index)}/_mapping`,
+      JSON.stringify(mapping),
+      isRejected,
+    )
+    return isRejected(response) ? responseText(response) : undefined
   }
 
   /** Sends a bulk request and returns one result per action, in order. */
   async bulk(actions: readonly string[]): Promise<BulkItem[]> {
     const response = await this.#send('POST', '_bulk?filter_path=items.*.status,items.*.error', actions.join(''))
-    const items = itemsOf(response)
-    if (items?.length === actions.length) return items
+    const items = parseBody<{ items?: object[] }>(response)?.items
+    if (items?.length === actions.length) return items.map((item) => Object.values(item)[0] as BulkItem)
     throw new ConnectError(`connection.url did not return an Elasticsearch response: ${responseText(response)}`)
   }
 
   /** Waits before a retry, or throws if no retries are left. */
-  backOff(attempt: number, reason: string): Promise<void> {
-    return this.#client.backOff(attempt, reason)
+  backOff(attempt: number, reason: string, status: number): Promise<void> {
+    return this.#client.backOff(attempt, reason, undefined, 0, status)
   }
 
   close(): void {
@@ -96,9 +122,13 @@ export class SearchClient {
   }
 }
 
-function itemsOf({ body }: HttpResponse): BulkItem[] | undefined {
+function isForbidden({ status }: HttpResponse): boolean {
+  return status === 403
+}
+
+function parseBody<Body>({ body }: HttpResponse): Body | undefined {
   try {
-    return (JSON.parse(body.toString()) as { items: object[] }).items.map((item) => Object.values(item)[0] as BulkItem)
+    return JSON.parse(body.toString())
   } catch {
     // The caller reports the unparsable response.
     return undefined

@@ -27,9 +27,9 @@ export class ApiClient {
     this.#settings = settings
   }
 
-  /** Sends a request and resolves with a 2xx response. Throws a RetriableError if the task stops. */
-  send(request: HttpRequest): Promise<HttpResponse> {
-    return this.#client.send({ request: () => request, send: (one) => this.#authorized(one) })
+  /** Sends a request and resolves with a 2xx or an expected response. Throws a RetriableError if the task stops. */
+  send(request: HttpRequest, isExpected?: (response: HttpResponse) => boolean): Promise<HttpResponse> {
+    return this.#client.send({ request: () => request, send: (one) => this.#authorized(one), isExpected })
   }
 
   close(): void {

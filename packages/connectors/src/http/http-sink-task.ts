@@ -1,6 +1,7 @@
 import { ConnectError, DataError, type SinkContext, type SinkRecord, type SinkTask } from '@ottla/connect'
 import { recordError, reportBadRecord } from '../records/bad-record.ts'
 import { ApiClient } from './api-client.ts'
+import { isSuccess } from './http-client.ts'
 import type { Reporter } from './reporter.ts'
 import { RequestError } from './retrying-client.ts'
 import type { HttpSinkSettings } from './settings.ts'
@@ -15,7 +16,10 @@ export class HttpSinkTask implements SinkTask {
   readonly #context: SinkContext
   readonly #requests: SinkRequests
   readonly #api: ApiClient
+  /** The records that are already sent or reported. They are skipped when the worker retries their batch. */
+  readonly #settled = new Set<SinkRecord>()
   #reporter: Reporter | undefined
+  #hasSucceeded = false
 
   static async start(settings: HttpSinkSettings, context: SinkContext): Promise<HttpSinkTask> {
     const task = new HttpSinkTask(settings, context, await ApiClient.open(settings, context))
@@ -34,18 +38,21 @@ export class HttpSinkTask implements SinkTask {
   async put(records: readonly SinkRecord[]): Promise<void> {
     const batch: Entry[] = []
     for (const record of records) {
+      if (this.#settled.has(record)) continue
       let entry: Entry | undefined
       try {
         entry = this.#entryOf(record)
       } catch (error) {
         await this.#send(batch.splice(0))
         await reportBadRecord(this.#context, record, error)
+        this.#settled.add(record)
       }
       if (entry === undefined) continue
       if (!this.#requests.mayJoin(batch, entry)) await this.#send(batch.splice(0))
       batch.push(entry)
     }
     await this.#send(batch)
+    this.#settled.clear()
   }
 
   async stop(): Promise<void> {
@@ -66,12 +73,39 @@ export class HttpSinkTask implements SinkTask {
     if (batch.length === 0) return
     const records = batch.map(({ record }) => record)
     try {
-      const { body } = await this.#api.send(this.#requests.requestOf(batch))
-      await this.#reporter?.report('result', records, body.toString('utf8', 0, REPORT_BYTES_MAX))
+      const isSplit = ({ status }: { readonly status: number }) => batch.length > 1 && this.#isFaultOfRecord(status)
+      const response = await this.#api.send(this.#requests.requestOf(batch), isSplit)
+      if (isSuccess(response)) {
+        this.#hasSucceeded = true
+        await this.#reporter?.report('result', records, response.body.toString('utf8', 0, REPORT_BYTES_MAX))
+      } else await this.#sendHalves(batch)
     } catch (error) {
       if (!(error instanceof RequestError)) throw error
-      await this.#failed(records, error)
+      if (batch.length > 1 && this.#maySkip(error)) await this.#sendHalves(batch)
+      else await this.#failed(records, error)
     }
+    for (const record of records) this.#settled.add(record)
+  }
+
+  async #sendHalves(batch: readonly Entry[]): Promise<void> {
+    await this.#send(batch.slice(0, batch.length >> 1))
+    await this.#send(batch.slice(batch.length >> 1))
+  }
+
+  /** A wrong URL also results in 404, so that counts only if records choose the URL and another one has worked. */
+  #isFaultOfRecord(status: number): boolean {
+    if (status !== 404 && status !== 410) return [400, 409, 413, 422].includes(status)
+    const isTrusted = this.#hasSucceeded || this.#settings['behavior.on.error'] !== 'fail'
+    return isTrusted && /\$\{(?!topic\})/.test(this.#settings['http.api.url'])
+  }
+
+  /** Many APIs respond to a bad record with 500, so `behavior.on.error` also covers that. */
+  #maySkip({ response }: RequestError): boolean {
+    if (response === undefined) return false
+    return (
+      this.#isFaultOfRecord(response.status) ||
+      (response.status === 500 && this.#settings['behavior.on.error'] !== 'fail')
+    )
   }
 
   async #failed(records: readonly SinkRecord[], error: RequestError): Promise<void> {
@@ -80,12 +114,12 @@ export class HttpSinkTask implements SinkTask {
     const details = response && { status_code: response.status, reason_phrase: response.reason }
     await this.#reporter?.report('error', records, error.message, details)
     const placed = recordError(records[0]!, error)
+    // Otherwise an outage or rejected credentials would discard the whole topic.
+    if (!this.#maySkip(error))
+      throw new ConnectError(`${placed.message}. Check the API, http.api.url and the credentials, and restart the task`)
     if (behavior === 'log') this.#context.logger.error({ error: placed, count: records.length }, 'skipped records')
     if (behavior !== 'fail') return
-    // Only errors caused by the record's data go to the dead letter queue. Otherwise an outage or rejected credentials
-    // would send the whole topic there.
-    const isAboutData = response !== undefined && [400, 404, 409, 410, 413, 422].includes(response.status)
-    if (!isAboutData || !this.#context.canReportErrors) throw new ConnectError(placed.message)
+    if (!this.#context.canReportErrors) throw new ConnectError(placed.message)
     for (const record of records) await this.#context.reportError(record, recordError(record, error))
   }
 }

@@ -7,7 +7,7 @@ import {
   type SourceTask,
 } from '@ottla/connect'
 import { described, getOwn, isPlainObject } from '@ottla/connect/formats'
-import { messageOf } from '@ottla/platform'
+import { messageOf, rateLimited } from '@ottla/platform'
 import { ApiClient, urlPart } from './api-client.ts'
 import { type HttpRequest, type HttpResponse, requestText } from './http-client.ts'
 import { retryAfterMs } from './retry-after.ts'
@@ -20,10 +20,12 @@ interface Entity {
   readonly name: string
   position: Position
   dueAtMs: number
+  hasFoundData: boolean
 }
 
 export async function startHttpSource(settings: HttpSourceSettings, context: SourceContext): Promise<SourceTask> {
   const { clock } = context.platform
+  const logger = rateLimited(context.logger, clock, 600_000)
   const json = converters.get('org.apache.kafka.connect.json.JsonConverter')!.create({ 'schemas.enable': 'false' })
   const first = settings['http.initial.offset'] || (settings['http.offset.mode'] === 'SIMPLE_INCREMENTING' ? '0' : '')
   const entities: Entity[] = []
@@ -33,6 +35,7 @@ export async function startHttpSource(settings: HttpSourceSettings, context: Sou
       name,
       position: { offset: String(stored?.offset ?? first), skip: Number(stored?.skip ?? 0) },
       dueAtMs: 0,
+      hasFoundData: false,
     })
   }
   const api = await ApiClient.open(settings, context)
@@ -46,6 +49,8 @@ export async function startHttpSource(settings: HttpSourceSettings, context: Sou
       const before = entity.position.offset
       try {
         const records = recordsOf(settings, entity, await parsed(response))
+        if (!entity.hasFoundData)
+          logger.warn({ entity: entity.name }, 'no response has had a value at http.response.data.json.pointer yet')
         // Some APIs return a new cursor with every empty page, so only a page with records is followed at once.
         const hasNextPage =
           settings['http.offset.mode'] === 'CURSOR_PAGINATION' &&
@@ -86,7 +91,15 @@ function requestOf(settings: HttpSourceSettings, { name, position }: Entity): Ht
 function recordsOf(settings: HttpSourceSettings, entity: Entity, response: ConnectValue): SourceRecordInput[] {
   const { offset, skip = 0 } = entity.position
   const mode = settings['http.offset.mode']
-  const data = resolvePointer(response, settings['http.response.data.json.pointer']) ?? []
+  const pointer = settings['http.response.data.json.pointer']
+  const found = resolvePointer(response, pointer)
+  // Some APIs omit an empty list, so a missing one is a mistake only if the response has other data.
+  if (found === undefined && !entity.hasFoundData && hasData(response))
+    throw new DataError(
+      `http.response.data.json.pointer is ${pointer}, but the response has only ${Object.keys(response!).slice(0, 20).join(', ')}`,
+    )
+  entity.hasFoundData ||= found !== undefined
+  const data = found ?? []
   const items: readonly ConnectValue[] = Array.isArray(data) ? data : [data]
   const cursor = mode === 'CURSOR_PAGINATION' ? resolvePointer(response, settings['http.next.page.json.pointer']) : null
   const next = cursor ? offsetText(cursor, 'http.next.page.json.pointer') : offset
@@ -108,6 +121,10 @@ function recordsOf(settings: HttpSourceSettings, entity: Entity, response: Conne
     .map((value, index) => ({ topic, value, sourcePartition, sourceOffset: positionAfter(skip + index) }))
   entity.position = next === offset ? (records.at(-1)?.sourceOffset ?? entity.position) : { offset: next }
   return records
+}
+
+function hasData(value: ConnectValue): boolean {
+  return Array.isArray(value) ? value.length > 0 : isPlainObject(value) && Object.values(value).some(hasData)
 }
 
 function offsetText(value: ConnectValue, setting: string): string {

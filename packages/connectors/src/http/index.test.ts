@@ -106,6 +106,43 @@ describe('the sink', () => {
     expect(reported).toEqual([0])
   })
 
+  test('reports only the bad record of a batch, and repeats nothing after throttling', async () => {
+    let isThrottled = true
+    const { url, seen } = await api(({ body }) => ({
+      status: body.includes('b') ? 422 : isThrottled && body.includes('d') ? 429 : 200,
+    }))
+    const reported: number[] = []
+    const task = await start(
+      url,
+      { 'max.retries': '0', 'batch.max.size': '4' },
+      { reportError: async ({ offset }) => void reported.push(offset) },
+    )
+    const records = texts('a', 'b', 'c', 'd')
+    await expect(task.put(records)).rejects.toThrow(RetriableError)
+    isThrottled = false
+    await task.put(records)
+    expect([reported, seen().map((line) => line.slice(7))]).toEqual([[1], ['a,b,c,d', 'a,b', 'a', 'b', 'c,d', 'c,d']])
+  })
+
+  test.each([401, 403, 404, 405, 503])('skips nothing while the API responds with %i', async (status) => {
+    const { url } = await api(() => ({ status }))
+    for (const behavior of ['fail', 'ignore']) {
+      const task = await start(
+        url,
+        { 'max.retries': '0', 'behavior.on.error': behavior },
+        { reportError: async () => {} },
+      )
+      await expect(task.put(texts('a'))).rejects.toThrow(`failed: ${status}`)
+    }
+  })
+
+  test('does not delete a collection for a tombstone with an empty key', async () => {
+    const { url, seen } = await api(() => ({}))
+    const task = await start(`${url}/orders/${slot('key')}`, { 'behavior.on.null.values': 'delete' })
+    await expect(task.put([sinkRecord(0, { key: '' })])).rejects.toThrow('key is empty')
+    expect(seen()).toEqual([])
+  })
+
   test('times out if the API never responds, and keeps the records when the task stops', async () => {
     const stopping = new AbortController()
     const { url } = await api(({ body }) => new Promise(() => String(body) === 'stop' && stopping.abort()))
@@ -204,6 +241,13 @@ describe('the source', () => {
   }
   const json = (value: unknown) => ({ body: JSON.stringify(value) })
   const query = (url: string, name: string) => new URLSearchParams(url.split('?')[1]).get(name)
+
+  test('rejects a data pointer that misses the records', async () => {
+    const { url } = await api(() => json({ items: [{}] }))
+    await expect(read({ url, 'http.response.data.json.pointer': '/data' }, 1)).rejects.toThrow(
+      'is /data, but the response has only items',
+    )
+  })
 
   test('counts records for each entity', async () => {
     const { url, seen } = await api(() => json([{}, {}]))

@@ -35,6 +35,8 @@ export interface RetryingClientOptions {
   readonly isRetried: (status: number) => boolean
   /** Returns the backoff before a retry. A Retry-After header can extend it. */
   readonly pauseMs: (attempt: number) => number
+  /** Whether the worker takes over an outage that outlasts the retries. It always takes over throttling. */
+  readonly outlastsOutages?: boolean
   /** Builds the error message when the retries are exhausted. Defaults to the reason of the last failure. */
   readonly exhaustedText?: (reason: string) => string
 }
@@ -87,11 +89,21 @@ export class RetryingClient {
   }
 
   /** Waits before a retry, or throws if no retries are left. */
-  async backOff(attempt: number, reason: string, response?: HttpResponse, askedMs = 0): Promise<void> {
+  async backOff(
+    attempt: number,
+    reason: string,
+    response?: HttpResponse,
+    askedMs = 0,
+    status = response?.status,
+  ): Promise<void> {
     const { platform, signal, logger } = this.#context
-    const { retriesMax, pauseMs, exhaustedText = (text) => text } = this.#options
+    const { retriesMax, pauseMs, outlastsOutages, exhaustedText = (text) => text } = this.#options
     if (signal.aborted) throw new RetriableError(reason)
-    if (attempt >= retriesMax) throw new RequestError(exhaustedText(reason), response)
+    if (attempt >= retriesMax) {
+      if (status !== 429 && !outlastsOutages) throw new RequestError(exhaustedText(reason), response)
+      await pause(platform.clock, askedMs, signal)
+      throw new RetriableError(exhaustedText(reason))
+    }
     const waitMs = Math.max(pauseMs(attempt), askedMs)
     logger.warn({ reason, waitMs }, 'a request failed; retrying')
     await pause(platform.clock, waitMs, signal)

@@ -82,7 +82,10 @@ export const httpSinkSettings = {
     .default('~')
     .describe('The separator within regex.patterns and regex.replacements.'),
   'behavior.on.null.values': choice(['ignore', 'delete', 'log', 'fail'], 'What happens to a tombstone.'),
-  'behavior.on.error': choice(['fail', 'log', 'ignore'], 'What happens when a request has failed permanently.'),
+  'behavior.on.error': choice(
+    ['fail', 'log', 'ignore'],
+    'What happens to a record that the API rejects. An outage skips nothing.',
+  ),
   'report.errors.as': only('error_string'),
   'reporter.bootstrap.servers': text('', 'The brokers to which reports are written. Empty disables the reports.'),
   ...(reportTopic('result', 'success') as Record<never, never>),

@@ -36,7 +36,13 @@ export class SinkRequests {
 
   entryOf(record: SinkRecord): Entry {
     const { 'http.api.url': template, 'batch.key.pattern': groupTemplate } = this.#settings
-    const url = fillTemplate(template, (name) => urlPart(placeholder(record, name)))
+    const url = fillTemplate(template, (name) => {
+      const text = placeholder(record, name)
+      // Without its last part, the URL of one item is that of the whole collection.
+      if (text === '' && (record.value === null || template.split('?')[0]!.includes(`{${name}}`)))
+        throw new DataError(`the record's ${name} is empty, so the URL would name another resource`)
+      return urlPart(text)
+    })
     if (!URL.canParse(url)) throw new DataError('the record does not give a valid URL')
     const group = `${url} ${fillTemplate(groupTemplate, (name) => placeholder(record, name))}`
     return { record, url, group, body: record.value === null ? undefined : this.#bodyOf(record) }

@@ -361,3 +361,22 @@ test('fails without a retry when the store rejects the access key', async () => 
   expect(error).not.toBeInstanceOf(RetriableError)
   expect(String(error)).toMatch(/could not write s3:\/\/.*InvalidAccessKeyId/)
 })
+
+test('escapes the characters that readers decode in a directory name', async () => {
+  const bucket = await newBucket({ ...partitioner('Field'), 'partition.field.name': 'a', 'flush.size': '1' })
+  await (await bucket.start()).put([sinkRecord(0, { value: { a: 'x=%2F' } })])
+  expect(await bucket.keys()).toEqual(['topics/orders/a=x%3D%252F/orders+0+0000000000.json'])
+})
+
+test('completes the objects of a deleted topic, and does not overwrite them', async () => {
+  const bucket = await newBucket({})
+  const task = await bucket.start()
+  await task.put(numbered(1))
+  await task.drain!(taken(1))
+  await task.close!(taken(1))
+  await task.put(numbered(2).map((record) => ({ ...record, incarnation: 'ID' })))
+  expect((await bucket.keys()).map((key) => key.split('/').at(-1))).toEqual([
+    'orders+0+0000000000.json',
+    'orders~ID+0+0000000000.json',
+  ])
+})

@@ -1,4 +1,4 @@
-import { type ConnectSchema, DataError, type SinkRecord, type TopicPartition } from '@ottla/connect'
+import { type ConnectSchema, DataError, type SinkRecord, type TopicPartition, uniqueTopicOf } from '@ottla/connect'
 import { DAY_MS } from '@ottla/java-compat/dates'
 import type { Clock } from '@ottla/platform'
 import type { S3Bucket } from './bucket.ts'
@@ -86,7 +86,7 @@ export class PartitionWriter {
     const items = parts.map((part, index) => encode(part, record, fitting?.schemas[index]))
     const span = fitting ?? this.#newSpan(record, timeMs)
     const folder = span.folders.get(path) ?? this.#newFolder(span, path, record)
-    if (span !== this.#span) this.#rotate()
+    if (span !== this.#span) this.rotate()
     this.#span = span
     for (const [index, { writer, upload }] of folder.objects.entries()) {
       writer.append(items[index])
@@ -95,7 +95,7 @@ export class PartitionWriter {
     folder.tags.endOffset = record.originalOffset
     folder.tags.recordCount += 1
     span.nextOffset = record.originalOffset + 1
-    if (++span.count >= settings['flush.size']) this.#rotate()
+    if (++span.count >= settings['flush.size']) this.rotate()
   }
 
   /**
@@ -103,7 +103,7 @@ export class PartitionWriter {
    * next record arrives.
    */
   rotateIfDue(): void {
-    if (this.#span !== undefined && this.#parts.clock.now() >= this.#span.dueAtMs) this.#rotate()
+    if (this.#span !== undefined && this.#parts.clock.now() >= this.#span.dueAtMs) this.rotate()
   }
 
   async upload(): Promise<void> {
@@ -173,9 +173,9 @@ export class PartitionWriter {
    */
   #newFolder(span: Span, path: string, record: SinkRecord): Folder {
     const { settings, bucket, parts } = this.#parts
-    const { originalTopic, originalPartition, originalOffset: offset } = record
+    const { originalPartition, originalOffset: offset } = record
     const padded = String(offset).padStart(settings['filename.offset.zero.pad.width'], '0')
-    const name = [originalTopic, originalPartition, padded].join(settings['file.delim'])
+    const name = [uniqueTopicOf(record), originalPartition, padded].join(settings['file.delim'])
     const prefix = [settings['topics.dir'], path, name].filter(Boolean).join(settings['directory.delim'])
     const objects = parts.map(({ suffix, format }, index) => {
       const key = prefix + suffix + format.extension
@@ -189,7 +189,7 @@ export class PartitionWriter {
     return folder
   }
 
-  #rotate(): void {
+  rotate(): void {
     if (this.#span === undefined) return
     for (const { objects } of this.#span.folders.values()) for (const { writer } of objects) writer.end()
     this.#ended.push(this.#span)

@@ -73,8 +73,8 @@ function fieldFolders(settings: S3Settings): Partitioner['folderOf'] {
       throw new DataError(
         `the field ${name} is ${described(value)}; a directory name needs a string, a number or a boolean`,
       )
-    // Escape as Hive does, so that a slash in the data cannot select another directory.
-    return `${name}=${String(value).replace(/[/\\\p{Cc}]/gu, encodeURIComponent)}`
+    // Escape as Hive does, so that a slash in the data cannot select another directory, and readers decode the same value.
+    return `${name}=${String(value).replace(/[/=%\\\p{Cc}]/gu, encodeURIComponent)}`
   }
   const names = settings['partition.field.name']
   return (record) => names.map((name) => folderOf(record, name)).join(settings['directory.delim'])

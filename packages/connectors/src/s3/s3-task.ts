@@ -14,6 +14,7 @@ import { recordParts } from './record-parts.ts'
 import type { S3Settings } from './settings.ts'
 
 export class S3Task implements SinkTask {
+  readonly identifiesByOffset = true
   readonly #parts: WriterParts
   readonly #context: SinkContext
   readonly #writers = new Map<string, PartitionWriter>()
@@ -65,6 +66,11 @@ export class S3Task implements SinkTask {
       const offset = writer.isEmpty ? taken.offset : writer.storedOffset
       return offset === undefined ? [] : [{ ...taken, offset }]
     })
+  }
+
+  async drain(partitions: readonly TopicPartition[]): Promise<void> {
+    for (const partition of partitions) this.#writers.get(idOf(partition))?.rotate()
+    await this.#upload()
   }
 
   async close(partitions: readonly TopicPartition[]): Promise<void> {
