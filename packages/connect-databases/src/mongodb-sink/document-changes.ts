@@ -1,5 +1,5 @@
 /** Decides what each record does to a collection. */
-import { type ConnectValue, DataError, type SinkRecord } from '@ottla/connect'
+import { type ConnectValue, DataError, type SinkRecord, uniqueTopicOf } from '@ottla/connect'
 import { placeholderBytes, placeholderTest } from '@ottla/connect/formats'
 import { fieldSchemaOf, isEnvelope, valueAt } from '../cdc/transforms/change-record.ts'
 import type { Bson, BsonDocument } from '../mongodb/bson.ts'
@@ -26,7 +26,7 @@ function planDocument(record: SinkRecord, settings: MongoSinkSettings, createId:
   const findId = (document?: BsonDocument): Bson => {
     if (strategy === 'BsonOidStrategy') return createId()
     if (strategy === 'KafkaMetaDataStrategy')
-      return `${record.originalTopic}#${record.originalPartition}#${record.originalOffset}`
+      return `${uniqueTopicOf(record)}#${record.originalPartition}#${record.originalOffset}`
     const holder = strategy === 'ProvidedInValueStrategy' ? document : toDocument(record.keySchema, record.key, 'key')
     const id = strategy === 'FullKeyStrategy' ? holder : holder?.get('_id')
     if (id === undefined || id === null) throw new DataError(`the record has no _id for ${strategy}`)

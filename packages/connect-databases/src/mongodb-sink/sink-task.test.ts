@@ -102,3 +102,21 @@ it('keeps commands below 16 MB, and fails on a larger document if it cannot repo
   expect(sent()).toEqual(['87', '1'])
   for (const size of [16, 18]) await expect(put(size)).rejects.toThrow('larger than 16 MB')
 })
+
+it.each([13, 20, 166, 14031])(
+  'reports no record while the collection rejects writes with the code %i',
+  async (code) => {
+    const { task, reported } = start(HANDLER, [{ writeErrors: [{ index: 0, code, errmsg: 'no' }] }])
+    await expect(task.put(events('c1'))).rejects.toThrow('d.t rejects writes')
+    expect(reported).toEqual([])
+  },
+)
+
+it('repeats a change that a unique index has rejected, before the later updates of its document', async () => {
+  const { task, sent } = start(HANDLER, [{ writeErrors: [{ index: 0, code: 11000 }] }])
+  const end = [{ topic: 't', partition: 0, offset: 3 }]
+  await task.put(events('c1 u1 d2'))
+  expect([sent(), task.preCommit(end)[0]!.offset]).toEqual([['1', '2'], 0])
+  await task.put([])
+  expect([sent(), task.preCommit(end)]).toEqual([['1', '1'], end])
+})

@@ -1,4 +1,5 @@
 import {
+  ConnectError,
   DataError,
   type PartitionOffset,
   RetriableError,
@@ -7,11 +8,12 @@ import {
   type SinkTask,
   type TopicPartition,
 } from '@ottla/connect'
-import type { Document, MongoClient } from 'mongodb'
+import type { ClientSession, Document, MongoClient } from 'mongodb'
 import { classifyError, type Driver, toDriverDocument, toDriverValue } from '../mongodb/driver.ts'
 import { keyJson } from '../mongodb/json-writer.ts'
 import { MissingRows } from '../sql/missing-rows.ts'
 import { isTransient } from '../sql/sql-error.ts'
+import { BlockedWrites } from './blocked-writes.ts'
 import { type Change, planChanges } from './document-changes.ts'
 import type { MongoSinkSettings } from './sink-settings.ts'
 
@@ -19,6 +21,31 @@ const DOCUMENT_BYTES_MAX = 16 * 2 ** 20
 const STATEMENTS_MAX = 1000
 /** The errors of an update whose paths do not fit the document: BadValue and PathNotViable. */
 const MISMATCH_CODES = [2, 28]
+const DUPLICATE_KEY = 11000
+/** The errors that a document's own names, values or size cause. Any other may reject valid documents too. */
+const RECORD_CODES = [
+  2,
+  9,
+  14,
+  15,
+  22,
+  28,
+  40,
+  52,
+  53,
+  55,
+  56,
+  57,
+  66,
+  121,
+  171,
+  10334,
+  DUPLICATE_KEY,
+  16755,
+  17280,
+  17419,
+  17420,
+]
 
 interface Write {
   readonly record: SinkRecord
@@ -26,6 +53,8 @@ interface Write {
   readonly command: 'insert' | 'update' | 'delete'
   readonly statement: Document
   readonly sizeBytes: number
+  /** A sharded collection changes a document's shard key only in a transaction, and one document at a time. */
+  readonly needsTransaction?: boolean
 }
 
 interface Target {
@@ -39,15 +68,20 @@ interface Target {
  * only plain objects, which reorder numeric keys.
  */
 export class MongoSinkTask implements SinkTask {
+  readonly needsKeyOrder = true
+  readonly identifiesByOffset: boolean
   readonly #driver: Driver
   readonly #client: MongoClient
   readonly #settings: MongoSinkSettings
   readonly #context: SinkContext
   readonly #missing: MissingRows
+  readonly #blocked: BlockedWrites
   /** The records that are already written or reported. They are skipped when the worker retries their batch. */
   readonly #settled = new Set<SinkRecord>()
 
   constructor(driver: Driver, client: MongoClient, settings: MongoSinkSettings, context: SinkContext) {
+    this.identifiesByOffset = settings['document.id.strategy'].endsWith('KafkaMetaDataStrategy')
+    this.#blocked = new BlockedWrites(settings['missing.row.timeout.ms'], context.platform.clock)
     this.#driver = driver
     this.#client = client
     this.#settings = settings
@@ -57,22 +91,24 @@ export class MongoSinkTask implements SinkTask {
 
   async put(records: readonly SinkRecord[]): Promise<void> {
     try {
-      for (const [namespace, target] of await this.#plan(records))
+      for (const [namespace, target] of await this.#plan([...this.#blocked.records, ...records]))
         while (target.writes.length > 0) await this.#writeNext(namespace, target)
     } catch (cause) {
       const error = classifyError(this.#driver, cause)
       throw isTransient(error) ? new RetriableError(error.message, { cause: error }) : error
     }
     this.#settled.clear()
+    this.#blocked.throwIfOverdue()
     this.#missing.throwIfOverdue()
   }
 
   preCommit(offsets: readonly PartitionOffset[]): PartitionOffset[] {
-    return this.#missing.limitOffsets(offsets)
+    return this.#missing.limitOffsets(this.#blocked.limitOffsets(offsets))
   }
 
   close(partitions: readonly TopicPartition[]): void {
     this.#missing.release(partitions)
+    this.#blocked.release(partitions)
   }
 
   stop(): Promise<void> {
@@ -82,7 +118,7 @@ export class MongoSinkTask implements SinkTask {
   async #plan(records: readonly SinkRecord[]): Promise<Map<string, Target>> {
     const targets = new Map<string, Target>()
     const createId = () => ({ type: 'oid', value: new this.#driver.ObjectId().toHexString() }) as const
-    for (const record of records.filter((one) => !this.#settled.has(one))) {
+    for (const record of new Set(records.filter((one) => !this.#settled.has(one)))) {
       const nameOf = (part: 'database' | 'collection') =>
         this.#context.properties[`topic.override.${record.topic}.${part}`] || this.#settings[part] || record.topic
       const [database, collection] = [nameOf('database'), nameOf('collection')]
@@ -130,6 +166,9 @@ export class MongoSinkTask implements SinkTask {
     try {
       const { length } = this.#driver.BSON.serialize(statement)
       if (length <= DOCUMENT_BYTES_MAX) return length
+      // The server allows a command to be a little larger than its document.
+      if (statement.u instanceof Map && this.#driver.BSON.serialize(statement.u).length <= DOCUMENT_BYTES_MAX)
+        return length
     } catch (error) {
       if (!(error instanceof RangeError)) throw error
     }
@@ -137,14 +176,12 @@ export class MongoSinkTask implements SinkTask {
   }
 
   /** Sends one command, and removes the writes that it has dealt with. */
-  async #writeNext(namespace: string, { database, collection, writes }: Target): Promise<void> {
+  async #writeNext(namespace: string, target: Target): Promise<void> {
+    const { writes } = target
     const run = writes.slice(0, this.#countRun(writes))
-    const { command, change, record } = run[0]!
-    const { w = 'majority', j, wtimeout } = this.#client.writeConcern ?? {}
-    const statements = { [command === 'insert' ? 'documents' : `${command}s`]: run.map(({ statement }) => statement) }
-    const result = await this.#client
-      .db(database)
-      .command({ [command]: collection, ...statements, writeConcern: { w, j, wtimeout } }, { ignoreUndefined: true })
+    const { change, record } = run[0]!
+    if (change.kind === 'patch' && this.#blocked.queueBehind(namespace, run[0]!)) return void writes.shift()
+    const result = await this.#send(target, run)
     const failure = result.writeConcernError ?? result.writeErrors?.[0]
     const error = failure && classifyError(this.#driver, new this.#driver.MongoServerError(failure))
     if (result.writeConcernError || isTransient(error)) throw error
@@ -153,26 +190,62 @@ export class MongoSinkTask implements SinkTask {
         { collection: namespace, offset: record.originalOffset },
         'skipped a partial update of a missing or different document',
       )
+      this.#blocked.settle(namespace, run[0]!)
       this.#missing.add(namespace, keyJson.write(change.id), record)
       return void writes.shift()
     }
     for (const done of writes.splice(0, failure?.index ?? run.length)) {
       const { kind, id } = done.change
       if (done.record !== writes[0]?.record) this.#settled.add(done.record)
+      if (done.record !== writes[0]?.record) this.#blocked.settle(namespace, done)
       if (kind !== 'patch' && !this.#missing.isEmpty)
         this.#missing.settle(namespace, kind === 'truncate' ? undefined : keyJson.write(id))
     }
-    if (failure) await this.#report(writes.shift()!.record, failure.errmsg)
+    if (failure) await this.#handleRejection(namespace, target, failure)
+  }
+
+  async #handleRejection(namespace: string, target: Target, { code, errmsg }: Document): Promise<void> {
+    const write = target.writes.shift()!
+    const { record, change } = write
+    if (code === DUPLICATE_KEY && this.#settings['change.data.capture.handler'] !== '') {
+      const wasBlocked = this.#blocked.add(namespace, write, errmsg)
+      // Two documents that have swapped their values block each other until the outdated form of one is gone.
+      if (wasBlocked && change.kind === 'replace')
+        await this.#send(target, [this.#toWrite(record, { kind: 'delete', id: change.id })])
+    } else if (/shard key/i.test(errmsg) && !write.needsTransaction)
+      target.writes.unshift({ ...write, needsTransaction: true })
+    else if (RECORD_CODES.includes(code) || /shape \{_id/.test(errmsg)) {
+      await this.#report(record, errmsg)
+      this.#blocked.settle(namespace, write)
+    } else throw new ConnectError(`${namespace} rejects writes: ${errmsg}. Fix the collection, and restart the task`)
+  }
+
+  async #send({ database, collection }: Target, run: readonly Write[]): Promise<Document> {
+    const { command, needsTransaction } = run[0]!
+    const { w = 'majority', j, wtimeout } = this.#client.writeConcern ?? {}
+    const db = this.#client.db(database)
+    const body = {
+      [command]: collection,
+      [command === 'insert' ? 'documents' : `${command}s`]: run.map(({ statement }) => statement),
+    }
+    if (!needsTransaction) return db.command({ ...body, writeConcern: { w, j, wtimeout } }, { ignoreUndefined: true })
+    const write = async (session: ClientSession) => {
+      const result = await db.command(body, { session })
+      if (result.writeErrors) await session.abortTransaction()
+      return result
+    }
+    return this.#client.withSession((session) => session.withTransaction(write, { writeConcern: { w } }))
   }
 
   /** Returns how many of the first writes fit into one command. A patch goes alone, to see whether it found its document. */
   #countRun(writes: readonly Write[]): number {
     const countMax = Math.min(this.#settings['max.batch.size'] || STATEMENTS_MAX, STATEMENTS_MAX)
     let totalBytes = 0
-    const end = writes.findIndex(({ command, change, sizeBytes }, index) => {
+    const end = writes.findIndex(({ command, change, sizeBytes, needsTransaction }, index) => {
       totalBytes += sizeBytes
       return (
         index === countMax ||
+        needsTransaction ||
         command !== writes[0]!.command ||
         change.kind === 'patch' ||
         totalBytes > DOCUMENT_BYTES_MAX

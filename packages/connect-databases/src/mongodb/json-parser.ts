@@ -1,10 +1,11 @@
 import { DataError } from '@ottla/connect'
+import { replaceOutsideStrings } from '@ottla/connect/formats'
 import { InvalidJsonError, isJsonObject, type Json, JsonNumber, parseJson } from '@ottla/java-compat/json'
 import { type Bson, type BsonDocument, documentAt } from './bson.ts'
 
-/** Matches a string, or what the Java driver accepts beyond JSON: single quotes, bare names, NaN and constructors. */
+/** Matches the start of a string, or what the Java driver accepts beyond JSON: single quotes, bare names, NaN and constructors. */
 const LENIENT =
-  /"[^"\\]*(?:\\.[^"\\]*)*"|'([^'\\]*)'|(?<![\w$.])([A-Za-z_$][\w$.]*)(?=\s*:)|(NaN|-?Infinity)|(ObjectId|ISODate|NumberLong|NumberDecimal)\(["']?([\w:.+-]*)["']?\)/g
+  /"|'([^'\\]*)'|(?<![\w$.])([A-Za-z_$][\w$.]*)(?=\s*:)|(NaN|-?Infinity)|(ObjectId|ISODate|NumberLong|NumberDecimal)\(["']?([\w:.+-]*)["']?\)/g
 const CONSTRUCTORS: Readonly<Record<string, string>> = {
   ObjectId: '$oid',
   ISODate: '$date',
@@ -14,10 +15,10 @@ const CONSTRUCTORS: Readonly<Record<string, string>> = {
 
 /** Parses any style of Extended JSON. Unlike the driver's parser, it keeps the order of keys, 1.0 and 64-bit integers. */
 export function parseExtendedJson(text: string): Bson {
-  const json = text.replace(LENIENT, (token, quoted, name, special, type, argument) => {
+  const json = replaceOutsideStrings(text, LENIENT, ([, quoted, name, special, type, argument]) => {
     if (special !== undefined) return `{"$numberDouble":"${special}"}`
     if (type !== undefined) return `{"${CONSTRUCTORS[type]}":"${argument}"}`
-    return token[0] === '"' ? token : JSON.stringify(quoted ?? name)
+    return JSON.stringify(quoted ?? name)
   })
   try {
     return fromJson(parseJson(json))

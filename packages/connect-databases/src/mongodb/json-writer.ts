@@ -1,4 +1,5 @@
 /** Writes Extended JSON byte for byte as MongoDB's Java driver does, in the styles that Debezium uses. */
+import { replaceOutsideStrings } from '@ottla/connect/formats'
 import { formatDouble } from '@ottla/java-compat/numbers'
 import type { Bson, TaggedBson } from './bson.ts'
 
@@ -79,7 +80,7 @@ export const canonicalJson = new JsonStyle('canonical', ',')
 export function writeIndentedJson(value: Bson): string {
   let depth = 0
   const newLine = () => `\n${'  '.repeat(depth)}`
-  return canonicalJson.write(value).replace(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\}|\[\]|[{}[\],]/g, (token) => {
+  return replaceOutsideStrings(canonicalJson.write(value), /"|\{\}|\[\]|[{}[\],]/g, ([token]) => {
     if (token.length > 1) return token
     const isEnd = token === '}' || token === ']'
     if (token !== ',') depth += isEnd ? -1 : 1

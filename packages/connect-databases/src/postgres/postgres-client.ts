@@ -112,8 +112,10 @@ export function postgresError(cause: unknown, prefix = ''): SqlError {
   // logs and statuses.
   const more = [code === '23502' || code === '23514' ? undefined : detail, hint].filter(Boolean).join(' ')
   const parameter = /\$(\d+)/.exec(code?.startsWith('22') ? (where ?? '') : '')?.[1]
+  // This has the code of a check constraint, although the row is valid.
+  const lacksPartition = (cause as { routine?: string }).routine === 'ExecFindPartition'
   return new SqlError(`${prefix}${messageOf(cause)}${more && ` (${more})`}`, {
-    kind: severity === undefined ? 'transient' : kindOf(code ?? ''),
+    kind: severity === undefined ? 'transient' : lacksPartition ? 'other' : kindOf(code ?? ''),
     code,
     valueIndex: parameter === undefined ? undefined : Number(parameter) - 1,
   })

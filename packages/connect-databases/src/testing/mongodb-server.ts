@@ -21,11 +21,12 @@ export function findMongodb(): string | undefined {
   return process.env.OTTLA_MONGOD || findProgram('mongod', ['/opt/ottla/mongodb-8/bin'])
 }
 
-export async function startMongodb({ memberCount = 1, oplogMb = 2000 } = {}): Promise<MongodbServer> {
+export async function startMongodb({ memberCount = 1, oplogMb = 2000, role = '' } = {}): Promise<MongodbServer> {
   const file = findMongodb()
   if (file === undefined) throw new Error('MongoDB is not installed; set OTTLA_MONGOD to the path of its mongod')
   const driver = await loadDriver()
-  const flags = `--dbpath=. --bind_ip=127.0.0.1 --nounixsocket --quiet --replSet=ottla --oplogSize=${oplogMb} --wiredTigerCacheSizeGB=1 --setParameter=diagnosticDataCollectionEnabled=false`
+  const name = role || 'ottla'
+  const flags = `${role && `--${role} `}--dbpath=. --bind_ip=127.0.0.1 --nounixsocket --quiet --replSet=${name} --oplogSize=${oplogMb} --wiredTigerCacheSizeGB=1 --setParameter=diagnosticDataCollectionEnabled=false`
   const servers = Array.from({ length: memberCount }, () => new ServerProcess())
   const launch = {
     file,
@@ -36,12 +37,12 @@ export async function startMongodb({ memberCount = 1, oplogMb = 2000 } = {}): Pr
   await Promise.all(servers.map((server) => server.start(launch)))
   const hosts = servers.map(({ port }) => `127.0.0.1:${port}`)
   const first = new driver.MongoClient(`mongodb://${hosts[0]}/?directConnection=true`)
-  const replSetInitiate = { _id: 'ottla', members: hosts.map((host, _id) => ({ _id, host })) }
+  const replSetInitiate = { _id: name, members: hosts.map((host, _id) => ({ _id, host })) }
   await first
     .db('admin')
     .command({ replSetInitiate })
     .finally(() => first.close())
-  const url = `mongodb://${hosts}/?replicaSet=ottla&serverSelectionTimeoutMS=180000`
+  const url = `mongodb://${hosts}/?replicaSet=${name}&serverSelectionTimeoutMS=180000`
   const client = await driver.MongoClient.connect(url)
   await client.db('admin').command({ ping: 1 })
   return {
@@ -59,6 +60,32 @@ export async function startMongodb({ memberCount = 1, oplogMb = 2000 } = {}): Pr
       for (const server of servers) await server.remove()
     },
   }
+}
+
+/** Starts two shards and a router. The first shard is also the config server. */
+export async function startShardedMongodb() {
+  const [config, shard] = await Promise.all([startMongodb({ role: 'configsvr' }), startMongodb({ role: 'shardsvr' })])
+  const router = new ServerProcess()
+  await router.start({
+    file: findMongodb()!.replace(/d$/, 's'),
+    args: (port) => [
+      `--configdb=configsvr/127.0.0.1:${config.port}`,
+      '--bind_ip=127.0.0.1',
+      '--nounixsocket',
+      `--port=${port}`,
+    ],
+    ready: /Waiting for connections/,
+    killSignal: 'SIGKILL',
+  })
+  const url = `mongodb://127.0.0.1:${router.port}`
+  const client = await config.driver.MongoClient.connect(url)
+  await client.db('admin').command({ transitionFromDedicatedConfigServer: 1 })
+  await client.db('admin').command({ addShard: `shardsvr/127.0.0.1:${shard.port}` })
+  const stop = async () => {
+    await client.close()
+    await Promise.all([router.remove(), config.stop(), shard.stop()])
+  }
+  return { url, client, stop }
 }
 
 async function overflowOplog(client: MongoClient): Promise<void> {

@@ -295,13 +295,17 @@ describe.skipIf(isMissing('PostgreSQL'))('PostgreSQL', () => {
     expect(run.context.warnings).toMatchObject([{ signalTable: `${name}.signals` }])
   })
 
-  it('leaves out an excluded partition, and sends no truncation for a single partition', async () => {
+  it('leaves out an excluded partition, and sends a truncation only if it covers all others', async () => {
     await sql(`CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE q PARTITION OF p FOR VALUES IN (5, 7);
       CREATE TABLE public.${name} PARTITION OF p DEFAULT; INSERT INTO p VALUES (5), (6)`)
     const run = await start({ 'table.exclude.list': '.*[qt]', 'skipped.operations': 'none' })
     await run.take(1)
     await sql(`TRUNCATE t, public.${name}; INSERT INTO p VALUES (7), (8)`)
-    expect([await run.take(2), run.warned()]).toEqual(['r6 c8', 'skipped the truncation of a partition'])
+    expect(await run.take(3)).toMatch(/^r6 t\w* c8$/)
+    await sql(
+      'CREATE TABLE public.nine PARTITION OF p FOR VALUES IN (9); INSERT INTO p VALUES (9); TRUNCATE public.nine',
+    )
+    await expect(run.take(5)).rejects.toThrow('nine was truncated, which no event')
   })
 
   it('sets a replica identity only if it differs, and rejects two rules for one table', async () => {

@@ -8,12 +8,14 @@ import {
   type SourceRecordInput,
 } from '@ottla/connect'
 import type { RowValue } from '../../sql/row-struct.ts'
+import { TopicOwners } from '../../sql/topic-owners.ts'
 import type { CaptureSettings, CommonSettings } from './capture-settings.ts'
 import type { CapturedTable } from './captured-table.ts'
 import { heartbeatKeySchema, heartbeatSchema, transactionKeySchema, transactionSchema } from './envelope.ts'
 import { inHashMapOrder } from './hash-map-order.ts'
 import { Notifications } from './notifications.ts'
 import type { Row } from './struct-reader.ts'
+import type { TableId } from './table-selection.ts'
 
 /** A source record. The connector sets its offset. */
 export type ChangeEvent = SourceRecordInput & { key: RowValue | null; sourceOffset: SourcePosition | null }
@@ -56,6 +58,9 @@ export class ChangeEvents {
   readonly #settings: EventSettings
   readonly #context: ConnectorContext
   readonly #skipped: ReadonlySet<string>
+  readonly #owners = new TopicOwners(
+    "Exclude one of them, or set topic.naming.strategy to io.debezium.schema.DefaultUnicodeTopicNamingStrategy (SchemaUnicodeTopicNamingStrategy for PostgreSQL) and reset the connector's offsets",
+  )
   /** The number of events in the open transaction, in total and for each table. */
   #transaction: { total: number; readonly byTable: Map<string, number> } | undefined
   #now = { ms: 0, ns: 0n }
@@ -69,8 +74,14 @@ export class ChangeEvents {
     this.#skipped = new Set(settings['skipped.operations'])
   }
 
+  /** Throws if another table has the topic by accident. */
+  claimTopic(topic: string, table: TableId): void {
+    if (!this.#settings['topic.naming.strategy'].includes('Regex')) this.#owners.claim(topic, table)
+  }
+
   /** Returns the event for a snapshot row, or undefined if the row is skipped because it cannot be converted. */
   ofSnapshotRow<Cell>(table: CapturedTable<Cell>, row: Row<Cell>, origin: Origin): ChangeEvent | undefined {
+    this.claimTopic(table.topic, table.definition)
     try {
       const content = { op: 'r', key: table.key.read(row), before: null, after: table.rowBefore(row) }
       return this.#event(table, content, origin, NO_HEADERS)
@@ -82,6 +93,7 @@ export class ChangeEvents {
   /** Returns the events for a change: none, one, or several if it has a tombstone or changes the key. */
   ofChange<Cell>(table: CapturedTable<Cell>, change: RowChange<Cell>, origin: Origin): ChangeEvent[] {
     const { kind, before, after } = change
+    this.claimTopic(table.topic, table.definition)
     try {
       if (kind === 'u' && before !== undefined) return this.#update(table, before, after!, origin)
       if (this.#skipped.has(kind)) return []

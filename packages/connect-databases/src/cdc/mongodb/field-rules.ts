@@ -19,9 +19,17 @@ export class FieldRules {
       ...settings['field.renames'].map((entry) => entry.split(':')),
     ]
     this.#rules = entries.flatMap(([field, newName]) => {
-      const [database, collection, ...path] = field!.trim().split('.')
-      const pattern = `${database}.${collection}`.replace(/[!-/:-@[-^{-~]/g, (one) => (one === '*' ? '.*' : `\\${one}`))
-      return compiled(pattern)!.test(namespace) ? [{ path, newName: newName?.trim() }] : []
+      const parts = field!.trim().split('.')
+      // A collection's name can have dots too, so the field's path can start after any part but the first.
+      return parts.flatMap((_, start) => {
+        const pattern = parts
+          .slice(0, start)
+          .join('.')
+          .replace(/[!-/:-@[-^{-~]/g, (one) => (one === '*' ? '.*' : `\\${one}`))
+        return start >= 2 && compiled(pattern)!.test(namespace)
+          ? [{ path: parts.slice(start), newName: newName?.trim() }]
+          : []
+      })
     })
   }
 

@@ -47,6 +47,8 @@ export class MongodbTask implements SourceTask {
       deployment = new Deployment(driver, settings, context)
       const task = new MongodbTask(deployment, await context.offsetOf(deployment.events.partition))
       await deployment.client.connect()
+      // This finds collections that would share a topic before either has a record.
+      for (const name of await deployment.listCollections()) deployment.events.collectionOf(name)
       task.#offset ??= await task.#storeStart()
       if (!task.#offset.initsync) deployment.events.notifications.initial('SKIPPED')
       return task

@@ -50,6 +50,7 @@ function open(changes: object, batches: Document[][] = [], stored: SourcePositio
   })
   Object.assign(deployment, { client: { db: () => ({ aggregate }) } })
   return {
+    deployment,
     aggregate,
     reader: new StreamReader(
       deployment,
@@ -235,4 +236,36 @@ it.each<[string, Partial<DocumentChange>, string, string | undefined]>([
       .join(''),
   ).toBe(emitted)
   expect(chunks.offsetFields().incremental_snapshot_last_key).toBe(lastId && JSON.stringify([`"${lastId}"`]))
+})
+
+it('excludes a field of a collection with a dot in its name', async () => {
+  const insert = change('insert', 1, { ns: { db: 'd', coll: 'app.users' }, fullDocument: { a: 1, password: 'x' } })
+  const [event] = await open({ 'field.exclude.list': ['d.app.users.password'] }, [[insert]]).reader.read()
+  expect(valueAt(event!.value as RowValue, 'after')).toBe('{"a": 1}')
+})
+
+it('rejects two collections with one topic, until their names are escaped', async () => {
+  const read = (settings: object) =>
+    open(settings, [['订单', '用户'].map((coll) => change('insert', 1, { ns: { db: 'd', coll } }))]).reader.read()
+  await expect(read({})).rejects.toThrow('d.订单 and d.用户 would share the topic')
+  const [one, other] = await read({ 'topic.naming.strategy': 'io.debezium.schema.DefaultUnicodeTopicNamingStrategy' })
+  expect(one!.topic).not.toBe(other!.topic)
+})
+
+it.each([
+  ['insert delete', true, 'c'],
+  ['delete', true, ''],
+  ['insert delete', false, 'c d'],
+  ['update', true, 'u{"region": 1}'],
+])('corrects "%s" around a changed shard key if the document exists: %s', async (operations, exists, expected) => {
+  const changes = operations
+    .split(' ')
+    .map((type, region) => change(type, 1, { documentKey: { region, _id: 1 }, lsid: { id: 1 }, txnNumber: 1n }))
+  const { reader, deployment } = open({ 'tombstones.on.delete': false }, [changes])
+  Object.assign(deployment, {
+    startSession: async () => ({ endSession: async () => {} }),
+    find: () => ({ toArray: async () => (exists ? [encode({ region: 1 })] : []) }),
+  })
+  const values = (await reader.read()).map(({ value }) => value as RowValue)
+  expect(values.map(({ op, after }) => `${op}${after ?? ''}`).join(' ')).toBe(expected)
 })

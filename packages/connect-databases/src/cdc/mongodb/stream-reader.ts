@@ -10,6 +10,7 @@ import { encodeToken, openChangeStream } from './change-stream.ts'
 import type { Deployment } from './deployment.ts'
 import { DocumentChunks } from './document-chunks.ts'
 import type { DocumentChange } from './document-events.ts'
+import { ShardMoves } from './shard-moves.ts'
 
 const OPERATIONS: ReadonlyMap<unknown, string> = new Map(
   Object.entries({ insert: 'c', update: 'u', replace: 'u', delete: 'd' }),
@@ -20,6 +21,7 @@ export class StreamReader {
   readonly signals: SignalHandler
   readonly #deployment: Deployment
   readonly #chunks: DocumentChunks
+  readonly #moves: ShardMoves
   #cursor: BatchCursor | undefined
   #position: SourcePosition
   #transactionId: string | undefined
@@ -34,6 +36,7 @@ export class StreamReader {
     const listTables = () => deployment.listCollections()
     this.#deployment = deployment
     this.#position = { sec, ord, ...(resume_token ? { resume_token } : {}) }
+    this.#moves = new ShardMoves(deployment)
     this.#chunks = new DocumentChunks(deployment, stored)
     this.signals = new SignalHandler({ settings, context, channels, stored, listTables }, this.#chunks)
   }
@@ -60,7 +63,10 @@ export class StreamReader {
         continue
       }
       const previous = this.offset
-      const { change, seconds } = parseChange(entry, op)
+      const { change: logged, seconds } = parseChange(entry, op)
+      const corrected = this.#moves.correct(collection.namespace, entry, logged)
+      const change = corrected instanceof Promise ? await corrected : corrected
+      if (change === undefined) continue
       const start = events.length
       this.#followTransaction(change, events)
       if (collection.namespace === settings['signal.data.collection']) await this.#receiveSignal(change, events)

@@ -1,4 +1,4 @@
-import { ConnectError, int64, type SourcePosition } from '@ottla/connect'
+import { ConnectError, DataError, int64, type SourcePosition } from '@ottla/connect'
 import { explainFailure } from '../../sql/sql-error.ts'
 import type { CapturedTable } from '../events/captured-table.ts'
 import { type ChangeEvent, type Origin, type RowChange, withOldCells } from '../events/change-events.ts'
@@ -9,7 +9,7 @@ import type { CdcOffset, PartialTransaction } from './cdc-offset.ts'
 import { CurrentRows } from './current-rows.ts'
 import { DeferredKeys, type OldKeyState } from './deferred-keys.ts'
 import type { LoggedChange, Message, Relation } from './pgoutput.ts'
-import { captureFilter, findCapturedAncestor } from './publication.ts'
+import { captureFilter, findCapturedAncestor, publishedTables } from './publication.ts'
 import type { ReplicationStream } from './replication-stream.ts'
 import { Reselector } from './reselect.ts'
 import type { Session } from './session.ts'
@@ -126,8 +126,7 @@ export class ChangeReader {
       case 'm':
         return this.#addMessage(message, events)
       case 't':
-        for (const oid of message.oids) this.#addTruncation(oid, message.lsn, events)
-        return
+        return this.#addTruncations(message.oids, message.lsn, events)
       default: {
         const logged = this.#tableOf(message.oid)
         if (logged === null) return
@@ -182,15 +181,27 @@ export class ChangeReader {
       events.push({ ...event, sourceOffset: this.#offsetAt(message.lsn) })
   }
 
-  #addTruncation(oid: number, lsn: bigint, events: ChangeEvent[]): void {
-    const logged = this.#tableOf(oid)
-    if (logged === null) return
-    const { table, relation, isPartition } = logged
-    this.signals.observe(table)
-    // A truncate event would tell consumers that the other partitions are empty too.
-    if (isPartition)
-      this.#session.context.logger.warn({ partition: nameOfTable(relation) }, 'skipped the truncation of a partition')
-    else this.#emit(this.#session.events.ofTruncation(table, this.#originOf(table, lsn)), lsn, events)
+  async #addTruncations(oids: readonly number[], lsn: bigint, events: ChangeEvent[]): Promise<void> {
+    const { client, settings, events: builder } = this.#session
+    const truncated = new Map(
+      oids.flatMap((oid) => this.#tableOf(oid) ?? []).map((logged) => [logged.table.name, logged]),
+    )
+    for (const { table, relation, isPartition } of truncated.values()) {
+      this.signals.observe(table)
+      const partitionOids =
+        isPartition && !settings['skipped.operations'].includes('t')
+          ? (await publishedTables(client, settings)).find((one) => nameOfTable(one) === table.name)?.partitionOids
+          : []
+      // A truncate event tells consumers that all partitions are empty.
+      if (partitionOids?.every((oid) => oids.includes(oid)))
+        this.#emit(builder.ofTruncation(table, this.#originOf(table, lsn)), lsn, events)
+      else
+        builder.skipOrFail(
+          new DataError(
+            `the partition ${nameOfTable(relation)} was truncated, which no event of ${table.name} can express. Set skipped.operations=t to continue, and delete its rows from the copies, or copy the table again with a new connector and topic.prefix`,
+          ),
+        )
+    }
   }
 
   async #addSignal(logged: LoggedTable, change: LoggedChange, events: ChangeEvent[]): Promise<void> {

@@ -105,6 +105,12 @@ export async function warnOfUnpublishedTables(
   const { 'publication.name': publication, 'signal.data.collection': signalTable } = settings
   const published = await publishedTables(client, settings)
   if (published.length === 0) logger.warn({ publication }, 'the publication has no table that the settings capture')
+  const roots = published.filter(({ isPartitioned, partitionOids }) => isPartitioned && partitionOids === undefined)
+  if (roots.length > 0 && !settings['skipped.operations'].includes('t'))
+    logger.warn(
+      { publication, tables: roots.map(nameOfTable) },
+      'with publish_via_partition_root, PostgreSQL does not report the truncation of a partition, so copies keep its rows',
+    )
   if (signalTable !== '' && !published.some((table) => isSignalTable(settings, table)))
     logger.warn(
       { publication, signalTable },

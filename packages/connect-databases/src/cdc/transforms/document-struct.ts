@@ -2,7 +2,7 @@ import { type ConnectSchema, type ConnectValue, DataError, dateOf, int64, schema
 import { type Bson, type BsonDocument, isTagged, type TaggedBson } from '../../mongodb/bson.ts'
 import { WHOLE_DOCUMENT } from '../../sql/field-kind.ts'
 import { type AdjustmentMode, adjustFieldName } from '../events/names.ts'
-import { fieldSchemaOf, valueAt } from './change-record.ts'
+import { valueAt } from './change-record.ts'
 import { SchemaCache } from './schema-cache.ts'
 
 export interface Converted {
@@ -62,8 +62,7 @@ export class DocumentConverter {
         name,
       })
     const items = value.map((item) => this.#convert(item, name))
-    const schema = items.reduce((all, item) => widen(all, item, name), items[0]?.schema ?? STRING)
-    return { schema: schemas.array(schema, optional), value: items.map((item) => item.value) }
+    return { schema: schemas.array(unite(items, name), optional), value: items.map((item) => item.value) }
   }
 }
 
@@ -83,23 +82,32 @@ function toStruct(fields: readonly ConvertedField[], options: { name?: string; o
   }
 }
 
-/** Adds an element's new fields to the schema of an array's elements. The first occurrence of a field decides its type. */
-function widen(all: ConnectSchema, item: Converted, name: string): ConnectSchema {
-  const added = item.schema.fields?.filter((field) => fieldSchemaOf(all, field.name) === undefined) ?? []
-  const wider = added.length === 0 ? all : { ...item.schema, fields: [...all.fields!, ...added] }
-  if (fits(wider, item)) return wider
-  throw new DataError(`the elements of the array ${name} have conflicting types; set array.encoding=document`)
-}
-
-function fits(target: ConnectSchema | undefined, { schema, value }: Converted): boolean {
-  if (value === null || value === undefined) return true
-  if (target?.type !== schema.type) return false
-  if (Array.isArray(value))
-    return value.every((item) => fits(target.valueSchema!, { schema: schema.valueSchema!, value: item }))
-  if (schema.type !== 'struct') return target.name === schema.name
-  return schema.fields!.every((field) =>
-    fits(fieldSchemaOf(target, field.name), { schema: field.schema, value: valueAt(value, field.name) }),
-  )
+/** Returns a schema that holds all values exactly. Nulls and empty arrays fit any type. */
+function unite(all: readonly Converted[], name: string): ConnectSchema {
+  const items = all.filter(({ value }) => value !== null)
+  const schema = items[0]?.schema ?? STRING
+  const types = new Set(items.map((item) => (item.schema === TIMESTAMP ? 'date' : item.schema.type)))
+  if (types.size > 1) {
+    const areNumbers = [...types].every((type) => /^(int|float)/.test(type))
+    if (areNumbers && !types.has('float64')) return schemas.int64(optional)
+    if (areNumbers && items.every(({ value }) => typeof value === 'number')) return schemas.float64(optional)
+    throw new DataError(`the elements of the array ${name} have conflicting types; set array.encoding=document`)
+  }
+  if (schema.type === 'array') {
+    const elements = items.flatMap((item) =>
+      (item.value as ConnectValue[]).map((value) => ({ schema: item.schema.valueSchema!, value })),
+    )
+    return schemas.array(unite(elements, name), optional)
+  }
+  if (schema.type !== 'struct') return schema
+  const byName = new Map<string, Converted[]>()
+  for (const item of items)
+    for (const field of item.schema.fields!) {
+      const converted = { schema: field.schema, value: valueAt(item.value, field.name) }
+      if (!byName.get(field.name)?.push(converted)) byName.set(field.name, [converted])
+    }
+  const fields = Array.from(byName, ([field, values]) => ({ name: field, schema: unite(values, name) }))
+  return { ...(items.find((item) => item.schema.name !== undefined)?.schema ?? schema), fields }
 }
 
 function convertTagged(tagged: TaggedBson, name: string): Converted {

@@ -2,8 +2,9 @@
 
 import { isUtf8 } from 'node:buffer'
 import { type ConnectSchema, type ConnectValue, DataError, Decimal } from '@ottla/connect'
-import { JsonWriter } from '@ottla/connect/formats'
+import { fitsFloat, JsonWriter } from '@ottla/connect/formats'
 import { bigintFromBytes } from '@ottla/java-compat/decimal'
+import { formatFloat } from '@ottla/java-compat/numbers'
 import { formatArray } from '../../postgres/postgres-text.ts'
 import type { ColumnType, Dialect, SqlValue } from '../../sql/database.ts'
 import { kindOfField } from '../../sql/field-kind.ts'
@@ -30,6 +31,34 @@ const infinities: ReadonlyMap<ConnectValue, string> = new Map([
 const json = new JsonWriter({ writesNumericDecimals: true, replacesNull: 'required' })
 
 export function columnWriter(schema: ConnectSchema, target: WriterTarget): ColumnWriter {
+  const write = plainWriter(schema, target)
+  const fits = roundingCheck(kindOfField(schema), target)
+  if (fits === undefined) return write
+  return (value) => {
+    const written = write(value)
+    const number = typeof written === 'string' ? Decimal.parse(written) : written
+    if (!number || number instanceof Uint8Array || fits(number)) return written
+    throw new DataError(
+      `${shown(written)} would be rounded in a column of type ${target.column.kind}; alter the column`,
+    )
+  }
+}
+
+/** Returns a test for the numbers that a column of another type keeps. Databases round the others without an error. */
+function roundingCheck(field: ColumnType['kind'] | undefined, { dialect, column: { kind, scale } }: WriterTarget) {
+  type Exact = number | bigint | Decimal
+  if (field === kind) return undefined
+  if (kind === 'float32' || kind === 'float64')
+    return (number: Exact) => fitsFloat(number, kind === 'float32' ? 32 : 64)
+  const digits = kind.startsWith('int') ? 0 : kind === 'decimal' ? scale : undefined
+  if (digits === undefined || dialect.name === 'SQLite' || !/^(string|float)/.test(field ?? '')) return undefined
+  return (number: Exact) => {
+    const decimal = Decimal.parse(field === 'float32' ? formatFloat(Number(number)) : String(number))
+    return decimal === undefined || (Math.abs(decimal.scale) <= SCALE_MAX && decimal.withScale(digits) !== undefined)
+  }
+}
+
+function plainWriter(schema: ConnectSchema, target: WriterTarget): ColumnWriter {
   const logical = debeziumTimeWriter(schema, target) ?? debeziumDataWriter(schema, target)
   if (logical !== undefined) return logical
   const kind = kindOfField(schema)

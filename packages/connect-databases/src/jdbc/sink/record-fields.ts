@@ -1,4 +1,11 @@
-import { type ConnectSchema, type ConnectValue, DataError, type SinkRecord, schemas } from '@ottla/connect'
+import {
+  type ConnectSchema,
+  type ConnectValue,
+  DataError,
+  type SinkRecord,
+  schemas,
+  uniqueTopicOf,
+} from '@ottla/connect'
 import { kindOfField } from '../../sql/field-kind.ts'
 import type { SinkSettings } from './sink-settings.ts'
 
@@ -30,11 +37,20 @@ export function fieldsOf(record: SinkRecord, settings: SinkSettings): RecordFiel
     throw new DataError(`the value is of type ${valueSchema.type}, but it has to be a struct`)
   const keys = keyFields(record, settings)
   const wanted = settings['fields.whitelist']
+  const hasDocumentKey = settings['pk.mode'] === 'record_key' && isUnwrappedDocument(record)
   const others = structFields(valueSchema, 'value')
-    .filter(({ name }) => !keys.some((key) => key.name === name))
     .filter(({ name }) => wanted.length === 0 || wanted.includes(name))
+    .map((field) => (hasDocumentKey && field.name === 'id' ? { ...field, name: 'id_' } : field))
+    .filter(({ name }) => !keys.some((key) => key.name === name))
   if (keys.length + others.length === 0) throw new DataError('the value has no field to write; check fields.whitelist')
   return [...keys, ...others]
+}
+
+/** ExtractNewDocumentState puts a document's `_id` into the key as `id`, which is unrelated to a field of that name. */
+function isUnwrappedDocument({ keySchema, valueSchema }: SinkRecord): boolean {
+  const [id, other] = keySchema?.fields ?? []
+  if (id?.name !== 'id' || !id.schema.optional || other !== undefined) return false
+  return valueSchema!.fields!.some(({ name }) => name === '_id' || name.startsWith('_id_'))
 }
 
 function keyFields(record: SinkRecord, { 'pk.mode': mode, 'pk.fields': names }: SinkSettings): RecordField[] {
@@ -44,7 +60,7 @@ function keyFields(record: SinkRecord, { 'pk.mode': mode, 'pk.fields': names }: 
     case 'kafka': {
       const [topic, partition, offset] = names.length === 0 ? KAFKA_COLUMNS : names
       return [
-        { name: topic!, schema: schemas.string(), isKey: true, read: (one) => one.topic },
+        { name: topic!, schema: schemas.string(), isKey: true, read: (one) => uniqueTopicOf(one, one.topic) },
         { name: partition!, schema: schemas.int32(), isKey: true, read: (one) => one.partition },
         { name: offset!, schema: schemas.int64(), isKey: true, read: (one) => one.offset },
       ]

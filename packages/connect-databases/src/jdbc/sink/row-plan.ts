@@ -1,4 +1,5 @@
 import {
+  ConnectError,
   type ConnectSchema,
   type ConnectValue,
   DataError,
@@ -49,6 +50,9 @@ export interface RowPlan {
   /** Converts a record to a row. Throws a DataError that names the column at fault. */
   rowOf(record: SinkRecord): SqlRow
 }
+
+/** The table has to change. Valid records would fail too, so none is skipped. */
+export class TableMismatchError extends ConnectError {}
 
 type CellReader = (record: SinkRecord) => SqlValue
 
@@ -209,7 +213,7 @@ export class RowPlanner {
         return { columns: columns as Column[], others: existing?.filter((one) => !columns.includes(one)) ?? [] }
       const sql = existing === undefined ? this.#createTable(table, fields) : this.#addColumn(table, missing)
       if (failures.has(sql)) throw failures.get(sql)
-      failures.set(sql, new DataError(`the column ${missing[0]!.name} is still missing after: ${sql}`))
+      failures.set(sql, new TableMismatchError(`the column ${missing[0]!.name} is still missing after: ${sql}`))
       await connection.write([{ sql }]).catch((error: unknown) => {
         if (isTransient(error)) throw error
         failures.set(sql, new SqlError(`${(error as Error).message}, in: ${sql}`, { kind: 'other' }))
@@ -235,7 +239,7 @@ export class RowPlanner {
 
   #createTable(table: TableName, fields: readonly RecordField[]): string {
     if (!this.#settings['auto.create'])
-      throw new DataError(`the table ${qualifiedName(table)} does not exist, and auto.create is false`)
+      throw new TableMismatchError(`the table ${qualifiedName(table)} does not exist, and auto.create is false`)
     const parts = fields.map((field) => this.#definition(field, field.isKey || !field.schema.optional))
     const keys = fields.filter(({ isKey }) => isKey).map(({ name }) => this.#quoted(name))
     if (keys.length > 0) parts.push(`PRIMARY KEY (${keys.join(', ')})`)
@@ -249,8 +253,8 @@ export class RowPlanner {
   #addColumn(table: TableName, missing: readonly RecordField[]): string {
     const problem = `the table has no column for ${missing.map(({ name }) => name).join(', ')}`
     if (missing.some(({ isKey }) => isKey))
-      throw new DataError(`${problem}, and a column of the primary key cannot be added`)
-    if (!this.#settings['auto.evolve']) throw new DataError(`${problem}, and auto.evolve is false`)
+      throw new TableMismatchError(`${problem}, and a column of the primary key cannot be added`)
+    if (!this.#settings['auto.evolve']) throw new TableMismatchError(`${problem}, and auto.evolve is false`)
     return `ALTER TABLE ${quoteTable(this.#database.dialect, table)} ADD ${this.#definition(missing[0]!, false)}`
   }
 

@@ -40,7 +40,12 @@ function start(changes: object, columns?: Column[]) {
       onNoRows?.()
     }
   })
-  const connection = { write, describe: vi.fn(async () => columns), close: vi.fn(), planNullableColumns: vi.fn() }
+  const connection = {
+    write,
+    describe: vi.fn(async () => columns),
+    close: vi.fn(),
+    planNullableColumns: vi.fn(async () => new Map()),
+  }
   const connect = vi.spyOn(mysql, 'connect').mockResolvedValue(connection as unknown as Connection)
   onTestFinished(() => connect.mockRestore())
   const context = { ...sinkContext(), ...testContext(), timeout: vi.fn() }

@@ -14,7 +14,7 @@ import { type Column, qualifiedName, type SqlValue } from '../../sql/database.ts
 import { MissingRows } from '../../sql/missing-rows.ts'
 import { SqlError } from '../../sql/sql-error.ts'
 import { JdbcDatabase } from '../jdbc-database.ts'
-import { type RowPlan, RowPlanner } from './row-plan.ts'
+import { type RowPlan, RowPlanner, TableMismatchError } from './row-plan.ts'
 import type { SinkSettings } from './sink-settings.ts'
 import type { SinkVariant } from './sink-variant.ts'
 import { columnOfValue, keyOf, type PlannedRow, statementsOf } from './statements.ts'
@@ -36,6 +36,8 @@ const MISSING_VALUE = /^(23502|ER_NO_DEFAULT_FOR_FIELD|SQLITE_CONSTRAINT_NOTNULL
  * the rejected one.
  */
 export class JdbcSinkTask implements SinkTask {
+  readonly needsKeyOrder: boolean
+  readonly identifiesByOffset: boolean
   readonly #settings: SinkSettings
   readonly #context: SinkContext
   readonly #database: JdbcDatabase
@@ -53,6 +55,9 @@ export class JdbcSinkTask implements SinkTask {
   #isFresh = true
 
   constructor(settings: SinkSettings, context: SinkContext, variant: SinkVariant = {}) {
+    this.identifiesByOffset = settings['pk.mode'] === 'kafka'
+    this.needsKeyOrder =
+      !this.identifiesByOffset && (settings['insert.mode'] !== 'insert' || settings['delete.enabled'])
     this.#variant = variant
     this.#settings = settings
     this.#context = context
@@ -134,6 +139,7 @@ export class JdbcSinkTask implements SinkTask {
         }
         last.rows.push({ record, plan, values })
       } catch (error) {
+        if (error instanceof TableMismatchError) throw new ConnectError(describeFailure(record, plan, error.message))
         if (!(error instanceof DataError)) throw error
         // A `RowPlan` that was cached before this `put` may be stale, because the column may have been widened since
         // then. Throw a SqlError, so that the batch is retried with a new plan.
@@ -192,11 +198,21 @@ export class JdbcSinkTask implements SinkTask {
       if (!(error instanceof SqlError) || !this.#isFaultOfRow(error)) throw error
       const lacksColumn = rows.length === 1 && MISSING_VALUE.test(error.code ?? '')
       if (lacksColumn && (await this.#planner.allowMissingColumns(rows[0]!.plan))) return this.#write(rows, isPart)
+      // A required column for which the records have no field rejects all of them.
+      if (lacksColumn && !(await this.#hasRequiredColumns(rows[0]!.plan)))
+        throw new ConnectError(
+          describeFailure(rows[0]!.record, rows[0]!.plan, `${error.message}. Give the column a default`),
+        )
       if (rows.length === 1) return this.#report(rows[0]!.record, rows[0]!.plan, await this.#explain(error, rows[0]!))
       const half = rows.length >> 1
       await this.#write(rows.slice(0, half), true)
       await this.#write(rows.slice(half), true)
     }
+  }
+
+  async #hasRequiredColumns({ table, columns }: RowPlan): Promise<boolean> {
+    const required = await (await this.#database.connection()).planNullableColumns(table)
+    return [...required.keys()].every((name) => columns.some((column) => column.name === name))
   }
 
   #trackMissingRows(rows: readonly PlannedRow[], missing: ReadonlySet<PlannedRow>): void {
@@ -239,13 +255,16 @@ export class JdbcSinkTask implements SinkTask {
    * would be lost silently.
    */
   async #report(record: SinkRecord, plan: RowPlan | undefined, problem: string): Promise<void> {
-    const place = `${record.originalTopic}-${record.originalPartition}, offset ${record.originalOffset}`
-    const target = plan === undefined ? '' : ` to ${qualifiedName(plan.table)}`
-    const error = new DataError(`the record at ${place} cannot be written${target}: ${problem}`)
+    const error = new DataError(describeFailure(record, plan, problem))
     if (!this.#context.canReportErrors) throw error
     await this.#context.reportError(record, error)
     this.#settled.add(record)
   }
+}
+
+function describeFailure(record: SinkRecord, plan: RowPlan | undefined, problem: string): string {
+  const place = `${record.originalTopic}-${record.originalPartition}, offset ${record.originalOffset}`
+  return `the record at ${place} cannot be written${plan ? ` to ${qualifiedName(plan.table)}` : ''}: ${problem}`
 }
 
 function exceeds(value: SqlValue, { kind, precision, scale = 0 }: Column): boolean {

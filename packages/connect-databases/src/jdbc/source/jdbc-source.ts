@@ -1,5 +1,6 @@
 import { ConfigError, ConnectError, defineSource } from '@ottla/connect'
 import { throwIfProblems } from '../../sql/settings.ts'
+import { TopicOwners, toTopicPart } from '../../sql/topic-owners.ts'
 import { JDBC_VERSION, JdbcDatabase, reportUnusedParameters } from '../jdbc-database.ts'
 import { sourceOriginal, sourceProblems, sourceSettings } from './source-settings.ts'
 import { JdbcSourceTask } from './source-task.ts'
@@ -21,6 +22,8 @@ export const jdbcSource = defineSource({
     // The worker shows this error in the connector's status and retries.
     if (tables.length === 0)
       throw new ConfigError('no table matches the settings; check the lists of tables, table.types and the letter case')
+    const owners = new TopicOwners('Read one of them with another connector and topic.prefix')
+    for (const table of tables) owners.claim(settings['topic.prefix'] + toTopicPart(table.name), table)
     const count = Math.min(tasksMax, tables.length)
     return Array.from({ length: count }, (_, task) => ({
       tables: formatTables(tables.filter((_table, index) => index % count === task)),

@@ -53,6 +53,7 @@ it.each<[object, SourcePosition | null, string | RegExp]>([
   [{ 'incrementing.column.name': 'x' }, null, /no column x; it has id, n/],
   [{ 'incrementing.column.name': 'maybe' }, null, /allows null in maybe/],
   [{ ...timed, 'timestamp.delay.interval.ms': 1000 }, null, "at < '09:00:09.000' ORDER BY at"],
+  [{ ...timed, 'timestamp.delay.interval.ms': 200 }, null, "at < '09:00:09.000' ORDER BY at"],
   [{ ...timed, 'timestamp.initial': -1 }, null, "at < '09:00:10.000' AND at > '09:00:10.000' ORDER BY at"],
   [{ ...timed, 'timestamp.initial': 0 }, null, "at < '09:00:10.000' AND at > '09:00:00.000' ORDER BY at"],
   [

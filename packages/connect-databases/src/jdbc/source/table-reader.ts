@@ -11,6 +11,7 @@ import {
 } from '../../sql/database.ts'
 import { optional, RowStruct } from '../../sql/row-struct.ts'
 import { shown } from '../../sql/sql-time.ts'
+import { toTopicPart } from '../../sql/topic-owners.ts'
 import { columnReader, type ReaderOptions } from './column-reader.ts'
 import { type Offset, parseOffset, Watermark } from './watermark.ts'
 
@@ -42,7 +43,7 @@ export class TableReader {
   constructor(table: TableName | undefined, options: ReaderOptions) {
     this.table = table
     this.#options = options
-    this.#topic = options.settings['topic.prefix'] + (table?.name.replace(/[^\w.-]/g, '_') ?? '')
+    this.#topic = options.settings['topic.prefix'] + toTopicPart(table?.name ?? '')
     this.#partition = table === undefined ? { query: 'query' } : { protocol: '1', table: qualifiedName(table) }
   }
 
@@ -148,7 +149,9 @@ export class TableReader {
     const nowMs = await connection.nowMs()
     const initial = settings['timestamp.initial']
     if (initial !== undefined) this.#offset ??= { timestamp: initial === -1 ? nowMs : initial }
-    return this.#watermark.select(from, this.#offset ?? {}, nowMs - settings['timestamp.delay.interval.ms'])
+    // More rows can still get the current second. Even a column with fractions may be filled with whole seconds.
+    const untilMs = Math.floor((nowMs - settings['timestamp.delay.interval.ms']) / 1000) * 1000
+    return this.#watermark.select(from, this.#offset ?? {}, untilMs)
   }
 
   #structOf(columns: readonly Column[]): RowStruct {

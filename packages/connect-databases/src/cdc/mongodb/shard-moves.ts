@@ -1,0 +1,52 @@
+import { type Bson, type BsonDocument, documentAt, readBson } from '../../mongodb/bson.ts'
+import { canonicalJson } from '../../mongodb/json-writer.ts'
+import type { Deployment } from './deployment.ts'
+import type { DocumentChange } from './document-events.ts'
+
+/** Corrects the changes of a document whose shard key was updated. */
+export class ShardMoves {
+  readonly #deployment: Deployment
+  /** The documents that transactions have inserted at the current cluster time. */
+  readonly #inserted = new Set<string>()
+  #time: string | undefined
+  /** The stream may have resumed after some inserts of this time. */
+  #firstTime: string | undefined
+
+  constructor(deployment: Deployment) {
+    this.#deployment = deployment
+  }
+
+  /** Returns undefined for a change that must be left out, and a promise only if it needs the collection. */
+  correct(
+    namespace: string,
+    entry: BsonDocument,
+    change: DocumentChange,
+  ): DocumentChange | Promise<DocumentChange | undefined> {
+    if (documentAt(entry, 'documentKey')!.size === 1) return change
+    const { 'capture.mode': mode, 'capture.mode.full.update.type': type } = this.#deployment.settings
+    const time = canonicalJson.write(entry.get('clusterTime')!)
+    if (time !== this.#time) this.#inserted.clear()
+    this.#time = time
+    this.#firstTime ??= time
+    // The server looks a document up by its former shard key, and finds nothing.
+    if (change.op === 'u' && change.after === undefined && mode.includes('update_full') && type === 'lookup')
+      return this.#find(namespace, change.id).then((after) => ({ ...change, after }))
+    if (change.transactionId === undefined) return change
+    const key = `${namespace} ${canonicalJson.write(change.id)}`
+    if (change.op === 'c') this.#inserted.add(key)
+    // A move between shards is a delete and an insert at one time, which arrive in either order.
+    if (change.op !== 'd' || !(this.#inserted.has(key) || time === this.#firstTime)) return change
+    return this.#find(namespace, change.id).then((current) => (current === undefined ? change : undefined))
+  }
+
+  async #find(namespace: string, id: Bson): Promise<BsonDocument | undefined> {
+    const session = await this.#deployment.startSession()
+    try {
+      const filter = `{"_id": {"$eq": ${canonicalJson.write(id)}}}`
+      const [bytes] = await this.#deployment.find(namespace, [filter], { session, limit: 1 }).toArray()
+      return bytes && readBson(bytes)
+    } finally {
+      await session.endSession()
+    }
+  }
+}
