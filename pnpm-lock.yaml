@@ -2108,6 +2108,9 @@ importers:
 
   packages/tables:
     dependencies:
+      '@aws-sdk/client-s3':
+        specifier: 'catalog:'
+        version: 3.1194.0
       '@ottla/client':
         specifier: workspace:*
         version: link:../client

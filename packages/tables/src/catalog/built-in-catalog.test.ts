@@ -77,7 +77,7 @@ test('does not confirm the commit of a writer that stalled until its version was
   await expect(append(catalog, 99)).rejects.toThrow('is unknown: many other commits have overtaken it')
   expect(await listIds(catalog)).not.toContain(99)
   const { metadata, metadataLocation } = (await catalog.loadTable(orders))!
-  expect([...files.objects.keys()].slice(1)).toEqual([
+  expect([...files.objects.keys()].filter((key) => key.includes('/_catalog/shop/'))).toEqual([
     ...metadata['metadata-log']!.map((entry) => entry['metadata-file']),
     metadataLocation,
   ])
@@ -153,4 +153,15 @@ test('names a damaged metadata file instead of using an older one', async () => 
   const { files, catalog } = await setUp()
   await files.put((await append(catalog, 1)).metadataLocation, Buffer.from('{"for'))
   await expect(catalog.loadTable(orders)).rejects.toThrow('v2.metadata.json is damaged')
+})
+
+test("keeps the newest metadata in the table's directory, also after a writer that makes no copies", async () => {
+  const { files, catalog } = await setUp()
+  for (let id = 1; id < 15; id += 1) await append(catalog, id)
+  const loaded = await append(catalog, 15)
+  const copy = `${loaded.metadata.location}/metadata/v16.metadata.json`
+  expect([...files.objects.keys()].filter((key) => key.startsWith(loaded.metadata.location))).toHaveLength(10)
+  await files.delete(copy)
+  expect(await catalog.publish(loaded)).toBe(copy)
+  expect(await files.get(copy)).toEqual(await files.get(loaded.metadataLocation))
 })

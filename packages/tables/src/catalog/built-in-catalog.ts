@@ -75,6 +75,29 @@ export class BuiltInCatalog implements Catalog {
     return { metadata, metadataLocation: await this.#write(name, number + 1, metadata) }
   }
 
+  /**
+   * Copies a table's metadata into its own directory, where ClickHouse and readers without a catalog look for it, and
+   * returns the location for readers. The copy decides nothing, so it may be missing after a crash or an older writer.
+   */
+  async publish({ metadata, metadataLocation }: LoadedTable): Promise<string> {
+    const { files, signal, platform } = this.#options
+    const number = Number(VERSION_FILE.exec(metadataLocation)![1])
+    const prefix = `${metadata.location}/metadata/v`
+    const location = `${prefix}${number}.metadata.json`
+    try {
+      const keys: string[] = []
+      for await (const { key } of files.list(prefix, signal)) keys.push(key)
+      if (keys.includes(location)) return location
+      await files.create(location, Buffer.from(stringifyExactJson(metadata)), signal)
+      for (const key of keys)
+        if (Number.parseInt(key.slice(prefix.length), 10) <= number - VERSIONS_KEPT) await files.delete(key, signal)
+      return location
+    } catch (error) {
+      platform.logger.warn({ error, location }, "could not copy a table's metadata into its directory")
+      return metadataLocation
+    }
+  }
+
   /** Drops a table and deletes its files. If that is interrupted, another call deletes the rest. */
   async purgeTable(name: TableName): Promise<void> {
     const { files, signal } = this.#options
@@ -125,6 +148,7 @@ export class BuiltInCatalog implements Catalog {
         (await files.create(location, bytes, signal)) || bytes.equals(await files.get(location, undefined, signal))
       if (isOwn) {
         await this.#confirm(name, number)
+        if (metadata !== null) await this.publish({ metadata, metadataLocation: location })
         return location
       }
     } catch (cause) {

@@ -93,3 +93,26 @@ test('asks for the configuration again after an outage', async () => {
   await expect(catalog.loadTable(name)).rejects.toThrow('status 503')
   expect(await catalog.loadTable(name)).toBeUndefined()
 })
+
+test('sends its headers with a token request', async () => {
+  const { catalog, requests } = await serve({ credential: 'a:b', 'header.X-Realm': 'r' }, token('t'), CONFIG, TABLE)
+  await catalog.loadTable(name)
+  expect(requests[0]).toMatch(/^\/api\/v1\/oauth\/tokens r grant_type/)
+})
+
+test("renews a table's credentials before they expire, and uses them for no other table", async () => {
+  const vended = (key: string, expiresAtMs: number): Response => {
+    const config = { 's3.access-key-id': key, 's3.session-token-expires-at-ms': String(expiresAtMs) }
+    const table = {
+      metadata: { location: 's3://lake/t' },
+      config: { 'client.region': 'eu-west-1', 's3.access-key-id': 'other' },
+    }
+    return [200, JSON.stringify({ ...table, 'storage-credentials': [{ prefix: 's3', config }] })]
+  }
+  const { catalog } = await serve({}, CONFIG, vended('old', 1), vended('new', 2 ** 50))
+  await catalog.loadTable(name)
+  const access = await catalog.findAccess('s3://lake/t/data/a')
+  expect(access!.properties).toEqual({ 'client.region': 'eu-west-1', 's3.access-key-id': 'new' })
+  expect(await catalog.findAccess('s3://lake/t/data/b')).toBe(access)
+  expect(await catalog.findAccess('s3://lake/t2/data/a')).toBeUndefined()
+})

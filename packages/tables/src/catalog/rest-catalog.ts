@@ -2,8 +2,10 @@ import { parseExactJson, stringifyExactJson } from '@ottla/java-compat/json'
 import { messageOf, type Platform, shorten, TransientError } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { endpointTokens, readResponseText } from '@ottla/security'
-import type { StringMap, TableMetadata } from '../format/metadata.ts'
+import type { StoreAccess } from '../files/store-files.ts'
+import type { StringMap } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
+import { createSigner, type SignRequest, usesSigV4 } from './aws-signer.ts'
 import {
   type Catalog,
   ConflictError,
@@ -12,13 +14,15 @@ import {
   type TableCommit,
   type TableName,
 } from './catalog.ts'
+import { type AccessResponse, TableAccess } from './table-access.ts'
 
 interface CatalogResponse {
   readonly request: string
   readonly status: number
-  readonly body: {
+  readonly body: AccessResponse & {
     readonly error?: { readonly message?: string }
-    readonly metadata?: TableMetadata
+    /** AWS reports a rejected signature here. */
+    readonly message?: string
     readonly 'metadata-location'?: string
     readonly defaults?: StringMap
     readonly overrides?: StringMap
@@ -37,6 +41,8 @@ export class RestCatalog implements Catalog {
   readonly #platform: Pick<Platform, 'clock' | 'logger'>
   readonly #signal: AbortSignal | undefined
   readonly #base: string
+  readonly #access: TableAccess
+  #signer: Promise<SignRequest> | undefined
   #tokens: (() => Promise<string>) | undefined
 
   constructor(properties: StringMap, platform: Pick<Platform, 'clock' | 'logger'>, signal?: AbortSignal) {
@@ -44,31 +50,41 @@ export class RestCatalog implements Catalog {
     this.#given = properties
     this.#platform = platform
     this.#signal = signal
+    this.#access = new TableAccess(platform.clock)
     this.#base = `${properties.uri!.replace(/\/+$/, '')}/v1`
   }
 
   async loadTable(name: TableName): Promise<LoadedTable | undefined> {
     const response = await this.#send((await this.#findPaths(name)).table)
     // A proxy's 404 has no error in Iceberg's format, and says nothing about the table.
-    return isMissing(response) ? undefined : toTable(response)
+    return isMissing(response) ? undefined : this.#adopt(name, response)
+  }
+
+  findAccess(uri: string): Promise<StoreAccess | undefined> {
+    return this.#access.find(uri, (name) => this.loadTable(name))
   }
 
   async createTable(name: TableName, { schema, spec, properties }: NewTable): Promise<LoadedTable> {
     const paths = await this.#findPaths(name)
+    const root = this.#given['table-root']?.replace(/\/+$/, '')
     const table = {
       name: name.name,
+      ...(root && { location: [root, ...name.namespace, name.name].join('/') }),
+      'stage-create': false,
       schema,
       'partition-spec': spec,
       properties: { ...properties, 'format-version': '2' },
     }
     const response = await this.#send(paths.tables, table)
-    if (!isMissing(response)) return toTable(response)
+    if (response.status === 400 && !root && /location/i.test(describe(response)))
+      throw new PermanentError(`${describe(response)}. Set iceberg.catalog.table-root`)
+    if (!isMissing(response)) return this.#adopt(name, response)
     // Namespaces are created only now, because a login may be allowed to create tables and nothing else.
     for (let length = 1; length <= name.namespace.length; length += 1) {
       const created = await this.#send(paths.namespaces, { namespace: name.namespace.slice(0, length), properties: {} })
       if (created.status !== 409) requireSuccess(created)
     }
-    return toTable(await this.#send(paths.tables, table))
+    return this.#adopt(name, await this.#send(paths.tables, table))
   }
 
   async commitTable(name: TableName, commit: TableCommit): Promise<LoadedTable> {
@@ -77,6 +93,19 @@ export class RestCatalog implements Catalog {
     const isOvertaken = response.status === 400 && /sequence number/i.test(String(response.body.error?.message))
     if (isMissing(response) || isOvertaken) throw new ConflictError(describe(response))
     return toTable(response)
+  }
+
+  #adopt(name: TableName, response: CatalogResponse): LoadedTable {
+    const table = toTable(response)
+    this.#access.note(name, response.body)
+    return table
+  }
+
+  #withOwnHeaders(initial: RequestInit['headers']): Headers {
+    const headers = new Headers(initial)
+    for (const [name, value] of Object.entries(this.#given))
+      if (name.startsWith('header.')) headers.set(name.slice('header.'.length), value)
+    return headers
   }
 
   async #findPaths({ namespace, name }: TableName) {
@@ -106,13 +135,16 @@ export class RestCatalog implements Catalog {
   }
 
   async #sendOnce(path: string, body: object | undefined): Promise<CatalogResponse> {
-    const headers = new Headers({ accept: 'application/json', 'content-type': 'application/json' })
-    for (const [name, value] of Object.entries(this.#given))
-      if (name.startsWith('header.')) headers.set(name.slice('header.'.length), value)
+    const headers = this.#withOwnHeaders({ accept: 'application/json', 'content-type': 'application/json' })
     const token = await this.#fetchToken()
     if (token !== undefined) headers.set('authorization', `Bearer ${token}`)
     const [method, url] = [body ? 'POST' : 'GET', this.#base + path]
     const request = `${method} ${url}`
+    const json = body && stringifyExactJson(body)
+    if (usesSigV4(this.#given)) {
+      this.#signer ??= createSigner(this.#given)
+      await (await this.#signer)(method, new URL(url), headers, json)
+    }
     this.#signal?.throwIfAborted()
     const attempt = new AbortController()
     const abort = () => attempt.abort(new Error(`no response within ${TIMEOUT_MS} ms`))
@@ -122,7 +154,7 @@ export class RestCatalog implements Catalog {
       const response = await fetch(url, {
         method,
         headers,
-        body: body ? stringifyExactJson(body) : null,
+        body: json ?? null,
         redirect: 'manual',
         signal: attempt.signal,
       })
@@ -159,7 +191,16 @@ export class RestCatalog implements Catalog {
         advice: 'check iceberg.catalog.credential and iceberg.catalog.scope',
         request: () => ({ form }),
       },
-      { clock: this.#platform.clock, logger: this.#platform.logger, fetch },
+      {
+        clock: this.#platform.clock,
+        logger: this.#platform.logger,
+        fetch: (to, init) => {
+          const headers = this.#withOwnHeaders(init?.headers)
+          // The body is a form, whatever the catalog's requests are.
+          headers.delete('content-type')
+          return fetch(to, { ...init, headers })
+        },
+      },
     )
     return this.#tokens().catch((cause: unknown) => {
       throw cause instanceof KafkaError ? new PermanentError(cause.message, { cause }) : cause
@@ -172,7 +213,9 @@ function isMissing({ status, body }: CatalogResponse): boolean {
 }
 
 function describe({ request, status, body }: CatalogResponse): string {
-  const reason = body.error?.message ? `: ${shorten(String(body.error.message), 1000)}` : ''
+  // After its first line, a message of AWS quotes the request with its session token.
+  const message = body.error?.message ?? String(body.message ?? '').split('\n')[0]
+  const reason = message ? `: ${shorten(String(message), 1000)}` : ''
   return `the catalog responded to ${request} with status ${status}${reason}`
 }
 

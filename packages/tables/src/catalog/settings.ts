@@ -3,6 +3,7 @@ import { messageOf } from '@ottla/platform'
 import { z } from 'zod'
 import { normalizeWarehouse, STORAGE_NAMES } from '../files/locations.ts'
 import type { StringMap } from '../format/metadata.ts'
+import { findSigningRegion, usesSigV4 } from './aws-signer.ts'
 
 const PREFIX = 'iceberg.catalog.'
 const text = (description: string) => z.string().optional().describe(description)
@@ -25,6 +26,21 @@ export const catalogSettings = {
   'iceberg.catalog.scope': text('The OAuth2 scope. The default is `catalog`.'),
   'iceberg.catalog.audience': text('The OAuth2 audience.'),
   'iceberg.catalog.resource': text('The OAuth2 resource.'),
+  'iceberg.catalog.table-root': text(
+    'For a REST catalog that chooses no location, such as Glue: new tables are created at `ROOT/NAMESPACE/NAME`.',
+  ),
+  'iceberg.catalog.rest.sigv4-enabled': text('`true` signs requests with AWS Signature Version 4.'),
+  'iceberg.catalog.rest.signing-name': text(
+    'The AWS service. The default is `glue` or `s3tables` for their URLs, and otherwise `execute-api`.',
+  ),
+  'iceberg.catalog.rest.signing-region': text(
+    "The region of the signature. The default is the URL's, or `client.region`.",
+  ),
+  'iceberg.catalog.rest.access-key-id': secret(
+    "The access key that signs requests. The default is the AWS SDK's credential chain.",
+  ),
+  'iceberg.catalog.rest.secret-access-key': secret("That access key's secret."),
+  'iceberg.catalog.rest.session-token': secret("That access key's session token."),
   'iceberg.catalog.client.region': text('The region of the S3 bucket.'),
   'iceberg.catalog.s3.endpoint': text('The URL of an S3-compatible server.'),
   'iceberg.catalog.s3.access-key-id': secret("The access key's ID. The default is the AWS SDK's credential chain."),
@@ -37,16 +53,15 @@ const ACCEPTED = new Map([
   ['type', /^(rest|built-in)$/i],
   ['catalog-impl', /^org\.apache\.iceberg\.rest\.RESTCatalog$/],
   ['io-impl', /^org\.apache\.iceberg\.[\w.]+\.(S3|Hadoop|Resolving|ADLS)FileIO$/],
-  ['rest.auth.type', /^(oauth2|none)$/i],
+  ['rest.auth.type', /^(oauth2|sigv4|none)$/i],
+  ['rest.sigv4-enabled', /^(true|false)$/i],
   ['token-refresh-enabled', /^true$/i],
-  ...[
-    'token-exchange-enabled',
-    'rest.sigv4-enabled',
-    'rest-metrics-reporting-enabled',
-    's3.remote-signing-enabled',
-  ].map((name) => [name, /^false$/i] as const),
+  ...['token-exchange-enabled', 'rest-metrics-reporting-enabled', 's3.remote-signing-enabled'].map(
+    (name) => [name, /^false$/i] as const,
+  ),
 ])
-const OF_REST = /^(prefix|token|credential|oauth2-server-uri|scope|audience|resource|catalog-impl|header\..*)$/
+const OF_REST =
+  /^(prefix|token|credential|oauth2-server-uri|scope|audience|resource|catalog-impl|table-root|header\..*)$/
 
 /** Returns the catalog's properties without their prefix. An empty one counts as absent. */
 export function readCatalogProperties(properties: Properties): StringMap {
@@ -73,18 +88,28 @@ export function findCatalogProblems(properties: Properties): SettingProblems {
   return problems
 }
 
-function findProblem(name: string, value: string, { uri }: StringMap): string | undefined {
+function findProblem(name: string, value: string, catalog: StringMap): string | undefined {
+  const { uri } = catalog
+  if (usesSigV4({ [name]: value }) && !(uri && findSigningRegion(catalog)))
+    return `cannot be ${value} without ${PREFIX}uri and ${PREFIX}rest.signing-region`
+  if (/^rest\.(signing|access|secret|session)-/.test(name) && !usesSigV4(catalog))
+    return `needs ${PREFIX}rest.sigv4-enabled=true`
+  if (
+    /^rest\.(access|secret|session)-/.test(name) &&
+    !(catalog['rest.access-key-id'] && catalog['rest.secret-access-key'])
+  )
+    return "needs both the access key's ID and its secret"
   if (ACCEPTED.get(name)?.test(value) === false)
-    return `cannot be ${value}: only the built-in catalog and REST catalogs with a token or OAuth2 are supported`
+    return `cannot be ${value}: only the built-in catalog and REST catalogs with a token, OAuth2 or SigV4 are supported`
   if (uri === undefined && OF_REST.test(name)) return `needs ${PREFIX}uri`
   if (name === 'type' && /rest/i.test(value) !== (uri !== undefined))
     return `is ${value}, which ${uri ? 'takes no' : 'needs'} ${PREFIX}uri`
   if (name.endsWith('uri') && !(/^https?:\/\/[^/@]+(\/|$)/i.test(value) && URL.canParse(value)))
     return 'must be an HTTP or HTTPS URL without a password'
   if (/^(token$|header\.)/.test(name) && /[^ -~]/.test(value)) return 'has a character that HTTP headers cannot contain'
-  if (/^header\.x-iceberg-access-delegation$/i.test(name))
-    return 'is not supported; give the worker its own credentials for the store'
-  if (name === 'warehouse' && uri === undefined) return findWarehouseProblem(value)
+  if (/^header\.x-iceberg-access-delegation$/i.test(name) && value !== 'vended-credentials')
+    return 'must be vended-credentials; remote signing is not supported'
+  if (name === 'table-root' || (name === 'warehouse' && uri === undefined)) return findWarehouseProblem(value)
   const isKnown = PREFIX + name in catalogSettings || ACCEPTED.has(name) || STORAGE_NAMES.has(name)
   return isKnown || /^(header\.[\w-]+$|storage\.(s3|aws|azure)\.)/.test(name) ? undefined : 'is not supported'
 }

@@ -18,14 +18,34 @@ type StorePlatform = Pick<Platform, 'clock' | 'disk' | 'logger'>
 
 const PREFIX = 'iceberg.catalog.'
 
+const CREDENTIAL = /^storage\.aws\.(access|secret|session|credentials)\./
+
+/** Iceberg's properties for the files under a prefix. The object is replaced when they change. */
+export interface StoreAccess {
+  readonly prefix: string
+  readonly properties: StringMap
+}
+
+interface StoreCatalog {
+  readonly properties: StringMap
+  findAccess?(uri: string): Promise<StoreAccess | undefined>
+}
+
+interface OpenStore {
+  readonly access: StoreAccess | undefined
+  readonly store: Promise<ObjectStore>
+  /** The store with the previous credentials, which may still have requests in flight. */
+  readonly retired: Promise<ObjectStore> | undefined
+}
+
 /** Files in directories and buckets. A bucket's store is opened when a location first names it. */
 export class StoreFiles implements TableFiles {
   readonly #platform: StorePlatform
-  readonly #catalog: { readonly properties: StringMap }
-  readonly #stores = new Map<string, Promise<ObjectStore>>()
+  readonly #catalog: StoreCatalog
+  readonly #stores = new Map<string, OpenStore>()
 
   /** The properties are read late, because a REST catalog adds its own when it is first asked. */
-  constructor(platform: StorePlatform, catalog: { readonly properties: StringMap }) {
+  constructor(platform: StorePlatform, catalog: StoreCatalog) {
     this.#platform = platform
     this.#catalog = catalog
   }
@@ -57,8 +77,7 @@ export class StoreFiles implements TableFiles {
   }
 
   async close(): Promise<void> {
-    for (const store of await Promise.allSettled(this.#stores.values()))
-      if (store.status === 'fulfilled') store.value.close?.()
+    await closeStores([...this.#stores.values()].flatMap(({ store, retired }) => [store, retired]))
   }
 
   async #call<T>(uri: string, work: (store: ObjectStore, key: string) => Promise<T>): Promise<T> {
@@ -82,18 +101,35 @@ export class StoreFiles implements TableFiles {
         parts.slice(-depth).join('/'),
       ]
     }
-    if (!this.#stores.has(root)) this.#stores.set(root, this.#open(location))
-    return [await this.#stores.get(root)!, key]
+    const access = await this.#catalog.findAccess?.(uri)
+    const prefix = access?.prefix ?? root
+    const known = this.#stores.get(prefix)
+    if (known === undefined || known.access !== access) {
+      this.#stores.set(prefix, { access, store: this.#open(location, access), retired: known?.store })
+      void closeStores([known?.retired])
+    }
+    return [await this.#stores.get(prefix)!.store, key]
   }
 
-  #open({ kind, settings }: Location): Promise<ObjectStore> {
-    const given = Object.entries(this.#catalog.properties)
-      .map(([name, value]) => [STORAGE_NAMES.get(name) ?? name, value] as const)
-      .filter(([name]) => name.startsWith('storage.') && name.startsWith('storage.azure.') === (kind === 'azure'))
-    const all = new Map([...Object.entries(settings), ...given].map(([name, value]) => [PREFIX + name, value]))
+  /** The user's settings win over a table's. Credentials come entirely from one of the two. */
+  #open({ kind, settings }: Location, access: StoreAccess | undefined): Promise<ObjectStore> {
+    const translate = (properties: StringMap = {}) =>
+      Object.entries(properties)
+        .map(([name, value]) => [STORAGE_NAMES.get(name) ?? name, value] as const)
+        .filter(([name]) => name.startsWith('storage.') && name.startsWith('storage.azure.') === (kind === 'azure'))
+    const given = translate(this.#catalog.properties)
+    const hasCredentials = given.some(([name]) => CREDENTIAL.test(name))
+    const ofTable = translate(access?.properties).filter(([name]) => !(hasCredentials && CREDENTIAL.test(name)))
+    const all = new Map(
+      [...Object.entries(settings), ...ofTable, ...given].map(([name, value]) => [PREFIX + name, value]),
+    )
     if (all.has(`${PREFIX}storage.azure.connection.string`)) all.delete(`${PREFIX}storage.azure.account.name`)
     return openObjectStore(this.#platform, parseStoreSettings(kind, all, PREFIX))
   }
+}
+
+async function closeStores(stores: readonly (Promise<ObjectStore> | undefined)[]): Promise<void> {
+  for (const store of await Promise.allSettled(stores)) if (store.status === 'fulfilled') store.value?.close?.()
 }
 
 function classify(error: unknown): unknown {

@@ -9,6 +9,9 @@ export const MODE_PROPERTY = 'ottla.mode'
 /** The table property that marks a table of dead letters, which has no positions. */
 export const DEAD_LETTERS_PROPERTY = 'ottla.dead-letters'
 
+/** The table property that marks a table whose columns are the fields of MongoDB's documents. */
+export const DOCUMENTS_PROPERTY = 'ottla.documents'
+
 /** How far a table has read one topic. */
 export interface TopicProgress {
   readonly topic: string

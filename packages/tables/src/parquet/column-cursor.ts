@@ -42,6 +42,11 @@ export class ColumnCursor {
     return value
   }
 
+  skipRow(): void {
+    do this.take()
+    while (this.repetition > 0)
+  }
+
   #readLevels(): void {
     while (this.#index === this.#count) {
       this.#page = this.#pages.next().value

@@ -10,10 +10,15 @@ import { Statistics } from './statistics.ts'
 
 type PageHeader = Parameters<typeof writePageHeader>[1]
 
+export const SEEKABLE_PAGE_BYTES = 16 * 1024
+
 /** The finished pages of one column in a row group. */
 export class ColumnChunk {
   readonly pieces: Uint8Array[] = []
   readonly statistics = new Statistics()
+  /** The data pages, with offsets from the chunk's start. */
+  readonly pages: { readonly offset: number; readonly firstRow: number }[] = []
+  rowCount = 0
   sizeBytes = 0
   uncompressedBytes = 0
   dictionaryBytes = 0
@@ -37,6 +42,11 @@ export class ColumnWriter {
   constructor(leaf: Leaf, codec: Codec) {
     this.leaf = leaf
     this.#codec = codec
+  }
+
+  /** Whether the open page is full for a seekable file. Values of a fixed size are never looked up. */
+  get isWorthSeeking(): boolean {
+    return this.#values.index >= SEEKABLE_PAGE_BYTES && (this.leaf.type.sizeBytes === 0 || this.leaf.repetition > 0)
   }
 
   addNull(definition: number, repetition: number): void {
@@ -64,11 +74,14 @@ export class ColumnWriter {
     for (; index < length; index++) to.setUint8(at + index, from.getUint8(start + index))
   }
 
-  endPage(): MaybePromise<void> {
+  /** `rowCount` is the number of rows in the row group so far. */
+  endPage(rowCount: number): MaybePromise<void> {
     const { type, definition, repetition } = this.leaf
     const values = this.#values
     const count = this.#count
     if (count === 0) return
+    this.chunk.pages.push({ offset: this.chunk.sizeBytes, firstRow: this.chunk.rowCount })
+    this.chunk.rowCount = rowCount
     this.chunk.statistics.scan(type, values.view, values.index)
     this.#writeLevels(this.#repetitions, repetition)
     this.#writeLevels(this.#definitions, definition)

@@ -1,6 +1,6 @@
 import { int64 } from '@ottla/connect'
 import { bufferOf } from '@ottla/platform'
-import { parquetMetadata, parquetSchema, type SchemaTree } from 'hyparquet'
+import { parquetMetadata, parquetSchema, type RowGroup, type SchemaTree } from 'hyparquet'
 import { getMaxDefinitionLevel, getMaxRepetitionLevel } from 'hyparquet/src/schema.js'
 import type { TableFiles } from '../files/table-files.ts'
 import { type Cell, parsePrimitive, type Row } from '../format/cells.ts'
@@ -9,20 +9,66 @@ import type { IcebergType, StructField, StructType } from '../format/metadata.ts
 import { decodeFile } from '../format/permanent-error.ts'
 import { ColumnCursor } from './column-cursor.ts'
 import { PAGE_BYTES } from './file-writer.ts'
+import { locateChunk, PageSeeker } from './page-seeker.ts'
 import { decodeBytes } from './row-buffer.ts'
 
 /** One request reads this much of a file's end, which is usually the whole footer or the whole file. */
 const TAIL_BYTES = 512 * 1024
+const SEEK_TAIL_BYTES = 16 * 1024
 const BATCH_ROWS_MAX = 1024
+/** This many rows are looked up at once, which bounds the requests in flight. */
+const SEEK_ROWS_MAX = 32
+
+type Files = Pick<TableFiles, 'get'>
+type StoredFile = { readonly path: string; readonly sizeBytes: number }
 
 /** Reads a file's rows in batches. Columns are matched by ID, and those that the file lacks are null. */
-export async function* readParquet(
-  files: Pick<TableFiles, 'get'>,
-  file: { readonly path: string; readonly sizeBytes: number },
+export async function* readParquet(files: Files, file: StoredFile, schema: StructType): AsyncGenerator<Row[]> {
+  const { groups, cursors, columnOf, read, readRow } = await openFile(files, file, schema, TAIL_BYTES)
+  for (const group of groups) {
+    for (const cursor of cursors) {
+      const chunk = columnOf(group, cursor).meta_data!
+      const { position, sizeBytes } = locateChunk(chunk)
+      const bytes = await read(position, sizeBytes)
+      decodeFile(file.path, () => cursor.open(chunk, bytes))
+    }
+    const rowCount = Number(group.num_rows)
+    const batchRows = Math.min(BATCH_ROWS_MAX, Math.ceil((rowCount * PAGE_BYTES) / Number(group.total_byte_size)))
+    for (let left = rowCount; left > 0; left -= batchRows)
+      yield decodeFile(file.path, () => Array.from({ length: Math.min(left, batchRows) }, readRow))
+  }
+}
+
+/** Reads only the rows at these ascending positions. */
+export async function* readParquetAt(
+  files: Files,
+  file: StoredFile,
   schema: StructType,
+  positions: readonly number[],
 ): AsyncGenerator<Row[]> {
+  if (positions.length === 0) return
+  const { groups, cursors, columnOf, read, readRow } = await openFile(files, file, schema, SEEK_TAIL_BYTES)
+  let start = 0
+  for (const group of groups) {
+    const wanted = positions.map((position) => position - start).filter((row) => row >= 0 && row < group.num_rows)
+    start += Number(group.num_rows)
+    if (wanted.length === 0) continue
+    const seekers = await Promise.all(cursors.map((cursor) => PageSeeker.open(cursor, columnOf(group, cursor), read)))
+    const readAt = (row: number) => {
+      for (const seeker of seekers) seeker.seek(row)
+      return readRow()
+    }
+    for (let at = 0; at < wanted.length; at += SEEK_ROWS_MAX) {
+      const rows = wanted.slice(at, at + SEEK_ROWS_MAX)
+      for (const seeker of seekers) await seeker.load(rows, read)
+      yield decodeFile(file.path, () => rows.map(readAt))
+    }
+  }
+}
+
+async function openFile(files: Files, file: StoredFile, schema: StructType, tailBytes: number) {
   const { path } = file
-  const tailAt = Math.max(0, file.sizeBytes - TAIL_BYTES)
+  const tailAt = Math.max(0, file.sizeBytes - tailBytes)
   const tail = bufferOf(await files.get(path, { position: tailAt, sizeBytes: file.sizeBytes - tailAt }))
   const read = async (position: number, sizeBytes: number) =>
     position < tailAt
@@ -38,20 +84,8 @@ export async function* readParquet(
   const leaves = listLeaves(root)
   const cursors: ColumnCursor[] = []
   const readRow = decodeFile(path, () => compileFields(schema.fields, [root], cursors))
-  for (const group of metadata.row_groups) {
-    for (const cursor of cursors) {
-      const chunk = group.columns[leaves.indexOf(cursor.path.at(-1)!)]!.meta_data!
-      const bytes = await read(
-        Number(chunk.dictionary_page_offset || chunk.data_page_offset),
-        Number(chunk.total_compressed_size),
-      )
-      decodeFile(path, () => cursor.open(chunk, bytes))
-    }
-    const rowCount = Number(group.num_rows)
-    const batchRows = Math.min(BATCH_ROWS_MAX, Math.ceil((rowCount * PAGE_BYTES) / Number(group.total_byte_size)))
-    for (let left = rowCount; left > 0; left -= batchRows)
-      yield decodeFile(path, () => Array.from({ length: Math.min(left, batchRows) }, readRow))
-  }
+  const columnOf = (group: RowGroup, cursor: ColumnCursor) => group.columns[leaves.indexOf(cursor.path.at(-1)!)]!
+  return { groups: metadata.row_groups, cursors, columnOf, read, readRow }
 }
 
 function listLeaves(tree: SchemaTree): SchemaTree[] {

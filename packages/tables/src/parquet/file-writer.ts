@@ -1,10 +1,11 @@
 import { ByteWriter } from 'hyparquet-writer/src/bytewriter.js'
+import { writeIndexes } from 'hyparquet-writer/src/indexes.js'
 import { writeMetadata } from 'hyparquet-writer/src/metadata.js'
 import { unconvertMinMax } from 'hyparquet-writer/src/unconvert.js'
 import { encodeBound, type Scalar } from '../format/cells.ts'
 import type { ByColumn, FileMetrics } from '../format/manifests.ts'
 import type { Codec } from './codecs.ts'
-import { ColumnChunk, ColumnWriter } from './column-writer.ts'
+import { ColumnChunk, ColumnWriter, SEEKABLE_PAGE_BYTES } from './column-writer.ts'
 import type { Layout, LayoutNode, Leaf } from './layout.ts'
 import type { RowBuffer } from './row-buffer.ts'
 import { Statistics } from './statistics.ts'
@@ -26,6 +27,8 @@ const METRICS_COLUMNS_MAX = 100
 /** Writes Parquet files of one schema, one after another. */
 export class FileWriter {
   readonly columns: readonly ColumnWriter[]
+  /** Whether large values get small pages and an offset index, for `readParquetAt`. */
+  isSeekable = false
   readonly #layout: Layout
   readonly #codec: Codec
   readonly #boundBytesMax: number
@@ -33,6 +36,7 @@ export class FileWriter {
   #pieces: Uint8Array[] = [MAGIC]
   #sizeBytes = MAGIC.length
   #groups: RowGroup[] = []
+  #indexes: Parameters<typeof writeIndexes>[1] = []
   #totals: Statistics[] = []
   #groupRows = 0
   #groupBytes = 0
@@ -48,8 +52,12 @@ export class FileWriter {
   async write(buffer: RowBuffer, positions: readonly number[], betweenPages?: () => Promise<void>): Promise<void> {
     const columns = this.columns.slice(-buffer.layout.leaves.length)
     for (let index = 0; index < positions.length; ) {
-      index = this.#fillPages(buffer, columns, positions, index)
-      for (const column of columns) await column.endPage()
+      const endBytes = this.#groupBytes + PAGE_BYTES
+      while (index < positions.length && this.#groupBytes < endBytes) {
+        index = this.#fillPages(buffer, columns, positions, index)
+        for (const column of columns) if (column.isWorthSeeking) await column.endPage(this.#groupRows)
+      }
+      for (const column of columns) await column.endPage(this.#groupRows)
       if (this.#groupBytes >= ROW_GROUP_BYTES && columns.length === this.columns.length) this.#endGroup()
       if (index < positions.length) await betweenPages?.()
     }
@@ -68,6 +76,8 @@ export class FileWriter {
       metadata_length: 0,
     }
     this.#footer.index = 0
+    this.#footer.offset = this.#sizeBytes
+    writeIndexes(this.#footer, this.#indexes.splice(0))
     writeMetadata(this.#footer, metadata, this.#boundBytesMax)
     const bytes = Buffer.concat([...this.#pieces, this.#footer.getBytes(), MAGIC])
     const metrics = this.#measure(rowCount, bytes.length)
@@ -81,7 +91,8 @@ export class FileWriter {
   #fillPages(buffer: RowBuffer, columns: readonly ColumnWriter[], positions: readonly number[], first: number): number {
     let index = first
     let sizeBytes = 0
-    for (; index < positions.length && sizeBytes < PAGE_BYTES; index++)
+    const stepBytes = this.isSeekable ? SEEKABLE_PAGE_BYTES : PAGE_BYTES
+    for (; index < positions.length && sizeBytes < stepBytes; index++)
       sizeBytes += shred(buffer, columns, buffer.layout.root, positions[index]!, 0) - positions[index]!
     this.#groupRows += index - first
     this.#groupBytes += sizeBytes
@@ -104,17 +115,17 @@ export class FileWriter {
 
   #endChunk(column: ColumnWriter, index: number): RowGroup['columns'][number] {
     const { type, path } = column.leaf
-    const { pieces, statistics, sizeBytes, uncompressedBytes, dictionaryBytes } = column.chunk
+    const { pieces, pages, statistics, sizeBytes, uncompressedBytes, dictionaryBytes } = column.chunk
     const start = this.#sizeBytes
     column.chunk = new ColumnChunk()
-    this.#pieces.push(...pieces)
+    for (const piece of pieces) this.#pieces.push(piece)
     this.#sizeBytes += sizeBytes
     this.#totals[index] ??= new Statistics()
     this.#totals[index].merge(statistics)
     // The library would scale a decimal that is a number.
     const bounds = statistics.bounds?.map((bound) => (type.name === 'decimal' ? BigInt(bound as number) : bound))
     const null_count = BigInt(statistics.nullCount)
-    return {
+    const chunk: RowGroup['columns'][number] = {
       file_offset: 0n,
       meta_data: {
         type: type.storage,
@@ -130,6 +141,13 @@ export class FileWriter {
         ...(dictionaryBytes > 0 && { dictionary_page_offset: BigInt(start) }),
       },
     }
+    const page_locations = pages.map(({ offset, firstRow }, at) => ({
+      offset: BigInt(start + offset),
+      compressed_page_size: (pages[at + 1]?.offset ?? sizeBytes) - offset,
+      first_row_index: BigInt(firstRow),
+    }))
+    if (this.isSeekable) this.#indexes.push({ chunk, offsetIndex: { page_locations } })
+    return chunk
   }
 
   #measure(rowCount: bigint, sizeBytes: number): FileMetrics {

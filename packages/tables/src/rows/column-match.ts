@@ -4,6 +4,13 @@ import { childrenOf } from '../format/columns.ts'
 import type { IcebergType, StructField, StructType } from '../format/metadata.ts'
 import type { Shape } from './shape.ts'
 
+/** Iceberg's metadata columns. Spark cannot query a table that has a column with one of these names. */
+const RESERVED = /^_(file|pos|deleted|spec_id|partition|row_id|last_updated_sequence_number)$/i
+
+export function avoidReservedName(name: string): string {
+  return RESERVED.test(name) ? `${name}_` : name
+}
+
 export class ColumnMatcher {
   readonly #isCaseInsensitive: boolean
   readonly #formerNames = new Map<number, Set<string>>()
@@ -25,6 +32,7 @@ export class ColumnMatcher {
     const exact = columns.findIndex((column) => column.name === name)
     if (exact >= 0) return exact
     const isSimilar = (column: StructField) =>
+      column.name === avoidReservedName(name) ||
       this.#formerNames.get(column.id)?.has(name) ||
       (this.#isCaseInsensitive && column.name.toLowerCase() === name.toLowerCase())
     return columns.findIndex((column) => isSimilar(column) && !siblings.has(column.name))
@@ -38,7 +46,7 @@ const accepted: Readonly<Record<string, readonly string[]>> = {
   float: ['double', 'int', 'long'],
   double: ['float', 'int', 'long'],
   decimal: ['int', 'long', 'float', 'double', 'string'],
-  string: ['boolean', 'int', 'long', 'float', 'double', 'decimal'],
+  string: ['boolean', 'int', 'long', 'float', 'double', 'decimal', 'time'],
   binary: ['string'],
   fixed: ['binary'],
   uuid: ['string', 'binary'],

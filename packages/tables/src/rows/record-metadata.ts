@@ -1,4 +1,4 @@
-import { type SinkRecord, schemas } from '@ottla/connect'
+import { type ConnectValue, type SinkRecord, schemas } from '@ottla/connect'
 import type { Fields } from './row-converter.ts'
 import { toText } from './scalars.ts'
 
@@ -15,14 +15,14 @@ export const METADATA = schemas.struct({
 /** A producer can set a timestamp whose microseconds do not fit into 64 bits. */
 const TIMESTAMP_MS_MAX = Number.MAX_SAFE_INTEGER
 
-export function readMetadata(record: SinkRecord): Fields {
+export function readMetadata(record: SinkRecord, key = record.key): Fields {
   const { originalTopic: topic, originalPartition: partition, originalOffset: offset, timestamp, consumed } = record
   return {
     topic,
     partition,
     offset,
     timestamp: timestamp !== null && timestamp <= TIMESTAMP_MS_MAX ? timestamp : null,
-    key: serializeKey(record),
+    key: serializeKey(key, record),
     headers: consumed!.headers.map(({ key, value }) => ({ key, value })),
   }
 }
@@ -31,7 +31,7 @@ export function readMetadata(record: SinkRecord): Fields {
  * Returns a key as bytes or as a string. A structured key becomes JSON, because its serialized form changes with the ID
  * or the version of its schema, although it still identifies the same row.
  */
-function serializeKey({ key, consumed }: SinkRecord): Uint8Array | string | null {
+function serializeKey(key: ConnectValue, { consumed }: SinkRecord): Uint8Array | string | null {
   if (key === null || key === undefined || key instanceof Uint8Array) return key ?? null
   // StringConverter replaces invalid UTF-8, which would merge different binary keys.
   return typeof key === 'string' && key.includes('\ufffd') ? (consumed!.key ?? key) : toText(key)

@@ -20,6 +20,25 @@ export class MissingValueError extends DataError {
   }
 }
 
+/** A value has no exact form in its column's type. */
+class ConversionError extends DataError {}
+
+/** A value needs a second column beside its own, or new fields in that column. */
+export class MissingVariantError extends DataError {
+  readonly variant: Variant
+
+  constructor(message: string, variant: Variant) {
+    super(message)
+    this.variant = variant
+  }
+}
+
+export interface Variant {
+  readonly columnId: number
+  readonly name: string
+  readonly shape: Shape
+}
+
 /** The schema of a value and its shape, or nothing for a schemaless value. */
 type Source = { readonly schema: ConnectSchema; readonly shape: Shape } | undefined
 
@@ -31,8 +50,14 @@ export function sourceOf(schema: ConnectSchema | null): Source {
 export class RowConverter {
   readonly #matcher: ColumnMatcher
   readonly #ignoresUnknown: boolean
+  readonly #splitsTypes: boolean
 
-  constructor(matcher: ColumnMatcher, { ignoresUnknown }: { readonly ignoresUnknown: boolean }) {
+  /** With `splitsTypes`, any schemaless value of another type gets a second column, and otherwise only a number does. */
+  constructor(
+    matcher: ColumnMatcher,
+    { ignoresUnknown, splitsTypes }: Record<'ignoresUnknown' | 'splitsTypes', boolean>,
+  ) {
+    this.#splitsTypes = splitsTypes
     this.#matcher = matcher
     this.#ignoresUnknown = ignoresUnknown
   }
@@ -59,15 +84,17 @@ export class RowConverter {
       typeof type === 'string'
         ? compileScalar(type, source?.schema ?? null)
         : this.#compileNested(type, source, `${name}.`)
+    // A retyped column's "007" is not the number 7.
+    const keepsStrings = this.#splitsTypes && (type === 'long' || type === 'double')
     return (value) => {
       if (value === null || value === undefined) {
         if (column.required) throw new MissingValueError(column, prefix)
         return null
       }
       const cell = convert(value)
-      if (cell !== undefined) return cell
+      if (cell !== undefined && !(keepsStrings && typeof value === 'string' && String(cell) !== value)) return cell
       const given = (source?.shape ?? findShape(null, value))?.type ?? 'empty'
-      throw new DataError(
+      throw new ConversionError(
         `the ${typeof type === 'string' ? type : type.type} column ${name} cannot hold the record's ${given} value`,
       )
     }
@@ -81,6 +108,33 @@ export class RowConverter {
     const variantName = variantNameOf(columns[index]!, shape)
     const variant = children.has(variantName) ? -1 : this.#matcher.find(columns, variantName, children)
     return variant < 0 ? index : variant
+  }
+
+  /** Returns a function that puts a value into its column, or into the column's variant if it does not fit. */
+  #compileField(columns: readonly StructField[], index: number, source: Source, prefix: string) {
+    const column = columns[index]!
+    const convert = this.compileColumn(column, source, prefix)
+    return (item: ConnectValue, row: Row, siblings: Fields) => {
+      try {
+        row[index] = convert(item)
+      } catch (error) {
+        if (!(error instanceof ConversionError)) throw error
+        const maySplit =
+          source !== undefined || this.#splitsTypes || (typeof item === 'bigint' && column.type === 'double')
+        let shape = source?.shape ?? findShape(null, item) ?? findShape(null, '')!
+        if (shape.type === 'int') shape = { ...shape, type: 'long' }
+        const name = variantNameOf(column, { ...shape, isDeclared: true })
+        if (!maySplit || shape.type === column.type || name in siblings) throw new DataError(error.message)
+        const at = columns.findIndex((other) => other.name === name)
+        try {
+          if (at < 0) throw error
+          row[at] = this.compileColumn(columns[at]!, source, prefix)(item)
+        } catch (inner) {
+          if (inner instanceof MissingVariantError || !(inner instanceof DataError)) throw inner
+          throw new MissingVariantError(inner.message, { columnId: column.id, name, shape })
+        }
+      }
+    }
   }
 
   #compileNested(
@@ -111,18 +165,17 @@ export class RowConverter {
       if (index < 0) return []
       return {
         name,
-        index,
-        convert: this.compileColumn(columns[index]!, { schema, shape: source.shape.children.get(name)! }, prefix),
+        put: this.#compileField(columns, index, { schema, shape: source.shape.children.get(name)! }, prefix),
       }
     })
     return (value: Fields, row: Row) => {
-      for (const { name, index, convert } of steps) row[index] = convert(value[name])
+      for (const { name, put } of steps) put(value[name], row, value)
     }
   }
 
   #compileSchemaless(columns: readonly StructField[], prefix: string) {
     const indexes = new Map(columns.map(({ name }, index) => [name, index]))
-    const converters = columns.map((column) => this.compileColumn(column, undefined, prefix))
+    const puts = columns.map((_, index) => this.#compileField(columns, index, undefined, prefix))
     const variants = columns.map((column) =>
       holdsIntegers(column.type) ? (indexes.get(variantNameOf(column)) ?? -1) : -1,
     )
@@ -139,7 +192,7 @@ export class RowConverter {
         }
         if (variants[index]! >= 0 && hasFraction(item)) index = variants[index]!
         if (row[index] !== null) throw new DataError(`two fields belong in the column ${prefix}${columns[index]!.name}`)
-        row[index] = converters[index]!(item)
+        puts[index]!(item, row, value)
       }
     }
   }

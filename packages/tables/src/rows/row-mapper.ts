@@ -1,21 +1,14 @@
 import { isDeepStrictEqual } from 'node:util'
-import {
-  type ConnectSchema,
-  type ConnectValue,
-  DataError,
-  type SchemaAndValue,
-  type SinkRecord,
-  schemas,
-} from '@ottla/connect'
+import { type ConnectSchema, type ConnectValue, DataError, type SinkRecord, schemas } from '@ottla/connect'
 import { hstorePlaceholder, isPlainObject, placeholderTest, uuidPlaceholder } from '@ottla/connect/formats'
 import type { Row } from '../format/cells.ts'
 import { type Column, selectColumns } from '../format/columns.ts'
 import type { TableSchema } from '../format/metadata.ts'
-import { findField } from './change-events.ts'
+import { findField, listFieldNames, type RowChange } from './change-events.ts'
 import { ColumnMatcher } from './column-match.ts'
 import { JsonRowParser } from './json-rows.ts'
 import { METADATA, readMetadata } from './record-metadata.ts'
-import { type Fields, MissingValueError, RowConverter, sourceOf } from './row-converter.ts'
+import { type Fields, MissingValueError, MissingVariantError, RowConverter, sourceOf } from './row-converter.ts'
 import { SchemaEvolution } from './schema-evolution.ts'
 import { findShape } from './shape.ts'
 
@@ -24,6 +17,10 @@ export interface MappingOptions {
   readonly metadataColumn: string
   readonly evolves: boolean
   readonly isCaseInsensitive: boolean
+  /** The type of new columns for a time of day. */
+  readonly timeType?: string
+  /** Whether the table's columns are in the order of one source table, so that a position identifies a column. */
+  readonly followsRenames?: boolean
   /** The value with which change events mark a field as unchanged. Only tables with upserts have one. */
   readonly placeholder?: Buffer | undefined
 }
@@ -37,11 +34,17 @@ export interface MappedRow {
   readonly row: Row
   /** The indexes of the columns for which the record has a placeholder. They are null in the row. */
   readonly unchanged: readonly number[]
+  /** With `unchanged`: the columns for which the record has no field, among which are those of renamed fields. */
+  readonly absent?: readonly number[] | undefined
 }
+
+type RowData = Omit<RowChange, 'action'>
+type MapFields = (record: SinkRecord, fields: Fields, key: ConnectValue) => MappedRow
 
 export const NO_COLUMNS: SchemaState = { schema: { type: 'struct', 'schema-id': 0, fields: [] }, lastColumnId: 0 }
 const NONE: readonly number[] = []
 const SCHEMALESS = {}
+const SCHEMALESS_CHANGE = {}
 
 /** Maps records to the rows of one version of a table's schema, and finds the next version if one does not fit. */
 export class RowMapper {
@@ -50,26 +53,27 @@ export class RowMapper {
   readonly #options: MappingOptions
   readonly #matcher: ColumnMatcher
   readonly #converter: RowConverter
-  readonly #compiled = new WeakMap<object, (record: SinkRecord, fields: Fields) => MappedRow>()
+  readonly #compiled = new WeakMap<object, MapFields>()
 
   constructor(state: SchemaState, history: readonly TableSchema[], options: MappingOptions) {
     this.state = state
     this.#history = history
     this.#options = options
     this.#matcher = new ColumnMatcher(history, options.isCaseInsensitive)
-    this.#converter = new RowConverter(this.#matcher, { ignoresUnknown: !options.evolves })
+    this.#converter = new RowConverter(this.#matcher, { ignoresUnknown: !options.evolves, splitsTypes: false })
   }
 
   /** Throws a DataError if the value does not fit. */
-  map(record: SinkRecord, { schema, value }: SchemaAndValue): MappedRow {
-    let convert = this.#compiled.get(schema ?? SCHEMALESS)
+  map(record: SinkRecord, { schema, value, connector, key }: RowData): MappedRow {
+    const kind = schema ?? (connector === undefined ? SCHEMALESS : SCHEMALESS_CHANGE)
+    let convert = this.#compiled.get(kind)
     if (convert === undefined) {
-      if (this.#options.evolves && this.#differs(this.#extend({ schema, value: null }, () => [])))
+      if (this.#options.evolves && this.#differs(this.#extend({ schema, value: null, connector }, () => [])))
         throw new DataError("the table's schema cannot follow the record's schema")
-      convert = this.#compile(toStruct(schema))
-      this.#compiled.set(schema ?? SCHEMALESS, convert)
+      convert = this.#compile(toStruct(schema), kind === SCHEMALESS_CHANGE)
+      this.#compiled.set(kind, convert)
     }
-    return convert(record, toFields(value))
+    return convert(record, toFields(value), key)
   }
 
   /** Returns the fast path for unparsed JSON. It may be used once `map` has succeeded, which checks the metadata column. */
@@ -86,7 +90,7 @@ export class RowMapper {
   }
 
   /** Returns a schema that fits a record for which `map` has thrown. Throws a DataError if there is none. */
-  evolve(record: SinkRecord, data: SchemaAndValue, later: () => readonly ConnectValue[]): SchemaState {
+  evolve(record: SinkRecord, data: RowData, later: () => readonly ConnectValue[]): SchemaState {
     const evolution = this.#extend(data, later)
     if (evolution.schema.fields.length === 0)
       throw new DataError('the record has no field from which to create the table')
@@ -99,8 +103,9 @@ export class RowMapper {
         mapper.map(record, data)
         return mapper.state
       } catch (error) {
-        if (!(error instanceof MissingValueError)) throw error
-        evolution.makeOptional(error.columnId)
+        if (error instanceof MissingValueError) evolution.makeOptional(error.columnId)
+        else if (error instanceof MissingVariantError) evolution.addVariant(error.variant)
+        else throw error
         const ids = schema['identifier-field-ids'] ?? []
         const keepsIdentifiers = isDeepStrictEqual(selectColumns(schema, ids), selectColumns(evolution.schema, ids))
         if (!keepsIdentifiers || isDeepStrictEqual(schema, evolution.schema)) throw error
@@ -108,20 +113,13 @@ export class RowMapper {
     }
   }
 
-  /** Finds the key of a deleted row in the record's metadata, in the old row, or in the record's key. */
-  mapKey(record: SinkRecord, old: SchemaAndValue, columns: readonly Column[]): Row {
+  /** Converts the fields of a key or a row that have the columns' names. Metadata columns come from the record. */
+  mapKey(record: SinkRecord, data: RowData, columns: readonly Column[]): Row {
     const prefix = `${this.#options.metadataColumn}.`
-    const key = { schema: record.keySchema, value: record.key }
     return columns.map((column) => {
-      const { name, type } = column
-      let found = name.startsWith(prefix)
-        ? { schema: null, value: readMetadata(record)[name.slice(prefix.length)] }
-        : findField(key, name)
-      if (found.value === null) found = findField(old, name)
-      if (found.value === null && columns.length === 1 && !isPlainObject(key.value)) {
-        const isText = key.value instanceof Uint8Array && !/^(binary|fixed)/.test(type)
-        found = isText ? { schema: null, value: Buffer.from(key.value as Uint8Array).toString() } : key
-      }
+      const found = column.name.startsWith(prefix)
+        ? { schema: null, value: readMetadata(record, data.key)[column.name.slice(prefix.length)] }
+        : findField(data, column.name)
       return this.#converter.compileColumn({ ...column, required: false }, sourceOf(found.schema))(found.value)
     })
   }
@@ -130,40 +128,51 @@ export class RowMapper {
     return !isDeepStrictEqual(schema, this.state.schema)
   }
 
-  #extend({ schema, value }: SchemaAndValue, later: () => readonly ConnectValue[]): SchemaEvolution {
-    const { metadataColumn } = this.#options
-    const evolution = new SchemaEvolution(this.state.schema, this.state.lastColumnId, this.#matcher)
+  #extend({ schema, value, connector }: RowData, later: () => readonly ConnectValue[]): SchemaEvolution {
+    const { metadataColumn, timeType } = this.#options
+    const evolution = new SchemaEvolution(this.state.schema, this.state.lastColumnId, this.#matcher, timeType)
     const shape = findShape(toStruct(schema), toFields(value))
+    if (shape !== undefined && schema !== null && connector === 'postgresql' && this.#options.followsRenames)
+      evolution.followRenames(listFieldNames({ schema, value }), shape, metadataColumn)
     if (shape !== undefined) evolution.include(shape, { own: [toFields(value)], later: () => later().map(toFields) })
     if (metadataColumn !== '') evolution.include(findShape(schemas.struct({ [metadataColumn]: METADATA }), null)!)
     return evolution
   }
 
-  #compile(schema: ConnectSchema | null): (record: SinkRecord, fields: Fields) => MappedRow {
-    const { metadataColumn, placeholder } = this.#options
+  #compile(schema: ConnectSchema | null, splitsTypes: boolean): MapFields {
+    const { metadataColumn, placeholder, evolves } = this.#options
     const metadataIndex = this.state.schema.fields.findIndex(({ name }) => name === metadataColumn)
     const columns = this.state.schema.fields.map((column, index) =>
       index === metadataIndex ? { ...column, required: false } : column,
     )
     const source = sourceOf(schema)
-    const convert = this.#converter.compileStruct(columns, source)
+    const convert = new RowConverter(this.#matcher, {
+      ignoresUnknown: !evolves,
+      splitsTypes: splitsTypes && evolves,
+    }).compileStruct(columns, source)
     const convertMetadata =
       metadataIndex < 0 ? undefined : this.#converter.compileColumn(columns[metadataIndex]!, sourceOf(METADATA))
     const findUnchanged = placeholder && compilePlaceholderSearch(schema, placeholder)
-    return (record, given) => {
+    return (record, given, key) => {
       if (convertMetadata !== undefined && given[metadataColumn] !== undefined)
         throw new DataError(`the record has a field ${metadataColumn}; set tables.metadata.column to another name`)
       const names = findUnchanged?.(given)
       let fields = given
       let unchanged = NONE
+      let absent: number[] | undefined
       if (names !== undefined && names.length > 0) {
         const shape = source?.shape ?? findShape(null, given)!
         fields = { ...given, ...Object.fromEntries(names.map((name) => [name, null])) }
-        unchanged = names.map((name) => this.#converter.findColumn(columns, name, shape)).filter((index) => index >= 0)
+        unchanged = names.map((name) => this.#converter.findColumn(columns, name, shape))
+        if (evolves && unchanged.includes(-1)) throw new DataError('the table has no column for an unchanged value')
+        unchanged = unchanged.filter((index) => index >= 0)
+        absent = columns.flatMap(({ name }, index) =>
+          name in given || index === metadataIndex || unchanged.includes(index) ? [] : index,
+        )
       }
       const row = convert(fields)
-      if (convertMetadata !== undefined) row[metadataIndex] = convertMetadata(readMetadata(record))
-      return { row, unchanged }
+      if (convertMetadata !== undefined) row[metadataIndex] = convertMetadata(readMetadata(record, key))
+      return { row, unchanged, absent: absent?.length ? absent : undefined }
     }
   }
 }

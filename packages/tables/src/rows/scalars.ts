@@ -1,9 +1,9 @@
 import { type ConnectSchema, type ConnectValue, Decimal, int64, millisecondsOf, TypedNumber } from '@ottla/connect'
-import { bytesOf, detailsOf, isPlainObject } from '@ottla/connect/formats'
+import { bytesOf, detailsOf, fitsFloat, isPlainObject } from '@ottla/connect/formats'
 import { DAY_MS } from '@ottla/java-compat/dates'
 import { bigintFromBytes } from '@ottla/java-compat/decimal'
 import { type Primitive, parsePrimitive, type Scalar } from '../format/cells.ts'
-import { unitNanosOf, VARIABLE_DECIMAL } from './shape.ts'
+import { isTimeOfDay, unitNanosOf, VARIABLE_DECIMAL } from './shape.ts'
 
 /** Returns undefined if the column cannot hold the value. */
 type ToScalar = (value: ConnectValue) => Scalar | undefined
@@ -20,6 +20,7 @@ const INFINITIES = new Map<ConnectValue, bigint>([
 ])
 
 export function compileScalar(type: string, schema: ConnectSchema | null): ToScalar {
+  if (type === 'string' && isTimeOfDay(schema)) return (value) => formatTime(toMicros(value, unitNanosOf(schema)))
   const convert = compilePlain(parsePrimitive(type), unitNanosOf(schema))
   if (schema?.name === VARIABLE_DECIMAL)
     return (struct) => {
@@ -47,9 +48,7 @@ function compilePlain(type: Primitive, unitNanos: number): ToScalar {
     case 'float':
       return (value) => {
         const double = toDouble(value)
-        return double !== undefined && Number.isFinite(double) === Number.isFinite(Math.fround(double))
-          ? Math.fround(double)
-          : undefined
+        return double !== undefined && fitsFloat(double, 32) ? Math.fround(double) : undefined
       }
     case 'decimal':
       return compileDecimal(type)
@@ -88,7 +87,18 @@ function toInt(value: ConnectValue): number | undefined {
 
 function toDouble(value: ConnectValue): number | undefined {
   if (typeof value === 'number') return value
-  return typeof value === 'bigint' || value instanceof TypedNumber ? Number(value) : toDecimal(value)?.toNumber()
+  if (value instanceof TypedNumber || value === 'NaN' || value === 'Infinity' || value === '-Infinity')
+    return Number(value)
+  const exact = typeof value === 'bigint' ? value : toDecimal(value)
+  return exact !== undefined && fitsFloat(exact, 64) ? Number(String(exact)) : undefined
+}
+
+/** Formats a time so that strings sort like times. MySQL's times can be negative, or longer than a day. */
+function formatTime(micros: Integer | undefined): string | undefined {
+  if (typeof micros !== 'number') return undefined
+  const part = (unit: number, count: number, digits = 2) =>
+    String(Math.floor(Math.abs(micros) / unit) % count).padStart(digits, '0')
+  return `${micros < 0 ? '-' : ''}${part(3600e6, Infinity)}:${part(60e6, 60)}:${part(1e6, 60)}.${part(1, 1e6, 6)}`
 }
 
 function toDecimal(value: ConnectValue): Decimal | undefined {

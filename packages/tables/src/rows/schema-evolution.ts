@@ -3,7 +3,8 @@ import { shorten } from '@ottla/platform'
 import { parsePrimitive } from '../format/cells.ts'
 import { childrenOf } from '../format/columns.ts'
 import type { IcebergType, StructField, TableSchema } from '../format/metadata.ts'
-import { type ColumnMatcher, canHold, holdsIntegers, variantNameOf } from './column-match.ts'
+import { avoidReservedName, type ColumnMatcher, canHold, holdsIntegers, variantNameOf } from './column-match.ts'
+import type { Variant } from './row-converter.ts'
 import { COLUMNS_MAX, descend, hasFraction, PRECISION_MAX, type Shape } from './shape.ts'
 
 const NAME_LENGTH_MAX = 255
@@ -14,32 +15,76 @@ interface Samples {
   later(): readonly ConnectValue[]
 }
 
+const NO_SAMPLES: Samples = { own: [], later: () => [] }
+
 /** Changes a schema until it can hold a record. Columns are never dropped, and new ones are optional. */
 export class SchemaEvolution {
   schema: TableSchema
   lastColumnId: number
   readonly #matcher: ColumnMatcher
+  readonly #timeType: string
 
-  constructor(schema: TableSchema, lastColumnId: number, matcher: ColumnMatcher) {
+  constructor(schema: TableSchema, lastColumnId: number, matcher: ColumnMatcher, timeType = 'time') {
+    this.#timeType = timeType
     this.schema = schema
     this.lastColumnId = lastColumnId
     this.#matcher = matcher
   }
 
-  include(shape: Shape, samples: Samples = { own: [], later: () => [] }): void {
+  include(shape: Shape, samples = NO_SAMPLES): void {
     const knownId = this.lastColumnId
     this.schema = { ...this.schema, fields: this.#mergeFields(this.schema.fields, shape, samples) }
     if (this.lastColumnId > knownId) checkNames(this.schema, '', new Map())
   }
 
   makeOptional(id: number): void {
-    const relax = (type: IcebergType): StructField[] =>
-      childrenOf(type).map((field) => ({
-        ...field,
-        required: field.required && field.id !== id,
-        type: typeof field.type === 'string' ? field.type : assemble(field.type.type, relax(field.type)),
-      }))
-    this.schema = { ...this.schema, fields: relax(this.schema) }
+    this.#rewrite((fields) => fields.map((field) => ({ ...field, required: field.required && field.id !== id })))
+  }
+
+  addVariant({ columnId, name, shape }: Variant): void {
+    const parent = { type: 'struct', isDeclared: false, children: new Map([[name, shape]]) }
+    this.#rewrite((fields) =>
+      fields.some(({ id }) => id === columnId) ? this.#mergeFields(fields, parent, NO_SAMPLES) : fields,
+    )
+    checkNames(this.schema, '', new Map())
+  }
+
+  /**
+   * Follows the renames in a row of PostgreSQL, which adds columns only at the end. New names before a known one must
+   * therefore be those of the columns that have disappeared from the same positions.
+   */
+  followRenames(names: readonly string[], { children }: Shape, metadataColumn: string): void {
+    const fields = [...this.schema.fields]
+    const byName = new Map(fields.map(({ name }, index) => [name.toLowerCase(), index]))
+    const indexes = names.map((name) => byName.get(name.toLowerCase()) ?? byName.get(avoidReservedName(name)) ?? -1)
+    let known = -1
+    for (const [at, index] of indexes.entries()) {
+      if (index < 0) continue
+      const added = names.slice(known + 1, at)
+      const gone = fields.slice((indexes[known] ?? -1) + 1, index).filter(({ name }) => name !== metadataColumn)
+      const isRenamed = (column: StructField, place: number) => {
+        const shape = children.get(added[place]!)
+        return !indexes.includes(fields.indexOf(column)) && (!shape?.isDeclared || canHold(column.type, shape))
+      }
+      if (gone.length === added.length && gone.every(isRenamed))
+        for (const [place, column] of gone.entries())
+          fields[fields.indexOf(column)] = { ...column, name: avoidReservedName(added[place]!) }
+      known = at
+    }
+    this.schema = { ...this.schema, fields }
+    checkNames(this.schema, '', new Map())
+  }
+
+  /** Changes the children of the schema and of every nested type. */
+  #rewrite(change: (fields: StructField[]) => StructField[]): void {
+    const visit = (type: IcebergType): StructField[] =>
+      change(
+        childrenOf(type).map((field) => ({
+          ...field,
+          type: typeof field.type === 'string' ? field.type : assemble(field.type.type, visit(field.type)),
+        })),
+      )
+    this.schema = { ...this.schema, fields: visit(this.schema) }
   }
 
   #mergeFields(existing: readonly StructField[], parent: Shape, samples: Samples): StructField[] {
@@ -61,7 +106,8 @@ export class SchemaEvolution {
         name = variantNameOf(column, shape)
         index = find(name)
       }
-      if (index < 0) fields.push(this.#create(name, shape, inner))
+      if (index < 0)
+        fields.push(this.#create(existing === this.schema.fields ? avoidReservedName(name) : name, shape, inner))
       else fields[index] = { ...fields[index]!, type: this.#merge(fields[index]!.type, shape, inner) }
       if (fields.length > COLUMNS_MAX) throw tooManyColumns()
     }
@@ -86,6 +132,7 @@ export class SchemaEvolution {
     if (shape.children.size > COLUMNS_MAX) throw tooManyColumns()
     const children = Array.from(shape.children, ([key, child]) => this.#create(key, child, narrow(samples, shape, key)))
     let type = children.length > 0 ? assemble(shape.type, children) : shape.type
+    if (type === 'time') type = this.#timeType
     if (!shape.isDeclared && ['int', 'long'].includes(shape.type))
       type = chooseNumberType([...samples.own, ...samples.later()])
     return { id, name, required: false, type }

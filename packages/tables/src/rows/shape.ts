@@ -60,6 +60,10 @@ function findLogicalType(schema: ConnectSchema) {
   return logicalTypes.get(schema.name) ?? logicalTypes.get(`${schema.type} ${detailsOf(schema)?.logicalType}`)
 }
 
+export function isTimeOfDay(schema: ConnectSchema | null): boolean {
+  return schema !== null && findLogicalType(schema)?.[0] === 'time'
+}
+
 /** As in Apache's sink, a number without a logical type is milliseconds. */
 export function unitNanosOf(schema: ConnectSchema | null): number {
   return (schema && findLogicalType(schema)?.[1]) ?? 1_000_000

@@ -4,7 +4,7 @@ import { type Call, HttpResponse, type Route } from '@ottla/http-server/api'
 import { stringifyExactJson } from '@ottla/java-compat/json'
 import type { BuiltInCatalog } from '../catalog/built-in-catalog.ts'
 import type { TableName } from '../catalog/catalog.ts'
-import type { StringMap } from '../format/metadata.ts'
+import type { StringMap, TableMetadata } from '../format/metadata.ts'
 import { listTopics, type Viewer } from './viewer.ts'
 
 /** Clients choose their exception by the type in an error's body. */
@@ -53,14 +53,15 @@ export function catalogRoutes(catalog: BuiltInCatalog, defaults: StringMap): Rou
       const { parent, names } = await listWithin(user, params.namespace)
       return { identifiers: names.filter(({ namespace }) => namespace.length === parent.length) }
     },
-    async '/namespaces/{namespace}/tables/{table}'({ user, params, request }) {
+    async '/namespaces/{namespace}/tables/{table}'({ user, params, query, request }) {
       const table = await load(user, { namespace: params.namespace!.split(SEPARATOR), name: params.table! })
       if (table === undefined)
         throw new HttpError(404, `there is no table ${params.table}, or you may not read its topics`, {
           errorCode: 40402,
         })
       if (request.method === 'HEAD') return undefined
-      const body = { 'metadata-location': table.metadataLocation, metadata: table.metadata, config: {} }
+      const metadata = Object(query).snapshots === 'refs' ? withReferencedSnapshots(table.metadata) : table.metadata
+      const body = { 'metadata-location': await catalog.publish(table), metadata, config: {} }
       return new HttpResponse(200, stringifyExactJson(body), 'application/json')
     },
   }
@@ -78,4 +79,9 @@ export function catalogRoutes(catalog: BuiltInCatalog, defaults: StringMap): Rou
     { method: 'POST', path: '/v1/*', handle: reject },
     { method: 'DELETE', path: '/v1/*', handle: reject },
   ]
+}
+
+function withReferencedSnapshots(metadata: TableMetadata): TableMetadata {
+  const ids = new Set(Object.values(metadata.refs ?? {}).map((ref) => ref['snapshot-id']))
+  return { ...metadata, snapshots: (metadata.snapshots ?? []).filter((snapshot) => ids.has(snapshot['snapshot-id'])) }
 }

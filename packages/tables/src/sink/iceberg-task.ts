@@ -40,6 +40,10 @@ export class IcebergTask implements SinkTask {
     this.#warehouse = warehouse
   }
 
+  get needsKeyOrder(): boolean {
+    return this.#session?.mayUpsert ?? false
+  }
+
   async open(partitions: readonly TopicPartition[]): Promise<void> {
     for (const partition of partitions)
       this.#checkpoints.set(keyOf(partition), { ...partition, offset: this.#context.reader!.position(partition) })
@@ -114,8 +118,10 @@ export class IcebergTask implements SinkTask {
     const { sizeBytes } = session
     const isFull = sizeBytes >= this.#config.settings['tables.buffer.bytes']
     // A new table shows the topic's history at once, instead of after the first interval.
-    const catchesUp = !this.#hasCaughtUp && records.length === 0 && sizeBytes > 0
-    if (!isFull && !catchesUp && nowMs < this.#commitAtMs) return
+    const isAwaited = this.#context.reader!.isAwaited()
+    const catchesUp = !this.#hasCaughtUp && !isAwaited && records.length === 0 && sizeBytes > 0
+    const isDue = catchesUp || isAwaited || nowMs >= this.#commitAtMs
+    if (!isFull && (!isDue || session.awaitsDeletes)) return
     this.#hasCaughtUp ||= catchesUp
     await this.#commit(session)
     // Slow commits must leave time for reading.

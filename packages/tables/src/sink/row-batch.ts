@@ -1,9 +1,15 @@
-import { DataError, type SinkRecord } from '@ottla/connect'
+import { DataError, type SchemaAndValue, type SinkRecord } from '@ottla/connect'
+import { isPlainObject } from '@ottla/connect/formats'
+import { bufferOf } from '@ottla/platform'
+import type { Row } from '../format/cells.ts'
 import { type Column, listColumns } from '../format/columns.ts'
 import { currentSchemaOf, specOf, type TableMetadata, type TableSchema } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
+import { DOCUMENTS_PROPERTY } from '../format/progress.ts'
 import type { RowChange } from '../rows/change-events.ts'
+import { parseDocument } from '../rows/documents.ts'
 import { type MappingOptions, RowMapper } from '../rows/row-mapper.ts'
+import { compileScalar } from '../rows/scalars.ts'
 import type { KeyIndex } from '../table/key-index.ts'
 import { PendingRows } from '../table/pending-rows.ts'
 import { PendingUpserts } from '../table/pending-upserts.ts'
@@ -20,13 +26,20 @@ export class RowBatch {
   readonly #rows: PendingRows
   readonly #isUpsert: boolean
   readonly #config: TableConfig
+  /** The column with the record's key, if other columns identify a row. */
+  readonly #recordKey: Column | undefined
+  readonly #hasDocuments: boolean
   #mapJson: ReturnType<RowMapper['compileJson']> | undefined
 
   /** Without a key index, the rows are appended. */
   constructor(table: Table, config: TableConfig, options: MappingOptions, index: KeyIndex | undefined) {
     const base = table.metadata
     const schema = currentSchemaOf(base)
-    const keyColumns = findKeyColumns(schema, config)
+    const keyColumns = findKeyColumns(schema, config, base.schemas)
+    this.#recordKey = listColumns(schema).find(
+      ({ id, name }) => name === `${config.metadataColumn}.key` && !keyColumns?.some((key) => key.id === id),
+    )
+    this.#hasDocuments = base.properties?.[DOCUMENTS_PROPERTY] !== undefined
     this.base = base
     this.mapper = new RowMapper({ schema, lastColumnId: base['last-column-id'] }, base.schemas, options)
     this.#table = table
@@ -56,9 +69,48 @@ export class RowBatch {
       this.#mapJson ??= mapper.compileJson(this.#rows.spec.fields.map((field) => field['source-id']))
       this.#rows.add(mapped!.row)
     } else if (upserts === undefined) throw missingKeyError(this.#config)
-    else if (mapped !== undefined) upserts.put(mapped.row, mapped.unchanged)
-    else if (change.action === 'delete') upserts.delete(mapper.mapKey(record, change, upserts.keyColumns))
+    else if (mapped !== undefined) {
+      // An update can change an ID column that is not in the primary key.
+      const column = change.connector !== undefined && record.key !== null ? this.#recordKey : undefined
+      const mayChangeId = column !== undefined && this.#findIdInKey(record, change).includes(null)
+      const position = upserts.put(mapped.row, mapped.unchanged, mapped.absent)
+      if (mayChangeId) upserts.deleteWhere([column], [column.read(mapped.row)], position)
+    } else if (change.action === 'delete') this.#delete(upserts, record, change)
     else upserts.truncate()
+  }
+
+  #delete(upserts: PendingUpserts, record: SinkRecord, change: RowChange): void {
+    const { keyColumns } = upserts
+    const named = this.#findIdInKey(record, change)
+    const [{ type }] = keyColumns as [Column]
+    const { schema, value } = readKey(record, !/^(binary|fixed)/.test(type))
+    const isPrimitive = value !== null && !isPlainObject(value) && keyColumns.length === 1
+    const whole = (isPrimitive ? compileScalar(type, schema)(value) : null) ?? null
+    if (!named.includes(null)) upserts.delete(named)
+    else if (this.#recordKey !== undefined && value !== null) {
+      upserts.deleteWhere([this.#recordKey], this.mapper.mapKey(record, change, [this.#recordKey]))
+      // The key may be the ID of a row that was written without a key.
+      if (whole !== null) upserts.deleteWhere([keyColumns[0]!, this.#recordKey], [whole, null])
+    } else if (whole !== null && change.connector === undefined) upserts.delete([whole])
+    else {
+      const old = this.mapper.mapKey(record, change, keyColumns)
+      // A delete event has a zero or an empty value for each required column that the database did not log.
+      if (value !== null && old.some((cell, at) => named[at] === null && (!cell || String(cell) === '')))
+        throw new DataError(
+          `the delete has no value for the ID column ${keyColumns[named.indexOf(null)]!.name}; use the fields of the record's key as ID columns`,
+        )
+      upserts.delete(old)
+    }
+  }
+
+  /** Returns null for each ID column that the record's key does not name. */
+  #findIdInKey(record: SinkRecord, change: RowChange): Row {
+    const { keyColumns } = this.upserts!
+    const needsFields = keyColumns.some(({ name }) => !name.startsWith(`${this.#config.metadataColumn}.`))
+    let key = needsFields ? readKey(record, true) : { schema: null, value: null }
+    if (this.#hasDocuments && isPlainObject(key.value))
+      key = { schema: null, value: { _id: parseDocument(String(key.value.id)) } }
+    return this.mapper.mapKey(record, { ...key, key: change.key }, keyColumns)
   }
 
   /** Returns false if the record has to be parsed and passed to `apply`. */
@@ -69,17 +121,31 @@ export class RowBatch {
   }
 
   async flush(): Promise<NewFile[]> {
-    return [...((await this.upserts?.flushIncomplete()) ?? []), ...(await this.#rows.flush(this.#table))]
+    return [...((await this.upserts?.prepareFlush()) ?? []), ...(await this.#rows.flush(this.#table))]
   }
 }
 
-export function findKeyColumns(schema: TableSchema, { idColumns, metadataColumn }: TableConfig): Column[] | undefined {
+/** Returns a record's key, with its fields if the converter has left it as JSON. */
+function readKey({ key, keySchema }: SinkRecord, decodesBytes: boolean): SchemaAndValue {
+  const value = key instanceof Uint8Array && decodesBytes ? bufferOf(key).toString() : (key ?? null)
+  if (typeof value !== 'string') return { schema: keySchema, value }
+  return { schema: null, value: /^\s*\{\s*"/.test(value) ? parseDocument(value) : value }
+}
+
+/** An ID column is also found by a name that it had in the table's `history`. */
+export function findKeyColumns(
+  schema: TableSchema,
+  { idColumns, metadataColumn }: TableConfig,
+  history: readonly TableSchema[] = [],
+): Column[] | undefined {
   const columns = listColumns(schema)
   const identifiers = columns.filter(({ id }) => schema['identifier-field-ids']?.includes(id))
   if (idColumns.length === 0 && identifiers.length > 0) return identifiers
-  const found = (idColumns.length > 0 ? idColumns : [`${metadataColumn}.key`]).map((wanted) =>
-    columns.find(({ name }) => name === wanted),
-  )
+  const found = (idColumns.length > 0 ? idColumns : [`${metadataColumn}.key`]).map((wanted) => {
+    const isWanted = ({ name }: Column) => name === wanted
+    const named = columns.find(isWanted) ?? history.flatMap(listColumns).findLast(isWanted)
+    return columns.find(({ id }) => id === named?.id)
+  })
   return found.every((column) => column !== undefined) ? found : undefined
 }
 

@@ -57,6 +57,14 @@ export class Session {
     return this.#listWriters().reduce((sum, writer) => sum + writer.sizeBytes, 0)
   }
 
+  get mayUpsert(): boolean {
+    return this.#writers.size === 0 || [...this.#writers.values()].some((writer) => writer.mayUpsert)
+  }
+
+  get awaitsDeletes(): boolean {
+    return [...this.#writers.values()].some((writer) => writer.missingDocuments.isWaiting)
+  }
+
   /** Whether the records have named so many tables that the session should end to release them. */
   get isCrowded(): boolean {
     return this.#host.config.isDynamic && this.#writers.size > ROUTED_TABLES_MAX

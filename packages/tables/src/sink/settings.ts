@@ -51,6 +51,18 @@ export const sinkSettings = {
   'tables.metadata.column': text(
     "The column for a record's topic, partition, offset, timestamp, key and headers; empty for none. The default is `_kafka`, or none under Apache's class name.",
   ),
+  'tables.time.type': z
+    .enum(['string', 'time'])
+    .optional()
+    .describe(
+      "The type of a new column for a time of day. Spark cannot read a table with `time`. The default is `string`, or `time` under Apache's class name.",
+    ),
+  'tables.document.format': z
+    .enum(['columns', 'string'])
+    .default('columns')
+    .describe(
+      "Whether a new table of MongoDB's change events has a column for each field, or the whole document in the column `value`.",
+    ),
   'tables.on.error': z
     .enum(['stop', 'table', 'topic'])
     .optional()
@@ -128,7 +140,8 @@ export const apacheSink: Original = {
     'iceberg.tables.write-props.write.parquet.compression-level': supported(
       "Overrides the table's property. The default is 1.",
     ),
-    'iceberg.tables.write-props.*': noEffect('Only the compression of files can be chosen.'),
+    'iceberg.tables.write-props.write.metadata.metrics.*': supported("Overrides the table's property."),
+    'iceberg.tables.write-props.*': noEffect('Only the compression and the metrics of files can be chosen.'),
     'iceberg.tables.schema-force-optional': noEffect('New columns are always optional.'),
     'iceberg.tables.upsert-mode-enabled': fixed('false', 'Set tables.mode=upsert.'),
     'iceberg.tables.cdc-field': unsupported("Set tables.mode=upsert, and send Debezium's events without a transform."),

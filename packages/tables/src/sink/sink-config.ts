@@ -24,6 +24,7 @@ export function resolveConfig(settings: SinkSettings, properties: Properties) {
     routeField: settings['iceberg.tables.route-field'] || undefined,
     intervalMs: settings['iceberg.control.commit.interval-ms'] ?? (isApache ? 300_000 : 60_000),
     onError: settings['tables.on.error'] ?? (isTolerant ? 'topic' : 'stop'),
+    timeType: settings['tables.time.type'] ?? (isApache ? 'time' : 'string'),
     maintains: settings['tables.maintenance.enabled'] ?? !isApache,
     /** Whether a table without a position starts at the group's offsets instead of at the start of the log. */
     followsGroup:

@@ -1,19 +1,23 @@
-import { DataError, type SinkContext, type SinkRecord } from '@ottla/connect'
+import { DataError, type SchemaAndValue, type SinkContext, type SinkRecord } from '@ottla/connect'
 import { placeholderBytes } from '@ottla/connect/formats'
 import { once } from '@ottla/platform'
 import { ConflictError } from '../catalog/catalog.ts'
+import { currentSchemaOf } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
-import { DEAD_LETTERS_PROPERTY, MODE_PROPERTY, progressPropertyOf } from '../format/progress.ts'
-import { findField, isChangeEvent, type RowChange, readChange } from '../rows/change-events.ts'
+import { DEAD_LETTERS_PROPERTY, DOCUMENTS_PROPERTY, MODE_PROPERTY, progressPropertyOf } from '../format/progress.ts'
+import { isCapturedChange, type RowChange, readChange } from '../rows/change-events.ts'
+import { describeKey, KEY_FIELDS_PROPERTY, KeySpelling } from '../rows/key-spelling.ts'
 import type { MappingOptions } from '../rows/row-mapper.ts'
 import { type IndexBudget, KeyIndex } from '../table/key-index.ts'
 import { Maintenance } from '../table/maintenance.ts'
 import { FencedError, Table, type TableOptions } from '../table/table.ts'
+import { MissingDocuments } from './missing-documents.ts'
 import { designTable } from './new-table.ts'
 import { gapError, withGaps } from './positions.ts'
 import { findKeyColumns, missingKeyError, RowBatch } from './row-batch.ts'
 import { parseTableLabel, type SinkConfig, type TableConfig } from './sink-config.ts'
 import { isCompacted, verifyTopics } from './source-topics.ts'
+import { readKeyFields } from './stored-key.ts'
 import { CREATOR_PROPERTY, type TableLedger } from './table-ledger.ts'
 import { TombstoneWatch } from './tombstone-watch.ts'
 
@@ -29,6 +33,7 @@ export interface WriterHost extends Pick<TableOptions, 'catalog' | 'files'> {
 /** Writes one task's records to one table, which it creates and evolves. After a failed commit it is of no further use. */
 export class TableWriter {
   readonly config: TableConfig
+  readonly missingDocuments: MissingDocuments
   maintenance: Maintenance | undefined
   ledger!: TableLedger
   readonly #host: WriterHost
@@ -38,6 +43,7 @@ export class TableWriter {
   #table: Table | undefined
   #index: KeyIndex | undefined
   #batch: RowBatch | undefined
+  #spelling: KeySpelling | undefined
   #mode: string
 
   constructor(host: WriterHost, config: TableConfig, beforeCommit = async () => {}) {
@@ -48,6 +54,7 @@ export class TableWriter {
     }
     this.config = config
     this.#host = host
+    this.missingDocuments = new MissingDocuments(host.context.platform.clock)
     this.#tombstones = new TombstoneWatch(host.context, host.config.intervalMs)
     this.#beforeCommit = beforeCommit
     this.#mode = config.mode
@@ -68,6 +75,10 @@ export class TableWriter {
 
   get isUpsert(): boolean {
     return this.#mode === 'upsert'
+  }
+
+  get mayUpsert(): boolean {
+    return this.#mode !== 'append'
   }
 
   /** Returns whether the table exists. */
@@ -100,13 +111,15 @@ export class TableWriter {
   /** Buffers a record, after creating or evolving the table. Throws a DataError if that is impossible. */
   async write(record: SinkRecord, neighbours: readonly SinkRecord[]): Promise<void> {
     const similar = once(() => neighbours.filter(({ topic, value }) => topic === record.topic && value !== null))
-    const nearby = once(() =>
-      similar().map(({ valueSchema: schema, value }) =>
-        this.#mode === 'upsert' && isChangeEvent(value) ? findField({ schema, value }, 'after') : { schema, value },
-      ),
-    )
+    const nearby = once(() => similar().flatMap((other) => this.#readSample(other)))
     if (this.#mode === 'auto')
-      this.#mode = await this.#detectMode(similar().find(({ value }) => isChangeEvent(value)) ?? record)
+      this.#mode = await this.#detectMode(similar().find(({ value }) => isCapturedChange(value)) ?? record)
+    if (this.#spelling === undefined && this.isUpsert && this.#hasOneTopic) {
+      const fields =
+        (this.#table && (await readKeyFields(this.#table, this.config.metadataColumn))) ?? describeKey(record)
+      const identifiers = this.#table && currentSchemaOf(this.#table.metadata)['identifier-field-ids']
+      this.#spelling = new KeySpelling(fields, this.config.idColumns.length === 0 && !identifiers?.length)
+    }
     const change = this.#readChange(record)
     if (change === undefined) return
     if (this.#table === undefined) {
@@ -114,6 +127,7 @@ export class TableWriter {
       if (change.action !== 'put') return
       await this.#create(
         designTable(record, change, nearby(), { ...this.#mappingOptions(), partitionBy: this.config.partitionBy }),
+        change.connector === 'mongodb' && this.#expandsDocuments,
       )
     }
     const table = this.#table!
@@ -163,6 +177,7 @@ export class TableWriter {
       gaps.push(
         `${upserts.incompleteCount} rows lack a large value that was neither in their change event nor in an earlier row, which REPLICA IDENTITY FULL prevents`,
       )
+    for (const gap of this.missingDocuments.takeGaps()) gaps.push(gap)
     let { progress } = ledger
     await table.commit(async (metadata) => {
       progress = withGaps(this.#tombstones.addTimes(ledger.advance(ledger.check(table, metadata))), gaps, clock.now())
@@ -170,7 +185,7 @@ export class TableWriter {
       if (gaps.length > 0 && this.#host.config.settings['tables.on.gap'] === 'stop')
         throw gapError(`the table ${table.label}`, gaps)
       const deletes = (await upserts?.deleteOldRows(metadata)) ?? { added: [], removed: [] }
-      const properties = this.#mode === 'auto' ? {} : { [MODE_PROPERTY]: this.#mode }
+      const properties = this.#mode === 'auto' ? {} : { [MODE_PROPERTY]: this.#mode, ...this.#keyProperty }
       return { added: [...added, ...deletes.added], removed: deletes.removed, progress, properties }
     })
     for (const gap of gaps) logger.warn({ table: table.label, gap }, 'the table continues after a gap')
@@ -185,20 +200,52 @@ export class TableWriter {
       return value === null && this.config.metadataColumn === ''
         ? undefined
         : { action: 'put', schema: value === null ? null : schema, value }
-    const change = readChange(record)
+    const change = readChange(record, this.#expandsDocuments)
     if (change.action === 'truncate' && !this.ledger.hasOneSource)
       throw new DataError('a truncate event has no order relative to the rows of other partitions and topics')
-    return change
+    this.missingDocuments.observe(record, change)
+    if (change.action === 'skip') return undefined
+    const key = this.#spelling?.respell(record, change, this.#listColumnNames)
+    return key === undefined ? change : { ...change, key }
+  }
+
+  /** Returns the row of a nearby record, if it has one. A bad record is rejected when its own turn comes. */
+  #readSample(record: SinkRecord): SchemaAndValue[] {
+    if (!this.isUpsert) return [{ schema: record.valueSchema, value: record.value }]
+    try {
+      return [readChange(record, this.#expandsDocuments)].filter(({ action }) => action === 'put')
+    } catch (error) {
+      if (error instanceof DataError) return []
+      throw error
+    }
+  }
+
+  readonly #listColumnNames = () =>
+    this.#table ? currentSchemaOf(this.#table.metadata).fields.map(({ name }) => name) : []
+
+  get #expandsDocuments(): boolean {
+    if (this.#table === undefined) return this.#host.config.settings['tables.document.format'] === 'columns'
+    return this.#table.metadata.properties?.[DOCUMENTS_PROPERTY] !== undefined
+  }
+
+  get #hasOneTopic(): boolean {
+    return this.ledger.progress.topics.length === 1 && !this.config.holdsDeadLetters
+  }
+
+  get #keyProperty() {
+    return this.#spelling?.fields.length ? { [KEY_FIELDS_PROPERTY]: JSON.stringify(this.#spelling.fields) } : undefined
   }
 
   async #detectMode({ key, value, originalTopic }: SinkRecord): Promise<string> {
-    const hasKeys = this.config.idColumns.length > 0 || (isChangeEvent(value) && (key !== null || value.op === 't'))
+    const hasKeys = this.config.idColumns.length > 0 || (isCapturedChange(value) && (key !== null || value.op === 't'))
     return hasKeys || (await isCompacted(this.#host.context.reader!.client, originalTopic)) ? 'upsert' : 'append'
   }
 
   #mappingOptions(): MappingOptions {
-    const { settings } = this.#host.config
+    const { settings, timeType } = this.#host.config
     return {
+      timeType,
+      followsRenames: this.#hasOneTopic && this.#table?.metadata.properties?.[CREATOR_PROPERTY] !== undefined,
       metadataColumn: this.config.metadataColumn,
       evolves: this.config.evolves,
       isCaseInsensitive: settings['iceberg.tables.schema-case-insensitive'],
@@ -206,7 +253,7 @@ export class TableWriter {
     }
   }
 
-  async #create({ schema, spec }: ReturnType<typeof designTable>): Promise<void> {
+  async #create({ schema, spec }: ReturnType<typeof designTable>, hasDocuments: boolean): Promise<void> {
     const { catalog, config, context } = this.#host
     if (this.#mode === 'upsert' && findKeyColumns(schema, this.config) === undefined) throw missingKeyError(this.config)
     const properties = {
@@ -214,6 +261,8 @@ export class TableWriter {
       ...config.createProperties,
       [MODE_PROPERTY]: this.#mode,
       ...(this.config.holdsDeadLetters && { [DEAD_LETTERS_PROPERTY]: 'true' }),
+      ...(hasDocuments && { [DOCUMENTS_PROPERTY]: 'true' }),
+      ...this.#keyProperty,
       [CREATOR_PROPERTY]: context.connectorName,
       [progressPropertyOf(this.config.branch)]: JSON.stringify(this.ledger.progress),
     }

@@ -1,7 +1,7 @@
 import { nextTurn, noteSituation } from '@ottla/platform'
 import { Content } from '../format/manifests.ts'
 import { currentSchemaOf, type StructType } from '../format/metadata.ts'
-import { FileWriter, PAGE_BYTES } from '../parquet/file-writer.ts'
+import { PAGE_BYTES } from '../parquet/file-writer.ts'
 import { createLayout } from '../parquet/layout.ts'
 import { RowBuffer } from '../parquet/row-buffer.ts'
 import { groupBy, type LiveFile, partitionKeyOf } from './live-files.ts'
@@ -92,7 +92,7 @@ async function rewrite(
   signal: AbortSignal,
 ): Promise<Rewrite[]> {
   const buffer = new RowBuffer(createLayout(schema))
-  const writer = new FileWriter(buffer.layout, table.codec)
+  const writer = table.createWriter(buffer.layout)
   const uploads = new Uploads(table.files)
   const positions: number[] = []
   const drain = async () => {

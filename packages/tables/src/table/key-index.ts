@@ -34,15 +34,15 @@ export class KeyIndex {
     this.#budget = budget
   }
 
-  /** Yields each file that has one of the digests, with the positions of those rows, which may be deleted already. */
+  /** Yields each file that has one of the digests, with their rows' digests by position. A row may be deleted already. */
   async *find(
     files: readonly LiveFile[],
     schema: StructType,
     ids: readonly number[],
     wanted: ReadonlyMap<string, unknown>,
-  ): AsyncGenerator<[LiveFile, number[]]> {
+  ): AsyncGenerator<[LiveFile, Map<number, string>]> {
     const nameOf = ({ path }: LiveFile) => `${path}.${ids.join('-')}.keys`
-    this.#retain(new Set(files.map(nameOf)))
+    this.#retain(new Set(files.map(({ path }) => path)))
     // The filter spares most rows the creation of a string.
     const filter = new Uint8Array(2 ** Math.min(22, 37 - Math.clz32(wanted.size)))
     for (const digest of wanted.keys())
@@ -52,13 +52,13 @@ export class KeyIndex {
     for (const file of files) {
       const digests = this.#cached.get(nameOf(file)) ?? (await this.#load(nameOf(file), file, schema, ids))
       const positions = match(digests, filter, wanted)
-      if (positions.length > 0) yield [file, positions]
+      if (positions.size > 0) yield [file, positions]
     }
   }
 
-  #retain(names: ReadonlySet<string>): void {
+  #retain(paths: ReadonlySet<string>): void {
     for (const [name, digests] of this.#cached) {
-      if (names.has(name)) continue
+      if (paths.has(name.replace(/\.[\d-]+\.keys$/, ''))) continue
       this.#cached.delete(name)
       this.#budget.freeBytes += digests.length
     }
@@ -93,13 +93,14 @@ export class KeyIndex {
   }
 }
 
-function match(digests: Buffer, filter: Uint8Array, wanted: ReadonlyMap<string, unknown>): number[] {
+function match(digests: Buffer, filter: Uint8Array, wanted: ReadonlyMap<string, unknown>): Map<number, string> {
   const view = new DataView(digests.buffer, digests.byteOffset, digests.length)
   const mask = filter.length - 1
-  const positions: number[] = []
+  const positions = new Map<number, string>()
   for (let at = 0; at < digests.length; at += DIGEST_BYTES) {
-    if (filter[view.getInt32(at, true) & mask] === 1 && wanted.has(digests.toString('latin1', at, at + DIGEST_BYTES)))
-      positions.push(at / DIGEST_BYTES)
+    if (filter[view.getInt32(at, true) & mask] === 0) continue
+    const digest = digests.toString('latin1', at, at + DIGEST_BYTES)
+    if (wanted.has(digest)) positions.set(at / DIGEST_BYTES, digest)
   }
   return positions
 }

@@ -3,7 +3,6 @@ import { type Cell, identify, type Row } from '../format/cells.ts'
 import { Content } from '../format/manifests.ts'
 import type { PartitionSpec, StructType } from '../format/metadata.ts'
 import { compilePartitioner } from '../format/partitioning.ts'
-import { FileWriter } from '../parquet/file-writer.ts'
 import { createLayout } from '../parquet/layout.ts'
 import { RowBuffer } from '../parquet/row-buffer.ts'
 import type { NewFile } from './snapshot-writer.ts'
@@ -65,7 +64,7 @@ export class PendingRows {
 
   /** Writes the data files, and empties the buffer. */
   async flush(table: Table): Promise<NewFile[]> {
-    const writer = new FileWriter(this.#buffer.layout, table.codec)
+    const writer = table.createWriter(this.#buffer.layout)
     const uploads = new Uploads(table.files)
     const added: NewFile[] = []
     for (const { partition, positions } of this.#groups.values()) {

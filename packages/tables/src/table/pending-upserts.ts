@@ -3,11 +3,14 @@ import { nextTurn } from '@ottla/platform'
 import type { Row } from '../format/cells.ts'
 import type { Column } from '../format/columns.ts'
 import type { TableMetadata } from '../format/metadata.ts'
+import { readParquetAt } from '../parquet/file-reader.ts'
 import { digestKey, type KeyIndex } from './key-index.ts'
+import type { LiveFile } from './live-files.ts'
 import { PendingRows } from './pending-rows.ts'
 import { SnapshotFiles, writeDeletes } from './position-deletes.ts'
 import type { FileChanges, NewFile } from './snapshot-writer.ts'
 import type { Table } from './table.ts'
+import { copyUnchanged, type Unchanged } from './unchanged-values.ts'
 import { Uploads } from './uploads.ts'
 
 const DELETED = -1
@@ -25,7 +28,11 @@ export class PendingUpserts {
   readonly #rows: PendingRows
   readonly #latest = new Map<string, number>()
   /** The top-level fields that a key's row still has to take from its row in the table. */
-  readonly #unchanged = new Map<string, readonly number[]>()
+  readonly #unchanged = new Map<string, Unchanged>()
+  /** Deletes by other columns than the key's. Each applies to the table, and to the buffered rows before a position. */
+  readonly #conditions = new Map<string, { readonly columns: readonly Column[]; readonly ends: Map<string, number> }>()
+  #conditionCount = 0
+  #lastPosition = DELETED
   #isTruncated = false
 
   constructor(table: Table, index: KeyIndex, rows: PendingRows, keyColumns: readonly Column[]) {
@@ -36,21 +43,34 @@ export class PendingUpserts {
   }
 
   get sizeBytes(): number {
-    return (this.#latest.size + this.#unchanged.size + Number(this.#isTruncated)) * KEY_BYTES
+    return (this.#latest.size + this.#unchanged.size + this.#conditionCount + Number(this.#isTruncated)) * KEY_BYTES
   }
 
-  /** Replaces the row of a key. The fields at the indexes `unchanged` keep their values. */
-  put(row: Row, unchanged: readonly number[]): void {
+  /** Replaces the row of a key, and returns its position in the buffer. */
+  put(row: Row, unchanged: readonly number[], absent?: readonly number[]): number {
     const digest = this.#digest(this.#keyOf(row))
-    const previous = this.#latest.get(digest)
+    const previous = this.#latest.get(digest) ?? (this.#isTruncated ? DELETED : undefined)
     let missing = unchanged
-    if (unchanged.length > 0 && (previous !== undefined || this.#isTruncated)) {
-      if (previous === undefined || previous === DELETED) this.incompleteCount += 1
-      else copyFields(this.#rows.get(previous), row, unchanged)
-      missing = unchanged.filter((index) => this.#unchanged.get(digest)?.includes(index))
+    if (unchanged.length > 0 && previous !== undefined) {
+      if (previous !== DELETED)
+        missing = copyUnchanged(this.#rows.get(previous), row, { unchanged, absent }, this.#rows.schema.fields)
+      if (missing.length > 0 && !this.#unchanged.has(digest)) {
+        this.incompleteCount += 1
+        missing = []
+      }
     }
-    this.#replace(digest, this.#rows.add(row))
-    if (missing.length > 0) this.#unchanged.set(digest, missing)
+    this.#lastPosition = this.#rows.add(row)
+    this.#replace(digest, this.#lastPosition)
+    if (missing.length > 0) this.#unchanged.set(digest, { unchanged: missing, absent })
+    return this.#lastPosition
+  }
+
+  /** Deletes the rows that have these values, except the buffered ones from `end` on. */
+  deleteWhere(columns: readonly Column[], values: Row, end = this.#lastPosition + 1): void {
+    const name = columns.map(({ id }) => id).join()
+    if (!this.#conditions.has(name)) this.#conditions.set(name, { columns, ends: new Map() })
+    this.#conditions.get(name)!.ends.set(digestKey(values), end)
+    this.#conditionCount += 1
   }
 
   delete(key: Row): void {
@@ -66,25 +86,38 @@ export class PendingUpserts {
   clear(): void {
     this.#latest.clear()
     this.#unchanged.clear()
+    this.#conditions.clear()
+    this.#conditionCount = 0
+    this.#lastPosition = DELETED
     this.#isTruncated = false
     this.incompleteCount = 0
   }
 
-  /** Completes the rows with unchanged fields from the table, and moves them from the buffer to files. */
-  async flushIncomplete(): Promise<NewFile[]> {
+  /** Drops the deleted rows from the buffer. Those with unchanged fields are completed from the table, and written. */
+  async prepareFlush(): Promise<NewFile[]> {
+    for (const { columns, ends } of this.#conditions.values())
+      for (const [digest, position] of this.#latest) {
+        const row = position === DELETED ? undefined : this.#rows.get(position)
+        if (row && position < (ends.get(digestKey(columns.map(({ read }) => read(row)))) ?? 0))
+          this.#replace(digest, DELETED)
+      }
     if (this.#unchanged.size === 0) return []
     const table = this.#table
     const { schema, spec } = this.#rows
     const snapshot = new SnapshotFiles(table, await table.listFiles(await table.refresh()))
     const completed = new PendingRows(schema, spec)
     const added: NewFile[] = []
-    for await (const [file, positions] of this.#find(snapshot, this.#unchanged)) {
+    const needed = new Set(
+      [...this.#unchanged.values()].flatMap(({ unchanged, absent = [] }) => [...unchanged, ...absent]),
+    )
+    // No file has a column with the ID -1, so the other fields are null and cost nothing.
+    const fields = schema.fields.map((field, index) => (needed.has(index) ? field : { ...field, id: -1 }))
+    for await (const [file, digests] of this.#find(snapshot, this.keyColumns, this.#unchanged)) {
       const deleted = await snapshot.readMarks(file)
-      const skipped = new Uint8Array(file.rowCount).fill(1)
-      for (const position of positions) skipped[position] = deleted[position]!
-      if (!skipped.includes(0)) continue
-      for await (const rows of snapshot.readRows(file, schema, skipped)) {
-        for (const old of rows) this.#complete(old, completed)
+      const positions = [...digests.keys()].filter((position) => deleted[position] === 0)
+      let next = 0
+      for await (const rows of readParquetAt(table.files, file, { ...schema, fields }, positions)) {
+        for (const old of rows) this.#complete(digests.get(positions[next++]!)!, old, completed)
         if (completed.sizeBytes > COMPLETED_BYTES_MAX) added.push(...(await completed.flush(table)))
         await nextTurn(table.platform.clock)
       }
@@ -101,7 +134,11 @@ export class PendingUpserts {
     if (this.#isTruncated) return { added: [], removed: files }
     const snapshot = new SnapshotFiles(this.#table, files)
     const uploads = new Uploads(this.#table.files)
-    for await (const [file, positions] of this.#find(snapshot, this.#latest)) {
+    const found = new Map<LiveFile, number[]>()
+    for (const { columns, ends } of [{ columns: this.keyColumns, ends: this.#latest }, ...this.#conditions.values()])
+      for await (const [file, digests] of this.#find(snapshot, columns, ends))
+        found.set(file, [...(found.get(file) ?? []), ...digests.keys()])
+    for (const [file, positions] of found) {
       const marks = await snapshot.readMarks(file)
       if (positions.every((position) => marks[position] === 1)) continue
       for (const position of positions) marks[position] = 1
@@ -113,21 +150,20 @@ export class PendingUpserts {
     return changes
   }
 
-  #complete(old: Row, completed: PendingRows): void {
-    const digest = digestKey(this.#keyOf(old))
+  #complete(digest: string, old: Row, completed: PendingRows): void {
     const unchanged = this.#unchanged.get(digest)
     if (unchanged === undefined) return
     const row = this.#rows.get(this.#latest.get(digest)!)
-    copyFields(old, row, unchanged)
+    if (copyUnchanged(old, row, unchanged, completed.schema.fields).length > 0) this.incompleteCount += 1
     completed.add(row)
     this.#replace(digest, DELETED)
   }
 
-  #find({ dataFiles }: SnapshotFiles, wanted: ReadonlyMap<string, unknown>) {
+  #find({ dataFiles }: SnapshotFiles, columns: readonly Column[], wanted: ReadonlyMap<string, unknown>) {
     return this.#index.find(
       dataFiles,
       this.#rows.schema,
-      this.keyColumns.map(({ id }) => id),
+      columns.map(({ id }) => id),
       wanted,
     )
   }
@@ -148,8 +184,4 @@ export class PendingUpserts {
       throw new DataError(`an upsert needs a key, but ${this.keyColumns[key.indexOf(null)]!.name} is null`)
     return digestKey(key)
   }
-}
-
-function copyFields(from: Row, to: Row, indexes: readonly number[]): void {
-  for (const index of indexes) to[index] = from[index]!
 }

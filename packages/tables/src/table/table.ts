@@ -1,14 +1,17 @@
 import { backoffAfter, Mutex, noteSituation, type Platform } from '@ottla/platform'
 import { type Catalog, ConflictError, type TableCommit, type TableName } from '../catalog/catalog.ts'
 import type { TableFiles } from '../files/table-files.ts'
+import { Content } from '../format/manifests.ts'
 import { headOf, type StringMap, type TableMetadata, type TableSchema } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
-import { PROGRESS_KEY, type Progress, progressPropertyOf, readProgress } from '../format/progress.ts'
+import { MODE_PROPERTY, PROGRESS_KEY, type Progress, progressPropertyOf, readProgress } from '../format/progress.ts'
 import { type Codec, selectCodec } from '../parquet/codecs.ts'
-import type { ParquetFile } from '../parquet/file-writer.ts'
+import { FileWriter, type ParquetFile } from '../parquet/file-writer.ts'
+import type { Layout } from '../parquet/layout.ts'
 import { findExpired, type Retention } from './expiry.ts'
 import { FileNames } from './file-names.ts'
 import { type FilePartition, type LiveFile, ManifestReader } from './live-files.ts'
+import { limitMetrics } from './metrics-modes.ts'
 import { type FileChanges, type NewFile, writeSnapshot } from './snapshot-writer.ts'
 
 /** Another writer has invalidated the work in progress, which must start again from the table's state. */
@@ -68,6 +71,13 @@ export class Table {
     return selectCodec({ ...this.metadata.properties, ...this.#options.writeProperties })
   }
 
+  /** Creates a writer of data files. Upserts read single rows from them again. */
+  createWriter(layout: Layout): FileWriter {
+    const writer = new FileWriter(layout, this.codec)
+    writer.isSeekable = this.metadata.properties?.[MODE_PROPERTY] === 'upsert'
+    return writer
+  }
+
   refresh(): Promise<TableMetadata> {
     return this.#mutex.runExclusive(() => this.#load())
   }
@@ -84,7 +94,12 @@ export class Table {
   /** Names a new file, and returns its manifest entry. */
   describeFile({ metrics }: ParquetFile, content: number, { specId, partition }: FilePartition): NewFile {
     const path = this.names.create(this.metadata, 'parquet')
-    return { specId, file: { content, file_path: path, file_format: 'PARQUET', partition, ...metrics } }
+    const { schemas, properties } = this.metadata
+    const allowed =
+      content === Content.data
+        ? limitMetrics(metrics, schemas, { ...properties, ...this.#options.writeProperties })
+        : metrics
+    return { specId, file: { content, file_path: path, file_format: 'PARQUET', partition, ...allowed } }
   }
 
   /**
