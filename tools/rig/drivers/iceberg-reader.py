@@ -1,4 +1,4 @@
-"""Reads Iceberg tables with PyIceberg or DuckDB. src/iceberg.ts describes the queries and the rows."""
+"""Reads Iceberg tables with PyIceberg, DuckDB, Spark or ClickHouse. src/iceberg.ts describes the queries and the rows."""
 import datetime
 import decimal
 import functools
@@ -74,6 +74,37 @@ def read_duckdb(query):
     return database.execute(source).to_arrow_table()
 
 
+def read_spark(query):
+    from pyspark.sql import SparkSession
+
+    settings = {
+        "spark.driver.extraClassPath": f"{sys.argv[2]}/*",
+        "spark.driver.extraJavaOptions": "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
+        "spark.ui.enabled": "false",
+        "spark.sql.catalog.lake": "org.apache.iceberg.spark.SparkCatalog",
+        "spark.sql.catalog.lake.type": "rest",
+        "spark.sql.catalog.lake.uri": query["catalog"]["uri"],
+        "spark.sql.catalog.lake.cache-enabled": "false",
+        "spark.sql.catalog.lake.snapshot-loading-mode": "refs",
+    }
+    rows = SparkSession.builder.master("local[1]").config(map=settings).getOrCreate().table(f"lake.{query['table']}").collect()
+    return pyarrow.Table.from_pylist([row.asDict(recursive=True) for row in rows])
+
+
+def read_clickhouse(query):
+    from chdb.session import Session
+
+    catalog = query["catalog"]
+    arguments = ", ".join(map(quote, (catalog["uri"] + "/v1", catalog["s3.access-key-id"], catalog["s3.secret-access-key"])))
+    with Session() as session:
+        session.query("SET allow_experimental_database_iceberg = 1")
+        session.query(
+            f"CREATE DATABASE IF NOT EXISTS lake ENGINE = DataLakeCatalog({arguments}) "
+            f"SETTINGS catalog_type = 'rest', warehouse = 'lake', storage_endpoint = {quote(catalog['s3.endpoint'] + '/lake')}"
+        )
+        return session.query(f"SELECT * EXCEPT _kafka FROM lake.{quote(query['table'], '`')}", "ArrowTable")
+
+
 def render(value, kind):
     if value is None or isinstance(value, (bool, str)):
         return value
@@ -92,7 +123,7 @@ def render(value, kind):
     return str(value) if isinstance(value, (int, datetime.date, uuid.UUID)) else value.hex()
 
 
-read = read_duckdb if sys.argv[1] == "duckdb" else read_pyiceberg
+read = globals()[f"read_{sys.argv[1]}"]
 for line in sys.stdin:
     try:
         result = read(json.loads(line))

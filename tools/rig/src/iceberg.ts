@@ -4,8 +4,8 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { AppProcess } from './apps/app-process.ts'
-import { adopt, lastLines } from './child-program.ts'
-import { findJava, icebergJars } from './java.ts'
+import { adopt, lastLines, runProgram } from './child-program.ts'
+import { findJava, icebergJars, icebergSparkJars } from './java.ts'
 import { ToolError } from './tool-error.ts'
 import { cacheFolder, workspaceFolder } from './workspace.ts'
 
@@ -33,6 +33,20 @@ export function hasTableReaders(): boolean {
   return existsSync(join(cacheFolder(), 'iceberg-readers/bin/pyiceberg'))
 }
 
+/** Installs Spark, ClickHouse and PyIceberg with the AWS SDK into the cache, and returns their interpreter. */
+export async function installTableEngines(): Promise<string> {
+  const directory = cacheFolder('iceberg-engines')
+  const python = join(directory, 'bin/python')
+  if (existsSync(join(directory, 'bin/pyiceberg'))) return python
+  await runProgram('python3', ['-m', 'venv', directory])
+  const packages = ['chdb==4.6.0', 'pyspark==3.5.10', 'pyiceberg[pyarrow]==0.12.0', 'boto3']
+  const { code, stderr } = await runProgram(python, ['-m', 'pip', 'install', '--quiet', '--no-compile', ...packages], {
+    timeoutMs: 900_000,
+  })
+  if (code !== 0) throw new ToolError(`could not install ${packages.join(', ')}: ${lastLines(stderr, 5)}`)
+  return python
+}
+
 /** A reader in a process that stays alive between queries, because starting it costs far more than a query. */
 export class TableReader {
   static readonly NAMES = ['pyiceberg', 'duckdb', 'java'] as const
@@ -46,6 +60,13 @@ export class TableReader {
     if (!hasTableReaders()) throw new ToolError('PyIceberg and DuckDB are not installed; .ci/install shows how')
     const env = { ...process.env, AWS_EC2_METADATA_DISABLED: 'true' }
     return new TableReader(name, spawn(tableReadersPython(), [driverPath('iceberg-reader.py'), name], { env }))
+  }
+
+  /** Starts a large engine, which is installed on first use. It takes no filter and no login. */
+  static async startEngine(name: 'spark' | 'clickhouse'): Promise<TableReader> {
+    const args = [driverPath('iceberg-reader.py'), name, name === 'spark' ? await icebergSparkJars() : '']
+    const env = { ...process.env, AWS_EC2_METADATA_DISABLED: 'true', SPARK_LOCAL_IP: '127.0.0.1', TZ: 'UTC' }
+    return new TableReader(name, spawn(await installTableEngines(), args, { env }))
   }
 
   private constructor(name: string, child: ChildProcessWithoutNullStreams) {
@@ -87,6 +108,6 @@ async function buildJavaCommand(driver: string, ...args: string[]): Promise<[str
   return [(await findJava()).java, [...flags, driverPath(driver), ...args]]
 }
 
-function driverPath(name: string): string {
+export function driverPath(name: string): string {
   return join(workspaceFolder(), 'tools/rig/drivers', name)
 }

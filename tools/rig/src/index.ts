@@ -23,7 +23,9 @@ export { type ClusterNodeOptions, kafkaNode, ottlaNode } from './cluster-node.ts
 export { FrameSplitter } from './frame-splitter.ts'
 export { freePort, freePortRange, freePorts } from './free-port.ts'
 export {
+  driverPath,
   hasTableReaders,
+  installTableEngines,
   startJavaCatalog,
   type TableQuery,
   TableReader,
@@ -43,6 +45,7 @@ export {
   kafkaTieringJars,
 } from './java.ts'
 export { apacheKafka } from './kafka-program.ts'
+export { startOpenSearch } from './opensearch.ts'
 export { ottla, ottlaBuild, ottlaFile } from './ottla-program.ts'
 export { cpuSecondsOf, type MemoryUse, memoryOf } from './process-use.ts'
 export { randomOf } from './random.ts'

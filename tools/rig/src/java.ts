@@ -117,6 +117,18 @@ export function icebergJars(): Promise<string> {
   ])
 }
 
+/** Returns the directory with Iceberg's plug-in for Spark 3.5. */
+export function icebergSparkJars(): Promise<string> {
+  const dependency = ['org.apache.iceberg', 'iceberg-spark-runtime-3.5_2.12', ICEBERG_VERSION]
+  return download(join(cacheFolder('iceberg', ICEBERG_VERSION), 'spark'), "Iceberg's plug-in for Spark", [dependency])
+}
+
+/** Returns the directory with the archive of an OpenSearch server without plug-ins. */
+export function openSearchArchive(version: string): Promise<string> {
+  const dependency = ['org.opensearch.distribution.integ-test-zip', 'opensearch', version, '', 'zip']
+  return download(join(cacheFolder('opensearch', version), 'archive'), `OpenSearch ${version}`, [dependency])
+}
+
 /** The group, artifact and version of a Maven dependency. */
 type Dependency = readonly string[]
 
@@ -170,8 +182,8 @@ function kafkaDependencies(version: string, more: readonly string[]): Dependency
 
 function pomOf(dependencies: readonly Dependency[]): string {
   const rows = dependencies.map(
-    ([group, artifact, wanted, classifier = '']) =>
-      `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${wanted}</version><classifier>${classifier}</classifier></dependency>`,
+    ([group, artifact, wanted, classifier = '', type = 'jar']) =>
+      `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${wanted}</version><classifier>${classifier}</classifier><type>${type}</type></dependency>`,
   )
   return `<project><modelVersion>4.0.0</modelVersion>
 <groupId>ottla</groupId><artifactId>kafka-jars</artifactId><version>1</version>

@@ -75,7 +75,7 @@ export async function* replicate(options: ReplicationOptions): AsyncGenerator<Re
       options.routes.map(async (route) => {
         const [from, to] = ROUTES[route]!.map((name) => systems.get(name)!)
         const name = `${route}_${seed}`
-        const source = await from!.openSource?.(name, new Dice(name))
+        const source = await from!.openSource?.(name, new Dice(name), to!.followsAlterations)
         if (source === undefined) throw new ToolError(`the route ${route} does not start at a source`)
         return new Copy(name, source, await to!.openTarget(`${name}_copy`), { worker, client })
       }),

@@ -14,6 +14,8 @@ export interface Column {
   readonly name: string
   /** The type in the source's DDL. */
   readonly type: string
+  /** The other columns of a copy that can hold its values, after it was renamed or retyped. */
+  readonly aliases?: readonly string[]
 }
 
 /** Rows by their key. Each cell is a string that is equal in the source and the target exactly if the values are. */
@@ -40,8 +42,10 @@ export interface Source extends Side {
 
 /** A running server. A new target needs only `openTarget`, and an entry in `SYSTEMS`. */
 export interface System {
+  /** Whether its targets follow renamed and retyped columns and keys. */
+  readonly followsAlterations?: boolean
   /** Creates a database with random tables and rows. */
-  openSource?(name: string, dice: Dice): Promise<Source>
+  openSource?(name: string, dice: Dice, altersColumns?: boolean): Promise<Source>
   /** Creates an empty database. Its sink gets each record with the table's name as the topic. */
   openTarget(name: string): Promise<Side>
   crash(): Promise<void>

@@ -31,13 +31,16 @@ export async function startPostgresSystem(): Promise<System> {
   return {
     ...server,
     openTarget: async (name) => toTarget(await create(name)),
-    async openSource(name, dice) {
+    async openSource(name, dice, altersColumns = false) {
       const mode = dice.pick(['plain', 'plain', 'reselect', 'full', 'deferrable'])
       const logsWholeRows = mode === 'full' || mode === 'deferrable'
       const changesKeys = mode !== 'plain' || dice.oneIn(3)
       const workload = new SqlWorkload(dice, {
         types: postgresTypes,
         changesKeys,
+        // The other modes query the table by the names in the log.
+        altersColumns: altersColumns && (mode === 'plain' || mode === 'full'),
+        renamesKeys: mode === 'plain',
         hasDeferrableKeys: mode === 'deferrable',
         createTable: (table) =>
           `CREATE TABLE ${table} (id bigint PRIMARY KEY ${mode === 'deferrable' ? 'DEFERRABLE' : ''}, n int NOT NULL DEFAULT 0); ALTER TABLE ${table} REPLICA IDENTITY ${logsWholeRows ? 'FULL' : 'DEFAULT'}`,

@@ -12,6 +12,9 @@ export interface SqlFlavor {
   readonly types: Readonly<Record<string, Generate>>
   readonly changesKeys: boolean
   readonly hasDeferrableKeys?: boolean
+  /** Whether columns and keys are renamed and retyped, in PostgreSQL's syntax. */
+  readonly altersColumns?: boolean
+  readonly renamesKeys?: boolean
   /** Creates a table with the key `id`, and the counter `n`. */
   createTable(name: string): string
   addColumns(table: string, columns: readonly Column[]): string
@@ -61,11 +64,29 @@ export class SqlWorkload {
   #step(): string {
     const dice = this.#dice
     const table = dice.pick(this.tables)
+    if (this.#flavor.altersColumns && dice.oneIn(3)) return this.#alter(table)
     if (dice.oneIn(30)) return `TRUNCATE ${table.name}`
     if (dice.oneIn(8)) return this.#addColumns(table, 4)
     if (dice.oneIn(15) && table.columns.length > 2)
       return `ALTER TABLE ${table.name} DROP COLUMN ${table.columns.splice(1 + dice.below(table.columns.length - 1), 1)[0]!.name}`
     return dice.oneIn(2) ? this.#statement() : this.#flavor.transaction(this.#block(0))
+  }
+
+  #alter({ name: table, columns }: SqlTable): string {
+    const dice = this.#dice
+    const alter = `ALTER TABLE ${table}`
+    const update = (key: string) => `UPDATE ${table} SET n = n + 1 WHERE ${key}::bigint % 3 = ${dice.below(3)}`
+    if (dice.oneIn(4))
+      return `${alter} ALTER id TYPE text; ${update('id')}; ${alter} ALTER id TYPE bigint USING id::bigint`
+    if (dice.oneIn(3) && this.#flavor.renamesKeys)
+      return `${alter} RENAME id TO code; ${update('code')}; ${alter} RENAME code TO id`
+    const retyped = dice.oneIn(2) ? columns.findLastIndex(({ type }) => /^(smallint|int|bigint)$/.test(type)) : 0
+    const index = retyped > 0 ? retyped : 1 + dice.below(columns.length - 1)
+    const { name, type, aliases = [] } = columns[index]!
+    const next =
+      retyped > 0 ? { name, type: type === 'bigint' ? 'text' : 'bigint' } : { name: `c${this.#columnCount++}`, type }
+    columns[index] = { ...next, aliases: [...aliases, name, `${name}_string`] }
+    return `${alter} ${retyped > 0 ? `ALTER ${name} TYPE ${next.type}` : `RENAME ${name} TO ${next.name}`}; ${update('id')}`
   }
 
   #block(depth: number): string {

@@ -20,19 +20,32 @@ export async function startTableSystem(bootstrap: string): Promise<System> {
       const rows = await reader.read({
         catalog: { uri },
         table: `default.${name}`,
-        ...(columns.length === 0 && { where: ['id', '<', '0'] }),
       })
-      return rows.sort((one, other) => String(one.id).localeCompare(String(other.id)))
+      return rows
+        .map((row): TableRow => ({ ...row, id: row.id ?? row.code ?? row.id_string }))
+        .sort((one, other) => String(one.id).localeCompare(String(other.id)))
     }
     const rows = await readWith(readers[0]!)
     if (columns.length > 0) for (const reader of readers.slice(1)) deepStrictEqual(await readWith(reader), rows)
     // A doubled row gets a key that the source does not have.
     const select = (row: TableRow, index: number) =>
-      `SELECT ${[`'${row.id}${row.id === rows[index - 1]?.id ? ' again' : ''}'`, ...columns.map(({ name, type }) => renderPostgres({ name: toLiteral(row[name], type), type }))]};`
+      `SELECT ${[
+        `'${row.id}${row.id === rows[index - 1]?.id ? ' again' : ''}'`,
+        ...columns.map(({ name, type, aliases = [] }) =>
+          renderPostgres({
+            name: toLiteral(
+              aliases.reduce((value, alias) => value ?? row[alias], row[name]),
+              type,
+            ),
+            type,
+          }),
+        ),
+      ]};`
     return parseRows(await postgres.sql('postgres', rows.map(select).join('\n')), columns)
   }
 
   return {
+    followsAlterations: true,
     async openTarget(name) {
       const warehouse = join(directory, name)
       const server = await startTablesProcess(bootstrap, '--warehouse', warehouse)

@@ -61,7 +61,7 @@ const writeJson = (name: string, ...values: object[]) =>
   )
 
 async function createTable(name: string, request: object = {}): Promise<void> {
-  await lake.create({ topic: name, ...request })
+  await lake.create({ topic: name, settings: { 'tables.time.type': 'time' }, ...request })
   await lake.catchUp(name)
 }
 
