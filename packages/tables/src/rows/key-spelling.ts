@@ -75,8 +75,7 @@ export class KeySpelling {
       const isImplied = change.connector === undefined && toText([value]) === toText([schema?.default])
       if (field !== undefined) spelled.set(field.name, isTyped ? convert(value, field) : value)
       else if (!isImplied) spelled.set(name, value)
-      hasNewField ||=
-        field === undefined && (change.connector !== undefined || (schema?.default === undefined && !schema?.optional))
+      hasNewField ||= field === undefined && !isImplied
     }
     // A topic can have keys of several unrelated kinds.
     if (change.connector === undefined && missing.length > 0 && (hasNewField || !isTyped)) return undefined

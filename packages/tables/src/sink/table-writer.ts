@@ -228,8 +228,13 @@ export class TableWriter {
     return this.#table.metadata.properties?.[DOCUMENTS_PROPERTY] !== undefined
   }
 
+  /** Whether all records are likely to come from one source table. A routed table also gets the tombstones of others. */
   get #hasOneTopic(): boolean {
-    return this.ledger.progress.topics.length === 1 && !this.config.holdsDeadLetters
+    return (
+      this.ledger.progress.topics.length === 1 &&
+      this.#host.config.routeField === undefined &&
+      !this.config.holdsDeadLetters
+    )
   }
 
   get #keyProperty() {

@@ -139,7 +139,7 @@ describe.skipIf(!hasMinio)('tables with other programs (needs MinIO)', { timeout
     client = await connect({ bootstrapServers: broker.bootstrap })
     minio = await startMinio()
     cleanups.push(
-      () => broker[Symbol.asyncDispose](),
+      () => broker.remove(),
       () => client.close(),
       () => minio.stop(),
     )

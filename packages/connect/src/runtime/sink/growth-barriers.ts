@@ -30,6 +30,10 @@ export class GrowthBarriers {
     return this.#timesMs[0] ?? Infinity
   }
 
+  get hasEmptyPartition(): boolean {
+    return this.#births.some(({ isEmpty }) => isEmpty)
+  }
+
   /** Adds the barriers for partitions that are new, or that have got their first record. */
   async plan(partitions: readonly TopicPartition[], ends: readonly number[], nowMs: number): Promise<void> {
     const isNew = ({ partition }: TopicPartition) =>

@@ -39,7 +39,10 @@ export class KeyOrder {
     const due = this.#merge(partitions)
     if (due.length > 0) return due
     if (isIdle) await this.#barriers.advance()
-    if (partitions.every(({ state }) => state.queue.length === 0)) return []
+    // Another task may have got a partition's first record, and be waiting for this one's commit.
+    const mayBeAwaited =
+      this.#barriers.hasEmptyPartition && partitions.some(({ state }) => state.read !== state.committed)
+    if (!mayBeAwaited && partitions.every(({ state }) => state.queue.length === 0)) return []
     const isOver = partitions.every(({ state, offset }) => (state.queue[0]?.offset ?? offset) >= this.#endOf(state))
     // The record for which a barrier waits may have been written after this round began.
     if (isOver || (isIdle && this.hasBarrier)) await this.#startRound(partitions.length)

@@ -168,6 +168,13 @@ export class SinkRunner {
     )
   }
 
+  /** Whether queued records wait only for the fetch of other partitions. */
+  get #isMerging(): boolean {
+    const { all } = this.#partitions
+    if (this.#retry || this.#feed.obstacle || all.some(({ lost }) => lost)) return false
+    return !this.#feed.hasBarrier && all.some(({ isPaused, queue }) => !isPaused && queue.length > 0)
+  }
+
   /** Moves the records that are due from the queues to the batch. */
   async #fillBatch(hasConsumed: boolean): Promise<void> {
     const { counters, host } = this.#scope
@@ -297,17 +304,13 @@ export class SinkRunner {
       await this.#fillBatch(consumed.length > 0)
     }
     await this.#applySeeks()
+    const isMerging = this.#isMerging
     // An empty batch would tell the task that it has caught up.
-    const isMerging =
-      !this.#feed.hasBarrier &&
-      this.#partitions.all.some((one) => !one.isPaused && one.queue.length > 0) &&
-      !this.#partitions.all.some(({ lost }) => lost)
-    const isHeld =
-      this.#batch.length > 0
-        ? this.#scope.isPaused
-        : isMerging && this.#retry === undefined && this.#feed.obstacle === undefined
+    const isHeld = this.#batch.length > 0 ? this.#scope.isPaused : isMerging
     if (!isHeld && !signal.aborted && clock.monotonicMs() >= (this.#retry?.atMs ?? 0)) await this.#put()
-    this.#problems.noteStall(this.#retry?.reason ?? this.#feed.obstacle)
+    const wait =
+      isMerging && this.#isIdle ? 'waiting for the older records of a partition that cannot be fetched' : undefined
+    this.#problems.noteStall(this.#scope.isPaused ? undefined : (this.#retry?.reason ?? this.#feed.obstacle ?? wait))
     if (this.#retry === undefined && this.#isAwaited) this.#commitAtMs = 0
     await this.#applySeeks()
     if (clock.monotonicMs() < this.#commitAtMs || signal.aborted) return
