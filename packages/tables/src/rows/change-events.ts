@@ -22,13 +22,18 @@ export function isChangeEvent(value: ConnectValue): value is Fields {
     OPERATIONS.has(value.op) &&
     isPlainObject(value.source) &&
     ('after' in value || 'before' in value || value.op === 't') &&
-    (typeof value.source.connector === 'string' || Object.keys(value).every((name) => ENVELOPE_FIELD.test(name)))
+    (!isForeignSource(value.source) || Object.keys(value).every((name) => ENVELOPE_FIELD.test(name)))
   )
 }
 
 /** Whether a value alone is reason to upsert. An audit log can have the same fields, with a source of its own kind. */
 export function isCapturedChange(value: ConnectValue): value is Fields {
-  return isChangeEvent(value) && ('connector' in (value.source as Fields) || Object.keys(value.source!).length === 0)
+  return isChangeEvent(value) && !isForeignSource(value.source as Fields)
+}
+
+/** Debezium's source names its connector, unless a transform has emptied it. */
+function isForeignSource(source: Fields): boolean {
+  return typeof source.connector !== 'string' && Object.keys(source).length > 0
 }
 
 export function readChange({ value, valueSchema }: SinkRecord, expandsDocuments: boolean): RowChange {

@@ -135,7 +135,7 @@ describe.skipIf(isMissing)(
       const settings = { 'offset.flush.interval.ms': '1000', 'offset.storage.partitions': '1' }
       worker = await ConnectProcess.prepare(ottlaConnect(), { bootstrap, groupId: 'contract', folder, settings })
       cleanups.push(
-        () => broker.remove(),
+        () => broker.dispose(),
         () => client.close(),
       )
       const starts = Object.entries(DESTINATIONS).map(async ([name, start]) =>

@@ -139,7 +139,7 @@ describe.skipIf(!hasMinio)('tables with other programs (needs MinIO)', { timeout
     client = await connect({ bootstrapServers: broker.bootstrap })
     minio = await startMinio()
     cleanups.push(
-      () => broker.remove(),
+      () => broker.dispose(),
       () => client.close(),
       () => minio.stop(),
     )
@@ -233,7 +233,7 @@ describe.skipIf(!hasMinio)('tables with other programs (needs MinIO)', { timeout
     const catalog = { warehouse: 's3://lake/tables', ...store }
     const old = await startWorker({
       ...ottlaConnect(),
-      args: [await oldBuild('002ba8ce', console.log), 'connect-distributed'],
+      args: [await oldBuild('0.3.0', console.log), 'connect-distributed'],
     })
     const rows = (round: string) => Array.from({ length: 20 }, (_, id) => ({ id: String(id), round }))
     await createSink('mixed', catalog, 2)
