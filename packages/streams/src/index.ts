@@ -7,7 +7,7 @@ export type { StreamsMetric } from './app/monitoring/metrics.ts'
 export type { ApplicationReport, InputReport, NodeReport, TaskReport, ThreadReport } from './app/monitoring/report.ts'
 export type { StoreLag } from './app/monitoring/store-lags.ts'
 export { settingTable as streamsSettings } from './app/setting-table.ts'
-export type { StreamsOptions } from './app/settings.ts'
+export type { KeyPlacement, Pipeline, StreamsOptions } from './app/settings.ts'
 export { TopicScan, type TopicScanOptions } from './app/topic-scan.ts'
 export { type Branched, BranchedKStream, type Branches } from './dsl/classes/branched-stream.ts'
 export {
@@ -32,6 +32,7 @@ export { StreamsError } from './errors.ts'
 export type { Optimization } from './graph/graph.ts'
 export type { MaybePromise } from './maybe-promise.ts'
 export type { Aggregator, Initializer, Reducer } from './operators/aggregate.ts'
+export { type OperatorContext, operator } from './operators/operator.ts'
 export type { Merger } from './operators/session-aggregate.ts'
 export type { KeyValueMapper, Pair, ValueMapper } from './operators/stateless.ts'
 export { timedValueMapper } from './operators/stateless.ts'
@@ -97,7 +98,7 @@ export type {
   VersionPlace,
 } from './state/versioned-store.ts'
 export { versionedKeyValueStore } from './state/versioned-store.ts'
-export type { ReadOnlyWindowStore, WindowStore } from './state/window-store.ts'
+export type { ReadOnlyWindowStore, SerdeWindowStore, WindowStore } from './state/window-store.ts'
 export type { SessionStoreOptions, WindowStoreOptions } from './state/window-stores.ts'
 export {
   sessionStore,

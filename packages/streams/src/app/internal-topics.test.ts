@@ -41,6 +41,9 @@ describe.each(['classic', 'streams'] as const)('with the %s protocol', (groupPro
           grouped.count({ store: 'plain', logging: { 'segment.ms': '7000' } })
           grouped.count({ store: 'versions', history: 5 })
           grouped.windowedBy(TimeWindows.ofSizeAndGrace(10, 5)).count({ store: 'windows' })
+          grouped
+            .windowedBy(TimeWindows.ofSizeAndGrace(10, 5))
+            .count({ store: 'limited', logging: { 'retention.ms': '115' } })
         })
         await scene.start('one', topology, {
           groupProtocol,
@@ -51,7 +54,8 @@ describe.each(['classic', 'streams'] as const)('with the %s protocol', (groupPro
           'r-repartition': { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'segment.bytes': '52428800' },
           'plain-changelog': { 'cleanup.policy': 'compact', 'segment.ms': '7000' },
           'versions-changelog': { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '86400005' },
-          'windows-changelog': { 'cleanup.policy': 'compact,delete', 'retention.ms': '115' },
+          'windows-changelog': { 'cleanup.policy': 'compact,delete', 'retention.ms': '-1' },
+          'limited-changelog': { 'retention.ms': '115' },
         })) {
           const [described] = succeeded(
             await scene.client.admin.configs.describe([{ type: 'topic', name: `app-${name}` }]),

@@ -44,6 +44,10 @@ export const settingTable = {
     true,
     'With `group.protocol=streams`, sends the names of processors, stores and topics to the broker, for tools to show.',
   ),
+  'join.tables.first': flag(
+    false,
+    'Whether a stream-table join reads its table to the end before it joins a record, instead of reading both in timestamp order.',
+  ),
   'task.time.alignment': flag(
     false,
     'Closes windows only when all upstream partitions have passed them, on any thread or instance, and keeps the records of a thread in timestamp order across repartition topics.',
@@ -73,12 +77,12 @@ export const settingTable = {
   'repartition.purge.interval.ms': whole(
     30_000,
     { min: 0 },
-    'How often committed records are deleted from repartition topics.',
+    'How often committed records are deleted from repartition topics, and expired ones from changelogs.',
   ),
   'windowstore.changelog.additional.retention.ms': whole(
     86_400_000,
     { min: 0 },
-    'How much longer the changelog of a window store is retained than the store itself.',
+    'How much longer the changelog of a window store is retained than the store itself, in event time.',
   ),
   'statestore.cache.max.bytes': optionalWhole(
     { min: 0 },

@@ -19,8 +19,26 @@ import { StreamsError } from '../errors.ts'
 import { NO_COMMITTED_READS } from '../query/state-query.ts'
 import type { HostInfo } from '../runtime/instance-view.ts'
 import { defaultTaskSettings, optionalTaskSettings, type TaskSettings } from '../runtime/settings.ts'
+import type { Topology } from '../topology/topology.ts'
 import { listenerNames } from './listeners.ts'
 import { settingTable } from './setting-table.ts'
+
+/** The place of an application in a chain of applications. See docs/internals/watermarks.md. */
+export interface Pipeline {
+  /**
+   * The applications that write each input topic, and those that write their inputs in turn. They must not form a cycle.
+   * A topic whose writers have ended has an empty list.
+   */
+  readonly writers: ReadonlyMap<string, readonly { readonly applicationId: string; readonly topology: Topology }[]>
+  /** True if a window of a later application waits for the results that this one holds. */
+  readonly isAwaited: boolean
+}
+
+/** Returns the partition in which a key belongs, or undefined if it may be in any. */
+export type KeyPlacement = (
+  record: { readonly topic: string; readonly key: unknown; readonly keyBytes: Uint8Array },
+  partitionCount: number,
+) => number | undefined
 
 /** The options of a Streams application. Kafka's settings are accepted in camelCase or under their own names. */
 export interface StreamsOptions
@@ -41,9 +59,13 @@ export interface StreamsOptions
   readonly clientTags?: Readonly<Record<string, string>>
   /** A disk to use instead of the file system, for simulations. */
   readonly disk?: Disk
+  /** Makes watermarks and stream-table joins wait for the applications that write the input topics. */
+  readonly pipeline?: Pipeline | undefined
+  /** Where the producers of the input topics put their keys. The default is the partitioner of the Java client. */
+  readonly keyPlacement?: KeyPlacement | undefined
 }
 
-export interface AppSettings extends ConfigOf<typeof settingTable> {
+export interface AppSettings extends ConfigOf<typeof settingTable>, Pick<StreamsOptions, 'pipeline' | 'keyPlacement'> {
   readonly applicationId: string
   readonly task: TaskSettings
   readonly isExactlyOnce: boolean
@@ -60,7 +82,7 @@ export interface AppSettings extends ConfigOf<typeof settingTable> {
 const taskOptionNames = [...Object.keys(defaultTaskSettings), ...optionalTaskSettings]
 const otherOptionNames = [
   ...['applicationId', 'bootstrapServers', 'connection', 'client', 'consumer', 'producer'],
-  ...['topicConfig', 'clientTags', 'disk', ...taskOptionNames, ...listenerNames],
+  ...['topicConfig', 'clientTags', 'disk', 'pipeline', 'keyPlacement', ...taskOptionNames, ...listenerNames],
 ]
 /**
  * The consumer options that are not Kafka settings. Streams honours `offsetResetOf` and `rebalanceTimeoutMs`, and
@@ -101,6 +123,8 @@ function parse(options: StreamsOptions): AppSettings {
     hasWatermarks: config.taskTimeAlignment || config.maxTimestampAheadMs !== undefined,
     commitIntervalMs,
     applicationId: options.applicationId,
+    pipeline: options.pipeline,
+    keyPlacement: options.keyPlacement,
     task: {
       ...defaultTaskSettings,
       cacheMaxBytes: config.statestoreCacheMaxBytes ?? defaultTaskSettings.cacheMaxBytes,
@@ -157,6 +181,9 @@ function validate(settings: AppSettings): void {
   }
   if (settings.taskTimeAlignment && settings.maxTaskIdleMs < 0) {
     problems.push('task.time.alignment: tasks must wait for their inputs, so set max.task.idle.ms to 0 or more')
+  }
+  if (settings.joinTablesFirst && settings.maxTaskIdleMs < 0) {
+    problems.push('join.tables.first: tasks must wait for their tables, so set max.task.idle.ms to 0 or more')
   }
   if (settings.consumer.groupProtocol !== 'classic') {
     problems.push('consumer.groupProtocol: set group.protocol of the application to classic or streams instead')

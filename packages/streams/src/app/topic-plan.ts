@@ -4,6 +4,7 @@ import { StreamsError } from '../errors.ts'
 import type { ChangelogSpec } from '../state/store-builder.ts'
 import { type Subtopology, subtopologiesOf } from '../topology/subtopologies.ts'
 import type { Topology } from '../topology/topology.ts'
+import { PipelineGraph } from './pipeline-graph.ts'
 import type { AppSettings } from './settings.ts'
 import { SourceTopics } from './source-topics.ts'
 
@@ -43,6 +44,7 @@ const timestampConfig = { 'message.timestamp.type': 'CreateTime' }
 /** Derives the tasks and the internal topics of an application from the partition counts of the existing topics. */
 export class TopicPlanner {
   readonly sources: SourceTopics
+  readonly pipeline: PipelineGraph
   /** The subtopologies, excluding those of global stores. */
   readonly subtopologies: readonly Subtopology[]
   readonly #topology: Topology
@@ -52,6 +54,7 @@ export class TopicPlanner {
     this.#topology = topology
     this.#settings = settings
     this.sources = new SourceTopics(topology, settings)
+    this.pipeline = new PipelineGraph(topology, settings)
     this.subtopologies = subtopologiesOf(topology).filter(({ isGlobal }) => !isGlobal)
   }
 
@@ -83,8 +86,11 @@ export class TopicPlanner {
         tasks.push(this.taskOf(subtopology, partition, read))
       }
       for (const { topic, isSource, spec } of this.changelogsOf(subtopology)) {
-        if (!isSource && partitions > 0)
-          internalTopics.push({ name: topic, partitions, configs: this.changelogConfigs(spec) })
+        const configs = {
+          ...this.changelogConfigs(spec),
+          ...(this.purgedAfterMs(spec) !== undefined && { 'retention.ms': '-1' }),
+        }
+        if (!isSource && partitions > 0) internalTopics.push({ name: topic, partitions, configs })
       }
     }
     return { tasks, internalTopics }
@@ -172,6 +178,14 @@ export class TopicPlanner {
     })
   }
 
+  /** Returns the event time for which a changelog keeps records, unless they never expire or the user has set a retention. */
+  purgedAfterMs(spec: ChangelogSpec): number | undefined {
+    if (spec.retentionMs === undefined || 'retention.ms' in spec.config) return undefined
+    const configs = this.changelogConfigs(spec)
+    return configs['cleanup.policy']!.includes('delete') ? Number(configs['retention.ms']) : undefined
+  }
+
+  /** Returns the settings that Kafka Streams gives a changelog, on which all members of a streams group must agree. */
   changelogConfigs({ cleanupPolicy, retentionMs, historyMs, config }: ChangelogSpec): Record<string, string> {
     const { topicConfig, windowstoreChangelogAdditionalRetentionMs: extraMs } = this.#settings
     const asLong = (ms: number) => String(Math.min(ms, Number.MAX_SAFE_INTEGER))

@@ -52,6 +52,7 @@ export function joinWithTable<K, V, VT, J>(
     name,
     (topology, parents) => {
       const make = () => lookingUp({ view, keyOf, join, isLeft, buffer })
+      for (const source of table.sources) if (!keyed.sources.has(source)) topology.lookupSources.add(source)
       const own = buffer && joinBuffer(topology, buffer.store, { key, value })
       topology.addProcessor(name, make, {
         parents,

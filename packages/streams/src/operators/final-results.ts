@@ -75,10 +75,7 @@ export class FinalResults<K, A> {
   ): (record: StreamRecord<K, V>) => MaybePromise<void> {
     this.#context.onWatermark({
       emitDue: () => this.#emitUntil(clock.time - closeDelayMs, []),
-      oldestHeld: () =>
-        Math.max(clock.time, clock.seen) < 0
-          ? Number.POSITIVE_INFINITY
-          : (this.#progress.get(this.#store) ?? -1) - sizeMs,
+      oldestHeld: () => (clock.seen < 0 ? Number.POSITIVE_INFINITY : (this.#progress.get(this.#store) ?? -1) - sizeMs),
     })
     if (this.#intervalMs === 0 && !emitsExpired) return process
     return (record) => {

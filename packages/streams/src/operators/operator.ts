@@ -6,13 +6,16 @@ import type { RecordContext } from '../state/state-store.ts'
 /** The function with which an initialized operator processes one record. */
 export type Work<KIn, VIn> = (record: StreamRecord<KIn, VIn>) => MaybePromise<void>
 
+/** The prefix of processor metadata entries that hold an operator's stream time. */
+export const CLOCK_PREFIX = 'time:'
+
 /** The stream time of one operator: the largest timestamp that it has seen, but at most the task's watermark. */
 export interface StreamClock {
-  /** It is -1 at first. */
-  time: number
-  /** The largest timestamp that was passed to `advance`. After a restart, it is known only if it is later than `time`. */
+  /** It is -1 at first, and never goes back. */
+  readonly time: number
+  /** The largest timestamp that was passed to `advance`. After a restart, it is at least `time`. */
   readonly seen: number
-  /** The task's watermark, which is infinite if it has none. */
+  /** The watermark of the operator, which is infinite if its task has none. */
   readonly limit: number
   /** Returns the time that `advance` would set. */
   timeAfter(timestamp: number): number
@@ -31,6 +34,8 @@ export interface TimedOperator {
 export interface OperatorContext<K, V> extends ProcessorContext<K, V> {
   readonly name: string
   readonly recordContext: RecordContext
+  /** The timestamp that the input record has in its topic, whatever the timestamp extractor has returned. */
+  readonly sourceTimestamp: number | undefined
   /** Numbers that are committed with the offsets of the task. */
   readonly processorMetadata: Map<string, number>
   /**
@@ -57,7 +62,9 @@ export interface OperatorContext<K, V> extends ProcessorContext<K, V> {
   /** Repeats `act` while it fails because a schema registry is unavailable. */
   retryDuringOutage<T>(act: () => MaybePromise<T>): MaybePromise<T>
   /** Counts and logs a record that was skipped because its window had closed. */
-  dropLate(timestamp: number): void
+  dropLate(timestamp: number, record?: StreamRecord<unknown, unknown>): void
+  /** Like `dropLate`, for a record that is in some results although it was too late for others. */
+  reportPartlyLate(timestamp: number): void
 }
 
 /**

@@ -3,7 +3,7 @@ import type { Processor } from '../processor.ts'
 import { StreamRecord } from '../record.ts'
 import type { SerdeWindowStore, WindowStore } from '../state/window-store.ts'
 import type { JoinWindows } from '../windows.ts'
-import { operator } from './operator.ts'
+import { type OperatorContext, operator } from './operator.ts'
 import { UnmatchedEmitter } from './unmatched-emitter.ts'
 
 /** Combines the two values of a join. In a left or outer join, the missing side is null. */
@@ -20,6 +20,11 @@ export interface StreamJoinSideOptions<K> {
   readonly join: ValueJoiner<K, unknown, unknown, unknown>
 }
 
+/** Returns the last record for which a join of the task has emitted a result. */
+function lastJoinedOf(context: Pick<OperatorContext<never, never>, 'shared'>): { record?: unknown } {
+  return context.shared(lastJoinedOf, () => ({}))
+}
+
 /**
  * Creates the processor that writes one side of a join to its window store. It forwards before it writes, so that a
  * self-join does not match a record with itself twice.
@@ -27,10 +32,13 @@ export interface StreamJoinSideOptions<K> {
 export function keepingWindow<K, V>(storeName: string): Processor<K, V, K, V> {
   return operator((context) => {
     const store = context.getStateStore<SerdeWindowStore<K, V>>(storeName)
+    const lastJoined = lastJoinedOf(context)
     const keep = (record: StreamRecord<K, V>) => {
       if (record.key === null) return
       store.put(record.key, record.value, record.timestamp)
-      if (store.hasExpired(record.timestamp)) context.dropLate(record.timestamp)
+      if (!store.hasExpired(record.timestamp)) return
+      if (lastJoined.record === record) context.reportPartlyLate(record.timestamp)
+      else context.dropLate(record.timestamp)
     }
     return (record) => continueWith(context.forward(record), record, keep)
   })
@@ -49,6 +57,10 @@ export function joiningStreams<K>(options: StreamJoinSideOptions<K>): Processor<
     const others = context.getStateStore<SerdeWindowStore<K, unknown>>(otherStore)
     const unmatched = unmatchedName === undefined ? undefined : new UnmatchedEmitter(context, unmatchedName, options)
 
+    const lastJoined = lastJoinedOf(context)
+    const noteJoined = (record: StreamRecord<K, unknown>) => {
+      lastJoined.record = record
+    }
     const forwardAlone = (record: StreamRecord<K, unknown>) =>
       whenReady(joined(record, null), (value) => context.forward(record.withValue(value)))
 
@@ -62,9 +74,9 @@ export function joiningStreams<K>(options: StreamJoinSideOptions<K>): Processor<
       const { key, value, timestamp } = record
       const untilMs = Math.max(0, timestamp + afterMs)
       const found = others.probe(key, Math.max(0, timestamp - beforeMs), untilMs)
-      if (found.length > 0) return inOrderWith(found, record, match)
+      if (found.length > 0) return continueWith(inOrderWith(found, record, match), record, noteJoined)
       if (!isOuter) return
-      if (!unmatched?.awaitsMatch(untilMs)) return forwardAlone(record)
+      if (!unmatched?.awaitsMatch(untilMs)) return continueWith(forwardAlone(record), record, noteJoined)
       unmatched.add(key, timestamp, value)
     }
 

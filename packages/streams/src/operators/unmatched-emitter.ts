@@ -2,7 +2,7 @@ import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import { StreamRecord } from '../record.ts'
 import type { UnmatchedRecord, UnmatchedRecords } from '../state/unmatched-records.ts'
 import type { JoinWindows } from '../windows.ts'
-import type { OperatorContext, StreamClock } from './operator.ts'
+import { CLOCK_PREFIX, type OperatorContext, type StreamClock } from './operator.ts'
 
 interface JoinSide<K> {
   readonly isLeft: boolean
@@ -21,12 +21,7 @@ export class UnmatchedEmitter<K> {
   readonly #context: OperatorContext<K, unknown>
   readonly #side: JoinSide<K>
   readonly #clock: StreamClock
-  /**
-   * The store of unmatched records is not scanned again until the join window of this timestamp has closed. As in
-   * Kafka, each scan sets this to the timestamp of the last record that the scan saw, which need not be the oldest
-   * record.
-   */
-  readonly #awaited: StreamClock
+  readonly #awaitedKey: string
   /** The wall-clock time of the next allowed scan. Undefined before the first record. */
   readonly #throttle: { nextScanMs?: number }
 
@@ -35,7 +30,7 @@ export class UnmatchedEmitter<K> {
     this.#context = context
     this.#side = side
     this.#clock = context.streamClock(store)
-    this.#awaited = context.streamClock(`${store}/awaited`)
+    this.#awaitedKey = `${CLOCK_PREFIX}${store}/awaited`
     this.#throttle = context.shared(this.store, () => ({}))
     context.onWatermark({
       emitDue: () => this.#emit(this.#findAllClosed(), []),
@@ -44,9 +39,22 @@ export class UnmatchedEmitter<K> {
         return oldest?.timestamp ?? Number.POSITIVE_INFINITY
       },
     })
-    if (this.#awaited.time >= 0) return
+    if (this.#awaited >= 0) return
     const [oldest] = this.store.all()
-    this.#awaited.time = oldest?.timestamp ?? Number.MAX_SAFE_INTEGER
+    this.#awaited = oldest?.timestamp ?? Number.MAX_SAFE_INTEGER
+  }
+
+  /**
+   * The store of unmatched records is not scanned again until the join window of this timestamp has closed. As in
+   * Kafka, each scan sets this to the timestamp of the last record that the scan saw, which need not be the oldest
+   * record.
+   */
+  get #awaited(): number {
+    return this.#context.processorMetadata.get(this.#awaitedKey) ?? -1
+  }
+
+  set #awaited(timestamp: number) {
+    this.#context.processorMetadata.set(this.#awaitedKey, timestamp)
   }
 
   /**
@@ -65,7 +73,7 @@ export class UnmatchedEmitter<K> {
   }
 
   add(key: K, timestamp: number, value: unknown): void {
-    this.#awaited.time = Math.min(this.#awaited.time, timestamp)
+    if (timestamp < this.#awaited) this.#awaited = timestamp
     this.store.add(this.#side.isLeft, key, timestamp, value)
   }
 
@@ -73,7 +81,7 @@ export class UnmatchedEmitter<K> {
   emitClosed(headers: Headers): MaybePromise<void> {
     const context = this.#context
     this.#throttle.nextScanMs ??= context.currentSystemTimeMs + context.emitIntervalMs
-    if (this.#isOpen(this.#side.isLeft, this.#awaited.time)) return
+    if (this.#isOpen(this.#side.isLeft, this.#awaited)) return
     const now = context.currentSystemTimeMs
     if (now < this.#throttle.nextScanMs) return
     this.#throttle.nextScanMs = now + context.emitIntervalMs
@@ -107,16 +115,16 @@ export class UnmatchedEmitter<K> {
   #findClosed(): UnmatchedRecord<K, unknown>[] {
     const closed: UnmatchedRecord<K, unknown>[] = []
     const openSides = new Set<boolean>()
-    this.#awaited.time = Number.MAX_SAFE_INTEGER
+    this.#awaited = Number.MAX_SAFE_INTEGER
     for (const record of this.store.all()) {
-      this.#awaited.time = record.timestamp
+      this.#awaited = record.timestamp
       if (openSides.size === 2) break
       if (!this.#isOpen(record.isLeft, record.timestamp)) closed.push(record)
       else if (this.store.hasBothSides) openSides.add(record.isLeft)
       else {
         // The join windows of all later records are still open too. Stop scanning, and take the newest record's
         // timestamp, at which a full scan would have ended.
-        this.#awaited.time = this.store.newestTimestamp
+        this.#awaited = this.store.newestTimestamp
         break
       }
     }

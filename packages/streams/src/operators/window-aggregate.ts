@@ -100,14 +100,14 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
 
 /** Updates the aggregate of one window in the store and forwards the change. */
 export class WindowUpdates<K, V, A> {
-  readonly context: Pick<OperatorContext<never, never>, 'dropLate'>
+  readonly context: Pick<OperatorContext<never, never>, 'dropLate' | 'reportPartlyLate'>
 
   readonly store: AggregateStore<K, A>
   readonly options: WindowAggregateOptions<K, V, A>
   readonly #forwarder: WindowForwarder<K, A>
 
   constructor(
-    context: Pick<OperatorContext<never, never>, 'dropLate'>,
+    context: Pick<OperatorContext<never, never>, 'dropLate' | 'reportPartlyLate'>,
     store: AggregateStore<K, A>,
     forwarder: WindowForwarder<K, A>,
     options: WindowAggregateOptions<K, V, A>,
@@ -184,8 +184,12 @@ export class FixedWindowAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     const { store } = updates
     /** The cached change of the window that the current record has updated last. */
     let change: CachedChange | undefined
+    const skip = (timestamp: number) =>
+      current.at(-1)!.endMs > closeTime
+        ? updates.context.reportPartlyLate(timestamp)
+        : updates.context.dropLate(timestamp)
     const add = (record: StreamRecord<K, V>, window: Window) => {
-      if (window.endMs <= closeTime) return updates.context.dropLate(record.timestamp)
+      if (window.endMs <= closeTime) return skip(record.timestamp)
       change = store.findChange(record.key, window.startMs, areConsecutive ? change : undefined)
       return updates.add(record, window, store.fetchAt(change, record.key, window.startMs), change)
     }

@@ -1,9 +1,8 @@
+import { assert } from '@ottla/platform'
 import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
-import type { StreamClock, TimedOperator } from '../operators/operator.ts'
+import { CLOCK_PREFIX, type StreamClock, type TimedOperator } from '../operators/operator.ts'
 import type { Expirable, ExpiryLimit } from '../state/rows/expiring-rows.ts'
 
-/** The prefix of processor metadata entries that hold an operator's stream time. */
-export const CLOCK_PREFIX = 'time:'
 /** The processor metadata entry with the task's watermark. */
 export const WATERMARK_KEY = 'watermark:'
 /** The prefix of the entries with the smallest timestamp that a step may still emit for input that it has processed. */
@@ -16,14 +15,18 @@ interface TimedStep {
   readonly readers: readonly string[]
 }
 
+/** The times that the inputs of a task have passed. */
+export interface InputTimes {
+  readonly time: number
+  /** The times of single steps by their names. They can be ahead, because only some inputs reach a step. */
+  readonly steps?: ReadonlyMap<string, number>
+}
+
 class Clock implements StreamClock {
   readonly steps = new Set<string>()
   time: number
   seen: number
   limit: number
-  /** The watermark of the inputs that reach its steps, and how far `advance` has followed it. */
-  target = -1
-  reached = -1
 
   constructor(time: number, seen: number, limit: number) {
     this.time = time
@@ -39,6 +42,14 @@ class Clock implements StreamClock {
     if (timestamp > this.seen) this.seen = timestamp
     this.time = this.timeAfter(timestamp)
   }
+
+  /** Returns the time that the inputs of the clock's steps have passed. */
+  inputTimeOf({ time, steps }: InputTimes): number {
+    return Math.max(
+      time,
+      minOf(this.steps, (step) => steps?.get(step) ?? -1),
+    )
+  }
 }
 
 /**
@@ -48,7 +59,7 @@ class Clock implements StreamClock {
 export class EventTime implements ExpiryLimit {
   /** The largest timestamp processed so far, or -1 before the first record. */
   streamTime = -1
-  /** Infinite if the task has no watermark. */
+  /** The time that all inputs, held results and limits of clocks have passed. Infinite if the task has no watermark. */
   watermark: number
   /** True if the clocks advance to the watermark even without records, because a later step waits for the results. */
   followsWatermark = false
@@ -62,8 +73,6 @@ export class EventTime implements ExpiryLimit {
   /** The clocks and operators in the order of the topology. */
   readonly #timed: (Clock | TimedStep)[] = []
   readonly #stores: Expirable[] = []
-  /** The watermark of the steps that wait for the results of an earlier step. */
-  #innerWatermark = Number.POSITIVE_INFINITY
 
   constructor(metadata: Map<string, number>, isLimited: boolean) {
     this.#metadata = metadata
@@ -73,7 +82,7 @@ export class EventTime implements ExpiryLimit {
 
   /** The stream time that punctuations and stores see. After a crash, a restored store can be ahead of it. */
   get limit(): number {
-    return Math.min(this.watermark, this.#innerWatermark, this.streamTime)
+    return Math.min(this.watermark, this.streamTime)
   }
 
   get hasExpiringStores(): boolean {
@@ -91,15 +100,8 @@ export class EventTime implements ExpiryLimit {
     return this.hasNewRecords && this.#timed.some((timed) => !(timed instanceof Clock))
   }
 
-  /** True if `advance` has yet to move a clock to the watermark of its own steps. */
-  get hasClockBehind(): boolean {
-    return this.#timed.some((timed) => timed instanceof Clock && timed.reached < timed.target)
-  }
-
-  /** Sets the watermarks of single steps, by their names. Their clocks may then pass the watermark of the task. */
-  aimSteps(watermarks: ReadonlyMap<string, number>): void {
-    for (const clock of this.#clocks.values())
-      clock.target = Math.min(...[...clock.steps].map((step) => watermarks.get(step) ?? -1))
+  isBehind(inputs: InputTimes): boolean {
+    return inputs.time > this.watermark || [...this.#clocks.values()].some((one) => one.inputTimeOf(inputs) > one.limit)
   }
 
   addStore(store: Expirable): void {
@@ -119,7 +121,7 @@ export class EventTime implements ExpiryLimit {
     // The task's stream time is -1 after an offset reset, so old timestamps in the stores cannot close windows whose
     // records are processed again.
     const time = this.#metadata.get(key) ?? Math.min(lowerBound, this.limit)
-    const seen = this.#metadata.get(`${key}/seen`) ?? (this.followsWatermark ? time : -1)
+    const seen = this.#metadata.get(`${key}/seen`) ?? time
     const clock = new Clock(time, seen, this.watermark)
     clock.steps.add(step)
     this.#clocks.set(key, clock)
@@ -135,42 +137,51 @@ export class EventTime implements ExpiryLimit {
   }
 
   /**
-   * Moves the watermark towards `target`, but past at most one time segment of a store, which bounds the results of one
-   * call. `run` runs an operator and flushes the caches, so that its results arrive before later clocks advance.
+   * Moves the clocks towards the times of their inputs, but past at most one time segment of a store, which bounds the
+   * results of one call. Returns true if anything has moved. `run` runs an operator and flushes the caches, so that its
+   * results arrive before later clocks advance.
    */
   advance(
-    target: number,
+    inputs: InputTimes,
     run: (step: string, act: () => MaybePromise<void>) => MaybePromise<void>,
-  ): MaybePromise<void> {
+  ): MaybePromise<boolean> {
     const towards = (from: number, to: number) =>
-      Math.min(to, ...this.#stores.map((store) => store.segmentEndAfter(from)))
-    const next = towards(this.watermark, target)
-    this.hasUncommitted = true
+      Math.max(
+        from,
+        Math.min(
+          to,
+          minOf(this.#stores, (store) => store.segmentEndAfter(from)),
+        ),
+      )
+    const moved: Clock[] = []
+    this.hasUncommitted ||= this.hasNewRecords
     this.hasNewRecords = false
     const emitted = inOrder(this.#timed, (timed) => {
       if (!(timed instanceof Clock)) return run(timed.step, () => timed.operator.emitDue())
-      timed.reached = Math.max(timed.reached, next, towards(Math.max(timed.reached, this.watermark), timed.target))
-      timed.limit = Math.min(
-        timed.reached,
-        this.#oldestHeldFor((step) => timed.steps.has(step)),
-      )
-      timed.time = timed.timeAfter(this.followsWatermark && timed.seen >= 0 ? timed.reached : timed.seen)
+      const limit = towards(timed.limit, Math.min(timed.inputTimeOf(inputs), this.#oldestHeldFor(timed)))
+      if (limit > timed.limit) moved.push(timed)
+      timed.limit = limit
+      timed.time = timed.timeAfter(this.followsWatermark && timed.seen >= 0 ? limit : timed.seen)
     })
-    // The stores expire last, because the operators have read closed windows from them.
     return whenReady(emitted, () => {
-      this.#innerWatermark = Math.max(
-        Math.min(this.watermark, this.#innerWatermark),
-        this.#oldestHeldFor(() => true),
-      )
+      for (const clock of moved) assert(clock.limit <= this.#oldestHeldFor(clock), 'a clock has passed a held result')
+      const slowest = minOf(this.#clocks.values(), ({ limit }) => limit)
+      const next = towards(this.watermark, Math.min(inputs.time, slowest, this.#oldestHeldFor()))
+      assert(next <= slowest, 'the stores would expire windows that a clock has not closed')
+      const hasMoved = moved.length > 0 || next > this.watermark
+      this.hasUncommitted ||= hasMoved
       this.watermark = next
+      // The stores expire last, because the operators have read closed windows from them.
       for (const store of this.#stores) store.expire()
+      return hasMoved
     })
   }
 
   /** Raises the watermark of a task that it does not hold back. */
   raise(watermark: number): void {
+    assert(watermark >= this.watermark, 'the watermark has gone back')
     this.watermark = watermark
-    for (const clock of this.#clocks.values()) clock.limit = watermark
+    for (const clock of this.#clocks.values()) clock.limit = Math.max(clock.limit, watermark)
   }
 
   /** Writes the clocks to the processor metadata. */
@@ -179,14 +190,11 @@ export class EventTime implements ExpiryLimit {
     const setIf = (isSet: boolean, key: string, value: number) =>
       isSet ? metadata.set(key, value) : metadata.delete(key)
     for (const [key, { time, seen }] of this.#clocks) {
+      assert(time >= (metadata.get(key) ?? time), 'a clock has gone back since the last commit')
       metadata.set(key, time)
       setIf(seen > time, `${key}/seen`, seen)
     }
-    setIf(
-      this.isLimited,
-      WATERMARK_KEY,
-      Math.floor(this.followsWatermark ? Math.min(this.watermark, this.#innerWatermark) : this.limit),
-    )
+    setIf(this.isLimited, WATERMARK_KEY, Math.floor(this.followsWatermark ? this.watermark : this.limit))
     for (const timed of this.#timed) {
       if (timed instanceof Clock) continue
       const oldest = (this.isLimited ? timed.operator.oldestHeld?.() : undefined) ?? Number.POSITIVE_INFINITY
@@ -200,14 +208,20 @@ export class EventTime implements ExpiryLimit {
     this.#timed.length = 0
   }
 
-  /** Returns the smallest timestamp that operators may still emit to some steps of this task. */
-  #oldestHeldFor(isReader: (step: string) => boolean): number {
+  /** Returns the smallest timestamp that operators may still emit to the steps of a clock, or to any step with state. */
+  #oldestHeldFor(clock?: Clock): number {
     // An operator that waits for its own next record could stop the later steps for ever.
-    const awaited = this.followsWatermark ? this.#timed : []
-    return Math.min(
-      ...awaited.flatMap((timed) =>
-        timed instanceof Clock || !timed.readers.some(isReader) ? [] : (timed.operator.oldestHeld?.() ?? []),
-      ),
+    return minOf(this.followsWatermark ? this.#timed : [], (timed) =>
+      timed instanceof Clock || !timed.readers.some((step) => clock?.steps.has(step) ?? true)
+        ? undefined
+        : timed.operator.oldestHeld?.(),
     )
   }
+}
+
+/** Returns the smallest time of some items, or infinity if none has one. */
+export function minOf<T>(items: Iterable<T>, timeOf: (item: T) => number | undefined): number {
+  let min = Number.POSITIVE_INFINITY
+  for (const item of items) min = Math.min(min, timeOf(item) ?? min)
+  return min
 }

@@ -12,6 +12,7 @@ import type { Cancellable, Processor, Schedule } from '../processor.ts'
 import { type RecordMetadata, StreamRecord } from '../record.ts'
 import type { RecordContext, StateStore } from '../state/state-store.ts'
 import { retryDuringOutage } from './outages.ts'
+import type { RecordToProcess } from './task-host.ts'
 import type { TaskWork } from './task-work.ts'
 import { divertUntimely } from './untimely-records.ts'
 
@@ -143,7 +144,20 @@ export class Step implements OperatorContext<unknown, unknown> {
     return this.task.processorMetadata
   }
 
-  dropLate(timestamp: number): void {
+  get sourceTimestamp(): number | undefined {
+    return this.task.sourceRecord?.timestamp
+  }
+
+  dropLate(timestamp: number, record = this.task.current!): void {
+    this.#reportLate(timestamp, record, this.task.sourceRecord)
+  }
+
+  reportPartlyLate(timestamp: number): void {
+    // Whoever replays the topic for late records would count this one twice.
+    this.#reportLate(timestamp, this.task.current!, undefined)
+  }
+
+  #reportLate(timestamp: number, { key, value }: AnyRecord, diverted: RecordToProcess | undefined): void {
     const { task } = this
     task.droppedCount++
     const [taskId, step, streamTime] = [task.id, this.name, task.time.limit]
@@ -152,9 +166,8 @@ export class Step implements OperatorContext<unknown, unknown> {
     if (this.#lastLate === this.processedCount) return
     this.#lastLate = this.processedCount
     task.lateCount++
-    const { key, value } = task.current!
     const message = `its window had closed: its timestamp is ${timestamp}, and the stream time is ${streamTime}`
-    divertUntimely(task, { reason: 'late', message, taskId, step, key, value, timestamp }, task.sourceRecord)
+    divertUntimely(task, { reason: 'late', message, taskId, step, key, value, timestamp }, diverted)
   }
 
   get recordContext(): RecordContext {

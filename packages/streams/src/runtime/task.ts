@@ -11,7 +11,7 @@ import { type RecordMetadata, StreamRecord } from '../record.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext } from '../state/state-store.ts'
 import { matchesWhole, type Topology } from '../topology/topology.ts'
 import type { SourceNode, TopologyNode } from '../topology/topology-node.ts'
-import { EventTime } from './event-time.ts'
+import { EventTime, type InputTimes } from './event-time.ts'
 import { handleFailure } from './failures.ts'
 import { LiveRecord } from './live-record.ts'
 import { retryDuringOutage } from './outages.ts'
@@ -201,19 +201,17 @@ export class Task implements StoreContext, TaskWork {
       return this.#settled(this.#byStreamTime.runDue(this.time.limit))
   }
 
-  /** Advances the watermark towards a time, and emits the results that are then due. It may take several calls. */
-  advanceWatermark(target: number): MaybePromise<void> {
-    return this.time.isHeldBack ? this.emitDue(target) : this.time.raise(target)
-  }
-
-  /** Emits the results that are due at a watermark, which by default is the current one. */
-  emitDue(target: number = this.time.watermark): MaybePromise<void> {
+  /** Advances the watermark, and emits the results that are then due. Returns true if another call may get further. */
+  async advanceWatermark(inputs: InputTimes): Promise<boolean> {
     const { time } = this
     // Cached updates are older than the new watermark, so they must reach later stores first.
     const flush = () => (this.stores.size > 1 ? this.#flushStores(this.stores.size) : undefined)
     const run = (step: string, act: () => MaybePromise<void>) =>
       whenReady(this.#settled(this.#runWithoutRecord(step, Math.max(0, time.limit), act)), flush)
-    return whenReady(flush(), () => whenReady(time.advance(target, run), () => this.punctuateByStreamTime()))
+    await flush()
+    const hasMoved = await time.advance(inputs, run)
+    await this.punctuateByStreamTime()
+    return hasMoved && time.isBehind(inputs)
   }
 
   punctuateByWallClock(): MaybePromise<void> {
@@ -316,6 +314,14 @@ export class Task implements StoreContext, TaskWork {
   log(store: string, { key, value, timestamp, headers }: ChangelogRecord): void {
     const topic = this.#loggedTopics.get(store)
     if (topic !== undefined) this.host.send({ topic, partition: this.#partition, key, value, timestamp, headers })
+  }
+
+  reportExpired(store: string, timestamp: number, isVersioned = false): void {
+    // The built-in windows and joins decide themselves which records are late.
+    const writer = [...this.steps].find(
+      (step) => step.stores.has(store) && (isVersioned || step instanceof ProcessorStep),
+    )
+    if (this.current !== undefined) writer?.dropLate(timestamp)
   }
 
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void> {

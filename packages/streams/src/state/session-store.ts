@@ -74,6 +74,7 @@ export class SerdeSessionStore<K, E> extends SerdeStore<K, Windowed<K>, E> imple
   }
 
   put({ key, window }: Windowed<K>, entry: E | null): void {
+    if (entry !== null && window.endMs <= this.#times.expiredBefore) this.rows.reportExpired(window.endMs)
     this.putRow(sessionRowKey(this.rowKeyOf(key), window.startMs, window.endMs), entry)
   }
 

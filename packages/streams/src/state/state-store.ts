@@ -23,6 +23,8 @@ export interface StoreContext {
   changelogTopic(store: string): string
   /** Writes a record to a store's changelog. */
   log(store: string, record: ChangelogRecord): void
+  /** Reports the current record as late, because a store has ignored a write for a time that has expired. */
+  reportExpired?(store: string, timestamp: number, isVersioned?: boolean): void
   /** Runs `act` in the context of another record than the current one. */
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void>
   /** Makes the task wait for this promise before it processes the next record. */

@@ -103,6 +103,7 @@ export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, Table
       this.#context!.log(this.name, record)
     }
     const place = this.#versions.put(rowKey, bytes, timestamp)
+    if (place === 'tooOld') this.#context?.reportExpired?.(this.name, timestamp, true)
     if (place !== 'newest') return place
     for (const watcher of this.#watchers) watcher(() => ({ key, entry: value === null ? null : { value, timestamp } }))
     return place

@@ -82,6 +82,7 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     const { hasDuplicates, times } = this.#parts
     const bytes = this.rowKeyOf(key)
     this.#probes.delete(bytes)
+    if (entry !== null && this.hasExpired(startMs)) this.rows.reportExpired(startMs)
     this.putRow(
       hasDuplicates ? windowRowKey(bytes, startMs, nextSequence(times.marks)) : recentWindowRowKey(bytes, startMs),
       entry,

@@ -1,4 +1,5 @@
 /** An instance's description of itself for the console. The fields are described in docs/formats/streams-report.md. */
+
 import { groupBy } from '../../assignment/group-by.ts'
 import type { HostInfo, InstanceView } from '../../runtime/instance-view.ts'
 import { subtopologiesOf } from '../../topology/subtopologies.ts'
@@ -6,6 +7,7 @@ import type { TopologyNode } from '../../topology/topology-node.ts'
 import type { StreamsState } from '../listeners.ts'
 import type { RunningInstance } from '../running-instance.ts'
 import type { LocalTask } from '../tasks/local-task.ts'
+import { misplacedOffsetOf } from '../tasks/placement-check.ts'
 import type { StreamThread, ThreadState } from '../thread/stream-thread.ts'
 import { type StoreLag, storeLag } from './store-lags.ts'
 
@@ -54,7 +56,7 @@ export interface TaskReport {
   readonly streamTime: number | null
   /** The time up to which the task may close windows. Null if it has no watermark, or has not learnt it yet. */
   readonly watermark: number | null
-  /** The partition for which the watermark waits, if any. */
+  /** The partition for which the watermark or a stream-table join waits, if any. */
   readonly heldBy: { readonly topic: string; readonly partition: number } | null
   /** The records that the task has skipped as late since it was opened. */
   readonly lateRecords: number
@@ -70,6 +72,8 @@ export interface InputReport {
   readonly offset: number | null
   readonly committedOffset: number | null
   readonly lag: number | null
+  /** The offset of the first key that was found to belong in another partition, if any. */
+  readonly misplacedOffset?: number
 }
 
 export function reportOf(
@@ -110,17 +114,25 @@ export function threadReport({ name, state, tasks }: StreamThread): ThreadReport
 
 function taskReport(local: LocalTask): TaskReport {
   const { task, role, sensors, assigned, input, changelogs } = local
+  const table = input?.partitions.find(({ isAwaited }) => isAwaited)
   return {
     id: task.id,
     role,
     streamTime: role === 'active' && task.streamTime >= 0 ? task.streamTime : null,
     watermark: local.watermark ?? null,
-    heldBy: (role === 'active' && local.heldBy) || null,
+    heldBy: table ? { topic: table.topic, partition: table.partition } : (role === 'active' && local.heldBy) || null,
     lateRecords: task.lateCount,
     recordsPerSecond: sensors.process.read().rate,
     inputs: assigned.plan.inputs.map((place, index) => {
       const { cursor, committedOffset = null, lag = null } = input?.partitions[index] ?? {}
-      return { ...place, offset: cursor?.offset ?? null, committedOffset, lag }
+      const misplacedOffset = misplacedOffsetOf(task, place.topic)
+      return {
+        ...place,
+        offset: cursor?.offset ?? null,
+        committedOffset,
+        lag,
+        ...(misplacedOffset !== undefined && { misplacedOffset }),
+      }
     }),
     stores: changelogs.map((changelog) => storeLag(local, changelog)),
   }

@@ -150,11 +150,11 @@ export class InputMerge {
 
   #insert(entry: Entry): void {
     const ready = this.#ready
-    const { timestamp } = entry.partition.head!
+    const timestamp = entry.partition.headOrder
     let index = ready.length
     for (; index > 0; index--) {
       const other = ready[index - 1]!
-      const otherTimestamp = other.partition.head!.timestamp
+      const otherTimestamp = other.partition.headOrder
       if (otherTimestamp > timestamp || (otherTimestamp === timestamp && other.rank > entry.rank)) break
       ready[index] = other
     }
@@ -164,7 +164,7 @@ export class InputMerge {
   #mayProcess(partition: InputPartition): boolean {
     if (this.#options.accepts?.(partition) === false) return false
     if (this.#caughtUp.length === 0) return true
-    if (partition.head!.timestamp > this.#timestampMax) return false
+    if (partition.headOrder > this.#timestampMax) return false
     const { arrival } = partition.cursor.feed
     return this.#confirmed.has(arrival) || this.#confirmEnds(arrival)
   }
@@ -198,7 +198,7 @@ export class InputMerge {
    */
   #waitsFor(partition: InputPartition): boolean {
     partition.cursor.feed.demand()
-    if (partition.lag !== 0) return true
+    if (partition.lag !== 0 || partition.isAwaited) return true
     partition.emptySinceMs ??= this.#nowMs
     return this.#nowMs - partition.emptySinceMs < this.#options.maxTaskIdleMs
   }

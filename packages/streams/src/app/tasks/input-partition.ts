@@ -5,6 +5,7 @@ import { sizeOfInput } from '../../runtime/input-record.ts'
 import type { Source } from '../../runtime/source.ts'
 import type { Task } from '../../runtime/task.ts'
 import type { FeedCursor } from './feed-cursor.ts'
+import type { PlacementCheck } from './placement-check.ts'
 
 /**
  * One input partition of a running task. Its next record is deserialized ahead of time, because the timestamp may come
@@ -25,6 +26,11 @@ export class InputPartition implements TopicPartition {
   pendingOffset: number | undefined
   /** Set if the deserializer was unavailable for the next record. The caller clears it to retry. */
   outage: TransientError | undefined
+  /** True if its records are processed before those of other partitions, whatever their timestamps. */
+  isFirst = false
+  /** The other partitions wait for the records before this offset, even if those are not written yet. */
+  awaitedOffset = 0
+  placement: PlacementCheck | undefined
   lastTimestamp = -1
   recordCount = 0
   byteCount = 0
@@ -40,6 +46,15 @@ export class InputPartition implements TopicPartition {
   get lag(): number | undefined {
     const { offset, endOffset } = this.cursor
     return offset === undefined ? undefined : Math.max(0, endOffset - offset)
+  }
+
+  get isAwaited(): boolean {
+    return (this.cursor.offset ?? 0) < this.awaitedOffset
+  }
+
+  /** The time by which `head` is ordered among the records of other partitions. */
+  get headOrder(): number {
+    return this.isFirst ? -1 : this.head!.timestamp
   }
 
   /** The last offset that the stores reflect, or -1. */
@@ -74,6 +89,7 @@ export class InputPartition implements TopicPartition {
     this.emptySinceMs = undefined
     this.lastTimestamp = record.timestamp
     if (record.timestamp > this.partitionTime) this.partitionTime = record.timestamp
+    this.placement?.sample(bare, record.key)
     this.cursor.pass()
     const processing = task.processRead(this.source, bare, record)
     if (processing !== undefined) return this.#finishLater(processing, bare.offset)

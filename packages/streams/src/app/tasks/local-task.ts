@@ -10,6 +10,7 @@ import type { TaskPlan } from '../topic-plan.ts'
 import type { Wakeup } from '../wakeup.ts'
 import { Changelog, canResume } from './changelog.ts'
 import { instanceHost, type TaskOutput } from './instance-host.ts'
+import { PlacementCheck } from './placement-check.ts'
 import { resumeTask, TaskInput } from './task-input.ts'
 import { lookUpTaskStart, type TaskStart } from './task-start.ts'
 
@@ -142,6 +143,8 @@ export class LocalTask {
     // checkpoint is possible until the next commit.
     if (this.#hasUnsavedState) this.#checkpoint().catch(this.#parts.wakeup.wake)
     this.input = new TaskInput(this.task, { plan: this.assigned.plan, start, feeds: this.#parts.inputFeeds })
+    for (const input of this.input.partitions)
+      input.placement = PlacementCheck.create(this.#parts.instance, this.task, input.topic)
   }
 
   /**

@@ -4,7 +4,7 @@
  */
 import { DecodeError, Reader, Writer } from '@ottla/protocol'
 import { readList, writeList } from '../../assignment/wire-lists.ts'
-import { CLOCK_PREFIX } from '../../runtime/event-time.ts'
+import { CLOCK_PREFIX } from '../../operators/operator.ts'
 
 const VERSION = 2
 

@@ -78,6 +78,7 @@ export class TaskInput {
 
   markCommitted(offsets: readonly InputOffset[]): void {
     this.task.time.hasUncommitted = false
+    for (const { placement } of this.partitions) placement?.restartSample()
     for (const { topic, offset } of offsets)
       this.partitions.find((one) => one.topic === topic)!.committedOffset = offset
   }

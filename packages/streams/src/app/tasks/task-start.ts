@@ -1,5 +1,6 @@
 import type { TopicPartition } from '@ottla/client'
 import { type GroupOffset, partitionKey } from '@ottla/client/parts'
+import { disableRetention } from '../changelog-expiry.ts'
 import type { TaskGroup } from '../group/task-group.ts'
 import type { Instance } from '../instance.ts'
 import { logBounds, type OffsetOf } from '../log-bounds.ts'
@@ -27,6 +28,8 @@ export async function lookUpTaskStart(
   { instance, group, isActive, followsCommits, signal }: LookupParts,
 ): Promise<TaskStart> {
   const { changelogs } = plan
+  // One task acts for all partitions of its changelogs.
+  if (isActive && plan.partition === 0) await disableRetention(instance, plan)
   const inputs = isActive || followsCommits ? plan.inputs : []
   // The committed offsets are fetched first, so that the changelog end offsets cover all input before them.
   const committed = new Map(inputs.length === 0 ? [] : await group.committed(inputs, signal))

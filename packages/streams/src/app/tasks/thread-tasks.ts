@@ -3,6 +3,7 @@ import type { TaskId } from '../../assignment/task-id.ts'
 import type { MaybePromise } from '../../maybe-promise.ts'
 import type { ThreadSensors } from '../../metrics/sensors.ts'
 import type { ThreadAssignment } from '../group/task-group.ts'
+import { TableBacklogs } from '../watermarks/table-backlogs.ts'
 import { ThreadWatermarks } from '../watermarks/thread-watermarks.ts'
 import { InputMerge } from './input-merge.ts'
 import { type AssignedTask, LocalTask, type ThreadParts } from './local-task.ts'
@@ -23,6 +24,7 @@ export class ThreadTasks {
   readonly #onChange: () => void
   readonly #alignment: TaskAlignment | undefined
   readonly #watermarks: ThreadWatermarks | undefined
+  readonly #backlogs: TableBacklogs | undefined
   #assigned = new Map<TaskId, AssignedTask>()
   /** The running tasks, grouped for processing. Undefined after the tasks have changed. */
   #units: readonly TaskUnit[] | undefined
@@ -36,6 +38,7 @@ export class ThreadTasks {
     }
     const { settings, topology } = parts.instance
     if (settings.hasWatermarks) this.#watermarks = new ThreadWatermarks(parts)
+    if (settings.pipeline !== undefined || settings.joinTablesFirst) this.#backlogs = new TableBacklogs(parts)
     if (settings.taskTimeAlignment && topology.internalTopics.size > 0)
       this.#alignment = new TaskAlignment(parts.instance, parts.writes)
   }
@@ -119,6 +122,7 @@ export class ThreadTasks {
 
   closeAll({ isCommitted }: { readonly isCommitted: boolean }): Promise<void> {
     this.#watermarks?.close()
+    this.#backlogs?.close()
     return this.#close([...this.open.values()], isCommitted)
   }
 
@@ -139,6 +143,10 @@ export class ThreadTasks {
   async process(): Promise<number> {
     this.#units ??= this.#arrange()
     const units = this.#units
+    // The records of a waiting stream can fill the fetch buffer that the tasks before its table need.
+    if (this.#backlogs?.isWaiting)
+      for (const { head, cursor } of this.running.flatMap(({ input }) => input!.partitions))
+        if (head === undefined) cursor.feed.demand()
     const taskCount = units.reduce((sum, { tasks }) => sum + tasks.length, 0)
     const { clock } = this.#parts.instance.client
     const slices: Promise<number>[] = []
@@ -223,8 +231,11 @@ export class ThreadTasks {
       await this.#close([task], false)
       return count
     }
-    if (task.canActivate) await task.activate().then(this.#onChange)
-    else task.checkpointIfDue()
+    if (task.canActivate) {
+      await task.activate()
+      for (const input of task.input!.partitions) this.#backlogs?.add(input)
+      this.#onChange()
+    } else task.checkpointIfDue()
     await task.state?.spill()
     return count
   }

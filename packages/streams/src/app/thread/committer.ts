@@ -1,6 +1,7 @@
-import type { TopicPartition } from '@ottla/client'
+import { succeeded, type TopicPartition } from '@ottla/client'
 import { partitionKey } from '@ottla/client/parts'
 import type { Sensor } from '../../metrics/sensor.ts'
+import { type ExpiredRange, findExpired } from '../changelog-expiry.ts'
 import type { InputOffset, TaskGroup } from '../group/task-group.ts'
 import type { Instance } from '../instance.ts'
 import type { LocalTask } from '../tasks/local-task.ts'
@@ -18,6 +19,8 @@ export class Committer {
   readonly #sensor: Sensor
   /** Committed offsets of repartition topics whose records are not deleted yet. */
   readonly #toPurge = new Map<string, TopicPartition & { readonly offset: number }>()
+  /** The tasks that have committed since the last purge, by id. */
+  readonly #advanced = new Set<string>()
   #purgedMs: number
 
   constructor(instance: Instance, group: TaskGroup, sensor: Sensor) {
@@ -51,7 +54,11 @@ export class Committer {
       task.checkpointIfDue()
     }
     this.dueMs = client.clock.monotonicMs() + settings.commitIntervalMs
-    if (this.#toPurge.size > 0 && startMs - this.#purgedMs >= settings.repartitionPurgeIntervalMs) void this.#purge()
+    for (const { task } of changed) this.#advanced.add(task.id)
+    if (this.#advanced.size > 0 && startMs - this.#purgedMs >= settings.repartitionPurgeIntervalMs) {
+      const advanced = tasks.filter(({ task }) => this.#advanced.has(task.id))
+      void this.#purge(advanced.flatMap(({ assigned, task }) => findExpired(this.#instance, assigned.plan, task)))
+    }
     return true
   }
 
@@ -77,17 +84,26 @@ export class Committer {
   }
 
   /**
-   * Deletes committed records from repartition topics, whose retention is unlimited. If this fails, the next purge
-   * covers the same records.
+   * Deletes committed records from repartition topics and expired ones from changelogs, because the retention of both is
+   * unlimited. If this fails, the next purge covers the same records.
    */
-  async #purge(): Promise<void> {
+  async #purge(expired: readonly ExpiredRange[]): Promise<void> {
     const { client, logger } = this.#instance
+    const { topics, partitions } = client.admin
     const offsets = [...this.#toPurge.values()]
     this.#toPurge.clear()
+    this.#advanced.clear()
     this.#purgedMs = Number.POSITIVE_INFINITY
-    const outcomes = await client.admin.topics.deleteRecords(offsets).catch((error: unknown) => [{ error }])
-    const error = outcomes.find((outcome) => outcome.error !== undefined)?.error
-    if (error !== undefined) logger.warn({ error }, 'could not purge a repartition topic')
+    const warn = (message: string) => (error: unknown) => logger.warn({ error }, message)
+    if (offsets.length > 0)
+      await topics.deleteRecords(offsets).then(succeeded).catch(warn('could not purge a repartition topic'))
+    if (expired.length > 0)
+      await partitions
+        .offsets(expired)
+        // The offset is -1 if no record is that new, and deleting up to -1 would also delete those written since.
+        .then((found) => topics.deleteRecords(succeeded(found).filter(({ offset }) => offset > 0)))
+        .then(succeeded)
+        .catch(warn('could not purge a changelog'))
     this.#purgedMs = client.clock.monotonicMs()
   }
 }

@@ -49,6 +49,7 @@ test.for<[string, (stream: Stream, builder: StreamsBuilder) => unknown]>([
       watermarkIdleTimeoutMs: 2000,
       lateRecordTopic: 'dead',
       commitIntervalMs: 300,
+      keyPlacement: ({ key }: { key: unknown }) => Number.parseInt(key as string, 10),
     }
     const writeAt = (partition: number, ...times: number[]) =>
       scene.client.produce(

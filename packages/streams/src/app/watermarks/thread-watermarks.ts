@@ -28,7 +28,7 @@ export class ThreadWatermarks {
     this.#parts = parts
     this.#logger = rateLimited(logger, client.clock, WARNING_INTERVAL_MS)
     if (!settings.taskTimeAlignment) return
-    for (const [id, paths] of findTimePaths(topology, planner)) {
+    for (const [id, paths] of findTimePaths(topology, planner, settings.pipeline?.isAwaited)) {
       // The records of a single source topic need no watermark, unless a later window waits for their results.
       const topics = paths.own.flatMap((node) => (node.kind === 'source' ? [node.topics].flat() : []))
       if (paths.isAwaited || paths.writers.size > 0 || topics.length > 1 || topics[0] instanceof RegExp)
@@ -50,14 +50,14 @@ export class ThreadWatermarks {
     this.#sampleIfDue(tasks)
     for (const local of tasks) {
       const { task } = local
-      const { time, heldBy, steps } = this.#watermarkOf(local)
-      local.heldBy = heldBy
-      if (isDue) task.time.aimSteps(new Map(steps))
-      while ((time > task.time.watermark || task.time.hasClockBehind) && (isDue || !task.time.isHeldBack)) {
-        await task.advanceWatermark(Math.max(time, task.time.watermark))
-        if (isDue && clock.monotonicMs() - startMs >= SLICE_MS) return true
+      const { time } = task
+      const inputs = this.#watermarkOf(local)
+      local.heldBy = inputs.heldBy
+      if (!time.isHeldBack && inputs.time > time.watermark) time.raise(inputs.time)
+      for (let hasWork = isDue && (time.isBehind(inputs) || time.mayHaveDueResults); hasWork; ) {
+        hasWork = await task.advanceWatermark(inputs)
+        if (hasWork && clock.monotonicMs() - startMs >= SLICE_MS) return true
       }
-      if (isDue && task.time.mayHaveDueResults) await task.emitDue()
     }
     if (isDue) this.#nextAdvanceMs = startMs + INTERVAL_MS
     return false
@@ -78,7 +78,10 @@ export class ThreadWatermarks {
     )
     const latest = settings.task.maxTimestampAheadMs === undefined ? Number.MAX_SAFE_INTEGER : client.clock.now()
     if (tracked === undefined || tracked.time > latest) return { time: latest }
-    return { ...tracked, steps: tracked.steps?.map(([step, time]) => [step, Math.min(time, latest)]) ?? [] }
+    return {
+      ...tracked,
+      steps: new Map([...(tracked.steps ?? [])].map(([step, time]) => [step, Math.min(time, latest)])),
+    }
   }
 
   #sampleIfDue(tasks: readonly LocalTask[]): void {

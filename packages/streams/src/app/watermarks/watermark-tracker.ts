@@ -1,8 +1,9 @@
 import type { TopicPartition } from '@ottla/client'
 import { partitionKey } from '@ottla/client/parts'
-import { HELD_PREFIX } from '../../runtime/event-time.ts'
+import { HELD_PREFIX, type InputTimes, minOf } from '../../runtime/event-time.ts'
+import type { Lineage } from '../pipeline-graph.ts'
 import type { PartitionSample, ProgressSample } from './progress-sample.ts'
-import type { Lineage, TimePaths } from './time-graph.ts'
+import type { TimePaths } from './time-graph.ts'
 
 /** The claim that later records are not older than `time`, apart from the disorder within their source partitions. */
 export interface Watermark {
@@ -11,12 +12,13 @@ export interface Watermark {
   readonly heldBy?: TopicPartition | undefined
 }
 
-export interface TaskWatermark extends Watermark {
-  /** The times of single steps, which can be ahead because only some inputs of the task reach them. */
-  readonly steps?: readonly (readonly [step: string, time: number])[]
-}
+export type TaskWatermark = Watermark & InputTimes
 
-/** A watermark of a repartition topic, which holds for the records from the given offset of each partition. */
+type Input = Pick<PartitionSample, 'reader' | 'topic' | 'partition'>
+
+const inputKey = (input: Input) => `${input.reader ?? ''} ${partitionKey(input)}`
+
+/** A watermark of a topic with known writers, which holds for the records from the given offset of each partition. */
 interface Mark extends Watermark {
   readonly offsets: readonly number[]
 }
@@ -34,7 +36,7 @@ export class WatermarkTracker {
   /** How long the end offset of each source partition has been unchanged. */
   #silences = new Map<string, { readonly endOffset: number; readonly lengthMs: number }>()
   #sources = new Map<string, Watermark>()
-  /** The marks of each repartition topic, oldest first. */
+  /** The marks of each topic, oldest first. */
   readonly #marks = new Map<string, Mark[]>()
   #ownTopics: ReadonlySet<string> | undefined
   #stepTopics: (readonly [step: string, topics: ReadonlySet<string>])[] = []
@@ -47,13 +49,16 @@ export class WatermarkTracker {
   }
 
   update(sample: ProgressSample): void {
-    const { own, steps, writers, origins, isAwaited } = this.paths
+    const { own, steps, writers, origins, earlierOrigins, isAwaited } = this.paths
     const inputs = sample.inputsOf([own, ...writers.values()].flat())
-    this.#updateSources(sample.inputsOf(origins), sample.atMs)
+    this.#updateSources(sample.inputsOf([...origins, ...earlierOrigins]), sample.atMs)
     for (const [topic, lineage] of writers) {
       const feeders = sample.inputsOf(lineage).map((feeder) => this.#outputOf(feeder, lineage))
       const partitions = inputs.filter((input) => input.topic === topic)
-      this.#addMark(topic, { ...slowestOf(feeders), offsets: partitions.map(({ endOffset }) => endOffset) }, partitions)
+      const offsets: number[] = []
+      for (const { partition, endOffset } of partitions) offsets[partition] = endOffset
+      const written = lineage.length === 0 ? { time: Number.POSITIVE_INFINITY } : slowestOf(feeders)
+      this.#addMark(topic, { ...written, offsets }, partitions)
     }
     const topicsOf = (lineage: Lineage) => new Set(sample.inputsOf(lineage).map(({ topic }) => topic))
     this.#ownTopics = topicsOf(own)
@@ -72,7 +77,10 @@ export class WatermarkTracker {
     const watermarks = own.map((input) => this.#inputAt(input, input.offset))
     const timeOf = (topics: ReadonlySet<string>) =>
       slowestOf(watermarks.filter((_, index) => topics.has(own[index]!.topic))).time
-    return { ...slowestOf(watermarks), steps: this.#stepTopics.map(([name, topics]) => [name, timeOf(topics)]) }
+    return {
+      ...slowestOf(watermarks),
+      steps: new Map(this.#stepTopics.map(([name, topics]) => [name, timeOf(topics)])),
+    }
   }
 
   #updateSources(sources: readonly PartitionSample[], atMs: number): void {
@@ -91,35 +99,44 @@ export class WatermarkTracker {
       }),
     )
     // An idle partition counts as the newest one, rather than as infinite, so that the claim is limited to this sample.
-    const newest = sources.reduce((time, { partitionTime }) => Math.max(time, partitionTime), -1)
+    // Earlier applications do not count, because they may take their times from another field.
+    const newest = sources
+      .filter(({ reader }) => reader === undefined)
+      .reduce((time, { partitionTime }) => Math.max(time, partitionTime), -1)
     this.#sources = new Map(
-      sources.map(({ topic, partition, partitionTime: time, committedOffset, endOffset }) => {
+      sources.map(({ reader, topic, partition, partitionTime: time, committedOffset, endOffset }) => {
         const place = partitionKey({ topic, partition })
         const isIdle = committedOffset >= endOffset && this.#silences.get(place)!.lengthMs >= this.#idleTimeoutMs
-        return [place, isIdle ? { time: newest } : { time, heldBy: { topic, partition } }]
+        return [
+          inputKey({ reader, topic, partition }),
+          isIdle ? { time: newest } : { time, heldBy: { topic, partition } },
+        ]
       }),
     )
   }
 
-  #inputAt({ topic, partition }: TopicPartition, offset: number): Watermark {
-    const marks = this.#marks.get(topic)
-    if (marks === undefined) return this.#sources.get(partitionKey({ topic, partition })) ?? UNKNOWN
-    const passed = marks.findLast(({ offsets }) => offset >= offsets[partition]!) ?? UNKNOWN
-    const isBehind = passed.time < marks.at(-1)!.time
-    return isBehind ? { time: passed.time, heldBy: { topic, partition } } : passed
+  #inputAt(input: Input, offset: number): Watermark {
+    const { topic, partition } = input
+    const [marks, asSource] = [this.#marks.get(topic), this.#sources.get(inputKey(input))]
+    if (marks === undefined) return asSource ?? UNKNOWN
+    const passed = marks.findLast(({ offsets }) => offset >= (offsets[partition] ?? 0)) ?? UNKNOWN
+    const marked = passed.time < marks.at(-1)!.time ? { time: passed.time, heldBy: { topic, partition } } : passed
+    // A topic between two applications is a source too, because other producers may write to it.
+    return asSource === undefined ? marked : slowestOf([asSource, marked])
   }
 
   /** Returns the watermark of what a task will write because of one input partition, judging by its last commit. */
   #outputOf(feeder: PartitionSample, lineage: Lineage): Watermark {
     const { topic, partition, processorMetadata: metadata } = feeder
     const input = this.#inputAt(feeder, feeder.committedOffset)
-    const held = Math.min(...lineage.map(({ name }) => metadata.get(HELD_PREFIX + name) ?? Number.POSITIVE_INFINITY))
+    const held = minOf(lineage, ({ name }) => metadata.get(HELD_PREFIX + name))
     return held >= input.time ? input : { time: held, heldBy: { topic, partition } }
   }
 
   #addMark(topic: string, mark: Mark, partitions: readonly PartitionSample[]): void {
     const marks = [...(this.#marks.get(topic) ?? []), mark]
-    const isCommitted = ({ offsets }: Mark) => partitions.every((one) => one.committedOffset >= offsets[one.partition]!)
+    const isCommitted = ({ offsets }: Mark) =>
+      partitions.every((one) => one.committedOffset >= (offsets[one.partition] ?? 0))
     const needed = marks.slice(Math.max(0, marks.findLastIndex(isCommitted)))
     this.#marks.set(topic, needed.length > MARKS_MAX ? needed.filter((_, index) => index % 2 === 0) : needed)
   }

@@ -148,6 +148,10 @@ export class StoredRows {
     if (this.#evicted.size > 0) this.#evicted.clear()
   }
 
+  reportExpired(timestamp: number): void {
+    this.#context?.reportExpired?.(this.#options.name, timestamp)
+  }
+
   noteEviction(key: RowKey): void {
     this.#evicted.add(key)
   }

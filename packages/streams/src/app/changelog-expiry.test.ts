@@ -1,0 +1,100 @@
+import { topic } from '@ottla/client'
+import { expect, test } from 'vitest'
+import {
+  type KStream,
+  type ProcessingContext,
+  type SessionStore,
+  type StoreBuilder,
+  StreamsBuilder,
+  sessionStore,
+  TimeWindows,
+  Windowed,
+  type WindowStore,
+  windowStore,
+} from '../index.ts'
+import { Scene, text } from '../testing/scene.ts'
+
+const HOUR = 3_600_000
+/** Five days before the simulated clock starts. */
+const START = Date.UTC(2025, 11, 27)
+const writeAt = (scene: Scene, hours: number, value: string) =>
+  scene.client.produce('in', [{ key: 'k', value, timestampMs: START + hours * HOUR }])
+
+function build(define: (stream: KStream<string, string>) => unknown) {
+  const builder = new StreamsBuilder({ defaults: text })
+  define(builder.stream(topic('in', text)))
+  return builder.build()
+}
+
+test.for([
+  ['a new changelog', 'classic', false],
+  ['the changelog of an earlier release', 'classic', true],
+  ['the changelog of a streams group', 'streams', false],
+] as const)(
+  '%s keeps an open window of old data, and loses it by event time',
+  { tags: 'slow' },
+  ([, groupProtocol, exists]) =>
+    Scene.run(
+      async (scene) => {
+        const name = 'app-w-changelog'
+        const configs = { 'cleanup.policy': 'compact,delete', 'retention.ms': String(25 * HOUR) }
+        if (exists) await scene.client.admin.createTopic({ name, partitions: 1, configs })
+        const topology = build((stream) =>
+          stream
+            .groupByKey()
+            .windowedBy(TimeWindows.ofSizeWithNoGrace(HOUR))
+            .reduce((a, b) => a + b, { store: 'w' })
+            .toStream()
+            .selectKey(() => 'k')
+            .to('out', text),
+        )
+        for (const [machine, hours, value] of [
+          ['one', 0, 'a'],
+          ['two', 0, 'b'],
+          ['three', 30, 'c'],
+        ] as const) {
+          const app = await scene.start(machine, topology, { groupProtocol, repartitionPurgeIntervalMs: 1000 })
+          await writeAt(scene, hours, value)
+          await scene.world.sleep(4000)
+          await app.close()
+        }
+        expect(await scene.read('out')).toEqual(['a', 'ab', 'c'])
+        expect(await scene.read(name)).toEqual(['c'])
+      },
+      1,
+      { 'log.retention.check.interval.ms': '1000', 'log.initial.task.delay.ms': '0' },
+    ),
+)
+
+const writing =
+  (store: StoreBuilder, put: (context: ProcessingContext, timestamp: number) => void) =>
+  (stream: KStream<string, string>) => {
+    let context: ProcessingContext
+    const init = (given: ProcessingContext) => {
+      context = given
+    }
+    stream.process(() => ({ init, process: ({ timestamp }) => put(context, timestamp) }), { stores: [store] })
+  }
+
+test.each<[string, Parameters<typeof build>[0]]>([
+  ['a versioned table', (stream) => stream.toTable({ store: 's', history: HOUR })],
+  [
+    'a window store',
+    writing(windowStore('s', { ...text, size: 1, retention: HOUR }), (context, at) =>
+      context.getStateStore<WindowStore<string, string>>('s').put('k', 'v', at),
+    ),
+  ],
+  [
+    'a session store',
+    writing(sessionStore('s', { ...text, retention: HOUR }), (context, at) =>
+      context.getStateStore<SessionStore<string, string>>('s').put(new Windowed('k', at, at), 'v'),
+    ),
+  ],
+])('a write to the expired part of %s is a late record', (_, define) =>
+  Scene.run(async (scene) => {
+    await scene.start('one', build(define), { lateRecordTopic: 'dead' })
+    await writeAt(scene, 5, 'new')
+    await writeAt(scene, 0, 'old')
+    await scene.expectRecords('dead', ['old'])
+  }),
+)

@@ -1,0 +1,59 @@
+import { partitionForKey } from '@ottla/protocol'
+import type { Task } from '../../runtime/task.ts'
+import type { RecordToProcess } from '../../runtime/task-host.ts'
+import type { Instance } from '../instance.ts'
+import type { KeyPlacement } from '../settings.ts'
+
+/** The prefix of the processor metadata entries with the offset of a topic's first misplaced key. */
+const MISPLACED_PREFIX = 'misplaced:'
+/** After each commit, this many records of a partition are checked, and then one in this many. */
+const SAMPLE_SIZE = 101
+
+const byJavaPartitioner: KeyPlacement = ({ keyBytes }, partitionCount) => partitionForKey(keyBytes, partitionCount)
+
+/** Returns the offset of the first key that a task, on any instance, has found in the wrong partition of a topic. */
+export function misplacedOffsetOf(task: Task, topic: string): number | undefined {
+  return task.processorMetadata.get(MISPLACED_PREFIX + topic)
+}
+
+/** Checks that the keys of an input partition belong to it. State and joins split a key that is in two partitions. */
+export class PlacementCheck {
+  readonly #instance: Instance
+  readonly #task: Task
+  #count = 0
+
+  /** Returns undefined if the task does not depend on how producers place the keys of the topic. */
+  static create(instance: Instance, task: Task, topic: string): PlacementCheck | undefined {
+    const { planner, settings } = instance
+    if (task.stores.size === 0 || planner.sources.isRepartition(topic)) return undefined
+    // A windowed key is placed by only a part of its bytes.
+    const isWindowed = 'inner' in planner.sources.nodeOf(topic)!.key
+    return isWindowed && settings.keyPlacement === undefined ? undefined : new PlacementCheck(instance, task)
+  }
+
+  private constructor(instance: Instance, task: Task) {
+    this.#instance = instance
+    this.#task = task
+  }
+
+  sample(record: RecordToProcess, key: unknown): void {
+    if (++this.#count <= SAMPLE_SIZE || this.#count % SAMPLE_SIZE === 0) this.#check(record, key)
+  }
+
+  restartSample(): void {
+    this.#count = 0
+  }
+
+  #check({ topic, partition, offset, key: keyBytes }: RecordToProcess, key: unknown): void {
+    const { client, settings, logger } = this.#instance
+    const partitionCount = client.metadata.topic(topic)?.partitions.length ?? 1
+    if (keyBytes === null || partitionCount === 1 || misplacedOffsetOf(this.#task, topic) !== undefined) return
+    const expected = (settings.keyPlacement ?? byJavaPartitioner)({ topic, key, keyBytes }, partitionCount)
+    if (expected === undefined || expected === partition) return
+    this.#task.processorMetadata.set(MISPLACED_PREFIX + topic, offset)
+    logger.warn(
+      { applicationId: settings.applicationId, topic, partition, offset, expected },
+      'a key is in an unexpected partition, so joins, aggregates and lookups can miss it; repartition the topic first',
+    )
+  }
+}
