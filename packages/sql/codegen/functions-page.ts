@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { BUILT_IN_FUNCTIONS } from '../src/functions/builtin/index.ts'
-import { FunctionCatalog, type FunctionDescription } from '../src/functions/catalog.ts'
+import { FunctionCatalog, type FunctionDescription, STANDARD_NAMES } from '../src/functions/catalog.ts'
 import type { FunctionCategory } from '../src/functions/definition.ts'
 
 export const PAGE_PATH = 'docs/reference/sql-functions.md'
@@ -55,7 +55,8 @@ export function formatFunctionsPage(): string {
     const rows = functions.filter((description) => description.category === category).map(formatRow)
     return `## ${HEADINGS[category]}\n\n| Function | Description |\n|---|---|\n${rows.join('\n')}\n`
   })
-  return [INTRODUCTION, ...sections].join('\n')
+  const names = Array.from(STANDARD_NAMES, ([name, same]) => `| \`${name}\` | \`${same}\` |\n`).join('')
+  return [INTRODUCTION, ...sections, `## Standard names\n\n| Name | Same as |\n|---|---|\n${names}`].join('\n')
 }
 
 function formatRow({ kind, description, supportsTables, overloads }: FunctionDescription): string {

@@ -4,7 +4,7 @@ import { SimulatedBroker } from '@ottla/broker/testing'
 import { Client } from '@ottla/client'
 import { World } from '@ottla/platform/simulated'
 import { createMemoryRegistry } from '@ottla/schema-registry/memory'
-import { COMMAND_VERSION } from '../src/catalog/command.ts'
+import { NEWEST_VERSION } from '../src/catalog/command.ts'
 import { commandTopicOf } from '../src/server/commands/command-topic.ts'
 import { SqlSettings } from '../src/server/settings/sql-settings.ts'
 import { SqlService } from '../src/server/sql-service.ts'
@@ -12,7 +12,7 @@ import { type QueryRecord, replayCommands, StoredQuery } from '../src/testing/st
 
 /** Reads `statements.sql` and `input.jsonl`, and writes the other files of their directory. */
 export async function main(root: string): Promise<number> {
-  const directory = join(root, `packages/sql/testdata/stored-v${COMMAND_VERSION}`)
+  const directory = join(root, `packages/sql/testdata/stored-v${NEWEST_VERSION}`)
   const write = (name: string, items: readonly unknown[]) =>
     writeFileSync(join(directory, name), items.map((item) => `${JSON.stringify(item)}\n`).join(''))
   const { commands, topics } = await runServer(readFileSync(join(directory, 'statements.sql'), 'utf8'))

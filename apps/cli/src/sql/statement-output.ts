@@ -53,7 +53,12 @@ export async function printResult(result: StatementResult, format: SqlOutput): P
   if (result.commandStatus !== undefined) return tell(result.commandStatus.message)
   if (type === 'warning_entity') return tell(String(result.message))
   const list = LISTS[type]
-  if (list !== undefined) return printList((result[list[0]] as Fields[]).map(countReplicas), list[1], format)
+  if (list !== undefined)
+    return printList(
+      (result[list[0]] as Fields[]).map(countReplicas).map(format === 'table' ? showRestoring : (item) => item),
+      list[1],
+      format,
+    )
   if (type === 'type_list') {
     const types = Object.entries(result.types as Record<string, Schema>)
     return printList(
@@ -71,6 +76,11 @@ export async function printResult(result: StatementResult, format: SqlOutput): P
 function countReplicas(item: Fields): Fields {
   const { replicaInfo } = item
   return Array.isArray(replicaInfo) ? { ...item, partitions: replicaInfo.length, replicas: replicaInfo[0] } : item
+}
+
+function showRestoring(item: Fields): Fields {
+  const left = (item.restoring as { remainingRecords: number } | undefined)?.remainingRecords
+  return left === undefined ? item : { ...item, state: `${item.state} (restoring, ${left} records left)` }
 }
 
 async function printDescription({ fields, ...rest }: Fields, format: 'table' | 'csv'): Promise<void> {

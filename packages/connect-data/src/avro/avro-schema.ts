@@ -158,6 +158,8 @@ function recordOf(type: RecordType, context: Context): ConnectSchema {
     type.fields.map(({ name, type: fieldType, defaultValue, aliases }) => {
       const schema = schemaOf(fieldType, context, { fieldDefault: defaultValue === null ? undefined : defaultValue })
       if (schema === null) throw new DataError(`the field ${name} has no schema in Connect`)
+      if (defaultValue != null && onlyBranch(fieldType))
+        withDetails(schema, { fieldDefault: readDefault(defaultValue, schema) })
       return { name, schema: aliases.length > 0 ? withDetails(schema, { aliases }) : schema }
     }),
   )

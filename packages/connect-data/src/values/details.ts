@@ -6,6 +6,8 @@ export interface Details {
   readonly logicalType?: string
   /** Of a field's schema: the earlier names of the field. */
   readonly aliases?: readonly string[]
+  /** Of a field's schema: the default of an optional Avro field, which Connect's schema does not have. */
+  readonly fieldDefault?: unknown
   /** Of a Date: the microseconds after its millisecond. */
   readonly micros?: number
 }

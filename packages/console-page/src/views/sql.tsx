@@ -101,7 +101,7 @@ export function SqlQuery() {
   )
 }
 
-function QueryDetails({ lag, errors, servers, statement, plan, watermark, lateRecords }: Query) {
+function QueryDetails({ lag, errors, servers, statement, plan, watermark, lateRecords, restoring }: Query) {
   const { timestamp = null, heldBy } = watermark ?? {}
   const note = heldBy ? `waits for ${heldBy.topic}-${heldBy.partition}` : ''
   const times = [
@@ -112,7 +112,7 @@ function QueryDetails({ lag, errors, servers, statement, plan, watermark, lateRe
     <>
       <Stats
         of={[
-          ['Lag', exact(lag), 'records'],
+          restoring ? ['Restoring', exact(restoring.remainingRecords), 'records left'] : ['Lag', exact(lag), 'records'],
           ['Errors', exact(errors.length)],
           ['Servers', exact(servers.length)],
           ...(watermark ? times : []),

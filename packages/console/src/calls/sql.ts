@@ -37,6 +37,7 @@ interface QueryDescription {
     readonly heldBy: { readonly topic: string; readonly partition: number } | null
   }
   readonly lateRecords?: number
+  readonly restoring?: { readonly remainingRecords: number }
   readonly tasksMetadata: readonly {
     readonly topicOffsets: readonly { readonly endOffset: number; readonly committedOffset: number }[]
   }[]
@@ -89,6 +90,7 @@ export const sqlReads = {
         lag: sumLag(query),
         watermark: query.watermark,
         lateRecords: query.lateRecords,
+        restoring: query.restoring,
         errors: query.queryErrors.map(({ timestamp, errorMessage }) => ({ atMs: timestamp, message: errorMessage })),
       }))
   }),

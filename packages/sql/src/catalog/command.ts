@@ -1,5 +1,5 @@
 import type { SqlType } from '../types/sql-type.ts'
-import type { QueryPlan } from './query-plan.ts'
+import { listSteps, type QueryPlan, type Step } from './query-plan.ts'
 import type { Source } from './source.ts'
 
 /** A query that runs until it is terminated. */
@@ -39,10 +39,13 @@ export const SWAP_VERSION = 2
 /** Likewise for a query with this setting, whose repartition records older servers would misread. */
 export const PREAGGREGATE_VERSION = 3
 export const PREAGGREGATE_SETTING = 'ksql.preaggregate.max.keys'
+/** Likewise for a plan with a `gather` step or an aggregate with FILTER, and for a query with this setting. */
+export const NEWEST_VERSION = 4
+export const TABLES_FIRST_SETTING = 'ksql.streams.join.tables.first'
 
 /** A planned statement, as it is stored in the command topic. Applying it needs neither the planner nor a registry. */
 export interface Command {
-  readonly version: typeof COMMAND_VERSION | typeof SWAP_VERSION | typeof PREAGGREGATE_VERSION
+  readonly version: typeof COMMAND_VERSION | typeof SWAP_VERSION | typeof PREAGGREGATE_VERSION | typeof NEWEST_VERSION
   readonly statement: string
   readonly change: CatalogChange
 }
@@ -51,6 +54,12 @@ export interface Command {
 export function chooseVersion(change: CatalogChange, settings: PersistentQuery['settings']): Command['version'] {
   if (change.kind === 'swapSources') return SWAP_VERSION
   const query = 'query' in change ? change.query : undefined
+  if (query && (listSteps(query.plan.step).some(needsNewestVersion) || query.settings[TABLES_FIRST_SETTING] === 'true'))
+    return NEWEST_VERSION
   const maxKeys = query && (query.settings[PREAGGREGATE_SETTING] ?? settings[PREAGGREGATE_SETTING])
   return Number(maxKeys) > 0 ? PREAGGREGATE_VERSION : COMMAND_VERSION
+}
+
+function needsNewestVersion(step: Step): boolean {
+  return step.kind === 'gather' || (step.kind === 'aggregate' && step.aggregates.some(({ isFiltered }) => isFiltered))
 }

@@ -39,7 +39,13 @@ export type StartPosition = { readonly timestamp: number } | { readonly offset: 
  */
 export type Step =
   // The rows of `source` have the source's value columns.
-  | { readonly kind: 'source'; readonly source: Source; readonly start?: StartPosition | undefined }
+  | {
+      readonly kind: 'source'
+      readonly source: Source
+      readonly start?: StartPosition | undefined
+      /** True if the plan assumes that a key can be in any partition of the topic. */
+      readonly isScattered?: boolean | undefined
+    }
   // `read` builds rows from a record's key, value, headers and metadata. `fields` are positions in the source's full row.
   | { readonly kind: 'read'; readonly input: Step; readonly source: RowSource; readonly fields: readonly number[] }
   | {
@@ -62,6 +68,8 @@ export type Step =
       readonly isStrict: boolean
     }
   | { readonly kind: 'repartition'; readonly input: Step; readonly name: string; readonly key: KeyEncoding }
+  // `gather` repartitions a table's records. Of a key in several partitions, it passes those of the one written last.
+  | { readonly kind: 'gather'; readonly input: Step; readonly name: string; readonly key: KeyEncoding }
   | { readonly kind: 'toStream'; readonly input: Step }
   // A stored row that is shorter than `width` was written before columns were added, and is padded with nulls.
   | {

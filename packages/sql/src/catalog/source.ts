@@ -40,6 +40,8 @@ export interface Source {
   readonly isReadOnly: boolean
   /** True if it was created with CREATE ... AS SELECT. */
   readonly isDerived: boolean
+  /** The login that created it, if the server has logins and that one has a name. */
+  readonly creator?: string | undefined
   /** The statement that created it. */
   readonly statement: string
 }

@@ -15,9 +15,17 @@ export interface NewTopic {
   readonly configs: Readonly<Record<string, string>>
 }
 
+/** The key of a record, with the partition that it is in. */
+export interface SampledKey {
+  readonly partition: number
+  readonly bytes: Uint8Array
+}
+
 /** The topics and schemas that statements read and change. The server and the test driver each implement it. */
 export interface Cluster {
   describeTopic(name: string): Promise<TopicState | undefined>
+  /** Returns the keys of some of the oldest and newest records of a topic. */
+  sampleKeys?(topic: string, partitionCount: number): Promise<SampledKey[]>
   createTopic(topic: NewTopic): Promise<void>
   deleteTopic(name: string): Promise<void>
   readonly registry: RegistryClient | undefined

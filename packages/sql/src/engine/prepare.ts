@@ -1,6 +1,7 @@
 import { noteSituation } from '@ottla/platform'
-import { type Command, chooseVersion, type PersistentQuery } from '../catalog/command.ts'
-import { listSteps } from '../catalog/query-plan.ts'
+import { type Command, chooseVersion, type PersistentQuery, TABLES_FIRST_SETTING } from '../catalog/command.ts'
+import { findScatteredTopics } from '../catalog/key-placement.ts'
+import { isTableStep, listSteps, type Step } from '../catalog/query-plan.ts'
 import { recordPartOf, type Source } from '../catalog/source.ts'
 import { SqlError } from '../errors.ts'
 import { FORMATS } from '../formats/formats.ts'
@@ -28,6 +29,7 @@ import type { Statement, StatementOf } from '../syntax/statement.ts'
 import type { Field } from '../types/sql-type.ts'
 import type { Cluster } from './cluster.ts'
 import type { Effect } from './effects.ts'
+import { planForPlacement } from './key-placement.ts'
 import { checkSourceTopics, planTopic, requireTopic } from './topics.ts'
 
 const COMMAND_KINDS = [
@@ -80,7 +82,12 @@ export async function prepareCommand(
 }
 
 export async function preparePushQuery(query: Query, context: PlanContext, cluster: Cluster): Promise<PushPlan> {
-  const plan = planPushQuery(query, context)
+  const plan = await planForPlacement(
+    (placed) => planPushQuery(query, placed),
+    ({ step }) => step,
+    context,
+    cluster,
+  )
   await checkSourceTopics(plan, cluster)
   return plan
 }
@@ -97,16 +104,16 @@ async function prepare(
     case 'createAs':
       return checkExisting(statement, context) ?? (await prepareCreateAs(statement, text, context, cluster))
     case 'insertInto': {
-      const planned = planInsertInto(
-        statement,
-        text,
-        new Properties(statement.properties, ['QUERY_ID'], statement.position),
-        context,
-      )
+      const properties = new Properties(statement.properties, ['QUERY_ID'], statement.position)
+      const plan = (placed: PlanContext) => planInsertInto(statement, text, properties, placed)
+      const planned = await planForPlacement(plan, ({ query }) => query.plan.step, context, cluster)
       await checkSourceTopics({ ...planned, sources: [...planned.sources, planned.query.plan.target] }, cluster)
       return {
         change: { kind: 'putQuery', query: planned.query },
-        message: `Created query with ID ${planned.query.id}`,
+        message: [
+          `Created query with ID ${planned.query.id}`,
+          ...warnOfLostHistory(planned.query.plan.step, context),
+        ].join('. Warning: '),
       }
     }
     case 'dropSource': {
@@ -198,7 +205,15 @@ async function prepareSource(
     ...planSchemas(source, listed, old !== undefined),
     ...(await planTopic(source, properties, {}, cluster)),
   ]
-  const query = source.isReadOnly && source.type === 'TABLE' ? planSourceTable(source, context) : undefined
+  const query =
+    source.isReadOnly && source.type === 'TABLE'
+      ? await planForPlacement(
+          (placed) => planSourceTable(source, placed),
+          ({ plan }) => plan.step,
+          context,
+          cluster,
+        )
+      : undefined
   return {
     change: { kind: 'putSource', source, query },
     message: `${source.type === 'STREAM' ? 'Stream' : 'Table'} created`,
@@ -217,7 +232,11 @@ async function prepareCreateAs(
   const [oldSource, oldQuery] = [context.catalog.sources.get(name), context.catalog.creatorOf(name)]
   const warnings: string[] = []
   const tolerate = oldQuery ? ({ problem }: SqlError) => void warnings.push(problem) : context.tolerate
-  const planned = planCreateAs(statement, text, properties, { ...context, tolerate })
+  const planIn = (placed: PlanContext) => planCreateAs(statement, text, properties, { ...placed, tolerate })
+  // A replacement keeps the state, so its keys must stay in their tasks.
+  const planned = oldQuery
+    ? planIn({ ...context, scatteredTopics: findScatteredTopics(oldQuery.plan.step) })
+    : await planForPlacement(planIn, ({ query }) => query.plan.step, context, cluster)
   const { plan } = planned.query
   const swapped = [...context.catalog.sources.values()].find(
     (one) => one.originalName && one.topic === plan.target.topic,
@@ -244,12 +263,26 @@ async function prepareCreateAs(
     ...planSchemas(plan.target, ['key', 'value'], true),
     ...(await planTopic(plan.target, properties, { ...inherited, retentionMs }, cluster)),
   ]
+  if (oldQuery === undefined) for (const warning of warnOfLostHistory(plan.step, context)) warnings.push(warning)
   const query = oldQuery === undefined ? planned.query : continueQuery(oldQuery, planned.query)
   return {
     change: { kind: 'putSource', source: plan.target, query },
     message: [`Created query with ID ${query.id}`, ...warnings, ...warnOfLostNulls(plan.target)].join('. Warning: '),
     effects,
   }
+}
+
+/** Compaction and record caches remove the versions of a table's rows that the older records of a stream would meet. */
+function warnOfLostHistory(last: Step, { settings }: PlanContext): string[] {
+  const steps = listSteps(last)
+  const readsBacklog =
+    settings['ksql.streams.auto.offset.reset'] === 'earliest' ||
+    steps.some((step) => step.kind === 'source' && step.start)
+  const joinsTable = steps.some((step) => step.kind === 'join' && !isTableStep(step) && isTableStep(step.right))
+  if (!readsBacklog || !joinsTable || TABLES_FIRST_SETTING in settings) return []
+  return [
+    "The backlog is joined in timestamp order, so a record finds no row if the table has only newer ones. To join the current rows, create the query after SET 'join.tables.first'='true';",
+  ]
 }
 
 /** A schema uses Protobuf's wrapper types to tell null from 0 or '', which a result's plain fields cannot. */

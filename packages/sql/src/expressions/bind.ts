@@ -51,7 +51,16 @@ export function bindAggregate(call: ExpressionOf<'call'>, scope: Scope, function
     const definition = functions.require(call.name)
     if (definition.kind !== 'aggregate') throw new SqlError('invalid-aggregate', `${call.name} is not an aggregate.`)
     const { overload, ...bound } = new Binder(scope, functions).bindArguments(call, definition)
-    return { ...bound, supportsTables: overload.supportsTables }
+    const aggregate = { ...bound, supportsTables: overload.supportsTables }
+    if (call.filter === undefined) return aggregate
+    const condition = new Binder(scope, functions).bind(call.filter)
+    if (condition.type !== undefined && condition.type.kind !== 'BOOLEAN')
+      throw reject(
+        'type-mismatch',
+        call.filter,
+        `FILTER needs a condition, but has ${describe(call.filter, condition.type)}.`,
+      )
+    return { ...aggregate, operands: [...bound.operands, coerce(condition, BOOLEAN)], isFiltered: true }
   })
 }
 
@@ -127,6 +136,8 @@ class Binder {
     call: ExpressionOf<'call'>,
     definition: { readonly name: string; readonly overloads: readonly O[] },
   ): BoundTableFunction & { overload: O } {
+    if (call.filter !== undefined && this.#functions.kindOf(call.name) !== 'aggregate')
+      throw reject('invalid-aggregate', call, `FILTER applies only to aggregates, and ${call.name} is not one.`)
     if (call.arguments.length > MAX_ARGUMENTS) {
       throw reject('limit-exceeded', call, `A call may have at most ${MAX_ARGUMENTS} arguments.`)
     }

@@ -51,6 +51,8 @@ export interface BoundTableFunction {
 export interface BoundAggregate extends BoundTableFunction {
   /** Whether the aggregate can take a row back, which aggregating a table requires. */
   readonly supportsTables: boolean
+  /** True if the last operand is the condition of a FILTER clause, rather than an argument. */
+  readonly isFiltered?: boolean | undefined
 }
 
 /** Returns a copy in which each position in the input row is replaced. */

@@ -64,6 +64,15 @@ export function compileTableFunction(
 
 /** An argument that fails is reported to `onError`, and the aggregate receives a null for it. */
 export function compileAggregate(bound: BoundAggregate, environment: ExpressionEnvironment): CompiledAggregate {
+  if (bound.isFiltered) {
+    const all = compileAggregate({ ...bound, operands: bound.operands.slice(0, -1), isFiltered: false }, environment)
+    const matches = compilePredicate(bound.operands.at(-1)!, environment)
+    return {
+      ...all,
+      add: (state, row) => (matches(row) ? all.add(state, row) : state),
+      remove: (state, row) => (matches(row) ? all.remove(state, row) : state),
+    }
+  }
   const definition = environment.functions.require(bound.name)
   if (definition.kind !== 'aggregate') throw functionChanged(bound.name, 'it is no longer an aggregate')
   const { overload, site, operands } = linkCall(definition, bound, environment)

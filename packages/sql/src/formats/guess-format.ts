@@ -22,10 +22,18 @@ export class FormatGuesser {
   readonly #topic: string
   readonly #part: 'key' | 'value'
   readonly #registry: RegistryClient | undefined
+  readonly #mayRead: (schemaId: number) => Promise<boolean>
+  readonly #readable = new Set<number>()
   #records: JsonRecords | undefined
   #formats: readonly string[] | undefined
 
-  constructor(topic: string, part: 'key' | 'value', registry: RegistryClient | undefined) {
+  constructor(
+    topic: string,
+    part: 'key' | 'value',
+    registry: RegistryClient | undefined,
+    mayRead = async (_schemaId: number) => true,
+  ) {
+    this.#mayRead = mayRead
     this.#topic = topic
     this.#part = part
     this.#registry = registry
@@ -85,7 +93,8 @@ export class FormatGuesser {
     this.#records ??= new (await import('@ottla/serdes/schemas')).JsonRecords(registry, { hasDeclaredNames: true })
     try {
       const text = await this.#records.read(bytes, { topic: this.#topic, part: this.#part }, headers, 'readable')
-      if (text === undefined) return []
+      if (text === undefined || !(this.#readable.has(id) || (await this.#mayRead(id)))) return []
+      this.#readable.add(id)
       const { schemaType = 'AVRO' } = await registry.schemaOf(id, `${this.#topic}-${this.#part}`)
       return [[REGISTRY_FORMATS[schemaType] ?? schemaType, text]]
     } catch (error) {

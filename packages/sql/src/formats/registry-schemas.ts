@@ -12,6 +12,8 @@ export interface InferredColumns {
   readonly format: Format
 }
 
+const VERSIONS_MAX = 100
+
 interface InferOptions {
   /** Whether Protobuf's wrapper types become structs. */
   readonly keepsWrappers?: boolean | undefined
@@ -116,6 +118,24 @@ export async function findWriterSchemaId(registry: RegistryClient, topic: string
     if (equivalent === undefined) throw incompatibleError(subject, (cause as Error).message, cause)
     return equivalent.id
   }
+}
+
+/** Returns the latest schemas of a subject, newest first. */
+export async function fetchVersions(registry: RegistryClient, subject: string): Promise<SchemaText[]> {
+  const path = `/subjects/${encodeURIComponent(subject)}/versions`
+  // A login that may read schemas only by their ids must still be able to read records.
+  const versions = (await unlessMissing(registry.request<number[]>('GET', path), [403, 404])) ?? []
+  const texts: SchemaText[] = []
+  for (const version of versions.slice(-VERSIONS_MAX).reverse()) {
+    const text = await unlessMissing(registry.referenced({ name: subject, subject, version }))
+    if (text !== undefined) texts.push(text)
+  }
+  return texts
+}
+
+/** Returns the subjects under which a schema is registered. */
+export async function fetchSubjects(registry: RegistryClient, id: number): Promise<string[]> {
+  return (await unlessMissing(registry.request<string[]>('GET', `/schemas/ids/${id}/subjects`))) ?? []
 }
 
 /** Returns the registry, or throws a `SqlError` that says how to configure one. */
@@ -255,11 +275,11 @@ function findRegistered(
   return unlessMissing(registry.lookUp(subject, text))
 }
 
-async function unlessMissing<T>(response: Promise<T>): Promise<T | undefined> {
+async function unlessMissing<T>(response: Promise<T>, statuses = [404]): Promise<T | undefined> {
   try {
     return await response
   } catch (error) {
-    if (statusOf(error) === 404) return undefined
+    if (statuses.includes(statusOf(error) ?? 0)) return undefined
     throw error
   }
 }

@@ -5,7 +5,7 @@ import { SchemaSerde, type Format as SerdeFormat } from '@ottla/serdes/formats'
 import type { Row } from '../types/value.ts'
 import { isUnwrapped } from './formats.ts'
 import type { RecordPart } from './record-part.ts'
-import { findWriterSchemaId, loadSchema } from './registry-schemas.ts'
+import { fetchVersions, findWriterSchemaId, loadSchema } from './registry-schemas.ts'
 
 /** The serde of AVRO, PROTOBUF and JSON_SR. It returns a promise only for the first record of each schema. */
 export class RegistrySerde implements Serde<Row> {
@@ -23,7 +23,7 @@ export class RegistrySerde implements Serde<Row> {
     this.#part = part
     this.#context = { topic, part: part.part }
     this.#registry = registry
-    this.#format = createSerdeFormat(part, registry)
+    this.#format = createSerdeFormat(part, topic, registry)
     this.#isUnwrapped = isUnwrapped(part)
     this.#reader = new SchemaSerde(this.#format, { registry, subjects: 'TopicName' })
   }
@@ -60,7 +60,7 @@ export class RegistrySerde implements Serde<Row> {
   }
 }
 
-function createSerdeFormat(part: RecordPart, registry: RegistryClient): SerdeFormat {
+function createSerdeFormat(part: RecordPart, topic: string, registry: RegistryClient): SerdeFormat {
   return {
     hasPath: part.format.name === 'PROTOBUF',
     typeNameOf: () => '',
@@ -71,7 +71,8 @@ function createSerdeFormat(part: RecordPart, registry: RegistryClient): SerdeFor
       return { path: schema.path, encode: (row, output, prefix) => output.copy(prefix, write(row as Row)) }
     },
     async decoder(text, path) {
-      const read = (await loadSchema(registry, text, part.format, path)).createReader(part)
+      const schema = await loadSchema(registry, text, part.format, path)
+      const read = await schema.createReader(part, () => fetchVersions(registry, `${topic}-${part.part}`))
       return {
         recordName: undefined,
         decode: (bytes, start) => read(Buffer.from(bytes.buffer, bytes.byteOffset + start, bytes.length - start)),

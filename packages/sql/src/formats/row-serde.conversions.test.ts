@@ -142,9 +142,9 @@ const READERS = [
 ]
 
 test.each([
-  ['1', 'INT BIGINT STRING DATE TIME TIMESTAMP'],
+  ['1', 'INT BIGINT DOUBLE STRING DATE TIME TIMESTAMP'],
   ['FROM_DAYS(1)', 'INT BIGINT STRING DATE TIME TIMESTAMP'],
-  ['CAST(1 AS BIGINT)', 'BIGINT STRING TIME TIMESTAMP'],
+  ['CAST(1 AS BIGINT)', 'INT BIGINT DOUBLE STRING TIME TIMESTAMP'],
   ['FROM_UNIXTIME(86400000)', 'BIGINT STRING TIMESTAMP'],
   ['1E0', 'DOUBLE STRING'],
   ['TRUE', 'STRING BOOLEAN'],
@@ -273,4 +273,30 @@ test('columns that differ from the schema of an id are listed with its fields', 
   await expect(registerRecordPart(registry, 't', part, { replaces: true })).rejects.toThrow(
     /columns `B` INTEGER do not .*: `A` INTEGER, `B` STRING/,
   )
+})
+
+const int = (name: string, more = {}) => ({ name, type: 'int', ...more })
+const nested = (field: object) => ({ name: 'a', type: { type: 'record', name: 'N', fields: [field] } })
+
+// biome-ignore format: one case on each line
+test.each<[string, object[], number, string, string]>([
+  ['a field that the producer has renamed', [int('a'), int('x', { aliases: ['a'] })], 1, 'INT', '7'],
+  ['a field from before its rename', [int('x'), int('a', { aliases: ['x'] })], 0, 'INT', '7'],
+  ['a field that was renamed twice', [int('a'), int('x', { aliases: ['a'] }), int('y', { aliases: ['x'] })], 2, 'INT', '7'],
+  ['a nested field from before its rename', [nested(int('x')), nested(int('b', { aliases: ['x'] }))], 0, 'STRUCT<B INT>', 'Struct{B=7}'],
+  ['the default of a later field', [int('x'), int('a', { default: 5 })], 0, 'INT', '5'],
+  ['the default of an optional field', [int('x'), int('a', { type: ['int', 'null'], default: 5 })], 0, 'INT', '5'],
+  ['the default of a removed field', [int('a', { default: 5 }), int('x', { default: 0 })], 1, 'INT', '5'],
+  ['a widened field', [int('a'), int('a', { type: 'long' })], 1, 'INT', '7'],
+])('an AVRO column reads %s', async (_, versions, written, type, expected) => {
+  const [registry, ids] = [createMemoryRegistry(), [] as number[]]
+  for (const field of versions)
+    ids.push((await registry.register('t-value', { schema: JSON.stringify({ type: 'record', name: 'R', fields: [field] }) })).id)
+  expect(await read(partOf({ name: 'AVRO' }, type), [0, 0, 0, 0, ids[written], 14], registry)).toBe(expected)
+})
+
+test('a long that does not fit in an INT column is an error that names the remedy', async () => {
+  const registry = createMemoryRegistry()
+  const bytes = await write(partOf({ name: 'AVRO' }, 'BIGINT'), [2 ** 31], registry)
+  await expect(read(partOf({ name: 'AVRO' }, 'INT'), bytes, registry)).rejects.toThrow('Declare the column as BIGINT')
 })

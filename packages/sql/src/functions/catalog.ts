@@ -42,6 +42,26 @@ interface Entry {
 /** The built-in functions that return the time or a random value if they are called without arguments. */
 const VOLATILE_NAMES = new Set(['RANDOM', 'UNIX_DATE', 'UNIX_TIMESTAMP', 'UUID'])
 
+/** The names that standard SQL and other databases have for built-in functions. Plans store only ksqlDB's names. */
+export const STANDARD_NAMES: ReadonlyMap<string, string> = new Map([
+  ['ARRAY_AGG', 'COLLECT_LIST'],
+  ['CARDINALITY', 'ARRAY_LENGTH'],
+  ['CEILING', 'CEIL'],
+  ['CHAR_LENGTH', 'LEN'],
+  ['CHARACTER_LENGTH', 'LEN'],
+  ['CORR', 'CORRELATION'],
+  ['LENGTH', 'LEN'],
+  ['LOWER', 'LCASE'],
+  ['NVL', 'IFNULL'],
+  ['POW', 'POWER'],
+  ['RAND', 'RANDOM'],
+  ['STDDEV', 'STDDEV_SAMPLE'],
+  ['SUBSTR', 'SUBSTRING'],
+  ['TRUNCATE', 'TRUNC'],
+  ['UPPER', 'UCASE'],
+  ['VAR_SAMP', 'STDDEV_SAMP'],
+])
+
 const USER_CATEGORIES = { scalar: 'OTHER', aggregate: 'AGGREGATE', table: 'TABLE' } as const
 
 /** The functions that statements can call: the built-in ones and the operator's. Names are in any letter case. */
@@ -57,7 +77,7 @@ export class FunctionCatalog {
   }
 
   kindOf(name: string): FunctionKind | undefined {
-    return this.#entries.get(name.toUpperCase())?.definition.kind
+    return this.#find(name)?.definition.kind
   }
 
   /** Returns whether equal calls may have different results. A user's function may, because its code can change. */
@@ -72,17 +92,24 @@ export class FunctionCatalog {
   }
 
   describe(name: string): FunctionDescription | undefined {
-    const entry = this.#entries.get(name.toUpperCase())
+    const entry = this.#find(name)
     return entry && describeEntry(entry)
   }
 
   /** Returns the definition of a function. It throws a `SqlError` with a suggestion if there is none. */
   require(name: string): FunctionDefinition {
-    const entry = this.#entries.get(name.toUpperCase())
+    const entry = this.#find(name)
     if (entry !== undefined) return entry.definition
     throw new SqlError('unknown-function', `The function ${name} does not exist.`, {
-      hint: suggestName(name, this.#entries.keys()) ?? 'SHOW FUNCTIONS lists the functions.',
+      hint:
+        suggestName(name, [...this.#entries.keys(), ...STANDARD_NAMES.keys()]) ?? 'SHOW FUNCTIONS lists the functions.',
     })
+  }
+
+  /** A user's function may have a standard name, and then takes precedence. */
+  #find(written: string): Entry | undefined {
+    const name = written.toUpperCase()
+    return this.#entries.get(name) ?? this.#entries.get(STANDARD_NAMES.get(name) ?? name)
   }
 
   #add(definition: FunctionDefinition, category: FunctionCategory): void {

@@ -13,6 +13,8 @@ export interface PlanContext {
   readonly overrides?: Readonly<Record<string, string>> | undefined
   /** Returns an override with its full name and in its normal spelling. A server throws if it does not allow it. */
   readonly checkOverride?: ((written: Override) => Override) | undefined
+  /** The topics in which a key can be in any partition. */
+  readonly scatteredTopics?: ReadonlySet<string> | undefined
   /** A number that no earlier command had. It ends the id of a new query. */
   readonly sequence?: number | undefined
   /** The current time, for expressions such as UNIX_TIMESTAMP() in STARTING AT. */

@@ -32,6 +32,8 @@ function describeStep(step: Step): string {
       return step.keys.length === 0 ? 'REMOVE KEY' : `NEW KEY of ${count(step.keys, 'column')}`
     case 'repartition':
       return `REPARTITION (topic ${step.name}-repartition)`
+    case 'gather':
+      return `REPARTITION (topic ${step.name}-repartition, latest partition of each key)`
     case 'toStream':
       return 'TO STREAM'
     case 'toTable':

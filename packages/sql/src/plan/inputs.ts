@@ -52,21 +52,34 @@ export function aliasOf(relation: Select['from'], index: number): string {
   return relation.alias ?? (relation.kind === 'source' ? relation.name : `SUBQUERY_${index + 1}`)
 }
 
-export function topicInput(source: Source, start: StartPosition | undefined): Input {
+export function topicInput(
+  source: Source,
+  start: StartPosition | undefined,
+  scatteredTopics?: ReadonlySet<string>,
+): Input {
+  const isScattered = scatteredTopics?.has(source.topic) || undefined
   // A registry format puts a schema id into the key's bytes, so equal keys may be in different partitions.
-  const isPartitioned = !FORMATS[source.keyFormat.name].usesRegistry
+  const hasStableBytes = !FORMATS[source.keyFormat.name].usesRegistry
   const keyEncoding: KeyEncoding = {
-    part: isPartitioned ? recordPartOf(source, 'key') : undefined,
+    part: hasStableBytes ? recordPartOf(source, 'key') : undefined,
     window: source.window,
   }
   return {
-    step: { kind: 'source', source, start },
+    step: { kind: 'source', source, start, isScattered },
     source,
     type: source.type,
     keyEncoding,
-    isPartitioned,
+    // `storeTable` moves the keys of a scattered table to their partitions.
+    isPartitioned: isScattered ? source.type === 'TABLE' : hasStableBytes,
     leftmost: source,
   }
+}
+
+/** Plans the steps that keep the latest of an input's `rows` for each key. */
+export function storeTable({ step, keyEncoding: key }: Input, rows: Step, width: number, planning: Planning): Step {
+  const isScattered = step.kind === 'source' && step.isScattered
+  const input: Step = isScattered ? { kind: 'gather', input: rows, name: planning.nameStep('Gather'), key } : rows
+  return { kind: 'toTable', input, name: planning.nameStep('Table'), key, width }
 }
 
 /** Plans the steps that turn the records of an input into rows with the columns that the query uses. */
@@ -86,15 +99,7 @@ export function readInput(input: Input, alias: string, isUsed: ColumnUse, planni
   let step: Step = { kind: 'read', input: input.step, source, fields }
   // The topic may not reach the start position yet, and timestamps may be out of order, so seeking is not enough.
   if (start !== undefined) step = { kind: 'filter', input: step, condition: bindStart(start, columns, planning) }
-  if (input.type === 'TABLE' && planning.mode !== 'pull') {
-    step = {
-      kind: 'toTable',
-      input: step,
-      name: planning.nameStep('Table'),
-      key: input.keyEncoding,
-      width: fields.length,
-    }
-  }
+  if (input.type === 'TABLE' && planning.mode !== 'pull') step = storeTable(input, step, fields.length, planning)
   const key = columns
     .filter(({ role }) => role === 'key')
     .map((column) => ({

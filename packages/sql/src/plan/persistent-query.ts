@@ -10,7 +10,7 @@ import type { StatementOf } from '../syntax/statement.ts'
 import { isSameType } from '../types/sql-type.ts'
 import type { PlanContext } from './context.ts'
 import { completeFormat, findFormatProperty, readFormat } from './format-properties.ts'
-import { topicInput } from './inputs.ts'
+import { storeTable, topicInput } from './inputs.ts'
 import { Planning } from './planning.ts'
 import type { Properties } from './properties.ts'
 import { planQuery } from './query.ts'
@@ -170,16 +170,9 @@ export function planInsertInto(
 export function planSourceTable(source: Source, context: PlanContext): PersistentQuery {
   const planning = new Planning(context, 'persistent')
   planning.sources.set(source.name, source)
-  const input = topicInput(source, undefined)
+  const input = topicInput(source, undefined, context.scatteredTopics)
   const fields = allFieldsOf(source)
-  const step: Step = {
-    kind: 'toTable',
-    input: { kind: 'read', input: input.step, source, fields },
-    name: planning.nameStep('Table'),
-    key: input.keyEncoding,
-    width: fields.length,
-  }
-
+  const step = storeTable(input, { kind: 'read', input: input.step, source, fields }, fields.length, planning)
   const plan: QueryPlan = { step, target: source, writesTopic: false, isRoutable: input.isPartitioned }
   return finish(createId('CST', source.name, context), source.statement, plan, source, planning, false).query
 }

@@ -134,7 +134,11 @@ function planInput(relation: Select['from'], named: NamedQueries, planning: Plan
     )
   }
   planning.sources.set(source.name, source)
-  return topicInput(source, relation.start && planStart(relation.start, source, planning))
+  return topicInput(
+    source,
+    relation.start && planStart(relation.start, source, planning),
+    planning.context.scatteredTopics,
+  )
 }
 
 function planSubquery(query: Query, named: NamedQueries, planning: Planning): Input {

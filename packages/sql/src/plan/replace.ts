@@ -85,7 +85,7 @@ export function continuePlan(old: QueryPlan, next: QueryPlan): QueryPlan {
 /** Returns whether two plans are the same query, so that a replacement changes only settings. */
 function isSameQuery(old: QueryPlan, next: QueryPlan): boolean {
   // A source that was swapped, or declared again with the same columns, is still the same.
-  const anonymous = { name: undefined, originalName: undefined, statement: undefined }
+  const anonymous = { name: undefined, originalName: undefined, statement: undefined, creator: undefined }
   const describeSteps = ({ step }: QueryPlan) =>
     JSON.stringify(step, (key, value) =>
       key === 'isReplaced' ? undefined : key === 'source' ? { ...value, ...anonymous } : value,

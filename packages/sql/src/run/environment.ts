@@ -6,6 +6,8 @@ export interface RunEnvironment extends ExpressionEnvironment {
   readonly registry: RegistryClient | undefined
   /** A result whose TIMESTAMP column is further ahead of `now` is skipped, because its topic would reject it. */
   readonly maxTimestampAheadMs?: number | undefined
+  /** True if skipped rows are written somewhere, so that even the columns that the query does not use must be read. */
+  readonly reportsRows?: boolean | undefined
   /** If it is set, an aggregate whose changelog record would be larger becomes null instead of failing the query. */
   readonly maxStateBytes?: number | undefined
 }

@@ -13,11 +13,13 @@ test('each metric reads its own value, and an unknown lag is missing', () => {
     query: { id },
     current: state === 'RUNNING' ? { app: { state: 'running' } } : undefined,
     restartCount: 1,
+    hasMisplacedKeys: id === 'C',
     log: { failedRecordCount: 2, lateRecordCount: 3 },
     report: () => ({
       id,
       watermark,
       recordsPerSecond: 4,
+      restoring: id === 'B' ? { remainingRecords: 12 } : undefined,
       tasks: [
         { isActive: true, topicOffsets },
         { isActive: id === 'B', topicOffsets: unknown },
@@ -50,6 +52,8 @@ test('each metric reads its own value, and an unknown lag is missing', () => {
   ).toEqual({
     queries: 'RUNNING:2 PAUSED:0 ERROR:1',
     lag: 'A:8',
+    restoreLag: 'B:12',
+    misplacedKeys: 'C:1',
     rate: 'A:4 B:4 C:4',
     restarts: 'A:1 B:1 C:1',
     failedRecords: 'A:2 B:2 C:2',

@@ -11,6 +11,16 @@ export const sqlMetrics = defineMetrics({
     ['query'],
     "The records of input and repartition topics that a query's tasks on this server have not committed yet. It is missing while the query starts or rebalances, and after a failure.",
   ),
+  restoreLag: gauge(
+    'ottla_sql_query_restore_remaining_records',
+    ['query'],
+    "The changelog records that a query's tasks on this server must read before they run. It is missing unless they are restoring.",
+  ),
+  misplacedKeys: gauge(
+    'ottla_sql_query_misplaced_keys',
+    ['query'],
+    '1 if a query has met a key in another partition than it expects. Otherwise it is missing.',
+  ),
   rate: gauge('ottla_sql_query_records_per_second', ['query'], 'The input records that a query processes per second.'),
   restarts: counter('ottla_sql_query_restarts_total', ['query'], 'The restarts of a query after a failure.'),
   failedRecords: counter(
@@ -70,6 +80,8 @@ export function observeService(
     })),
   )
   observeQueries(sqlMetrics.lag, sumLag)
+  observeQueries(sqlMetrics.restoreLag, (runner) => runner.report().restoring?.remainingRecords)
+  observeQueries(sqlMetrics.misplacedKeys, (runner) => (runner.hasMisplacedKeys ? 1 : undefined))
   observeQueries(sqlMetrics.rate, (runner) => runner.report().recordsPerSecond)
   observeQueries(sqlMetrics.restarts, (runner) => runner.restartCount)
   observeQueries(sqlMetrics.failedRecords, (runner) => runner.log.failedRecordCount)

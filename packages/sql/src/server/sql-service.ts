@@ -6,6 +6,7 @@ import { SqlError } from '../errors.ts'
 import { FunctionCatalog } from '../functions/catalog.ts'
 import type { Row } from '../types/value.ts'
 import { Permissions, type SqlCaller } from './cluster/caller.ts'
+import { PROTECTION_SETTING, protectsSources } from './cluster/creators.ts'
 import { formatHost, type QueryStatus, type TableRead } from './cluster/peers.ts'
 import { type CommandStatus, type CommandStore, LocalCommands } from './commands/command-state.ts'
 import { CommandTopic } from './commands/command-topic.ts'
@@ -81,7 +82,7 @@ export class SqlService {
     }
     this.#persistent = new PersistentQueries(this.#context)
     this.#pull = new PullQueries(this.#context, this.#persistent)
-    this.#push = new PushQueries(this.#context)
+    this.#push = new PushQueries(this.#context, this.#persistent)
     this.ownCaller = {
       client,
       authorization: undefined,
@@ -267,6 +268,11 @@ export class SqlService {
     await logs.start()
     await createLogStream(this.#parts, this.ownCaller)
     if (statements !== undefined) await runHeadless(this.#parts, statements, this.ownCaller)
+    if (context.hasLogins && !protectsSources(settings, commands.state))
+      logger.warn(
+        { setting: PROTECTION_SETTING },
+        "a user with only Read can drop or alter other users' streams and tables; turn this setting on",
+      )
     // Start queries only after the replay, so that a query never runs if a later command replaces or terminates it.
     isReplayed = true
     this.#reconcile()

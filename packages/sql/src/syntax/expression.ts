@@ -52,7 +52,12 @@ export type Expression = { readonly position?: Position | undefined } & (
   | { readonly kind: 'map'; readonly entries: readonly { readonly key: Expression; readonly value: Expression }[] }
   | { readonly kind: 'struct'; readonly fields: readonly { readonly name: string; readonly value: Expression }[] }
   // `f(*)` is a call without arguments.
-  | { readonly kind: 'call'; readonly name: string; readonly arguments: readonly Expression[] }
+  | {
+      readonly kind: 'call'
+      readonly name: string
+      readonly arguments: readonly Expression[]
+      readonly filter?: Expression
+    }
   | { readonly kind: 'lambda'; readonly parameters: readonly string[]; readonly body: Expression }
 )
 
@@ -100,7 +105,11 @@ export function mapChildren(node: Expression, map: (child: Expression) => Expres
     case 'struct':
       return { ...node, fields: node.fields.map(({ name, value }) => ({ name, value: map(value) })) }
     case 'call':
-      return { ...node, arguments: node.arguments.map((argument) => map(argument)) }
+      return {
+        ...node,
+        arguments: node.arguments.map((argument) => map(argument)),
+        ...(node.filter && { filter: map(node.filter) }),
+      }
     case 'lambda':
       return { ...node, body: map(node.body) }
     default:

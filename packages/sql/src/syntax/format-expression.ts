@@ -78,7 +78,7 @@ function format(node: Expression): string {
     case 'struct':
       return `STRUCT(${node.fields.map(({ name, value }) => `${formatName(name)} := ${formatExpression(value)}`).join(', ')})`
     case 'call':
-      return `${formatName(node.name)}(${list(node.arguments)})`
+      return `${formatName(node.name)}(${list(node.arguments)})${node.filter ? ` FILTER (WHERE ${formatExpression(node.filter)})` : ''}`
     case 'lambda':
       return `(${node.parameters.map(formatName).join(', ')}) => ${formatExpression(node.body)}`
   }

@@ -279,6 +279,12 @@ export class ExpressionParser {
     let index = 0
     const readArgument = () => this.#argument(index++ === 0 && TAKES_UNIT.test(name))
     const parameters = tokens.accept('*', ')') ? [] : tokens.listUntil(')', readArgument)
+    if (tokens.accept('FILTER', '(')) {
+      tokens.expect('WHERE')
+      const filter = this.#or()
+      tokens.expect(')')
+      return { kind: 'call', name, arguments: parameters, filter, position }
+    }
     if (tokens.accept('OVER', '(')) {
       if (name !== 'ROW_NUMBER' || parameters.length > 0 || this.readOver === undefined) {
         throw new SqlError('unsupported', 'OVER is supported only after ROW_NUMBER(), in SELECT and QUALIFY.', {

@@ -1,5 +1,5 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
-import { Client } from '@ottla/client'
+import { Client, type RecordToProduce } from '@ottla/client'
 import { World } from '@ottla/platform/simulated'
 import { createMemoryRegistry } from '@ottla/schema-registry/memory'
 import { toHttpError } from '../server/http/error-body.ts'
@@ -82,6 +82,23 @@ export class SimulatedService {
   /** Runs statements, and returns the last result. */
   async execute(text: string, request: Omit<SqlRequest, 'text'> = {}): Promise<Json> {
     return (await this.service.runStatements({ text, ...request }, this.service.ownCaller)).at(-1)
+  }
+
+  /** Writes records with JSON values, and leaves the queries time to process them. */
+  async write(
+    topic: string,
+    records: readonly (Omit<RecordToProduce, 'value'> & { value: object | null })[],
+  ): Promise<void> {
+    await this.client.produce(
+      topic,
+      records.map((record) => ({ ...record, value: record.value && JSON.stringify(record.value) })),
+    )
+    await this.world.sleep(3000)
+  }
+
+  /** Returns the description of the newest persistent query. */
+  async describeLastQuery(): Promise<Json> {
+    return (await this.execute('SHOW QUERIES EXTENDED;')).queryDescriptions.at(-1)
   }
 
   /** Like `execute`, but returns an error as `CODE MESSAGE`. */

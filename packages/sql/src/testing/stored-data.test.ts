@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { type CatalogChange, COMMAND_VERSION } from '../catalog/command.ts'
+import { type CatalogChange, COMMAND_VERSION, NEWEST_VERSION } from '../catalog/command.ts'
 import type { Step } from '../catalog/query-plan.ts'
 import type { BoundExpression } from '../expressions/bound.ts'
 import { FunctionCatalog } from '../functions/catalog.ts'
@@ -17,7 +17,9 @@ import {
 
 const directoryOf = (version: number) => join(import.meta.dirname, `../../testdata/stored-v${version}`)
 
-describe.each(Array.from({ length: COMMAND_VERSION }, (_, index) => index + 1))('the data of version %i', (version) => {
+const VERSIONS = [COMMAND_VERSION, NEWEST_VERSION]
+
+describe.each(VERSIONS)('the data of version %i', (version) => {
   const directory = directoryOf(version)
   const queries = [...replayCommands(directory).catalog.queries.values()]
   const stored = readJsonLines<QueryRecord>(directory, 'records.jsonl')
@@ -56,7 +58,7 @@ it('has stored commands with every kind of change, step and expression, and with
   const kinds: Record<Exclude<(CatalogChange | Step | BoundExpression)['kind'], 'swapSources'>, 1> = {
     putSource: 1, putQuery: 1, dropSource: 1, putType: 1, dropType: 1, controlQueries: 1,
     source: 1, read: 1, filter: 1, project: 1, flatten: 1, rekey: 1, repartition: 1, toStream: 1, toTable: 1,
-    aggregate: 1, join: 1, union: 1, deduplicate: 1, rank: 1, materialize: 1,
+    aggregate: 1, join: 1, union: 1, deduplicate: 1, rank: 1, materialize: 1, gather: 1,
     slot: 1, literal: 1, unit: 1, variable: 1, lambda: 1, field: 1, subscript: 1, negate: 1, not: 1, isNull: 1, cast: 1,
     convert: 1, arithmetic: 1, comparison: 1, logical: 1, between: 1, in: 1, like: 1, case: 1, array: 1, map: 1,
     struct: 1, call: 1,
@@ -66,6 +68,6 @@ it('has stored commands with every kind of change, step and expression, and with
     ...Object.keys(kinds).map((kind) => `"kind":"${kind}"`),
     ...aggregates.map(({ name }) => `"name":"${name}"`),
   ]
-  const text = JSON.stringify(readJsonLines(directoryOf(COMMAND_VERSION), 'commands.jsonl'))
+  const text = JSON.stringify(VERSIONS.map((version) => readJsonLines(directoryOf(version), 'commands.jsonl')))
   expect(wanted.filter((part) => !text.includes(part))).toEqual([])
 })

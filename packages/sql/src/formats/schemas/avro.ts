@@ -4,6 +4,7 @@ import { AvroOutput, loadAvroType } from '@ottla/serdes/formats'
 import { AVRO_NAMESPACE, createAvroKeyName } from '../formats.ts'
 import { inferConnectColumns, toConnectSchema, typeOfPart } from './connect-types.ts'
 import { createRowReader, createRowWriter } from './connect-values.ts'
+import { lacksField } from './field-matching.ts'
 import type { SchemaLanguage } from './schema-language.ts'
 
 const output = new AvroOutput()
@@ -26,8 +27,12 @@ export const avroLanguage: SchemaLanguage = {
     return {
       path: new Uint8Array(0),
       inferColumns: (part, format) => inferConnectColumns(schema, part, format),
-      createReader(part) {
-        const toRow = createRowReader(part, schema)
+      async createReader(part, fetchVersions) {
+        const texts = lacksField(typeOfPart(part), schema) ? await fetchVersions() : []
+        const versions = texts
+          .filter(({ schemaType = 'AVRO' }) => schemaType === 'AVRO')
+          .map(async (version) => connectSchemaOf(await loadAvroType(version, registry), undefined, true))
+        const toRow = createRowReader(part, schema, await Promise.all(versions))
         if (isRaw) return (payload) => toRow(decimalSchema ? decimalOfBytes(payload, decimalSchema) : payload)
         const read = avroReader(type, schema)
         return (payload) => toRow(read(new AvroInput(payload)))

@@ -1,7 +1,6 @@
 /** Converts rows to and from the values of Connect's converters. Fields are matched once for each schema. */
 import {
   Decimal as ConnectDecimal,
-  type Field as ConnectField,
   type ConnectSchema,
   type ConnectValue,
   dateOf,
@@ -14,13 +13,14 @@ import { DAY_MS } from '@ottla/java-compat/dates'
 import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
 import type { SqlDecimal } from '../../types/decimal.ts'
 import { listEntries } from '../../types/maps.ts'
-import { type Field, formatType, type SqlType } from '../../types/sql-type.ts'
+import { formatType, type SqlType } from '../../types/sql-type.ts'
 import type { MapValue, Row, Value } from '../../types/value.ts'
 import { ColumnError, mismatchError } from '../column-error.ts'
-import { isUnwrapped, toSchemaFieldName } from '../formats.ts'
+import { isUnwrapped } from '../formats.ts'
 import type { RecordPart } from '../record-part.ts'
 import { checkTime, fitDecimal } from '../scalar-text.ts'
 import { findWrappedSchema, toScalarType, typeOfPart } from './connect-types.ts'
+import { defaultOf, findField, traceField, type Versions } from './field-matching.ts'
 
 type Read = (value: ConnectValue) => Value
 type Write = (value: Value) => ConnectValue
@@ -28,12 +28,13 @@ type Struct = Readonly<Record<string, ConnectValue>>
 
 const INTEGER_KINDS: readonly SqlType['kind'][] = ['INTEGER', 'DATE', 'TIME', 'BIGINT', 'TIMESTAMP']
 
-/** Creates the conversion from a value of this schema to a row. A column without a field is null. */
+/** Creates the conversion from a value of this schema to a row. A column without a field has its default in `versions`, or is null. */
 export function createRowReader(
   part: RecordPart,
   schema: ConnectSchema | null,
+  versions: Versions = [],
 ): (value: ConnectValue) => Value[] | null {
-  const read = createReader(typeOfPart(part), schema)
+  const read = createReader(typeOfPart(part), schema, versions)
   if (!isUnwrapped(part)) return read as (value: ConnectValue) => Value[] | null
   return (value) => {
     try {
@@ -50,18 +51,8 @@ export function createRowWriter(part: RecordPart, schema: ConnectSchema | null):
   return isUnwrapped(part) ? (row) => write(row[0] as Value) : write
 }
 
-function findField(schema: ConnectSchema, { name }: Field): ConnectField | undefined {
-  const { fields = [] } = schema
-  const valid = toSchemaFieldName(name)
-  return (
-    fields.find((field) => field.name === name) ??
-    fields.find((field) => field.name.toUpperCase() === name) ??
-    fields.find((field) => field.name === valid || field.name.toUpperCase() === valid)
-  )
-}
-
-function createReader(type: SqlType, schema: ConnectSchema | null | undefined): Read {
-  const read = schema ? (createContainerReader(type, schema) ?? createScalarReader(type, schema)) : undefined
+function createReader(type: SqlType, schema: ConnectSchema | null | undefined, versions: Versions = []): Read {
+  const read = schema ? (createContainerReader(type, schema, versions) ?? createScalarReader(type, schema)) : undefined
   return (value) => {
     if (value === null || value === undefined) return null
     if (read === undefined) throw mismatchError(`a value of the schema's type ${describeSchema(schema)}`, type)
@@ -69,14 +60,15 @@ function createReader(type: SqlType, schema: ConnectSchema | null | undefined): 
   }
 }
 
-function createContainerReader(type: SqlType, schema: ConnectSchema): Read | undefined {
+function createContainerReader(type: SqlType, schema: ConnectSchema, versions: Versions): Read | undefined {
+  const itemVersions = versions.map((version) => version?.valueSchema)
   if (type.kind === 'ARRAY' && schema.type === 'array') {
-    const read = createReader(type.element, schema.valueSchema)
+    const read = createReader(type.element, schema.valueSchema, itemVersions)
     return (value) => (value as readonly ConnectValue[]).map(read)
   }
   if (type.kind === 'MAP' && schema.type === 'map') {
     const readKey = createReader(type.key, schema.keySchema)
-    const read = createReader(type.value, schema.valueSchema)
+    const read = createReader(type.value, schema.valueSchema, itemVersions)
     return (value) => {
       const map = new Map<Value, Value>()
       for (const [key, item] of value instanceof Map ? value : Object.entries(value as Struct)) {
@@ -91,14 +83,21 @@ function createContainerReader(type: SqlType, schema: ConnectSchema): Read | und
     const read = wrapped && createReader(type, wrapped)
     return read && ((value) => read((value as Struct).value))
   }
-  const fields = type.fields.map((column) => {
-    const field = findField(schema, column)
-    return field && { name: field.name, read: createReader(column.type, field.schema) }
+  const readers = type.fields.map((column): Read => {
+    const [field, ...others] = traceField([schema, ...versions], column)
+    const known = field ?? others.find((other) => other !== undefined && defaultOf(other) !== undefined)
+    if (known === undefined) return () => null
+    const read = createReader(
+      column.type,
+      known.schema,
+      others.map((other) => other?.schema),
+    )
+    return field === undefined ? () => read(defaultOf(known)) : (value) => read(getOwn(value as Struct, field.name))
   })
   return (value) =>
-    fields.map((field, index) => {
+    readers.map((read, index) => {
       try {
-        return field === undefined ? null : field.read(getOwn(value as Struct, field.name))
+        return read(value)
       } catch (error) {
         throw ColumnError.within(error, { field: type.fields[index]!.name })
       }
@@ -117,6 +116,9 @@ function createScalarReader(type: SqlType, schema: ConnectSchema): Read | undefi
     else if (logical !== undefined) read = (value) => checkTime(millisecondsOf(value as Date), { kind: 'TIMESTAMP' })
     if (type.kind === 'STRING') return (value) => String(read(value))
     if (type.kind === 'TIME' || type.kind === 'TIMESTAMP') return (value) => checkTime(read(value), type)
+    // A compatible schema may widen an `int` to a `long`, and either to a `double`.
+    if (logical === undefined && type.kind === 'DOUBLE') return Number
+    if (logical === undefined && type.kind === 'INTEGER' && schema.type === 'int64') return narrowToInteger
     return type.kind === 'BIGINT' || (INTEGER_KINDS.includes(type.kind) && schema.type !== 'int64') ? read : undefined
   }
   if (schema.type.startsWith('float')) {
@@ -127,6 +129,11 @@ function createScalarReader(type: SqlType, schema: ConnectSchema): Read | undefi
   if (schema.type === 'bytes') return type.kind === 'BYTES' ? (value) => Buffer.from(value as Uint8Array) : undefined
   if (schema.type === 'boolean' && type.kind === 'BOOLEAN') return Boolean
   return type.kind === 'STRING' && (schema.type === 'string' || schema.type === 'boolean') ? String : undefined
+}
+
+function narrowToInteger(value: ConnectValue): number {
+  if (Number(value) === (Number(value) | 0)) return Number(value)
+  throw new ColumnError(`${value} does not fit in an INTEGER. Declare the column as BIGINT.`)
 }
 
 function createWriter(type: SqlType, schema: ConnectSchema | null | undefined): Write {

@@ -13,11 +13,14 @@ export interface SchemaLanguage {
   load(text: SchemaText, registry: RegistryClient, message?: string | MessagePath): Promise<LoadedSchema>
 }
 
+type PayloadReader = (payload: Buffer) => Value[] | null
+
 /** A compiled schema. Its readers and writers match columns to fields by name. */
 export interface LoadedSchema {
   /** The bytes between the schema id and the payload: Protobuf's message indexes, or none. */
   readonly path: Uint8Array
   inferColumns(part: 'key' | 'value', format: Format): Field[]
-  createReader(part: RecordPart): (payload: Buffer) => Value[] | null
+  /** `fetchVersions` returns the schemas of the subject, newest first, which may know a field that this one lacks. */
+  createReader(part: RecordPart, fetchVersions: () => Promise<SchemaText[]>): PayloadReader | Promise<PayloadReader>
   createWriter(part: RecordPart): Promise<(row: Row) => Uint8Array>
 }

@@ -52,7 +52,7 @@ export function planAggregation(
   const { functions } = planning.context
   const { groupBy, isFinal } = aggregation
   const calls = distinctCalls(aggregation.calls)
-  const parameters = calls.flatMap((call) => call.arguments)
+  const parameters = calls.flatMap((call) => [...call.arguments, call.filter])
   rejectSetFunctions('GROUP BY', groupBy, functions)
   rejectSetFunctions('the arguments of an aggregate', parameters, functions)
   rejectWindowBounds('GROUP BY', groupBy, columns)

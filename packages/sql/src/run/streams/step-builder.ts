@@ -21,6 +21,7 @@ import { createTimestampReader } from '../timestamps.ts'
 import { buildAggregate } from './aggregate.ts'
 import { buildDeduplicate } from './deduplicate.ts'
 import type { RowStream, RowTable } from './flow.ts'
+import { buildGather } from './gather.ts'
 import { buildJoin } from './join.ts'
 import { limitPreaggregation } from './preaggregate.ts'
 import { buildRank } from './rank.ts'
@@ -86,6 +87,8 @@ export class StepBuilder {
           key: createKeySerde(step.key),
           value: rowSerde as never,
         })
+      case 'gather':
+        return buildGather(step, this.stream(step.input))
       case 'toStream':
         return this.stream(step.input)
       case 'toTable':
@@ -118,10 +121,18 @@ export class StepBuilder {
     if (known !== undefined) return known
     const readTimestamp = createTimestampReader(source, this.#environment)
     const timestamps: TimestampExtractor<RecordKey, Row> | undefined =
-      readTimestamp && (({ key, value, timestamp }) => readTimestamp(key, value, timestamp))
+      readTimestamp &&
+      (({ key, value, timestamp }, partitionTime) =>
+        // A record without a value has no event time. The time at which it was written would close the windows of older data.
+        readTimestamp(
+          key,
+          value,
+          source.type === 'STREAM' ? Math.max(0, Math.min(timestamp, partitionTime)) : timestamp,
+        ))
     const reset = chooseReset(this.#steps.filter((step) => readsTopic(step, source.topic)))
+    const unused = this.#environment.reportsRows ? [] : findUnusedValues(this.#steps, source)
     const stream = this.streams.stream(source.topic, {
-      ...createTopicSerdes(source, this.#environment.registry, findUnusedValues(this.#steps, source)),
+      ...createTopicSerdes(source, this.#environment.registry, unused),
       timestamps,
       reset,
       tombstones: 'keep',

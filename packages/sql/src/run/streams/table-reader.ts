@@ -1,5 +1,6 @@
 import { partitionForKey } from '@ottla/protocol'
 import { type KafkaStreams, QueryableStoreTypes, type ValueAndTimestamp, Windowed } from '@ottla/streams'
+import { trustsProducers } from '../../catalog/key-placement.ts'
 import type { QueryPlan, Step, StepOf } from '../../catalog/query-plan.ts'
 import { allFieldsOf } from '../../catalog/source-row.ts'
 import { compilePredicate, compileProjection } from '../../expressions/compile.ts'
@@ -24,6 +25,8 @@ export interface TableReader {
   readonly store: string
   /** False if the store cannot be searched by key, so that `read` ignores `keys` and yields all rows. */
   readonly findsKeys: boolean
+  /** True if the rows are in the partitions that the producers of a source have chosen, so that `partitionOf` can be wrong. */
+  readonly trustsProducers: boolean
   /** Returns the partition of a key, or undefined if it can be in any. */
   partitionOf(key: Row, partitionCount: number): Promise<number | undefined> | number | undefined
   /**
@@ -46,6 +49,7 @@ export function createTableReader({ step, target, isRoutable }: QueryPlan, envir
   return {
     store,
     findsKeys: (stored.kind === 'aggregate' && stored.window !== undefined) || stored.key.window === undefined,
+    trustsProducers: trustsProducers({ step, isRoutable }),
     partitionOf(key, partitionCount) {
       const bytes = isRoutable ? keySerde.serialize(key, { topic: '', part: 'key' }, []) : null
       return bytes instanceof Promise

@@ -1,6 +1,8 @@
 import { type Client, type Operation, type Producer, succeeded } from '@ottla/client'
 import { findSecretTopic, findServiceTopic, type ServiceTopic, serviceTopicNamed } from '@ottla/client/service-topics'
 import { RecentMap } from '@ottla/platform'
+import type { RegistryClient } from '@ottla/serdes'
+import { fetchSubjects } from '../../formats/registry-schemas.ts'
 import { ServiceError } from '../service-error.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
 
@@ -63,6 +65,20 @@ export class Permissions {
   /** Throws if the topic holds the secrets of a service, whatever its name, unless the operator allows that. */
   async requireNoSecrets(caller: Pick<SqlCaller, 'client'>, topic: string): Promise<void> {
     if (!this.#allowsSecrets) rejectSecrets(topic, await findSecretTopic(caller.client, topic))
+  }
+
+  /** Applies the registry's rule, because the server reads schemas with its own login: a subject needs Describe on its topic. */
+  async allowsSubject(caller: SqlCaller, subject: string): Promise<boolean> {
+    const topic = subject.replace(/-(key|value)$/, '')
+    return (
+      !this.#isEnforced || (/^[\w.-]{1,249}$/.test(topic) && (await this.allowsOrIsMissing(caller, 'describe', topic)))
+    )
+  }
+
+  async allowsSchema(caller: SqlCaller, registry: RegistryClient | undefined, id: number): Promise<boolean> {
+    if (!this.#isEnforced || registry === undefined) return true
+    for (const subject of await fetchSubjects(registry, id)) if (await this.allowsSubject(caller, subject)) return true
+    return false
   }
 
   /** Throws if the operator has made a topic read-only. */

@@ -2,9 +2,14 @@ import { type Client, succeeded, type TopicDescription, type TopicToCreate } fro
 import { toRetriableIfFenced } from '@ottla/client/parts'
 import { KafkaError } from '@ottla/protocol'
 import type { RegistryClient } from '@ottla/serdes'
-import type { Cluster, NewTopic, TopicState } from '../../engine/cluster.ts'
+import type { Cluster, NewTopic, SampledKey, TopicState } from '../../engine/cluster.ts'
 import { ServiceError } from '../service-error.ts'
 import type { SqlCaller } from './caller.ts'
+
+/** A sample takes this many offsets from each end of a partition. */
+const SAMPLE_OFFSETS = 100
+const SAMPLE_PARTITIONS_MAX = 16
+const SAMPLE_FETCH = { maxBytes: 65_536, maxWaitMs: 0 }
 
 /** The topics of the cluster as one user sees them. The brokers apply that user's ACLs to every change. */
 export class KafkaCluster implements Cluster {
@@ -34,6 +39,41 @@ export class KafkaCluster implements Cluster {
     const retention = configs?.error === undefined ? configs?.settings[0]?.value : undefined
     const retentionMs = retention == null ? undefined : Math.min(Number(retention), Number.MAX_SAFE_INTEGER)
     return { partitions: partitions.length, replicas: partitions[0]?.replicas.length ?? 1, retentionMs }
+  }
+
+  async sampleKeys(topic: string, partitionCount: number): Promise<SampledKey[]> {
+    const client = this.#client
+    const places = Array.from({ length: partitionCount }, (_, partition) => ({ topic, partition }))
+    const keys: SampledKey[] = []
+    const read = async (partition: number, from: number, until: number) => {
+      try {
+        for await (const { key } of client.read({ ...SAMPLE_FETCH, topic, partition, from, until }))
+          if (key !== null) keys.push({ partition, bytes: Buffer.from(key) })
+      } catch (error) {
+        // Retention may have deleted the range, and a statement checks its user's permissions after it is planned.
+        if (
+          !(
+            error instanceof KafkaError &&
+            ['OFFSET_OUT_OF_RANGE', 'TOPIC_AUTHORIZATION_FAILED'].includes(error.errorName)
+          )
+        )
+          throw error
+      }
+    }
+    const starts = await client.admin.partitions.offsetsAt(places, 'earliest')
+    const ends = await client.admin.partitions.offsetsAt(places, 'latest')
+    const sampled = places
+      .filter(({ partition }) => starts[partition]! < ends[partition]!)
+      .slice(0, SAMPLE_PARTITIONS_MAX)
+    await Promise.all(
+      sampled.map(async ({ partition }) => {
+        const [start, end] = [starts[partition]!, ends[partition]!]
+        const middle = Math.min(end, start + SAMPLE_OFFSETS)
+        await read(partition, start, middle)
+        if (middle < end) await read(partition, Math.max(middle, end - SAMPLE_OFFSETS), end)
+      }),
+    )
+    return keys
   }
 
   async createTopic({ name, partitions, replicas = -1, configs }: NewTopic): Promise<void> {

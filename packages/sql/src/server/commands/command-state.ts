@@ -21,6 +21,8 @@ export interface LoggedCommand extends Command {
   readonly message: string
   readonly queryId?: string | undefined
   readonly deletion?: TopicDeletion | undefined
+  /** True in the first command of a service that has recorded creators from its start. */
+  readonly knowsCreators?: true | undefined
 }
 
 /** The last record of a command topic, which `POST /ksql/terminate` writes. */
@@ -50,6 +52,8 @@ export class CommandState {
   /** The offset of the last applied command, or -1. */
   lastOffset = -1
   isTerminated = false
+  /** False if a release that did not record creators has started the service. */
+  knowsCreators = true
   /** The reason why the server has stopped applying commands. It keeps running the queries that it knows. */
   problem: string | undefined
   readonly statuses = new Map<string, CommandStatus>()
@@ -65,6 +69,7 @@ export class CommandState {
       const after: Catalog | undefined = before.apply(entry)
       if (after === undefined) throw new TypeError('its change is of an unknown kind')
       this.catalog = after
+      if (this.lastOffset < 0) this.knowsCreators = entry.knowsCreators === true
       if (before.queries !== this.catalog.queries) {
         for (const id of before.queries.keys()) this.endedQueryIds.add(id)
         for (const id of this.catalog.queries.keys()) this.endedQueryIds.delete(id)

@@ -2,7 +2,7 @@ import { type Client, ClientError, type ConsumedRecord, type Producer, recoveryO
 import { CompactedTopicReader } from '@ottla/client/parts'
 import { backoffAfter, type Logger, Mutex, messageOf, noteIfInterrupted } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
-import { PREAGGREGATE_VERSION } from '../../catalog/command.ts'
+import { NEWEST_VERSION } from '../../catalog/command.ts'
 import { ensureTopic } from '../cluster/kafka-cluster.ts'
 import type { StartOffsets } from '../cluster/start-offsets.ts'
 import { ServiceError } from '../service-error.ts'
@@ -212,7 +212,7 @@ export class CommandTopic implements CommandStore {
         this.#stopApplying(
           `${subject} was written by ksqlDB. Use another ksql.service.id, and run the statements again.`,
         )
-      else if (entry.version > PREAGGREGATE_VERSION)
+      else if (entry.version > NEWEST_VERSION)
         this.#stopApplying(
           `${subject} has version ${entry.version}, which is from a newer release. Upgrade this server.`,
         )

@@ -5,6 +5,7 @@ import { formatHost, type QueryStatus } from '../cluster/peers.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { removeApplication } from './leftovers.ts'
 import { applicationIdOf } from './query-application.ts'
+import { isSameChain, QueryChains } from './query-chain.ts'
 import { QueryRunner } from './query-runner.ts'
 
 /** The states of the queries on one server. `statuses` is undefined if the server has not responded. */
@@ -19,6 +20,7 @@ const FORGET_SERVER_AFTER_MS = 60_000
 
 /** Keeps the queries that run on this server equal to those of the catalog. */
 export class PersistentQueries {
+  chains = new QueryChains([])
   readonly #context: ServiceContext
   readonly #runners = new Map<string, QueryRunner>()
   /** The queries that are stopping, or whose topics are being deleted, by id. */
@@ -38,13 +40,16 @@ export class PersistentQueries {
   /** Starts, pauses, replaces and terminates queries. It returns without waiting for them. */
   reconcile(queries: ReadonlyMap<string, PersistentQuery>): void {
     if (this.#stopping.signal.aborted) return
+    this.chains = new QueryChains([...queries.values()])
     for (const [id, runner] of this.#runners) {
       const query = queries.get(id)
-      if (query?.plan === runner.query.plan) runner.update(query)
+      if (query?.plan === runner.query.plan && isSameChain(runner.chain, this.chains.find(query.plan)))
+        runner.update(query)
       else this.#end(id, runner, { isForGood: query === undefined })
     }
     for (const [id, query] of queries) {
-      if (!this.#runners.has(id)) this.#runners.set(id, new QueryRunner(this.#context, query, this.#ending.get(id)))
+      if (!this.#runners.has(id))
+        this.#runners.set(id, new QueryRunner(this.#context, query, this.#ending.get(id), this.chains.find(query.plan)))
     }
   }
 

@@ -13,6 +13,8 @@ interface PrintOptions {
   readonly queryId: string
   readonly session: Session
   readonly registry: RegistryClient | undefined
+  /** A record can name any schema, whose fields the output would show. */
+  readonly mayReadSchema?: (id: number) => Promise<boolean>
   readonly sink: QuerySink
   readonly signal: AbortSignal
 }
@@ -20,7 +22,7 @@ interface PrintOptions {
 /** Runs `PRINT` with the user's own Kafka client. */
 export async function printTopic(
   statement: StatementOf<'print'>,
-  { queryId, session, registry, sink, signal }: PrintOptions,
+  { queryId, session, registry, mayReadSchema, sink, signal }: PrintOptions,
 ): Promise<void> {
   const { topic, isFromBeginning, interval, limit = Number.POSITIVE_INFINITY } = statement
   const { client } = session.caller
@@ -39,8 +41,8 @@ export async function printTopic(
   await sink.start({ kind: 'print', queryId, columns: [] })
   if (limit === 0) return
   const guessers = {
-    Key: new FormatGuesser(topic, 'key', registry),
-    Value: new FormatGuesser(topic, 'value', registry),
+    Key: new FormatGuesser(topic, 'key', registry, mayReadSchema),
+    Value: new FormatGuesser(topic, 'value', registry, mayReadSchema),
   }
   const shown = new Map<string, string>()
   let readCount = 0

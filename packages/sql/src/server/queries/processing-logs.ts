@@ -166,6 +166,9 @@ export function toRunEnvironment(
     registry,
     settings: settings.forPlans,
     maxTimestampAheadMs: maxTimestampAheadOf(settings),
+    reportsRows:
+      settings.get('ksql.streams.late.records.topic.name') !== undefined ||
+      settings.get('ksql.logging.processing.rows.include'),
     maxStateBytes: settings.get('ksql.fail.on.production.error')
       ? undefined
       : parseProducerOptions(settings.kafka.producer).maxRequestSize,

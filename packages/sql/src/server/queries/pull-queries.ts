@@ -1,5 +1,6 @@
 import { messageOf } from '@ottla/platform'
 import { QueryError, TopicScan, type TopicScanOptions } from '@ottla/streams'
+import { trustsProducers } from '../../catalog/key-placement.ts'
 import { listSteps } from '../../catalog/query-plan.ts'
 import type { Column, Source } from '../../catalog/source.ts'
 import { SqlError } from '../../errors.ts'
@@ -13,6 +14,7 @@ import type { TableRead } from '../cluster/peers.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { ServiceError } from '../service-error.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
+import { searchKeys } from './key-search.ts'
 import { PullBudget, PullMemory } from './memory-limits.ts'
 import { PeerReads } from './peer-reads.ts'
 import type { PersistentQueries } from './persistent-queries.ts'
@@ -142,7 +144,8 @@ export class PullQueries {
   lookUpAtOnce(prepared: PreparedPull, caller: SqlCaller, keys: readonly Row[]): LookupResult | undefined {
     const { settings, permissions } = this.#context
     const { plan, evaluator, bounds } = prepared
-    const current = this.#persistent.runners.get(plan.owner!.id)?.current
+    const runner = this.#persistent.runners.get(plan.owner!.id)
+    const current = runner?.current
     const isPossible =
       keys.length <= AT_ONCE_MAX &&
       !prepared.settings.get('ksql.query.pull.read.committed') &&
@@ -151,6 +154,7 @@ export class PullQueries {
       permissions.isKnownToAllow(caller, 'read', plan.source.topic)
     if (!isPossible || evaluator === undefined || current?.table === undefined) return undefined
     const { app, table } = current
+    if (table.trustsProducers && runner!.hasMisplacedKeys) return undefined
     const { windowStart, windowEnd } = bounds
     const found: (Row | null)[] = []
     try {
@@ -160,8 +164,10 @@ export class PullQueries {
         // `run` serializes the key again, and reports a failure.
         if (partition instanceof Promise) void Promise.allSettled([partition])
         if (typeof partition !== 'number') return undefined
+        const countBefore = found.length
         for (const row of table.read(app, { partition, keys: [key], windowStart, windowEnd }))
           if (found.push(row) > AT_ONCE_MAX) return undefined
+        if (found.length === countBefore && table.trustsProducers && partitionCount > 1) return undefined
       }
     } catch (error) {
       if (error instanceof QueryError) return undefined
@@ -261,18 +267,25 @@ export class PullQueries {
     const { windowStart, windowEnd } = bounds
     const isStale = settings.get('ksql.query.pull.enable.standby.reads')
     const isCommitted = settings.get('ksql.query.pull.read.committed')
-    return readTable(
-      { table: queryId, keys: keys ?? bounds.keys, windowStart, windowEnd, isStale, isCommitted },
-      {
-        name: plan.source.name,
-        sink,
-        clock: this.#context.client.clock,
-        timeoutMs: settings.get('ksql.query.pull.routing.timeout.ms'),
-        findTable: () => findLocalTable(this.#persistent, queryId),
-        readPeer: (host, read, canFailOver) =>
-          this.#peerReads.read(host, read, { caller, signal: sink.signal, canFailOver }),
-      },
-    )
+    const read = (some: readonly Row[] | undefined, searchesAll: boolean) =>
+      readTable(
+        { table: queryId, keys: some, windowStart, windowEnd, isStale, isCommitted },
+        {
+          name: plan.source.name,
+          searchesAll,
+          sink,
+          clock: this.#context.client.clock,
+          timeoutMs: settings.get('ksql.query.pull.routing.timeout.ms'),
+          findTable: () => findLocalTable(this.#persistent, queryId),
+          readPeer: (host, read, canFailOver) =>
+            this.#peerReads.read(host, read, { caller, signal: sink.signal, canFailOver }),
+        },
+      )
+    const wanted = keys ?? bounds.keys
+    if (wanted === undefined || !trustsProducers(plan.owner!.plan)) return read(wanted, false)
+    return this.#persistent.runners.get(queryId)?.hasMisplacedKeys
+      ? read(wanted, true)
+      : searchKeys(plan.source, wanted, read)
   }
 }
 

@@ -15,9 +15,11 @@ import { ServiceError } from '../service-error.ts'
 import type { Session } from '../statements/session.ts'
 import { createPushId, pushApplicationIdOf, removeApplication } from './leftovers.ts'
 import { checkCacheRoom, measureCache } from './memory-limits.ts'
+import type { PersistentQueries } from './persistent-queries.ts'
 import { printTopic } from './print-topic.ts'
 import { toRunEnvironment } from './processing-logs.ts'
 import { findStartOffsets, toStreamsOptions } from './query-application.ts'
+import { toPipeline } from './query-runner.ts'
 import type { QueryEnding, QuerySink } from './query-sink.ts'
 import { decodeRecords } from './source-records.ts'
 import { TimeSlice } from './time-slice.ts'
@@ -45,6 +47,7 @@ const CLOSED = Symbol('closed')
 /** Runs the queries that last as long as their connection. */
 export class PushQueries {
   readonly #context: ServiceContext
+  readonly #persistent: PersistentQueries
   readonly #running = new Map<string, Execution>()
   /**
    * The queries that count against the server's limits, with the sizes of their record caches. A query stays here after
@@ -53,7 +56,8 @@ export class PushQueries {
   readonly #admitted = new Map<Execution, number>()
   #stopReason: ServiceError | undefined
 
-  constructor(context: ServiceContext) {
+  constructor(context: ServiceContext, persistent: PersistentQueries) {
+    this.#persistent = persistent
     this.#context = context
   }
 
@@ -77,7 +81,9 @@ export class PushQueries {
   print(statement: StatementOf<'print'>, text: string, session: Session, sink: QuerySink): Promise<QueryEnding> {
     const id = createPushId(this.#context, statement.topic)
     const abort = new AbortController()
-    const options = { queryId: id, session, sink, registry: this.#context.registry, signal: abort.signal }
+    const { registry, permissions } = this.#context
+    const mayReadSchema = (schemaId: number) => permissions.allowsSchema(session.caller, registry, schemaId)
+    const options = { queryId: id, session, sink, registry, mayReadSchema, signal: abort.signal }
     return this.#execute({ id, statement: text, session, plan: undefined, sink, abort }, async () => {
       await this.#context.permissions.requireNoSecrets(session.caller, statement.topic)
       await printTopic(statement, options)
@@ -235,7 +241,8 @@ export class PushQueries {
       isPersistent: false,
     }
     const topology = buildPushTopology(plan, toRunEnvironment(context, settings, application.log), emit)
-    const app = new KafkaStreams(topology, toStreamsOptions(context, application))
+    const pipeline = toPipeline(context, this.#persistent.chains.find(plan))
+    const app = new KafkaStreams(topology, { ...toStreamsOptions(context, application), pipeline })
     const running = (async () => {
       await commitStartOffsets(context.client, await findStartOffsets(context, topology, application))
       await start()

@@ -1,6 +1,8 @@
-import type { FailureHandler, KafkaStreamsOptions, Topology, UntimelyRecord } from '@ottla/streams'
-import type { PersistentQuery } from '../../catalog/command.ts'
+import type { FailureHandler, KafkaStreamsOptions, KeyPlacement, Topology, UntimelyRecord } from '@ottla/streams'
+import { type PersistentQuery, TABLES_FIRST_SETTING } from '../../catalog/command.ts'
+import { findScatteredTopics, findTrustedSources } from '../../catalog/key-placement.ts'
 import { listSteps, type Step } from '../../catalog/query-plan.ts'
+import { createKeyLocator } from '../../run/key-partitions.ts'
 import { keyColumnsOf, type RecordKey } from '../../run/record-key.ts'
 import type { Row } from '../../types/value.ts'
 import { formatHost } from '../cluster/peers.ts'
@@ -8,6 +10,7 @@ import type { StartOffsets } from '../cluster/start-offsets.ts'
 import type { ServiceContext } from '../service-context.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
 import { formatJson, maxTimestampAheadOf, type QueryLog } from './processing-logs.ts'
+import { hasWindow } from './query-chain.ts'
 
 const COMMIT_INTERVAL_MS = 2000
 /** Records wake a query at once, so this only sets how often an idle query runs its timers. */
@@ -41,16 +44,6 @@ interface Application {
   readonly isPersistent: boolean
 }
 
-/** Returns whether the query's results depend on records arriving in time order. */
-function hasWindow(last: Step): boolean {
-  return listSteps(last).some(
-    (step) =>
-      (step.kind === 'aggregate' && step.window !== undefined) ||
-      (step.kind === 'join' && step.within !== undefined) ||
-      (step.kind === 'deduplicate' && step.withinMs !== undefined),
-  )
-}
-
 /** Returns the options of the Streams application that runs a query. */
 export function toStreamsOptions(
   { client, host, disk }: ServiceContext,
@@ -76,6 +69,13 @@ export function toStreamsOptions(
     if (lateRecordTopic === undefined) return undefined
     return formatJson({ reason, timestamp, key: keyColumnsOf(key as RecordKey), row: value })
   }
+  let locators: Map<string, ReturnType<typeof createKeyLocator>> | undefined
+  const keyPlacement: KeyPlacement = ({ topic, keyBytes }, partitionCount) => {
+    locators ??= new Map([...findTrustedSources(step!)].map(([name, source]) => [name, createKeyLocator(source)]))
+    return locators.get(topic)?.(keyBytes, partitionCount)
+  }
+  // The records of a scattered key come from several tasks, which must not overtake each other.
+  const needsTimeOrder = step !== undefined && (hasWindow(step) || findScatteredTopics(step).size > 0)
   return {
     'poll.ms': POLL_MS,
     ...(isPersistent && { 'group.instance.id.from.state': true, 'added.partitions.from.start': true }),
@@ -102,8 +102,9 @@ export function toStreamsOptions(
     untimelyRecordHandler,
     maxTimestampAheadMs: maxTimestampAheadOf(settings),
     watermarkIdleTimeoutMs: settings.get('ksql.streams.watermark.idle.timeout.ms'),
-    taskTimeAlignment:
-      settings.get('ksql.streams.task.time.alignment') && maxTaskIdleMs >= 0 && step !== undefined && hasWindow(step),
+    taskTimeAlignment: settings.get('ksql.streams.task.time.alignment') && maxTaskIdleMs >= 0 && needsTimeOrder,
+    joinTablesFirst: settings.get(TABLES_FIRST_SETTING),
+    keyPlacement,
     replicationFactor: settings.get('ksql.streams.replication.factor'),
     emitIntervalMs: settings.get('ksql.streams.__emit.interval.ms.kstreams.windowed.aggregation__'),
     topicConfig: kafka.topic,

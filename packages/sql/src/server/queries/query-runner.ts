@@ -1,17 +1,23 @@
 import { ClientError } from '@ottla/client'
 import { backoffAfter, messageOf } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
-import { KafkaStreams, StreamsError, type Topology } from '@ottla/streams'
+import { KafkaStreams, type Pipeline, StreamsError, type TaskReport, type Topology } from '@ottla/streams'
 import type { PersistentQuery } from '../../catalog/command.ts'
+import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
 import type { TableReader } from '../../run/streams/table-reader.ts'
 import { buildPersistentTopology } from '../../run/streams/topologies.ts'
 import { type QueryFailure, type QueryStatus, slowestWatermark } from '../cluster/peers.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { type QueryLog, toRunEnvironment } from './processing-logs.ts'
 import { applicationIdOf, inputTopicsOf, toStreamsOptions } from './query-application.ts'
+import { NO_CHAIN, type QueryChain } from './query-chain.ts'
 
 /** A query that has run this long without a failure restarts after the shortest delay again. */
 const STABLE_AFTER_MS = 300_000
+/** Lookups are too frequent to ask the tasks for misplaced keys each time. */
+const PLACEMENT_CACHE_MS = 1000
+const REBUILD = 'Create the stream or table under another name, and switch to it with ALTER ... SWAP WITH.'
+const REPARTITION = `Run SET '${REPARTITION_SETTING}'='always'; SET 'auto.offset.reset'='earliest'; first.`
 
 /** Builds the topology of a persistent query, and the options of its application. */
 export function buildQuery(context: ServiceContext, query: PersistentQuery, log = context.logs.open(query.id)) {
@@ -19,6 +25,15 @@ export function buildQuery(context: ServiceContext, query: PersistentQuery, log 
   const { step } = query.plan
   const application = { applicationId: applicationIdOf(settings, query.id), settings, log, step, isPersistent: true }
   return { ...buildPersistentTopology(query, toRunEnvironment(context, settings, log)), application }
+}
+
+/** Describes the queries of a chain as Streams applications. */
+export function toPipeline(context: ServiceContext, { writers, isAwaited }: QueryChain): Pipeline {
+  const describe = (query: PersistentQuery) => {
+    const { topology, application } = buildQuery(context, query)
+    return { topology, applicationId: application.applicationId }
+  }
+  return { isAwaited, writers: new Map([...writers].map(([topic, queries]) => [topic, queries.map(describe)])) }
 }
 
 /** Runs one version of a persistent query on this server, and restarts it with a growing delay when it fails. */
@@ -29,15 +44,18 @@ export class QueryRunner {
     | undefined
   restartCount = 0
   readonly log: QueryLog
+  readonly chain: QueryChain
   readonly #context: ServiceContext
   readonly #stopping = new AbortController()
   readonly #errors: QueryFailure[] = []
   readonly #ended: Promise<void>
   #query: PersistentQuery
   #isFailed = false
+  #placement = { isMisplaced: false, untilMs: 0 }
 
   /** The query starts when `after` has resolved. Two applications with the same id must not run in one process. */
-  constructor(context: ServiceContext, query: PersistentQuery, after: Promise<void> | undefined) {
+  constructor(context: ServiceContext, query: PersistentQuery, after: Promise<void> | undefined, chain = NO_CHAIN) {
+    this.chain = chain
     this.#context = context
     this.#query = query
     this.log = context.logs.open(query.id)
@@ -50,6 +68,17 @@ export class QueryRunner {
 
   get state(): QueryStatus['state'] {
     return this.#isFailed ? 'ERROR' : this.#query.isPaused ? 'PAUSED' : 'RUNNING'
+  }
+
+  /** True if a task on this server has met a key in another partition than the plan expects. */
+  get hasMisplacedKeys(): boolean {
+    const nowMs = this.#context.client.clock.monotonicMs()
+    if (!this.#placement.isMisplaced && nowMs >= this.#placement.untilMs)
+      this.#placement = {
+        isMisplaced: this.#describeMisplaced(this.#listTasks()).length > 0,
+        untilMs: nowMs + PLACEMENT_CACHE_MS,
+      }
+    return this.#placement.isMisplaced
   }
 
   /** Takes over a PAUSE or RESUME. The plan must be the same. */
@@ -67,7 +96,8 @@ export class QueryRunner {
   }
 
   report(): QueryStatus {
-    const tasks = this.current?.app.metadataForLocalThreads().flatMap((thread) => thread.tasks) ?? []
+    const tasks = this.#listTasks()
+    const restoring = tasks.filter(({ role, stores }) => role === 'restoring' && stores.length > 0)
     const storeLags: Record<string, QueryStatus['storeLags'][string]> = {}
     for (const { store, partition, offset, endOffset, lag } of tasks.flatMap(({ stores }) => stores)) {
       const name = `${applicationIdOf(this.#context.settings, this.#query.id)}#${store}`
@@ -80,7 +110,13 @@ export class QueryRunner {
       storeLags,
       id: this.#query.id,
       state: this.state,
-      errors: [...this.#errors],
+      errors: [...this.#errors, ...this.#describeMisplaced(tasks)],
+      ...(restoring.length > 0 && {
+        restoring: {
+          tasks: restoring.length,
+          remainingRecords: restoring.flatMap(({ stores }) => stores).reduce((sum, { lag }) => sum + lag, 0),
+        },
+      }),
       tasks: tasks.map(({ id, role, inputs, stores }) => ({
         taskId: id,
         isActive: role !== 'standby',
@@ -96,6 +132,22 @@ export class QueryRunner {
       lateRecordCount: this.log.lateRecordCount,
       watermark: slowestWatermark(tasks.map(({ watermark, heldBy }) => ({ timestamp: watermark, heldBy }))),
     }
+  }
+
+  #listTasks(): TaskReport[] {
+    return this.current?.app.metadataForLocalThreads().flatMap((thread) => thread.tasks) ?? []
+  }
+
+  /** Returns one error for each source topic with a misplaced key. */
+  #describeMisplaced(tasks: readonly TaskReport[]): QueryFailure[] {
+    const found = tasks.flatMap(({ inputs }) => inputs).filter(({ misplacedOffset }) => misplacedOffset !== undefined)
+    return [...new Map(found.map((input) => [input.topic, input])).values()].map(
+      ({ topic, partition, misplacedOffset }) => ({
+        type: 'USER',
+        timestamp: this.#context.client.clock.now(),
+        errorMessage: `The key at offset ${misplacedOffset} of ${topic}-${partition} belongs in another partition, so joins can miss rows and a key can have several rows. Its producer uses another partitioner or spelling, or the topic has gained partitions. ${REPARTITION} ${REBUILD}`,
+      }),
+    )
   }
 
   async #run(after: Promise<void> | undefined): Promise<void> {
@@ -131,7 +183,8 @@ export class QueryRunner {
     const onStateChange = (state: string) => {
       if (state === 'running') this.#isFailed = false
     }
-    const app = new KafkaStreams(topology, { ...toStreamsOptions(this.#context, application), onStateChange })
+    const pipeline = toPipeline(this.#context, this.chain)
+    const app = new KafkaStreams(topology, { ...toStreamsOptions(this.#context, application), pipeline, onStateChange })
     this.current = { app, topology, table }
     this.update(this.#query)
     await app.start()
@@ -155,8 +208,7 @@ export class QueryRunner {
 function withRemedy(error: unknown): unknown {
   if (!(error instanceof StreamsError)) return error
   // The reset that Streams recommends would write to the same sink topic again, from an empty state.
-  const rebuild =
-    '. A source has gained partitions, so its keys have moved. Create the stream or table under another name, and switch to it with ALTER ... SWAP WITH.'
+  const rebuild = `. A source has gained partitions, so its keys have moved. ${REBUILD}`
   if (error.kind === 'topology')
     return new StreamsError('topology', error.message.replace(/: reset the application.*/, rebuild), {
       cause: error.cause,

@@ -14,6 +14,8 @@ export interface Routing {
   readonly clock: Clock
   /** How long the read waits for a partition that is moving or restoring. */
   readonly timeoutMs: number
+  /** True if the keys are searched in all partitions. */
+  readonly searchesAll?: boolean
   findTable(): LocalTable
   readPeer(host: HostInfo, read: TableRead, canFailOver: boolean): AsyncIterable<readonly Row[]>
 }
@@ -38,7 +40,7 @@ export async function* readTable(
       const table = routing.findTable()
       const { store } = table.reader
       const all = table.app.partitionsOfStore(store)
-      const owners = keys && (await findPartitions(table.reader, keys, all.length))
+      const owners = keys && !routing.searchesAll ? await findPartitions(table.reader, keys, all.length) : undefined
       const isUnread = (partition: number) => !finished.has(partition)
       return yield* table.app.queryInstances({
         store,

@@ -1,5 +1,6 @@
 import { choice, flag, list, optionalText, optionalWhole, plainText, type Setting, whole } from '@ottla/client/parts'
-import { PREAGGREGATE_SETTING } from '../../catalog/command.ts'
+import { PREAGGREGATE_SETTING, TABLES_FIRST_SETTING } from '../../catalog/command.ts'
+import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
 import { DEFAULT_MEMORY_BYTES, MEMORY_SETTING } from '../../run/row-pipeline.ts'
 
 const MIB = 1024 * 1024
@@ -83,6 +84,10 @@ export const serverSettings = {
     "Whether statements may read internal topics that hold secrets, such as Connect's config topic.",
   ),
   'ksql.properties.overrides.denylist': list([], 'More settings that a request may not override.'),
+  'ksql.authorization.protect.sources': flag(
+    true,
+    'Whether a user needs `Write` on its topic to drop or alter a stream or table that somebody else has created. Unless it is set, it is off in a service that 0.3.0 or earlier has started.',
+  ),
   'ksql.authorization.cache.expiry.time.secs': whole(
     10,
     { min: 0, max: 86_400 },
@@ -217,6 +222,11 @@ export const querySettings = {
     false,
     "Fails a query when one key's DECIMAL sum does not fit in its type, as ksqlDB does, instead of logging it and emitting null.",
   ),
+  [REPARTITION_SETTING]: choice(
+    ['auto', 'always', 'never'],
+    'auto',
+    "Whether a new query repartitions a source before it groups, joins or stores it by its key. `auto` does so if a sample has a key that is not in the partition that Kafka's Java client would choose. ksqlDB does not have this setting.",
+  ),
   [PREAGGREGATE_SETTING]: whole(
     0,
     { min: 0, max: 100_000 },
@@ -293,6 +303,10 @@ export const querySettings = {
     0,
     { min: -1, max: DURATION.max },
     'How long a join waits for records when one of its inputs is empty.',
+  ),
+  [TABLES_FIRST_SETTING]: flag(
+    false,
+    'Joins a stream with the current rows of a table, even in a backlog. Otherwise the query reads both in timestamp order. ksqlDB does not have this setting.',
   ),
   'ksql.streams.task.time.alignment': flag(
     true,

@@ -1,8 +1,10 @@
 import type { Clock } from '@ottla/platform'
 import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
 import { SqlError } from '../../errors.ts'
+import { fetchSubjects } from '../../formats/registry-schemas.ts'
 import type { StatementOf } from '../../syntax/statement.ts'
 import { describeTopic } from '../cluster/kafka-cluster.ts'
+import type { ServiceContext } from '../service-context.ts'
 import { ServiceError } from '../service-error.ts'
 import type { Entity } from './entity.ts'
 import type { Session } from './session.ts'
@@ -39,7 +41,7 @@ export async function assertTopic(
 export async function assertSchema(
   statement: StatementOf<'assertSchema'>,
   { caller, settings }: Session,
-  registry: RegistryClient | undefined,
+  { registry, permissions }: ServiceContext,
   signal: AbortSignal,
 ): Promise<Entity> {
   const { subject, id, exists, timeoutMs = settings.get('ksql.assert.schema.default.timeout.ms') } = statement
@@ -49,9 +51,11 @@ export async function assertSchema(
     })
   if (subject === undefined && id === undefined)
     throw new SqlError('syntax', 'ASSERT SCHEMA needs a SUBJECT, an ID or both.')
+  const isVisible = () =>
+    subject === undefined ? permissions.allowsSchema(caller, registry, id!) : permissions.allowsSubject(caller, subject)
   const name = `The schema with ${[subject !== undefined && `subject ${subject}`, id !== undefined && `id ${id}`].filter(Boolean).join(' and ')}`
   await retryUntilTrue(caller.client.clock, { timeoutMs, signal }, async () =>
-    (await hasSchema(registry, subject, id)) === exists
+    ((await isVisible()) && (await hasSchema(registry, subject, id))) === exists
       ? undefined
       : `${name} ${exists ? 'does not exist' : 'exists'}.`,
   )
@@ -65,7 +69,7 @@ async function hasSchema(
 ): Promise<boolean> {
   try {
     if (id === undefined) return (await registry.latest(subject!)) !== undefined
-    const subjects = await registry.request<string[]>('GET', `/schemas/ids/${id}/subjects`)
+    const subjects = await fetchSubjects(registry, id)
     return subject === undefined ? subjects.length > 0 : subjects.includes(subject)
   } catch (error) {
     if (error instanceof RegistryClientError && error.status === 404) return false

@@ -5,8 +5,11 @@ import { type Cluster, ClusterSandbox } from '../../engine/cluster.ts'
 import { applyEffects, type Effect } from '../../engine/effects.ts'
 import { type CommandStatement, type PreparedCommand, prepareCommand } from '../../engine/prepare.ts'
 import { SqlError } from '../../errors.ts'
+import { Properties, SOURCE_PROPERTIES } from '../../plan/properties.ts'
+import { readTopic } from '../../plan/source-definition.ts'
 import { quoteName } from '../../types/sql-type.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
+import { nameLogin, protectsSources } from '../cluster/creators.ts'
 import { describeTopic, KafkaCluster } from '../cluster/kafka-cluster.ts'
 import type { StartOffsets } from '../cluster/start-offsets.ts'
 import type { CommandStore, LoggedCommand } from '../commands/command-state.ts'
@@ -81,6 +84,7 @@ export class CommandExecutor {
         commandId,
         message,
         queryId: queryOf(command.change)?.id,
+        knowsCreators: lastOffset < 0 || undefined,
         deletion: await deletions.announce(prepared.effects),
       }
       return { ...prepared, entry, start, before: catalog }
@@ -105,6 +109,7 @@ export class CommandExecutor {
     { session, catalog, cluster, sequence }: Planning,
   ): Promise<PreparedCommand> {
     const { context } = this.#parts
+    if (context.hasLogins) await this.#authorizeSchemas(statement, session.caller)
     const planContext = session.toPlanContext(context, catalog, sequence)
     const prepared = await prepareCommand(statement, session.substitute(text), planContext, cluster)
     if (prepared.command === undefined) return prepared
@@ -133,7 +138,29 @@ export class CommandExecutor {
       if (effect.kind === 'deleteTopic')
         await context.permissions.require(session.caller, 'delete', effect.topic, 'allowsOrIsMissing')
     }
-    return prepared
+    if (change.kind !== 'putSource' || !context.hasLogins) return prepared
+    const old = catalog.sources.get(change.source.name)
+    const source = { ...change.source, creator: old === undefined ? nameLogin(session.caller) : old.creator }
+    return { ...prepared, command: { ...prepared.command, change: { ...change, source } } }
+  }
+
+  /** Checks the schemas that a statement names before it is planned, because the planner's errors show their fields. */
+  async #authorizeSchemas(statement: CommandStatement, caller: SqlCaller): Promise<void> {
+    const { permissions, registry } = this.#parts.context
+    if (statement.kind !== 'createSource' && statement.kind !== 'createAs') return
+    const properties = new Properties(statement.properties, SOURCE_PROPERTIES, statement.position)
+    // This throws if the user may not describe the topic, whose subjects provide the missing columns.
+    if (statement.kind === 'createSource') await describeTopic(caller.client, readTopic(properties))
+    for (const id of ['KEY_SCHEMA_ID', 'VALUE_SCHEMA_ID'].flatMap((name) => properties.integer(name, 0) ?? [])) {
+      if (await permissions.allowsSchema(caller, registry, id)) continue
+      throw new SqlError(
+        'schema-not-found',
+        `The Schema Registry has no schema with the id ${id} that this user may read.`,
+        {
+          hint: 'That needs Describe on the topic of one of its subjects.',
+        },
+      )
+    }
   }
 
   /** Creates the topics and schemas that must exist before any server applies the command, and finds its start offsets. */
@@ -175,7 +202,8 @@ export class CommandExecutor {
 
   /**
    * Queries run with the server's login, so a user may start, change or end one only if he could read its sources and
-   * write its results himself. He may declare or drop a stream or table if he can read or write its topic.
+   * write its results himself. He may declare a stream or table if he can read or write its topic, and change that of
+   * another user if he can write it.
    */
   async #authorize(
     change: CatalogChange,
@@ -183,7 +211,7 @@ export class CommandExecutor {
     caller: SqlCaller,
     checkOfNew: 'allows' | 'allowsOrIsMissing',
   ): Promise<void> {
-    const { permissions } = this.#parts.context
+    const { permissions, settings: serverSettings } = this.#parts.context
     const requireQuery = async (query: PersistentQuery, check: typeof checkOfNew) => {
       const { plan, settings } = query
       for (const topic of inputTopicsOf(query)) await permissions.require(caller, 'read', topic, check)
@@ -203,6 +231,22 @@ export class CommandExecutor {
     for (const { topic } of names.flatMap((name) => catalog.sources.get(name) ?? []))
       await requireTopic(topic, 'allowsOrIsMissing')
     for (const query of oldQueries) await requireQuery(query, 'allowsOrIsMissing')
+    if (protectsSources(serverSettings, this.#parts.commands.state)) {
+      // The query of a SOURCE TABLE writes no topic, but ending it breaks the table too.
+      for (const { topic, creator } of [...names, ...oldQueries.map(({ sink }) => sink)].flatMap(
+        (name) => catalog.sources.get(name) ?? [],
+      )) {
+        if (
+          (creator !== undefined && creator === nameLogin(caller)) ||
+          (await permissions.allowsOrIsMissing(caller, 'write', topic))
+        )
+          continue
+        throw new ServiceError(
+          'deniedByKafka',
+          `Changing a stream or table that somebody else has created needs Write on its topic, ${topic}.`,
+        )
+      }
+    }
     if (change.kind === 'putSource') await requireTopic(change.source.topic, checkOfNew)
     const query = queryOf(change)
     if (query !== undefined) await requireQuery(query, checkOfNew)

@@ -81,6 +81,7 @@ export class Descriptions {
       queryType: 'PERSISTENT',
       state: combine(states),
       ...this.#describeTime(query.id),
+      ...this.#describeRestoring(query.id),
     }
   }
 
@@ -106,6 +107,7 @@ export class Descriptions {
         tasks.filter(({ isActive }) => isActive).map(({ taskId, topicOffsets }) => ({ taskId, topicOffsets })),
       ),
       ...this.#describeTime(id),
+      ...this.#describeRestoring(id),
       consumerGroupId: applicationIdOf(this.#context.settings, id),
       state: combine(Object.values(ksqlHostQueryStatus)),
     }
@@ -157,6 +159,13 @@ export class Descriptions {
     const watermark = slowestWatermark(statuses.map((status) => status.watermark))
     const lateRecords = statuses.reduce((sum, { lateRecordCount = 0 }) => sum + lateRecordCount, 0)
     return watermark === undefined ? {} : { watermark, lateRecords }
+  }
+
+  /** The state stays RUNNING meanwhile, because ksqlDB's clients know no state for this. */
+  #describeRestoring(id: string): object {
+    const all = this.#statusesOf(id).flatMap(({ restoring }) => restoring ?? [])
+    const sum = (field: 'tasks' | 'remainingRecords') => all.reduce((total, one) => total + one[field], 0)
+    return all.length === 0 ? {} : { restoring: { tasks: sum('tasks'), remainingRecords: sum('remainingRecords') } }
   }
 
   #statesOf(id: string): Record<string, QueryState> {

@@ -189,7 +189,7 @@ export class StatementRunner {
       case 'assertTopic':
         return assertTopic(statement, session, this.#signal)
       case 'assertSchema':
-        return assertSchema(statement, session, context.registry, this.#signal)
+        return assertSchema(statement, session, context, this.#signal)
       default:
         throw new SqlError('unsupported', 'ALTER SYSTEM belongs to the hosted service of ksqlDB.', {
           hint: "Use SET, or change the server's settings.",
