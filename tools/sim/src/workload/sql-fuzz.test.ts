@@ -2,10 +2,13 @@ import { SeededRandom } from '@ottla/platform/simulated'
 import { describe, expect, it } from 'vitest'
 import { itRunsSeeds } from './seed-tests.ts'
 import { drawCase } from './sql-fuzz/fuzz-case.ts'
+import { RARE_SHAPES } from './sql-fuzz/relation.ts'
 import { shrink } from './sql-fuzz/shrink.ts'
 import { runCase, sqlFuzzWorkload } from './sql-fuzz.ts'
 
-describe('sql-fuzz', () => itRunsSeeds(sqlFuzzWorkload, 1, 150))
+const SITUATIONS = [...RARE_SHAPES, 'open-state-is-older-than-retention', 'source-has-other-partitioner']
+
+describe('sql-fuzz', () => itRunsSeeds(sqlFuzzWorkload, 1, 150, SITUATIONS))
 
 it('reports a difference from SQLite, and shrinks it to a few records', async () => {
   const drawn = drawCase(new SeededRandom('sql-fuzz 4'))

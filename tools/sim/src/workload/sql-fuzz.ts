@@ -1,4 +1,5 @@
 import { KafkaError, succeeded } from '@ottla/client'
+import { noteSituation } from '@ottla/platform'
 import { SeededRandom } from '@ottla/platform/simulated'
 import { SqlError } from '@ottla/sql'
 import { QueryError } from '@ottla/streams'
@@ -7,8 +8,10 @@ import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { injectAll, instanceInjections } from './actors/instance-faults.ts'
 import { runSqlScene, type SqlScene, settle, untilReady } from './sql/sql-scene.ts'
 import { drawCase, type FuzzCase, formatCase, listStatements, sourcesOf, toStatement } from './sql-fuzz/fuzz-case.ts'
-import { DAY_MS, type InputRecord, ROUND_COUNT, ROUND_MS, toKafkaRecord } from './sql-fuzz/input.ts'
+import { DAY_MS, type InputRecord, ROUND_COUNT, ROUND_MS } from './sql-fuzz/input.ts'
 import { computeInSqlite } from './sql-fuzz/oracle.ts'
+import { chooseRepartition, firstCountOf, place } from './sql-fuzz/placement.ts'
+import { listRelations, RARE_SHAPES } from './sql-fuzz/relation.ts'
 import { comparePulls, compareTopic } from './sql-fuzz/results.ts'
 import { shrink } from './sql-fuzz/shrink.ts'
 
@@ -20,7 +23,9 @@ export const sqlFuzzWorkload: Workload = {
   name: 'sql-fuzz',
   description: 'random SQL queries and data under faults, compared with SQLite',
   async run(seed, options) {
-    const drawn = drawCase(new SeededRandom(`sql-fuzz ${seed}`))
+    // Two of five seeds take the rare shapes in turn.
+    const shape = seed % 5 < 2 ? RARE_SHAPES[seed % RARE_SHAPES.length] : undefined
+    const drawn = drawCase(new SeededRandom(`sql-fuzz ${seed}`), shape)
     try {
       return await runCase(seed, drawn, options)
     } catch (error) {
@@ -45,12 +50,15 @@ async function play(scene: SqlScene<FuzzCase>): Promise<RunReport['counts']> {
   const sources = new Map(sourcesOf(query).map((source) => [source.name, source]))
   const isRejecting = plan.rejectsNullKeys && query.type === 'STREAM' && query.keyWidth === 1 && query.windowBytes === 0
   const configs = { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': String(5 * DAY_MS) }
+  const counts = new Map([...sources].map(([name, source]) => [name, firstCountOf(source, partitions)]))
   const topics = [
     ...[...sources.keys()].map((name) => ({ name })),
     ...(isRejecting ? [{ name: query.name, configs }] : []),
   ]
   for (const topic of topics)
-    await client.retrying(() => client.admin.topics.create([{ ...topic, partitions }]).then(succeeded))
+    await client.retrying(() =>
+      client.admin.topics.create([{ ...topic, partitions: counts.get(topic.name) ?? partitions }]).then(succeeded),
+    )
   for (const server of servers) server.start()
   await untilReady(world, servers)
 
@@ -61,7 +69,7 @@ async function play(scene: SqlScene<FuzzCase>): Promise<RunReport['counts']> {
     const startMs = world.nowMs
     for (const record of list) {
       await world.sleep(Math.max(0, startMs + record.at * lengthMs - world.nowMs))
-      await producer.send(record.source, [toKafkaRecord(record, sources.get(record.source)!)])
+      await producer.send(record.source, [place(record, sources.get(record.source)!, counts.get(record.source)!)])
       written.push(record)
     }
   }
@@ -74,7 +82,22 @@ async function play(scene: SqlScene<FuzzCase>): Promise<RunReport['counts']> {
     await untilReady(world, servers)
   }
   await write(records.filter(({ at }) => at < 0))
-  const setting = `SET 'ksql.fail.on.production.error'='${!isRejecting}';`
+  for (const [topic, count] of counts) {
+    if (count === partitions) continue
+    noteSituation('source-gains-partitions')
+    succeeded(await client.admin.topics.createPartitions([{ topic, count: partitions }]))
+    await settle(world, [topic], async () =>
+      (await client.topic(topic, { fresh: true })).partitions.length === partitions
+        ? undefined
+        : `${topic} has not grown`,
+    )
+    counts.set(topic, partitions)
+  }
+  for (const { shapes = [], source } of listRelations(query)) {
+    for (const shape of shapes) noteSituation(shape)
+    noteSituation('source-has-other-partitioner', source?.partitioner === 'other' && partitions > 1)
+  }
+  const setting = `SET 'ksql.fail.on.production.error'='${!isRejecting}'; SET 'ksql.source.repartition'='${chooseRepartition(plan)}';`
   await servers[0]!.runStatements({ text: setting + listStatements(query).join('') })
   const roundCount = query.holds > 0 ? ROUND_COUNT : plan.isReplaced ? 2 : 1
   const lastFaults = roundCount > 1 ? faults.slice(Math.ceil(faults.length / 2)) : []
@@ -95,6 +118,8 @@ async function play(scene: SqlScene<FuzzCase>): Promise<RunReport['counts']> {
   await settle(world, [query], () => compareTopic(client, query, expected))
   // The result must also stay right when the sources become idle, which closes more windows.
   await world.sleep(query.holds > 0 ? 10_000 : 3_000)
+  // Copies of old records are duplicates or late, and must not pass in either case.
+  if (query.shapes?.includes('deduplication-of-old-copies') && query.replacement === undefined) await write(records)
   await untilProcessed(scene)
   const problems = [await compareTopic(client, query, expected)]
   if (query.type === 'TABLE' && !query.expires)

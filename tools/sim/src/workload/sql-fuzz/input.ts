@@ -20,6 +20,8 @@ export interface Source {
   readonly keyFormat: 'KAFKA' | 'JSON'
   readonly valueFormat: 'JSON' | 'DELIMITED'
   readonly hasTimeColumn: boolean
+  /** How its producer places keys. A `grown` topic gains a partition after its backlog, which moves keys. */
+  readonly partitioner: 'java' | 'other' | 'grown'
 }
 
 export interface InputRecord {
@@ -31,7 +33,16 @@ export interface InputRecord {
   readonly at: number
 }
 
-export function drawSource(random: SeededRandom, name: string, kind: Source['kind'], keyType: Type): Source {
+export function drawSource(
+  random: SeededRandom,
+  name: string,
+  kind: Source['kind'],
+  keyType: Type,
+  foreignChance: number,
+): Source {
+  const hasTimeColumn = random.chance(0.6)
+  // Kafka's timestamps decide between two partitions of a table, so they must be in the order of writing.
+  const canGrow = kind === 'stream' || (kind === 'table' && hasTimeColumn)
   const types = [keyType, keyType, ...random.shuffled(TYPES).slice(0, 1 + random.integer(3))]
   return {
     name,
@@ -39,7 +50,8 @@ export function drawSource(random: SeededRandom, name: string, kind: Source['kin
     columns: types.map((type, index) => ({ name: `${name}_${index}`, type })),
     keyFormat: random.pick(['KAFKA', 'KAFKA', 'JSON']),
     valueFormat: random.pick(['JSON', 'JSON', 'DELIMITED']),
-    hasTimeColumn: random.chance(0.6),
+    hasTimeColumn,
+    partitioner: !random.chance(foreignChance) ? 'java' : canGrow && random.chance(0.5) ? 'grown' : 'other',
   }
 }
 
@@ -79,14 +91,15 @@ export function drawRecords(random: SeededRandom, sources: readonly Source[], di
 export function toKafkaRecord({ key, value, timeMs }: InputRecord, source: Source): RecordToSend {
   const [keyColumn, ...columns] = [...source.columns, { name: 'TS', type: 'BIGINT' } as const]
   const keyBytes = key === null ? null : serializeKey(key, keyColumn.type, source.keyFormat)
-  if (typeof value === 'string')
-    return { key: keyBytes, value: value === 'corrupt' ? '{"' : null, timestampMs: timeMs! }
+  // Producers leave the timestamp to the wall clock if the time is in a column, even for a record without columns.
+  const time = source.hasTimeColumn && source.kind !== 'lookup' ? {} : { timestampMs: timeMs! }
+  if (typeof value === 'string') return { key: keyBytes, value: value === 'corrupt' ? '{"' : null, ...time }
   const cells = [...value, timeMs === null ? null : String(timeMs)]
   const text =
     source.valueFormat === 'JSON'
       ? `{${columns.map(({ name, type }, index) => `"${name}":${toJson(cells[index]!, type)}`)}}`
       : cells.map((cell) => (cell?.includes('"') ? `"${cell.replaceAll('"', '""')}"` : cell)).join(',')
-  return { key: keyBytes, value: text, ...(!source.hasTimeColumn && { timestampMs: timeMs! }) }
+  return { key: keyBytes, value: text, ...time }
 }
 
 function toJson(cell: Cell, type: Type): string {

@@ -1,6 +1,6 @@
 import { code, drawCondition, drawExpression, type Expression, typed } from './expressions.ts'
 import { DAY_MS, ROUND_COUNT } from './input.ts'
-import { and, closedUntil, type Drawing, type From } from './relation.ts'
+import { and, closedUntil, type Drawing, type From, listShapes } from './relation.ts'
 
 /** Returns the smallest grace period with which no row may be late. */
 export function graceFor({ disorderMs }: Drawing): number {
@@ -58,6 +58,16 @@ export function drawJoin(drawing: Drawing, left: From, right: From): From | unde
     roundTime = code`COALESCE(${roundTime}, ${right.roundTime})`
     if (kind !== 'INNER') where = code`${roundTime} < ${closedUntil(++holds)}`
   }
+  const isOnRightKey = right.inputs[0]!.source !== undefined && code`${rightKey}`.sql === code`${right.key}`.sql
+  const isOnLeftKey = (left.joinedOn ?? [left.key]).some(isSame)
+  const readsAgain = left.inputs.some(({ name }) => name === right.inputs[0]!.name)
+  const shapes = listShapes(
+    {
+      'outer-join-returns-to-its-task': left.holdsInPlace && readsAgain && isOnRightKey && !isOnLeftKey,
+      'join-with-table-of-query': left.type !== right.type && right.inputs[0]!.hasTopic,
+    },
+    left,
+  )
   const keepsKey = isOptional && leftKey.every(isColumn)
   const key = rightKey.map(({ type, sql, lite }, index) => {
     const other = leftKey[index]!
@@ -72,6 +82,9 @@ export function drawJoin(drawing: Drawing, left: From, right: From): From | unde
     time,
     roundTime,
     where,
+    shapes,
+    holdsInPlace:
+      isWindowed && kind !== 'INNER' && isOnRightKey && isOnLeftKey && left.inputs.every(({ source }) => source),
     holds,
     key: isForeign ? left.key : key,
     optionalKey: isForeign ? [] : kind === 'LEFT' ? rightKey : kind === 'RIGHT' ? leftKey : [],

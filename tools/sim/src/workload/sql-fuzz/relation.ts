@@ -3,6 +3,25 @@ import { type Code, code, type Expression, typed } from './expressions.ts'
 import { FIRST_MS, ROUND_COUNT, ROUND_MS, type Source } from './input.ts'
 import type { Column, Type } from './values.ts'
 
+/** The shapes of queries that have had faults, and that chance alone hardly ever draws. */
+export const RARE_SHAPES = [
+  'window-after-final-results',
+  'window-on-key-of-outer-join',
+  'outer-join-returns-to-its-task',
+  'window-after-query',
+  'window-after-query-that-holds-results',
+  'join-with-table-of-query',
+  'deduplication-of-old-copies',
+] as const
+export type RareShape = (typeof RARE_SHAPES)[number]
+
+export function listShapes(
+  found: Partial<Record<RareShape, boolean | undefined>>,
+  { shapes = [] }: Traits,
+): RareShape[] {
+  return RARE_SHAPES.filter((shape) => found[shape] || shapes.includes(shape))
+}
+
 /** The facts that decide which operations on some rows have exactly one right result. */
 export interface Traits {
   readonly type: 'STREAM' | 'TABLE'
@@ -13,6 +32,8 @@ export interface Traits {
   /** The size of the window after the columns of a record key. */
   readonly windowBytes: number
   readonly inputs: readonly Relation[]
+  /** The rare shapes that its own clauses have. */
+  readonly shapes?: readonly RareShape[] | undefined
 }
 
 /** A source or a query. In SQLite it is a view that also has the row time `rt`, and for a source the position `seq`. */
@@ -39,6 +60,8 @@ export interface From extends Traits, Code {
   readonly joinedOn?: readonly (readonly Expression[])[]
   /** The expressions of the side that an outer join may leave null. */
   readonly optionalKey?: readonly Expression[]
+  /** True if the last join is an outer join of two sources on their keys, so that it runs in the tasks that read them. */
+  readonly holdsInPlace?: boolean
   /** SQLite's expression for the row time. */
   readonly time: string
   /** A time in the same round as the row time. */
@@ -70,8 +93,7 @@ export function selectFrom(relation: Relation, alias: string, isRepeated = false
     windowBytes,
     scope,
     type: isFinal ? 'STREAM' : relation.type,
-    // Several tasks write to each partition of a result topic, so it is not in time order.
-    isTimed: relation.isTimed && !hasTopic,
+    isTimed: relation.isTimed,
     inputs: [relation],
     key: scope.slice(0, relation.keyWidth),
     time: `${alias}.rt`,

@@ -10,7 +10,7 @@ import {
 } from './expressions.ts'
 import { ROUND_MS } from './input.ts'
 import { canHold, graceFor } from './joins.ts'
-import { and, closedUntil, type Drawing, type From, type Relation } from './relation.ts'
+import { and, closedUntil, type Drawing, type From, listShapes, type Relation } from './relation.ts'
 
 /** Draws a SELECT. Returns undefined if it does not apply to the input. */
 export type DrawSelect = (drawing: Drawing, from: From, having: DrawFilter) => Relation | undefined
@@ -31,7 +31,7 @@ function drawList({ random, keyType }: Drawing, { scope }: From, max: number): E
 function nameColumns(drawing: Drawing, from: From, key: readonly Expression[], values: readonly Expression[]) {
   const all = [...key, ...values.map((one) => ({ ...one, sql: `AS_VALUE(${one.sql})` }))]
   const columns = all.map(({ type }) => ({ name: drawing.nextName('C'), type }))
-  const { type, isTimed, holds, windowBytes, inputs } = from
+  const { type, isTimed, holds, windowBytes, inputs, shapes } = from
   return {
     items: code`${all.map((one, index) => code`${one} AS ${columns[index]!.name}`)}`,
     result: {
@@ -40,6 +40,7 @@ function nameColumns(drawing: Drawing, from: From, key: readonly Expression[], v
       holds,
       windowBytes,
       inputs,
+      shapes,
       columns,
       keyWidth: key.length,
       name: drawing.nextName('Q'),
@@ -90,7 +91,8 @@ export const deduplicate: DrawSelect = (drawing, from) => {
   const slotMs = random.pick([1, 4_000])
   const withinMs = Math.max(slotMs, graceFor(drawing))
   const sql = `${qualify}, ROWTIME / ${slotMs}) = 1 WITHIN ${withinMs} MILLISECONDS`
-  return { ...result, ...select(`${from.time} / ${slotMs}`), sql, isTimed: slotMs === 1 }
+  const shapes = listShapes({ 'deduplication-of-old-copies': from.inputs[0]!.source !== undefined }, from)
+  return { ...result, ...select(`${from.time} / ${slotMs}`), sql, shapes, isTimed: slotMs === 1 }
 }
 
 /** The query sorts by every selected column, so tied rows are identical and their order does not matter. */
@@ -115,8 +117,9 @@ export const rank: DrawSelect = (drawing, from) => {
 function drawGroups(drawing: Drawing, from: From) {
   const { random } = drawing
   const key = random.chance(0.3) ? random.pick(from.joinedOn ?? [from.key]) : drawList(drawing, from, 2)
-  const arrival =
-    key === from.key && from.inputs.length === 1 && from.inputs[0]!.source !== undefined ? 'seq' : undefined
+  const source = key === from.key && from.inputs.length === 1 ? from.inputs[0]!.source : undefined
+  // The records of a key have no order across partitions.
+  const arrival = source !== undefined && source.partitioner !== 'grown' ? 'seq' : undefined
   const drawValues = () =>
     drawList(drawing, from, 4).map((one) => drawAggregate(random, one, from.type === 'TABLE', arrival))
   const where = key.map((one) => code`${one} IS NOT NULL`).reduce(and, from.where)
@@ -192,6 +195,20 @@ function drawWindow(drawing: Drawing, from: From, drawHaving: DrawFilter, isFina
     ...TABLE,
     holds,
     isFinal,
+    shapes: listShapes(
+      {
+        'window-after-final-results':
+          from.inputs[0]!.isFinal && from.inputs[0]!.inputs.length === 1 && sizeMs === 1_000,
+        'window-on-key-of-outer-join':
+          from.holdsInPlace &&
+          key !== from.optionalKey &&
+          from.optionalKey?.length === 1 &&
+          from.joinedOn?.includes(key),
+        'window-after-query': from.inputs.some(({ hasTopic, isTimed }) => hasTopic && isTimed),
+        'window-after-query-that-holds-results': from.inputs.some(({ hasTopic, holds }) => hasTopic && holds > 0),
+      },
+      from,
+    ),
     expires,
     isTimed: isFinal,
     windowBytes: kind === 'SESSION' ? 16 : 8,

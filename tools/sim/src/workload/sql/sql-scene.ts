@@ -38,6 +38,8 @@ export async function runSqlScene<Plan extends SqlPlan>(parts: SceneParts<Plan>)
       'offsets.topic.num.partitions': '1',
       'transaction.state.log.num.partitions': '1',
       'group.initial.rebalance.delay.ms': '50',
+      'log.retention.check.interval.ms': '3000',
+      'log.initial.task.delay.ms': '0',
     },
   })
   const play = async () => {
