@@ -1,6 +1,9 @@
 import { crc32 } from 'node:zlib'
 import { partitionForKey } from '@ottla/protocol'
 import { describe, expect, test } from 'vitest'
+// Simulated time would run on while a query loads these modules.
+import '../formats/registry-serde.ts'
+import '../formats/schemas/avro.ts'
 import { SimulatedService } from '../testing/simulated-service.ts'
 
 const run = (body: (sql: SimulatedService) => Promise<void>, settings = {}) =>
