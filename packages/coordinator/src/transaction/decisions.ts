@@ -49,7 +49,7 @@ export function decideBegin(
   if (isEpochExhausted(producerEpoch)) {
     if (!isCurrent && !isRetry) return reject('PRODUCER_FENCED')
     if (newProducerId === undefined) return { kind: 'needs producer id' }
-    const last = expected === undefined ? NO_EPOCH : producerEpoch
+    const last = expected?.producerEpoch ?? NO_EPOCH
     const given = { producerId: newProducerId, producerEpoch: 0, lastProducerEpoch: last, timeoutMs }
     return { kind: 'step', to: initialized(before, given, nowMs) }
   }
@@ -132,7 +132,10 @@ function decideRaisingEnd(
   if (before.producerEpoch !== producerEpoch && !isRetry) return reject('PRODUCER_FENCED')
   if (isRetry) {
     const done = before.state === 'CompleteCommit' ? 'COMMIT' : 'ABORT'
-    return reject(done === result ? 'NONE' : 'INVALID_TXN_STATE')
+    if (done !== result) return reject('INVALID_TXN_STATE')
+    // A timeout in the last usable epoch leaves the reserved epoch, in which no transaction can end. The producer must
+    // not continue with it, so its abort is repeated with a new producer id.
+    if (before.producerEpoch < EPOCH_MAX) return reject('NONE')
   }
   if (before.state !== 'Ongoing' && result === 'COMMIT') return reject('INVALID_TXN_STATE')
   const isExhausted = isEpochExhausted(before.producerEpoch)

@@ -381,6 +381,41 @@ describe('ListTransactions', () => {
     }))
 })
 
+describe('a timeout', () => {
+  const last = { producerId: 1000, producerEpoch: 32_766 }
+
+  it.each(['abort', 'initialize'])('in the last epoch leads to a new producer id at the next %s', (step) =>
+    scene(async (on) => {
+      await exhaust(on)
+      await on.add(last)
+      await on.world.sleep(80_000)
+      await on.writeMarkers()
+      expect(await on.add({ ...last, producerEpoch: 32_767 })).toBe('PRODUCER_FENCED')
+      for (const _attempt of [1, 2]) {
+        expect(await (step === 'abort' ? on.end(last, 'ABORT') : on.begin({ expected: last }))).toEqual(done(1001, 0))
+        await on.writeMarkers()
+      }
+      expect(await on.add({ producerId: 1001, producerEpoch: 0 })).toBe('NONE')
+    }),
+  )
+
+  it.each([
+    [-6, false],
+    [-6, true],
+    [6, false],
+  ])('ignores a clock step of %i hours (reloaded: %s)', (hours, isReloaded) =>
+    scene(async (on) => {
+      await on.add(await on.producer())
+      on.node.time.jump(hours * 3_600_000)
+      if (isReloaded) await on.reload()
+      await on.world.sleep(50_000)
+      expect(await on.state()).toBe('Ongoing')
+      await on.world.sleep(30_000)
+      expect(await on.state()).toBe('PrepareAbort')
+    }),
+  )
+})
+
 /** Sets up a producer with the highest epoch that a client can get. */
 async function exhaust(on: TransactionScene): Promise<void> {
   const transaction = { ...newTransaction('t', (await on.producer()).producerId, 60_000), producerEpoch: 32_766 }

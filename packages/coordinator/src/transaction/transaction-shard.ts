@@ -14,6 +14,7 @@ import type { DecidedEnd, TransactionEffects } from './markers.ts'
 import { hasAll, listed, type TopicPartitions } from './partition-set.ts'
 import {
   completed,
+  EPOCH_MAX,
   EPOCH_RAISING_VERSION,
   fenced,
   NO_EPOCH,
@@ -77,6 +78,8 @@ interface Entry {
    * until they are committed.
    */
   readonly pendingTransitions: number
+  /** When an ongoing transaction times out, on the monotonic clock, because the wall clock can step. */
+  readonly deadlineMs: number
 }
 
 const ABORT_TIMER = 'abort timed out'
@@ -154,6 +157,7 @@ export class TransactionShard implements Shard {
     if (isPrepared(transaction.state)) return answered('CONCURRENT_TRANSACTIONS')
     const rejection = validateProducer(transaction, producerId, producerEpoch)
     if (rejection !== undefined) return answered(rejection)
+    if (producerEpoch === EPOCH_MAX && transaction.state !== 'Ongoing') return answered('PRODUCER_FENCED')
     if (transaction.state === 'Ongoing' && hasAll(transaction.partitions, partitions)) return answered('NONE')
     const to = withAdded(transaction, partitions, clientVersion, this.#clock.now())
     return this.#step<ErrorName>(to, 'NONE', undefined, 'UNKNOWN_SERVER_ERROR')
@@ -231,11 +235,12 @@ export class TransactionShard implements Shard {
   abortTimedOut(): Outcome<void> {
     const nowMs = this.#clock.now()
     const { transactionVersion } = this.#config()
+    const monotonicMs = this.#clock.monotonicMs()
     const aborted: Transaction[] = []
     for (const entry of this.#entries.values()) {
       const { transaction } = entry
-      const { transactionalId, state, startMs, timeoutMs } = transaction
-      if (isBusy(entry) || state !== 'Ongoing' || startMs + timeoutMs >= nowMs) continue
+      const { transactionalId, state, timeoutMs } = transaction
+      if (isBusy(entry) || state !== 'Ongoing' || entry.deadlineMs >= monotonicMs) continue
       if (timeoutMs === UNLIMITED_TIMEOUT_MS) continue
       this.#logger.info({ transactionalId, timeoutMs }, 'transaction timed out; aborting it')
       aborted.push(fenced(transaction, transactionVersion, nowMs))
@@ -299,8 +304,20 @@ export class TransactionShard implements Shard {
       return
     }
     const transaction = decided ?? readTransaction(transactionalId, value)
-    const stepsBefore = this.#entries.get(transactionalId)?.pendingTransitions ?? 0
-    this.#entries.set(transactionalId, { transaction, pendingTransitions: this.#isLoaded ? stepsBefore + 1 : 0 })
+    const before = this.#entries.get(transactionalId)
+    const pendingTransitions = this.#isLoaded ? (before?.pendingTransitions ?? 0) + 1 : 0
+    this.#entries.set(transactionalId, {
+      transaction,
+      pendingTransitions,
+      deadlineMs: this.#deadlineOf(transaction, before),
+    })
+  }
+
+  #deadlineOf({ state, startMs, timeoutMs }: Transaction, before: Entry | undefined): number {
+    if (state !== 'Ongoing') return 0
+    if (this.#isLoaded && before?.transaction.state === 'Ongoing') return before.deadlineMs
+    // The start is in the future if the previous coordinator's clock was ahead.
+    return this.#clock.monotonicMs() + timeoutMs - Math.max(0, this.#clock.now() - startMs)
   }
 
   /** Does nothing, because this log has no transactional records. */
