@@ -46,3 +46,10 @@ it('a corrupt quorum-state file yields no voters', async () => {
   const quorumState: QuorumStore = { load: async () => '{', save: async () => {} }
   expect((await firstVoters({ config, endpoints, quorumState })).lastVoterIds).toEqual([])
 })
+
+it('rejects new voters that could form a quorum without the previous ones', async () => {
+  const three = { 'controller.quorum.voters': '1@a:9093,2@b:9093,3@c:9093' }
+  await expect(voterIds(three, [1])).rejects.toThrow('a majority of new voters (2, 3)')
+  await expect(voterIds(three, [1, 4, 5])).rejects.toThrow('a majority of new voters (2, 3)')
+  expect(await voterIds(three, [1, 2])).toEqual([1, 2, 3])
+})

@@ -35,12 +35,25 @@ export async function firstVoters({ config, endpoints, quorumState }: FirstVoter
   return { voters: isAlone ? [{ ...UNKNOWN, id: nodeId, endpoints }] : [], lastVoterIds }
 }
 
-/** Throws if this node would become the sole voter although the previous run had other voters. */
+/**
+ * Throws if the configured voters could elect a leader that lacks this node's metadata: if new voters are a majority,
+ * or if this node would become the sole voter although the previous run had others.
+ */
 export function checkKnownVoters({ voters, lastVoterIds }: FirstVoters, { nodeId }: BrokerConfig): void {
   const isSame = lastVoterIds.length === 0 || (lastVoterIds.length === 1 && lastVoterIds[0] === nodeId)
-  if (voters.length !== 1 || voters[0]!.id !== nodeId || isSame) return
-  const detail = `quorum-state lists the voters ${lastVoterIds.join(', ')}, but node ${nodeId} is configured as the only voter`
-  throw new MetadataError('inconsistent', `${detail}: controller.quorum.voters has to name all of them`)
+  const stored = `quorum-state lists the voters ${lastVoterIds.join(', ')}`
+  if (voters.length === 1 && voters[0]!.id === nodeId && !isSame) {
+    const detail = `${stored}, but node ${nodeId} is configured as the only voter`
+    throw new MetadataError('inconsistent', `${detail}: controller.quorum.voters has to name all of them`)
+  }
+  const newIds = voters.map(({ id }) => id).filter((id) => !lastVoterIds.includes(id))
+  if (lastVoterIds.length === 0 || newIds.length * 2 <= voters.length) return
+  throw new MetadataError(
+    'inconsistent',
+    `${stored}, but controller.quorum.voters has a majority of new voters (${newIds.join(', ')}), which can form ` +
+      "an empty quorum without this node's metadata. Restore the previous voters, erase the new controllers' " +
+      'directories, and add controllers one at a time',
+  )
 }
 
 /**
