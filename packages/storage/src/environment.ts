@@ -27,6 +27,8 @@ export interface LogEnvironment {
   readonly loadedIndexes: LoadedIndexes
   /** Called when a log goes offline. */
   readonly onFailure: (directory: string, error: StorageError) => void
+  /** Called when a log is found to be damaged. */
+  readonly onDamage?: () => void
   /** Checkpoints an advanced log start offset. It resolves even on failure, which is reported elsewhere. */
   readonly onLogStartMoved: (directory: string) => Promise<void>
   /** Checkpoints a lowered recovery point. If it rejects, the log must not be truncated. */

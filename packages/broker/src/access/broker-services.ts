@@ -14,6 +14,7 @@ import type { LogLevels } from '../instruments/log-levels.ts'
 import type { LagWatch } from '../lag/lag-watch.ts'
 import type { LinkHost } from '../links/link-host.ts'
 import type { FetchSessions } from '../replica/fetch-sessions.ts'
+import type { FirstBatches } from '../replica/first-batches.ts'
 import type { Replicas } from '../replica/replicas.ts'
 import type { TopicMeter } from '../replica/topic-meter.ts'
 import type { SchemaIds } from '../schemas/schema-ids.ts'
@@ -62,6 +63,7 @@ export interface NodeServices extends OpenNodeServices {
 /** The broker services that need no authorization. */
 export interface OpenServices extends OpenNodeServices {
   readonly fetchSessions: FetchSessions
+  readonly firstBatches: FirstBatches
   readonly quotas: ClientQuotas
   readonly telemetry: ClientTelemetry
   /** Records per-topic metrics. `undefined` while detailed metrics are off. */

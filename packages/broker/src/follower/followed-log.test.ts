@@ -52,6 +52,7 @@ describe('the batches that a follower accepts from a fetch response', () => {
 
   it('include every complete batch, unchanged', () => {
     const both = Buffer.concat([first, batchOf(5)])
+    both.writeBigInt64BE(1n, first.length)
     expect(acceptableBatches(both, 5)).toBe(both)
     expect(acceptableBatches(both.subarray(0, both.length - 1), 5)).toHaveLength(first.length)
   })

@@ -1,4 +1,4 @@
-import { BatchCursor } from '@ottla/protocol/record'
+import { BatchCursor, CorruptBatchError } from '@ottla/protocol/record'
 import type { PartitionLog } from '@ottla/storage'
 
 /** The parts of a follower's log that are needed to compare it with the leader's. */
@@ -25,10 +25,27 @@ export function truncationOffset(
  * Returns the complete batches at the start of a fetch response, stopping before the first one with an epoch above
  * `leaderEpoch`. Both checks are needed: a response may end with a partial batch, and a leader that is deposed during
  * the read may send batches from its successor, which need not continue the earlier ones.
+ *
+ * A leader sends large ranges of a file without reading them. A batch whose base offset may be damaged is therefore
+ * left for the next fetch, because the leader does check the first batch of a response.
  */
 export function acceptableBatches(records: Uint8Array, leaderEpoch: number): Uint8Array {
   const cursor = new BatchCursor(records)
   let endPosition = 0
-  while (cursor.moveNext() && cursor.view.partitionLeaderEpoch <= leaderEpoch) endPosition = cursor.position
+  let nextOffset: number | undefined
+  const { view } = cursor
+  try {
+    while (cursor.moveNext() && view.partitionLeaderEpoch <= leaderEpoch) {
+      const gap = view.magic === 2 ? view.baseOffset - (nextOffset ?? view.baseOffset) : 0
+      if (gap < 0) break
+      // A batch after a gap is accepted once the next one does not overlap it.
+      endPosition = gap === 0 ? cursor.position : view.position
+      nextOffset = view.lastOffset + 1
+    }
+  } catch (error) {
+    // The length of the last batch may be the damaged part.
+    if (!(error instanceof CorruptBatchError) || view.position === 0) throw error
+    endPosition = view.position
+  }
   return endPosition === records.length ? records : records.subarray(0, endPosition)
 }

@@ -18,6 +18,10 @@ export class FollowedPartition {
   failureCount = 0
   /** The log start offset in the last fetch request that listed the partition. */
   reportedStartOffset = -1
+  /** Whether that request asked for offset 0, because the log must be copied again. */
+  hasReportedDamage = false
+  /** Whether the leader has accepted such a request. */
+  isDamageKnown = false
   /** Whether the first log start offset from this leader has been checked. See `ignoredStartOffset`. */
   isStartChecked = false
   /** The leader's log start offset, if it must be ignored because the leader is unaware of the remote records. */

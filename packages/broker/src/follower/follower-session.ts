@@ -124,11 +124,14 @@ export class FollowerSession {
         const { log, partition, leaderEpoch } = followed
         this.#inLeaderSession.set(partitionKey(topicId, partition.partition), followed)
         followed.reportedStartOffset = log.servedStartOffset
+        // Offset 0 tells the leader that this replica must not count as having any record.
+        const { needsCopy } = log
+        followed.hasReportedDamage = needsCopy
         return {
           partition: partition.partition,
           currentLeaderEpoch: leaderEpoch,
-          fetchOffset: log.logEndOffset,
-          lastFetchedEpoch: log.leaderEpoch,
+          fetchOffset: needsCopy ? 0 : log.logEndOffset,
+          lastFetchedEpoch: needsCopy ? -1 : log.leaderEpoch,
           logStartOffset: log.servedStartOffset,
           partitionMaxBytes: this.#partitionMaxBytes,
         }

@@ -78,6 +78,11 @@ export class ReplicaFetcher {
     else this.#begin(followed)
   }
 
+  /** Makes the next request list a partition although its offsets have not changed. */
+  listAgain(followed: FollowedPartition): void {
+    this.#session.moved(followed)
+  }
+
   /** Stops following a partition. Returns a promise for its append or truncation in progress, if there is one. */
   remove(followed: FollowedPartition): Promise<void> | undefined {
     this.#partitionCount -= 1
@@ -140,7 +145,7 @@ export class ReplicaFetcher {
     await log.whenWritten()
     // Without a leader epoch, divergence cannot be detected. Truncate to the high watermark, below which both logs are
     // the same.
-    if (!followed.isStopped && log.leaderEpoch === -1 && log.highWatermark < log.logEndOffset) {
+    if (!followed.isStopped && !log.needsCopy && log.leaderEpoch === -1 && log.highWatermark < log.logEndOffset) {
       await this.#truncate(followed, log.highWatermark)
     }
     if (followed.isStopped) return
@@ -210,6 +215,9 @@ export class ReplicaFetcher {
     memory: SharedMemory | undefined,
   ): Promise<void> | undefined {
     const errorName = errorNameOf(data.errorCode)
+    if (followed.hasReportedDamage && READ_RESULTS.includes(errorName)) {
+      return this.#finishWork(followed, this.#copyAgain(followed, data))
+    }
     if (errorName === 'OFFSET_OUT_OF_RANGE') return this.#finishWork(followed, this.#handleOutOfRange(followed))
     if (errorName === 'OFFSET_MOVED_TO_TIERED_STORAGE') {
       // Do not await this: remote storage can be slow, and the other partitions must keep replicating meanwhile.
@@ -415,6 +423,26 @@ export class ReplicaFetcher {
     await this.#change(followed, () => log.truncateDiverged(offset))
   }
 
+  /**
+   * Sets a damaged or outdated log aside once it can no longer be elected. Until then, it may be the best copy that is
+   * left. The first response only starts a backoff, in which an ISR change in flight reaches this broker.
+   */
+  async #copyAgain(followed: FollowedPartition, { highWatermark }: PartitionData): Promise<void> {
+    const { log, partition, isDamageKnown } = followed
+    followed.isDamageKnown = log.needsCopy
+    if (!log.needsCopy) return
+    const hasCommitted = highWatermark !== 0 || log.highWatermark > 0
+    if (!isDamageKnown || (hasCommitted && partition.isElectable)) {
+      this.#retryLater(followed, 'KAFKA_STORAGE_ERROR', 'the replica waits to leave the ISR, to be copied again')
+      return
+    }
+    noteSituation('follower-copies-log-again')
+    const facts = { topic: partition.topic, partition: partition.partition, leaderId: followed.leaderId }
+    this.#options.logger.warn(facts, 'copying a log from its leader again; its old files are set aside')
+    await this.#change(followed, () => log.restartCopy())
+    followed.isDamageKnown = false
+  }
+
   /** Handles OFFSET_MOVED_TO_TIERED_STORAGE: the follower skips the records that its leader has only remotely. */
   async #restartAfterRemote(followed: FollowedPartition): Promise<void> {
     const { log, partition } = followed
@@ -497,6 +525,9 @@ export class ReplicaFetcher {
     followed.retry = clock.setTimer(delayMs, () => this.#begin(followed))
   }
 }
+
+/** The results of a fetch whose offset the leader has noted. */
+const READ_RESULTS: readonly ErrorName[] = ['NONE', 'OFFSET_OUT_OF_RANGE', 'OFFSET_MOVED_TO_TIERED_STORAGE']
 
 const SESSION_ERRORS: readonly ErrorName[] = [
   'FETCH_SESSION_ID_NOT_FOUND',

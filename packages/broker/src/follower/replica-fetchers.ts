@@ -91,6 +91,11 @@ export class ReplicaFetchers implements Followers {
     this.closeUnused()
   }
 
+  /** Makes the next fetches list the damaged replicas, which an idle fetch session would leave out. */
+  reportDamage(): void {
+    for (const { followed, fetcher } of this.#followed.values()) if (followed.log.needsCopy) fetcher.listAgain(followed)
+  }
+
   /** Redistributes the partitions over the fetchers after `num.replica.fetchers` changes. */
   async spread(): Promise<void> {
     const { numReplicaFetchers } = this.#options.config()

@@ -139,6 +139,11 @@ function appendAdmitted(
   request: ProduceRequest,
   context: RequestContext,
 ): Promise<Outcome> {
+  const { firstBatches } = context.broker
+  for (const partition of requested) {
+    firstBatches.inspect(partition)
+    firstBatches.noteResult(partition)
+  }
   const admitted = requested.every(isAdmitted) ? requested : requested.filter(isAdmitted)
   const partitions = admitted.map(takeRecords)
   const acks = request.acks as -1 | 0 | 1
@@ -150,6 +155,7 @@ function appendAdmitted(
     let position = 0
     for (const partition of admitted) {
       partition.result = results[position++]
+      firstBatches.noteResult(partition)
       if (partition.guard !== undefined) reportEndedTransaction(partition, context.apiVersion)
     }
     return acks === 0 ? outcomeWithoutAcks(requested) : responseOf(requested, context)
@@ -162,9 +168,9 @@ function isAdmitted({ result }: RequestedPartition): boolean {
 
 /** Takes a partition's records for its log. From then on the log owns the buffer, and may release it at any time. */
 function takeRecords(partition: RequestedPartition): WithAuthorizedIds<ProducedRecords> {
-  const { topic, index, records, guard } = partition
+  const { topic, index, records, guard, startsAtZero } = partition
   partition.records = null
-  return { topicId: topic!.id, partition: index, records: records!, guard }
+  return { topicId: topic!.id, partition: index, records: records!, guard, startsAtZero }
 }
 
 function outcomeWithoutAcks(requested: readonly RequestedPartition[]): typeof NO_RESPONSE {

@@ -27,6 +27,7 @@ import { LinkHost } from '../links/link-host.ts'
 import { logMetadataChanges } from '../log-metadata-changes.ts'
 import { monitorBroker } from '../monitoring/broker-monitor.ts'
 import { FetchSessions } from '../replica/fetch-sessions.ts'
+import { FirstBatches } from '../replica/first-batches.ts'
 import { IsrChanges } from '../replica/isr-changes.ts'
 import { LocalReplicas } from '../replica/local-replicas.ts'
 import { logConfigOf, storageConfigOf, topicConfigIn } from '../replica/log-config.ts'
@@ -307,6 +308,14 @@ export class BrokerRole {
     const { metadata } = this.#cluster
     const { image } = metadata
     await this.#applyDynamicConfig(image)
+    this.#logs.isFullyReplicated = ({ topic, partition }) => {
+      const known = metadata.image.topicsByName.get(topic)?.partitions[partition]
+      return known !== undefined && known.isr.length === known.replicas.length
+    }
+    this.#logs.onDamage = () => {
+      this.#isrChanges.checkFollowers()
+      this.#fetchers.reportDamage()
+    }
     await this.#logs.openLogs(
       (topic) => logConfigOf(topicConfigIn(image, this.#config, topic), topic, this.#config),
       (folder) => topicIdOfReplica(image, { ...folder, brokerId: this.#config.nodeId, ownIds: this.#directoryIds() }),
@@ -536,6 +545,7 @@ export class BrokerRole {
       admission: admission?.(transactions) ?? routes,
       coordinatorTopics: topics,
       fetchSessions: this.#fetchSessions,
+      firstBatches: new FirstBatches(clock),
       ...this.#monitored,
       schemaIds,
       validateListeners: (dynamicBroker) =>

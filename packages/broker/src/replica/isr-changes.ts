@@ -1,4 +1,4 @@
-import { type Controller, canBeInSync, NODE_CONTEXT, RESIGNATION_TAG } from '@ottla/controller'
+import { type Controller, canBeInSync, incompleteReplicaTag, NODE_CONTEXT, RESIGNATION_TAG } from '@ottla/controller'
 import type { MetadataImage } from '@ottla/metadata'
 import { type Clock, type Logger, rateLimited, type Timer } from '@ottla/platform'
 import { type ErrorName, errorNameOf, KafkaError, type Uuid } from '@ottla/protocol'
@@ -166,7 +166,11 @@ export class IsrChanges implements InSyncReplicas {
 
 function topicsOf(asked: ReadonlyMap<IsrProposer, IsrProposal>, leaderId: number): AlterPartitionRequest['topics'] {
   const topics = new Map<Uuid, AlterPartitionRequest['topics'][number]>()
-  for (const [{ topic, topicId, partition: partitionIndex }, { leaderEpoch, partitionEpoch, isr }] of asked) {
+  for (const [
+    { topic, topicId, partition: partitionIndex },
+    { leaderEpoch, partitionEpoch, isr, incompleteId },
+  ] of asked) {
+    const tags = incompleteId === undefined ? [] : [incompleteReplicaTag(incompleteId)]
     const known = topics.get(topicId) ?? { topicName: topic, topicId, partitions: [] }
     topics.set(topicId, known)
     known.partitions.push({
@@ -176,7 +180,7 @@ function topicsOf(asked: ReadonlyMap<IsrProposer, IsrProposal>, leaderId: number
       newIsrWithEpochs: isr.map((member) => ({ ...member })),
       leaderRecoveryState: RECOVERED,
       partitionEpoch,
-      unknownTags: isr.some(({ brokerId }) => brokerId === leaderId) ? [] : RESIGNATION,
+      unknownTags: isr.some(({ brokerId }) => brokerId === leaderId) ? tags : RESIGNATION,
     })
   }
   return [...topics.values()]

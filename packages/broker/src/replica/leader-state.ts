@@ -46,6 +46,8 @@ export interface IsrProposal {
   readonly isr: readonly { readonly brokerId: number; readonly brokerEpoch: number }[]
   /** Whether the proposal removes replicas rather than adding one. */
   readonly isShrink: boolean
+  /** A replica that lacks committed records, and so must not be an eligible leader replica either. */
+  readonly incompleteId?: number
 }
 
 export interface LeaderStateOptions {
@@ -219,6 +221,19 @@ export class LeaderState {
     if (this.#proposal !== undefined) return undefined
     const isr = this.#isr.filter((id) => id === this.#brokerId || !this.#isLagging(id, logEndOffset))
     return isr.length === this.#isr.length ? undefined : this.#propose(isr)
+  }
+
+  /** Proposes to remove a follower that no longer has the committed records from the ISR and the ELR. */
+  proposeToDrop(brokerId: number): IsrProposal | undefined {
+    // Otherwise it would count as about to join, and would hold back the high watermark.
+    this.#followers.delete(brokerId)
+    if (this.#proposal !== undefined) return undefined
+    this.#proposal = {
+      ...this.#propose(this.#isr.filter((id) => id !== brokerId)),
+      isShrink: true,
+      incompleteId: brokerId,
+    }
+    return this.#proposal
   }
 
   /** Proposes to remove this leader from the ISR. Returns `undefined` if too few replicas would remain for acks=all. */

@@ -156,7 +156,7 @@ export class LocalReplicas implements Replicas {
   }
 
   #append(
-    { topicId, partition, records, guard, leaderEpoch = -1 }: ProducedRecords,
+    { topicId, partition, records, guard, startsAtZero, leaderEpoch = -1 }: ProducedRecords,
     { acks, timeoutMs, origin, raisesEpoch }: ProduceToReplicas,
     memory: SharedMemory | undefined,
   ): Promise<ProduceResult> {
@@ -166,7 +166,16 @@ export class LocalReplicas implements Replicas {
       return Promise.resolve(failedProduce(errorName, errorName === 'KAFKA_STORAGE_ERROR' ? UNOPENED : null))
     }
     const count = this.#meter?.producing(found.topic, records)
-    const appended = found.append(records, { acks, timeoutMs, memory, origin, raisesEpoch, guard, leaderEpoch })
+    const appended = found.append(records, {
+      acks,
+      timeoutMs,
+      memory,
+      origin,
+      raisesEpoch,
+      guard,
+      startsAtZero,
+      leaderEpoch,
+    })
     return count === undefined ? appended : appended.then(count)
   }
 

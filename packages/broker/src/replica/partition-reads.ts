@@ -257,6 +257,10 @@ function resultWithoutRead(partition: Partition, asked: AskedPartition, reader: 
   if (reader.kind === 'follower' && !partition.hasFollower(reader.brokerId, reader.brokerEpoch)) {
     return failedFetch('NOT_LEADER_OR_FOLLOWER')
   }
+  // A follower must not give up its own files for a log that it cannot copy.
+  if (reader.kind === 'follower' && asked.fetchOffset === 0 && partition.log.damagedOffset >= 0) {
+    return failedFetch('KAFKA_STORAGE_ERROR')
+  }
   if (!Number.isSafeInteger(asked.fetchOffset)) return failedFetch('OFFSET_OUT_OF_RANGE')
   const preferredReadReplica = rack === undefined ? undefined : partition.nearestReplica(rack, asked.fetchOffset)
   if (preferredReadReplica !== undefined) return { ...withoutRecordsOf(partition, reader), preferredReadReplica }

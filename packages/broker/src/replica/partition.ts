@@ -77,6 +77,8 @@ export class Partition {
   #isGone = false
   #failedWrite: { readonly message: string; readonly atMs: number; readonly logEndOffset: number } | undefined
   #awaitsRestore = false
+  /** Whether a log that is being copied again has reached its leader's high watermark. */
+  #isCopyCaughtUp = false
   /** Fetches that wait for the high watermark or the last stable offset to advance. */
   readonly #consumers = new Set<PartitionWatcher>()
   /** Fetches that wait for the log end offset to advance. */
@@ -147,6 +149,11 @@ export class Partition {
     return this.#image
   }
 
+  /** Whether the controller assumes that this replica has all committed records. */
+  get isElectable(): boolean {
+    return isElectable(this.#image, this.#brokerId)
+  }
+
   /** Whether a reassignment is adding this replica. */
   get isBeingAdded(): boolean {
     return this.#image.addingReplicas.includes(this.#brokerId)
@@ -191,6 +198,7 @@ export class Partition {
     const before = this.#image
     this.#image = image
     this.#takeRole()
+    this.#finishCopy()
     // A new leader always has a new epoch.
     if (before.leaderEpoch !== image.leaderEpoch) this.#notifyChange()
   }
@@ -231,10 +239,11 @@ export class Partition {
       origin?: AppendOrigin | undefined
       raisesEpoch?: boolean | undefined
       guard?: number | undefined
+      startsAtZero?: boolean | undefined
       leaderEpoch?: number
     },
   ): Promise<ProduceResult> {
-    const { acks, timeoutMs, memory, guard, origin = 'client', raisesEpoch } = options
+    const { acks, timeoutMs, memory, guard, startsAtZero, origin = 'client', raisesEpoch } = options
     const { leaderEpoch: expectedEpoch = -1 } = options
     const rejection =
       this.requestError(expectedEpoch) ?? (acks === -1 && !this.#hasEnoughReplicas ? 'NOT_ENOUGH_REPLICAS' : undefined)
@@ -242,12 +251,14 @@ export class Partition {
     if (this.linked !== undefined) return Promise.resolve(resultOfLinkedWrite(this.topic, this.linked, records, origin))
     const { leaderEpoch } = this.#image
     const sizeBytes = records.length
-    return this.log.append(records, { leaderEpoch, origin, memory, raisesEpoch, guard }).then((result) => {
-      if (result.errorName === 'KAFKA_STORAGE_ERROR') this.#onWriteFailed(result)
-      if (result.errorName !== 'NONE') return result
-      if (!result.isDuplicate) this.#onAppended(result.lastOffset, sizeBytes)
-      return acks === -1 ? this.#whenReplicated(result, timeoutMs) : result
-    })
+    return this.log
+      .append(records, { leaderEpoch, origin, memory, raisesEpoch, guard, startsAtZero })
+      .then((result) => {
+        if (result.errorName === 'KAFKA_STORAGE_ERROR') this.#onWriteFailed(result)
+        if (result.errorName !== 'NONE') return result
+        if (!result.isDuplicate) this.#onAppended(result.lastOffset, sizeBytes)
+        return acks === -1 ? this.#whenReplicated(result, timeoutMs) : result
+      })
   }
 
   /** Appends a cluster link's batches, which already have their offsets and this leader's epoch. */
@@ -322,8 +333,12 @@ export class Partition {
     // Skip idle partitions, because a fetch can call this method for all partitions of its session.
     if (this.log.highWatermark < logEndOffset) this.#advanceHighWatermark(leading)
     this.#settleDeletions(leading)
-    if (leading.isInSync(brokerId)) return
     const { highWatermark } = this.log
+    // A follower that has lost its log, or has found it damaged, starts again at offset 0.
+    if (fetchOffset === 0 && highWatermark > 0 && isElectable(this.#image, brokerId)) {
+      this.#propose(leading.proposeToDrop(brokerId))
+    }
+    if (leading.isInSync(brokerId)) return
     const proposal = leading.proposeToAdd(brokerId, { highWatermark, epochStartOffset: this.#epochStartOffset })
     assert(proposal === undefined || fetchOffset >= highWatermark, 'a new ISR member has all committed records')
     this.#propose(proposal)
@@ -340,6 +355,7 @@ export class Partition {
       this.#resign()
       return
     }
+    if (this.log.damagedOffset >= 0) this.#resign(1)
     this.#advanceHighWatermark(leading)
     this.#settleDeletions(leading)
     this.#propose(leading.proposeToShrink(this.log.logEndOffset))
@@ -387,6 +403,14 @@ export class Partition {
     this.#uncommittedBytes += sizeBytes
     this.#moveHighWatermark(highWatermark)
     log.incrementLogStartOffset(Math.min(logStartOffset, log.highWatermark))
+    this.#isCopyCaughtUp = log.isCopying && log.logEndOffset >= highWatermark
+    this.#finishCopy()
+  }
+
+  #finishCopy(): void {
+    if (!this.#isCopyCaughtUp || !this.#image.isr.includes(this.#brokerId)) return
+    this.#isCopyCaughtUp = false
+    this.log.finishCopy()
   }
 
   watch(watcher: PartitionWatcher, limit: ReadLimit): void {
@@ -458,12 +482,13 @@ export class Partition {
   }
 
   /**
-   * Gives up leadership to another in-sync replica when the disk is full. A failed disk is instead reported for its
-   * whole log directory.
+   * Gives up leadership to another in-sync replica when the disk is full or the log is damaged. A failed disk is
+   * instead reported for its whole log directory.
    */
-  #resign(): void {
-    if (this.log.failure?.isTransient === false || this.backoffRemainingMs > 0) return
-    const proposal = this.#leading?.proposeToResign(this.#settings.minInsyncReplicas)
+  #resign(remainingMin = this.#settings.minInsyncReplicas): void {
+    const { failure } = this.log
+    if ((failure?.isTransient === false && failure.kind !== 'corrupt') || this.backoffRemainingMs > 0) return
+    const proposal = this.#leading?.proposeToResign(remainingMin)
     if (proposal === undefined) return
     this.#backoffUntilMs = this.#clock.monotonicMs() + RESIGN_BACKOFF_MS
     this.#propose(proposal)
@@ -546,4 +571,8 @@ export class Partition {
     this.#deleteWaits.fail({ errorName, lowWatermark: -1 })
     for (const watcher of [...this.#consumers, ...this.#followers]) watcher.onChanged(this)
   }
+}
+
+function isElectable({ isr, eligibleLeaderReplicas }: PartitionImage, brokerId: number): boolean {
+  return isr.includes(brokerId) || eligibleLeaderReplicas.includes(brokerId)
 }

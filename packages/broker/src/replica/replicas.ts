@@ -65,6 +65,8 @@ export interface ProducedRecords extends PartitionId {
   readonly leaderEpoch?: number
   /** The guard from `beginVerification`. Absent if the records are not transactional or are not verified. */
   readonly guard?: number | undefined
+  /** See `AppendOptions`. */
+  readonly startsAtZero?: boolean | undefined
 }
 
 export interface ProduceToReplicas {

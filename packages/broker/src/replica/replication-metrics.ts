@@ -64,6 +64,13 @@ export const replicationMetrics = defineMetrics({
     text: 'Replicas on this broker that cannot be served because their log directory has failed.',
     kafkaName: 'kafka.server:type=ReplicaManager,name=OfflineReplicaCount',
   },
+  damagedReplicas: {
+    name: 'kafka_server_damaged_replicas',
+    kind: 'gauge',
+    unit: 'count',
+    labels: [],
+    text: 'Replicas on this broker whose log is damaged, or is being copied from the leader again.',
+  },
   reassigningPartitions: {
     name: 'kafka_server_reassigning_partitions',
     kind: 'gauge',

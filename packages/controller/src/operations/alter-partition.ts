@@ -28,6 +28,19 @@ type AnsweredPartition = AlterPartitionResponse['topics'][number]['partitions'][
  * controllers do not know the tag and respond with INVALID_REQUEST.
  */
 export const RESIGNATION_TAG = 10_000
+const INCOMPLETE_REPLICA_TAG = 10_001
+
+/** The tagged field with which a leader names a replica that lacks committed records, and so must leave the ELR. */
+export function incompleteReplicaTag(brokerId: number): { tag: number; bytes: Uint8Array } {
+  const bytes = Buffer.alloc(4)
+  bytes.writeInt32BE(brokerId)
+  return { tag: INCOMPLETE_REPLICA_TAG, bytes }
+}
+
+function incompleteReplicaOf({ unknownTags }: AskedPartition): Pick<Change, 'uncleanShutdown'> {
+  const bytes = unknownTags?.find(({ tag }) => tag === INCOMPLETE_REPLICA_TAG)?.bytes
+  return bytes?.length === 4 ? { uncleanShutdown: Buffer.from(bytes).readInt32BE() } : {}
+}
 
 /**
  * Handles a leader's request to change the ISR (KIP-497). The request names a partition epoch, and is rejected if the
@@ -66,7 +79,11 @@ export function alterPartition(
           return errorResult(partitionIndex, isOld ? errorCodes.OPERATION_NOT_ATTEMPTED : rejection)
         }
         const leaderIsr = wantedIsr(partition).map(({ brokerId }) => brokerId)
-        const { record, after } = changeOf(topic, partitionIndex, { ...change, leaderIsr })
+        const { record, after } = changeOf(topic, partitionIndex, {
+          ...change,
+          ...incompleteReplicaOf(partition),
+          leaderIsr,
+        })
         if (record !== undefined) records.push(record)
         // The leader epoch changes if the leader resigned or the ISR change completed a reassignment.
         const isElected = after.leaderEpoch !== before.leaderEpoch

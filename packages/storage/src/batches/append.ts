@@ -22,6 +22,8 @@ export interface AppendOptions {
    * verified.
    */
   readonly guard?: number | undefined
+  /** Whether the producer's first batch was rejected, so that no later one may be the first in the log. */
+  readonly startsAtZero?: boolean | undefined
   /**
    * The shared buffer that contains the records. The log holds a reference, and releases it when the records are
    * written and no longer cached for readers.

@@ -16,6 +16,8 @@ export interface CleaningRules {
   readonly deleteRetentionMs: number
   /** Whether to retain tombstones of magic 0 and 1, which have no delete horizon. */
   readonly keepsLegacyDeletes: boolean
+  /** Whether to retain all tombstones and markers, because a replica may not have them yet. */
+  readonly keepsAllDeletes?: boolean
   /** The end of the cleanable range. The last batch before it is always retained, to preserve the log's offsets. */
   readonly endOffset: number
   /** Each producer's last batch, as packed by `packLastRecords`. */
@@ -74,20 +76,24 @@ export class BatchCleaner {
   }
 
   #judge(batch: BatchView): Verdict {
-    const { nowMs, endOffset, lastRecords } = this.#rules
+    const { endOffset, lastRecords } = this.#rules
     const staysEmpty = isLastRecord(lastRecords, batch) || batch.lastOffset + 1 === endOffset
     if (!batch.isControl) {
       return { isDiscarded: this.#transactions.isAborted(batch), isSpentMarker: false, staysEmpty }
     }
     const isSpentMarker = this.#transactions.isEmptyTransactionMarker(batch)
-    const horizonMs = batch.deleteHorizonMs
-    return { isDiscarded: isSpentMarker && horizonMs !== undefined && horizonMs <= nowMs, isSpentMarker, staysEmpty }
+    return { isDiscarded: isSpentMarker && !this.#keepsDeletes(batch), isSpentMarker, staysEmpty }
+  }
+
+  #keepsDeletes({ deleteHorizonMs }: BatchView): boolean {
+    const { nowMs, keepsAllDeletes } = this.#rules
+    return keepsAllDeletes === true || deleteHorizonMs === undefined || nowMs < deleteHorizonMs
   }
 
   #filter(batch: BatchView, verdict: Verdict): void {
     const { nowMs, deleteRetentionMs } = this.#rules
     const { isControl, deleteHorizonMs } = batch
-    const keepsDeletes = deleteHorizonMs === undefined || nowMs < deleteHorizonMs
+    const keepsDeletes = this.#keepsDeletes(batch)
     const records = recordsOf(batch)
     const notes = this.#notes
     const first = records.position

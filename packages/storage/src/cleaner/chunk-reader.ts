@@ -34,10 +34,12 @@ export class ChunkReader {
   readonly #segment: CleanableSegment
   readonly #memory: ChunkMemory
   #position = 0
+  #nextOffset: number
   #ahead: Promise<Chunk | undefined> | undefined
 
   constructor(segment: CleanableSegment, memory: ChunkMemory) {
     this.#segment = segment
+    this.#nextOffset = segment.baseOffset
     this.#memory = memory
   }
 
@@ -65,7 +67,13 @@ export class ChunkReader {
       const bytes = new Uint8Array(memory, 0, wanted)
       const read = await this.#segment.read(bytes, this.#position)
       const cursor = new BatchCursor(bytes, { end: read })
-      while (cursor.moveNext());
+      while (cursor.moveNext()) {
+        // No checksum covers a base offset. With a wrong one, an old value could replace a newer one.
+        const { baseOffset, lastOffset, position } = cursor.view
+        if (baseOffset < this.#nextOffset)
+          throw new CorruptBatchError('bad-length', this.#position + position, 'Offsets are out of order')
+        this.#nextOffset = lastOffset + 1
+      }
       if (cursor.position > 0) {
         this.#position += cursor.position
         return { memory, sizeBytes: cursor.position }

@@ -25,6 +25,8 @@ export interface RoundOptions {
   readonly segmentBytesMax?: number
   /** The size of one read. A larger batch is still read in full. */
   readonly chunkBytes: number
+  /** See `CleaningRules`. */
+  readonly keepsAllDeletes?: boolean
   /** Aborts the compaction round before it processes its next chunk of batches, and removes the partial output. */
   readonly signal: AbortSignal
 }
@@ -240,7 +242,7 @@ class Round {
     segment: CleanableSegment,
     target: { writer: CleanedWriter; transactions: TransactionWalkState; lastRecords: Float64Array },
   ): Promise<TransactionWalkState> {
-    const { work, throttle, signal } = this.#options
+    const { work, throttle, signal, keepsAllDeletes = false } = this.#options
     const { writer } = target
     const { deleteRetentionMs, indexIntervalBytes } = this.#log.config
     // Load the aborted transactions of the whole segment, including those that start after the last offset in the
@@ -251,7 +253,8 @@ class Round {
     const rules = {
       nowMs: this.#nowMs,
       deleteRetentionMs,
-      keepsLegacyDeletes: segment.modifiedMs > this.#legacyHorizonMs,
+      keepsAllDeletes,
+      keepsLegacyDeletes: keepsAllDeletes || segment.modifiedMs > this.#legacyHorizonMs,
       endOffset: this.#range.endOffset,
       lastRecords: target.lastRecords,
     }

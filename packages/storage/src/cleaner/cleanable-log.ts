@@ -60,6 +60,8 @@ export interface CleanableLog {
   readonly isOffline: boolean
   /** Returns the segments in offset order. The last is the active segment. */
   segments(): readonly CleanableSegment[]
+  /** Verifies the segments in the background, after the cleaner has met a batch that it cannot read. */
+  checkForDamage?(): void
   lastRecords(): Iterable<LastRecord>
   /**
    * Returns the aborted transactions that overlap the range from `fromOffset` (inclusive) to `toOffset` (exclusive).

@@ -1,10 +1,20 @@
-import { assert, type Clock, type Disk, type Logger, type Metrics, type Timer, WorkerLost } from '@ottla/platform'
+import {
+  assert,
+  type Clock,
+  type Disk,
+  DiskError,
+  type Logger,
+  type Metrics,
+  rateLimited,
+  type Timer,
+  WorkerLost,
+} from '@ottla/platform'
 import type { LogCleanerConfig } from '../cleaner-config.ts'
 import { Throttle } from '../concurrency/throttle.ts'
-import { type StorageError, storageErrorOf } from '../errors.ts'
+import { StorageError, storageErrorOf } from '../errors.ts'
 import { isDamage } from './batch-cleaner.ts'
 import { type ChunkWork, workInTurns, workOnThreads } from './chunk-work.ts'
-import { cleanLog, MapTooSmallError, type RoundResult, SegmentTooLargeError } from './clean-log.ts'
+import { cleanLog, type RoundResult } from './clean-log.ts'
 import { type CleanableLog, SegmentsGoneError } from './cleanable-log.ts'
 import { type CleanableRange, cleanableRange, needsCleaning } from './cleanable-range.ts'
 import type { CleanerCheckpoint } from './cleaner-checkpoint.ts'
@@ -16,6 +26,7 @@ import { TableMemory } from './offset-map.ts'
  * current one is processed.
  */
 const CHUNKS_IN_MEMORY = 2
+const WARNING_INTERVAL_MS = 600_000
 const CHUNK_BYTES_MIN = 16 * 1024
 
 export interface LogCleanerOptions {
@@ -28,6 +39,11 @@ export interface LogCleanerOptions {
   readonly metrics?: Metrics
   /** Returns all current logs. The cleaner skips those that are not compacted. */
   readonly logs: () => Iterable<CleanableLog>
+  /**
+   * Whether all replicas of a log are in sync. Until then its tombstones and transaction markers are kept: a replica
+   * that missed them would serve deleted records, or aborted ones as committed.
+   */
+  readonly isFullyReplicated?: (log: CleanableLog) => boolean
   /** Returns the cleaner checkpoint of a log directory. */
   readonly checkpointOf: (directory: string) => CleanerCheckpoint
   readonly directories: readonly string[]
@@ -63,6 +79,7 @@ export class LogCleaner {
   readonly #throttle: Throttle
   readonly #work: ChunkWork
   readonly #mapMemory = new TableMemory()
+  readonly #warningLogger: Logger
   #config: LogCleanerConfig
   /** The compaction rounds in progress, by partition directory. */
   readonly #running = new Map<string, Running>()
@@ -89,6 +106,7 @@ export class LogCleaner {
   constructor(options: LogCleanerOptions) {
     this.#options = options
     this.#config = options.config
+    this.#warningLogger = rateLimited(options.logger, options.clock, WARNING_INTERVAL_MS)
     this.#throttle = new Throttle(options.clock, options.config.ioMaxBytesPerSecond)
     this.#work = options.workers === undefined ? workInTurns(options.clock) : workOnThreads(options.workers)
     this.#lastRunMs = options.clock.monotonicMs()
@@ -247,6 +265,10 @@ export class LogCleaner {
     return { run }
   }
 
+  #keepsAllDeletes(log: CleanableLog): boolean {
+    return this.#options.isFullyReplicated?.(log) === false
+  }
+
   #isFree({ path, isOffline }: CleanableLog): boolean {
     return !isOffline && !this.#running.has(path) && !this.#paused.has(path) && !this.#uncleanable.has(path)
   }
@@ -275,7 +297,9 @@ export class LogCleaner {
     const startedMs = clock.monotonicMs()
     try {
       await beforeRound(log.directory)
+      const keepsAllDeletes = this.#keepsAllDeletes(log)
       const result = await cleanLog(log, range, {
+        keepsAllDeletes,
         disk,
         clock,
         work: this.#work,
@@ -292,6 +316,8 @@ export class LogCleaner {
       this.#lastDurationMs = clock.monotonicMs() - startedMs
       const durationMs = Math.round(this.#lastDurationMs)
       logger.info({ topic, partition, from: range.firstDirtyOffset, ...result, durationMs }, 'log compacted')
+      if (keepsAllDeletes)
+        this.#warningLogger.warn({ topic, partition }, 'tombstones and markers are kept until all replicas are in sync')
     } catch (error) {
       if (signal.aborted) logger.debug({ topic, partition }, 'compaction was aborted')
       else this.#fail(log, error)
@@ -314,7 +340,9 @@ export class LogCleaner {
       logger.warn({ topic, partition, error }, 'compaction was interrupted; retrying')
       return
     }
-    if (isDamage(error) || error instanceof MapTooSmallError || error instanceof SegmentTooLargeError) {
+    if (isDamage(error)) log.checkForDamage?.()
+    // Any other error comes from this log's content, or from a limit that it exceeds, and must not end the broker.
+    if (!(error instanceof DiskError || error instanceof StorageError)) {
       this.#uncleanable.set(path, log)
       logger.error({ topic, partition, error }, 'log cannot be compacted')
       return
@@ -341,6 +369,8 @@ export class LogCleaner {
     metrics.observe(cleanerMetrics.deadThreadCount, () => 0)
     metrics.observe(cleanerMetrics.maxDirtyPercent, () => Math.round(this.#maxDirtyRatio * 100))
     metrics.observe(cleanerMetrics.timeSinceLastRunMs, () => Math.round(clock.monotonicMs() - this.#lastRunMs))
+    const waiting = () => [...this.#options.logs()].filter((log) => this.#keepsAllDeletes(log))
+    metrics.observe(cleanerMetrics.waitingPartitions, () => waiting().length)
     for (const directory of directories) {
       const here = () => [...this.#uncleanable.values()].filter((log) => log.directory === directory)
       metrics.observe(cleanerMetrics.uncleanablePartitionsCount, () => here().length, { directory })

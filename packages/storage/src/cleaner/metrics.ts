@@ -74,6 +74,13 @@ export const cleanerMetrics = defineMetrics({
     text: 'Partitions in a log directory that are marked uncleanable because a cleaning round failed.',
     kafkaName: 'kafka.log:type=LogCleanerManager,name=uncleanable-partitions-count',
   },
+  waitingPartitions: {
+    name: 'kafka_log_cleaner_partitions_awaiting_replicas',
+    kind: 'gauge',
+    unit: 'count',
+    labels: [],
+    text: 'Compacted partitions that keep all tombstones and transaction markers, because a replica is out of sync.',
+  },
   uncleanableBytes: {
     name: 'kafka_log_cleaner_uncleanable_bytes',
     kind: 'gauge',

@@ -19,6 +19,9 @@ export const UNSYNCED_ROLLS_MARK = 'unsynced-rolls.tmp'
 /** The suffix of a segment file that is waiting for `file.delete.delay.ms` before deletion. */
 export const REMOVED_SUFFIX = '.deleted'
 
+/** The suffix of a segment's log file that is kept until its records have been copied from the leader again. */
+export const SET_ASIDE_SUFFIX = '.set-aside'
+
 export const METADATA_TOPIC = '__cluster_metadata'
 
 export type SegmentFileKind = 'log' | 'index' | 'timeindex' | 'txnindex' | 'snapshot'

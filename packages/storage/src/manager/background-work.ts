@@ -1,5 +1,5 @@
-import { type Clock, type Logger, noteSituation, rateLimited, type Timer } from '@ottla/platform'
-import { storageErrorOf } from '../errors.ts'
+import { type Clock, DiskError, type Logger, noteSituation, rateLimited, type Timer } from '@ottla/platform'
+import { StorageError, storageErrorOf } from '../errors.ts'
 import type { LogDirectoryState } from './log-directory.ts'
 import type { NodeLogs } from './node-logs.ts'
 
@@ -59,14 +59,16 @@ export class BackgroundWork {
     })
   }
 
-  /** Runs `action` periodically for each online log directory. */
+  /** Runs `action` periodically for each online log directory. A slow directory does not delay the others. */
   every(intervalMs: number, action: (directory: LogDirectoryState) => Promise<void>, delayMs = intervalMs): void {
-    this.after(delayMs, async () => {
-      for (const directory of this.#logs.directories) {
-        if (directory.failure === undefined) await this.run(directory, action(directory))
+    for (const directory of this.#logs.directories) {
+      const repeat = async () => {
+        if (directory.failure !== undefined) return
+        await this.run(directory, action(directory))
+        this.after(intervalMs, repeat)
       }
-      this.every(intervalMs, action)
-    })
+      this.after(delayMs, repeat)
+    }
   }
 
   /**
@@ -86,11 +88,15 @@ export class BackgroundWork {
     }
   }
 
-  /** Awaits `work` for one log and never rejects. A closed or corrupt log does not affect the other logs. */
+  /** Awaits `work` for one log and never rejects. Only a disk failure affects the other logs. */
   async runForLog(directory: LogDirectoryState, work: Promise<unknown>): Promise<void> {
     try {
       await work
     } catch (error) {
+      if (!(error instanceof DiskError || error instanceof StorageError)) {
+        this.#logger.error({ directory: directory.path, error }, 'background work failed')
+        return
+      }
       const failure = storageErrorOf(error, `background work in ${directory.path}`)
       if (failure.kind === 'io') this.#logs.failDirectory(directory.path, failure)
       else if (failure.kind !== 'offline') {

@@ -75,6 +75,10 @@ export class LogManager {
   readonly nodeId: number
   /** Whether no directory had a `meta.properties`, so that this startup formatted them all. */
   readonly isNewlyFormatted: boolean
+  /** Whether all replicas of a log are in sync, so that compaction may remove its tombstones and markers. */
+  isFullyReplicated: (log: Pick<PartitionLog, 'topic' | 'partition'>) => boolean = () => true
+  /** Called when a log is found to be damaged. */
+  onDamage: (() => void) | undefined
   readonly #options: LogManagerOptions
   readonly #environment: LogEnvironment
   readonly #logs: NodeLogs
@@ -352,6 +356,7 @@ export class LogManager {
       recentBytes: new RecentBytes(config.recentBytesMax, config.recentBytesPerLogMax),
       loadedIndexes: new LoadedIndexes(config.loadedIndexBytesMax),
       onFailure: (directory, error) => logs.failDirectory(directory, error),
+      onDamage: () => this.onDamage?.(),
       onLogStartMoved: (path) => {
         const directory = logs.directoryAt(path)
         return background.run(directory, directory.logStartOffsets.write())
@@ -378,6 +383,7 @@ export class LogManager {
       directories: online.map(({ path }) => path),
       logs: () =>
         online.flatMap(({ logs }) => [...logs].filter((log) => log.config.isCompacted).map((log) => log.cleanable)),
+      isFullyReplicated: (log) => this.isFullyReplicated(log),
       beforeRound: (directory) => this.#logs.directoryAt(directory).recoveryPoints.write(),
       onFailure: (directory, error) => this.#logs.failDirectory(directory, error),
       ...(workers === undefined ? {} : { workers }),

@@ -71,6 +71,10 @@ export class CleanablePartition implements CleanableLog {
     return created.map((segment) => this.#cleanable(segment))
   }
 
+  checkForDamage(): void {
+    void this.#state.damage.check([...this.#state.segments])
+  }
+
   *lastRecords(): IterableIterator<LastRecord> {
     const { producers, logEndOffset } = this.#state
     for (const { producerId, producerEpoch, batches } of producers.entries()) {

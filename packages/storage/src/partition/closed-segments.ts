@@ -8,6 +8,7 @@ import { decodeProducerSnapshot, encodeProducerSnapshot } from '../producers/pro
 import { ProducerState } from '../producers/producer-state.ts'
 import { loadProducers } from '../recovery/producer-recovery.ts'
 import type { Segment } from '../segment/segment.ts'
+import { findDamage } from '../segment/segment-check.ts'
 import { SegmentIndexes } from '../segment/segment-indexes.ts'
 import type { LogState } from './log-state.ts'
 
@@ -77,12 +78,11 @@ export async function readContents(state: LogState, closed: ClosedSegment): Prom
   )
   indexes.startEmpty()
   let maxTimestampMs = -1
-  const { end, damage } = await segment.scan({ from: 0, to: sizeBytes, verifyCrc: true }, (batch, position) => {
+  const damage = await findDamage(segment, { sizeBytes, endOffset, verifyCrc: true }, (batch, position) => {
     indexes.plan(batch, position)
     maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp)
-    return undefined
   })
-  if (end !== sizeBytes) throw new StorageError('corrupt', `${segment.log.path}: ${damage}`)
+  if (damage !== undefined) throw state.damage.suspect(segment, damage.detail)
   if (maxTimestampMs < 0) maxTimestampMs = (await disk.stat(segment.log.path))?.modifiedMs ?? segment.createdMs
   const aborted = await abortedIn(segment)
   const producerSnapshot = await readProducerSnapshot(state, endOffset)

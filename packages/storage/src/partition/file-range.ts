@@ -3,12 +3,11 @@ import { BatchView, batchSizeAt } from '@ottla/protocol/record'
 import type { Within } from '../batches/recent-batches.ts'
 import { StorageError, storageErrorOf } from '../errors.ts'
 import type { Segment } from '../segment/segment.ts'
+import { HEADER_START_BYTES } from '../segment/segment-check.ts'
 import type { LogState } from './log-state.ts'
 
 /** Below this size, copying is cheaper than the system calls for a zero-copy send. */
 const RANGE_BYTES_MIN = 32 * 1024
-/** The number of bytes at the start of a batch that are needed to get its size and last offset. */
-export const HEADER_START_BYTES = 27
 /**
  * The size of one read of batch headers from a segment file. With the default index interval, one read covers all
  * headers between two index entries.
@@ -63,6 +62,7 @@ export function findRange(
   if (!headers.moveTo(end)) return undefined
   let nextOffset = headers.view.baseOffset
   while (headers.moveTo(end) && headers.view.lastOffset < limit && end + headers.sizeBytes <= endMax) {
+    if (headers.view.baseOffset < nextOffset) return undefined
     nextOffset = headers.view.lastOffset + 1
     end += headers.sizeBytes
   }
@@ -117,7 +117,8 @@ class Headers {
   /** Scans from the byte position `from` to the first batch with `lastOffset >= offset`, and returns its position. */
   seek(from: number, offset: number): number | undefined {
     for (let position = from; this.moveTo(position); position += this.sizeBytes) {
-      if (this.view.lastOffset >= offset) return position
+      // A gap may be damage, which only a read from the disk checks.
+      if (this.view.lastOffset >= offset) return this.view.baseOffset <= offset ? position : undefined
     }
     return undefined
   }

@@ -1,3 +1,4 @@
+import { StorageError } from '../errors.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
 
@@ -20,13 +21,14 @@ export async function layoutBelow({ segments }: LogState, endOffset: number): Pr
 }
 
 /** Returns the size of a segment's batches that end before `offset`. */
-export async function sizeBelow(segment: Segment, offset: number): Promise<number> {
+async function sizeBelow(segment: Segment, offset: number): Promise<number> {
   const from = await segment.withIndexes(() => segment.positionFor(offset))
   let sizeBytes = segment.sizeBytes
-  await segment.scan({ from, to: sizeBytes, chunkBytes: 65_536 }, (batch, position) => {
+  const { damage } = await segment.scan({ from, to: sizeBytes, chunkBytes: 65_536 }, (batch, position) => {
     if (batch.lastOffset < offset) return undefined
     sizeBytes = position
     return false
   })
+  if (damage !== undefined) throw new StorageError('corrupt', `${segment.log.path}: ${damage}`)
   return sizeBytes
 }

@@ -6,8 +6,9 @@ import { batchesWithin, type RecentRead } from '../batches/recent-batches.ts'
 import { StorageError, storageErrorNames, storageErrorOf } from '../errors.ts'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import type { Segment } from '../segment/segment.ts'
+import { findDamagedHeader, HEADER_START_BYTES } from '../segment/segment-check.ts'
 import { AbortedSearch, NONE_ABORTED } from './aborted-transactions.ts'
-import { findBatchBytes, findRange, HEADER_START_BYTES } from './file-range.ts'
+import { findBatchBytes, findRange } from './file-range.ts'
 import type { LogState } from './log-state.ts'
 import { type ReadLimit, type ReadOptions, ReadResult } from './read.ts'
 
@@ -282,12 +283,22 @@ export class LogReader {
       const sizeBytes = Math.min(wanted, segment.sizeBytes - position)
       const buffer = pool.take(sizeBytes).subarray(0, sizeBytes)
       const at = position
+      const bounds = this.#state.damage.boundsOf(segment)
       let read: number
       let first: ReturnType<typeof firstBatch>
       try {
         read = await segment.withLog((file) => file.read(buffer, at))
         if (at === start && start > 0 && !isExact) checkIndexedPosition(buffer, read, offset, segment.sizeBytes - at)
+        const intactBytes = await findDamagedHeader(segment, buffer.subarray(0, read), {
+          ...bounds,
+          position: at,
+          offset,
+        })
+        read = intactBytes ?? read
         first = firstBatch(buffer, read, offset)
+        if (intactBytes !== undefined && !first.isComplete) {
+          throw new CorruptBatchError('bad-length', at + read, 'the offset or length of a batch is damaged')
+        }
         if (first.isComplete) {
           const bytes = buffer.subarray(first.position, read)
           const found = batchesWithin(bytes, { offset, endOffset, maxBytes, minOneBatch })
@@ -302,6 +313,7 @@ export class LogReader {
         }
       } catch (error) {
         noteSituation('read-fails-with-buffer')
+        if (error instanceof CorruptBatchError) void this.#state.damage.check([segment])
         pool.give(buffer)
         throw error
       }

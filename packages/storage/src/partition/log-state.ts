@@ -9,6 +9,7 @@ import type { ProducerState } from '../producers/producer-state.ts'
 import type { LoadedLog } from '../recovery/log-loader.ts'
 import type { Segment } from '../segment/segment.ts'
 import { SegmentList } from '../segment/segment-list.ts'
+import { LogDamage } from './log-damage.ts'
 import { UnsyncedRollsMark } from './unsynced-rolls.ts'
 
 /**
@@ -29,6 +30,7 @@ export class LogState {
   readonly epochs: LeaderEpochs
   readonly recent: RecentBatches
   readonly unsyncedRolls: UnsyncedRollsMark
+  readonly damage: LogDamage
   /**
    * Serializes changes to the log's files: flushes, index writes, segment deletion, compaction swaps, truncation and
    * moves. Work in this queue must never wait for the log writer: the writer of a compacted log waits for a flush when
@@ -90,6 +92,7 @@ export class LogState {
     this.epochs = log.epochs
     this.recent = new RecentBatches(environment.recentBytes)
     this.unsyncedRolls = new UnsyncedRollsMark(environment, options.path, log.hasUnsyncedRolls)
+    this.damage = new LogDamage(this, log.hasFilesAside)
     this.logStartOffset = log.logStartOffset
     this.remoteStartOffset = log.remoteStartOffset
     this.areRemoteEpochsLost = log.areRemoteEpochsLost

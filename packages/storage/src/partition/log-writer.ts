@@ -147,10 +147,12 @@ export class LogWriter {
   }
 
   /** Checks the batches against the producer state. Returns undefined if there is nothing to reject or deduplicate. */
-  #checkProducerState(view: BatchView, { origin, guard, raisesEpoch }: AppendOptions): ProducerVerdict | undefined {
-    const { producers } = this.#state
+  #checkProducerState(view: BatchView, options: AppendOptions): ProducerVerdict | undefined {
+    const { origin, guard, raisesEpoch, startsAtZero } = options
+    const { producers, nextOffset } = this.#state
     // A client's append is always a single batch.
-    if (origin === 'client') return view.producerId >= 0 ? producers.check(view, guard) : undefined
+    if (origin === 'client')
+      return view.producerId >= 0 ? producers.check(view, guard, nextOffset === 0 || startsAtZero) : undefined
     const { length } = view.bytes
     for (view.position = 0; view.position < length; view.position += view.sizeBytes) {
       const { producerId, producerEpoch } = view

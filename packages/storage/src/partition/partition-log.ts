@@ -1,5 +1,5 @@
 import { assert, Mutex, noteSituation, type SharedMemory } from '@ottla/platform'
-import type { Uuid } from '@ottla/protocol'
+import { METADATA_TOPIC_ID, type Uuid } from '@ottla/protocol'
 import { BatchCursor, BatchView, CorruptBatchError } from '@ottla/protocol/record'
 import { type AppendOptions, type AppendResult, failedAppend, failedByDisk } from '../batches/append.ts'
 import { type Validated, validateRecords } from '../batches/batch-validator.ts'
@@ -34,7 +34,14 @@ import type { ReadOptions, ReadResult, TimestampedOffset } from './read.ts'
 import { finishRemoval, removeSegmentsBelowStart } from './segment-removal.ts'
 import { findMaxTimestamp, findTimestamp } from './time-lookup.ts'
 import { TruncatedRecords } from './truncated-records.ts'
-import { lowerRecoveryPoint, type RemoteBase, restartAfterRemote, restartAt, truncateTo } from './truncation.ts'
+import {
+  DamagedSegmentError,
+  lowerRecoveryPoint,
+  type RemoteBase,
+  restartAfterRemote,
+  restartAt,
+  truncateTo,
+} from './truncation.ts'
 
 export interface OpenLogOptions {
   readonly topic: string
@@ -120,6 +127,8 @@ export class PartitionLog {
     this.#environment = environment
     this.#state = state
     this.#uncertainEndOffset = options.wasCleanShutdown ? 0 : state.logEndOffset
+    // Recovery has removed synced records, which the other replicas may have compacted since.
+    if (state.logEndOffset < options.recoveryPoint) this.markOutdated()
     this.#flusher = new LogFlusher(state)
     this.#reader = new LogReader(state)
     this.#writer = new LogWriter(state, {
@@ -281,6 +290,8 @@ export class PartitionLog {
 
   /** Starts a leader epoch after all earlier appends. The epoch may remain without records. */
   beginLeaderEpoch(leaderEpoch: number): void {
+    // The other replicas follow this log from now on.
+    this.#state.damage.mayLackDeletes = false
     noteSituation('epoch-begins-while-appends-are-held', this.#appendQueue.isHeld)
     this.#appendQueue.inTurn(() => this.#writer.beginEpoch(leaderEpoch))
   }
@@ -497,7 +508,7 @@ export class PartitionLog {
     }).catch((error: unknown) => {
       // If the log is still online, the records are gone and only the flush after that has failed. The next flush writes
       // the leader epochs, and until then recovery takes them from the batches.
-      if (!hasBegun || this.failure !== undefined) throw error
+      if (!hasBegun || error instanceof DamagedSegmentError || this.failure !== undefined) throw error
     })
     this.#uncertainEndOffset = Math.min(this.#uncertainEndOffset, offset)
     if (aside !== undefined) {
@@ -515,6 +526,48 @@ export class PartitionLog {
       else logger.info(facts, 'records that may have been committed before a crash were set aside')
     }
     if (isCommitted || isWanted) await onTruncated?.(this.directory, isCommitted)
+  }
+
+  /** The first offset that damage makes unreadable, or -1 if none is known. */
+  get damagedOffset(): number {
+    return this.#state.damage.offset
+  }
+
+  /** Whether this log, as a follower, must call `restartCopy` once it cannot be elected. */
+  get needsCopy(): boolean {
+    return this.#state.damage.needsCopy
+  }
+
+  /** Whether `restartCopy` was called, and `finishCopy` was not. */
+  get isCopying(): boolean {
+    return this.#state.damage.hasFilesAside
+  }
+
+  /** Notes that the other replicas may have been compacted without waiting for this one. */
+  markOutdated(): void {
+    this.#state.damage.mayLackDeletes = this.config.isCompacted && this.logEndOffset > this.logStartOffset
+  }
+
+  /**
+   * Sets the damaged segment and all later ones aside, so that a follower fetches them again. A compacted log sets all
+   * segments aside, because its leader may have removed the tombstones for earlier ones. Rejects like `truncateTo`.
+   */
+  restartCopy(): Promise<void> {
+    const damagedBase = this.#state.damage.segment?.baseOffset ?? 0
+    const offset = this.config.isCompacted || damagedBase <= this.logStartOffset ? 0 : damagedBase
+    return this.#truncate(offset, async (state) => {
+      const { damage, segments, retainedStartOffset: start } = state
+      if (offset > state.logStartOffset) await truncateTo(state, offset, damage, segments.indexFor(offset - 1))
+      else await restartAfterRemote(state, { startOffset: start, endOffset: start, epochs: [] }, damage)
+      damage.mayLackDeletes = false
+    })
+  }
+
+  /** Syncs the new copy in the background, and then deletes the files that `restartCopy` has set aside. */
+  finishCopy(): void {
+    const { damage } = this.#state
+    damage.hasFilesAside = false
+    this.#environment.later(0, () => this.flush().then(() => damage.removeFilesAside()))
   }
 
   /** Removes all records and restarts the log at `offset`, typically the leader's log start offset. */
@@ -697,9 +750,11 @@ export class PartitionLog {
         await this.#environment.whileCut(this.cleanable, offset, () => this.#withAppendsHeld(cut))
       } catch (error) {
         const failure = storageErrorOf(error, `truncate ${state.path}`)
+        // Damage in a partition concerns only that log, but a node cannot run without its metadata log.
+        const isOwn = failure.isTransient || (failure.kind === 'corrupt' && this.topicId !== METADATA_TOPIC_ID)
         // A truncation that has started leaves the files inconsistent, so even a transient error takes the log offline.
-        if (!failure.isTransient) state.fail(failure)
-        else if (hasBegun) state.giveUp(failure)
+        if (!isOwn) state.fail(failure)
+        else if (hasBegun && !(failure instanceof DamagedSegmentError)) state.giveUp(failure)
         throw failure
       }
       await this.flush()
@@ -793,7 +848,8 @@ export class PartitionLog {
   #flushInBackground(flushing = this.#flusher.flushFinished()): void {
     // No caller awaits this flush. A disk failure has already been logged and has taken the log offline.
     flushing.catch((error: unknown) => {
-      if (!(error instanceof StorageError)) throw error
+      if (error instanceof StorageError) return
+      this.#state.giveUp(new StorageError('corrupt', `${this.path} cannot be flushed`, { cause: error }))
     })
   }
 

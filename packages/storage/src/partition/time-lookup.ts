@@ -103,12 +103,16 @@ async function findInSegment(
   let position = await segment.withIndexes(() => segment.positionFor(fromOffset))
   while (position < segment.sizeBytes) {
     let candidate: Uint8Array | undefined
-    const { end } = await segment.scan({ from: position, to: segment.sizeBytes, chunkBytes: 65_536 }, (batch) => {
-      if (batch.lastOffset < fromOffset || batch.maxTimestamp < timestampMs) return undefined
-      // Copy the batch, because the scan reuses its buffer and decoding is asynchronous.
-      candidate = batch.batchBytes.slice()
-      return 'stop'
-    })
+    const { end, damage } = await segment.scan(
+      { from: position, to: segment.sizeBytes, chunkBytes: 65_536 },
+      (batch) => {
+        if (batch.lastOffset < fromOffset || batch.maxTimestamp < timestampMs) return undefined
+        // Copy the batch, because the scan reuses its buffer and decoding is asynchronous.
+        candidate = batch.batchBytes.slice()
+        return 'stop'
+      },
+    )
+    if (damage !== undefined) throw state.damage.suspect(segment, `${segment.log.path}: ${damage}`)
     if (candidate === undefined) return undefined
     const view = new BatchView(candidate)
     const records = await state.environment.codecs.decode(view, Number.MAX_SAFE_INTEGER)

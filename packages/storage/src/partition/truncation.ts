@@ -1,5 +1,5 @@
 import { noteIfInterrupted, noteSituation, replaceContent } from '@ottla/platform'
-import { storageErrorOf } from '../errors.ts'
+import { StorageError, storageErrorOf } from '../errors.ts'
 import { type EpochEntry, formatEpochCheckpoint } from '../files/checkpoint.ts'
 import { joinPath, LEADER_EPOCH_CHECKPOINT, parseSegmentFileName, segmentFileName } from '../files/disk-layout.ts'
 import { preallocatedBytes } from '../files/preallocation.ts'
@@ -7,7 +7,6 @@ import { LeaderEpochs } from '../indexes/leader-epochs.ts'
 import { decodeProducerSnapshot, syncProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { abortedInSegment, loadProducers } from '../recovery/producer-recovery.ts'
 import { randomJitterMs, Segment } from '../segment/segment.ts'
-import { sizeBelow } from './log-layout.ts'
 import type { LogState } from './log-state.ts'
 import { removeFiles } from './segment-removal.ts'
 import type { TruncatedRecords } from './truncated-records.ts'
@@ -38,14 +37,32 @@ export async function lowerRecoveryPoint(state: LogState, offset: number): Promi
   }
 }
 
-/** Removes the records at and after `offset`. A batch that contains `offset` is removed entirely. */
-export async function truncateTo(state: LogState, offset: number, aside?: TruncatedRecords): Promise<void> {
+/** Takes the records that a truncation removes. */
+export type Aside = Pick<TruncatedRecords, 'takeSegment'> & Partial<Pick<TruncatedRecords, 'copyTail'>>
+
+/** A truncation was rejected before it changed anything, because the segment that would remain last is damaged. */
+export class DamagedSegmentError extends StorageError {}
+
+/**
+ * Removes the records at and after `offset`. A batch that contains `offset` is removed entirely. The segment at `index`
+ * becomes the active one.
+ */
+export async function truncateTo(
+  state: LogState,
+  offset: number,
+  aside?: Aside,
+  index = state.segments.indexFor(offset),
+): Promise<void> {
   const { segments, producers, environment, epochs } = state
-  const index = segments.indexFor(offset)
   const holding = segments.get(index)
   const hasTransactions = holding.hasTransactions
-  const sizeBytes = await sizeBelow(holding, offset)
-  await aside?.copyTail(holding, sizeBytes, offset)
+  let sizeBytes = holding.sizeBytes
+  // The indexes and the producer state are rebuilt from this segment, so all of it must be intact.
+  const damage = await state.damage.verify(holding, (batch, position) => {
+    if (batch.lastOffset >= offset) sizeBytes = Math.min(sizeBytes, position)
+  })
+  if (damage !== undefined) throw new DamagedSegmentError('corrupt', damage.detail)
+  await aside?.copyTail?.(holding, sizeBytes, offset)
   const isStartLowered = offset < state.logStartOffset
   if (isStartLowered) state.keepStart(state.logStartOffset)
   setEnd(state, offset)
@@ -57,7 +74,9 @@ export async function truncateTo(state: LogState, offset: number, aside?: Trunca
   }
   const snapshots = await removeSnapshotsAbove(state, offset)
   const replacement = newSegment(state, holding.baseOffset, sizeBytes)
-  await replacement.openForAppend({ hasIndexFiles: false })
+  if ((await replacement.openForAppend({ hasIndexFiles: false })) === undefined) {
+    throw new StorageError('corrupt', `${replacement.log.path} was damaged during a truncation`)
+  }
   const { path, config } = state
   const source = { environment, path, config, segments: [...segments].slice(0, -1).concat(replacement), snapshots }
   if (hasTransactions) {
@@ -76,7 +95,7 @@ export async function truncateTo(state: LogState, offset: number, aside?: Trunca
 }
 
 /** Removes all records and restarts the log at any `offset`. */
-export async function restartAt(state: LogState, offset: number, aside?: TruncatedRecords): Promise<void> {
+export async function restartAt(state: LogState, offset: number, aside?: Aside): Promise<void> {
   const { segments, producers, environment, epochs } = state
   const old = [...segments]
   const isStartLowered = offset < state.logStartOffset
@@ -128,7 +147,7 @@ export interface RemoteBase {
  * durable. After a crash before that, the log is a prefix of the old one, or is empty at the log start offset. It never
  * starts at `endOffset` without its remote part, which it would delete if it became the leader.
  */
-export async function restartAfterRemote(state: LogState, base: RemoteBase, aside?: TruncatedRecords): Promise<void> {
+export async function restartAfterRemote(state: LogState, base: RemoteBase, aside?: Aside): Promise<void> {
   const { segments, producers, environment, epochs, path } = state
   const { startOffset, endOffset, producerSnapshot } = base
   const old = [...segments]
@@ -176,7 +195,7 @@ function setEnd(state: LogState, offset: number): void {
   state.recent.clear()
 }
 
-async function removeSegment(state: LogState, segment: Segment, aside?: TruncatedRecords): Promise<void> {
+async function removeSegment(state: LogState, segment: Segment, aside?: Aside): Promise<void> {
   segment.leave()
   await segment.close()
   await aside?.takeSegment(segment)

@@ -61,6 +61,7 @@ interface EndedTransaction {
   readonly lastOffset: number
 }
 
+const EPOCH_MAX = 32_767
 const BATCHES_KEPT = 5
 /**
  * The maximum number of producers per log. Beyond it, the longest-idle producers are evicted as if they had expired.
@@ -79,6 +80,8 @@ export class ProducerState {
   #newestOpen = -1
   /** The completed transactions that are not yet replicated, in marker order. */
   #ended: EndedTransaction[] = []
+  /** The lowest first offset in `#ended`, so that ending a transaction needs no pass over that list. */
+  #firstEndedOffset = Number.POSITIVE_INFINITY
   #highWatermark = 0
   #firstUnstableOffset = Number.POSITIVE_INFINITY
   #guards = new VerificationGuards()
@@ -124,10 +127,11 @@ export class ProducerState {
 
   /**
    * Checks a batch's producer epoch and sequence numbers; its offsets are ignored. With a `guard`, a transactional
-   * batch is accepted only if its transaction is open or the guard is still valid.
+   * batch is accepted only if its transaction is open or the guard is still valid. With `startsAtZero`, an unknown
+   * producer cannot have written here before, so its batch must be its first.
    */
-  check(batch: SequencedBatch, guard?: number): ProducerVerdict {
-    const verdict = this.#checkSequence(batch)
+  check(batch: SequencedBatch, guard?: number, startsAtZero = false): ProducerVerdict {
+    const verdict = this.#checkSequence(batch, startsAtZero)
     // Report a sequence error first, because the producer can fix it by retrying, unlike an ended transaction.
     if (guard === undefined || verdict.kind !== 'accepted' || !batch.isTransactional) return verdict
     const { producerId, producerEpoch } = batch
@@ -135,9 +139,9 @@ export class ProducerState {
     return this.#guards.holds(producerId, guard) ? verdict : unverified(producerId)
   }
 
-  #checkSequence(batch: SequencedBatch): ProducerVerdict {
+  #checkSequence(batch: SequencedBatch, startsAtZero: boolean): ProducerVerdict {
     const entry = this.#producers.get(batch.producerId)
-    if (entry === undefined) return this.#checkBeginning(batch)
+    if (entry === undefined) return this.#checkBeginning(batch, startsAtZero)
     const { producerId, producerEpoch, baseSequence } = batch
     if (producerEpoch < entry.producerEpoch) return staleEpoch(batch, entry)
     if (producerEpoch > entry.producerEpoch) {
@@ -154,9 +158,9 @@ export class ProducerState {
     return outOfOrder(`producer ${producerId}: sequence ${baseSequence} came after ${lastSequence}`)
   }
 
-  /** An unknown producer may start at any sequence number, because its earlier batches may have been deleted. */
-  #checkBeginning({ producerId, baseSequence }: SequencedBatch): ProducerVerdict {
-    const lowestSequence = this.#guards.size === 0 ? undefined : this.#guards.lowestSequenceOf(producerId)
+  /** An unknown producer may usually start at any sequence, because its earlier batches may have been deleted. */
+  #checkBeginning({ producerId, baseSequence }: SequencedBatch, startsAtZero: boolean): ProducerVerdict {
+    const lowestSequence = startsAtZero ? 0 : this.#guards.lowestSequenceOf(producerId)
     if (lowestSequence === undefined || baseSequence <= lowestSequence) return ACCEPTED
     return outOfOrder(
       `producer ${producerId} begins at sequence ${baseSequence}, but sequence ${lowestSequence} is missing`,
@@ -186,7 +190,9 @@ export class ProducerState {
     if (entry === undefined) return ACCEPTED
     const { producerEpoch, coordinatorEpoch, currentTxnFirstOffset } = entry
     if (marker.producerEpoch < producerEpoch) return staleEpoch(marker, entry)
-    if (raisesEpoch && marker.producerEpoch === producerEpoch && currentTxnFirstOffset >= 0) {
+    // The highest epoch cannot be bumped, so a transaction in it ends with the same epoch.
+    const mustBump = raisesEpoch && producerEpoch < EPOCH_MAX
+    if (mustBump && marker.producerEpoch === producerEpoch && currentTxnFirstOffset >= 0) {
       return staleEpoch(marker, entry)
     }
     if (marker.coordinatorEpoch >= coordinatorEpoch) return ACCEPTED
@@ -237,6 +243,7 @@ export class ProducerState {
     // between.
     if (previous !== undefined && previous.currentTxnFirstOffset >= 0 && marker.lastOffset >= this.#highWatermark) {
       this.#ended.push({ firstOffset: previous.currentTxnFirstOffset, lastOffset: marker.lastOffset })
+      this.#firstEndedOffset = Math.min(this.#firstEndedOffset, previous.currentTxnFirstOffset)
     }
     const entry: ProducerEntry = {
       producerId: marker.producerId,
@@ -280,12 +287,12 @@ export class ProducerState {
     if (this.#ended.length === 0) return
     const left = this.#ended.findIndex(({ lastOffset }) => lastOffset >= highWatermark)
     if (left === 0) return
-    this.#ended = left === -1 ? [] : this.#ended.slice(left)
+    this.#setEnded(left === -1 ? [] : this.#ended.slice(left))
     this.#updateFirstUnstable()
   }
 
   clear(): void {
-    this.#ended = []
+    this.#setEnded([])
     this.forgetProducers()
   }
 
@@ -303,7 +310,7 @@ export class ProducerState {
     this.#producers = other.#producers
     this.#open = other.#open
     this.#newestOpen = other.#newestOpen
-    this.#ended = other.#ended
+    this.#setEnded(other.#ended)
     this.#highWatermark = other.#highWatermark
     this.#firstUnstableOffset = other.#firstUnstableOffset
     this.#guards = other.#guards
@@ -334,7 +341,7 @@ export class ProducerState {
       this.#newestOpen = firstOffset
     } else {
       // A rolled-back marker reopens an older transaction, so restore the offset order.
-      this.#ended = this.#ended.filter((ended) => ended.firstOffset !== firstOffset)
+      this.#setEnded(this.#ended.filter((ended) => ended.firstOffset !== firstOffset))
       this.#open = new Map([...this.#open, [firstOffset, producerId] as const].sort(([left], [right]) => left - right))
     }
     this.#firstUnstableOffset = Math.min(this.#firstUnstableOffset, firstOffset)
@@ -345,9 +352,12 @@ export class ProducerState {
   }
 
   #updateFirstUnstable(): void {
-    let first = this.firstOpenOffset
-    for (const { firstOffset } of this.#ended) first = Math.min(first, firstOffset)
-    this.#firstUnstableOffset = first
+    this.#firstUnstableOffset = Math.min(this.firstOpenOffset, this.#firstEndedOffset)
+  }
+
+  #setEnded(ended: EndedTransaction[]): void {
+    this.#ended = ended
+    this.#firstEndedOffset = ended.reduce((first, each) => Math.min(first, each.firstOffset), Number.POSITIVE_INFINITY)
   }
 
   #evictIdle(): void {

@@ -127,6 +127,8 @@ describe('a verified batch', () => {
       ]
       log.beginVerification(first)
       const guard = log.beginVerification(second)
+      // Only a log that has had records accepts a producer that starts above sequence 0.
+      await log.append(testBatch(1), fromClient)
       expect(await append(log, guard, second)).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
       expect(await append(log, guard, first)).toBe('NONE')
       expect(await append(log, IN_OPEN_TRANSACTION, second)).toBe('NONE')

@@ -176,7 +176,7 @@ describe('after a clean shutdown', () => {
       await overwrite(node, nameOf(0, 'log'), (bytes) => bytes.map((byte, at) => (at === 16 ? 9 : byte)))
       const before = node.disk.volume.content(path)
       const log = await open(node)
-      await log.offsetForTimestamp(testTimestampMs + 4)
+      await expect(log.offsetForTimestamp(testTimestampMs + 4)).rejects.toThrow('bad-magic at 0')
       expect(node.disk.volume.content(path)).toEqual(before)
       expect(warnings(world)).toEqual([])
     }))

@@ -10,6 +10,7 @@ import {
   joinPath,
   LEADER_EPOCH_CHECKPOINT,
   parseSegmentFileName,
+  SET_ASIDE_SUFFIX,
   segmentFileName,
   UNSYNCED_ROLLS_MARK,
 } from '../files/disk-layout.ts'
@@ -18,7 +19,8 @@ import { listSnapshots } from '../files/snapshot-files.ts'
 import { LeaderEpochs } from '../indexes/leader-epochs.ts'
 import { noteProducer } from '../producers/producer-batch.ts'
 import { ProducerState } from '../producers/producer-state.ts'
-import { OFFSET_SPAN_MAX, randomJitterMs, Segment } from '../segment/segment.ts'
+import { OFFSET_SPAN_MAX, type Rebuilt, randomJitterMs, Segment } from '../segment/segment.ts'
+import { findDamage } from '../segment/segment-check.ts'
 import { corruptionError } from './corruption-error.ts'
 import { epochsInBatches, startInEpochs } from './epoch-recovery.ts'
 import { type BatchesAfterDamage, findNextValidBatch, hasUnwrittenSector } from './next-valid-batch.ts'
@@ -69,6 +71,7 @@ export interface LoadedLog {
   readonly snapshotOffset: number
   /** Whether the `UnsyncedRollsMark` file exists. */
   readonly hasUnsyncedRolls: boolean
+  readonly hasFilesAside: boolean
   /** Makes the partition directory durable before the first write. Undefined if it already is. */
   readonly syncFolder: (() => Promise<void>) | undefined
 }
@@ -110,6 +113,7 @@ class LogLoader {
   /** The first segment of a new log. Its file stays open, because records usually follow soon. */
   #created: Segment | undefined
   #hasUnsyncedRolls = false
+  #hasFilesAside = false
   /** The segments whose offset index file is missing and not yet rebuilt. */
   readonly #unindexed = new Set<Segment>()
 
@@ -170,6 +174,7 @@ class LogLoader {
       indexedOffset: this.#segments.find((segment) => !segment.areIndexesWritten)?.baseOffset ?? logEndOffset,
       snapshotOffset,
       hasUnsyncedRolls: this.#hasUnsyncedRolls,
+      hasFilesAside: this.#hasFilesAside,
       syncFolder,
     }
   }
@@ -182,6 +187,7 @@ class LogLoader {
       await finishSwaps(disk, this.#logger, path)
       names = await disk.list(path)
     }
+    this.#hasFilesAside = names.some(({ name }) => name.endsWith(SET_ASIDE_SUFFIX))
     const bases = new Set<number>()
     const withIndex = new Set<number>()
     const withTransactions = new Set<number>()
@@ -294,6 +300,12 @@ class LogLoader {
     if (active === undefined) return 0
     if (this.#options.wasCleanShutdown) {
       const endOffset = await active.openForAppend()
+      const { recoveryPoint } = this.#options
+      // A clean stop checkpoints the log end offset, so a different one may come from a damaged base offset.
+      if (endOffset !== undefined && recoveryPoint > active.baseOffset && endOffset !== recoveryPoint) {
+        const bounds = { sizeBytes: active.sizeBytes, endOffset: recoveryPoint }
+        if (await findDamage(active, bounds)) return this.#recover()
+      }
       if (endOffset !== undefined) {
         await this.#loadProducers(endOffset)
         return endOffset
@@ -349,6 +361,13 @@ class LogLoader {
           if (noted?.aborted !== undefined) segment.planAborted(noted.aborted)
         },
       })
+      if (found.afterGap !== undefined && this.#isLastMisplaced(index, found)) {
+        const { position, baseOffset } = found.afterGap
+        await this.#cut(index, { sizeBytes: position, endOffset: baseOffset, damage: `wrong offset at ${position}` })
+        // The batch is already in the indexes and the producer state.
+        this.#producers.clear()
+        return this.#recover()
+      }
       endOffset = found.nextOffset
       recoveredBytes += found.end
       segment.isDirty = true
@@ -362,6 +381,17 @@ class LogLoader {
     const level = durationMs >= SLOW_RECOVERY_MS ? 'info' : 'debug'
     this.#logger[level]({ path, logEndOffset: endOffset, recoveredBytes, durationMs }, 'log recovered')
     return endOffset
+  }
+
+  /**
+   * Whether the gap before a segment's last valid batch comes from a damaged base offset. If that batch stayed, the
+   * replica would never fetch the records of the gap.
+   */
+  #isLastMisplaced(index: number, { afterGap, nextOffset, isOutOfOrder }: Rebuilt): boolean {
+    if (isOutOfOrder) return true
+    const next = this.#segments[index + 1]
+    if (next !== undefined) return next.baseOffset < nextOffset
+    return this.#options.wasCleanShutdown && afterGap?.nextOffset === this.#options.recoveryPoint
   }
 
   /**

@@ -33,13 +33,18 @@ export async function loadProducers(source: ProducerSource, producers: ProducerS
 /** Rebuilds a segment's transaction index entries from its batches. */
 export async function abortedInSegment(source: ProducerSource, segment: Segment): Promise<AbortedTransaction[]> {
   const producers = new ProducerState()
+  // The index does not depend on replication, so ended transactions need not be kept.
+  producers.advanceHighWatermark(Number.POSITIVE_INFINITY)
   await loadProducers(source, producers, segment.baseOffset)
   const found: AbortedTransaction[] = []
-  await segment.scan({ from: 0, to: segment.sizeBytes }, (batch) => {
+  const { damage } = await segment.scan({ from: 0, to: segment.sizeBytes }, (batch) => {
     const noted = noteProducer(producers, batch)
     if (noted?.aborted !== undefined) found.push(noted.aborted)
     return undefined
   })
+  // A partial index would present the aborted records after the damage as committed.
+  const hasTransactions = segment.hasTransactions || found.length > 0 || Number.isFinite(producers.firstOpenOffset)
+  if (damage !== undefined && hasTransactions) throw new StorageError('corrupt', `${segment.log.path}: ${damage}`)
   return found
 }
 

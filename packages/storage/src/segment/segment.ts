@@ -10,6 +10,7 @@ import { IndexFiles } from '../indexes/index-files.ts'
 import type { IndexHolder, LoadedIndexes } from '../indexes/loaded-indexes.ts'
 import { checkEntry, hasLaterTimestamp, isEmptyTimeEntry, type MaxTimestamp } from '../indexes/time-entry.ts'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
+import { findDamage } from './segment-check.ts'
 import { SegmentIndexes } from './segment-indexes.ts'
 import { SegmentMaxTimestamp } from './segment-max-timestamp.ts'
 import { SegmentTransactions } from './segment-transactions.ts'
@@ -42,6 +43,13 @@ export interface SegmentOptions {
   readonly logger?: Logger
   /** Whether a `.txnindex` file exists. Only a segment with an aborted transaction has one. */
   readonly hasTransactionIndex?: boolean
+}
+
+export interface Rebuilt extends ScanResult {
+  readonly nextOffset: number
+  /** Set if the last batch follows a gap: its position, and the offsets that it would have without the gap. */
+  readonly afterGap: { readonly position: number; readonly baseOffset: number; readonly nextOffset: number } | undefined
+  readonly isOutOfOrder: boolean
 }
 
 export type { MaxTimestamp } from '../indexes/time-entry.ts'
@@ -382,16 +390,14 @@ export class Segment implements IndexHolder {
    * Rebuilds the indexes from the whole `.log` file. It stops at the first batch that is damaged or out of offset
    * order, and the caller decides what to do with the rest.
    */
-  async rebuild(options: {
-    verifyCrc: boolean
-    visit?: (view: BatchView) => void
-  }): Promise<ScanResult & { nextOffset: number }> {
+  async rebuild(options: { verifyCrc: boolean; visit?: (view: BatchView) => void }): Promise<Rebuilt> {
     const to = this.sizeBytes
     this.startEmpty()
     this.#max.forget()
     this.plannedBytes = 0
     let nextOffset = this.baseOffset
     let disorder: string | undefined
+    let afterGap: Rebuilt['afterGap']
     const result = await this.scan({ from: 0, to, verifyCrc: options.verifyCrc }, (view, position) => {
       const { lastOffset } = view
       // A compressed batch of magic 0 or 1 reports its last record's offset as its base offset.
@@ -403,6 +409,8 @@ export class Segment implements IndexHolder {
         disorder = `offsets ${view.baseOffset} to ${lastOffset} after ${nextOffset - 1} at ${position}`
         return false
       }
+      const gap = view.magic === 2 ? view.baseOffset - nextOffset : 0
+      afterGap = gap > 0 ? { position, baseOffset: nextOffset, nextOffset: lastOffset + 1 - gap } : undefined
       nextOffset = lastOffset + 1
       this.plan(view)
       options.visit?.(view)
@@ -410,8 +418,15 @@ export class Segment implements IndexHolder {
     })
     this.#max.setVerified(this.plannedMax)
     this.sizeBytes = to
-    this.plannedBytes = result.end
-    return { end: result.end, damage: result.damage ?? disorder, nextOffset }
+    // Appends continue at the end of the file even after damage, or they would overwrite the batches that follow it.
+    this.plannedBytes = to
+    return {
+      end: result.end,
+      damage: result.damage ?? disorder,
+      nextOffset,
+      afterGap,
+      isOutOfOrder: disorder !== undefined,
+    }
   }
 
   /** Truncates the segment to `sizeBytes` and syncs it. */
@@ -606,12 +621,12 @@ export class Segment implements IndexHolder {
   }
 
   /**
-   * Whether the batches extend to the end of the `.log` file. If not, a rebuild would lose the index entries after the
+   * Whether the batches are in order up to the end of the `.log` file. If not, a rebuild would lose the index entries after the
    * damage.
    */
   async #isWhole(): Promise<boolean> {
-    const { end } = await this.scan({ from: 0, to: this.sizeBytes, verifyCrc: false }, () => undefined)
-    return end === this.sizeBytes
+    const bounds = { sizeBytes: this.sizeBytes, endOffset: this.baseOffset + OFFSET_SPAN_MAX + 1 }
+    return (await findDamage(this, bounds)) === undefined
   }
 
   #rebuildOnce(kind: SegmentFileKind, warning: string): Promise<boolean> {

@@ -16,4 +16,7 @@ export interface RequestedPartition {
   guard?: number
   /** The error message for the response, if there is one. */
   rejectionText?: string
+  /** Set by `FirstBatches`. */
+  firstBatchKey?: string
+  startsAtZero?: boolean
 }

@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest'
+import { ReplicaStage } from '../testing/replica-stage.ts'
+
+const send = (stage: ReplicaStage, id: number, baseSequence: number) =>
+  stage.write(id, `batch ${baseSequence}`, { producerId: 7, producerEpoch: 0, baseSequence })
+
+it('rejects a second batch as the first record of a partition', () =>
+  ReplicaStage.run({}, async (stage) => {
+    await stage.create()
+    expect(await send(stage, 1, 1)).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
+    expect([await send(stage, 1, 0), await send(stage, 1, 1)]).toEqual(['NONE', 'NONE'])
+  }))
+
+it('rejects a second batch if the first came before the broker was elected', () =>
+  ReplicaStage.run({}, async (stage) => {
+    await stage.create()
+    await stage.write(1, 'of another producer')
+    expect(await send(stage, 2, 0)).toBe('NOT_LEADER_OR_FOLLOWER')
+    await stage.cluster.stop([1])
+    await stage.until('2: 2')
+    for (const sequence of [1, 0, 1]) await send(stage, 2, sequence)
+    expect(await stage.read(2, 1)).toEqual(['batch 0', 'batch 1'])
+  }))
