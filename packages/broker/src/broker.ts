@@ -6,6 +6,7 @@ import type { Health } from './monitoring/health.ts'
 import type { BrokerOptions } from './node/broker-options.ts'
 import { BrokerRole } from './node/broker-role.ts'
 import { ControllerRole } from './node/controller-role.ts'
+import { watchDisks } from './node/disk-watch.ts'
 import { watchLaterMetadata } from './node/later-metadata.ts'
 import { abortStartWithoutStorage, probeForRoom } from './node/metadata-storage-guards.ts'
 import { NodeAuthorization } from './node/node-authorization.ts'
@@ -146,6 +147,8 @@ export class Broker {
         stop: () => this.#folders.logs.shutdown({ brokerEpoch: this.#broker?.brokerEpoch ?? -1 }),
       },
     ])
+    const stalls = { metadata: this.#monitor.metadataStorage, onStalled: () => this.#broker?.directoryStalled() }
+    await this.#lifecycle.start([watchDisks(this.#options, this.#folders, stalls)])
     const denials = new NodeDenials(platform, () => security.controllerPrincipal)
     const authorization = new NodeAuthorization(this.#options, audit, denials)
     this.#authorization = authorization

@@ -25,6 +25,8 @@ export interface LogEnvironment {
   readonly pool: MemoryPool
   readonly recentBytes: RecentBytes
   readonly loadedIndexes: LoadedIndexes
+  /** The log directories with an overdue disk call. */
+  readonly stalledDirectories?: ReadonlySet<string>
   /** Called when a log goes offline. */
   readonly onFailure: (directory: string, error: StorageError) => void
   /** Called when a log is found to be damaged. */

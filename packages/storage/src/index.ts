@@ -29,6 +29,7 @@ export {
   type SnapshotId,
   writeSnapshot,
 } from './files/snapshot-files.ts'
+export { WatchedDisk } from './files/watched-disk.ts'
 export { type AbortedTransaction, TransactionIndex } from './indexes/transaction-index.ts'
 export type { LogDirectory, LogDirectoryDescription } from './manager/directory-description.ts'
 export { flushMetrics } from './manager/flush-metrics.ts'

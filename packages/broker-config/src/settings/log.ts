@@ -141,6 +141,11 @@ export const logSettings = {
     'read-only',
     'The largest append that may be written on the main thread while the disk is fast, which saves a hand-off to another thread. Set it to 0 if the storage can hang, as a network file system can. Apache Kafka does not have this setting.',
   ),
+  'log.dir.io.timeout.ms': setting(
+    int32().min(100).default('20000'),
+    'read-only',
+    'How long a disk call may take. After that, its log directory serves no requests and gives up its leaderships, until the call returns. Apache Kafka does not have this setting.',
+  ),
   'log.truncated.retention.bytes': setting(
     int64().min(0).default('10737418240'),
     'read-only',

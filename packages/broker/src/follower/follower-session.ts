@@ -42,13 +42,15 @@ export class FollowerSession {
     this.#forgotten.delete(key)
   }
 
-  remove(followed: FollowedPartition): void {
+  /** Returns whether the partition was in the session. */
+  remove(followed: FollowedPartition): boolean {
     const key = partitionKey(followed.topicId, followed.partition.partition)
-    if (this.#partitions.get(key) !== followed) return
+    if (this.#partitions.get(key) !== followed) return false
     this.#partitions.delete(key)
     this.#changed.delete(followed)
     const sent = this.#inLeaderSession.get(key)
     if (sent !== undefined) this.#forgotten.set(key, sent)
+    return true
   }
 
   /** Marks a partition whose offsets changed, so that the next request lists it. */

@@ -4,6 +4,7 @@ import {
   assert,
   backoffAfter,
   type Clock,
+  endsWithin,
   type Logger,
   type MemoryPool,
   noteSituation,
@@ -136,7 +137,8 @@ export class ReplicaFetcher {
     // Do not fetch for a failed log, which can go offline while its directory stays online. The fetch offset would tell
     // the leader that this replica has records that it cannot serve.
     if (followed.isStopped || followed.log.failure !== undefined) return
-    void this.#retryOnFailure(followed, this.#prepare(followed))
+    if (followed.log.isStalled) this.#retryLater(followed, 'KAFKA_STORAGE_ERROR', 'the log directory does not respond')
+    else void this.#retryOnFailure(followed, this.#prepare(followed))
   }
 
   async #prepare(followed: FollowedPartition): Promise<void> {
@@ -190,7 +192,7 @@ export class ReplicaFetcher {
 
   async #applyResponse(response: FetchResponse): Promise<void> {
     const { pool } = this.#options
-    const works: Promise<void>[] = []
+    const works = new Map<FollowedPartition, Promise<void>>()
     let memory: SharedMemory | undefined
     for (const { topicId, partitions } of response.responses) {
       for (const data of partitions) {
@@ -201,11 +203,21 @@ export class ReplicaFetcher {
         }
         if (pool !== undefined && data.records?.length) memory ??= new SharedMemory(pool, data.records, 1)
         const work = this.#apply(followed, data, memory)
-        if (work !== undefined) works.push(work)
+        if (work !== undefined) works.set(followed, work)
       }
     }
-    if (works.length > 0) await Promise.all(works)
-    memory?.release()
+    const applied = Promise.all(works.values()).then(() => memory?.release())
+    if (works.size === 0 || (await endsWithin(this.#options.clock, SLOW_WORK_MS, applied))) return
+    for (const [followed, work] of works) void this.#leaveOutUntil(followed, work)
+  }
+
+  /** Leaves a partition out of requests until its work has ended, so that a slow disk does not delay the others. */
+  async #leaveOutUntil(followed: FollowedPartition, work: Promise<void>): Promise<void> {
+    const { retry } = followed
+    // A partition that has left the session has a retry of its own.
+    if (!this.#session.remove(followed)) return
+    await work
+    if (followed.retry === retry) this.#begin(followed)
   }
 
   /** Applies one partition's fetch response. Returns a promise if the log has to be appended to or truncated. */
@@ -543,6 +555,7 @@ const TRANSIENT_ERRORS: readonly ErrorName[] = [
   'UNKNOWN_TOPIC_ID',
   'UNKNOWN_TOPIC_OR_PARTITION',
 ]
+const SLOW_WORK_MS = 2_000
 const TRANSIENT_RETRY_MS = 20
 const START_CHECK_MS = 1_000
 const QUOTA_CHECK_MS = 1_000

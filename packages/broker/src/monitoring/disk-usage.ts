@@ -3,6 +3,7 @@ import type { LogManager } from '@ottla/storage'
 import { observeTable, type ReadMetrics } from '../instruments/read-metric.ts'
 
 interface Measured {
+  readonly stalled: ReadonlySet<string>
   directories: Awaited<ReturnType<LogManager['describe']>>
 }
 
@@ -16,6 +17,14 @@ export const diskUsageMetrics: ReadMetrics<Measured> = {
     ...gauge('kafka_log_directory_usable_bytes', ['directory'], 'Free space on the disk of a log directory.'),
     read: ({ directories }) =>
       directories.map(({ path, usableBytes }) => ({ labels: { directory: path }, value: usableBytes })),
+  },
+  stalled: {
+    ...gauge(
+      'kafka_log_stalled_directories',
+      [],
+      'Log directories with a disk call that has exceeded log.dir.io.timeout.ms.',
+    ),
+    read: ({ stalled }) => stalled.size,
   },
   moveLag: {
     ...gauge(
@@ -36,7 +45,7 @@ export const diskUsageMetrics: ReadMetrics<Measured> = {
  * it never waits for a disk.
  */
 export function observeDiskUsage(metrics: Metrics, logs: LogManager): () => Promise<void> {
-  const measured: Measured = { directories: [] }
+  const measured: Measured = { directories: [], stalled: logs.stalledDirectories }
   observeTable(metrics, diskUsageMetrics, measured)
   return async () => {
     measured.directories = (await logs.describe()).filter(({ failure }) => failure === undefined)

@@ -13,7 +13,7 @@ export interface NodeFacts {
   readonly brokerId: number | undefined
   readonly image: MetadataImage
   readonly knowsController: boolean
-  /** The reason, if the metadata log cannot be written. */
+  /** The reason, if the metadata log cannot be written or a log directory hangs. */
   readonly storageFailure?: string | undefined
 }
 

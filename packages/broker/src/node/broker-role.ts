@@ -258,6 +258,11 @@ export class BrokerRole {
     this.#registration?.tellOfDirectories(id)
   }
 
+  /** Fails the requests that wait for a stalled log directory, and moves the leadership of its partitions away. */
+  directoryStalled(): void {
+    for (const partition of this.#replicas.partitions()) if (partition.log.isStalled) partition.onStalled()
+  }
+
   /** Reports a log's new directory to the controller after a move. */
   logMoved(): void {
     this.#directoryReporter?.check(this.#cluster.metadata.image)

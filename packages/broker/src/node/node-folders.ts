@@ -3,7 +3,7 @@ import { newestFeatures } from '@ottla/metadata'
 import { formatCluster, METADATA_FOLDER } from '@ottla/metadata/log'
 import type { MemoryPool } from '@ottla/platform'
 import { newUuid } from '@ottla/protocol'
-import { type LogDirectory, LogManager, StorageError } from '@ottla/storage'
+import { type LogDirectory, LogManager, StorageError, WatchedDisk } from '@ottla/storage'
 import { isAnyFormatted } from '@ottla/storage/format'
 import { fatalDirectoryError } from '../disk-failure.ts'
 import { storageConfigOf } from '../replica/log-config.ts'
@@ -12,6 +12,7 @@ import type { BrokerOptions } from './broker-options.ts'
 
 export interface OpenFolders {
   readonly logs: LogManager
+  readonly disk: WatchedDisk
   /** Whether the directories were formatted during this start. */
   readonly isNewlyFormatted: boolean
 }
@@ -32,10 +33,13 @@ export async function openFolders(
   events: FolderEvents,
 ): Promise<OpenFolders> {
   const { platform, config, clusterId, codecs, workers } = options
-  const { disk, random, logger, metrics } = platform
+  const { random, logger, metrics } = platform
   const clock = options.expiryClock ?? platform.clock
   const { metadataLogDir, logDirs, nodeId } = config
   const directories = [metadataLogDir, ...logDirs.filter((directory) => directory !== metadataLogDir)]
+  // Isolation limits the concurrent calls, and is of no use while a write can hang on the main thread.
+  const isIsolated = directories.length > 1 && config.logDirectWriteMaxBytes === 0
+  const disk = new WatchedDisk(platform.disk, directories, isIsolated)
   // A node of a multi-node cluster must not format itself without the cluster id, which all nodes share.
   const unformatted = hasOthers(config) && clusterId === undefined ? 'refuse' : options.unformatted
   const isNewlyFormatted = unformatted === 'format' && (await formatNewNode(options, directories))
@@ -65,7 +69,7 @@ export async function openFolders(
   })
   const [failed] = logs.directories.filter(({ failure }) => failure !== undefined)
   const fatalError = failed && fatalDirectoryError(failed, logs.directories, config)
-  if (fatalError === undefined) return { logs, isNewlyFormatted }
+  if (fatalError === undefined) return { logs, disk, isNewlyFormatted }
   await logs.shutdown({ brokerEpoch: -1 })
   throw new StorageError('offline', fatalError.message, { cause: fatalError })
 }

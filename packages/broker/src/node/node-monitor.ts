@@ -40,6 +40,7 @@ export class NodeMonitor {
   readonly #requestLog: RequestLog
   #state: number = NodeState.STARTING
   #cluster: Cluster | undefined
+  #logs: LogManager | undefined
 
   constructor(options: BrokerOptions) {
     const { config, telemetry, detailedMetrics } = options
@@ -70,7 +71,9 @@ export class NodeMonitor {
       brokerId: processRoles.includes('broker') ? nodeId : undefined,
       image: this.#cluster?.metadata.image ?? EMPTY_IMAGE,
       knowsController: this.#cluster?.knowsController ?? false,
-      storageFailure: this.metadataStorage.reason,
+      storageFailure:
+        this.metadataStorage.reason ??
+        (this.#logs?.stalledDirectories.size ? 'a log directory does not respond' : undefined),
     }
   }
 
@@ -108,6 +111,7 @@ export class NodeMonitor {
     applySettings()
     metadata.onMoved(applySettings)
     this.#cluster = cluster
+    this.#logs = logs
     const observed = { config, metadata, logs, connections: () => servers.flatMap((server) => [...server.connections]) }
     observeTable(platform.metrics, nodeMetrics, observed)
     observeTable(platform.metrics, connectionGauges, observed)

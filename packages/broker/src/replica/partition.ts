@@ -2,7 +2,14 @@ import { parseRestoreSource, type RestoreSource } from '@ottla/broker-config'
 import type { LinkedTopicImage, PartitionImage } from '@ottla/metadata'
 import { assert, type Clock, type SharedMemory } from '@ottla/platform'
 import type { ErrorName, Uuid } from '@ottla/protocol'
-import type { AppendOrigin, AppendResult, PartitionLog, ReadLimit, ReadOptions, ReadResult } from '@ottla/storage'
+import {
+  type AppendOrigin,
+  type AppendResult,
+  type PartitionLog,
+  type ReadLimit,
+  type ReadOptions,
+  ReadResult,
+} from '@ottla/storage'
 import { DeleteWaits } from './delete-waits.ts'
 import { failedProduce } from './failed-produce.ts'
 import { type BrokerStates, type IsrProposal, LeaderState } from './leader-state.ts'
@@ -83,6 +90,9 @@ export class Partition {
   readonly #consumers = new Set<PartitionWatcher>()
   /** Fetches that wait for the log end offset to advance. */
   readonly #followers = new Set<PartitionWatcher>()
+  /** The appends and reads that wait for the disk. */
+  readonly #appends = new Set<(result: ProduceResult) => void>()
+  readonly #reads = new Set<(result: ReadResult) => void>()
   readonly #produceWaits: ProduceWaits
   readonly #deleteWaits: DeleteWaits
   /** The bytes above the high watermark. */
@@ -220,7 +230,7 @@ export class Partition {
    */
   requestError(currentLeaderEpoch = -1, mayUseFollower = false): ErrorName | undefined {
     if (this.#isGone) return 'UNKNOWN_TOPIC_OR_PARTITION'
-    if (this.log.failure !== undefined) return 'KAFKA_STORAGE_ERROR'
+    if (this.log.failure !== undefined || this.log.isStalled) return 'KAFKA_STORAGE_ERROR'
     const { leaderEpoch } = this.#image
     if (currentLeaderEpoch !== -1 && currentLeaderEpoch !== leaderEpoch) {
       return currentLeaderEpoch < leaderEpoch ? 'FENCED_LEADER_EPOCH' : 'UNKNOWN_LEADER_EPOCH'
@@ -251,14 +261,20 @@ export class Partition {
     if (this.linked !== undefined) return Promise.resolve(resultOfLinkedWrite(this.topic, this.linked, records, origin))
     const { leaderEpoch } = this.#image
     const sizeBytes = records.length
-    return this.log
-      .append(records, { leaderEpoch, origin, memory, raisesEpoch, guard, startsAtZero })
-      .then((result) => {
-        if (result.errorName === 'KAFKA_STORAGE_ERROR') this.#onWriteFailed(result)
-        if (result.errorName !== 'NONE') return result
-        if (!result.isDuplicate) this.#onAppended(result.lastOffset, sizeBytes)
-        return acks === -1 ? this.#whenReplicated(result, timeoutMs) : result
-      })
+    const appending = this.log.append(records, { leaderEpoch, origin, memory, raisesEpoch, guard, startsAtZero })
+    return new Promise((resolve, reject) => {
+      // A coordinator must know the outcome of its write before it loads the log again.
+      if (origin === 'client') this.#appends.add(resolve)
+      appending
+        .then((result) => {
+          this.#appends.delete(resolve)
+          if (result.errorName === 'KAFKA_STORAGE_ERROR') this.#onWriteFailed(result)
+          if (result.errorName !== 'NONE') return resolve(result)
+          if (!result.isDuplicate) this.#onAppended(result.lastOffset, sizeBytes)
+          resolve(acks === -1 ? this.#whenReplicated(result, timeoutMs) : result)
+        })
+        .catch(reject)
+    })
   }
 
   /** Appends a cluster link's batches, which already have their offsets and this leader's epoch. */
@@ -311,7 +327,25 @@ export class Partition {
   }
 
   read(options: ReadOptions): Promise<ReadResult> {
-    return this.log.read(options)
+    return new Promise((resolve, reject) => {
+      this.#reads.add(resolve)
+      this.log
+        .read(options)
+        .then((result) => (this.#reads.delete(resolve) ? resolve(result) : result.release()), reject)
+    })
+  }
+
+  /**
+   * Called repeatedly while the log directory is stalled. A request that waits for it would hold its memory, and would
+   * block the later responses of its connection.
+   */
+  onStalled(): void {
+    // The write may still land, so the error must leave its outcome open.
+    for (const resolve of this.#appends) resolve(failedProduce('REQUEST_TIMED_OUT'))
+    for (const resolve of this.#reads) resolve(new ReadResult(this.log, { errorName: 'KAFKA_STORAGE_ERROR' }))
+    this.#appends.clear()
+    this.#reads.clear()
+    this.#resign(1)
   }
 
   /**
@@ -350,7 +384,8 @@ export class Partition {
    */
   checkFollowers(): void {
     const leading = this.#leading
-    if (leading === undefined || !leading.hasFollowers) return
+    // The followers of a stalled leader cannot fetch, and one of them must stay in the ISR to take over.
+    if (leading === undefined || !leading.hasFollowers || this.log.isStalled) return
     if (this.log.failure !== undefined) {
       this.#resign()
       return

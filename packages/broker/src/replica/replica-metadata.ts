@@ -9,7 +9,7 @@ import {
   type MetadataImage,
   type PartitionImage,
 } from '@ottla/metadata'
-import { type Clock, type Logger, rateLimited } from '@ottla/platform'
+import { type Clock, endsWithin, inTurns, type Logger, rateLimited } from '@ottla/platform'
 import { METADATA_TOPIC_ID, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import { type LogManager, partitionKey, StorageError } from '@ottla/storage'
 import type { Followers } from './followers.ts'
@@ -17,6 +17,7 @@ import type { LocalReplicas } from './local-replicas.ts'
 import { logConfigOf, topicConfigIn } from './log-config.ts'
 import { type InSyncReplicas, Partition } from './partition.ts'
 
+const STALL_CHECK_MS = 1_000
 const RETRY_LOG_INTERVAL_MS = 60_000
 
 export interface ReplicaMetadataOptions {
@@ -44,6 +45,8 @@ export class ReplicaMetadata {
   readonly #known = new Set<string>()
   /** For replicas without a log: the partition epoch in which this broker last asked to resign. */
   readonly #resignedEpochs = new Map<string, number>()
+  /** The replicas with a change in flight. A change outlasts its image only while a log directory is stalled. */
+  readonly #changing = new Map<string, { readonly topicId: Uuid; readonly number: number }>()
   #isStopped = false
 
   constructor(options: ReplicaMetadataOptions) {
@@ -93,21 +96,56 @@ export class ReplicaMetadata {
     }
     const work: Promise<void>[] = []
     for (const topic of delta.removedTopics.values()) {
-      for (const number of topic.partitions.keys()) work.push(this.#removeReplica(topic.id, number))
+      for (const number of topic.partitions.keys()) work.push(this.#change(topic.id, number))
     }
     // Finish deletions first, because a topic that is deleted and recreated in one delta reuses its directory name.
-    await Promise.all(work.splice(0))
+    await this.#waitFor(work.splice(0))
     for (const [topicId, numbers] of delta.changedPartitions) {
       const topic = image.topicsById.get(topicId)
       if (topic === undefined) continue
       const config = this.#topicConfig(image, topic.name)
-      for (const number of numbers) {
-        const partition = topic.partitions[number]
-        if (partition !== undefined) work.push(this.#applyPartition(topic, number, partition, config))
-      }
+      await inTurns(this.#options.clock, numbers, (number) => work.push(this.#change(topicId, number, config)))
     }
-    await Promise.all(work)
+    await this.#waitFor(work)
+    if (this.#options.logs.stalledDirectories.size > 0) this.#resignChanging(image)
     this.#applyConfigs(image, delta)
+  }
+
+  /** Waits for changes, unless a disk hangs. All later metadata, even for other disks, would wait too. */
+  async #waitFor(work: readonly Promise<void>[]): Promise<void> {
+    if (work.length === 0) return
+    const { clock, logs } = this.#options
+    const done = Promise.all(work)
+    while (!(await endsWithin(clock, STALL_CHECK_MS, done))) if (logs.stalledDirectories.size > 0) return
+  }
+
+  /** Brings one replica up to date with the newest image. `config` is its topic's config in that image, if known. */
+  async #change(topicId: Uuid, number: number, config?: TopicConfig): Promise<void> {
+    const image = this.#image
+    const topic = image?.topicsById.get(topicId)
+    const partition = topic?.partitions[number]
+    const key = partitionKey(topicId, number)
+    if (this.#changing.has(key)) return
+    this.#changing.set(key, { topicId, number })
+    try {
+      if (!image || !topic || !partition) await this.#removeReplica(topicId, number)
+      else await this.#applyPartition(topic, number, partition, config ?? this.#topicConfig(image, topic.name))
+    } finally {
+      this.#changing.delete(key)
+    }
+    if (this.#image === image || this.#isStopped) return
+    await this.#change(topicId, number)
+    const replica = this.#options.replicas.get(topicId, number)
+    if (replica !== undefined) this.#configure(this.#image!, replica)
+  }
+
+  /** Gives up the leadership of the replicas that cannot take their role, because their disk hangs. */
+  #resignChanging(image: MetadataImage): void {
+    for (const { topicId, number } of this.#changing.values()) {
+      const topic = image.topicsById.get(topicId)
+      const partition = topic?.partitions[number]
+      if (topic && partition) this.#resignWithoutLog(topic, number, partition, { minInsyncReplicas: 1 })
+    }
   }
 
   #applyConfigs(image: MetadataImage, delta: ImageChanges): void {
@@ -117,10 +155,14 @@ export class ReplicaMetadata {
     for (const partition of replicas.partitions()) {
       if (!areDefaultsChanged && !delta.changedConfigs.has(configKey(ConfigResourceType.TOPIC, partition.topic)))
         continue
-      const config = this.#topicConfig(image, partition.topic)
-      partition.log.setConfig(logConfigOf(config, partition.topic, this.#options.config()))
-      partition.setSettings(config)
+      this.#configure(image, partition)
     }
+  }
+
+  #configure(image: MetadataImage, partition: Partition): void {
+    const config = this.#topicConfig(image, partition.topic)
+    partition.log.setConfig(logConfigOf(config, partition.topic, this.#options.config()))
+    partition.setSettings(config)
   }
 
   async #applyPartition(
@@ -169,7 +211,7 @@ export class ReplicaMetadata {
       replicas.addOffline(topic.id, number)
       if (this.#isStopped) return
       this.#resignWithoutLog(topic, number, image, config)
-      if (error.isTransient) logs.later(RETRY_MS, () => this.#tryAgain(topic.id, number))
+      if (error.isTransient) logs.later(RETRY_MS, () => this.#change(topic.id, number))
       const fields = { topic: topic.name, partition: number, error }
       if (error.isTransient) this.#retryLogger.error(fields, 'log cannot be opened')
       else logger.error(fields, 'log cannot be opened')
@@ -181,7 +223,7 @@ export class ReplicaMetadata {
     { name: topic, id: topicId }: { readonly name: string; readonly id: Uuid },
     partition: number,
     { leader, leaderEpoch, partitionEpoch, isr }: PartitionImage,
-    { minInsyncReplicas }: TopicConfig,
+    { minInsyncReplicas }: Pick<TopicConfig, 'minInsyncReplicas'>,
   ): void {
     const { brokerId, inSync } = this.#options
     const others = isr.filter((id) => id !== brokerId)
@@ -195,17 +237,6 @@ export class ReplicaMetadata {
     // resignation is not repeated within a partition epoch.
     const proposer = { topic, topicId, partition, isOpen, onProposalRejected() {} }
     inSync.propose(proposer, { leaderEpoch, partitionEpoch, isr: members, isShrink: true })
-  }
-
-  /**
-   * Retries creating a log that failed for lack of disk space or file descriptors, if the replica is still assigned.
-   */
-  async #tryAgain(topicId: Uuid, number: number): Promise<void> {
-    const image = this.#image
-    const topic = image?.topicsById.get(topicId)
-    const partition = topic?.partitions[number]
-    if (image === undefined || topic === undefined || partition === undefined) return
-    await this.#applyPartition(topic, number, partition, this.#topicConfig(image, topic.name))
   }
 
   async #removeReplica(topicId: Uuid, number: number): Promise<void> {

@@ -16,6 +16,10 @@ import type { Socket } from '../network.ts'
 export interface Disk {
   /** The process's limit on open files and sockets, or `undefined` if it is unknown. */
   readonly openFilesMax?: number | undefined
+  /** How many calls other than syncs can run at once in this process. A call that hangs keeps its thread. */
+  readonly threadCount?: number
+  /** Returns a view of the same files whose syncs wait for no other view's. */
+  withOwnSyncs?(): Disk
   /** Opens a file. The mode `create` creates an empty file if none exists. */
   open(path: string, mode: OpenMode): Promise<DiskFile>
   /** Reads the entire content of a small file. */
@@ -109,7 +113,15 @@ export interface DiskFile {
 }
 
 export type DiskErrorKind =
-  'not-found' | 'exists' | 'is-directory' | 'not-directory' | 'denied' | 'full' | 'too-many-files' | 'io' | 'closed'
+  | 'not-found'
+  | 'exists'
+  | 'is-directory'
+  | 'not-directory'
+  | 'denied'
+  | 'full'
+  | 'too-many-files'
+  | 'io'
+  | 'closed'
 
 /** A failed disk operation. `cause` holds the operating system's error. */
 export class DiskError extends Error {

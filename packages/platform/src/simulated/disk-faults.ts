@@ -54,12 +54,14 @@ export class DiskFaults {
   readonly #random: SeededRandom
   readonly #active = new Set<{ fault: DiskFault; leftCount: number }>()
 
+  readonly #hangs = new Map<Pick<DiskFault, 'operations' | 'path'>, (() => void)[]>()
+
   constructor(random: SeededRandom) {
     this.#random = random
   }
 
   get isAnyActive(): boolean {
-    return this.#active.size > 0
+    return this.#active.size > 0 || this.#hangs.size > 0
   }
 
   /** Activates a fault and returns a function that deactivates it. */
@@ -67,6 +69,24 @@ export class DiskFaults {
     const entry = { fault, leftCount: fault.times ?? Number.POSITIVE_INFINITY }
     this.#active.add(entry)
     return () => this.#active.delete(entry)
+  }
+
+  /** Makes the matching operations wait, and returns the function that lets them take effect. */
+  hang(where: Pick<DiskFault, 'operations' | 'path'>): () => void {
+    const waiting: (() => void)[] = []
+    this.#hangs.set(where, waiting)
+    return () => {
+      this.#hangs.delete(where)
+      for (const resume of waiting.splice(0)) resume()
+    }
+  }
+
+  /** Starts an operation, after any hang that applies to it. */
+  afterHang<Result>(operation: DiskOperation, path: string, start: () => Promise<Result>): Promise<Result> {
+    for (const [where, waiting] of this.#hangs) {
+      if (matches(where, operation, path)) return new Promise<void>((resume) => waiting.push(resume)).then(start)
+    }
+    return start()
   }
 
   clear(): void {
@@ -77,8 +97,7 @@ export class DiskFaults {
   strike(operation: DiskOperation, path: string): DiskErrorKind | undefined {
     for (const entry of this.#active) {
       const { fault } = entry
-      if (fault.operations !== undefined && !fault.operations.includes(operation)) continue
-      if (fault.path !== undefined && !fault.path.test(path)) continue
+      if (!matches(fault, operation, path)) continue
       if (!this.#random.chance(fault.probability ?? 1)) continue
       entry.leftCount -= 1
       if (entry.leftCount <= 0) this.#active.delete(entry)
@@ -86,4 +105,8 @@ export class DiskFaults {
     }
     return undefined
   }
+}
+
+function matches(where: Pick<DiskFault, 'operations' | 'path'>, operation: DiskOperation, path: string): boolean {
+  return where.operations?.includes(operation) !== false && where.path?.test(path) !== false
 }

@@ -88,11 +88,13 @@ export class SimulatedDisk implements Disk {
 
   #perform<Result>(operation: DiskOperation, path: string, perform: () => Result): Promise<Result> {
     if (this.#incarnation.isOver) return new Promise(() => undefined)
-    return this.#incarnation.perform(this.#device.delayOf(operation), `disk ${operation}`, () => {
-      const kind = this.#device.faults.strike(operation, path)
-      if (kind !== undefined) throw injected(kind, operation, path)
-      return perform()
-    })
+    const start = () =>
+      this.#incarnation.perform(this.#device.delayOf(operation), `disk ${operation}`, () => {
+        const kind = this.#device.faults.strike(operation, path)
+        if (kind !== undefined) throw injected(kind, operation, path)
+        return perform()
+      })
+    return this.#device.faults.afterHang(operation, path, start)
   }
 }
 
@@ -198,17 +200,19 @@ class SimulatedFile implements DiskFile {
     if (this.#incarnation.isOver) return new Promise(() => undefined)
     if (this.#closed !== undefined) return Promise.reject(this.#failure('closed', operation))
     this.#runningCount += 1
-    return this.#incarnation.perform(this.#device.delayOf(operation), `disk ${operation}`, () => {
-      this.#runningCount -= 1
-      if (this.#runningCount === 0) this.#onIdle?.()
-      const kind = this.#device.faults.strike(operation, this.path)
-      if (kind !== undefined) {
-        const error = injected(kind, operation, this.path)
-        onFault?.(error)
-        throw error
-      }
-      return perform()
-    })
+    const start = () =>
+      this.#incarnation.perform(this.#device.delayOf(operation), `disk ${operation}`, () => {
+        this.#runningCount -= 1
+        if (this.#runningCount === 0) this.#onIdle?.()
+        const kind = this.#device.faults.strike(operation, this.path)
+        if (kind !== undefined) {
+          const error = injected(kind, operation, this.path)
+          onFault?.(error)
+          throw error
+        }
+        return perform()
+      })
+    return this.#device.faults.afterHang(operation, this.path, start)
   }
 
   /** Performs a write. If the disk is full, writes the part that fits and throws. */

@@ -1,6 +1,6 @@
 import type { Uuid } from '@ottla/protocol'
 import type { LogEnvironment } from '../environment.ts'
-import { type StorageError, storageErrorOf } from '../errors.ts'
+import { StorageError, storageErrorOf } from '../errors.ts'
 import { METADATA_TOPIC } from '../files/disk-layout.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
 import type { LogDirectoryState } from './log-directory.ts'
@@ -31,11 +31,14 @@ export interface LogDirectoryDescription extends LogDirectory {
 
 /** Builds the DescribeLogDirs result for a directory, including the logs that are moving to it. */
 export async function describeDirectory(
-  { disk }: LogEnvironment,
+  { disk, stalledDirectories }: LogEnvironment,
   directory: LogDirectoryState,
   moves: Iterable<LogMove>,
 ): Promise<LogDirectoryDescription> {
-  const { path, id, failure, isCordoned } = directory
+  const { path, id, isCordoned } = directory
+  const failure =
+    directory.failure ??
+    (stalledDirectories?.has(path) ? new StorageError('offline', `${path} does not respond`) : undefined)
   const known = { path, id, failure, isCordoned }
   if (failure !== undefined) return { ...known, totalBytes: -1, usableBytes: -1, logs: [] }
   try {

@@ -157,6 +157,11 @@ export class LogManager {
     return this.#logs.directories
   }
 
+  /** The paths of the log directories with an overdue disk call. The owner of the disk keeps the set current. */
+  get stalledDirectories(): Set<string> {
+    return this.#logs.stalledDirectories
+  }
+
   /** The disk that holds the logs. It closes idle segment files if the process runs out of file descriptors. */
   get disk(): Disk {
     return this.#environment.disk
@@ -356,6 +361,7 @@ export class LogManager {
       recentBytes: new RecentBytes(config.recentBytesMax, config.recentBytesPerLogMax),
       loadedIndexes: new LoadedIndexes(config.loadedIndexBytesMax),
       onFailure: (directory, error) => logs.failDirectory(directory, error),
+      stalledDirectories: logs.stalledDirectories,
       onDamage: () => this.onDamage?.(),
       onLogStartMoved: (path) => {
         const directory = logs.directoryAt(path)

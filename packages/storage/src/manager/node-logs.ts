@@ -7,6 +7,7 @@ import type { LogDirectoryState } from './log-directory.ts'
 /** The registry of a node's logs and log directories, including which directories are offline. */
 export class NodeLogs {
   readonly directories: readonly LogDirectoryState[]
+  readonly stalledDirectories = new Set<string>()
   readonly #logger: Logger
   readonly #onDirectoryFailure: (directory: LogDirectoryState) => void
   readonly #logs = new Map<Uuid, Map<number, PartitionLog>>()
@@ -67,7 +68,7 @@ export class NodeLogs {
     for (const directory of this.directories) {
       if (directory.failure !== undefined || (id === undefined ? directory.isMetadataOnly : directory.id !== id))
         continue
-      if (best === undefined || isBetter(directory, best)) best = directory
+      if (best === undefined || this.#isBetter(directory, best)) best = directory
     }
     if (best === undefined) throw new StorageError('offline', `no log directory ${id ?? ''} is online`)
     return best
@@ -82,9 +83,10 @@ export class NodeLogs {
     this.#logger.error({ directory: path, kind: error.kind, error }, 'log directory is offline')
     this.#onDirectoryFailure(directory)
   }
-}
 
-function isBetter(directory: LogDirectoryState, than: LogDirectoryState): boolean {
-  if (directory.isCordoned !== than.isCordoned) return than.isCordoned
-  return directory.logCount < than.logCount
+  #isBetter(directory: LogDirectoryState, than: LogDirectoryState): boolean {
+    if (directory.isCordoned !== than.isCordoned) return than.isCordoned
+    const isStalled = this.stalledDirectories.has(directory.path)
+    return isStalled === this.stalledDirectories.has(than.path) ? directory.logCount < than.logCount : !isStalled
+  }
 }

@@ -247,6 +247,12 @@ export class PartitionLog {
     return this.#state.failure
   }
 
+  /** Whether a disk call in this log's directory is overdue. Unlike `failure`, this ends when the call returns. */
+  get isStalled(): boolean {
+    const stalled = this.#environment.stalledDirectories
+    return stalled !== undefined && stalled.size > 0 && stalled.has(this.directory)
+  }
+
   get config(): LogConfig {
     return this.#state.config
   }

@@ -1,7 +1,7 @@
 import { World } from '@ottla/platform/simulated'
 import { describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../partition/partition-log.ts'
-import { openTestLog, type TestEnvironment, testBatch, testEnvironment } from '../testing/test-logs.ts'
+import { fromClient, openTestLog, type TestEnvironment, testBatch, testEnvironment } from '../testing/test-logs.ts'
 import { appendMarker, testMarker } from '../testing/transactions.ts'
 import { IN_OPEN_TRANSACTION, NO_GUARD, VerificationGuards } from './verification-guards.ts'
 

@@ -35,11 +35,18 @@ const sharedSyncThreads = new SyncThreads(2)
 /** The real file system. */
 export class NodeDisk implements Disk {
   readonly openFilesMax = openFilesLimit()
-  readonly #syncThreads: SyncThreads
+  readonly threadCount = Number(process.env.UV_THREADPOOL_SIZE) || 4
+  #syncThreads: SyncThreads
   readonly #directWrites = new DirectWrites()
 
   constructor({ syncThreadsMax }: NodeDiskOptions = {}) {
     this.#syncThreads = syncThreadsMax === undefined ? sharedSyncThreads : new SyncThreads(syncThreadsMax)
+  }
+
+  withOwnSyncs(): Disk {
+    const disk = new NodeDisk()
+    disk.#syncThreads = new SyncThreads(2, 0)
+    return disk
   }
 
   open(path: string, mode: OpenMode): Promise<DiskFile> {
