@@ -1,3 +1,4 @@
+import { agedWorkload } from './workload/aged.ts'
 import { applicationsWorkload } from './workload/applications.ts'
 import { balanceModelWorkload, balanceWorkload } from './workload/balance.ts'
 import { clientWorkload } from './workload/client.ts'
@@ -37,6 +38,7 @@ export const workloads: readonly Workload[] = [
   shareWorkload,
   tieredWorkload,
   operatorWorkload,
+  agedWorkload,
   linksWorkload,
   balanceWorkload,
   balanceModelWorkload,

@@ -7,21 +7,26 @@ import { SimulatedCluster } from './simulated-cluster.ts'
 type Settings = Readonly<Record<string, string>>
 interface Write extends RecordBatchOptions {
   readonly key?: string
+  readonly transactionalId?: string | null
   readonly acks?: number
   readonly partition?: number
 }
 
 /** Node 9 is the controller, and a broker without replicas that reports the cluster's state. */
-const OBSERVER = 9
+export const OBSERVER = 9
 
 /** A simulated cluster in which brokers 1 and 2 hold the replicas of the topic `t`. */
 export class ReplicaStage {
   readonly world: World
   readonly cluster: SimulatedCluster
-  #topicId: Uuid = ''
+  /** The id of the topic that was created last. */
+  topicId: Uuid = ''
 
-  static async run(settings: Settings, body: (stage: ReplicaStage) => Promise<void>): Promise<void> {
-    const world = new World('replicas')
+  static async run(
+    settings: Settings,
+    body: (stage: ReplicaStage) => Promise<void>,
+    world = new World('replicas'),
+  ): Promise<void> {
     const cluster = await SimulatedCluster.prepare(world, {
       controllerIds: [OBSERVER],
       brokerIds: [1, 2, OBSERVER],
@@ -40,12 +45,12 @@ export class ReplicaStage {
     this.cluster = cluster
   }
 
-  async create(settings: Settings = {}, replicas = [[1, 2]]): Promise<void> {
+  async create(settings: Settings = {}, replicas = [[1, 2]], name = 't'): Promise<void> {
     const assignments = replicas.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
     const configs = Object.entries(settings).map(([name, value]) => ({ name, value }))
-    const topics = [{ name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs }]
+    const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs }]
     const connection = await this.cluster.connect(OBSERVER)
-    this.#topicId = (await connection.send(createTopicsApi, { topics, timeoutMs: 20_000 })).topics[0]!.topicId
+    this.topicId = (await connection.send(createTopicsApi, { topics, timeoutMs: 20_000 })).topics[0]!.topicId
     await this.world.sleep(1_000)
   }
 
@@ -68,12 +73,16 @@ export class ReplicaStage {
   }
 
   /** Writes one record, and returns the error name. */
-  async write(id: number, value: string | null, { key = 'k', acks = -1, partition = 0, ...producer }: Write = {}) {
+  async write(
+    id: number,
+    value: string | null,
+    { key = 'k', acks = -1, partition = 0, transactionalId = null, ...producer }: Write = {},
+  ) {
     const builder = new RecordBatchBuilder(producer)
     builder.append(this.cluster.node(id).node.time.wallMs, Buffer.from(key), value === null ? null : Buffer.from(value))
-    const topicData = [{ topicId: this.#topicId, partitionData: [{ index: partition, records: builder.buildSync() }] }]
+    const topicData = [{ topicId: this.topicId, partitionData: [{ index: partition, records: builder.buildSync() }] }]
     const connection = await this.cluster.connect(id)
-    const { responses } = await connection.send(produceApi, { acks, timeoutMs: 20_000, topicData })
+    const { responses } = await connection.send(produceApi, { transactionalId, acks, timeoutMs: 20_000, topicData })
     connection.close()
     return errorNameOf(responses[0]!.partitionResponses[0]!.errorCode)
   }
@@ -84,7 +93,7 @@ export class ReplicaStage {
     const values: (string | null)[] = []
     for (let offset = fetchOffset; ; ) {
       const topics = [
-        { topicId: this.#topicId, partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: 1_000 }] },
+        { topicId: this.topicId, partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: 1_000 }] },
       ]
       const { errorCode, records } = (await connection.send(fetchApi, { topics })).responses[0]!.partitions[0]!
       if (errorCode !== 0) return [...values, errorNameOf(errorCode)]
