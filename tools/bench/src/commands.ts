@@ -6,6 +6,7 @@ const STARTED_BROKERS = ['--override', '--folder']
 
 /** The shared options that a command would ignore. It does not get them, so they are errors. */
 const OMITTED_OPTIONS: Readonly<Record<string, readonly string[]>> = {
+  aged: ['--bootstrap', ...PEER, '--rounds', '--json'],
   cdc: STARTED_BROKERS,
   cluster: ['--folder'],
   connect: STARTED_BROKERS,

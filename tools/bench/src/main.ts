@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { ToolError, workspaceFolder } from '@ottla/rig'
 import { Command, Option } from 'commander'
+import { type AgedOptions, benchAged } from './aged/index.ts'
 import { benchDelays, type DelaysOptions, delaysColumns } from './broker/delays.ts'
 import { benchGroups, type GroupsOptions, groupsColumns } from './broker/groups.ts'
 import { benchLatency, type LatencyOptions, latencyColumns } from './broker/latency.ts'
@@ -134,6 +135,11 @@ export async function main(argv: readonly string[]): Promise<number> {
   command(program, 'growth', 'time, CPU and memory as partitions, connections, groups and messages grow')
     .option('--only <subject...>', "run only these subjects, such as partitions or '1,000 groups'")
     .action((options: GrowthOptions) => report(options, growthColumns, (onRound) => benchGrowth(options, onRound)))
+  command(program, 'aged', 'stalls, CPU time and memory with the state of an old cluster; fails if a target is missed')
+    .option('--only <subject...>', 'run only these subjects, such as offsets or transactions')
+    .action(async (options: AgedOptions) => {
+      if (!(await benchAged(options))) exitCode = 1
+    })
   command(program, 'requests', 'Heartbeat, OffsetCommit and waiting Fetch requests of many clients', 3, '4.4.0')
     .option('--clients <count>', 'connections, each with one request in flight', parseNumber, 100)
     .option('--requests <count>', 'requests per round', parseNumber, 40_000)

@@ -130,7 +130,7 @@ export function untilLed(broker: BrokerTarget, topics: readonly string[], partit
   })
 }
 
-async function until(holds: () => Promise<boolean>, what: string): Promise<void> {
+export async function until(holds: () => Promise<boolean>, what: string): Promise<void> {
   const deadline = performance.now() + 600_000
   while (!(await holds())) {
     if (performance.now() > deadline) throw new Error(`waited ten minutes until ${what}`)
@@ -148,12 +148,12 @@ async function withPipeline(broker: BrokerTarget, work: (pipeline: Pipeline) => 
 }
 
 /** Runs `work` for each integer from 0 to `count - 1`, with a hundred calls at a time. */
-async function inGroups(count: number, work: (number: number) => Promise<unknown>): Promise<void> {
+export async function inGroups(count: number, work: (number: number) => Promise<unknown>): Promise<void> {
   for (let first = 0; first < count; first += TOGETHER) {
     await Promise.all(numbers(Math.min(TOGETHER, count - first)).map((index) => work(first + index)))
   }
 }
 
-function numbers(count: number): number[] {
+export function numbers(count: number): number[] {
   return Array.from({ length: count }, (_, index) => index)
 }
