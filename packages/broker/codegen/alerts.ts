@@ -88,6 +88,44 @@ const alerts: Readonly<Record<string, Alert>> = {
     summary: 'A log directory has failed, and its replicas are offline.',
     steps: ['Follow [the disk failure procedure](disk-failure.md) for the directory in the `directory` label.'],
   },
+  OttlaDiskStalled: {
+    query: 'kafka_log_stalled_directories > 0',
+    during: '1m',
+    severity: 'critical',
+    summary: 'A log directory does not respond, and its partitions are not served by this broker.',
+    steps: [
+      'Find the directory in the log line `log directory does not respond`, and check its disk or mount.',
+      'The broker [resumes by itself](disks.md#storage-that-can-hang) when the disk responds.',
+    ],
+  },
+  OttlaReplicaDamaged: {
+    query: 'kafka_server_damaged_replicas > 0',
+    during: '10m',
+    severity: 'warning',
+    summary: 'A replica is damaged, and has not been copied from its leader yet.',
+    steps: [
+      'Find the file in the log line `log is damaged`, and check its disk.',
+      'A large partition takes time to copy. If no other replica is intact, see [when bits flip](disks.md#when-bits-flip).',
+    ],
+  },
+  OttlaCompactionAwaitsReplica: {
+    query: 'kafka_log_cleaner_partitions_awaiting_replicas > 0',
+    during: '30m',
+    severity: 'warning',
+    summary:
+      'Compacted partitions keep all tombstones and transaction markers for a replica that is out of sync, so they keep growing.',
+    steps: ['Start the missing broker, or reassign its partitions to other brokers.'],
+  },
+  OttlaHeapAlmostFull: {
+    query: 'kafka_server_heap_used_ratio > 0.7',
+    during: '10m',
+    severity: 'warning',
+    summary: 'The heap of a node is almost full. The process ends when it is full.',
+    steps: [
+      'Compare its partitions, offsets and producers with [their memory](sizing.md#memory-for-state), and delete unused groups and topics.',
+      'Raise the limit with `NODE_OPTIONS=--max-old-space-size=MB`, or give `ottla node start` more memory or fewer brokers.',
+    ],
+  },
   OttlaDiskAlmostFull: {
     query: 'kafka_log_directory_usable_bytes / kafka_log_directory_total_bytes < 0.1',
     during: '5m',

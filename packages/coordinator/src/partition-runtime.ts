@@ -1,4 +1,4 @@
-import { assert, type Clock, type Logger } from '@ottla/platform'
+import { assert, type Clock, type Logger, paced } from '@ottla/platform'
 import { type ErrorName, joinBytes, KafkaError } from '@ottla/protocol'
 import {
   BATCH_HEADER_BYTES,
@@ -381,7 +381,7 @@ export class PartitionRuntime<State extends Shard> {
   // ---- loading ----
 
   async #replayLog(shard: State, incarnation: number): Promise<{ endOffset: number; records: number }> {
-    const { log } = this.#options
+    const { log, clock, decode } = this.#options
     let offset = await log.startOffset()
     let records = 0
     while (incarnation === this.#incarnation) {
@@ -392,7 +392,10 @@ export class PartitionRuntime<State extends Shard> {
         while (cursor.moveNext()) {
           const { view } = cursor
           if (view.lastOffset < offset) continue
-          records += await this.#replayBatch(shard, view)
+          if (view.recordCount > 0) {
+            const decoded = await decode(view)
+            records += await paced(clock, () => this.#replayBatch(shard, view, decoded))
+          }
           offset = view.lastOffset + 1
         }
       }
@@ -401,13 +404,11 @@ export class PartitionRuntime<State extends Shard> {
     return { endOffset: Math.max(offset, await log.nextOffset()), records }
   }
 
-  async #replayBatch(shard: State, batch: BatchView): Promise<number> {
-    if (batch.recordCount === 0) return 0
+  #replayBatch(shard: State, batch: BatchView, records: RecordIterator): number {
     const { producerId, producerEpoch, isTransactional, isControl } = batch
     let count = 0
     const transaction = isTransactional ? { producerId, producerEpoch } : undefined
-    const decoded = this.#options.decode(batch)
-    for (const record of decoded instanceof Promise ? await decoded : decoded) {
+    for (const record of records) {
       count += 1
       if (isControl) {
         const result = controlRecordType(record.key)

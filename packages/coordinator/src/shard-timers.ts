@@ -1,4 +1,4 @@
-import type { Clock, Logger, Timer } from '@ottla/platform'
+import { type Clock, type Logger, paced, type Timer } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import type { Operation } from './shard.ts'
 
@@ -51,7 +51,9 @@ export class ShardTimers<State> {
       return
     }
     existing?.timer.cancel()
-    const timer = this.#clock.setTimer(waitMs, () => this.#fire(name, added))
+    const fire = () => (this.#timers.get(name) === added ? this.#fire(name, added) : undefined)
+    // The periodic timers of all shards are due together.
+    const timer = this.#clock.setTimer(waitMs, () => void paced(this.#clock, fire))
     const added: NamedTimer<State> = { dueMs, operation, firesMs: dueMs, timer }
     this.#timers.set(name, added)
   }

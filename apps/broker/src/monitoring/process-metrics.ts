@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks'
+import { getHeapStatistics } from 'node:v8'
 import { version } from '@ottla/app-kit/version'
 import { processMetrics } from '@ottla/broker'
 import type { MetricDefinition, MetricRegistry } from '@ottla/platform'
@@ -14,6 +15,10 @@ export function observeProcess(registry: MetricRegistry): void {
   registry.gauge(processMetrics.appInfo, { version }).set(1)
   registry.gauge(processMetrics.startTimeMs).set(Math.round(performance.timeOrigin))
   observeTotal(processMetrics.idleSeconds, () => performance.eventLoopUtilization(atStart).idle / 1_000)
+  registry.observe(processMetrics.heapUsedRatio, () => {
+    const heap = getHeapStatistics()
+    return heap.used_heap_size / heap.heap_size_limit
+  })
   if (process.platform !== 'linux') return
   observeTotal(processMetrics.diskReadBytes, () => process.resourceUsage().fsRead * BLOCK_BYTES)
   observeTotal(processMetrics.diskWriteBytes, () => process.resourceUsage().fsWrite * BLOCK_BYTES)

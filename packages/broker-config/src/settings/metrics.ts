@@ -20,6 +20,11 @@ export const metricsSettings = {
     'cluster-wide',
     'Whether consumer group lag is measured while metrics are served or exported. Apache Kafka does not have this setting.',
   ),
+  'metrics.group.lag.series.max': setting(
+    int32().min(1).default('20000'),
+    'cluster-wide',
+    'The most series of each consumer lag metric. A broker with more committed offsets reports one series for each group and topic, with partition -1. Apache Kafka does not have this setting.',
+  ),
   'group.lag.history.enable': setting(
     boolean().default('true'),
     'cluster-wide',

@@ -9,6 +9,7 @@ import {
 } from '@ottla/coordinator'
 import type { MetadataImage } from '@ottla/metadata'
 import type { Clock, Logger } from '@ottla/platform'
+import { paced } from '@ottla/platform'
 import { coordinatorPartition, KafkaError, type Uuid } from '@ottla/protocol'
 import type { BatchView, RecordIterator } from '@ottla/protocol/record'
 import { topicConfigIn } from '../replica/log-config.ts'
@@ -168,7 +169,7 @@ export class CoordinatorHost<State extends Shard> {
 
   /** Runs an operation on all partitions that this broker leads. Rejects if any of them fails. */
   runOnAll<Response>(operation: Operation<State, Response>): Promise<Response[]> {
-    return Promise.all([...this.runtimes()].map((runtime) => runtime.run(operation)))
+    return Promise.all([...this.runtimes()].map((runtime) => paced(this.#options.clock, () => runtime.run(operation))))
   }
 
   /** The runtimes of all partitions that this broker leads. */

@@ -162,7 +162,7 @@ export class Coordinators {
     // Delete the committed offsets of the removed topics in the background, so that metadata publishing does not wait.
     // Any offsets that this misses are removed when they expire.
     this.groups
-      .runOnAll((shard) => shard.deleteTopics(names))
+      .runOnAll((shard) => shard.deleteTopics(names, delta.removedTopics))
       .catch((error: unknown) => {
         this.#logger.warn(
           { topics: names, error },

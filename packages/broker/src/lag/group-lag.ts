@@ -179,13 +179,16 @@ export class GroupLag {
 
   async #readLogs(positions: readonly Position[]): Promise<void> {
     const { leaders, clock } = this.#options
-    const due: Position[] = []
+    let due: Position[] = []
+    const keepOldest = () => {
+      due = due.sort((left, right) => (left.lastRead?.atMs ?? 0) - (right.lastRead?.atMs ?? 0)).slice(0, READS_MAX)
+    }
     await inTurns(clock, positions, (position) => {
-      if (needsRead(position)) due.push(position)
+      if (needsRead(position) && due.push(position) > 10 * READS_MAX) keepOldest()
     })
-    due.sort((left, right) => (left.lastRead?.atMs ?? 0) - (right.lastRead?.atMs ?? 0))
+    keepOldest()
     const silentLeaders = new Set<number>()
-    for (const position of due.slice(0, READS_MAX)) {
+    for (const position of due) {
       const { led } = position.followed
       const next = silentLeaders.has(led.leader) ? undefined : await leaders.nextRecord(led, firstUnread(position))
       if (next === undefined) silentLeaders.add(led.leader)

@@ -8,6 +8,7 @@ import { sampler } from '../instruments/sampler.ts'
 import type { LocalReplicas } from '../replica/local-replicas.ts'
 import type { GroupLag, GroupLagOptions, PartitionLag } from './group-lag.ts'
 import type { LagHistory } from './lag-history.ts'
+import { limitSeries } from './lag-series.ts'
 import type { ShareLag } from './share-lag.ts'
 
 export interface LagWatchOptions {
@@ -23,9 +24,11 @@ export interface LagWatchOptions {
   readonly keepsHistoryByDefault: boolean
 }
 
-export type MeasuredLag = Pick<GroupLag, 'partitions' | 'groups' | 'unansweredCount'>
+export type MeasuredLag = Pick<GroupLag, 'partitions' | 'groups' | 'unansweredCount'> & {
+  readonly omittedCount: number
+}
 
-const NOTHING_MEASURED: MeasuredLag = { partitions: [], groups: [], unansweredCount: 0 }
+const NOTHING_MEASURED: MeasuredLag = { partitions: [], groups: [], unansweredCount: 0, omittedCount: 0 }
 const FILE_NAME = 'lag-history'
 /**
  * If only the lag history needs lag measurements, and no metrics do, the pause between measurements is this long per
@@ -49,6 +52,7 @@ export class LagWatch {
   readonly #options: LagWatchOptions
   #lag: GroupLag | undefined
   #shareLag: ShareLag | undefined
+  #measured: MeasuredLag | undefined
   #history: Promise<LagHistory> | undefined
   #offsetCount = 0
   #isStopped = false
@@ -58,7 +62,7 @@ export class LagWatch {
   }
 
   get forMetrics(): MeasuredLag {
-    return (this.#isInMetrics && this.#lag) || NOTHING_MEASURED
+    return (this.#isInMetrics && this.#measured) || NOTHING_MEASURED
   }
 
   get part(): Part {
@@ -108,7 +112,7 @@ export class LagWatch {
   async #measure(): Promise<void> {
     const { coordinators } = this.#options
     if (!this.#isInMetrics && !this.#isInHistory) {
-      ;[this.#lag, this.#shareLag] = [undefined, undefined]
+      ;[this.#lag, this.#shareLag, this.#measured] = [undefined, undefined, undefined]
       return
     }
     if (this.#lag === undefined && progressOf(coordinators).next().done) return
@@ -117,6 +121,15 @@ export class LagWatch {
     const history = this.#isStopped ? undefined : await this.history()
     if (this.#isStopped) return
     await this.#lag.measure()
+    if (this.#isInMetrics) {
+      const { platform, config } = this.#options
+      const { partitions, groups, unansweredCount } = this.#lag
+      this.#measured = {
+        groups,
+        unansweredCount,
+        ...(await limitSeries(platform.clock, partitions, config().metricsGroupLagSeriesMax)),
+      }
+    }
     const ofShareGroups = history === undefined || this.#isStopped ? [] : await this.#measureShareGroups(this.#lag)
     const partitions = this.#lag.partitions.concat(ofShareGroups)
     this.#offsetCount = partitions.length
@@ -143,5 +156,5 @@ export class LagWatch {
 }
 
 function* progressOf({ groups }: Coordinators): Generator<GroupProgress> {
-  for (const runtime of [...groups.runtimes()]) yield* runtime.peek((shard) => shard.progress()) ?? []
+  for (const runtime of [...groups.runtimes()]) yield* runtime.peek((shard) => shard.eachProgress()) ?? []
 }

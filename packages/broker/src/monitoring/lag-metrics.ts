@@ -35,6 +35,14 @@ export const lagMetrics: ReadMetrics<LagWatch> = {
     read: ({ forMetrics }) =>
       forMetrics.groups.map(({ groupId, memberCount }) => ({ labels: { consumergroup: groupId }, value: memberCount })),
   },
+  omitted: {
+    ...gauge(
+      'kafka_consumergroup_lag_omitted_series',
+      [],
+      'Pairs of a group and a topic that have no lag series, because of metrics.group.lag.series.max.',
+    ),
+    read: ({ forMetrics }) => forMetrics.omittedCount,
+  },
   unanswered: {
     ...gauge(
       'kafka_consumergroup_lag_unanswered_partitions',

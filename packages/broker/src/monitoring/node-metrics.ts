@@ -45,6 +45,11 @@ export const processMetrics = defineMetrics({
     'Start of the process, in milliseconds since 1970.',
     'kafka.server:type=app-info,name=start-time-ms',
   ),
+  heapUsedRatio: gauge(
+    'kafka_server_heap_used_ratio',
+    [],
+    "Share of the main thread's heap limit that is in use. The process ends if live objects reach the limit.",
+  ),
   idleSeconds: counter(
     'kafka_server_request_handler_idle_seconds_total',
     [],

@@ -1,4 +1,4 @@
-import { AssertionError, type Logger } from '@ottla/platform'
+import { AssertionError, type Logger, paced } from '@ottla/platform'
 import {
   DecodeError,
   decodeRequestHeader,
@@ -60,8 +60,17 @@ export class Router {
       this.#rejectVersion(request, api)
       return
     }
-    if (api.handler !== undefined) this.#run(request, api.handler, reader)
-    else this.#withHandler(request, api, (handler) => this.#run(request, handler, reader))
+    if (api.handler !== undefined) this.#start(request, api.handler, reader)
+    else this.#withHandler(request, api, (handler) => this.#start(request, handler, reader))
+  }
+
+  #start(request: Request, handler: AnyHandler, reader: Reader): void {
+    if (!PACED_APIS.has(handler.api.name)) {
+      this.#run(request, handler, reader)
+      return
+    }
+    const started = paced(request.broker.clock, () => this.#run(request, handler, reader))
+    if (started instanceof Promise) started.catch((error: unknown) => this.#fatal(request, error))
   }
 
   #rejectVersion(request: Request, api: ServedApi | undefined): void {
@@ -224,3 +233,16 @@ function closeOnDecodeError(request: Request, what: string, error: unknown, unre
   request.unread = unread
   request.closeConnection(`${what} cannot be read: ${error.message}`)
 }
+
+/** The APIs whose cost grows with the cluster's state. A burst of them must not delay Produce and Fetch. */
+const PACED_APIS: ReadonlySet<string> = new Set([
+  'Metadata',
+  'OffsetCommit',
+  'OffsetFetch',
+  'DescribeAcls',
+  'DescribeGroups',
+  'ConsumerGroupDescribe',
+  'ConsumerGroupHeartbeat',
+  'ShareGroupHeartbeat',
+  'StreamsGroupHeartbeat',
+])

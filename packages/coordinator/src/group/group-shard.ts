@@ -301,9 +301,9 @@ export class GroupShard implements Shard {
     return { records, isDivisible: true, response: undefined }
   }
 
-  /** Deletes the committed offsets of deleted topics. */
-  deleteTopics(topicNames: readonly string[]): Outcome<void> {
-    return { records: this.#offsets.ofTopics(topicNames), isDivisible: true, response: undefined }
+  /** Deletes the committed offsets of deleted topics. With `topicIds`, those of a new topic with the same name stay. */
+  deleteTopics(topicNames: readonly string[], topicIds?: Pick<ReadonlySet<string>, 'has'>): Outcome<void> {
+    return { records: this.#offsets.ofTopics(topicNames, topicIds), isDivisible: true, response: undefined }
   }
 
   // ---- groups ----
@@ -380,12 +380,17 @@ export class GroupShard implements Shard {
 
   /** Returns the committed offsets of each group in this partition. */
   progress(): GroupProgress[] {
-    return Array.from(this.#groups, ([groupId, group]) => {
+    return [...this.eachProgress()]
+  }
+
+  /** Like `progress`, but reads each group only when it is reached. */
+  *eachProgress(): Generator<GroupProgress> {
+    for (const [groupId, group] of this.#groups) {
       const isShare = group instanceof ShareGroup
       const memberCount = isShare ? 0 : group.members.size
       const isSubscribed = memberCount === 0 ? undefined : this.#offsetRules(groupId)?.subscription()
-      return { groupId, memberCount, isShare, offsets: offsetProgressOf(this.#store.ofGroup(groupId), isSubscribed) }
-    })
+      yield { groupId, memberCount, isShare, offsets: offsetProgressOf(this.#store.ofGroup(groupId), isSubscribed) }
+    }
   }
 
   // ---- replay ----

@@ -39,7 +39,9 @@ export function endpointOf(node: Pick<BrokerImage, 'endpoints'>, listenerName: s
 
 export function partitionView(partition: PartitionImage, partitionIndex: number, options: ViewOptions): PartitionView {
   const { image, live, hasLiveReplicasOnly = false } = options
-  const listed = (ids: readonly number[]) => (hasLiveReplicasOnly ? ids.filter((id) => live.has(id)) : [...ids])
+  // The lists of the image are shared, because a response may have tens of thousands of partitions and only reads them.
+  const listed = (ids: readonly number[]) =>
+    hasLiveReplicasOnly ? ids.filter((id) => live.has(id)) : (ids as number[])
   const replicaNodes = listed(partition.replicas)
   const isrNodes = listed(partition.isr)
   const hasLeader = live.has(partition.leader)
@@ -59,8 +61,8 @@ export function partitionView(partition: PartitionImage, partitionIndex: number,
       const broker = image.brokers.get(id)
       return !live.has(id) || !isOnline(broker!.directoryIds, partition.directories[index]!)
     }),
-    eligibleLeaderReplicas: [...partition.eligibleLeaderReplicas],
-    lastKnownElr: [...partition.lastKnownElr],
+    eligibleLeaderReplicas: partition.eligibleLeaderReplicas as number[],
+    lastKnownElr: partition.lastKnownElr as number[],
   }
 }
 

@@ -6,14 +6,19 @@ export function formatMetricFamily(
   samples: MetricFamily['samples'],
   emptyLabels: '' | '{}' = '',
 ): string {
-  let lines = `${help === undefined ? '' : `# HELP ${name} ${escapeText(help)}\n`}# TYPE ${name} ${kind}\n`
-  for (const sample of samples) {
+  const head = `${help === undefined ? '' : `# HELP ${name} ${escapeText(help)}\n`}# TYPE ${name} ${kind}\n`
+  return head + formatSamples(samples, emptyLabels)
+}
+
+/** Formats samples as one flat string. Appending to a string would keep several objects for each line. */
+export function formatSamples(samples: MetricFamily['samples'], emptyLabels: '' | '{}' = ''): string {
+  const lines = samples.map((sample) => {
     const labels = Object.entries(sample.labels).map(
       ([label, value]) => `${label}="${escapeText(String(value)).replaceAll('"', '\\"')}"`,
     )
-    lines += `${sample.name}${labels.length === 0 ? emptyLabels : `{${labels.join(',')}}`} ${formatValue(sample.value)}\n`
-  }
-  return lines
+    return `${sample.name}${labels.length === 0 ? emptyLabels : `{${labels.join(',')}}`} ${formatValue(sample.value)}\n`
+  })
+  return lines.join('')
 }
 
 function escapeText(text: string): string {

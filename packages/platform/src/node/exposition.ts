@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import type { MetricRegistry } from '../metrics/metric-registry.ts'
-import { formatMetricFamily } from '../metrics/prometheus-text.ts'
+import { formatMetricFamily, formatSamples } from '../metrics/prometheus-text.ts'
 
 export interface Exposition {
   readonly contentType: string
@@ -8,7 +8,8 @@ export interface Exposition {
 }
 
 const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
-const SAMPLES_PER_TURN = 200
+const SMALL_FAMILY_MAX = 200
+const SAMPLES_PER_TURN = 1_000
 
 /** Returns all metrics in the text format that Prometheus scrapes. The second parameter is accepted for compatibility and unused. */
 export async function exposeMetrics(registry: MetricRegistry, _promClient?: object): Promise<Exposition> {
@@ -16,10 +17,13 @@ export async function exposeMetrics(registry: MetricRegistry, _promClient?: obje
   for (const { definition, samples } of registry.eachFamily()) {
     const { name, kind, text, kafkaName } = definition
     const help = kafkaName === undefined ? text : `${text} JMX: ${kafkaName}`
-    families.push(formatMetricFamily({ name, kind, help }, samples))
-    // Yields to the event loop after each large metric family. A broker with many partitions has several of them, and
-    // Kafka clients must not wait until all are formatted.
-    if (samples.length > SAMPLES_PER_TURN) await setImmediate()
+    let family = formatMetricFamily({ name, kind, help }, [])
+    for (let start = 0; start < samples.length; start += SAMPLES_PER_TURN) {
+      // A broker with many partitions has several large families, and Kafka clients must not wait for them.
+      if (samples.length > SMALL_FAMILY_MAX) await setImmediate()
+      family += formatSamples(samples.slice(start, start + SAMPLES_PER_TURN))
+    }
+    families.push(family)
   }
   return { contentType: CONTENT_TYPE, body: families.join('\n') }
 }

@@ -5,6 +5,8 @@ import type { CleanableSegment } from './cleanable-log.ts'
 export interface Chunk {
   readonly memory: ArrayBuffer
   readonly sizeBytes: number
+  /** The offset after the last batch. */
+  readonly nextOffset: number
 }
 
 /** A pool of buffers that are reused for reading, cleaning and writing chunks. */
@@ -76,7 +78,7 @@ export class ChunkReader {
       }
       if (cursor.position > 0) {
         this.#position += cursor.position
-        return { memory, sizeBytes: cursor.position }
+        return { memory, sizeBytes: cursor.position, nextOffset: this.#nextOffset }
       }
       const size = batchSizeAt(bytes, 0, read)
       if (read < wanted || size === undefined || size > leftBytes) {

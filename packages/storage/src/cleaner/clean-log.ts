@@ -1,4 +1,5 @@
 import { assert, type Clock, type Disk } from '@ottla/platform'
+import { joinBytes } from '@ottla/protocol'
 import type { Throttle } from '../concurrency/throttle.ts'
 import type { CleaningStats } from './batch-cleaner.ts'
 import { ChunkMemory, ChunkReader } from './chunk-reader.ts'
@@ -9,7 +10,7 @@ import { CleanedTooLargeError, CleanedWriter } from './cleaned-writer.ts'
 import { type LastRecord, packLastRecords } from './last-records.ts'
 import { newOffsetMap, type OffsetMapState, type TableMemory } from './offset-map.ts'
 import { groupSegments } from './segment-groups.ts'
-import { emptyTransactionWalk, TransactionWalk, type TransactionWalkState } from './transaction-walk.ts'
+import { emptyTransactionWalk, TransactionWalk, type TransactionWalkState, UpcomingAborts } from './transaction-walk.ts'
 
 export interface RoundOptions {
   readonly disk: Disk
@@ -159,27 +160,29 @@ class Round {
 
   /** Builds the offset map. Returns true if it filled up before the end of the dirty section. */
   async #indexDirtyPart(): Promise<boolean> {
-    const { firstDirtyOffset, endOffset } = this.#range
+    const { firstDirtyOffset } = this.#range
     const { work, throttle, signal } = this.#options
-    const walk = new TransactionWalk()
-    walk.add(await this.#log.abortedIn(firstDirtyOffset, endOffset))
-    let transactions = walk.state
+    let transactions = emptyTransactionWalk()
     const all = this.#segments
     const first = Math.max(
       all.findLastIndex((segment) => segment.baseOffset <= firstDirtyOffset),
       0,
     )
     for (const segment of all.slice(first)) {
+      const fromOffset = Math.max(firstDirtyOffset, segment.baseOffset)
+      const aborts = new UpcomingAborts(await this.#log.abortedIn(fromOffset, this.#endOf(segment)))
       const reader = new ChunkReader(segment, this.#memory)
       try {
         for (let chunk = await reader.next(); chunk !== undefined; chunk = await reader.next()) {
           signal.throwIfAborted()
           await throttle.spend(chunk.sizeBytes, signal)
           this.#mapBytesRead += chunk.sizeBytes
+          aborts.moveTo(transactions, chunk.nextOffset)
           const done = await work.index({ ...chunk, map: this.#map, transactions, startOffset: firstDirtyOffset })
           this.#map = done.map
           transactions = done.transactions
           this.#memory.give(done.memory)
+          transactions.kept.length = 0
           if (done.isFull) return true
         }
       } finally {
@@ -224,11 +227,11 @@ class Round {
     })
     let transactions = before
     try {
+      const kept: Uint8Array[] = []
       const lastRecords = packLastRecords(this.#lastRecordsIn(group))
       for (const segment of group)
-        transactions = await this.#cleanSegment(segment, { writer, transactions, lastRecords })
-      const kept = new TransactionWalk(transactions).takeKept()
-      const cleaned = await writer.finish(last.modifiedMs, log.encodeAborted(kept))
+        transactions = await this.#cleanSegment(segment, { writer, transactions, lastRecords, kept })
+      const cleaned = await writer.finish(last.modifiedMs, joinBytes(kept))
       signal.throwIfAborted()
       if (!(await log.replace(group, cleaned))) throw new SegmentsGoneError(log.path)
     } catch (error) {
@@ -240,16 +243,20 @@ class Round {
 
   async #cleanSegment(
     segment: CleanableSegment,
-    target: { writer: CleanedWriter; transactions: TransactionWalkState; lastRecords: Float64Array },
+    target: {
+      writer: CleanedWriter
+      transactions: TransactionWalkState
+      lastRecords: Float64Array
+      kept: Uint8Array[]
+    },
   ): Promise<TransactionWalkState> {
     const { work, throttle, signal, keepsAllDeletes = false } = this.#options
     const { writer } = target
     const { deleteRetentionMs, indexIntervalBytes } = this.#log.config
     // Load the aborted transactions of the whole segment, including those that start after the last offset in the
     // offset map. Otherwise the marker of such a transaction would appear to have no records.
-    const walk = new TransactionWalk(target.transactions)
-    walk.add(await this.#log.abortedIn(segment.baseOffset, this.#endOf(segment)))
-    let transactions = walk.state
+    const aborts = new UpcomingAborts(await this.#log.abortedIn(segment.baseOffset, this.#endOf(segment)))
+    let { transactions } = target
     const rules = {
       nowMs: this.#nowMs,
       deleteRetentionMs,
@@ -263,10 +270,12 @@ class Round {
     try {
       for (let chunk = await reader.next(); chunk !== undefined; chunk = await reader.next()) {
         signal.throwIfAborted()
+        aborts.moveTo(transactions, chunk.nextOffset)
         const input = { ...chunk, output: this.#memory.take(), map: this.#map, transactions, rules, indexIntervalBytes }
         const done = await work.clean({ ...input, progress: writer.progress })
         this.#map = done.map
         transactions = done.transactions
+        target.kept.push(this.#log.encodeAborted(new TransactionWalk(transactions).takeKept()))
         writer.progress = done.progress
         this.#memory.give(done.memory)
         this.#count(done.stats)

@@ -36,9 +36,8 @@ export function emptyTransactionWalk(): TransactionWalkState {
  * Tracks transactions during a sequential scan of a log, to identify aborted batches and markers whose transaction has
  * no batches left.
  *
- * Removing a marker too early makes aborted records look committed, or leaves a transaction open forever. Therefore all
- * aborted transactions of a segment must be added before its first batch, including those beyond the end of the offset
- * map.
+ * Removing a marker too early makes aborted records look committed, or leaves a transaction open forever. Therefore each
+ * aborted transaction must be added before its first batch, including those beyond the end of the offset map.
  */
 export class TransactionWalk {
   readonly state: TransactionWalkState
@@ -103,6 +102,24 @@ export class TransactionWalk {
       waiting.pop()
       if (!aborted.has(next.producerId)) aborted.set(next.producerId, { transaction: next, isSeen: false })
     }
+  }
+}
+
+/**
+ * The aborted transactions that a scan has yet to reach. The walk's state is copied to a worker with each chunk, so it
+ * gets only those that begin in that chunk.
+ */
+export class UpcomingAborts {
+  /** In descending order of first offset. */
+  readonly #transactions: AbortedTransaction[]
+
+  constructor(transactions: readonly AbortedTransaction[]) {
+    this.#transactions = transactions.toSorted((left, right) => right.firstOffset - left.firstOffset)
+  }
+
+  moveTo(state: TransactionWalkState, belowOffset: number): void {
+    const laterCount = this.#transactions.findLastIndex(({ firstOffset }) => firstOffset >= belowOffset) + 1
+    new TransactionWalk(state).add(this.#transactions.splice(laterCount))
   }
 }
 

@@ -1,7 +1,8 @@
-import type { DiskFile } from '@ottla/platform'
+import { type Clock, type DiskFile, paced } from '@ottla/platform'
 import { crc32c } from '@ottla/protocol'
 import { ATTRIBUTES_AT, BatchCursor, BatchView, batchSizeAt, CorruptBatchError } from '@ottla/protocol/record'
 
+const BATCHES_PER_STEP = 2_000
 const CHUNK_BYTES = 1024 * 1024
 /** For a larger batch, the scan verifies the CRC incrementally before allocating memory for it. */
 const LARGE_BYTES = 16 * 1024 * 1024
@@ -13,6 +14,8 @@ export interface ScanOptions {
   readonly from: number
   readonly to: number
   readonly verifyCrc?: boolean
+  /** Paces the visits, because a chunk can hold many thousands of batches and many logs are scanned at once. */
+  readonly clock?: Clock
   /** The size of the first read, for scans that usually stop early. */
   readonly chunkBytes?: number
 }
@@ -36,7 +39,7 @@ export async function scanBatches(
   options: ScanOptions,
   visit: (batch: BatchView, position: number) => boolean | 'stop' | undefined,
 ): Promise<ScanResult> {
-  const { to, verifyCrc = false } = options
+  const { to, verifyCrc = false, clock } = options
   let position = options.from
   // A position from an index is past the end if the segment was truncated after the lookup.
   if (position >= to) return { end: position, damage: undefined }
@@ -45,8 +48,9 @@ export async function scanBatches(
     const wanted = buffer.subarray(0, Math.min(buffer.length, to - position))
     const read = await file.read(wanted, position)
     const cursor = new BatchCursor(buffer, { end: read })
-    try {
-      while (cursor.moveNext()) {
+    const step = (): ScanResult | 'more' | undefined => {
+      for (let count = 0; count < BATCHES_PER_STEP; count += 1) {
+        if (!cursor.moveNext()) return undefined
         const { view } = cursor
         const start = position + view.position
         if (verifyCrc && !view.isCrcValid()) return { end: start, damage: `wrong checksum at ${start}` }
@@ -54,6 +58,12 @@ export async function scanBatches(
         if (answer === false) return { end: start, damage: undefined }
         if (answer === 'stop') return { end: position + cursor.position, damage: undefined }
       }
+      return 'more'
+    }
+    try {
+      let result: ReturnType<typeof step> = 'more'
+      while (result === 'more') result = clock === undefined ? step() : await paced(clock, step)
+      if (result !== undefined) return result
     } catch (error) {
       if (!(error instanceof CorruptBatchError)) throw error
       const end = position + cursor.position

@@ -14,7 +14,7 @@ const IDLE_WAIT_MS = 100
 export class OpenFiles {
   /** The disk for opening other files. If descriptors run out, it closes idle cached files and retries. */
   readonly disk: Disk
-  readonly #clock: Clock
+  readonly clock: Clock
   readonly #openMax: number
   /** Open files, the least recently used first. */
   readonly #open = new Set<LazyFile>()
@@ -25,7 +25,7 @@ export class OpenFiles {
   constructor(disk: Disk, openMax: number, clock: Clock) {
     this.disk = new DescriptorRetryDisk(disk, clock, () => this.#closeIdle() ?? this.#nextClosed())
     this.#openMax = openMax
-    this.#clock = clock
+    this.clock = clock
   }
 
   get openCount(): number {
@@ -97,7 +97,7 @@ export class OpenFiles {
         timer.cancel()
         resolve()
       }
-      const timer = this.#clock.setTimer(IDLE_WAIT_MS, end)
+      const timer = this.clock.setTimer(IDLE_WAIT_MS, end)
       this.#waiting.add(end)
     })
   }

@@ -1,3 +1,4 @@
+import { inTurns } from '@ottla/platform'
 import type { LogEnvironment } from '../environment.ts'
 import { StorageError } from '../errors.ts'
 import { META_PROPERTIES, METADATA_TOPIC } from '../files/disk-layout.ts'
@@ -16,9 +17,9 @@ export function startPeriodicTasks(environment: LogEnvironment, background: Back
     if (!isThere) throw new StorageError('io', `${directory.path} was removed or replaced`)
     await directory.highWatermarks.write()
   })
-  background.every(config.producerIdExpirationCheckMs, async ({ logs }) => {
-    for (const log of logs) log.removeExpiredProducers()
-  })
+  background.every(config.producerIdExpirationCheckMs, ({ logs }) =>
+    inTurns(environment.clock, logs, (log) => log.removeExpiredProducers()),
+  )
   background.every(config.retentionCheckMs, (directory) => deleteOldSegments(directory, background), delayMs)
   if (config.flushCheckMs !== Number.POSITIVE_INFINITY) {
     background.every(config.flushCheckMs, (directory) => flushDue(directory, background), delayMs)

@@ -1,4 +1,4 @@
-import { assert, noteSituation } from '@ottla/platform'
+import { assert, noteSituation, paced } from '@ottla/platform'
 import type { BatchView } from '@ottla/protocol/record'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
@@ -62,12 +62,15 @@ async function loadSnapshot(source: ProducerSource, producers: ProducerState, of
     // deleted.
     if (snapshotOffset < first.baseOffset) break
     const path = joinPath(folder, segmentFileName(snapshotOffset, 'snapshot'))
-    const entries = decodeProducerSnapshot(await disk.readFile(path))
+    const bytes = await disk.readFile(path)
+    const entries = await paced(clock, () => decodeProducerSnapshot(bytes))
     if (entries !== undefined) {
       const nowMs = clock.now()
       const ended = await findCompactedTransactions(source, entries, { snapshotOffset, offset })
-      const current = entries.map((entry) => (ended.has(entry) ? { ...entry, currentTxnFirstOffset: -1 } : entry))
-      producers.load(current.filter((entry) => !isExpired(entry, nowMs, config.producerIdExpirationMs)))
+      await paced(clock, () => {
+        const current = entries.map((entry) => (ended.has(entry) ? { ...entry, currentTxnFirstOffset: -1 } : entry))
+        producers.load(current.filter((entry) => !isExpired(entry, nowMs, config.producerIdExpirationMs)))
+      })
       return snapshotOffset
     }
     logger.warn({ path }, 'producer snapshot is damaged')

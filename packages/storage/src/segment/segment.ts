@@ -1,4 +1,4 @@
-import { assert, type Disk, type DiskFile, type Logger, type Random } from '@ottla/platform'
+import { assert, type Clock, type Disk, type DiskFile, type Logger, type Random } from '@ottla/platform'
 import { BATCH_HEADER_BYTES, type BatchView, batchSizeAt } from '@ottla/protocol/record'
 import type { LogConfig } from '../config.ts'
 import { StorageError } from '../errors.ts'
@@ -86,6 +86,7 @@ export class Segment implements IndexHolder {
   sendableFrom: number
 
   readonly #disk: Disk
+  readonly #clock: Clock
   readonly #files: IndexFiles
   readonly #indexes: SegmentIndexes
   readonly #transactions: SegmentTransactions
@@ -114,6 +115,7 @@ export class Segment implements IndexHolder {
     this.jitterMs = options.jitterMs
     this.indexIntervalBytes = options.indexIntervalBytes
     this.#disk = options.disk
+    this.#clock = options.files.clock
     this.#loadedIndexes = options.loadedIndexes
     this.#logger = options.logger
     const files = new IndexFiles(options.disk, options.folder, options.baseOffset)
@@ -320,7 +322,7 @@ export class Segment implements IndexHolder {
 
   /** Visits the batches of the `.log` file. See `scanBatches`. */
   scan(options: ScanOptions, visit: Parameters<typeof scanBatches>[2]): Promise<ScanResult> {
-    return this.withLog((file) => scanBatches(file, options, visit))
+    return this.withLog((file) => scanBatches(file, { ...options, clock: this.#clock }, visit))
   }
 
   /** The `.log` file if it is open. It is valid only within the current event loop turn. */

@@ -32,6 +32,10 @@ const incidents: Readonly<Record<string, readonly Series[]>> = {
   ],
   UncleanElection: [rises('kafka_controller_unclean_leader_elections_total')],
   DiskFailed: [level('kafka_log_directory_offline')],
+  DiskStalled: [level('kafka_log_stalled_directories')],
+  ReplicaDamaged: [level('kafka_server_damaged_replicas')],
+  CompactionAwaitsReplica: [level('kafka_log_cleaner_partitions_awaiting_replicas')],
+  HeapAlmostFull: [level('kafka_server_heap_used_ratio', 0.5, 0.8)],
   DiskAlmostFull: [
     level('kafka_log_directory_usable_bytes', 20, 5),
     level('kafka_log_directory_total_bytes', 100, 100),

@@ -256,11 +256,15 @@ export class OffsetOperations {
   }
 
   /** Returns tombstones for all groups' offsets of the given deleted topics. */
-  ofTopics(topicNames: readonly string[]): CoordinatorRecord[] {
+  ofTopics(topicNames: readonly string[], topicIds?: Pick<ReadonlySet<Uuid>, 'has'>): CoordinatorRecord[] {
     const gone = new Set(topicNames)
     const records: CoordinatorRecord[] = []
     for (const groupId of this.#store.groupIds()) {
-      for (const place of this.#store.keysOf(groupId)) if (gone.has(place.topic)) records.push(offsetTombstone(place))
+      for (const place of this.#store.keysOf(groupId)) {
+        if (!gone.has(place.topic)) continue
+        const topicId = this.#store.get(place)?.topicId ?? ZERO_UUID
+        if (topicId === ZERO_UUID || topicIds?.has(topicId) !== false) records.push(offsetTombstone(place))
+      }
     }
     return records
   }
