@@ -1,6 +1,13 @@
 import { ConnectionError, ConnectionPool, type ConnectionProtection } from '@ottla/client/connection'
 import type { Platform } from '@ottla/platform'
-import { type ApiSpec, asExtension, errorCodes, type MessageInput, UnsupportedVersionError } from '@ottla/protocol'
+import {
+  type ApiSpec,
+  asExtension,
+  errorCodes,
+  type MessageInput,
+  type UnknownTag,
+  UnsupportedVersionError,
+} from '@ottla/protocol'
 import { fetchApi, voteApi } from '@ottla/protocol/messages'
 import { linkSupport } from '@ottla/protocol/records'
 import type { Peer, QuorumTransport } from '@ottla/raft'
@@ -50,7 +57,11 @@ export class QuorumConnections implements QuorumTransport {
   ): Promise<Response> {
     const connection = await this.#pool.get(host, port, api.key === fetchApi.key ? 'fetch' : 'control')
     try {
-      const sent = api.key === voteApi.key ? { ...request, unknownTags: asExtension(linkSupport, {}) } : request
+      const { unknownTags = [] } = request as { readonly unknownTags?: readonly UnknownTag[] }
+      const sent =
+        api.key === voteApi.key
+          ? { ...request, unknownTags: [...asExtension(linkSupport, {}), ...unknownTags] }
+          : request
       const response = await connection.send(api, sent, { timeoutMs })
       const { errorCode } = response as { readonly errorCode?: number }
       this.#onResponse?.(`${host}:${port}`, errorCode === errorCodes.CLUSTER_AUTHORIZATION_FAILED)

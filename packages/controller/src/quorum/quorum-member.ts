@@ -25,6 +25,7 @@ import {
 import { listSnapshots, removeSnapshotLeftovers, type SnapshotId, StorageError } from '@ottla/storage'
 import { checkKnownVoters, checkNotCopied, firstVoters } from './first-voters.ts'
 import type { MetadataStorage } from './metadata-storage.ts'
+import { QuorumOrigin } from './quorum-origin.ts'
 
 export interface QuorumMemberOptions {
   readonly platform: Pick<Platform, 'clock' | 'random' | 'logger'>
@@ -48,6 +49,7 @@ export interface QuorumMemberOptions {
 export class QuorumMember implements MetadataQuorum {
   readonly snapshots: SnapshotStore
   readonly #driver: QuorumDriver
+  readonly #origin: QuorumOrigin
   readonly #transport: QuorumMemberOptions['transport']
   #leader: QuorumLeader | undefined
 
@@ -58,6 +60,8 @@ export class QuorumMember implements MetadataQuorum {
     const quorumState = quorumStoreOn(files)
     const known = await firstVoters({ config, endpoints: options.endpoints, quorumState })
     await removeSnapshotLeftovers(files.disk, files.log.path)
+    const origin = new QuorumOrigin(files, platform)
+    await origin.load()
     const driver = await QuorumDriver.open({
       clock: platform.clock,
       random: platform.random,
@@ -73,16 +77,17 @@ export class QuorumMember implements MetadataQuorum {
       canVote: processRoles.includes('controller'),
       log: options.store ?? logStoreOn(files),
       quorumState,
-      transport,
+      transport: origin.sendingOn(transport),
       onStorageFailure: (error) => options.storage?.report(error),
     })
     if (driver.kraftVersion === 0) checkKnownVoters(known, config)
     else if (config.controllerQuorumVoters.length > 0) platform.logger.warn({}, IGNORED_VOTERS)
     if (driver.kraftVersion > 0) checkNotCopied(driver.voters, options.endpoints, config)
-    return new QuorumMember(driver, files, transport)
+    return new QuorumMember(driver, origin, options)
   }
 
-  private constructor(driver: QuorumDriver, files: MetadataLogParts, transport: QuorumMemberOptions['transport']) {
+  private constructor(driver: QuorumDriver, origin: QuorumOrigin, { files, transport }: QuorumMemberOptions) {
+    this.#origin = origin
     this.#driver = driver
     this.#transport = transport
     this.snapshots = snapshotsOf(driver, metadataLogOn(files), files)
@@ -101,7 +106,10 @@ export class QuorumMember implements MetadataQuorum {
     this.#driver.start(
       {
         snapshot: (id, bytes) => listener.snapshot(id, bytes),
-        committed: (batches) => listener.committed(batches),
+        committed: (batches) => {
+          this.#origin.noteCommit()
+          return listener.committed(batches)
+        },
         becameLeader: (epoch) => listener.becameLeader(epoch),
         resigned: (reason) => listener.resigned(reason),
         leaderChanged,
@@ -139,7 +147,8 @@ export class QuorumMember implements MetadataQuorum {
 
   /** Handles a Raft request from another node, or a client's request about the quorum. */
   answer<Request, Response>(api: ApiSpec<Request, Response>, request: Request): Promise<MessageInput<Response>> {
-    return this.#driver.answer(api, request)
+    // The driver rejects a request for another cluster id.
+    return this.#driver.answer(api, this.#origin.isForeign(request as object) ? { ...request, clusterId: '' } : request)
   }
 
   /** Upgrades `kraft.version`. Rejects with a `KafkaError` if that is not possible. */
@@ -151,6 +160,7 @@ export class QuorumMember implements MetadataQuorum {
   async stop(): Promise<void> {
     await this.#driver.stop(HAND_OVER_MS)
     await this.#transport.close()
+    await this.#origin.idle()
   }
 }
 

@@ -1,0 +1,61 @@
+import { World } from '@ottla/platform/simulated'
+import { createTopicsApi, metadataApi } from '@ottla/protocol/messages'
+import { expect, it } from 'vitest'
+import { SimulatedCluster } from '../testing/simulated-cluster.ts'
+
+const IDS = [1, 2, 3]
+
+async function withCluster(body: (cluster: SimulatedCluster, world: World) => Promise<void>): Promise<void> {
+  const world = new World('controller disks')
+  const settings = { 'log.dir.io.timeout.ms': '3000' }
+  const cluster = await SimulatedCluster.prepare(world, { controllerIds: IDS, brokerIds: IDS, settings })
+  await world.run(() => cluster.start().then(() => body(cluster, world)))
+}
+
+async function create(cluster: SimulatedCluster, id: number, name: string): Promise<number> {
+  const topics = [{ name, numPartitions: 1, replicationFactor: 1 }]
+  return (await (await cluster.connect(id)).send(createTopicsApi, { topics, timeoutMs: 10_000 })).topics[0]!.errorCode
+}
+
+it('keeps its metadata from a quorum that two empty controllers have formed', { tags: 'slow' }, () =>
+  withCluster(async (cluster, world) => {
+    const erase = (id: number) => {
+      cluster.node(id).kill()
+      cluster.node(id).node.disk.volume.remove('/data')
+    }
+    await create(cluster, 1, 'old')
+    await world.sleep(1_000)
+    cluster.node(1).kill()
+    for (const id of [2, 3]) erase(id)
+    await cluster.start([2, 3])
+    for (let index = 0; index < 20; index += 1) await create(cluster, 2, `new-${index}`)
+    void Promise.allSettled([cluster.start([1])])
+    await world.sleep(10_000)
+    const errors = world.log.errors().filter(({ node }) => node === 'node-1')
+
+    // This follows the error's advice.
+    for (const id of [2, 3]) erase(id)
+    await cluster.start([1, 2])
+    await cluster.start([3])
+    const { topics } = await (await cluster.connect(3)).send(metadataApi, { topics: null })
+    expect(topics.map(({ name }) => name)).toEqual(['old'])
+    expect(errors[0]?.message).toContain('a different quorum')
+  }),
+)
+
+it.each(['write', 'sync'] as const)(
+  'changes metadata while the active controller hangs in a %s',
+  { tags: 'slow' },
+  (operation) =>
+    withCluster(async (cluster, world) => {
+      const active = IDS.find((id) => cluster.node(id).node.metric('kafka_controller_active_controllers') === 1)!
+      const other = (active % 3) + 1
+      const resume = cluster.node(active).node.disk.faults.hang({ operations: [operation] })
+      await create(cluster, other, 'first')
+      await world.sleep(8_000)
+      expect(await create(cluster, other, 'second')).toBe(0)
+      expect(cluster.node(active).broker.health.isReady).toBe(false)
+      resume()
+      await cluster.until('the node is ready again', () => cluster.node(active).broker.health.isReady)
+    }),
+)
