@@ -58,6 +58,34 @@ groups:
         annotations:
           summary: "A log directory has failed, and its replicas are offline."
           runbook: docs/operate/runbooks.md#ottladiskfailed
+      - alert: OttlaDiskStalled
+        expr: "kafka_log_stalled_directories > 0"
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A log directory does not respond, and its partitions are not served by this broker."
+          runbook: docs/operate/runbooks.md#ottladiskstalled
+      - alert: OttlaReplicaDamaged
+        expr: "kafka_server_damaged_replicas > 0"
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A replica is damaged, and has not been copied from its leader yet."
+          runbook: docs/operate/runbooks.md#ottlareplicadamaged
+      - alert: OttlaCompactionAwaitsReplica
+        expr: "kafka_log_cleaner_partitions_awaiting_replicas > 0"
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "Compacted partitions keep all tombstones and transaction markers for a replica that is out of sync, so they keep growing."
+          runbook: docs/operate/runbooks.md#ottlacompactionawaitsreplica
+      - alert: OttlaHeapAlmostFull
+        expr: "kafka_server_heap_used_ratio > 0.7"
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The heap of a node is almost full. The process ends when it is full."
+          runbook: docs/operate/runbooks.md#ottlaheapalmostfull
       - alert: OttlaDiskAlmostFull
         expr: "kafka_log_directory_usable_bytes / kafka_log_directory_total_bytes < 0.1"
         for: 5m

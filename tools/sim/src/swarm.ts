@@ -35,6 +35,8 @@ export async function runSeed(workload: Workload, seed: number, options: RunOpti
         if (unhandled.length === 0) throw error
       }),
     )
+    // A broker survives such an error, and an injected disk fault would excuse its log line.
+    if ('unexpected-error-in-background' in situations) throw new Error('background work failed; see --log error')
     if (unhandled.length > 0 || report === undefined) {
       throw new Error('a promise was rejected and no code handled it', { cause: unhandled[0] })
     }

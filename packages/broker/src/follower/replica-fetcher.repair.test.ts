@@ -87,7 +87,8 @@ describe('a damaged replica', { tags: 'slow' }, () => {
   it.each([
     ['kill', 10],
     ['stop', 29],
-  ] as const)('fetches a misplaced batch again after a %s', (end, offset) =>
+    ['kill', 29],
+  ] as const)('fetches a misplaced batch again after a %s, at offset %i', (end, offset) =>
     ReplicaStage.run({}, async (stage) => {
       await fill(stage)
       await flip(stage, 1, { at: 7, bit: offset === 10 ? 2 : 1 }, offset)

@@ -5,7 +5,8 @@ import type { CleanableSegment } from './cleanable-log.ts'
 export interface Chunk {
   readonly memory: ArrayBuffer
   readonly sizeBytes: number
-  /** The offset after the last batch. */
+  /** The offsets after the previous chunk and after this one. */
+  readonly fromOffset: number
   readonly nextOffset: number
 }
 
@@ -63,6 +64,7 @@ export class ChunkReader {
     const { sizeBytes } = this.#segment
     const leftBytes = sizeBytes - this.#position
     if (leftBytes === 0) return undefined
+    const fromOffset = this.#nextOffset
     let memory = this.#memory.take()
     for (;;) {
       const wanted = Math.min(memory.byteLength, leftBytes)
@@ -78,7 +80,7 @@ export class ChunkReader {
       }
       if (cursor.position > 0) {
         this.#position += cursor.position
-        return { memory, sizeBytes: cursor.position, nextOffset: this.#nextOffset }
+        return { memory, sizeBytes: cursor.position, fromOffset, nextOffset: this.#nextOffset }
       }
       const size = batchSizeAt(bytes, 0, read)
       if (read < wanted || size === undefined || size > leftBytes) {

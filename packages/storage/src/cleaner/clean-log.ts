@@ -2,7 +2,7 @@ import { assert, type Clock, type Disk } from '@ottla/platform'
 import { joinBytes } from '@ottla/protocol'
 import type { Throttle } from '../concurrency/throttle.ts'
 import type { CleaningStats } from './batch-cleaner.ts'
-import { ChunkMemory, ChunkReader } from './chunk-reader.ts'
+import { type Chunk, ChunkMemory, ChunkReader } from './chunk-reader.ts'
 import type { ChunkWork } from './chunk-work.ts'
 import { type CleanableLog, type CleanableSegment, SegmentsGoneError } from './cleanable-log.ts'
 import type { CleanableRange } from './cleanable-range.ts'
@@ -10,7 +10,7 @@ import { CleanedTooLargeError, CleanedWriter } from './cleaned-writer.ts'
 import { type LastRecord, packLastRecords } from './last-records.ts'
 import { newOffsetMap, type OffsetMapState, type TableMemory } from './offset-map.ts'
 import { groupSegments } from './segment-groups.ts'
-import { emptyTransactionWalk, TransactionWalk, type TransactionWalkState, UpcomingAborts } from './transaction-walk.ts'
+import { emptyTransactionWalk, TransactionWalk, type TransactionWalkState } from './transaction-walk.ts'
 
 export interface RoundOptions {
   readonly disk: Disk
@@ -169,15 +169,13 @@ class Round {
       0,
     )
     for (const segment of all.slice(first)) {
-      const fromOffset = Math.max(firstDirtyOffset, segment.baseOffset)
-      const aborts = new UpcomingAborts(await this.#log.abortedIn(fromOffset, this.#endOf(segment)))
       const reader = new ChunkReader(segment, this.#memory)
       try {
         for (let chunk = await reader.next(); chunk !== undefined; chunk = await reader.next()) {
           signal.throwIfAborted()
           await throttle.spend(chunk.sizeBytes, signal)
           this.#mapBytesRead += chunk.sizeBytes
-          aborts.moveTo(transactions, chunk.nextOffset)
+          await this.#addAborted(transactions, chunk)
           const done = await work.index({ ...chunk, map: this.#map, transactions, startOffset: firstDirtyOffset })
           this.#map = done.map
           transactions = done.transactions
@@ -253,9 +251,6 @@ class Round {
     const { work, throttle, signal, keepsAllDeletes = false } = this.#options
     const { writer } = target
     const { deleteRetentionMs, indexIntervalBytes } = this.#log.config
-    // Load the aborted transactions of the whole segment, including those that start after the last offset in the
-    // offset map. Otherwise the marker of such a transaction would appear to have no records.
-    const aborts = new UpcomingAborts(await this.#log.abortedIn(segment.baseOffset, this.#endOf(segment)))
     let { transactions } = target
     const rules = {
       nowMs: this.#nowMs,
@@ -270,7 +265,7 @@ class Round {
     try {
       for (let chunk = await reader.next(); chunk !== undefined; chunk = await reader.next()) {
         signal.throwIfAborted()
-        aborts.moveTo(transactions, chunk.nextOffset)
+        await this.#addAborted(transactions, chunk)
         const input = { ...chunk, output: this.#memory.take(), map: this.#map, transactions, rules, indexIntervalBytes }
         const done = await work.clean({ ...input, progress: writer.progress })
         this.#map = done.map
@@ -297,6 +292,11 @@ class Round {
       await reader.close()
     }
     return transactions
+  }
+
+  /** Adds only the aborted transactions of one chunk, because the state is copied to a worker with each chunk. */
+  async #addAborted(transactions: TransactionWalkState, { fromOffset, nextOffset }: Chunk): Promise<void> {
+    new TransactionWalk(transactions).add(await this.#log.abortedIn(fromOffset, nextOffset))
   }
 
   #count(stats: CleaningStats): void {

@@ -110,6 +110,16 @@ describe('the cleaner', () => {
       expect(cleaner.isUncleanable({ path })).toBe(false)
     }))
 
+  test('continues with the other logs after an unexpected error in one', () =>
+    withCleaner({}, async ({ cleaner, newLog, failures }) => {
+      const [huge, usual] = [await newLog('huge', 3), await newLog('usual', 3)]
+      huge.abortedIn = () => Promise.reject(new RangeError('Map maximum size exceeded'))
+      while (await cleaner.cleanOnce());
+      expect([huge, usual].map((log) => cleaner.isUncleanable(log))).toEqual([true, false])
+      expect(offsetsOf(usual).length).toBeLessThan(offsetsOf(huge).length)
+      expect(failures).toEqual([])
+    }))
+
   test('retries after a full disk, and reports a failed disk', () =>
     withCleaner({}, async ({ cleaner, newLog, node, failures, checkpoint }) => {
       const log = await newLog('unlucky', 3)

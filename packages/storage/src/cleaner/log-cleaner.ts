@@ -5,6 +5,7 @@ import {
   DiskError,
   type Logger,
   type Metrics,
+  noteSituation,
   rateLimited,
   type Timer,
   WorkerLost,
@@ -14,7 +15,7 @@ import { Throttle } from '../concurrency/throttle.ts'
 import { StorageError, storageErrorOf } from '../errors.ts'
 import { isDamage } from './batch-cleaner.ts'
 import { type ChunkWork, workInTurns, workOnThreads } from './chunk-work.ts'
-import { cleanLog, type RoundResult } from './clean-log.ts'
+import { cleanLog, MapTooSmallError, type RoundResult, SegmentTooLargeError } from './clean-log.ts'
 import { type CleanableLog, SegmentsGoneError } from './cleanable-log.ts'
 import { type CleanableRange, cleanableRange, needsCleaning } from './cleanable-range.ts'
 import type { CleanerCheckpoint } from './cleaner-checkpoint.ts'
@@ -343,6 +344,8 @@ export class LogCleaner {
     if (isDamage(error)) log.checkForDamage?.()
     // Any other error comes from this log's content, or from a limit that it exceeds, and must not end the broker.
     if (!(error instanceof DiskError || error instanceof StorageError)) {
+      const isExpected = isDamage(error) || error instanceof MapTooSmallError || error instanceof SegmentTooLargeError
+      noteSituation('unexpected-error-in-background', !isExpected)
       this.#uncleanable.set(path, log)
       logger.error({ topic, partition, error }, 'log cannot be compacted')
       return

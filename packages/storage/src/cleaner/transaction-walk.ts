@@ -47,7 +47,7 @@ export class TransactionWalk {
   }
 
   /**
-   * Adds aborted transactions before the scan reaches their segment. A transaction may be added again for each segment
+   * Adds aborted transactions before the scan reaches their chunk. A transaction may be added again for each chunk
    * that it spans.
    */
   add(transactions: readonly AbortedTransaction[]): void {
@@ -102,24 +102,6 @@ export class TransactionWalk {
       waiting.pop()
       if (!aborted.has(next.producerId)) aborted.set(next.producerId, { transaction: next, isSeen: false })
     }
-  }
-}
-
-/**
- * The aborted transactions that a scan has yet to reach. The walk's state is copied to a worker with each chunk, so it
- * gets only those that begin in that chunk.
- */
-export class UpcomingAborts {
-  /** In descending order of first offset. */
-  readonly #transactions: AbortedTransaction[]
-
-  constructor(transactions: readonly AbortedTransaction[]) {
-    this.#transactions = transactions.toSorted((left, right) => right.firstOffset - left.firstOffset)
-  }
-
-  moveTo(state: TransactionWalkState, belowOffset: number): void {
-    const laterCount = this.#transactions.findLastIndex(({ firstOffset }) => firstOffset >= belowOffset) + 1
-    new TransactionWalk(state).add(this.#transactions.splice(laterCount))
   }
 }
 

@@ -107,7 +107,7 @@ export class TransactionIndex {
   }
 
   encode(): Uint8Array {
-    return encodeTransactionIndex(Array.from({ length: this.#count }, (_, index) => this.at(index)))
+    return encodeTransactionIndex({ length: this.#count, at: (index) => this.at(index) })
   }
 
   #firstEndingAt(offset: number): number {
@@ -122,16 +122,17 @@ export class TransactionIndex {
   }
 }
 
-export function encodeTransactionIndex(entries: readonly AbortedTransaction[]): Uint8Array {
+export function encodeTransactionIndex(entries: Pick<readonly AbortedTransaction[], 'length' | 'at'>): Uint8Array {
   const bytes = new Uint8Array(entries.length * TRANSACTION_ENTRY_BYTES)
   const view = new DataView(bytes.buffer)
-  entries.forEach(({ producerId, firstOffset, lastOffset, lastStableOffset }, index) => {
+  for (let index = 0; index < entries.length; index += 1) {
+    const { producerId, firstOffset, lastOffset, lastStableOffset } = entries.at(index)!
     const at = index * TRANSACTION_ENTRY_BYTES
     view.setInt16(at, VERSION)
     writeInt64(bytes, at + 2, producerId)
     writeInt64(bytes, at + 10, firstOffset)
     writeInt64(bytes, at + 18, lastOffset)
     writeInt64(bytes, at + 26, lastStableOffset)
-  })
+  }
   return bytes
 }

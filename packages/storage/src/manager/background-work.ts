@@ -52,6 +52,7 @@ export class BackgroundWork {
       try {
         await action()
       } catch (error) {
+        if (this.#logIfUnexpected(error)) return
         noteSituation('delayed-deletion-fails')
         const failure = storageErrorOf(error, 'remove obsolete files')
         this.#logger.warn({ kind: failure.kind, error: failure }, 'background work failed')
@@ -88,15 +89,20 @@ export class BackgroundWork {
     }
   }
 
+  /** An error that does not come from the disk, such as a limit of V8, must not end the broker for one log's sake. */
+  #logIfUnexpected(error: unknown): boolean {
+    if (error instanceof DiskError || error instanceof StorageError) return false
+    noteSituation('unexpected-error-in-background')
+    this.#logger.error({ error }, 'background work failed')
+    return true
+  }
+
   /** Awaits `work` for one log and never rejects. Only a disk failure affects the other logs. */
   async runForLog(directory: LogDirectoryState, work: Promise<unknown>): Promise<void> {
     try {
       await work
     } catch (error) {
-      if (!(error instanceof DiskError || error instanceof StorageError)) {
-        this.#logger.error({ directory: directory.path, error }, 'background work failed')
-        return
-      }
+      if (this.#logIfUnexpected(error)) return
       const failure = storageErrorOf(error, `background work in ${directory.path}`)
       if (failure.kind === 'io') this.#logs.failDirectory(directory.path, failure)
       else if (failure.kind !== 'offline') {

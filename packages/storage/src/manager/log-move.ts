@@ -1,4 +1,4 @@
-import { assert } from '@ottla/platform'
+import { assert, DiskError, noteSituation } from '@ottla/platform'
 import type { Slots } from '../concurrency/slots.ts'
 import type { Throttle } from '../concurrency/throttle.ts'
 import type { LogEnvironment } from '../environment.ts'
@@ -100,7 +100,9 @@ export class LogMove {
     } catch (error) {
       await this.#closeCopy()
       if (!this.#isHandedOver && !this.#abort.signal.aborted) {
-        logger.error({ ...fields, error: storageErrorOf(error, `move ${this.log.path}`) }, 'log move failed')
+        const failure = error instanceof DiskError ? storageErrorOf(error, `move ${this.log.path}`) : error
+        noteSituation('unexpected-error-in-background', !(failure instanceof StorageError))
+        logger.error({ ...fields, error: failure }, 'log move failed')
         await this.#copy.remove()
       }
       return this.#isHandedOver

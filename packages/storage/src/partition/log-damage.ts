@@ -23,8 +23,8 @@ const CHECK_INTERVAL_MS = 10_000
 
 /** The known damage of one log, and the files that are set aside while the log is copied from its leader again. */
 export class LogDamage {
-  /** Whether this compacted log may have missed tombstones or markers that the other replicas have removed. */
-  mayLackDeletes = false
+  /** Whether this log may lack records that fetching from its end would not bring, such as removed tombstones. */
+  isDoubtful = false
   hasFilesAside: boolean
   readonly #state: DamagedLog
   #found: (Damage & { readonly segment: Segment }) | undefined
@@ -49,7 +49,7 @@ export class LogDamage {
 
   /** Whether this log, as a follower, must copy records from its leader again. */
   get needsCopy(): boolean {
-    return this.mayLackDeletes || this.segment !== undefined
+    return this.isDoubtful || this.segment !== undefined
   }
 
   boundsOf(segment: Segment): Bounds {

@@ -93,6 +93,7 @@ export class LogState {
     this.recent = new RecentBatches(environment.recentBytes)
     this.unsyncedRolls = new UnsyncedRollsMark(environment, options.path, log.hasUnsyncedRolls)
     this.damage = new LogDamage(this, log.hasFilesAside)
+    this.damage.isDoubtful = log.isEndDoubtful
     this.logStartOffset = log.logStartOffset
     this.remoteStartOffset = log.remoteStartOffset
     this.areRemoteEpochsLost = log.areRemoteEpochsLost

@@ -297,7 +297,7 @@ export class PartitionLog {
   /** Starts a leader epoch after all earlier appends. The epoch may remain without records. */
   beginLeaderEpoch(leaderEpoch: number): void {
     // The other replicas follow this log from now on.
-    this.#state.damage.mayLackDeletes = false
+    this.#state.damage.isDoubtful = false
     noteSituation('epoch-begins-while-appends-are-held', this.#appendQueue.isHeld)
     this.#appendQueue.inTurn(() => this.#writer.beginEpoch(leaderEpoch))
   }
@@ -551,7 +551,7 @@ export class PartitionLog {
 
   /** Notes that the other replicas may have been compacted without waiting for this one. */
   markOutdated(): void {
-    this.#state.damage.mayLackDeletes = this.config.isCompacted && this.logEndOffset > this.logStartOffset
+    this.#state.damage.isDoubtful ||= this.config.isCompacted && this.logEndOffset > this.logStartOffset
   }
 
   /**
@@ -565,7 +565,7 @@ export class PartitionLog {
       const { damage, segments, retainedStartOffset: start } = state
       if (offset > state.logStartOffset) await truncateTo(state, offset, damage, segments.indexFor(offset - 1))
       else await restartAfterRemote(state, { startOffset: start, endOffset: start, epochs: [] }, damage)
-      damage.mayLackDeletes = false
+      damage.isDoubtful = false
     })
   }
 
@@ -855,6 +855,7 @@ export class PartitionLog {
     // No caller awaits this flush. A disk failure has already been logged and has taken the log offline.
     flushing.catch((error: unknown) => {
       if (error instanceof StorageError) return
+      noteSituation('unexpected-error-in-background')
       this.#state.giveUp(new StorageError('corrupt', `${this.path} cannot be flushed`, { cause: error }))
     })
   }

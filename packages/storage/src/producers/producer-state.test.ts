@@ -461,3 +461,25 @@ test('no extra producers are evicted if many have the same timestamp', () => {
     expect(small.size).toBe(Math.min(producerId + 1, 5))
   }
 })
+
+describe('in an old log', () => {
+  const end = { producerId: 7, producerEpoch: 0, maxTimestamp: 1000, coordinatorEpoch: 0 }
+
+  // With a pass over the earlier transactions for each marker, this takes minutes.
+  test('a replay ends very many transactions above the high watermark', { tags: 'slow' }, () => {
+    const state = new ProducerState()
+    for (let offset = 0; offset < 600_000; offset += 2) {
+      state.add(batch({ count: 1, lastOffset: offset, isTransactional: true }))
+      state.addMarker({ ...end, lastOffset: offset + 1 })
+    }
+    expect(state.firstUnstableOffset).toBe(0)
+    state.advanceHighWatermark(1_001)
+    expect(state.firstUnstableOffset).toBe(1_000)
+  })
+
+  test('a transaction in the highest epoch ends without a bump', () => {
+    const state = new ProducerState()
+    state.add(batch({ producerEpoch: 32_767, isTransactional: true }))
+    expect(state.checkMarker({ ...end, producerEpoch: 32_767 }, true).kind).toBe('accepted')
+  })
+})

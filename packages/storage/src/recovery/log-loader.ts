@@ -72,6 +72,8 @@ export interface LoadedLog {
   /** Whether the `UnsyncedRollsMark` file exists. */
   readonly hasUnsyncedRolls: boolean
   readonly hasFilesAside: boolean
+  /** Whether the last batch follows a gap that one flipped bit would explain. No later batch can confirm that. */
+  readonly isEndDoubtful: boolean
   /** Makes the partition directory durable before the first write. Undefined if it already is. */
   readonly syncFolder: (() => Promise<void>) | undefined
 }
@@ -114,6 +116,7 @@ class LogLoader {
   #created: Segment | undefined
   #hasUnsyncedRolls = false
   #hasFilesAside = false
+  #isEndDoubtful = false
   /** The segments whose offset index file is missing and not yet rebuilt. */
   readonly #unindexed = new Set<Segment>()
 
@@ -175,6 +178,7 @@ class LogLoader {
       snapshotOffset,
       hasUnsyncedRolls: this.#hasUnsyncedRolls,
       hasFilesAside: this.#hasFilesAside,
+      isEndDoubtful: this.#isEndDoubtful,
       syncFolder,
     }
   }
@@ -369,6 +373,8 @@ class LogLoader {
         return this.#recover()
       }
       endOffset = found.nextOffset
+      this.#isEndDoubtful =
+        found.afterGap !== undefined && Number.isInteger(Math.log2(endOffset - found.afterGap.nextOffset))
       recoveredBytes += found.end
       segment.isDirty = true
       if (found.end === segment.sizeBytes || (await this.#trimmed(index, found))) continue

@@ -1,4 +1,4 @@
-import { assert, type Clock, type Disk, type DiskFile, type Logger, type Random } from '@ottla/platform'
+import { assert, type Clock, type Disk, type DiskFile, inTurns, type Logger, type Random } from '@ottla/platform'
 import { BATCH_HEADER_BYTES, type BatchView, batchSizeAt } from '@ottla/protocol/record'
 import type { LogConfig } from '../config.ts'
 import { StorageError } from '../errors.ts'
@@ -260,7 +260,7 @@ export class Segment implements IndexHolder {
   /** Replaces a corrupt transaction index with entries rebuilt from the batches. */
   async replaceTransactions(aborted: readonly AbortedTransaction[]): Promise<void> {
     this.resetTransactions()
-    for (const transaction of aborted) this.planAborted(transaction)
+    await inTurns(this.#clock, aborted, (transaction) => this.planAborted(transaction))
     await this.#transactions.write()
   }
 

@@ -30,9 +30,9 @@ const SETTINGS = {
 }
 
 export function batchOf(key: number, options: RecordBatchOptions = {}): Uint8Array {
-  const builder = new RecordBatchBuilder(options)
+  const builder = new RecordBatchBuilder(options, Buffer.allocUnsafe(256))
   builder.append(Date.now(), Buffer.from(`customer-${key % 1_000}`), Buffer.from('{"status":"paid"}'))
-  return Uint8Array.from(builder.buildSync())
+  return builder.buildSync()
 }
 
 /** The measured node, which is broker 1 and the controller, and the operations on it. */
