@@ -45,6 +45,7 @@ export type RuntimeStatus = 'loading' | 'active' | 'failed' | 'closed'
 
 /** The backoff before a failed load is retried. */
 const RELOAD_MS = 1_000
+const RECORDS_PER_STEP = 1_000
 
 /**
  * Runs one partition of a coordinator: it loads the shard, runs operations on it and writes their records to the log.
@@ -394,7 +395,9 @@ export class PartitionRuntime<State extends Shard> {
           if (view.lastOffset < offset) continue
           if (view.recordCount > 0) {
             const decoded = await decode(view)
-            records += await paced(clock, () => this.#replayBatch(shard, view, decoded))
+            for (let count = RECORDS_PER_STEP; count === RECORDS_PER_STEP; records += count) {
+              count = await paced(clock, () => this.#replayRecords(shard, view, decoded))
+            }
           }
           offset = view.lastOffset + 1
         }
@@ -404,11 +407,12 @@ export class PartitionRuntime<State extends Shard> {
     return { endOffset: Math.max(offset, await log.nextOffset()), records }
   }
 
-  #replayBatch(shard: State, batch: BatchView, records: RecordIterator): number {
+  /** Replays the next records of a batch, and returns their number. */
+  #replayRecords(shard: State, batch: BatchView, record: RecordIterator): number {
     const { producerId, producerEpoch, isTransactional, isControl } = batch
     let count = 0
     const transaction = isTransactional ? { producerId, producerEpoch } : undefined
-    for (const record of records) {
+    while (count < RECORDS_PER_STEP && record.moveNext()) {
       count += 1
       if (isControl) {
         const result = controlRecordType(record.key)

@@ -131,7 +131,7 @@ export class LagWatch {
       }
     }
     const ofShareGroups = history === undefined || this.#isStopped ? [] : await this.#measureShareGroups(this.#lag)
-    const partitions = this.#lag.partitions.concat(ofShareGroups)
+    const partitions = ofShareGroups.length === 0 ? this.#lag.partitions : this.#lag.partitions.concat(ofShareGroups)
     this.#offsetCount = partitions.length
     if (!this.#isStopped) await history?.record(partitions, this.#intervalMs)
   }

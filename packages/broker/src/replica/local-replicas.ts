@@ -126,7 +126,7 @@ export class LocalReplicas implements Replicas {
     const partition = partitions?.[partitionNumber]
     if (partitions === undefined || partition === undefined) return
     partitions[partitionNumber] = undefined
-    if (partitions.every((other) => other === undefined)) {
+    if (partitions.findLast((other) => other !== undefined) === undefined) {
       this.#byTopicId.delete(topicId)
       this.#meter?.remove(partition.topic)
     }

@@ -61,10 +61,10 @@ export class ReplicaMetadata {
     const work: Promise<void>[] = []
     for (const topic of image.topicsById.values()) {
       const config = this.#topicConfig(image, topic.name)
-      for (const [number, partition] of topic.partitions.entries()) {
+      await inTurns(this.#options.clock, topic.partitions.entries(), ([number, partition]) => {
         if (partition.replicas.includes(this.#options.brokerId)) this.#known.add(partitionKey(topic.id, number))
         work.push(this.#applyPartition(topic, number, partition, config))
-      }
+      })
     }
     await Promise.all(work)
     this.#forgetFound()
@@ -96,7 +96,7 @@ export class ReplicaMetadata {
     }
     const work: Promise<void>[] = []
     for (const topic of delta.removedTopics.values()) {
-      for (const number of topic.partitions.keys()) work.push(this.#change(topic.id, number))
+      await inTurns(this.#options.clock, topic.partitions.keys(), (number) => work.push(this.#change(topic.id, number)))
     }
     // Finish deletions first, because a topic that is deleted and recreated in one delta reuses its directory name.
     await this.#waitFor(work.splice(0))

@@ -692,7 +692,7 @@ describe('past faults of Kafka and Redpanda', { tags: 'slow' }, () => {
       await stage.alter({ 'remote.storage.enable': 'true' })
       await stage.settle()
       expect([stage.stored, await stage.offsetAt(-4), await stage.fetchOffsets(3)]).toEqual([[0, 5], 10, [3, 4]])
-      expect(stage.errors).toEqual(['cannot copy a segment to remote storage; retrying'])
+      expect(stage.errors).toEqual(['cannot copy a segment to remote storage; retrying', 'log is damaged'])
     },
   )
 

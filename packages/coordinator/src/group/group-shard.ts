@@ -92,6 +92,8 @@ export interface GroupTally {
 type Group = ClassicGroup | ConsumerGroup | ShareGroup | StreamsGroup
 
 const EXPIRY_TIMER = 'expire offsets'
+/** An operation stops after the group with which it reaches this many tombstones, and a timer continues it. */
+const TOMBSTONES_PER_STEP = 2_000
 
 /**
  * The state machine for the groups of one `__consumer_offsets` partition. Each method is an operation that
@@ -119,6 +121,7 @@ export class GroupShard implements Shard {
   readonly #topics: () => TopicView
   readonly #offsets: OffsetOperations
   #isLoaded = false
+  #deletionCount = 0
 
   constructor({ timers, clock, random, logger, config, topics, meter = silentGroupMeter }: GroupShardOptions) {
     this.#timers = timers
@@ -293,6 +296,10 @@ export class GroupShard implements Shard {
   expireOffsets(): Outcome<void> {
     const records: CoordinatorRecord[] = []
     for (const [groupId, group] of this.#groups) {
+      if (records.length >= TOMBSTONES_PER_STEP) {
+        this.#scheduleExpiry(0)
+        break
+      }
       const { records: expired, isLast } = this.#offsets.expired(groupId)
       for (const record of expired) records.push(record)
       this.#meter.offsetExpirations.add(expired.length)
@@ -303,7 +310,12 @@ export class GroupShard implements Shard {
 
   /** Deletes the committed offsets of deleted topics. With `topicIds`, those of a new topic with the same name stay. */
   deleteTopics(topicNames: readonly string[], topicIds?: Pick<ReadonlySet<string>, 'has'>): Outcome<void> {
-    return { records: this.#offsets.ofTopics(topicNames, topicIds), isDivisible: true, response: undefined }
+    const records = this.#offsets.ofTopics(topicNames, topicIds, TOMBSTONES_PER_STEP)
+    if (records.length >= TOMBSTONES_PER_STEP) {
+      this.#deletionCount += 1
+      this.#timers.set(`delete offsets ${this.#deletionCount}`, 0, () => this.deleteTopics(topicNames, topicIds))
+    }
+    return { records, isDivisible: true, response: undefined }
   }
 
   // ---- groups ----
@@ -558,8 +570,8 @@ export class GroupShard implements Shard {
     return group instanceof ConsumerGroup ? new ConsumerOffsetRules(group) : group
   }
 
-  #scheduleExpiry(): void {
-    this.#timers.set(EXPIRY_TIMER, this.#config().offsetsRetentionCheckIntervalMs, () => {
+  #scheduleExpiry(delayMs = this.#config().offsetsRetentionCheckIntervalMs): void {
+    this.#timers.set(EXPIRY_TIMER, delayMs, () => {
       this.#scheduleExpiry()
       return this.expireOffsets()
     })

@@ -194,8 +194,7 @@ export class Stage {
       timeoutMs: PATIENCE_MS,
     })
     throwIfFailed(responses[0]!.errorCode, TOPIC)
-    // This response waits until the coordinators have written the tombstones of the topic's offsets.
-    await this.pipeline.ask(apis.listGroupsApi, 4, { statesFilter: ['Dead'] })
+    await this.scrape('\nkafka_coordinator_offsets 0\n')
   }
 
   async produce(pipeline: Pipeline, acks: number): Promise<void> {

@@ -256,10 +256,17 @@ export class OffsetOperations {
   }
 
   /** Returns tombstones for all groups' offsets of the given deleted topics. */
-  ofTopics(topicNames: readonly string[], topicIds?: Pick<ReadonlySet<Uuid>, 'has'>): CoordinatorRecord[] {
+  ofTopics(
+    topicNames: readonly string[],
+    topicIds?: Pick<ReadonlySet<Uuid>, 'has'>,
+    enough = Number.POSITIVE_INFINITY,
+  ): CoordinatorRecord[] {
     const gone = new Set(topicNames)
     const records: CoordinatorRecord[] = []
     for (const groupId of this.#store.groupIds()) {
+      if (records.length >= enough) break
+      const topics = [...(this.#store.ofGroup(groupId)?.keys() ?? [])]
+      if (!this.#store.hasPending(groupId) && !topics.some((topic) => gone.has(topic))) continue
       for (const place of this.#store.keysOf(groupId)) {
         if (!gone.has(place.topic)) continue
         const topicId = this.#store.get(place)?.topicId ?? ZERO_UUID
