@@ -18,6 +18,7 @@ import { withSocketSettings } from './node/node-network.ts'
 import type { NodeParts } from './node/node-parts.ts'
 import { ObserverRole } from './node/observer-role.ts'
 import { observeFetchSessions, observeNode, observeReplicas } from './node-gauges.ts'
+import { replicationMetrics } from './replica/replication-metrics.ts'
 import type { AuthorizableRequest } from './security/authorizer.ts'
 import type { SocketServer } from './server/socket-server.ts'
 
@@ -182,6 +183,7 @@ export class Broker {
       servers.push(broker.server)
       observeFetchSessions(platform.metrics, broker.fetchSessions)
       observeReplicas(platform.metrics, broker.replicas, broker.followers)
+      platform.metrics.observe(replicationMetrics.damagedReplicas, () => broker.replicas.damagedCount)
       broker.serve()
       await this.#lifecycle.start([broker.monitoring()])
     }

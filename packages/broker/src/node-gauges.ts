@@ -91,10 +91,7 @@ export function observeFetchSessions(
 export function observeReplicas(
   metrics: Metrics,
   replicas: {
-    partitions(): Iterable<{
-      readonly spareReplicas: number | undefined
-      readonly log: { readonly needsCopy: boolean; readonly isCopying: boolean }
-    }>
+    partitions(): Iterable<{ readonly spareReplicas: number | undefined }>
     readonly offlineCount: number
     readonly producerCount: number
   },
@@ -117,8 +114,6 @@ export function observeReplicas(
   )
   metrics.observe(replicationMetrics.maxLag, () => followers.maxLag)
   metrics.observe(replicationMetrics.offlineReplicas, () => replicas.offlineCount)
-  const damaged = () => [...replicas.partitions()].filter(({ log }) => log.needsCopy || log.isCopying)
-  metrics.observe(replicationMetrics.damagedReplicas, () => damaged().length)
   metrics.observe(replicationMetrics.producerIds, () => replicas.producerCount)
 }
 

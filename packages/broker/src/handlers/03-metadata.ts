@@ -8,6 +8,7 @@ import {
   type TopicImage,
   type ViewOptions,
 } from '@ottla/metadata'
+import { inTurns, Mutex, nextTurn } from '@ottla/platform'
 import { type ErrorName, errorCodes, KafkaError, ZERO_UUID } from '@ottla/protocol'
 import {
   createTopicsApi,
@@ -28,6 +29,8 @@ type WantedTopic = NonNullable<MetadataRequest['topics']>[number]
 
 /** How long the controller may take to create a topic that a client asked for. */
 const AUTO_CREATE_TIMEOUT_MS = 30_000
+const PARTITIONS_PER_TURN = 5_000
+const largeResponses = new WeakMap<RequestContext['broker'], Mutex>()
 
 /**
  * Handles Metadata: returns the requested topics, and the brokers' endpoints for the listener that received the
@@ -40,7 +43,7 @@ export const handler = defineHandler<MetadataRequest, MetadataResponse>({
     const { access, broker, connection, apiVersion } = context
     const { image } = broker.metadata
     const brokers = liveBrokers(image, connection.listenerName)
-    return {
+    const response = {
       brokers: brokers.map(({ broker: { id, rack }, endpoint: { host, port } }) => ({ nodeId: id, host, port, rack })),
       clusterId: broker.clusterId,
       // Every broker forwards requests to the controller, so this broker can name itself as the controller.
@@ -54,6 +57,7 @@ export const handler = defineHandler<MetadataRequest, MetadataResponse>({
           ? access.rights.operationsOn('CLUSTER', CLUSTER_NAME)
           : OPERATIONS_NOT_ASKED,
     }
+    return addPartitions(response, context)
   },
 
   failed(request, errorCode) {
@@ -67,13 +71,38 @@ export const handler = defineHandler<MetadataRequest, MetadataResponse>({
   },
 })
 
+/** Large responses are built over several turns, and one at a time, so that they do not fill the heap together. */
+function addPartitions<Response extends { topics: TopicResponse[] }>(
+  response: Response,
+  context: RequestContext,
+): Response | Promise<Response> {
+  const { broker } = context
+  const { topicsById } = broker.metadata.image
+  const options = viewOptions(context)
+  const found = response.topics.filter(({ errorCode }) => errorCode === errorCodes.NONE)
+  const partitionsOf = ({ topicId }: TopicResponse) => topicsById.get(topicId)!.partitions
+  const add = (topic: TopicResponse) => {
+    topic.partitions = partitionsOf(topic).map((partition, index) => partitionView(partition, index, options))
+  }
+  if (found.reduce((sum, topic) => sum + partitionsOf(topic).length, 0) <= PARTITIONS_PER_TURN) {
+    for (const topic of found) add(topic)
+    return response
+  }
+  const queue = largeResponses.get(broker) ?? new Mutex()
+  largeResponses.set(broker, queue)
+  return queue.runExclusive(async () => {
+    await nextTurn(broker.clock)
+    await inTurns(broker.clock, found, add)
+    return response
+  })
+}
+
 function describeTopics(request: MetadataRequest, context: RequestContext): TopicResponse[] {
   const { topics, rights } = context.access
   const isAll = request.topics === null || (request.topics.length === 0 && context.apiVersion === 0)
-  const options = viewOptions(context)
   const operationsOn = (name: string | null) =>
     request.includeTopicAuthorizedOperations ? rights.operationsOn('TOPIC', name ?? '') : OPERATIONS_NOT_ASKED
-  const described = (topic: TopicImage) => describedTopic(topic, operationsOn(topic.name), options)
+  const described = (topic: TopicImage) => describedTopic(topic, operationsOn(topic.name))
   if (isAll) return topics.all('DESCRIBE').map(described)
   const wanted = request.topics!
   const byId = wanted.filter(({ topicId }) => topicId !== ZERO_UUID)
@@ -123,13 +152,13 @@ function viewOptions({ apiVersion, connection, broker }: RequestContext): ViewOp
   }
 }
 
-function describedTopic(topic: TopicImage, topicAuthorizedOperations: number, options: ViewOptions): TopicResponse {
+function describedTopic(topic: TopicImage, topicAuthorizedOperations: number): TopicResponse {
   return {
     errorCode: errorCodes.NONE,
     name: topic.name,
     topicId: topic.id,
     isInternal: isInternalTopic(topic.name),
-    partitions: topic.partitions.map((partition, index) => partitionView(partition, index, options)),
+    partitions: [],
     topicAuthorizedOperations,
   }
 }

@@ -60,7 +60,7 @@ it.each([1, 2])('measures lag in records and seconds, and a stall, when broker %
     cluster.node(2).kill()
     expect(await lagAfter(40_000)).toMatchObject({ lag_unanswered_partitions: leader === 2 ? 1 : 0 })
     await coordinator.send(messages.deleteGroupsApi, { groupsNames: ['g'] })
-    expect(await lagAfter(2_000)).toEqual({ lag_unanswered_partitions: 0 })
+    expect(await lagAfter(2_000)).toEqual({ lag_omitted_series: 0, lag_unanswered_partitions: 0 })
   })
 })
 

@@ -145,7 +145,7 @@ export class BrokerRole {
     return this.#listeners!.server
   }
 
-  get replicas(): Pick<LocalReplicas, 'partitions' | 'offlineCount' | 'producerCount'> {
+  get replicas(): Pick<LocalReplicas, 'partitions' | 'offlineCount' | 'damagedCount' | 'producerCount'> {
     return this.#replicas
   }
 

@@ -107,6 +107,11 @@ export class LocalReplicas implements Replicas {
     return count
   }
 
+  /** The number of replicas that are damaged, or are being copied again. */
+  get damagedCount(): number {
+    return [...this.partitions()].filter(({ log }) => log.needsCopy || log.isCopying).length
+  }
+
   /** The number of producer states in this broker's logs. */
   get producerCount(): number {
     let count = 0

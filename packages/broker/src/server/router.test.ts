@@ -1,4 +1,5 @@
 import { createLogger } from '@ottla/platform/node'
+import { World } from '@ottla/platform/simulated'
 import { apisByKey, encodeRequest, errorCodes, KafkaError } from '@ottla/protocol'
 import { apiVersionsApi, describeQuorumApi, fetchApi, metadataApi, voteApi } from '@ottla/protocol/messages'
 import fc from 'fast-check'
@@ -36,7 +37,12 @@ async function outcomeOf(frame: Uint8Array, handle: () => unknown = () => ({})):
       onAnswered: (request: Request) => resolve(request.outcome!),
     } as unknown as RequestOwner
     router.route(
-      new Request({ sizeBytes: frame.length, connection, broker: {} as BrokerServices, receivedMs: 0 }),
+      new Request({
+        sizeBytes: frame.length,
+        connection,
+        broker: { clock: new World(1).node('broker').platform.clock } as BrokerServices,
+        receivedMs: 0,
+      }),
       frame,
     )
   })

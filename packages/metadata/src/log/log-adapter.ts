@@ -37,7 +37,8 @@ export function metadataLogConfig(config: BrokerConfig): LogConfig {
 
 export const QUORUM_STATE = 'quorum-state'
 export const BOOTSTRAP_CHECKPOINT = 'bootstrap.checkpoint'
-const READ_BYTES = 1024 * 1024
+/** Each read is replayed in one turn of the event loop. */
+const READ_BYTES = 128 * 1024
 /** An upper bound on the size of a snapshot's header batch. */
 const SNAPSHOT_START_BYTES = 1024
 

@@ -1,6 +1,6 @@
 import { assert, type Clock, type Disk } from '@ottla/platform'
-import { joinBytes } from '@ottla/protocol'
 import type { Throttle } from '../concurrency/throttle.ts'
+import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import type { CleaningStats } from './batch-cleaner.ts'
 import { type Chunk, ChunkMemory, ChunkReader } from './chunk-reader.ts'
 import type { ChunkWork } from './chunk-work.ts'
@@ -225,11 +225,11 @@ class Round {
     })
     let transactions = before
     try {
-      const kept: Uint8Array[] = []
+      const kept: AbortedTransaction[] = []
       const lastRecords = packLastRecords(this.#lastRecordsIn(group))
       for (const segment of group)
         transactions = await this.#cleanSegment(segment, { writer, transactions, lastRecords, kept })
-      const cleaned = await writer.finish(last.modifiedMs, joinBytes(kept))
+      const cleaned = await writer.finish(last.modifiedMs, log.encodeAborted(kept))
       signal.throwIfAborted()
       if (!(await log.replace(group, cleaned))) throw new SegmentsGoneError(log.path)
     } catch (error) {
@@ -245,7 +245,7 @@ class Round {
       writer: CleanedWriter
       transactions: TransactionWalkState
       lastRecords: Float64Array
-      kept: Uint8Array[]
+      kept: AbortedTransaction[]
     },
   ): Promise<TransactionWalkState> {
     const { work, throttle, signal, keepsAllDeletes = false } = this.#options
@@ -270,7 +270,7 @@ class Round {
         const done = await work.clean({ ...input, progress: writer.progress })
         this.#map = done.map
         transactions = done.transactions
-        target.kept.push(this.#log.encodeAborted(new TransactionWalk(transactions).takeKept()))
+        for (const aborted of new TransactionWalk(transactions).takeKept()) target.kept.push(aborted)
         writer.progress = done.progress
         this.#memory.give(done.memory)
         this.#count(done.stats)

@@ -364,6 +364,21 @@ describe('offset deletion', () => {
       expect(await remove(scene, 't')).toBe('NON_EMPTY_GROUP')
     }))
 
+  it('continues in steps if a deleted topic has many offsets', { tags: 'slow' }, () =>
+    scene(async (scene) => {
+      const count = () =>
+        scene.operate((shard) => ({ records: [], response: shard.progress().flatMap((group) => group.offsets).length }))
+      await Promise.all(
+        Array.from({ length: 2_100 }, (_, id) => commit(scene, { committedOffset: 1 }, { groupId: `g${id}` })),
+      )
+      await scene.reload()
+      expect(await count()).toBe(2_100)
+      await scene.operate((shard) => shard.deleteTopics(['t']))
+      await scene.world.sleep(100)
+      expect(await count()).toBe(0)
+    }),
+  )
+
   it('follows the deletion of a topic', () =>
     scene(async (scene) => {
       await commit(scene, { committedOffset: 1 })
