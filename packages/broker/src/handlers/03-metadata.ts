@@ -43,6 +43,7 @@ export const handler = defineHandler<MetadataRequest, MetadataResponse>({
     const { access, broker, connection, apiVersion } = context
     const { image } = broker.metadata
     const brokers = liveBrokers(image, connection.listenerName)
+    const found = new Map<TopicResponse, TopicImage>()
     const response = {
       brokers: brokers.map(({ broker: { id, rack }, endpoint: { host, port } }) => ({ nodeId: id, host, port, rack })),
       clusterId: broker.clusterId,
@@ -51,13 +52,13 @@ export const handler = defineHandler<MetadataRequest, MetadataResponse>({
         liveEndpoint(image, broker.brokerId, connection.listenerName) === undefined
           ? (brokers[0]?.broker.id ?? -1)
           : broker.brokerId,
-      topics: describeTopics(request, context),
+      topics: describeTopics(request, context, found),
       clusterAuthorizedOperations:
         apiVersion >= 8 && request.includeClusterAuthorizedOperations
           ? access.rights.operationsOn('CLUSTER', CLUSTER_NAME)
           : OPERATIONS_NOT_ASKED,
     }
-    return addPartitions(response, context)
+    return addPartitions(found, context)?.then(() => response) ?? response
   },
 
   failed(request, errorCode) {
@@ -72,37 +73,42 @@ export const handler = defineHandler<MetadataRequest, MetadataResponse>({
 })
 
 /** Large responses are built over several turns, and one at a time, so that they do not fill the heap together. */
-function addPartitions<Response extends { topics: TopicResponse[] }>(
-  response: Response,
+function addPartitions(
+  found: ReadonlyMap<TopicResponse, TopicImage>,
   context: RequestContext,
-): Response | Promise<Response> {
+): Promise<void> | undefined {
   const { broker } = context
-  const { topicsById } = broker.metadata.image
   const options = viewOptions(context)
-  const found = response.topics.filter(({ errorCode }) => errorCode === errorCodes.NONE)
-  const partitionsOf = ({ topicId }: TopicResponse) => topicsById.get(topicId)!.partitions
-  const add = (topic: TopicResponse) => {
-    topic.partitions = partitionsOf(topic).map((partition, index) => partitionView(partition, index, options))
+  const add = ([response, { partitions }]: [TopicResponse, TopicImage]) => {
+    response.partitions = partitions.map((partition, index) => partitionView(partition, index, options))
   }
-  if (found.reduce((sum, topic) => sum + partitionsOf(topic).length, 0) <= PARTITIONS_PER_TURN) {
-    for (const topic of found) add(topic)
-    return response
+  if ([...found.values()].reduce((sum, { partitions }) => sum + partitions.length, 0) <= PARTITIONS_PER_TURN) {
+    for (const entry of found) add(entry)
+    return undefined
   }
   const queue = largeResponses.get(broker) ?? new Mutex()
   largeResponses.set(broker, queue)
   return queue.runExclusive(async () => {
     await nextTurn(broker.clock)
     await inTurns(broker.clock, found, add)
-    return response
   })
 }
 
-function describeTopics(request: MetadataRequest, context: RequestContext): TopicResponse[] {
+/** Describes the topics without their partitions, and adds the existing ones to `found`. */
+function describeTopics(
+  request: MetadataRequest,
+  context: RequestContext,
+  found: Map<TopicResponse, TopicImage>,
+): TopicResponse[] {
   const { topics, rights } = context.access
   const isAll = request.topics === null || (request.topics.length === 0 && context.apiVersion === 0)
   const operationsOn = (name: string | null) =>
     request.includeTopicAuthorizedOperations ? rights.operationsOn('TOPIC', name ?? '') : OPERATIONS_NOT_ASKED
-  const described = (topic: TopicImage) => describedTopic(topic, operationsOn(topic.name))
+  const described = (topic: TopicImage) => {
+    const response = describedTopic(topic, operationsOn(topic.name))
+    found.set(response, topic)
+    return response
+  }
   if (isAll) return topics.all('DESCRIBE').map(described)
   const wanted = request.topics!
   const byId = wanted.filter(({ topicId }) => topicId !== ZERO_UUID)
