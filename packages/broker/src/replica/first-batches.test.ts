@@ -21,3 +21,10 @@ it('rejects a second batch if the first came before the broker was elected', () 
     for (const sequence of [1, 0, 1]) await send(stage, 2, sequence)
     expect(await stage.read(2, 1)).toEqual(['batch 0', 'batch 1'])
   }))
+
+it('accepts the retry of a producer that continues its sequence from a deleted topic', () =>
+  ReplicaStage.run({}, async (stage) => {
+    await stage.create()
+    for (const sequence of [40, 41, 40, 41]) await send(stage, 1, sequence)
+    expect(await stage.read(1)).toEqual(['batch 40', 'batch 41'])
+  }))

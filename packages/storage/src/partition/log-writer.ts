@@ -48,6 +48,7 @@ export interface WriterActions {
 
 const NO_UNDO: readonly NotedBatch[] = Object.freeze([])
 const NO_APPENDS: readonly PendingAppend[] = Object.freeze([])
+const EARLY_PRODUCERS_MAX = 10_000
 const NO_BYTES = new Uint8Array(0)
 
 /**
@@ -70,6 +71,8 @@ export class LogWriter {
   readonly #idleWaiters: (() => void)[] = []
   /** Whether a failed write may have left extra bytes at the end of the active segment's file. */
   #hasPartialWrite = false
+  /** The lowest sequence with which each producer was rejected while the log was new. */
+  #earlySequences: Map<number, number> | undefined
   #mustSyncFirst = false
   /** The log end offset covered by the most recently started flush. */
   #flushingTo = 0
@@ -149,10 +152,12 @@ export class LogWriter {
   /** Checks the batches against the producer state. Returns undefined if there is nothing to reject or deduplicate. */
   #checkProducerState(view: BatchView, options: AppendOptions): ProducerVerdict | undefined {
     const { origin, guard, raisesEpoch, startsAtZero } = options
-    const { producers, nextOffset } = this.#state
+    const { producers } = this.#state
     // A client's append is always a single batch.
     if (origin === 'client')
-      return view.producerId >= 0 ? producers.check(view, guard, nextOffset === 0 || startsAtZero) : undefined
+      return view.producerId >= 0
+        ? producers.check(view, guard, startsAtZero || this.#mayOvertakeFirst(view))
+        : undefined
     const { length } = view.bytes
     for (view.position = 0; view.position < length; view.position += view.sizeBytes) {
       const { producerId, producerEpoch } = view
@@ -168,6 +173,20 @@ export class LogWriter {
     }
     view.position = 0
     return undefined
+  }
+
+  /**
+   * Whether a batch for a log that has never had a record may be ahead of its producer's first one (KAFKA-15591). A
+   * producer retries its oldest batch first. If it repeats this one, its earlier batches were for a deleted topic.
+   */
+  #mayOvertakeFirst(view: BatchView): boolean {
+    if (this.#state.nextOffset > 0 || view.baseSequence === 0) return false
+    const { producerId, baseSequence } = view
+    if (this.#earlySequences === undefined || this.#earlySequences.size > EARLY_PRODUCERS_MAX)
+      this.#earlySequences = new Map()
+    const lowest = this.#earlySequences.get(producerId)
+    this.#earlySequences.set(producerId, Math.min(lowest ?? baseSequence, baseSequence))
+    return lowest !== baseSequence
   }
 
   /** Appends replicated batches, keeping the offsets and leader epochs that the leader assigned. */

@@ -561,7 +561,8 @@ export class PartitionLog {
   restartCopy(): Promise<void> {
     const damagedBase = this.#state.damage.segment?.baseOffset ?? 0
     const offset = this.config.isCompacted || damagedBase <= this.logStartOffset ? 0 : damagedBase
-    return this.#truncate(offset, async (state) => {
+    // The segment before the damaged one becomes active again, so it must no longer count as indexed.
+    return this.#truncate(Math.max(offset - 1, 0), async (state) => {
       const { damage, segments, retainedStartOffset: start } = state
       if (offset > state.logStartOffset) await truncateTo(state, offset, damage, segments.indexFor(offset - 1))
       else await restartAfterRemote(state, { startOffset: start, endOffset: start, epochs: [] }, damage)

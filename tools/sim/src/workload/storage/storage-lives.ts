@@ -63,8 +63,9 @@ export class StorageLives {
     calm()
     this.#demandNoErrors(run)
     if (life.rots && !this.#hasCrashed) this.#rotted = rotSomething(this.#stage, this.#random)
+    const willCrash = life.interruptedStarts.some((start) => start.ending === 'crash')
     for (const { afterMs, ending: how } of life.interruptedStarts) {
-      await Promise.race([this.#open(), world.sleep(afterMs)])
+      await Promise.race([this.#open(willCrash), world.sleep(afterMs)])
       if (how === 'crash') this.#crash()
       else this.#kill()
     }
@@ -106,12 +107,12 @@ export class StorageLives {
     await this.start()
   }
 
-  async #open(): Promise<StorageRun> {
+  async #open(willCrash = false): Promise<StorageRun> {
     const { node, plan, world, models } = this.#stage
     const { workers, ...platform } = node.restart()
     // Skip the index check in runs that damage files, because a lost index may not be rebuilt until a read needs it.
     if (plan.losesFiles) {
-      const lost = await loseSomeFiles(platform.disk, node.disk.volume, this.#losses, this.#hasCrashed)
+      const lost = await loseSomeFiles(platform.disk, node.disk.volume, this.#losses, this.#hasCrashed || willCrash)
       tell(this.#stage, 'lose', undefined, Object.fromEntries(lost))
     } else for (const model of models) checkTrustedFiles(node.disk.volume, plan.directories, model)
     this.#foundAtStart = new Set(leftoversIn(node.disk.volume, plan.directories))
