@@ -7,7 +7,7 @@ const send = (stage: ReplicaStage, id: number, baseSequence: number) =>
 it('rejects a second batch as the first record of a partition', () =>
   ReplicaStage.run({}, async (stage) => {
     await stage.create()
-    expect(await send(stage, 1, 1)).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
+    expect(await send(stage, 1, 1)).toBe('NOT_LEADER_OR_FOLLOWER')
     expect([await send(stage, 1, 0), await send(stage, 1, 1)]).toEqual(['NONE', 'NONE'])
   }))
 

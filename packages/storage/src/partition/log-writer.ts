@@ -49,6 +49,12 @@ export interface WriterActions {
 const NO_UNDO: readonly NotedBatch[] = Object.freeze([])
 const NO_APPENDS: readonly PendingAppend[] = Object.freeze([])
 const EARLY_PRODUCERS_MAX = 10_000
+/** Every producer retries this error. Some give up after a sequence error for their oldest batch. */
+const RETRY_IN_ORDER: ProducerVerdict = {
+  kind: 'rejected',
+  errorName: 'NOT_LEADER_OR_FOLLOWER',
+  detail: "the partition is new, and may still get the producer's earlier batches",
+}
 const NO_BYTES = new Uint8Array(0)
 
 /**
@@ -154,10 +160,11 @@ export class LogWriter {
     const { origin, guard, raisesEpoch, startsAtZero } = options
     const { producers } = this.#state
     // A client's append is always a single batch.
-    if (origin === 'client')
-      return view.producerId >= 0
-        ? producers.check(view, guard, startsAtZero || this.#mayOvertakeFirst(view))
-        : undefined
+    if (origin === 'client') {
+      if (view.producerId < 0) return undefined
+      const verdict = producers.check(view, guard, startsAtZero)
+      return verdict.kind === 'accepted' && this.#mayOvertakeFirst(view) ? RETRY_IN_ORDER : verdict
+    }
     const { length } = view.bytes
     for (view.position = 0; view.position < length; view.position += view.sizeBytes) {
       const { producerId, producerEpoch } = view
