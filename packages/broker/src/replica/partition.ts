@@ -368,8 +368,13 @@ export class Partition {
     if (this.log.highWatermark < logEndOffset) this.#advanceHighWatermark(leading)
     this.#settleDeletions(leading)
     const { highWatermark } = this.log
-    // A follower that has lost its log, or has found it damaged, starts again at offset 0.
-    if (fetchOffset === 0 && highWatermark > 0 && isElectable(this.#image, brokerId)) {
+    // A follower that has lost its log, or has found it damaged, starts again at offset 0. So do the followers of a
+    // restored topic, but they lack nothing while all its records are in remote storage.
+    if (
+      fetchOffset === 0 &&
+      highWatermark > (this.restoredFrom === undefined ? 0 : this.log.logStartOffset) &&
+      isElectable(this.#image, brokerId)
+    ) {
       this.#propose(leading.proposeToDrop(brokerId))
     }
     if (leading.isInSync(brokerId)) return

@@ -203,7 +203,10 @@ export class Producer {
       this.#onOutOfOrder(batchQueue, queued)
       return
     }
-    demandExcuse(this.#scene, session, errorName, `Produce to ${batchQueue.name}`)
+    // A log that a power loss has emptied accepts a later sequence only in a retry.
+    const mayBeEmptied = this.#plan.isIdempotent && queued.baseSequence > 0 && this.#scene.lives.machine > 0
+    if (errorName !== 'NOT_LEADER_OR_FOLLOWER' || !mayBeEmptied)
+      demandExcuse(this.#scene, session, errorName, `Produce to ${batchQueue.name}`)
     if (!this.#plan.isIdempotent && !this.#plan.sendsAgain) batchQueue.drop(queued)
     else batchQueue.isRewinding = true
   }
