@@ -1,22 +1,11 @@
+import { S3Client } from '@aws-sdk/client-s3'
 import type { StringMap } from '../format/metadata.ts'
+import { findSigningRegion } from './settings.ts'
 
 export type SignRequest = (method: string, url: URL, headers: Headers, body: string | undefined) => Promise<void>
 
-export function usesSigV4(properties: StringMap): boolean {
-  return /^true$/i.test(properties['rest.sigv4-enabled'] ?? '') || /^sigv4$/i.test(properties['rest.auth.type'] ?? '')
-}
-
-export function findSigningRegion(properties: StringMap): string | undefined {
-  return (
-    properties['rest.signing-region'] ??
-    /\.([a-z]{2}-[a-z-]+-\d+)\.amazonaws\./.exec(properties.uri ?? '')?.[1] ??
-    properties['client.region']
-  )
-}
-
 /** Returns a function that adds AWS Signature Version 4 to a request's headers. */
 export async function createSigner(properties: StringMap): Promise<SignRequest> {
-  const { S3Client } = await import('@aws-sdk/client-s3')
   const {
     'rest.access-key-id': accessKeyId,
     'rest.secret-access-key': secretAccessKey = '',

@@ -5,7 +5,7 @@ import { endpointTokens, readResponseText } from '@ottla/security'
 import type { StoreAccess } from '../files/store-files.ts'
 import type { StringMap } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
-import { createSigner, type SignRequest, usesSigV4 } from './aws-signer.ts'
+import type { SignRequest } from './aws-signer.ts'
 import {
   type Catalog,
   ConflictError,
@@ -14,6 +14,7 @@ import {
   type TableCommit,
   type TableName,
 } from './catalog.ts'
+import { usesSigV4 } from './settings.ts'
 import { type AccessResponse, TableAccess } from './table-access.ts'
 
 interface CatalogResponse {
@@ -142,7 +143,7 @@ export class RestCatalog implements Catalog {
     const request = `${method} ${url}`
     const json = body && stringifyExactJson(body)
     if (usesSigV4(this.#given)) {
-      this.#signer ??= createSigner(this.#given)
+      this.#signer ??= import('./aws-signer.ts').then(({ createSigner }) => createSigner(this.#given))
       await (await this.#signer)(method, new URL(url), headers, json)
     }
     this.#signal?.throwIfAborted()

@@ -3,7 +3,6 @@ import { messageOf } from '@ottla/platform'
 import { z } from 'zod'
 import { normalizeWarehouse, STORAGE_NAMES } from '../files/locations.ts'
 import type { StringMap } from '../format/metadata.ts'
-import { findSigningRegion, usesSigV4 } from './aws-signer.ts'
 
 const PREFIX = 'iceberg.catalog.'
 const text = (description: string) => z.string().optional().describe(description)
@@ -67,6 +66,18 @@ const OF_REST =
 export function readCatalogProperties(properties: Properties): StringMap {
   const given = Object.entries(properties).filter(([name, value]) => name.startsWith(PREFIX) && value?.trim())
   return Object.fromEntries(given.map(([name, value]) => [name.slice(PREFIX.length), value!.trim()]))
+}
+
+export function usesSigV4(properties: StringMap): boolean {
+  return /^true$/i.test(properties['rest.sigv4-enabled'] ?? '') || /^sigv4$/i.test(properties['rest.auth.type'] ?? '')
+}
+
+export function findSigningRegion(properties: StringMap): string | undefined {
+  return (
+    properties['rest.signing-region'] ??
+    /\.([a-z]{2}-[a-z-]+-\d+)\.amazonaws\./.exec(properties.uri ?? '')?.[1] ??
+    properties['client.region']
+  )
 }
 
 /** Checks the settings without a request. The messages quote no value that may be a secret. */

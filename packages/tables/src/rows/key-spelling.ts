@@ -52,7 +52,7 @@ export class KeySpelling {
     this.#isIdentity = isIdentity
   }
 
-  /** Returns undefined if the key needs no change. */
+  /** Returns undefined if the key needs no change. `columns` lists those of the table's first schema. */
   respell(record: SinkRecord, change: RowChange, columns: () => readonly string[]): Fields | undefined {
     const { key, keySchema } = record
     if (!isPlainObject(key) || this.fields.length === 0 || ROUTED_TABLE in key) return undefined
@@ -99,7 +99,7 @@ function isRenamed(former: string, name: string, change: RowChange, listColumns:
   if (row.includes(former) || !row.includes(name)) return false
   const columns = listColumns()
   const at = columns.indexOf(former)
-  return at < 0 || row.slice(0, row.indexOf(name)).every((earlier) => columns.indexOf(earlier) < at)
+  return !columns.includes(name) && row.slice(0, row.indexOf(name)).every((earlier) => columns.indexOf(earlier) < at)
 }
 
 function convert(value: ConnectValue, { isString, isBoolean, scale }: KeyField): ConnectValue {

@@ -143,6 +143,19 @@ describe("a row's identity", () => {
     [{ n: 1 }, { n: 2 }],
   )
 
+  copies(
+    'is lost if another column takes over as the primary key',
+    [rows, [event('u', { n: 1 }, {})]],
+    'from (id) to (n)',
+  )
+  for (const settings of [{}, { [ID_COLUMNS]: 'id' }])
+    copies(
+      `may be a key that only starts like JSON, with ${JSON.stringify(settings)}`,
+      [[['{"a', { id: 1 }]], [['{"a', null]]],
+      [],
+      { ...settings, 'key.converter': 'StringConverter' },
+    )
+
   it('stops a table of release 0.3.0 at a wider primary key, until it has ID columns', () =>
     SinkScene.run(async (scene) => {
       await scene.send(...rows)

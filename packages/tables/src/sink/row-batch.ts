@@ -82,12 +82,15 @@ export class RowBatch {
   #delete(upserts: PendingUpserts, record: SinkRecord, change: RowChange): void {
     const { keyColumns } = upserts
     const named = this.#findIdInKey(record, change)
+    if (!named.includes(null)) {
+      upserts.delete(named)
+      return
+    }
     const [{ type }] = keyColumns as [Column]
     const { schema, value } = readKey(record, !/^(binary|fixed)/.test(type))
     const isPrimitive = value !== null && !isPlainObject(value) && keyColumns.length === 1
     const whole = (isPrimitive ? compileScalar(type, schema)(value) : null) ?? null
-    if (!named.includes(null)) upserts.delete(named)
-    else if (this.#recordKey !== undefined && value !== null) {
+    if (this.#recordKey !== undefined && value !== null) {
       upserts.deleteWhere([this.#recordKey], this.mapper.mapKey(record, change, [this.#recordKey]))
       // The key may be the ID of a row that was written without a key.
       if (whole !== null) upserts.deleteWhere([keyColumns[0]!, this.#recordKey], [whole, null])
@@ -129,7 +132,12 @@ export class RowBatch {
 function readKey({ key, keySchema }: SinkRecord, decodesBytes: boolean): SchemaAndValue {
   const value = key instanceof Uint8Array && decodesBytes ? bufferOf(key).toString() : (key ?? null)
   if (typeof value !== 'string') return { schema: keySchema, value }
-  return { schema: null, value: /^\s*\{\s*"/.test(value) ? parseDocument(value) : value }
+  try {
+    return { schema: null, value: /^\s*\{\s*"/.test(value) ? parseDocument(value) : value }
+  } catch (error) {
+    if (error instanceof DataError) return { schema: null, value }
+    throw error
+  }
 }
 
 /** An ID column is also found by a name that it had in the table's `history`. */

@@ -220,8 +220,7 @@ export class TableWriter {
     }
   }
 
-  readonly #listColumnNames = () =>
-    this.#table ? currentSchemaOf(this.#table.metadata).fields.map(({ name }) => name) : []
+  readonly #listColumnNames = () => (this.#table ? this.#table.metadata.schemas[0]!.fields.map(({ name }) => name) : [])
 
   get #expandsDocuments(): boolean {
     if (this.#table === undefined) return this.#host.config.settings['tables.document.format'] === 'columns'

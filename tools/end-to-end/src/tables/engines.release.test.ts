@@ -16,14 +16,15 @@ import {
   runProgram,
   startTablesProcess,
   TableReader,
+  until,
 } from '@ottla/rig'
 import { hasMinio, type Minio, startMinio } from '@ottla/tiered-storage/testing'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { oldBuild } from '../upgrade/old-build.ts'
+import { PATIENCE } from './lake.ts'
 
 type Settings = Record<string, string>
 
-const WITHIN = { timeout: 400_000, interval: 1000 }
 const cleanups: (() => unknown)[] = []
 const folder = temporaryDirectory((remove) => cleanups.push(remove))
 let broker: BrokerProcess
@@ -75,7 +76,7 @@ async function write(name: string, values: readonly (object | null)[]): Promise<
       offsets.some((one) => one.partition === partition && one.offset > offset),
     )
   }
-  await expect.poll(hasCommitted, WITHIN).toBe(true)
+  await until(`the table ${name} has committed`, hasCommitted, PATIENCE)
 }
 
 async function read(engine: 'spark' | 'clickhouse', name: string, catalog: Settings) {
