@@ -82,6 +82,19 @@ it.each(['1', '3'])(
 
 describe('a renamed column', () => {
   copies(
+    'is not assumed when a column is dropped between two updates of one commit',
+    [
+      [event('c', { id: 1 }, { a: large(1), b: '' })],
+      [event('u', { id: 1 }, { a: UNCHANGED, b: large(2) }), event('u', { id: 1 }, { a: UNCHANGED })],
+    ],
+    [{ id: 1, a: large(1) }],
+  )
+  copies(
+    'never takes a short value',
+    [[event('c', { id: 1 }, { a: 'x' })], [event('u', { id: 1 }, { b: UNCHANGED })]],
+    '1 rows lack',
+  )
+  copies(
     'is renamed in the table if its position shows that',
     [
       [event('c', { id: 1 }, { body: large(1), n: 1 }), event('c', { id: 2 }, { body: 'b', n: 1 })],

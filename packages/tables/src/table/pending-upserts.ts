@@ -52,8 +52,15 @@ export class PendingUpserts {
     const previous = this.#latest.get(digest) ?? (this.#isTruncated ? DELETED : undefined)
     let missing = unchanged
     if (unchanged.length > 0 && previous !== undefined) {
+      // In a row that still waits for values from the table, a null is no sign of a rename.
+      const candidates = this.#unchanged.has(digest) ? undefined : absent
       if (previous !== DELETED)
-        missing = copyUnchanged(this.#rows.get(previous), row, { unchanged, absent }, this.#rows.schema.fields)
+        missing = copyUnchanged(
+          this.#rows.get(previous),
+          row,
+          { unchanged, absent: candidates },
+          this.#rows.schema.fields,
+        )
       if (missing.length > 0 && !this.#unchanged.has(digest)) {
         this.incompleteCount += 1
         missing = []

@@ -26,8 +26,7 @@ export function copyUnchanged(
   for (const index of missing) {
     const hasSameType = (other: number) => formatType(fields[other]!.type) === formatType(fields[index]!.type)
     const targets = missing.filter(hasSameType)
-    let sources = absent.filter((other) => from[other] !== null && hasSameType(other))
-    if (sources.length > targets.length) sources = sources.filter((other) => measure(from[other]!) >= LARGE_BYTES)
+    const sources = absent.filter((other) => hasSameType(other) && measure(from[other]!) >= LARGE_BYTES)
     if (sources.length === targets.length) to[index] = from[sources[targets.indexOf(index)]!]!
   }
   return missing.filter((index) => to[index] === null)

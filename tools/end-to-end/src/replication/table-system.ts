@@ -20,6 +20,8 @@ export async function startTableSystem(bootstrap: string): Promise<System> {
       const rows = await reader.read({
         catalog: { uri },
         table: `default.${name}`,
+        // The markers are never updated, and their key's column may have another name at the moment.
+        ...(columns.length === 0 && { where: ['n', '<', '1'] }),
       })
       return rows
         .map((row): TableRow => ({ ...row, id: row.id ?? row.code ?? row.id_string }))
