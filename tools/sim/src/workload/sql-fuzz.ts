@@ -1,18 +1,18 @@
 import { KafkaError, succeeded } from '@ottla/client'
 import { noteSituation } from '@ottla/platform'
-import { SeededRandom } from '@ottla/platform/simulated'
 import { SqlError } from '@ottla/sql'
 import { QueryError } from '@ottla/streams'
 import { demand, Violation } from '../checkers/violation.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { injectAll, instanceInjections } from './actors/instance-faults.ts'
 import { runSqlScene, type SqlScene, settle, untilReady } from './sql/sql-scene.ts'
-import { drawCase, type FuzzCase, formatCase, listStatements, sourcesOf, toStatement } from './sql-fuzz/fuzz-case.ts'
+import { type FuzzCase, formatCase, listStatements, sourcesOf, toStatement } from './sql-fuzz/fuzz-case.ts'
 import { DAY_MS, type InputRecord, ROUND_COUNT, ROUND_MS } from './sql-fuzz/input.ts'
 import { computeInSqlite } from './sql-fuzz/oracle.ts'
 import { chooseRepartition, firstCountOf, place } from './sql-fuzz/placement.ts'
-import { listRelations, RARE_SHAPES } from './sql-fuzz/relation.ts'
+import { listRelations } from './sql-fuzz/relation.ts'
 import { comparePulls, compareTopic } from './sql-fuzz/results.ts'
+import { drawSeed } from './sql-fuzz/seeds.ts'
 import { shrink } from './sql-fuzz/shrink.ts'
 
 /**
@@ -23,9 +23,7 @@ export const sqlFuzzWorkload: Workload = {
   name: 'sql-fuzz',
   description: 'random SQL queries and data under faults, compared with SQLite',
   async run(seed, options) {
-    // Two of five seeds take the rare shapes in turn.
-    const shape = seed % 5 < 2 ? RARE_SHAPES[seed % RARE_SHAPES.length] : undefined
-    const drawn = drawCase(new SeededRandom(`sql-fuzz ${seed}`), shape)
+    const drawn = drawSeed(seed)
     try {
       return await runCase(seed, drawn, options)
     } catch (error) {
