@@ -63,7 +63,9 @@ export async function startPostgresSystem(): Promise<System> {
       const failure = logsWholeRows
         ? /whose key is deferrable: column .* does not exist/
         : /key changed, and the event has only the placeholder|neither in their change event/
-      return { ...source, allowedFailure: changesKeys ? failure : undefined }
+      // A table commits before a schema change, which can separate a repeated update from the delete of its row.
+      const mayLackValues = changesKeys || (altersColumns && mode === 'plain')
+      return { ...source, allowedFailure: mayLackValues ? failure : undefined }
     },
   }
 }
