@@ -1,6 +1,7 @@
-import { Readable, type Writable } from 'node:stream'
+import { type Duplex, Readable, type Writable } from 'node:stream'
 import type { ConsumedRecord } from './consumer/consumed-record.ts'
 import type { Consumer } from './consumer/consumer.ts'
+import type { CountArrived } from './consumer/unconfirmed-records.ts'
 import { ClientError } from './errors.ts'
 import type { Producer } from './producer/producer.ts'
 import { RecordWriter } from './producer/record-writer.ts'
@@ -33,10 +34,31 @@ export function createReadStream<R extends ConsumedRecord<unknown, unknown>>(
     throw new ClientError('invalid-argument', `createReadStream needs enableAutoCommit: false, because ${reason}`)
   }
   const stream = Readable.from(consumer, { highWaterMark })
-  const isPiped = () => stream.listenerCount('data') > 0
   // JavaScript callers also pass share consumers, which commit no offsets.
-  consumer.beginStream?.(() => !stream.readableEnded && (highWaterMark > 0 || stream.destroyed || isPiped()))
+  consumer.beginStream?.(watchArrivals(stream))
   return stream
+}
+
+/** The count is exact if the stream is piped straight into one Writable. Other stages may drop, split or hold records. */
+function watchArrivals(stream: Readable): CountArrived {
+  const targets: Partial<Duplex>[] = []
+  let writtenCount = 0
+  const pipe = stream.pipe.bind(stream)
+  stream.pipe = (target, options) => {
+    if (targets.push(target as object) === 1) stream.prependListener('data', () => writtenCount++)
+    return pipe(target, options)
+  }
+  return () => {
+    const [target] = targets
+    if (targets.some(({ errored, destroyed, writableFinished }) => errored || (destroyed && !writableFinished)))
+      return 0
+    if (targets.length === 1 && target?.writableObjectMode && target.read === undefined) {
+      // The length includes the record that is being written.
+      return writtenCount - Math.max(target.writableLength! - 1, 0)
+    }
+    const mayBuffer = stream.readableHighWaterMark > 0 || stream.destroyed || stream.listenerCount('data') > 0
+    return mayBuffer && !stream.readableEnded ? 0 : 'all'
+  }
 }
 
 /**

@@ -28,7 +28,7 @@ import { RecordWaiter } from './record-waiter.ts'
 import { type RunOptions, runHandlers } from './run.ts'
 import type { RetriedRecord, TopicSelection } from './topics.ts'
 import { type TracedReader, tracedHandlers, tracedIterator, tracedRecords } from './traced-reading.ts'
-import { UnconfirmedRecords } from './unconfirmed-records.ts'
+import { type CountArrived, UnconfirmedRecords } from './unconfirmed-records.ts'
 
 /**
  * An offset to commit, which is the offset after the last processed record. A consumed record can be passed instead.
@@ -289,8 +289,8 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   }
 
   /** @internal Declares that a stream reads the current loop. */
-  beginStream(mayBuffer: () => boolean): void {
-    this.#unconfirmed.beginStream(mayBuffer)
+  beginStream(countArrived: CountArrived): void {
+    this.#unconfirmed.beginStream(countArrived)
   }
 
   /** The currently assigned partitions. */
@@ -562,9 +562,35 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   /** Starts a loop. `method` is the function that the application called, which locates the loop in stack traces. */
   #loop<Item>(take: () => MaybeTaken<Item>, method: object): AsyncIterator<Item, undefined> {
     const iterator = this.#iterator(take)
-    if (this.#closeWait.ownCaller.beginLoop(method).isStream) this.beginStream(() => !this.#waiter.isEnding)
+    const { isStream, isPipeline, isGeneratorStage } = this.#closeWait.ownCaller.beginLoop(method)
+    const { groupId } = this.#parts.config
+    // A failure of a later stage looks like the generator's own `break`, so nothing can be taken back.
+    if (isGeneratorStage && groupId !== undefined) {
+      this.#cluster.logger?.warn(
+        { groupId },
+        'records count as processed when a generator passes them to a stream, which can lose them: read from createReadStream(consumer), and call commit(record) in the last stage',
+      )
+    }
     const traced = this.#tracedReader
-    return traced === undefined ? iterator : tracedIterator(iterator, traced)
+    const loop = traced === undefined ? iterator : tracedIterator(iterator, traced)
+    return isStream ? this.#feedStream(loop, isPipeline) : loop
+  }
+
+  /** `Readable.from` passes its error to `throw`, while `pipeline` calls `return` only after an error. */
+  #feedStream<Item>(loop: AsyncIterator<Item, undefined>, isPipeline: boolean): AsyncIterator<Item, undefined> {
+    const reader = this.#reader
+    this.beginStream(() => (this.#waiter.isEnding ? 'all' : 0))
+    const stop = (hasFailed: boolean) => {
+      const isActive = this.#reader === reader
+      const ending = loop.return!()
+      // The consumer's own error has ended the loop already, and also discards the stream's buffers.
+      if (hasFailed && (isActive || (this.commitsAutomatically && this.#reader === undefined)))
+        this.#unconfirmed.takeBack()
+      // A loop over the Readable has exited, one record behind this one.
+      else if (isActive && this.commitsAutomatically) this.#unconfirmed.takeBack(this.#delivered.length + 1)
+      return ending
+    }
+    return { next: loop.next, return: () => stop(isPipeline), throw: (error) => stop(error?.name !== 'AbortError') }
   }
 
   #iterator<Item>(take: () => MaybeTaken<Item>): AsyncIterator<Item, undefined> {
@@ -672,7 +698,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   }
 
   #deliver(taken: readonly Taken<unknown>[], nowMs = this.#cluster.clock.monotonicMs()): void {
-    if (this.#unconfirmed.isStreamed) for (const one of taken) this.#unconfirmed.addStreamed(one)
+    this.#unconfirmed.addDelivered(taken)
     this.#delivered = taken
     this.#isAbandoned = false
     this.#deliveredMs = nowMs

@@ -42,11 +42,14 @@ export class OwnCaller {
    * Remembers the function that has called `method`, which is the one with the `for await` loop. It belongs to Node.js
    * if the consumer was passed to `Readable.from` or `pipeline`.
    */
-  beginLoop(method: object): { readonly isStream: boolean } {
+  beginLoop(method: object): Record<'isStream' | 'isPipeline' | 'isGeneratorStage', boolean> {
+    const [first, caller, outer] = captureCallSites(method, 3)
     // Bun drops the frame of `method` if it has made a tail call to the caller of this function.
-    const site = captureCallSites(method, 1)[0] ?? captureCallSites(this.beginLoop, 2)[1]
+    const site = first ?? captureCallSites(this.beginLoop, 2)[1]
     this.#loopFunction = site === undefined ? undefined : identifyFunction(site)
-    return { isStream: /^(node:)?internal[/:]streams\//.test(this.#loopFunction ?? '') }
+    const module = findStreamModule(site)
+    const isGeneratorStage = caller?.getFunctionName() === 'next' && findStreamModule(outer) !== undefined
+    return { isStream: module !== undefined, isPipeline: module === 'pipeline', isGeneratorStage }
   }
 
   /**
@@ -61,6 +64,10 @@ export class OwnCaller {
     if (sites.some((site) => site.getFunctionName() === this.#handlerFrame)) return 'handler'
     return sites.some((site) => identifyFunction(site) === this.#loopFunction) ? 'loop' : undefined
   }
+}
+
+function findStreamModule(site: CallSite | undefined): string | undefined {
+  return /^(?:node:)?internal[/:]streams\/(\w+)/.exec(site?.getFileName() ?? '')?.[1]
 }
 
 function identifyFunction(site: CallSite): string {

@@ -1,4 +1,4 @@
-import { Readable, Writable } from 'node:stream'
+import { PassThrough, Readable, Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { heartbeatApi } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
@@ -97,7 +97,9 @@ describe('a read stream', () => {
   it.each([
     ['commit(record)', createReadStream, 2],
     ['commit(record)', Readable.from, 2],
-    ['commit()', createReadStream, 0],
+    ['commit()', createReadStream, 2],
+    ['commit()', Readable.from, 0],
+    ['commit()', (consumer: Consumer) => createReadStream(consumer, { highWaterMark: 16 }), 2],
   ])('delivers its buffered records again after a failure, with %s', (call, open, committed) =>
     play(async ({ stub, consume, sleep }) => {
       stub.append('t', 0, values)
@@ -112,6 +114,75 @@ describe('a read stream', () => {
       expect([stub.committed.get('0 t'), (await pollOffsets(consumer))[0]]).toEqual([committed, committed])
     }),
   )
+
+  it.each([
+    ['the current record in a Writable', 0, [1, 2, 3, 4, 5, 6]],
+    ['nothing after a Transform', 1, [0, 0, 0, 0, 0, 0]],
+  ])('commits %s with commit()', (_name, length, expected) =>
+    play(async ({ stub, consume, sleep }) => {
+      stub.append('t', 0, values)
+      const consumer = consume(manual)
+      const committed: unknown[] = []
+      const target = slowly(async () => {
+        await consumer.commit()
+        committed.push(stub.committed.get('0 t'))
+      })
+      const stages = Array.from({ length }, () => new PassThrough({ objectMode: true }))
+      const reading = pipeline([createReadStream(consumer), ...stages, target])
+      await sleep(5_000)
+      await Promise.all([consumer.close(), reading])
+      expect(committed).toEqual(expected)
+    }),
+  )
+
+  async function* pass(records: AsyncIterable<ConsumedRecord>) {
+    for await (const record of records) yield record
+  }
+
+  describe.each<[string, boolean, number, (consumer: Consumer, store: Parameters<typeof slowly>[0]) => Promise<void>]>([
+    ['Readable.from and auto-commit', true, 0, (consumer, store) => pipeline(Readable.from(consumer), slowly(store))],
+    ['pipeline and auto-commit', true, 0, (consumer, store) => pipeline(consumer, slowly(store))],
+    [
+      'a loop and auto-commit',
+      true,
+      2,
+      async (consumer, store) => {
+        for await (const record of Readable.from(consumer)) await store(record)
+      },
+    ],
+    [
+      'commit() after a generator',
+      false,
+      0,
+      (consumer, store) => pipeline(createReadStream(consumer), pass, slowly(store)),
+    ],
+  ])('with %s', (_name, enableAutoCommit, resumesAt, read) => {
+    it.each(['poll', 'close'])('takes its commits back after a failure, before a %s', (next) =>
+      play(async ({ stub, consume, sleep }) => {
+        stub.append('t', 0, [...'x'.repeat(40)])
+        const consumer = consume({ enableAutoCommit })
+        const failure = read(consumer, async ({ offset }) => {
+          await sleep(6_000)
+          if (offset === 2) throw new Error('the database is down')
+          if (!enableAutoCommit) await consumer.commit()
+        })
+        await expect(failure).rejects.toThrow('is down')
+        if (next === 'close') await consumer.close()
+        else expect((await pollOffsets(consumer))[0]).toBe(resumesAt)
+        expect(stub.committed.get('0 t')).toBe(resumesAt)
+      }),
+    )
+
+    it('commits every record if nothing fails', () =>
+      play(async ({ stub, consume, sleep }) => {
+        stub.append('t', 0, values)
+        const consumer = consume({ enableAutoCommit })
+        const reading = read(consumer, () => (enableAutoCommit ? sleep(1) : consumer.commit()))
+        await sleep(11_000)
+        await Promise.all([consumer.close(), reading])
+        expect(stub.committed.get('0 t')).toBe(6)
+      }))
+  })
 
   it('commits exactly the current record with commit() if nothing buffers', () =>
     play(async ({ stub, consume, sleep }) => {
@@ -138,6 +209,19 @@ describe('a read stream', () => {
         break
       }
       expect(stub.committed.get('0 t')).toBe(6)
+    }))
+
+  it('warns if a generator passes the records of a consumer to a stream', () =>
+    play(async ({ consume, sleep, warnings }) => {
+      const consumer = consume()
+      const reading = pipeline(
+        consumer,
+        pass,
+        slowly(() => sleep(1)),
+      )
+      await sleep(100)
+      await Promise.all([consumer.close(), reading])
+      expect(warnings).toMatchObject([{ message: expect.stringContaining('createReadStream(consumer)') }])
     }))
 
   it('warns if Node.js reads a consumer with auto-commit', () =>

@@ -4,6 +4,12 @@ import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import type { Taken } from './fetch/record-source.ts'
 import type { TopicPartition } from './offsets/topic-partition.ts'
 
+/** How many records a failed stream is assumed to have buffered at most: twice as many as `createWriteStream` does. */
+const BUFFERED_MAX = 2_000
+
+/** Returns how many records are known to have reached a stream's last stage, or 'all' if no buffer is visible. */
+export type CountArrived = () => number | 'all'
+
 /**
  * Tracks the records for which a request for more does not prove that they were processed: those at which a loop has
  * exited, and those that were passed to a Node.js stream. Only an explicit commit confirms them.
@@ -13,7 +19,11 @@ export class UnconfirmedRecords {
   readonly #logger: Logger | undefined
   readonly #redelivers: boolean
   readonly #streamedFrom = new WeakMap<object, AssignedPartition>()
-  #stream: { readonly mayBuffer: () => boolean; hasWarned?: true } | undefined
+  #stream: { readonly countArrived: CountArrived; deliveredCount: number; hasWarned?: true } | undefined
+  /** The latest deliveries to the current stream, oldest first. */
+  #recent: Pick<Taken<unknown>, 'partition' | 'progress' | 'offset'>[] | undefined
+  /** Whether the stream's records may have been committed without being named. */
+  #isCommittedBlindly = false
 
   constructor(parts: ConsumerParts, logger: Logger | undefined, redelivers: boolean) {
     this.#parts = parts
@@ -26,11 +36,13 @@ export class UnconfirmedRecords {
     return this.#stream !== undefined
   }
 
-  /** Declares the current reader a stream. `mayBuffer` returns whether records may not have reached its last stage. */
-  beginStream(mayBuffer: () => boolean): void {
+  /** Declares the current reader a stream. */
+  beginStream(countArrived: CountArrived): void {
     const { groupId, enableAutoCommit } = this.#parts.config
     if (groupId === undefined) return
-    if (!enableAutoCommit) this.#stream = { mayBuffer }
+    this.#recent = []
+    this.#isCommittedBlindly = enableAutoCommit
+    if (!enableAutoCommit) this.#stream = { countArrived, deliveredCount: 0 }
     else {
       this.#logger?.warn(
         { groupId },
@@ -41,14 +53,44 @@ export class UnconfirmedRecords {
 
   /** Rewinds to the records that the previous reader has not committed, if it was a stream. */
   endStream(): void {
+    this.#recent = undefined
     if (this.#stream === undefined) return
     this.#stream = undefined
     for (const partition of this.#parts.assignment.partitions) this.#rewind(partition)
   }
 
-  addStreamed({ item, partition, progress, offset }: Taken<unknown>): void {
-    this.#streamedFrom.set(item as object, partition)
-    if (progress === partition.progress) partition.holdFrom(offset)
+  addDelivered(taken: readonly Taken<unknown>[]): void {
+    if (this.#recent === undefined) return
+    for (const { item, partition, progress, offset } of taken) {
+      if (this.#recent.push({ partition, progress, offset }) > 2 * BUFFERED_MAX) this.#recent.splice(0, BUFFERED_MAX)
+      if (this.#stream === undefined) continue
+      this.#stream.deliveredCount += 1
+      this.#streamedFrom.set(item as object, partition)
+      if (progress === partition.progress) partition.holdFrom(offset)
+    }
+  }
+
+  /** Moves the committed offsets back before the latest records of a destroyed stream, which may have dropped them. */
+  takeBack(count = BUFFERED_MAX): void {
+    if (this.#recent === undefined || !this.#isCommittedBlindly) return
+    const { assignment, committer, config } = this.#parts
+    const { groupId } = config
+    const dropped = this.#recent
+      .slice(-count)
+      .filter(({ partition, progress }) => !partition.isLost && progress === partition.progress)
+    if (dropped.length === 0) return
+    for (const { partition, offset } of dropped) partition.holdFrom(offset)
+    if (!this.isStreamed) for (const partition of new Set(dropped.map((one) => one.partition))) this.#rewind(partition)
+    this.#logger?.warn(
+      { groupId, count: dropped.length },
+      'a stream was destroyed, and its latest records will be delivered again: to repeat only unprocessed ones, call commit(record) in the last stage',
+    )
+    committer?.commitHandled(assignment.partitions).catch((error: unknown) => {
+      this.#logger?.warn(
+        { groupId, error },
+        'could not move the committed offsets back before the records of a destroyed stream',
+      )
+    })
   }
 
   /** Whether this record's partition was revoked while the record was in a stream, so that it is delivered again. */
@@ -84,10 +126,20 @@ export class UnconfirmedRecords {
       this.#stream.hasWarned = true
       this.#logger?.warn(
         { groupId: config.groupId },
-        'commit() cannot tell which records still wait in a stream, and may commit none: call commit(record) in the last stage',
+        'commit() cannot always tell which records still wait in a stream, and may commit none: call commit(record) in the last stage',
       )
     }
-    if (!this.#stream?.mayBuffer()) for (const partition of assignment.partitions) partition.unconfirmed = undefined
+    const arrived = this.#stream?.countArrived() ?? 'all'
+    if (arrived === 'all') {
+      this.#isCommittedBlindly = true
+      for (const partition of assignment.partitions) partition.unconfirmed = undefined
+      return
+    }
+    const recent = this.#recent!
+    const waitingCount = this.#stream!.deliveredCount - arrived
+    for (const { partition, progress, offset } of recent.splice(0, recent.length - waitingCount)) {
+      if (progress === partition.progress) partition.confirm(offset + 1)
+    }
   }
 
   #rewind(partition: AssignedPartition): void {

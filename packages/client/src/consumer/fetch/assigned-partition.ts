@@ -102,7 +102,8 @@ export class AssignedPartition {
   /** Keeps `committableOffset` from passing the records that were delivered from this offset on. */
   holdFrom(offset: number): void {
     const from = Math.max(offset, this.progress.confirmedOffset)
-    if (from < this.position!) this.unconfirmed = { from: this.unconfirmed?.from ?? from, to: this.position! }
+    if (from < this.position!)
+      this.unconfirmed = { from: Math.min(this.unconfirmed?.from ?? from, from), to: this.position! }
   }
 
   /** Notes that the application has declared all records before this offset processed. */
