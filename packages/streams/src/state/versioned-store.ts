@@ -4,7 +4,7 @@ import type { MaybePromise } from '../maybe-promise.ts'
 import { deserializeNow, prepareSerdes, serializeNow } from '../serde-calls.ts'
 import { changelogOf, checkStoreOptions, type StoreOptions } from './key-value-stores.ts'
 import { MemoryRows } from './rows/memory-rows.ts'
-import { toRowKey } from './rows/rows.ts'
+import { type RowKey, toRowKey } from './rows/rows.ts'
 import { rowKeyOf } from './serde-store.ts'
 import type { ChangelogRecord, StateStore, StoreContext, StoreWatcher } from './state-store.ts'
 import type { StoreBuilder } from './store-builder.ts'
@@ -19,6 +19,9 @@ export interface VersionedRecord<V> extends ValueAndTimestamp<V> {
 }
 
 export type { VersionPlace }
+
+/** Marks a changelog record that repeats the latest version of its key. */
+const LATEST_HEADER = 'ottla.latest'
 
 /** A key-value store that keeps past versions of each value, by timestamp. */
 export interface VersionedKeyValueStore<K, V> extends StateStore {
@@ -103,6 +106,7 @@ export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, Table
       this.#context!.log(this.name, record)
     }
     const place = this.#versions.put(rowKey, bytes, timestamp)
+    if (place !== 'newest' && this.#isLogged) this.#logLatest(rowKey, timestamp)
     if (place === 'tooOld') this.#context?.reportExpired?.(this.name, timestamp, true)
     if (place !== 'newest') return place
     for (const watcher of this.#watchers) watcher(() => ({ key, entry: value === null ? null : { value, timestamp } }))
@@ -150,8 +154,27 @@ export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, Table
     this.#versions.close()
   }
 
-  restore({ key, value, timestamp }: ChangelogRecord): void {
-    this.#versions.put(toRowKey(key), value, timestamp ?? 0)
+  restore({ key, value, timestamp = 0, headers }: ChangelogRecord): void {
+    const rowKey = toRowKey(key)
+    const place = this.#versions.put(rowKey, value, timestamp)
+    if (place !== 'newest' && headers.some((header) => header.key === LATEST_HEADER)) {
+      this.#versions.restoreNewest(rowKey, value, timestamp)
+    }
+  }
+
+  /** Compaction keeps the last record of a key, so a late version must not be the last one. */
+  #logLatest(rowKey: RowKey, lateMs: number): void {
+    const { value, timestamp } = this.#versions.newest(rowKey) ?? {
+      value: null,
+      timestamp: [...this.#versions.endingAfter(rowKey, lateMs)].at(-1)?.validTo ?? lateMs,
+    }
+    const headers = [{ key: LATEST_HEADER, value: null }]
+    this.#context!.log(this.name, {
+      key: Buffer.from(rowKey, 'latin1'),
+      value: value && Buffer.from(value),
+      timestamp,
+      headers,
+    })
   }
 
   #toRecord(version: Version | undefined): VersionedRecord<V> | null {

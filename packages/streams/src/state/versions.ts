@@ -67,6 +67,12 @@ export class Versions {
     return validTo === undefined ? 'newest' : { validTo }
   }
 
+  /** Sets the latest version of a key, even if it is older than the history retention. */
+  restoreNewest(key: RowKey, value: Uint8Array | null, timestamp: number): void {
+    if (value === null) this.#newest.delete(key)
+    else this.#newest.set(key, encode(timestamp, value))
+  }
+
   close(): void {
     this.#newest.close()
     this.#older.close()

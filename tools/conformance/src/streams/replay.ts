@@ -194,7 +194,10 @@ function showRecords(written: readonly WrittenRecord[], steps: readonly number[]
     return sorted
   }
   const ours = inOrder(
-    written.map((record, index) => ({ text: shown(record, steps[index]!), topic: record.topic, step: steps[index]! })),
+    written
+      .map((record, index) => ({ text: shown(record, steps[index]!), topic: record.topic, step: steps[index]! }))
+      // Only Ottla repeats the latest version in the changelog of a versioned store.
+      .filter((_, index) => written[index]!.headers[0]?.key !== 'ottla.latest'),
   )
   const theirs = inOrder(
     expected.map((record) => ({ text: shownRecorded(record), topic: record.topic, step: record.step })),
