@@ -207,9 +207,14 @@ function numberOf(node: JsonNode | undefined): number {
 }
 
 function wholeNumberOf(node: JsonNode | undefined, type: string): number | bigint {
-  if (typeof node === 'number' && Number.isInteger(node)) return node
-  if (node instanceof Numeral && node.isWhole) return int64(node.toInt64())
-  throw new DataError(`${kindOf(node)} is not a valid ${type}: it has to be an integer`)
+  const value = node instanceof Numeral && node.isWhole ? int64(node.toInt64()) : node
+  if (typeof value !== 'bigint' && !(typeof value === 'number' && Number.isInteger(value))) {
+    throw new DataError(`${kindOf(node)} is not a valid ${type}: it has to be an integer`)
+  }
+  if (type === 'date' && Number(value) !== (Number(value) | 0)) {
+    throw new DataError(`${value} is not a valid date: expected the days since 1970 as an int32`)
+  }
+  return value
 }
 
 function readDecimal(node: JsonNode | undefined, schema: ConnectSchema): Decimal {

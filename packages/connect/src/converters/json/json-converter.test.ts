@@ -81,3 +81,8 @@ test.each([
   )
   for (const _ of [1, 2, 3]) expect(() => read(converter, bytes)).toThrow('has to be an integer')
 })
+
+test('rejects a Date in milliseconds, as Kafka does', () => {
+  const bytes = envelope({ type: 'int32', name: 'org.apache.kafka.connect.data.Date' }, 1_700_000_000_000)
+  expect(() => read(new JsonConverter({}), bytes)).toThrow('days since 1970')
+})
