@@ -6,11 +6,6 @@ import type { DocumentChange } from './document-events.ts'
 /** Corrects the changes of a document whose shard key was updated. */
 export class ShardMoves {
   readonly #deployment: Deployment
-  /** The documents that transactions have inserted at the current cluster time. */
-  readonly #inserted = new Set<string>()
-  #time: string | undefined
-  /** The stream may have resumed after some inserts of this time. */
-  #firstTime: string | undefined
 
   constructor(deployment: Deployment) {
     this.#deployment = deployment
@@ -24,18 +19,12 @@ export class ShardMoves {
   ): DocumentChange | Promise<DocumentChange | undefined> {
     if (documentAt(entry, 'documentKey')!.size === 1) return change
     const { 'capture.mode': mode, 'capture.mode.full.update.type': type } = this.#deployment.settings
-    const time = canonicalJson.write(entry.get('clusterTime')!)
-    if (time !== this.#time) this.#inserted.clear()
-    this.#time = time
-    this.#firstTime ??= time
     // The server looks a document up by its former shard key, and finds nothing.
     if (change.op === 'u' && change.after === undefined && mode.includes('update_full') && type === 'lookup')
       return this.#find(namespace, change.id).then((after) => ({ ...change, after }))
-    if (change.transactionId === undefined) return change
-    const key = `${namespace} ${canonicalJson.write(change.id)}`
-    if (change.op === 'c') this.#inserted.add(key)
-    // A move between shards is a delete and an insert at one time, which arrive in either order.
-    if (change.op !== 'd' || !(this.#inserted.has(key) || time === this.#firstTime)) return change
+    // A move between shards is a transaction with a delete and an insert. Each shard logs its part at its own time, so
+    // they arrive in either order, with other changes or a restart between them.
+    if (change.op !== 'd' || change.transactionId === undefined) return change
     return this.#find(namespace, change.id).then((current) => (current === undefined ? change : undefined))
   }
 
