@@ -1234,6 +1234,9 @@ importers:
       '@ottla/java-compat':
         specifier: workspace:*
         version: link:../java-compat
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
       '@ottla/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -1262,9 +1265,6 @@ importers:
       '@ottla/broker':
         specifier: workspace:*
         version: link:../broker
-      '@ottla/platform':
-        specifier: workspace:*
-        version: link:../platform
       '@ottla/schema-registry':
         specifier: workspace:*
         version: link:../schema-registry

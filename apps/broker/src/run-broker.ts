@@ -27,6 +27,7 @@ import {
   maskUrlPasswords,
   NetworkError,
   type Platform,
+  pushAll,
 } from '@ottla/platform'
 import { FolderInUseError, FolderLock, FolderUnusableError } from '@ottla/platform/folder-lock'
 import { nodePlatform } from '@ottla/platform/node'
@@ -91,7 +92,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
     const { loaded, createSidecars, prepareStorage } = plan(logger)
     const config = checkConfig(loaded, logger)
     if (config === undefined) return
-    locks.push(...lockFolders(config, logger))
+    pushAll(locks, lockFolders(config, logger))
     onLocked?.(config)
     const tasks = fileURLToPath(new URL('../tasks.cjs', import.meta.url))
     const workers = { taskScript: { filename: tasks, source: readFileSync(tasks, 'utf8') } }

@@ -1,5 +1,5 @@
 import { singleNodeSettings } from '@ottla/broker'
-import { isLoopback, splitList } from '@ottla/platform'
+import { isLoopback, maxOf, splitList } from '@ottla/platform'
 import { listenersOf, PROTOCOL_MAP, protocolMapOf } from './listener-settings.ts'
 
 /** Returns the default settings of a single node, except for its listeners and log directory. */
@@ -45,6 +45,6 @@ function controllerAddress(settings: ReadonlyMap<string, string>): { host: strin
   if (host !== undefined && (voters.length > 1 || ports.length === 0)) return { host, port: Number(port) }
   // The controller listens on the port after the highest listener port, so that several brokers on one machine do not
   // collide. With port 0, the operating system chooses.
-  const highest = ports.length === 0 ? 9092 : Math.max(...ports)
+  const highest = ports.length === 0 ? 9092 : maxOf(ports)
   return { host: '127.0.0.1', port: highest === 0 || highest >= 65_535 ? 0 : highest + 1 }
 }

@@ -1,4 +1,4 @@
-import { maskUrlPasswords } from '@ottla/platform'
+import { maskUrlPasswords, pushAll } from '@ottla/platform'
 import { configTypes, setting as defineSetting, type Setting, type SettingTexts, string } from '@ottla/platform/config'
 import type { BrokerConfig, ConfigLayers } from './broker-config.ts'
 import { canonicalText } from './canonical-text.ts'
@@ -240,7 +240,7 @@ function brokerSynonyms(name: string, layers: ConfigLayers): DescribedSynonym[] 
   }
   for (const synonym of names) {
     const setting = brokerDefinition.settings.get(synonym)
-    if (setting !== undefined && !UNLISTED.includes(synonym)) synonyms.push(...defaultSynonym(synonym, setting))
+    if (setting !== undefined && !UNLISTED.includes(synonym)) pushAll(synonyms, defaultSynonym(synonym, setting))
   }
   const start = synonyms.findIndex((synonym) => synonym.name === name)
   return start === -1 ? [] : synonyms.slice(start)

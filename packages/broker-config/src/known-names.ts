@@ -1,4 +1,4 @@
-import { maskUrlPasswords, measureEditDistance } from '@ottla/platform'
+import { maskUrlPasswords, measureEditDistance, pushAll } from '@ottla/platform'
 import type { ConfigProblem, Setting, SettingTexts, Support } from '@ottla/platform/config'
 import type { ConfigWarning } from './broker-config.ts'
 import { brokerDefinition, brokerSettingOf, topicDefinition } from './definitions.ts'
@@ -24,7 +24,7 @@ export function findKnownNames(texts: SettingTexts): { warnings: ConfigWarning[]
   const problems: ConfigProblem[] = []
   for (const [name, text] of texts) {
     const known = brokerSettingOf(name)
-    if (known !== undefined && known.baseName !== name) problems.push(...checkValue(name, text, known.setting))
+    if (known !== undefined && known.baseName !== name) pushAll(problems, checkValue(name, text, known.setting))
   }
   return { warnings: brokerNameWarnings(texts), problems }
 }

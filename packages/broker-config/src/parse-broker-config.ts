@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import { type ConfigProblem, describeProblem, type SettingTexts } from '@ottla/platform/config'
 import type { BrokerConfig, ConfigLayers, ConfigWarning, ResolvedSettings } from './broker-config.ts'
 import { type BrokerSettings, brokerDefinition, brokerSettingOf } from './definitions.ts'
@@ -59,11 +60,12 @@ function parseTexts(texts: Map<string, string>, options: ParseOptions): ParsedBr
     options.hostName ?? 'localhost',
     options.pathOf,
   )
-  lines.push(...badShapes)
+  pushAll(lines, badShapes)
   // Rules that span several settings can only be checked if the node's id and roles are valid.
-  if (isIdentified) lines.push(...checkRules(settings, resolved, texts))
-  lines.push(
-    ...rejectedSettings(texts).map(({ name, text, because }) => `${name}=${text} cannot be honoured: ${because}`),
+  if (isIdentified) pushAll(lines, checkRules(settings, resolved, texts))
+  pushAll(
+    lines,
+    rejectedSettings(texts).map(({ name, text, because }) => `${name}=${text} cannot be honoured: ${because}`),
   )
   const open = known.allowInsecureListeners ? [] : openListeners(resolved.listeners, texts)
   if (open.length > 0 && known.allowInsecureListeners === false) lines.push(openListenersProblem(open))

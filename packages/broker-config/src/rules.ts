@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import { camelCase, type SettingTexts } from '@ottla/platform/config'
 import type { ResolvedSettings } from './broker-config.ts'
 import type { BrokerSettings } from './definitions.ts'
@@ -41,7 +42,7 @@ export function resolveBrokerSettings(
   const written = settings.logDirs ?? settings.logDir
   const logDirs = written.map(pathOf)
   const cordonedLogDirs = settings.cordonedLogDirs.map((folder) => (folder === ALL ? ALL : pathOf(folder)))
-  problems.push(...cordonProblems(cordonedLogDirs, logDirs))
+  pushAll(problems, cordonProblems(cordonedLogDirs, logDirs))
   const policyProblem = findConfigRulesProblem(settings.topicPolicyConfigs)
   if (policyProblem !== undefined) problems.push(policyProblem)
   const retentionMs =

@@ -1,4 +1,5 @@
 import { HttpError } from '@ottla/http-server'
+import { pushAll } from '@ottla/platform'
 import { History } from '@ottla/platform/history'
 import { Audit } from './access/audit.ts'
 import { Sessions } from './access/sessions.ts'
@@ -97,7 +98,7 @@ export class HeadlessConsole {
     const messages: Message[] = []
     let last: SearchEvent | undefined
     const emit = async (event: SearchEvent) => {
-      messages.push(...event.messages)
+      pushAll(messages, event.messages)
       last = event
     }
     await searchPage({ ...page, client: context.client, query, selection, emit }).finally(() => selection.close())

@@ -3,7 +3,7 @@ import { StdioServerTransport } from '@modelcontextprotocol/sdk/server/stdio.js'
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js'
 import type { CallToolResult } from '@modelcontextprotocol/sdk/types.js'
 import { HeadlessConsole, type HeadlessOptions, toHttpError } from '@ottla/console/headless'
-import { maskUrlPasswords } from '@ottla/platform'
+import { maskUrlPasswords, pushAll } from '@ottla/platform'
 import { z } from 'zod'
 import { boundedJson, RESULT_BYTES_DEFAULT, RESULT_BYTES_MIN } from './bounded-result.ts'
 import type { Tool } from './tool.ts'
@@ -94,9 +94,9 @@ function hasMasks({ masks = [] }: McpOptions): boolean {
 function chooseTools(options: McpOptions): Tool[] {
   const { openRegistry, connectUrl, sqlUrl, allowsChanges = false } = options
   const tools = [...clusterTools, ...groupTools, ...recordTools(), ...clusterChangeTools]
-  if (openRegistry !== undefined) tools.push(...schemaTools)
-  if (connectUrl !== undefined) tools.push(...connectorTools, ...connectorChangeTools)
-  if (sqlUrl !== undefined && !hasMasks(options)) tools.push(...sqlTools({ allowsChanges }), ...sqlChangeTools)
+  if (openRegistry !== undefined) pushAll(tools, schemaTools)
+  if (connectUrl !== undefined) pushAll(tools, [...connectorTools, ...connectorChangeTools])
+  if (sqlUrl !== undefined && !hasMasks(options)) pushAll(tools, [...sqlTools({ allowsChanges }), ...sqlChangeTools])
   return tools.filter(({ effect }) => allowsChanges || effect === undefined)
 }
 

@@ -99,7 +99,9 @@ export async function checkControllers(client: Client, brokerIds: readonly numbe
     return responses[index] instanceof Error ? [{ problem: 'unknown', node, detail }] : []
   })
   // The times are those of the leader's clock, and the leader reports the present as its own last fetch.
-  const nowMs = Math.max(...quorum.voters.map(({ lastFetchMs = 0 }) => lastFetchMs))
+  const nowMs = quorum.voters
+    .map(({ lastFetchMs = 0 }) => lastFetchMs)
+    .reduce((a, b) => Math.max(a, b), Number.NEGATIVE_INFINITY)
   const silent = quorum.voters.flatMap(({ id: node, lastFetchMs }): HealthFinding[] => {
     if (node === quorum.leaderId || (lastFetchMs !== undefined && nowMs - lastFetchMs <= VOTER_SILENCE_MS_MAX))
       return []

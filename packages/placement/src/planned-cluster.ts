@@ -183,7 +183,11 @@ export class PlannedCluster<One extends Planned = Planned> implements Shares<One
     if (names.every(isFirst)) return false
     const distinct = names.filter(isFirst)
     const counts = distinct.map((name) => names.filter((other) => other === name).length)
-    return Math.max(...counts) - (distinct.length < total ? 0 : Math.min(...counts)) >= 2
+    return (
+      counts.reduce((a, b) => Math.max(a, b), Number.NEGATIVE_INFINITY) -
+        (distinct.length < total ? 0 : counts.reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY)) >=
+      2
+    )
   }
 
   #keepsSpread(one: One, from: number, to: number): boolean {

@@ -1,4 +1,13 @@
-import { AssertionError, assert, type Clock, type Logger, noteSituation, rateLimited } from '@ottla/platform'
+import {
+  AssertionError,
+  assert,
+  type Clock,
+  type Logger,
+  minOf,
+  noteSituation,
+  pushAll,
+  rateLimited,
+} from '@ottla/platform'
 import { KafkaError, UnsupportedFieldError, UnsupportedVersionError } from '@ottla/protocol'
 import type { CommittedFeed } from './committed-feed.ts'
 import type { Complaint, Effect, SnapshotRead } from './core/effects.ts'
@@ -80,7 +89,7 @@ export class EffectPerformer {
   }
 
   perform(effects: readonly Effect[]): void {
-    this.#queue.push(...effects)
+    pushAll(this.#queue, effects)
     if (!this.#isRunning) this.#run()
   }
 
@@ -212,7 +221,7 @@ export class EffectPerformer {
     this.#noteFailure('log', cause)
     const cuts = this.#queue.filter((effect) => effect.kind === 'cut').map(({ offset }) => offset)
     feed.reject(log.endOffset, new KafkaError('KAFKA_STORAGE_ERROR', 'the metadata log cannot be written', { cause }))
-    take({ kind: 'write-failed', offset: Math.min(log.endOffset, ...cuts) })
+    take({ kind: 'write-failed', offset: Math.min(log.endOffset, minOf(cuts)) })
     this.#skipsUntilCut = this.#queue.findLast((effect) => effect.kind === 'cut')?.cutCount
   }
 

@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import { CorruptBatchError } from '@ottla/protocol/record'
 import type { LogFound } from './core/log-view.ts'
 import type { LogEnd, QuorumChange } from './core/records.ts'
@@ -97,7 +98,10 @@ async function changesInLog(log: LogStore, from: number): Promise<readonly Quoru
     for (const chunk of await log.read(offset, READ_BYTES)) {
       const records = recordsIn(chunk, { isTrusted: true })
       if (records === undefined) continue
-      changes.push(...records.changes.filter((change) => change.offset >= from))
+      pushAll(
+        changes,
+        records.changes.filter((change) => change.offset >= from),
+      )
       offset = Math.max(offset, records.endOffset)
     }
     if (offset === startedAt) throw new Error(`the metadata log cannot be read at offset ${offset}`)

@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import { type BatchView, batches, CorruptBatchError } from '@ottla/protocol/record'
 import type { EpochStart, QuorumChange, Records } from './core/records.ts'
 import { quorumChangesIn } from './quorum-records.ts'
@@ -18,7 +19,7 @@ export function recordsIn(bytes: Uint8Array, options: { readonly isTrusted?: boo
     baseOffset ??= batch.baseOffset
     const epoch = batch.partitionLeaderEpoch
     if (epochs.at(-1)?.epoch !== epoch) epochs.push({ epoch, startOffset: batch.baseOffset })
-    if (batch.isControl) changes.push(...quorumChangesIn(batch))
+    if (batch.isControl) pushAll(changes, quorumChangesIn(batch))
     endOffset = batch.lastOffset + 1
     sizeBytes = batch.position + batch.sizeBytes
   }

@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import { Reader } from '@ottla/protocol'
 import { type BatchView, batches, CorruptBatchError, controlRecordType } from '@ottla/protocol/record'
 import { snapshotFooterRecord, snapshotHeaderRecord } from '@ottla/protocol/records'
@@ -46,7 +47,7 @@ export class SnapshotScan {
       throw new CorruptBatchError('bad-crc', batch.position, 'A snapshot batch has a wrong checksum')
     if (this.#hasFooter)
       throw new CorruptBatchError('trailing-bytes', batch.position, 'The snapshot has a batch after the footer')
-    this.#changes.push(...quorumChangesIn(batch))
+    pushAll(this.#changes, quorumChangesIn(batch))
     if (batch.isControl) for (const { key, value } of batch.records()) this.#takeControl(key, value)
     if (!this.#hasHeader)
       throw new CorruptBatchError('bad-control-record', batch.position, 'The snapshot has no header')

@@ -1,6 +1,6 @@
 import { on } from 'node:events'
 import { compileFunction } from 'node:vm'
-import { type Clock, Mutex } from '@ottla/platform'
+import { type Clock, Mutex, pushAll } from '@ottla/platform'
 import { startModuleThread } from '@ottla/platform/node'
 import { type FilterInput, filterInputOf, variablesIn } from './filter-input.ts'
 import type { FilterAnswer, FilterFailures, FilterThreadData } from './filter-thread.ts'
@@ -77,7 +77,7 @@ export class GuardedFilter {
         signal?.throwIfAborted()
         this.#thread.postMessage(this.#portionOf(records, verdicts.length))
         const { verdicts: some, tookMs } = await this.#nextAnswer()
-        verdicts.push(...some)
+        pushAll(verdicts, some)
         const eachMs = tookMs / some.length
         this.#portionRecords = Math.min(Math.ceil(PORTION_MS / eachMs), PORTION_RECORDS_MAX)
         if (eachMs > COSTLY_MS && tookMs > COSTLY_PORTION_MS) await this.#options.clock.sleep(10 * tookMs, signal)

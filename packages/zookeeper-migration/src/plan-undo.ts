@@ -1,6 +1,7 @@
 import { ConfigResourceType, imageRecords, type MetadataImage, type MetadataRecord } from '@ottla/metadata'
 import { StoredMetadata } from '@ottla/metadata/inspect'
 import { METADATA_FOLDER } from '@ottla/metadata/log'
+import { pushAll } from '@ottla/platform'
 import { describeAcl } from '@ottla/security/acl'
 import { joinPath } from '@ottla/storage/format'
 import { FEATURES, toBrokerSettings } from './convert/first-records.ts'
@@ -56,7 +57,10 @@ export async function planUndo(request: MigrationRequest, chroot: string): Promi
   }
   const [image] = images.filter(({ features }) => features.size > 0).sort((a, b) => b.offset - a.offset)
   if (image !== undefined) {
-    findings.all.push(...ofZooKeeper.all.filter(({ kind }) => kind === 'obstacle'))
+    pushAll(
+      findings.all,
+      ofZooKeeper.all.filter(({ kind }) => kind === 'obstacle'),
+    )
     reportChanges(image, cluster, findings)
   }
   return {

@@ -56,6 +56,16 @@ describe('tidy', () => {
     expect(failures(treeOf({}))).toEqual({})
   })
 
+  it.each([
+    ['a.push(...b)', true],
+    ["a.splice(\n  f(')'),\n  0,\n  ...b,\n)", true],
+    ['Math.max(0, ...b.map(size))', true],
+    ["a.push({ ...b }, [...c], 'wait...'); f(...pair)", false],
+  ])('finds a list that is spread into a call in %j: %s', (code, isFound) => {
+    const found = failures(treeOf({ 'packages/storage/src/a.ts': `${code}\n` }))
+    expect('no list is spread into a call' in found).toBe(isFound)
+  })
+
   it('finds references in the docs to things that do not exist', () => {
     const page = [
       'See `a.ts`, `storage/src/index.ts` and [the code](packages/storage), but not `b.ts` or [this](docs/none.md).',

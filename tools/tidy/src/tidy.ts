@@ -13,6 +13,7 @@ import { pureFolders } from './checks/pure-folders.ts'
 import { rootManifest } from './checks/root-manifest.ts'
 import { size } from './checks/size.ts'
 import { snippets } from './checks/snippets.ts'
+import { spreadArguments } from './checks/spread-arguments.ts'
 import { unusedFiles } from './checks/unused-files.ts'
 import type { Check, Finding } from './finding.ts'
 import { Tree } from './tree.ts'
@@ -22,6 +23,7 @@ export const checks: readonly Check[] = [
   pureFolders,
   cycles,
   plainProperties,
+  spreadArguments,
   unusedFiles,
   fileMap,
   folderOrder,

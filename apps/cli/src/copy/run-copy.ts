@@ -3,6 +3,7 @@ import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { untilStopped } from '@ottla/app-kit/stop-signal'
 import type { Client, TopicMetadata } from '@ottla/client'
 import { findTopic } from '@ottla/operations'
+import { maxOf } from '@ottla/platform'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { outageClientOptions } from '../connection/outage.ts'
 import { PlannedReader } from '../consume/planned-reader.ts'
@@ -127,7 +128,7 @@ async function checkedTarget({ source, target, from, to }: Job, plan: readonly P
       `${to} cannot be copied into itself: name another topic, or another cluster with --to-bootstrap-server`,
     )
   }
-  const needed = Math.max(...plan.map(({ partition }) => partition)) + 1
+  const needed = maxOf(plan.map(({ partition }) => partition)) + 1
   const count = existing.partitions.length
   if (count < needed) {
     const advice = `ottla topics alter ${to} --partitions ${from.partitions.length} adds more`

@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import type { Command, Option } from 'commander'
 
 export interface Spellings {
@@ -30,7 +31,7 @@ function respell(args: readonly string[], options: readonly Option[], spellings:
     // The value of a flag is never changed, even if it looks like a flag.
     const spelled: Spelled =
       isValueNext || !word.startsWith('-') ? { words: [word] } : respellWord(word, options, spellings)
-    result.push(...spelled.words)
+    pushAll(result, spelled.words)
     isValueNext = spelled.isValueNext === true
   }
   return result

@@ -1,5 +1,6 @@
 import type { Client } from '@ottla/client'
 import { groupByTopic, sortPartitions } from '@ottla/operations'
+import { maxOf } from '@ottla/platform'
 
 export interface Column<Row> {
   readonly title: string
@@ -29,7 +30,7 @@ export function kafkaTable<Row>(
     columns.map(({ title }) => title),
     ...rows.map((row) => columns.map(({ cell }) => formatCell(cell(row)))),
   ]
-  const widths = columns.map(({ width }, index) => Math.max(width, ...lines.map((line) => line[index]!.length)))
+  const widths = columns.map(({ width }, index) => Math.max(width, maxOf(lines.map((line) => line[index]!.length))))
   const padded = lines
     .map((line) => line.map((cell, index) => cell.padEnd(widths[index]!)).join(' '))
     .map((line) => (isPadded ? line : line.trimEnd()))

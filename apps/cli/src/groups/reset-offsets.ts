@@ -9,6 +9,7 @@ import {
   planOffsetReset,
   type ResetTarget,
 } from '@ottla/operations'
+import { pushAll } from '@ottla/platform'
 import { withClient } from '../connection/cluster-access.ts'
 import { InputError, UsageError } from '../errors/report.ts'
 import { printData } from '../output/format.ts'
@@ -50,12 +51,13 @@ export async function resetOffsets(options: ResetOptions): Promise<void> {
       const kind = { share: options.share === true || (await findShareGroup(client, groupId)) !== undefined }
       kinds.set(groupId, kind)
       await rejectActiveGroup(client, groupId, kind)
-      plans.push(
-        ...(await planFor(client, groupId, {
+      pushAll(
+        plans,
+        await planFor(client, groupId, {
           options: { ...options, ...kind },
           goal,
           isOnlyGroup: groupIds.length === 1,
-        })),
+        }),
       )
     }
     if (plans.length === 0) process.stderr.write('there are no offsets to reset (ottla groups list shows the groups)\n')

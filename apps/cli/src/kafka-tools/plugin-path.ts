@@ -4,7 +4,7 @@ import { type AnyPlugin, BUILT_IN_VERSION, searchPlugins, shortNames } from '@ot
 import { Command } from 'commander'
 import { UsageError } from '../errors/report.ts'
 import { collectValues } from '../flags/value-parsers.ts'
-import { print } from '../output/print-text.ts'
+import { print, printLines } from '../output/print-text.ts'
 import { commandTool } from './runner/command-tool.ts'
 import { warn } from './runner/flag-tool.ts'
 
@@ -47,7 +47,7 @@ async function list(places: Places): Promise<void> {
   if (found === undefined) return
   const rows = found.flatMap(({ path, plugins }) => plugins.map((plugin) => [...columnsOf(plugin), path].join('\t')))
   const totals = ['Total plugins:      ', 'Loadable plugins:   ', 'Compatible plugins: ']
-  print(COLUMNS.replaceAll(' ', '\t'), ...rows, '', ...totals.map((label) => `${label}\t${rows.length}`))
+  printLines([COLUMNS.replaceAll(' ', '\t'), ...rows, '', ...totals.map((label) => `${label}\t${rows.length}`)])
 }
 
 async function syncManifests(places: Places): Promise<void> {

@@ -1,3 +1,4 @@
+import { maxOf } from '@ottla/platform'
 import { counted, countText, secondsText } from '../output/amounts.ts'
 import { printable } from '../output/printable.ts'
 import type { GroupActivity, TopicActivity } from './activity.ts'
@@ -21,7 +22,7 @@ export class Trends {
 
   graph(name: string): string {
     const values = this.#values.get(name) ?? []
-    const largest = Math.max(...values) || 1
+    const largest = maxOf(values) || 1
     return values.map((value) => LEVELS[Math.round((value / largest) * (LEVELS.length - 1))]).join('')
   }
 }

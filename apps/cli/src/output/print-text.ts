@@ -47,5 +47,9 @@ export async function survivingClosedPipe(work: () => Promise<void>): Promise<vo
 }
 
 export function print(...lines: readonly string[]): void {
-  process.stdout.write(lines.map((line) => `${line}\n`).join(''))
+  printLines(lines)
+}
+
+export function printLines(lines: Iterable<string>): void {
+  process.stdout.write(Array.from(lines, (line) => `${line}\n`).join(''))
 }

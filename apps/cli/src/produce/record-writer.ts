@@ -1,5 +1,6 @@
 import { type Client, PartialSendError, type Producer, type ProducerOptions, type RecordToProduce } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
+import { pushAll } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import type { Entry } from '@ottla/record-io'
 import type { LastWarning } from '../connection/last-warning.ts'
@@ -85,7 +86,7 @@ export class RecordWriter {
       next += batch.length
       while (this.#inFlightBytes > IN_FLIGHT_BYTES_MAX) await this.#sends.values().next().value
     }
-    this.#left.push(...entries.slice(next))
+    pushAll(this.#left, entries.slice(next))
     if (problem !== undefined) this.#failed.abort(problem)
   }
 
@@ -152,7 +153,7 @@ export class RecordWriter {
     const outcomes = error instanceof PartialSendError ? error.outcomes : []
     const failed = batch.filter((_, index) => outcomes[index] === undefined || 'error' in outcomes[index])
     this.writtenCount += batch.length - failed.length
-    this.#left.push(...failed)
+    pushAll(this.#left, failed)
     const reason = error instanceof PartialSendError ? error.cause : error
     const isTooLarge = reason instanceof KafkaError && reason.errorName === 'MESSAGE_TOO_LARGE'
     this.#failed.abort(isTooLarge ? tooLarge(failed[0]!, this.#name, reason) : reason)

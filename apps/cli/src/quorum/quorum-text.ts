@@ -1,4 +1,5 @@
 import type { QuorumDescription, QuorumReplica } from '@ottla/client'
+import { maxOf } from '@ottla/platform'
 
 /** Formats a quorum's status like kafka-metadata-quorum. */
 export function statusText(clusterId: string, description: QuorumDescription): string {
@@ -62,7 +63,7 @@ export function replicationText(rows: readonly ReplicationRow[], nowMs?: number)
     row.status,
   ])
   const table = [HEADINGS, ...cells]
-  const widths = HEADINGS.map((_, column) => Math.max(...table.map((line) => line[column]!.length)))
+  const widths = HEADINGS.map((_, column) => maxOf(table.map((line) => line[column]!.length)))
   return table.map((line) => `${line.map((cell, column) => `${cell.padEnd(widths[column]!)}\t`).join('')}\n`).join('')
 }
 

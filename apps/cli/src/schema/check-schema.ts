@@ -1,4 +1,5 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
+import { pushAll } from '@ottla/platform'
 import type { RegistryClient, SchemaReference } from '@ottla/serdes'
 import { type CompatibilityPolicy, type ReferencedSchema, type Schema, schemaTypes } from '@ottla/serdes/schemas'
 import { InputError } from '../errors/report.ts'
@@ -97,7 +98,7 @@ class Check {
     }
     const registered = await registeredReferences(this.#registry, { subject, file }, this.#options.reference)
     for (const one of await referencedBy(this.#registry, registered)) referenced.set(one.name, one)
-    references.push(...registered)
+    pushAll(references, registered)
     const texts = [...referenced.values()]
     const parsed: Schema = inFile(file.path, () => schemaTypes[file.schemaType](file.text, texts))
     inFile(file.path, () => parsed.check?.())
@@ -127,7 +128,7 @@ class Check {
       return { ...result, sameAs: same.version, isCompatible: true, problems: [], allowed: [] }
     }
     const found: (Breakage | { readonly text: string })[] = []
-    for (const version of versions) found.push(...(await compare(registry, version, { file, parsed, policy })))
+    for (const version of versions) pushAll(found, await compare(registry, version, { file, parsed, policy }))
     const isRejected = (one: Breakage | { readonly text: string }) =>
       level !== 'NONE' && (!('breaks' in one) || !level.startsWith(mayBreak[one.breaks]))
     const problems = found.filter(isRejected)

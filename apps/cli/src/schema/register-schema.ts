@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import type { RegistryClient, SchemaReference, SchemaText } from '@ottla/serdes'
 import { recordNames } from '@ottla/serdes/schemas'
 import { InputError } from '../errors/report.ts'
@@ -74,7 +75,7 @@ export class Registration {
       const { version } = await this.register(subjectOfReference(name, subject), other)
       references.push({ name, subject: name, version })
     }
-    references.push(...(await registeredReferences(this.#registry, { subject, file }, this.#options.reference)))
+    pushAll(references, await registeredReferences(this.#registry, { subject, file }, this.#options.reference))
     const { schemaType, text } = file
     const body: SchemaText = { schema: text, schemaType, references }
     const normalize = this.#options.normalize === true ? '?normalize=true' : ''

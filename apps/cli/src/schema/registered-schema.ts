@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import type { RegistryClient, SchemaReference, SchemaText } from '@ottla/serdes'
 import { isSchemaType, type ReferencedSchema, type Schema, schemaTypes } from '@ottla/serdes/schemas'
 import { InputError } from '../errors/report.ts'
@@ -54,7 +55,7 @@ export async function referencedBy(
     if (seen.has(reference.name)) continue
     seen.add(reference.name)
     const { schema, references: inner = [] } = await registry.referenced(reference)
-    found.push(...(await referencedBy(registry, inner, seen)), { ...reference, text: schema })
+    pushAll(found, [...(await referencedBy(registry, inner, seen)), { ...reference, text: schema }])
   }
   return found
 }

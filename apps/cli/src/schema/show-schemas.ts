@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import type { RegistryClient } from '@ottla/serdes'
 import { UsageError } from '../errors/report.ts'
 import { type OutputFormat, printData, printRows } from '../output/format.ts'
@@ -34,7 +35,7 @@ export async function listSchemas(subject: string | undefined, options: ListOpti
     const found: SchemaVersion[] = []
     for (let next = 0; next < places.length; next += REQUESTS_MAX) {
       const some = places.slice(next, next + REQUESTS_MAX)
-      found.push(...(await Promise.all(some.map(([name, version]) => findVersion(registry, name, version)))))
+      pushAll(found, await Promise.all(some.map(([name, version]) => findVersion(registry, name, version))))
     }
     printRows(found.map(rowOf), columns, output)
   })

@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline'
+import { spliceAll } from '@ottla/platform'
 import { isComplete } from '@ottla/sql'
 import { SqlConnectionError, SqlServerError } from '@ottla/sql-client'
 import { explain } from '../errors/report.ts'
@@ -77,7 +78,7 @@ export async function runShell(session: SqlSession): Promise<void> {
     const text = lines.join('\n')
     if (!isComplete(text)) continue
     history.add(lines.splice(0))
-    recalled.splice(0, recalled.length, ...history.entries)
+    spliceAll(recalled, 0, recalled.length, history.entries)
     running = new AbortController()
     try {
       await session.run(text, running.signal)

@@ -2,7 +2,7 @@ import { loadUserFunctions } from '@ottla/sql'
 import { runTestCase, SqlTestDriver } from '@ottla/sql/testing'
 import { InputError, UsageError } from '../errors/user-errors.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
-import { print } from '../output/print-text.ts'
+import { printLines } from '../output/print-text.ts'
 import { printable } from '../output/printable.ts'
 import { parseVariables, readScript } from './script-input.ts'
 
@@ -36,7 +36,7 @@ export async function runSqlTest(file: string, cases: readonly string[], flags: 
     const passed = differences.length === 0
     results.push({ test, passed, differences })
     if (flags.output === 'table')
-      print(...[`${passed ? 'ok    ' : 'FAILED'}  ${test}`, ...differences.map((line) => `  ${line}`)].map(printable))
+      printLines([`${passed ? 'ok    ' : 'FAILED'}  ${test}`, ...differences.map((line) => `  ${line}`)].map(printable))
   }
   printData(results, flags.output)
   const failedCount = results.filter(({ passed }) => !passed).length

@@ -1,6 +1,7 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { pushAll, spliceAll } from '@ottla/platform'
 import { tell } from './statement-output.ts'
 
 export const HISTORY_SIZE = 1000
@@ -19,7 +20,7 @@ export class ShellHistory {
       const lines = existsSync(this.#file) ? readFileSync(this.#file, 'utf8').split('\n').filter(Boolean) : []
       const kept = lines.slice(-HISTORY_SIZE)
       if (lines.length > 2 * HISTORY_SIZE) writeFileSync(this.#file, `${kept.join('\n')}\n`)
-      this.entries.push(...kept.reverse())
+      pushAll(this.entries, kept.reverse())
     })
   }
 
@@ -28,7 +29,7 @@ export class ShellHistory {
     const canJoin = lines.every((line) => !/--|['`"]/.test(line.replace(/'[^']*'|`[^`]*`|"[^"]*"/g, '')))
     const added = canJoin ? [lines.map((line) => line.trim()).join(' ')] : lines
     if (added.length === 1 && added[0] === this.entries[0]) return
-    this.entries.unshift(...[...added].reverse())
+    spliceAll(this.entries, 0, 0, [...added].reverse())
     this.entries.splice(HISTORY_SIZE)
     if (!MAY_HOLD_SECRET.test(lines.join('\n')))
       this.#useFile(() => appendFileSync(this.#file, `${added.join('\n')}\n`, { mode: 0o600 }))

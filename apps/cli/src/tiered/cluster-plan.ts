@@ -1,4 +1,5 @@
 import { findStatelessGroups } from '@ottla/client/service-topics'
+import { pushAll } from '@ottla/platform'
 import type { RemoteStorage } from '@ottla/tiered-storage'
 import {
   ClusterSnapshot,
@@ -67,7 +68,10 @@ export async function planCluster(storage: RemoteStorage, snapshot: ClusterSnaps
     const { id, name } = topic
     const remote = stored.get(id)
     const plans = remote === undefined ? [] : await planPartitions(storage, remote)
-    losses.push(...describeLosses(plans).map((loss) => `${name}, ${loss}`))
+    pushAll(
+      losses,
+      describeLosses(plans).map((loss) => `${name}, ${loss}`),
+    )
     const records = []
     for (let number = 0; topic.hasRecords && remote === undefined && number < topic.partitions; number++) {
       records.push((await read(`records-${id}-${number}`, `the records of ${name}-${number}`)) ?? [])

@@ -1,5 +1,5 @@
 import { ACCOUNT_LIMITS, WindowedRate, type Windows } from '@ottla/metadata/quota'
-import { type Clock, type Endpoint, type Metrics, RecentMap, type Timer } from '@ottla/platform'
+import { type Clock, type Endpoint, type Metrics, maxOf, RecentMap, type Timer } from '@ottla/platform'
 import { lazyMap } from '../instruments/lazy-map.ts'
 import { listenerMetrics } from '../instruments/request-metrics.ts'
 import { ConnectionRate } from './connection-rate.ts'
@@ -103,7 +103,7 @@ export class ConnectionGate {
     const nowMs = this.#clock.monotonicMs()
     const rates = [this.#ofListener(listenerName).rate]
     if (this.#rates.isInTotal(listenerName)) rates.push(this.#total)
-    const waitMs = Math.max(...rates.map((rate) => rate.waitMs(nowMs)))
+    const waitMs = maxOf(rates.map((rate) => rate.waitMs(nowMs)))
     if (waitMs === 0) for (const rate of rates) rate.take(nowMs)
     return Math.ceil(waitMs)
   }

@@ -7,7 +7,7 @@ export function foreignProtocolOf(firstBytes: Uint8Array): string | undefined {
   const [first, second, third] = firstBytes
   // A TLS record header: type 22 (handshake) and version 3.x, followed by a ClientHello.
   if (first === 0x16 && second === 0x03 && third! <= 0x04) return 'a TLS handshake'
-  const start = String.fromCharCode(...firstBytes.subarray(0, 4))
+  const start = Buffer.from(firstBytes.subarray(0, 4)).toString('latin1')
   if (httpMethods.has(start)) return 'an HTTP request'
   if (start === 'SSH-') return 'an SSH handshake'
   return undefined

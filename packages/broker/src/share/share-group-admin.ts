@@ -1,5 +1,6 @@
 import type { GroupShard, Initialization, Operation, SharePartitionId, StateSummary } from '@ottla/coordinator'
 import type { TopicImage } from '@ottla/metadata'
+import { pushAll } from '@ottla/platform'
 import { KafkaError, type Uuid } from '@ottla/protocol'
 import { listOffsetsApi } from '@ottla/protocol/messages'
 import { ListOffsetsTimestamp } from '../replica/local-replicas.ts'
@@ -160,7 +161,7 @@ async function forEach<Item, Result>(
   const outcomes: (Result | KafkaError)[] = []
   for (let index = 0; index < items.length; index += TOGETHER_MAX) {
     const some = items.slice(index, index + TOGETHER_MAX)
-    outcomes.push(...(await Promise.all(some.map((item) => outcomeOf(ask(item))))))
+    pushAll(outcomes, await Promise.all(some.map((item) => outcomeOf(ask(item)))))
   }
   return outcomes
 }

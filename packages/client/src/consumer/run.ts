@@ -1,4 +1,4 @@
-import { bufferOf, type Clock, type LogFields, type Logger, type Timer } from '@ottla/platform'
+import { bufferOf, type Clock, type LogFields, type Logger, pushAll, type Timer } from '@ottla/platform'
 import { rejectUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
@@ -341,13 +341,13 @@ class Run<Item> {
    */
   async #finishAll(): Promise<void> {
     for (const queue of this.#queues.values()) {
-      this.#unhandled.push(...queue.splice(queue.findLastIndex((taken) => this.#isOvertaken(taken)) + 1))
+      pushAll(this.#unhandled, queue.splice(queue.findLastIndex((taken) => this.#isOvertaken(taken)) + 1))
     }
     for (const [taken, timer] of this.#postponed) {
       timer.cancel()
       this.#unhandled.push(taken)
     }
-    this.#unhandled.push(...this.#due)
+    pushAll(this.#unhandled, this.#due)
     while (this.#active.size > 0) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve

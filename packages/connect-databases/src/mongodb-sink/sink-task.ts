@@ -8,6 +8,7 @@ import {
   type SinkTask,
   type TopicPartition,
 } from '@ottla/connect'
+import { pushAll } from '@ottla/platform'
 import type { ClientSession, Document, MongoClient } from 'mongodb'
 import { classifyError, type Driver, toDriverDocument, toDriverValue } from '../mongodb/driver.ts'
 import { keyJson } from '../mongodb/json-writer.ts'
@@ -125,8 +126,9 @@ export class MongoSinkTask implements SinkTask {
       const target = targets.get(`${database}.${collection}`) ?? { database, collection, writes: [] }
       targets.set(`${database}.${collection}`, target)
       try {
-        target.writes.push(
-          ...planChanges(record, this.#settings, createId).map((change) => this.#toWrite(record, change)),
+        pushAll(
+          target.writes,
+          planChanges(record, this.#settings, createId).map((change) => this.#toWrite(record, change)),
         )
       } catch (cause) {
         const error = classifyError(this.#driver, cause)

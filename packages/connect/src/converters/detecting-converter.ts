@@ -131,5 +131,5 @@ class DetectingConverter implements Converter {
 function hasEnvelope(bytes: Uint8Array): boolean {
   // The first letter of the first name rules out most records.
   if (bytes[0] !== OPENING_BRACE || (bytes[1] === QUOTE && bytes[2] !== LETTER_S)) return false
-  return ENVELOPE.test(String.fromCharCode(...bytes.subarray(0, ENVELOPE_START_BYTES)))
+  return ENVELOPE.test(Buffer.from(bytes.subarray(0, ENVELOPE_START_BYTES)).toString('latin1'))
 }

@@ -50,7 +50,7 @@ function singleByte(characters: string): Encoding {
 }
 
 const allBytes = Uint8Array.from({ length: 256 }, (_, byte) => byte)
-const latin1 = String.fromCharCode(...allBytes)
+const latin1 = Buffer.from(allBytes).toString('latin1')
 
 /** Encodings whose Java names TextDecoder does not know or maps to a different encoding. */
 const encodings: Readonly<Record<string, () => Encoding>> = {

@@ -1,5 +1,5 @@
 import type { Round } from '@ottla/client'
-import type { Clock, Logger } from '@ottla/platform'
+import { type Clock, type Logger, maxOf } from '@ottla/platform'
 import type { ConfigState } from '../storage/config-state.ts'
 import type { Job } from '../storage/job.ts'
 import { assignEagerly, CooperativeAssignor, type Member, type Plan } from './assignor.ts'
@@ -42,7 +42,7 @@ export class GroupLeader {
     const { url, state, catchUp } = this.#options
     const members = this.#membersOf(round)
     const version = (protocolNames as readonly string[]).indexOf(round.protocolName)
-    const newestOffset = Math.max(...members.map(({ configOffset }) => configOffset))
+    const newestOffset = maxOf(members.map(({ configOffset }) => configOffset))
     const isLeaderBehind = !(await catchUp(newestOffset))
     const { shares, delayMs } = isLeaderBehind ? assignEagerly(members, []) : this.#plan(version, members)
     const configOffset = Math.max(newestOffset, state.offset)

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { Logger } from '@ottla/platform'
+import { type Logger, pushAll } from '@ottla/platform'
 import type { AnyPlugin } from '../runtime/plugins.ts'
 
 /** Where `discoverPlugins` looks for plug-ins. */
@@ -56,7 +56,7 @@ export async function searchPlugins({ paths, from }: Omit<DiscoveryOptions, 'log
     }
   }
   const locations = from === undefined ? [] : await orNote(from, () => installedPlugins(nearestModules(resolve(from))))
-  for (const path of paths) locations.push(...(await orNote(path, () => locationsIn(resolve(path)))))
+  for (const path of paths) pushAll(locations, await orNote(path, () => locationsIn(resolve(path))))
   for (const path of new Set(locations)) {
     const plugins = await orNote(path, () => load(path))
     if (plugins.length > 0) outcomes.push({ path, plugins })

@@ -1,5 +1,6 @@
 import { ConfigError } from '@ottla/connect-data'
 import { HttpError } from '@ottla/http-server'
+import { maxOf } from '@ottla/platform'
 import type { Properties } from '../config/config-def.ts'
 import { definedEntries, sameProperties } from '../config/properties.ts'
 import type { PlaceOffset } from '../define/connector.ts'
@@ -109,7 +110,7 @@ export class Herder {
     const known = tasks.flatMap(({ lag_ms }) => lag_ms ?? [])
     return {
       ...status,
-      connector: { ...status.connector, lag_ms: known.length > 0 ? Math.max(...known) : null },
+      connector: { ...status.connector, lag_ms: known.length > 0 ? maxOf(known) : null },
       tasks,
     }
   }

@@ -1,4 +1,5 @@
 import { DataError } from '@ottla/connect'
+import { maxOf } from '@ottla/platform'
 import { CsvError, type Options, parse } from 'csv-parse'
 import { countLineEnds, type TextFile } from '../text/text-file.ts'
 import { ROW_LENGTH_MAX } from './file-format.ts'
@@ -126,7 +127,7 @@ async function startOf(pieces: AsyncGenerator<string>): Promise<string> {
 function detectSeparator(start: string, columnCount: number | undefined): string {
   const [first = ''] = /\S.*/.exec(start.replace(/"[^"]*"/g, 'x')) ?? []
   const counts = separators.map((separator) => first.split(separator).length)
-  return separators[counts.indexOf(columnCount ?? -1)] ?? separators[counts.indexOf(Math.max(...counts))]!
+  return separators[counts.indexOf(columnCount ?? -1)] ?? separators[counts.indexOf(maxOf(counts))]!
 }
 
 /** Whether the header looks like `id, name, total`. If so, spaces after separators are trimmed in all rows. */

@@ -90,7 +90,7 @@ function Figure(props: { line: Line; times: Chart['times'] | undefined; values: 
 
 /** A sparkline. The top of its vertical scale is never below `least`, so that small fluctuations look flat. */
 export function Trend({ of, tone = 'accent', least = 0 }: { of: Chart['first']; tone?: string; least?: number }) {
-  const top = Math.max(least, ...of.map((value) => value ?? 0))
+  const top = of.map((value) => value ?? 0).reduce((a, b) => Math.max(a, b), least)
   if (of.length < 2 || top === 0) return <span class="trend" />
   const points = of
     .map((value, index) => `${(80 * index) / (of.length - 1)},${17 - (15 * (value ?? 0)) / top}`)

@@ -27,7 +27,7 @@ export function Warnings() {
   const silent = live?.silent ?? []
   const [subject, verb] = silent.length === 1 ? ['Broker', 'has'] : ['Brokers', 'have']
   const ids = silent.map(({ id }) => id).join(', ')
-  const silentMs = Math.min(...silent.map((broker) => broker.silentMs))
+  const silentMs = silent.map((broker) => broker.silentMs).reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY)
   return (
     <>
       {silent.length > 0 && (

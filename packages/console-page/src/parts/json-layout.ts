@@ -37,7 +37,10 @@ export function indentedJson(json: string): string {
 export function hexDump(hex: string): string {
   const lines = (hex.match(/.{1,32}/g) ?? []).map((line, index) => {
     const bytes = line.match(/../g) ?? []
-    const letters = String.fromCharCode(...bytes.map((byte) => Number.parseInt(byte, 16))).replace(/[^ -~]/g, '.')
+    const letters = bytes
+      .map((byte) => String.fromCharCode(Number.parseInt(byte, 16)))
+      .join('')
+      .replace(/[^ -~]/g, '.')
     return `${(index * 16).toString(16).padStart(4, '0')}  ${bytes.join(' ').padEnd(47)}  ${letters}`
   })
   return lines.join('\n')

@@ -43,7 +43,8 @@ export class Plot {
         {
           ...axis,
           // A label that is wider than the axis would lose its first digits.
-          size: (_plot, labels) => Math.max(62, ...(labels ?? []).map((label) => 14 + 7 * String(label).length)),
+          size: (_plot, labels) =>
+            (labels ?? []).map((label) => 14 + 7 * String(label).length).reduce((a, b) => Math.max(a, b), 62),
           space: 26,
           grid: { stroke: () => style.outlineColor, width: 1 },
           values: (_plot, ticks) => ticks.map(format),

@@ -101,7 +101,10 @@ export function Topology({ of, processors }: { of: Subtopologies; processors: Pr
 function Graph({ name, boxes, edges }: { name: string } & ReturnType<typeof graphOf>) {
   const x = (box: Box) => 1 + box.column * ACROSS
   const y = (box: Box) => 1 + boxes.filter(({ column }) => column === box.column).indexOf(box) * DOWN
-  const [width, height] = [Math.max(0, ...boxes.map(x)) + WIDTH + 1, Math.max(0, ...boxes.map(y)) + HEIGHT + 1]
+  const [width, height] = [
+    boxes.map(x).reduce((a, b) => Math.max(a, b), 0) + WIDTH + 1,
+    boxes.map(y).reduce((a, b) => Math.max(a, b), 0) + HEIGHT + 1,
+  ]
   const curve = ([from, to]: [Box, Box]) => {
     const [x1, y1, x2, y2] = [x(from) + WIDTH, y(from) + HEIGHT / 2, x(to), y(to) + HEIGHT / 2]
     return `M${x1} ${y1}C${x1 + 25} ${y1} ${x2 - 25} ${y2} ${x2} ${y2}m-5-4l5 4-5 4`

@@ -15,6 +15,7 @@ import {
   throttledTopics,
   topicAssignment,
 } from '@ottla/operations'
+import { maxOf, minOf } from '@ottla/platform'
 import { z } from 'zod'
 import { type Sample, sumOf } from '../watch/sample.ts'
 import { call, name, requireController, whole } from './call.ts'
@@ -59,7 +60,7 @@ function comparePlans(sample: Sample, before: readonly PlannedPartition[], after
     return [{ topic, partition, before: [...present], replicas: [...replicas], bytes: sizeBytes * added.length }]
   })
   // A throttle applies to each broker, so the broker that sends or receives the most determines the duration.
-  return { moves, bytes: sumOf(moves, ({ bytes }) => bytes), busiestBytes: Math.max(0, ...transferred.values()) }
+  return { moves, bytes: sumOf(moves, ({ bytes }) => bytes), busiestBytes: Math.max(0, maxOf(transferred.values())) }
 }
 
 export const reassignmentReads = {
@@ -112,7 +113,7 @@ export const reassignmentReads = {
       ({ resource, settings }) => {
         const rates = settings.filter(({ source }) => source === 'dynamic-broker').map(({ value }) => Number(value))
         // Some Kafka versions report that a rate is set, but not its value.
-        return rates.length === 0 ? [] : [{ id: Number(resource.name), rate: Math.min(...rates) || undefined }]
+        return rates.length === 0 ? [] : [{ id: Number(resource.name), rate: minOf(rates) || undefined }]
       },
     )
   }),

@@ -1,4 +1,5 @@
 import { type MetadataRecord, metadataRecord, type PartitionImage, recordVersions } from '@ottla/metadata'
+import { pushAll } from '@ottla/platform'
 import { errorCodes, KafkaError } from '@ottla/protocol'
 import { alterPartitionReassignmentsRequest } from '@ottla/protocol/messages'
 import type { ControllerState, Outcome } from '../operations/operation.ts'
@@ -49,7 +50,7 @@ export function stepBalancer(state: ControllerState, input: StepInput): Outcome<
   const ended: StepResult['ended'][number][] = []
   for (const move of stored.moves) {
     const { end, records = [] } = reviewMove(state, move, input)
-    changes.push(...records)
+    pushAll(changes, records)
     if (end !== undefined) ended.push({ move: throttles.release(move), end })
     // A move that an operator has replaced stays as it is until that reassignment ends, because the operator's throttle
     // may use the same entries.
@@ -65,7 +66,7 @@ export function stepBalancer(state: ControllerState, input: StepInput): Outcome<
     takenCount += 1
     const records = busy.has(partitionKey(move)) ? undefined : startMove(state, move, isCopied)
     if (records === undefined) continue
-    changes.push(...records)
+    pushAll(changes, records)
     started.push(move)
     if (!isCopied) ended.push({ move, end: 'completed' })
     else moves.push(throttle({ ...move, startedMs: input.nowMs, throttledLeaders: [], throttledFollowers: [] }))

@@ -15,6 +15,7 @@ import {
   recordVersions,
   registeredFeatures,
 } from '@ottla/metadata'
+import { pushAll } from '@ottla/platform'
 import { errorCodes, KafkaError, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import {
   type BrokerHeartbeatRequest,
@@ -65,7 +66,7 @@ export function registerBroker(
   const records: MetadataRecord[] = []
   if (existing !== undefined && isNewIncarnation) {
     const isClean = request.previousBrokerEpoch === existing.epoch
-    records.push(...leaveRecords(state, request.brokerId, isClean ? 'leavingIsr' : 'uncleanShutdown'))
+    pushAll(records, leaveRecords(state, request.brokerId, isClean ? 'leavingIsr' : 'uncleanShutdown'))
   }
   records.push(
     metadataRecord('registerBroker', recordVersions.registerBroker(image.features), {
@@ -152,18 +153,18 @@ export function brokerHeartbeat(
   const records: MetadataRecord[] = []
   const next = nextStatus(state, broker, request, rules)
   const offline = request.offlineLogDirs.filter((id) => broker.directoryIds.includes(id))
-  if (offline.length > 0) records.push(...directoriesOfflineRecords(state, broker, offline))
-  records.push(...cordonedRecords(state, broker, request.cordonedLogDirs))
+  if (offline.length > 0) pushAll(records, directoriesOfflineRecords(state, broker, offline))
+  pushAll(records, cordonedRecords(state, broker, request.cordonedLogDirs))
   if (next === 'unfenced' && broker.isFenced) {
     // The image does not yet reflect the directories that this heartbeat reports as offline.
     const directoryIds = broker.directoryIds.filter((id) => !offline.includes(id))
-    records.push(...unfenceRecords(state, { ...broker, directoryIds }))
+    pushAll(records, unfenceRecords(state, { ...broker, directoryIds }))
   }
   if (next === 'controlled-shutdown' && !broker.inControlledShutdown) {
-    records.push(...controlledShutdownRecords(state, broker))
+    pushAll(records, controlledShutdownRecords(state, broker))
   }
   const isFenced = next === 'fenced' || next === 'stop'
-  if (isFenced && !broker.isFenced) records.push(...fenceRecords(state, broker))
+  if (isFenced && !broker.isFenced) pushAll(records, fenceRecords(state, broker))
   return {
     records,
     response: {

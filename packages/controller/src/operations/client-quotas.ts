@@ -1,5 +1,6 @@
 import { ipAddress } from '@ottla/broker-config'
 import { type ClientQuotaImage, clientQuotaKey, type MetadataRecord, metadataRecord } from '@ottla/metadata'
+import { pushAll } from '@ottla/platform'
 import { errorCodes, KafkaError } from '@ottla/protocol'
 import type { AlterClientQuotasRequest, AlterClientQuotasResponse } from '@ottla/protocol/messages'
 import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
@@ -51,7 +52,7 @@ export function alterClientQuotas(
     try {
       if (counts.get(key)! > 1) throw new KafkaError('INVALID_REQUEST', 'the entity is in the request twice')
       const current = state.image.clientQuotas.get(key)?.quotas ?? new Map()
-      records.push(...changes(entity, request.entries[index]!.ops, current))
+      pushAll(records, changes(entity, request.entries[index]!.ops, current))
       entries.push({ ...answer, errorCode: errorCodes.NONE, errorMessage: null })
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error

@@ -16,6 +16,7 @@ import {
   type MetadataRecord,
   metadataRecord,
 } from '@ottla/metadata'
+import { pushAll } from '@ottla/platform'
 import { errorCodes, isOverlongString, KafkaError, STRING_BYTES_MAX } from '@ottla/protocol'
 import type {
   AlterConfigsRequest,
@@ -99,7 +100,7 @@ function alterEach<Altered extends Resource>(
       rejectOverlongValues(current, outcome.changes)
       if (scope === 'topic') rejectLinkedChanges(image, resourceName, current, outcome.changes)
       if (scope === 'topic') checkConfigPolicy(config, resourceName, withChanges(current, outcome.changes), current)
-      if (scope === 'all-brokers') records.push(...takeRatesFromBalancer(image, resource))
+      if (scope === 'all-brokers') pushAll(records, takeRatesFromBalancer(image, resource))
       for (const [name, value] of outcome.changes) {
         records.push(metadataRecord('config', 0, { resourceType, resourceName, name, value }))
       }

@@ -1,5 +1,6 @@
 import type { MetadataRecord } from '@ottla/metadata'
 import { NO_MUTATION_QUOTA } from '@ottla/metadata/quota'
+import { pushAll } from '@ottla/platform'
 import { errorCodes, KafkaError } from '@ottla/protocol'
 import type { CreatePartitionsRequest, CreatePartitionsResponse } from '@ottla/protocol/messages'
 import { rejectIfLinked } from './link-guards.ts'
@@ -34,7 +35,7 @@ export function createPartitions(
     try {
       const added = addPartitions(state, wanted)
       budget.take(wanted.name, added.length)
-      records.push(...added)
+      pushAll(records, added)
       results.push(result(wanted.name, undefined))
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error

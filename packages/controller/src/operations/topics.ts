@@ -16,6 +16,7 @@ import {
   UNASSIGNED_DIRECTORY,
 } from '@ottla/metadata'
 import { type MutationQuota, NO_MUTATION_QUOTA } from '@ottla/metadata/quota'
+import { pushAll } from '@ottla/platform'
 import { errorCodes, KafkaError, METADATA_TOPIC_ID, newUuid, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import type {
   CreateTopicsRequest,
@@ -57,7 +58,7 @@ export function createTopics(
       if (ids.has(topicId)) throw new KafkaError('INVALID_CONFIG', `the topic id ${topicId} is in the request twice`)
       ids.add(topicId)
       budget.take(topic.name, created.response.numPartitions)
-      records.push(...created.records)
+      pushAll(records, created.records)
       results.push(created.response)
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
@@ -382,7 +383,7 @@ export function deleteTopics(
       errorMessage: error?.message ?? null,
     })
     if (error === undefined)
-      records.push(metadataRecord('removeTopic', 0, { topicId: topic!.id }), ...unlinkRecords(image, topic!))
+      pushAll(records, [metadataRecord('removeTopic', 0, { topicId: topic!.id }), ...unlinkRecords(image, topic!)])
   }
   return requestOutcome(records, { throttleTimeMs: quota.finish(), responses })
 }

@@ -1,4 +1,4 @@
-import type { Disk } from '@ottla/platform'
+import { type Disk, pushAll } from '@ottla/platform'
 import { type MetaProperties, readMetaProperties } from '@ottla/storage/format'
 import { directoriesOf, type StorageSettings } from './settings.ts'
 
@@ -30,7 +30,7 @@ export async function storageInfo(settings: StorageSettings, disk: Disk): Promis
     const properties = await readMetaProperties(disk, directory)
     if (properties === undefined) problems.push(`${directory} is not formatted.`)
     else if (first === undefined) first = properties
-    else problems.push(...mismatches(first, properties))
+    else pushAll(problems, mismatches(first, properties))
   }
   const sections = [
     section(found, 'Found log directory', 'Found log directories'),

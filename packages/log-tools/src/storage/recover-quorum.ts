@@ -1,5 +1,5 @@
 import { METADATA_FOLDER, QUORUM_STATE, readQuorumEpoch, restartQuorum, storedVoters } from '@ottla/metadata/log'
-import { NetworkError, type Platform } from '@ottla/platform'
+import { maxOf, NetworkError, type Platform } from '@ottla/platform'
 import { DEFAULT_LOG_CONFIG, DEFAULT_STORAGE_CONFIG, LogManager } from '@ottla/storage'
 import { CLEAN_SHUTDOWN_MARK, copyLogFolder, deletedFolderName, joinPath, strayFolderName } from '@ottla/storage/format'
 import { METADATA_TOPIC } from '@ottla/storage/inspect'
@@ -87,7 +87,7 @@ export async function recoverQuorum(
     const soleVoter = isDynamic
       ? { nodeId, directoryId: manager.directories[0]!.id, ...controllerEndpoint! }
       : undefined
-    const epoch = Math.max(newest.image.epoch, ...epochs) + EPOCH_MARGIN
+    const epoch = Math.max(newest.image.epoch, maxOf(epochs)) + EPOCH_MARGIN
     await restartQuorum({ log, disk }, { epoch, nowMs: clock.now(), soleVoter })
   } finally {
     await manager.shutdown({ brokerEpoch: -1 })

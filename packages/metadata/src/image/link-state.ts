@@ -1,3 +1,4 @@
+import { minOf } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import { LINKS_FEATURE } from '../records/features.ts'
 import { type BrokerImage, ConfigResourceType, configKey, type MetadataImage, type TopicImage } from './image.ts'
@@ -115,7 +116,7 @@ export function findLinkCoordinator({ brokers }: Pick<MetadataImage, 'brokers'>)
   const able = [...brokers.values()].filter(
     (each) => !each.isFenced && !each.inControlledShutdown && supportsLinks(each),
   )
-  return able.length === 0 ? -1 : Math.min(...able.map(({ id }) => id))
+  return able.length === 0 ? -1 : minOf(able.map(({ id }) => id))
 }
 
 /** Returns a number that grows with each election in a topic, and with each new partition. */

@@ -157,7 +157,7 @@ class ReplayRun {
     const { topic, isRepeat } = this.#replay
     const routes = [...this.#routes.values()]
     const startOf = ({ progress }: Route) => (isRepeat ? 0 : (progress.get(partition) ?? 0))
-    const start = Math.min(...routes.map(startOf))
+    const start = routes.map(startOf).reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY)
     if (start >= end) return
     // The first commit changes no progress. It fails before any record is written if the user may not commit.
     for (const route of routes) await this.#commit(route, partition, 0)

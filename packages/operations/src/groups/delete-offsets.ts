@@ -32,7 +32,7 @@ export async function deleteGroupOffsets(
       if (onGroupError === 'throw' || !(error instanceof KafkaError)) throw error
       return partitions.map((one) => ({ ...one, error }))
     }
-    outcomes.push(...(await admin.groups.deleteOffsets(groupId, partitions).catch(report)))
+    for (const one of await admin.groups.deleteOffsets(groupId, partitions).catch(report)) outcomes.push(one)
   }
   return outcomes
 }

@@ -40,7 +40,9 @@ export async function estimateMoves(client: Client, plan: readonly PlannedPartit
   return plan.map((one) => {
     const replicas = placeOf.get(partitionName(one))!
     const copies = one.replicas.filter((id) => !replicas.includes(id)).length
-    const sizeBytes = Math.max(...replicas.map((id) => stored.get(id, one)?.sizeBytes ?? 0))
+    const sizeBytes = replicas
+      .map((id) => stored.get(id, one)?.sizeBytes ?? 0)
+      .reduce((a, b) => Math.max(a, b), Number.NEGATIVE_INFINITY)
     const { topic, partition, replicas: newReplicas } = one
     return { topic, partition, replicas, newReplicas, copies, bytesToCopy: copies * sizeBytes }
   })

@@ -1,6 +1,7 @@
 import fs from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { posix } from 'node:path'
+import { minOf } from '../long-lists.ts'
 
 /** Returns the content of a file, or `undefined` if it is missing or not readable. */
 export type ReadFile = (path: string) => string | undefined
@@ -28,7 +29,7 @@ export function readCpuQuota(read: ReadFile): number | undefined {
     .map((directory) => (v1 ? readQuotaV1(read, directory) : readQuotaV2(read, directory)))
     // Without a CPU quota, cgroup v1 reports -1 and cgroup v2 reports "max".
     .filter((cores) => cores > 0)
-  return quotas.length === 0 ? undefined : Math.min(...quotas)
+  return quotas.length === 0 ? undefined : minOf(quotas)
 }
 
 interface Mount {

@@ -153,7 +153,7 @@ parentPort.on('message', async ({ name, input }) => {
     const task = tasks?.[name]
     if (task === undefined) throw new Error('no task is called ' + name)
     const transferred = []
-    const output = await task(input, (...buffers) => transferred.push(...buffers))
+    const output = await task(input, (...buffers) => buffers.forEach((buffer) => transferred.push(buffer)))
     parentPort.postMessage({ output }, transferred)
   } catch (error) {
     parentPort.postMessage({ error: partsOf(error) })

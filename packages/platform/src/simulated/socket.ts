@@ -1,3 +1,4 @@
+import { pushAll } from '../long-lists.ts'
 import { type Endpoint, NetworkError, type NetworkErrorKind, type Socket, type SocketHandlers } from '../network.ts'
 import { receive } from '../receive.ts'
 import type { Incarnation } from './incarnation.ts'
@@ -125,7 +126,7 @@ export class SimulatedSocket implements Socket {
         }
       })
     }
-    this.#flushed.push(...callbacks)
+    pushAll(this.#flushed, callbacks)
   }
 
   onEndSent(): void {

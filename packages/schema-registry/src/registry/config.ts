@@ -51,7 +51,9 @@ const fields: Readonly<Record<string, (given: unknown, name: string) => unknown>
 export function effectiveConfig(state: RegistryState, subject: string | null): StoredSettings {
   const given = settingsOwners(subject).map((owner) => state.settings('CONFIG', owner) ?? {})
   // An alias applies to one subject only and is not inherited.
-  const { alias, aliasForDeks, ...inherited } = Object.assign({}, ...given.slice(1).toReversed()) as StoredSettings
+  const { alias, aliasForDeks, ...inherited } = Object.fromEntries(
+    given.slice(1).toReversed().flatMap(Object.entries),
+  ) as StoredSettings
   return { compatibilityLevel: 'BACKWARD', ...inherited, ...given[0] }
 }
 

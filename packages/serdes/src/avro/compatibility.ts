@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import { type Newer, type SchemaFinding, TooManyTypesError } from '../schema.ts'
 import {
   type AvroType,
@@ -179,7 +180,7 @@ class Comparison {
   #collect<T>(items: readonly T[], findingsOf: (item: T, index: number) => readonly Finding[]): readonly Finding[] {
     const all: Finding[] = []
     for (const [index, item] of items.entries()) {
-      all.push(...findingsOf(item, index))
+      pushAll(all, findingsOf(item, index))
       if (all.length >= FINDINGS_MAX) break
     }
     // A pair of types that is used in several places is reported once.

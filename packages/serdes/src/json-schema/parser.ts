@@ -1,4 +1,5 @@
 import { isJsonObject, type Json, JsonNumber, type JsonObject, stringifyJson } from '@ottla/java-compat/json'
+import { pushAll } from '@ottla/platform'
 import { isReasonable } from './decimal.ts'
 import { type Documents, escaped, type Place, schemaError } from './documents.ts'
 import {
@@ -134,7 +135,7 @@ export class JsonSchemaParser {
     if (rejected !== undefined) parts.push({ kind: 'not', notes, rejected })
     const only = place.draft === 4 ? undefined : json.get('const')
     if (only !== undefined) parts.push({ kind: 'enum', notes, keyword: 'const', values: new Set([valueText(only)]) })
-    parts.push(...this.#typed(json, place))
+    pushAll(parts, this.#typed(json, place))
     const condition = place.draft >= 7 ? json.get('if') : undefined
     if (condition !== undefined) {
       this.#child(json, 'if', place)

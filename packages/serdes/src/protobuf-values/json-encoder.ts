@@ -9,7 +9,7 @@ import {
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
 import { FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt'
 import { isJsonObject, type Json, JsonNumber, type JsonObject } from '@ottla/java-compat/json'
-import { shorten } from '@ottla/platform'
+import { pushAll, shorten } from '@ottla/platform'
 import {
   type AnyField,
   cached,
@@ -235,7 +235,7 @@ class Encoder {
       this.#fail(`an Any of ${type.typeName} has only "@type" and "value"`)
     }
     const inner = new Encoder(this.#types, this.#ignoresUnknown)
-    inner.#path.push(...this.#path)
+    pushAll(inner.#path, this.#path)
     inner.#depth = this.#depth
     return inner.encode(type, isInValue ? members.get('value')! : members)
   }

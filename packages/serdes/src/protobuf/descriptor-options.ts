@@ -13,6 +13,7 @@ import {
   ScalarType,
 } from '@bufbuild/protobuf'
 import { type ReflectList, type ReflectMap, type ReflectMessage, reflect } from '@bufbuild/protobuf/reflect'
+import { pushAll } from '@ottla/platform'
 import { InvalidSchemaError } from '../schema.ts'
 import type { Option, OptionValue } from './file.ts'
 
@@ -29,7 +30,7 @@ export function readOptions<Desc extends DescMessage>(
   const numbers = new Set((options as Message).$unknown?.map(({ no }) => no))
   for (const number of numbers) {
     const extension = registry.getExtensionFor(desc, number)
-    if (extension !== undefined) found.push(...extensionOptions(extension, getExtension(options as never, extension)))
+    if (extension !== undefined) pushAll(found, extensionOptions(extension, getExtension(options as never, extension)))
   }
   return found
 }

@@ -1,5 +1,5 @@
 /** Resolves the names in an expression, checks its types, and makes every implicit conversion explicit. */
-import { shorten } from '@ottla/platform'
+import { pushAll, shorten } from '@ottla/platform'
 import { SqlError, type SqlErrorCode, suggestName } from '../errors.ts'
 import type { FunctionCatalog } from '../functions/catalog.ts'
 import type { Overload } from '../functions/definition.ts'
@@ -456,7 +456,10 @@ class Binder {
       throw reject('duplicate-name', node, 'The parameters of a lambda must have different names.')
     }
     const outerCount = this.#variables.length
-    this.#variables.push(...node.parameters.map((name, index) => ({ name, type: types[index]! })))
+    pushAll(
+      this.#variables,
+      node.parameters.map((name, index) => ({ name, type: types[index]! })),
+    )
     const body = this.bind(node.body)
     this.#variables.length = outerCount
     return body

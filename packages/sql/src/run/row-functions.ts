@@ -1,3 +1,4 @@
+import { maxOf } from '@ottla/platform'
 import type { StepOf } from '../catalog/query-plan.ts'
 import { CodeWriter } from '../expressions/code-writer.ts'
 import {
@@ -65,7 +66,7 @@ export function compileAggregates(
     const roomBytes = maxBytes - RECORD_OVERHEAD_BYTES - 2 * measureRow(key)
     if (measureRow(state) <= roomBytes) return state
     const sizes = compiled.map((_, index) => (lostOf(state).includes(index) ? 0 : measureRow([state[index] as Value])))
-    const largest = sizes.indexOf(Math.max(...sizes))
+    const largest = sizes.indexOf(maxOf(sizes))
     if (sizes[largest] === 0) return state
     const problem = `${aggregates[largest]!.name} is null for one key from now on, because its state has outgrown max.request.size (${maxBytes}).`
     environment.onError(new Error(problem), key)

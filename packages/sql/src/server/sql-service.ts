@@ -205,7 +205,7 @@ export class SqlService {
         lastStatusUpdateMs: lastSeenMs,
         activeStandbyPerQuery: Object.fromEntries(statuses?.map(describeTasks) ?? []),
         hostStoreLags: {
-          stateStoreLags: Object.assign({}, ...(statuses ?? []).map(({ storeLags }) => storeLags)),
+          stateStoreLags: Object.fromEntries((statuses ?? []).flatMap(({ storeLags }) => Object.entries(storeLags))),
           updateTimeMs: lastSeenMs,
         },
       },

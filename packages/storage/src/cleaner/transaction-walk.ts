@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import { type BatchView, CorruptBatchError, controlRecordType } from '@ottla/protocol/record'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 
@@ -52,7 +53,7 @@ export class TransactionWalk {
    */
   add(transactions: readonly AbortedTransaction[]): void {
     if (transactions.length === 0) return
-    this.state.waiting.push(...transactions)
+    pushAll(this.state.waiting, transactions)
     this.state.waiting.sort((left, right) => right.firstOffset - left.firstOffset)
   }
 

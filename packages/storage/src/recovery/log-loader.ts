@@ -1,4 +1,4 @@
-import { assert, type Logger, noteIfInterrupted } from '@ottla/platform'
+import { assert, type Logger, maxOf, noteIfInterrupted } from '@ottla/platform'
 import { finishSwaps, isOfUnfinishedSwap } from '../cleaner/swap-files.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
@@ -487,7 +487,7 @@ class LogLoader {
   ): Promise<string | undefined> {
     const { path, wasCleanShutdown } = this.#options
     if (wasCleanShutdown) return 'the last shutdown was clean'
-    const newest = Math.max(0, ...(await listSnapshots(this.#environment.disk, path)).map(({ offset }) => offset))
+    const newest = Math.max(0, maxOf((await listSnapshots(this.#environment.disk, path)).map(({ offset }) => offset)))
     if (endOffset < newest) return `a snapshot shows that it had records up to offset ${newest}`
     if (whole === undefined) return undefined
     // A torn write is confined to the last segment, because an append does not span segments and is synced before the

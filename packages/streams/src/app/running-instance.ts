@@ -1,5 +1,5 @@
 import { connect } from '@ottla/client'
-import type { Timer } from '@ottla/platform'
+import { maxOf, type Timer } from '@ottla/platform'
 import { formatProcessId } from '../assignment/subscription-info.ts'
 import { StateDirectory, type StateDirectoryOptions } from '../disk/state-directory.ts'
 import type { InstanceView, LocalStore } from '../runtime/instance-view.ts'
@@ -160,7 +160,7 @@ export class RunningInstance {
         metadata.topic(topic)?.partitions.length ?? this.#partitionCounts.get(topic) ?? 0,
       )
     }
-    return { topics, partitionCount: Math.max(0, ...topics.map((topic) => this.#partitionCounts.get(topic)!)) }
+    return { topics, partitionCount: Math.max(0, maxOf(topics.map((topic) => this.#partitionCounts.get(topic)!))) }
   }
 
   #startThreads(): void {

@@ -1,4 +1,5 @@
 import type { TopicPartition } from '@ottla/client'
+import { maxOf } from '@ottla/platform'
 import { type TaskId, taskIdOf } from '../assignment/task-id.ts'
 import { StreamsError } from '../errors.ts'
 import type { ChangelogSpec } from '../state/store-builder.ts'
@@ -80,7 +81,7 @@ export class TopicPlanner {
     const tasks: TaskPlan[] = []
     for (const subtopology of this.subtopologies) {
       const topics = this.sources.of(subtopology.nodes, sizes)
-      const partitions = Math.max(0, ...topics.map((topic) => sizes.get(topic)!))
+      const partitions = Math.max(0, maxOf(topics.map((topic) => sizes.get(topic)!)))
       for (let partition = 0; partition < partitions; partition++) {
         const read = topics.filter((topic) => partition < sizes.get(topic)!)
         tasks.push(this.taskOf(subtopology, partition, read))
@@ -153,7 +154,8 @@ export class TopicPlanner {
     }
     // Foreign-key joins form cycles, so partition counts are propagated one step per pass.
     for (let pass = 0; pass < upstream.size; pass++) {
-      for (const [topic, inputs] of upstream) sizes.set(topic, Math.max(1, ...inputs.map((one) => sizes.get(one) ?? 1)))
+      for (const [topic, inputs] of upstream)
+        sizes.set(topic, Math.max(1, maxOf(inputs.map((one) => sizes.get(one) ?? 1))))
     }
   }
 
@@ -208,5 +210,5 @@ function alignSizes(topics: readonly string[], sizes: Map<string, number>, fixed
     const told = given.map((topic) => `${topic} has ${sizes.get(topic)} partitions`).join(', ')
     throw new StreamsError('topology', `joined topics must have the same number of partitions: ${told}`)
   }
-  for (const topic of topics) sizes.set(topic, Math.max(...deciding))
+  for (const topic of topics) sizes.set(topic, maxOf(deciding))
 }

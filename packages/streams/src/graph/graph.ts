@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import { type DefaultSerdes, type StoreDefaults, Topology } from '../topology/topology.ts'
 import { GraphNode } from './graph-node.ts'
 import { mergeRepartitions } from './merge-repartitions.ts'
@@ -50,9 +51,12 @@ export class Graph extends StepNames {
       if (!node.parents.every((parent) => written.has(parent))) continue
       node.write(topology)
       written.add(node)
-      waiting.push(...node.children)
+      pushAll(waiting, node.children)
     }
-    topology.copartitioned.push(...this.#copartitioned.map((sources) => [...sources]))
+    pushAll(
+      topology.copartitioned,
+      this.#copartitioned.map((sources) => [...sources]),
+    )
     return topology
   }
 }

@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '@ottla/platform'
 import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
 import type { Change, StreamRecord } from '../record.ts'
@@ -66,8 +67,8 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
         clock.advance(timestamp)
         const closeTime = clock.time - graceMs - gapMs
         const near = [...store.findSessions(key, timestamp - gapMs, timestamp + gapMs)]
-        const startMs = Math.min(timestamp, ...near.map(([{ window }]) => window.startMs))
-        const endMs = Math.max(timestamp, ...near.map(([{ window }]) => window.endMs))
+        const startMs = Math.min(timestamp, minOf(near.map(([{ window }]) => window.startMs)))
+        const endMs = Math.max(timestamp, maxOf(near.map(([{ window }]) => window.endMs)))
         const update = (session: Windowed<K>, newValue: A | null, oldValue: A | null) => {
           if (store.isCached) return
           return forwarder.sendOn({ key: session, newValue, oldValue, timestamp: session.window.endMs, headers: [] })

@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import { rejectMisspelt } from '../option-names.ts'
 import type { HostInfo, InstanceView } from '../runtime/instance-view.ts'
 import { requireStore } from './local-store.ts'
@@ -77,7 +78,7 @@ export async function* queryInstances<T>(view: InstanceView, query: DistributedQ
       // Another copy would repeat the results that the caller already has.
       if (hasResult || !query.staleStores || !(error instanceof QueryError && error.isRetriable)) throw error
       failed.push(route.host)
-      routes.push(...routeQuery(view, { ...query, partitions: route.partitions }, failed))
+      pushAll(routes, routeQuery(view, { ...query, partitions: route.partitions }, failed))
     }
   }
 }

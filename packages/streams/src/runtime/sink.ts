@@ -1,4 +1,4 @@
-import { isTransientFailure } from '@ottla/platform'
+import { isTransientFailure, spliceAll } from '@ottla/platform'
 import { partitionForKey } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
@@ -73,7 +73,7 @@ export class Sink implements Processor<unknown, unknown> {
     const rest = { timestampMs: record.timestamp, partition: undefined, source: this.#task.sourceRecord }
     const { target, headers } = parts
     const serializeAgain = async () => {
-      headers.splice(0, headers.length, ...record.headers)
+      spliceAll(headers, 0, headers.length, record.headers)
       const key = await serialize(this.#node.key, record.key, target.keyContext, headers)
       return [key, await serialize(this.#node.value, record.value, target.valueContext, headers)] as const
     }

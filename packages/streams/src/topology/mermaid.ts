@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import { subtopologiesOf } from './subtopologies.ts'
 import type { TopologyNode } from './topology-node.ts'
 import type { TopologyParts } from './topology-parts.ts'
@@ -19,13 +20,16 @@ export function toMermaid(topology: TopologyParts): string {
   const lines: string[] = []
   for (const { id, nodes, isGlobal } of subtopologiesOf(topology)) {
     lines.push(`subgraph sub${id}["Sub-topology ${id}${isGlobal ? ' (global)' : ''}"]`)
-    lines.push(...nodes.map(({ name }) => `  ${shape('step', name)}`), 'end')
+    pushAll(lines, [...nodes.map(({ name }) => `  ${shape('step', name)}`), 'end'])
   }
   for (const node of topology.nodes.values()) {
     const step = shape('step', node.name)
     const topics = topicsOf(node).map((topic) => shape('topic', topic))
     const inputs = node.kind === 'source' ? topics : node.parents.map((parent) => shape('step', parent))
-    lines.push(...inputs.map((input) => `${input} --> ${step}`))
+    pushAll(
+      lines,
+      inputs.map((input) => `${input} --> ${step}`),
+    )
     if (node.kind === 'sink') lines.push(`${step} --> ${topics[0]}`)
   }
   for (const [store, { users }] of topology.stores) {

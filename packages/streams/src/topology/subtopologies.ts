@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import type { TopologyNode } from './topology-node.ts'
 import type { TopologyParts } from './topology-parts.ts'
 
@@ -16,7 +17,7 @@ export function subtopologiesOf(topology: TopologyParts): Subtopology[] {
     const into = groups.get(first)!
     const from = groups.get(second)!
     if (into === from) return
-    into.nodes.push(...from.nodes)
+    pushAll(into.nodes, from.nodes)
     for (const { name } of from.nodes) groups.set(name, into)
   }
   for (const node of topology.nodes.values()) {

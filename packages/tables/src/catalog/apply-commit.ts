@@ -1,4 +1,5 @@
 /** The rules by which a catalog turns a commit into new metadata. */
+import { maxOf } from '@ottla/platform'
 import type { IcebergType, TableMetadata } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
 import { ConflictError, type NewTable, type TableCommit, type TableRequirement, type TableUpdate } from './catalog.ts'
@@ -18,7 +19,7 @@ export function createMetadata(
     'current-schema-id': schema['schema-id'],
     'partition-specs': [spec],
     'default-spec-id': spec['spec-id'],
-    'last-partition-id': Math.max(999, ...spec.fields.map((field) => field['field-id'])),
+    'last-partition-id': Math.max(999, maxOf(spec.fields.map((field) => field['field-id']))),
     'sort-orders': [{ 'order-id': 0, fields: [] }],
     'default-sort-order-id': 0,
     properties,

@@ -1,5 +1,5 @@
 import { parseExactJson, stringifyExactJson } from '@ottla/java-compat/json'
-import { bufferOf, messageOf, type Platform } from '@ottla/platform'
+import { bufferOf, maxOf, messageOf, type Platform } from '@ottla/platform'
 import { formatUuid } from '@ottla/serdes/formats'
 import { type ObjectStore, RemoteStorageError } from '@ottla/tiered-storage'
 import type { TableFiles } from '../files/table-files.ts'
@@ -166,7 +166,7 @@ export class BuiltInCatalog implements Catalog {
     const { files, signal, platform } = this.#options
     const found = await this.#listFiles(name)
     const numbers = found.filter(({ isDraft }) => !isDraft).map(({ number }) => number)
-    const lastExpired = Math.max(own, ...numbers) - VERSIONS_KEPT
+    const lastExpired = Math.max(own, maxOf(numbers)) - VERSIONS_KEPT
     try {
       for (const { key, number } of found) if (number <= lastExpired) await files.delete(key, signal)
     } catch (error) {

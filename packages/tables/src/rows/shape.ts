@@ -1,5 +1,6 @@
 import { type ConnectSchema, type ConnectValue, DataError, Decimal, type Field, TypedNumber } from '@ottla/connect'
 import { detailsOf, isPlainObject, logicalTypeOf, scaleOf } from '@ottla/connect/formats'
+import { maxOf } from '@ottla/platform'
 
 /** The Iceberg type that a value asks for, without IDs. It is declared by a schema, or inferred from the value. */
 export interface Shape {
@@ -142,7 +143,7 @@ function unite(one: Shape | undefined, other: Shape): Shape {
   if (one === undefined) return other
   if (one.type !== other.type) {
     const ranks = [NUMBERS.indexOf(one.type), NUMBERS.indexOf(other.type)]
-    return inferred(ranks.includes(-1) ? 'string' : NUMBERS[Math.max(...ranks)]!)
+    return inferred(ranks.includes(-1) ? 'string' : NUMBERS[maxOf(ranks)]!)
   }
   for (const [name, child] of other.children)
     (one.children as Map<string, Shape>).set(name, unite(one.children.get(name), child))

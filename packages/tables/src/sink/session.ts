@@ -1,5 +1,5 @@
 import { DataError, type PartitionOffset, type SinkRecord, type TopicPartition } from '@ottla/connect'
-import { type Logger, once, rateLimited, shorten } from '@ottla/platform'
+import { type Logger, minOf, once, rateLimited, shorten } from '@ottla/platform'
 import { PermanentError } from '../format/permanent-error.ts'
 import { DeadLetters } from './dead-letters.ts'
 import { findGap, gapError } from './positions.ts'
@@ -90,8 +90,8 @@ export class Session {
       const stored = this.#byTopic
         .get(cursor.topic)!
         .tables.map((label) => this.#writers.get(label)!.ledger.offsetOf(cursor))
-      cursor.offset = Math.min(
-        ...(config.isDynamic ? [undefined] : stored).map((offset) => offset ?? this.#resume(checkpointOf(cursor))),
+      cursor.offset = minOf(
+        (config.isDynamic ? [undefined] : stored).map((offset) => offset ?? this.#resume(checkpointOf(cursor))),
       )
     }
   }

@@ -1,4 +1,4 @@
-import { nextTurn, noteSituation } from '@ottla/platform'
+import { nextTurn, noteSituation, pushAll } from '@ottla/platform'
 import { Content } from '../format/manifests.ts'
 import { currentSchemaOf, type StructType } from '../format/metadata.ts'
 import { PAGE_BYTES } from '../parquet/file-writer.ts'
@@ -140,7 +140,7 @@ async function replaceInputs(table: Table, latest: SnapshotFiles, rewrites: read
         if (input.marks[index] === 0) carried[position++] = marks[index]!
         else if (marks[index] === 0) throw new FencedError(`${table.label} was rolled back during compaction`)
       }
-      changes.removed.push(file, ...latest.deletesOf(file))
+      pushAll(changes.removed, [file, ...latest.deletesOf(file)])
     }
     if (output === undefined) continue
     changes.added.push(output)

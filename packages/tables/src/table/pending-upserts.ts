@@ -1,5 +1,5 @@
 import { DataError } from '@ottla/connect'
-import { nextTurn } from '@ottla/platform'
+import { nextTurn, pushAll } from '@ottla/platform'
 import type { Row } from '../format/cells.ts'
 import type { Column } from '../format/columns.ts'
 import type { TableMetadata } from '../format/metadata.ts'
@@ -125,7 +125,7 @@ export class PendingUpserts {
       let next = 0
       for await (const rows of readParquetAt(table.files, file, { ...schema, fields }, positions)) {
         for (const old of rows) this.#complete(digests.get(positions[next++]!)!, old, completed)
-        if (completed.sizeBytes > COMPLETED_BYTES_MAX) added.push(...(await completed.flush(table)))
+        if (completed.sizeBytes > COMPLETED_BYTES_MAX) pushAll(added, await completed.flush(table))
         await nextTurn(table.platform.clock)
       }
     }
@@ -149,7 +149,7 @@ export class PendingUpserts {
       const marks = await snapshot.readMarks(file)
       if (positions.every((position) => marks[position] === 1)) continue
       for (const position of positions) marks[position] = 1
-      changes.removed.push(...snapshot.deletesOf(file))
+      pushAll(changes.removed, snapshot.deletesOf(file))
       if (marks.includes(0)) changes.added.push(await writeDeletes(this.#table, uploads, file, marks))
       else changes.removed.push(file)
     }

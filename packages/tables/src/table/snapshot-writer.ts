@@ -1,5 +1,5 @@
 import { int64 } from '@ottla/connect'
-import { bufferOf, noteSituation, type Platform } from '@ottla/platform'
+import { bufferOf, noteSituation, type Platform, pushAll } from '@ottla/platform'
 import type { TableFiles } from '../files/table-files.ts'
 import {
   Content,
@@ -63,8 +63,9 @@ export async function writeSnapshot(
     const [specId, content] = key.split(' ').map(Number)
     const kind = { partition_spec_id: specId!, content: content! }
     const ofKind = { added: addedByKind.get(key) ?? [], removed: changes.removed }
-    manifests.push(
-      ...(await updateManifests({ table, metadata, numbers, uploads, kind }, oldByKind.get(key) ?? [], ofKind)),
+    pushAll(
+      manifests,
+      await updateManifests({ table, metadata, numbers, uploads, kind }, oldByKind.get(key) ?? [], ofKind),
     )
   }
   const path = table.names.create(metadata, 'avro')

@@ -1,4 +1,4 @@
-import { backoffAfter, Mutex, noteSituation, type Platform } from '@ottla/platform'
+import { backoffAfter, Mutex, maxOf, noteSituation, type Platform } from '@ottla/platform'
 import { type Catalog, ConflictError, type TableCommit, type TableName } from '../catalog/catalog.ts'
 import type { TableFiles } from '../files/table-files.ts'
 import { Content } from '../format/manifests.ts'
@@ -122,7 +122,7 @@ export class Table {
 
   /** Returns false, with refreshed metadata, if the schema is no longer that of `base`. */
   changeSchema(base: TableMetadata, schema: TableSchema, lastColumnId: number): Promise<boolean> {
-    const id = Math.max(...base.schemas.map((each) => each['schema-id'])) + 1
+    const id = maxOf(base.schemas.map((each) => each['schema-id'])) + 1
     return this.#mutex.runExclusive(async () => {
       const isChanged = await this.#send({
         requirements: [

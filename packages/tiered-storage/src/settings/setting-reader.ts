@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import { type ConfigOf, defineConfig, describeProblem, type SettingTable } from '@ottla/platform/config'
 import { RemoteStorageError } from '../errors.ts'
 
@@ -28,7 +29,10 @@ export class SettingReader {
 
   read<const Table extends SettingTable>(table: Table): ConfigOf<Table> {
     const { config, problems } = defineConfig(table).parse(this.#texts)
-    this.#problems.push(...problems.map((problem) => this.prefix + describeProblem(problem)))
+    pushAll(
+      this.#problems,
+      problems.map((problem) => this.prefix + describeProblem(problem)),
+    )
     for (const [name, { refusal, support }] of Object.entries(table)) {
       this.#known.add(name)
       const text = this.#texts.get(name)

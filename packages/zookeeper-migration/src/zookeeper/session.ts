@@ -1,4 +1,4 @@
-import type { Clock, Socket, Timer } from '@ottla/platform'
+import { type Clock, pushAll, type Socket, type Timer } from '@ottla/platform'
 import { Reader } from '@ottla/protocol'
 
 /** The request types that this client sends. None of them changes a znode. */
@@ -89,7 +89,7 @@ export class Session {
     const batch = this.#waiting.slice(this.#nextWaiting, this.#nextWaiting + IN_FLIGHT_MAX - this.#inFlight.length)
     this.#nextWaiting += batch.length
     if (this.#nextWaiting === this.#waiting.length) [this.#waiting, this.#nextWaiting] = [[], 0]
-    this.#inFlight.push(...batch)
+    pushAll(this.#inFlight, batch)
     if (batch.length > 0) this.#socket.write(batch.map(({ frame }) => frame))
     if (this.#inFlight.length === 0 || this.#timer !== undefined) return
     this.#timer = this.#clock.setTimer(this.#timeoutMs, () =>

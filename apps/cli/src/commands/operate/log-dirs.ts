@@ -1,6 +1,7 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import type { Client, LogDirectory } from '@ottla/client'
 import { topicPartitions } from '@ottla/operations'
+import { pushAll } from '@ottla/platform'
 import { Command, Option } from 'commander'
 import { brokerOption, chosenBrokers } from '../../cluster/broker-option.ts'
 import { accessOptions, type ClusterAccess, withClient } from '../../connection/cluster-access.ts'
@@ -54,7 +55,11 @@ async function directoriesOf(client: Client, { broker, topic }: LogDirsOptions):
   const directories: Directory[] = []
   for (const outcome of await client.admin.logDirs.describe(chosenBrokers(client, broker), partitions)) {
     if (outcome.error !== undefined) fail(`broker ${outcome.brokerId}`, outcome.error)
-    else directories.push(...outcome.directories.map((directory) => ({ ...directory, broker: outcome.brokerId })))
+    else
+      pushAll(
+        directories,
+        outcome.directories.map((directory) => ({ ...directory, broker: outcome.brokerId })),
+      )
   }
   for (const { broker, path, error } of directories) if (error !== undefined) fail(`${path} of broker ${broker}`, error)
   return directories

@@ -1,4 +1,5 @@
 import type { Admin, DescribedBroker } from '@ottla/client'
+import { maxOf } from '@ottla/platform'
 import { Command, Option } from 'commander'
 import { connectToController, controllersOf, withAnyAdmin } from '../../connection/controller-access.ts'
 import { UsageError } from '../../errors/report.ts'
@@ -109,8 +110,8 @@ async function listEndpoints(options: Options): Promise<void> {
 }
 
 function printEndpoints(nodes: readonly DescribedBroker[], type: 'broker' | 'controller'): void {
-  const hostWidth = Math.max(4, ...nodes.map(({ host }) => host.length))
-  const rackWidth = Math.max(...nodes.map(({ rack }) => rack?.length ?? 10))
+  const hostWidth = Math.max(4, maxOf(nodes.map(({ host }) => host.length)))
+  const rackWidth = maxOf(nodes.map(({ rack }) => rack?.length ?? 10))
   const widths = [10, hostWidth, 10, rackWidth, ...(type === 'broker' ? [10] : []), 15]
   const state = (text: string) => (type === 'broker' ? [text] : [])
   const line = (...cells: unknown[]) => cells.map((cell, index) => String(cell).padEnd(widths[index]!)).join(' ')

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises'
 import { compareText } from '@ottla/operations'
 import { maskUrlPasswords } from '@ottla/platform'
 import { InputError } from '../../errors/report.ts'
-import { print } from '../../output/print-text.ts'
+import { print, printLines } from '../../output/print-text.ts'
 import { localDateFormat } from '../load/date-text.ts'
 import { flagTool, warn } from '../runner/flag-tool.ts'
 import type { Flags } from '../runner/flags.ts'
@@ -102,6 +102,6 @@ function reporterOf(flags: Flags, columns: readonly string[]) {
     const time = dateFormat?.format(nowMs) ?? String(nowMs)
     const cells = [time, ...columns.map((column) => values.get(column) ?? '')]
     if (lineOf === undefined) print(cells.join())
-    else print(...cells.map((cell, index) => lineOf(names[index]!, cell)))
+    else printLines(cells.map((cell, index) => lineOf(names[index]!, cell)))
   }
 }

@@ -1,4 +1,5 @@
 import type { TopicPartition } from '@ottla/client'
+import { maxOf, minOf } from '@ottla/platform'
 import { batches } from '@ottla/protocol/record'
 import { InputError } from '../../errors/report.ts'
 
@@ -34,7 +35,7 @@ export class ReplicaComparison implements TopicPartition {
     const lines = isComplete ? this.#compareBatches(answers) : []
     // A replica that did not respond is assumed to end at the last compared offset.
     if (!isComplete) marks.push(this.offset)
-    this.lag = Math.max(...marks) - Math.min(...marks)
+    this.lag = maxOf(marks) - minOf(marks)
     return lines
   }
 

@@ -3,7 +3,7 @@ import { alterSettings, compareText } from '@ottla/operations'
 import { NodeRandom } from '@ottla/platform/node'
 import { newUuid } from '@ottla/storage/format'
 import { UsageError } from '../../errors/report.ts'
-import { print } from '../../output/print-text.ts'
+import { print, printLines } from '../../output/print-text.ts'
 import { flagTool, toBothStreams } from '../runner/flag-tool.ts'
 import type { Flags } from '../runner/flags.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from '../runner/tool-client.ts'
@@ -51,7 +51,7 @@ const actions = {
     const resources = (asked === undefined ? names : [asked]).map(resourceOf)
     for (const { resource, settings } of succeeded(await admin.configs.describe(resources))) {
       const lines = settings.map(({ name, value }) => `  ${name}=${value ?? ''}`).sort(compareText)
-      print(`Client metrics configs for ${resource.name} are:`, ...lines)
+      printLines([`Client metrics configs for ${resource.name} are:`, ...lines])
     }
   },
 

@@ -2,7 +2,7 @@ import type { Client } from '@ottla/client'
 import { compareText, groupsOfType } from '@ottla/operations'
 import { column, kafkaTable } from '../../groups/group-table.ts'
 import { namesIn } from '../../groups/list-groups.ts'
-import { print } from '../../output/print-text.ts'
+import { printLines } from '../../output/print-text.ts'
 import type { Flags } from '../runner/flags.ts'
 
 type GroupType = Parameters<typeof groupsOfType>[1]
@@ -10,7 +10,7 @@ type GroupType = Parameters<typeof groupsOfType>[1]
 /** Implements `--list` for the share and streams group tools. `states` are the valid values of `--state`. */
 export async function printGroups(client: Client, flags: Flags, type: GroupType, states: readonly string[]) {
   const groups = await groupsOfType(client.admin, type, namesIn('--state', flags.text('state'), states))
-  if (!flags.has('state')) return print(...groups.map(({ groupId }) => groupId))
+  if (!flags.has('state')) return printLines(groups.map(({ groupId }) => groupId))
   process.stdout.write(kafkaTable([column('GROUP', 15, 'groupId'), column('STATE', 0, 'state')], groups))
 }
 

@@ -1,4 +1,4 @@
-import { print } from '../../output/print-text.ts'
+import { print, printLines } from '../../output/print-text.ts'
 import { failureText } from '../runner/flag-tool.ts'
 
 /**
@@ -17,6 +17,6 @@ export function printDeletions(
     print(`Deletion of requested ${kind} groups (${deleted}) was successful.`)
     return
   }
-  print(`\nError: Deletion of some ${kind} groups failed:`, ...failures)
+  printLines([`\nError: Deletion of some ${kind} groups failed:`, ...failures])
   if (deleted !== '') print(`\nThese ${kind} groups were deleted successfully: ${deleted}`)
 }

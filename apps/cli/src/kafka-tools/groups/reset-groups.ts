@@ -1,5 +1,6 @@
 import type { Client } from '@ottla/client'
 import { activeState, applyOffsetReset, type NewOffset } from '@ottla/operations'
+import { pushAll } from '@ottla/platform'
 import { InputError, UsageError } from '../../errors/report.ts'
 import { goalOf, type PlanOptions, planFor, printPlans } from '../../groups/reset-offsets.ts'
 import { print } from '../../output/print-text.ts'
@@ -54,7 +55,7 @@ export async function resetGroups(client: Client, groupIds: readonly string[], f
       }
       const planned = await planFor(client, groupId, { options, goal, isOnlyGroup: groupIds.length === 1 })
       if (planned.length === 0 && goal.kind === 'file') print(`\nError: No reset plan for group ${groupId} found`)
-      plans.push(...planned)
+      pushAll(plans, planned)
       inactive.push(groupId)
     }
   } catch (cause) {

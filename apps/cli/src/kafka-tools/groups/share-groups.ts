@@ -1,5 +1,6 @@
 import type { Client } from '@ottla/client'
 import { activeState, applyOffsetReset, compareText, groupsOfType, type NewOffset, shareGroup } from '@ottla/operations'
+import { pushAll } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { InputError, UsageError } from '../../errors/report.ts'
 import { kafkaTable } from '../../groups/group-table.ts'
@@ -87,12 +88,13 @@ const actions = {
         process.exitCode = 1
         return
       }
-      plans.push(
-        ...(await planFor(client, groupId, {
+      pushAll(
+        plans,
+        await planFor(client, groupId, {
           options,
           goal: goalOf(options),
           isOnlyGroup: !flags.has('from-file') || groupIds.length === 1,
-        })),
+        }),
       )
     }
     if (flags.has('execute')) for (const groupId of groupIds) await applyOffsetReset(client, groupId, plans, options)

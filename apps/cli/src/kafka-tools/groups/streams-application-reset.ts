@@ -2,7 +2,7 @@ import { type Client, succeeded } from '@ottla/client'
 import { activeState, applyOffsetReset, compareText, type NewOffset } from '@ottla/operations'
 import { InputError } from '../../errors/report.ts'
 import { goalOf, type PlanOptions, planFor } from '../../groups/reset-offsets.ts'
-import { print } from '../../output/print-text.ts'
+import { print, printLines } from '../../output/print-text.ts'
 import { flagTool } from '../runner/flag-tool.ts'
 import type { Flags } from '../runner/flags.ts'
 import { ACCESS_FLAGS, fileSettings, serversOf, withToolClient } from '../runner/tool-client.ts'
@@ -93,7 +93,7 @@ async function resetOffsets(
   const plan = async (kind: string, topics: readonly string[], goal: PlanOptions) => {
     const missing = topics.filter((name) => !existing.includes(name))
     if (missing.length > 0) {
-      print(`Following ${kind} topics are not found, skipping them`, ...missing.map((name) => `Topic: ${name}`))
+      printLines([`Following ${kind} topics are not found, skipping them`, ...missing.map((name) => `Topic: ${name}`)])
       process.exitCode = 1
     }
     const options = { ...goal, topic: topics.filter((name) => existing.includes(name)) }
@@ -109,10 +109,13 @@ async function resetOffsets(
   const line = ({ topic, partition, newOffset }: NewOffset) =>
     `Topic: ${topic} Partition: ${partition} Offset: ${newOffset}`
   if (rewound.length > 0)
-    print(`Following input topics offsets will be reset to (for consumer group ${application})`, ...rewound.map(line))
+    printLines([
+      `Following input topics offsets will be reset to (for consumer group ${application})`,
+      ...rewound.map(line),
+    ])
   if (skipped.length > 0) {
     print(`Following intermediate topics offsets will be reset to end (for consumer group ${application})`)
-    print(...new Set(skipped.map(({ topic }) => `Topic: ${topic}`)))
+    printLines(new Set(skipped.map(({ topic }) => `Topic: ${topic}`)))
   }
   if (!flags.has('dry-run')) await applyOffsetReset(client, application, [...rewound, ...skipped])
   print('Done.')

@@ -1,5 +1,6 @@
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { type Client, type ClientMetric, settingsByOwner } from '@ottla/client'
+import { maxOf } from '@ottla/platform'
 import { withClient } from '../../connection/cluster-access.ts'
 import { UsageError } from '../../errors/user-errors.ts'
 import { printNotice } from '../../output/status-line.ts'
@@ -45,7 +46,7 @@ export function metricsText(metrics: readonly ClientMetric[], clientId: unknown)
     return { name: `${group}:${name}:{${labels.join(', ')}}`, value: value.toFixed(3) }
   })
   rows.sort((one, other) => (one.name < other.name ? -1 : 1))
-  const width = Math.max(0, ...rows.map(({ name }) => name.length))
+  const width = Math.max(0, maxOf(rows.map(({ name }) => name.length)))
   const lines = rows.map(({ name, value }) => `${name.padEnd(width)} : ${value}\n`)
   return `\n${'Metric Name'.padEnd(width)}   Value\n${lines.join('')}`
 }

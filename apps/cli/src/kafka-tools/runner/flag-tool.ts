@@ -1,3 +1,4 @@
+import { maxOf } from '@ottla/platform'
 import { explain, UsageError } from '../../errors/report.ts'
 import { print } from '../../output/print-text.ts'
 import { Flags, type FlagTable, FlagValueError } from './flags.ts'
@@ -63,7 +64,7 @@ function toStandardError(text: string): number {
 }
 
 function helpText(about: string, table: FlagTable): string {
-  const width = Math.max(...Object.keys(table).map(({ length }) => length))
+  const width = maxOf(Object.keys(table).map(({ length }) => length))
   const lines = Object.entries(table).map(([usage, text]) => `  --${usage.padEnd(width)}  ${text}\n`)
   return `${about}\n\n${lines.join('')}`
 }

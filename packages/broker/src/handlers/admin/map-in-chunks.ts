@@ -1,3 +1,5 @@
+import { pushAll } from '@ottla/platform'
+
 export const CHUNK_LENGTH = 1_000
 
 /**
@@ -10,7 +12,7 @@ export async function mapInChunks<Item, Result>(
 ): Promise<Result[]> {
   const results: Result[] = []
   for (let start = 0; start < items.length; start += CHUNK_LENGTH) {
-    results.push(...(await Promise.all(items.slice(start, start + CHUNK_LENGTH).map(work))))
+    pushAll(results, await Promise.all(items.slice(start, start + CHUNK_LENGTH).map(work)))
   }
   return results
 }

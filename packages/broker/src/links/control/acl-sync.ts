@@ -2,6 +2,7 @@ import type { Client } from '@ottla/client'
 import { aclKey } from '@ottla/controller'
 import { compileLinearRegex } from '@ottla/coordinator'
 import { type LinkImage, linkStateOf } from '@ottla/metadata'
+import { pushAll } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { describeAclsApi } from '@ottla/protocol/messages'
 import { type AclBinding, ANY, patternTypes, permissionTypes, resourceTypes } from '@ottla/security/acl'
@@ -59,7 +60,7 @@ export async function syncAcls(context: LinkContext, source: Client, link: LinkI
   while (added.length + removed.length > 0) {
     const addedAcls = added.splice(0, ENTRIES_PER_CHANGE)
     const removedAclIds = removed.splice(0, ENTRIES_PER_CHANGE - addedAcls.length)
-    problems.push(...(await changeLink(context, { action: 'acls', name: link.name, addedAcls, removedAclIds })))
+    pushAll(problems, await changeLink(context, { action: 'acls', name: link.name, addedAcls, removedAclIds }))
   }
   return problems
 }

@@ -2,7 +2,7 @@ import type { Client, CommittedOffset } from '@ottla/client'
 import { findStatelessGroups } from '@ottla/client/service-topics'
 import { compileLinearRegex } from '@ottla/coordinator'
 import { CONSUMER_OFFSETS, type LinkImage } from '@ottla/metadata'
-import { inTurns } from '@ottla/platform'
+import { inTurns, pushAll } from '@ottla/platform'
 import { errorCodes, KafkaError } from '@ottla/protocol'
 import type { LinkReport } from '@ottla/protocol/records'
 import type { LinkContext } from '../link-context.ts'
@@ -107,7 +107,10 @@ export class GroupSync {
       for (let start = 0; start < all.length; start += GROUPS_PER_REQUEST) {
         const batch = all.slice(start, start + GROUPS_PER_REQUEST)
         const { groups: results } = await askPeer(this.#context, brokerId, link.name, batch)
-        problems.push(...batch.flatMap((group, index) => this.#noteResult(group, results[index]!, isFinal)))
+        pushAll(
+          problems,
+          batch.flatMap((group, index) => this.#noteResult(group, results[index]!, isFinal)),
+        )
       }
       return problems
     }

@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import type { RegistryApi } from '../../schemas/link-registries.ts'
 import type { LinkContext } from '../link-context.ts'
@@ -75,15 +76,16 @@ export class SchemaSync {
     // A schema's references are older than the schema, so the order of ids copies them first.
     for (const schema of added.sort((one, other) => one.id - other.id)) {
       if (isStopped()) break
-      problems.push(
-        ...(await collectProblems(`version ${schema.version} of subject ${schema.subject}`, () =>
+      pushAll(
+        problems,
+        await collectProblems(`version ${schema.version} of subject ${schema.subject}`, () =>
           this.#copy(registries.target, schema),
-        )),
+        ),
       )
     }
     await forEachConcurrently([...versions], async ([subject, all]) => {
       if (isStopped()) return
-      problems.push(...(await collectProblems(`subject ${subject}`, () => this.#complete(registries, subject, all))))
+      pushAll(problems, await collectProblems(`subject ${subject}`, () => this.#complete(registries, subject, all)))
     })
     return problems
   }

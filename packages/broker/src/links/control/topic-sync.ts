@@ -1,5 +1,6 @@
 import type { Client } from '@ottla/client'
 import { ConfigResourceType, configKey, type LinkImage, linkStateOf } from '@ottla/metadata'
+import { pushAll } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import type { LinkChange } from '@ottla/protocol/records'
 import type { LinkContext } from '../link-context.ts'
@@ -54,9 +55,9 @@ export class TopicSync {
     })
     const suspectNames = new Set(suspects.map(({ name }) => name))
     this.#confirmed = new Set([...listed.keys()].filter((name) => !suspectNames.has(name)))
-    problems.push(...(await collectProblems('missing topics', () => this.#failLost(source, link, suspects))))
+    pushAll(problems, await collectProblems('missing topics', () => this.#failLost(source, link, suspects)))
     for (let start = 0; start < due.length; start += SETTINGS_PER_ROUND) {
-      problems.push(...(await this.#follow(source, link, due.slice(start, start + SETTINGS_PER_ROUND))))
+      pushAll(problems, await this.#follow(source, link, due.slice(start, start + SETTINGS_PER_ROUND)))
     }
     return problems
   }
@@ -113,7 +114,7 @@ export class TopicSync {
       batches.at(-1)!.push({ name, sourceTopicId, partitionCount, replicationFactor, configs: changes })
     })
     for (const sourceTopics of batches) {
-      problems.push(...(await changeLink(this.#context, { action: 'topics', name: link.name, sourceTopics })))
+      pushAll(problems, await changeLink(this.#context, { action: 'topics', name: link.name, sourceTopics }))
     }
     return problems
   }

@@ -1,4 +1,4 @@
-import { endsWithin } from '@ottla/platform'
+import { endsWithin, maxOf, pushAll } from '@ottla/platform'
 import { type ChartSpan, GAP_SECONDS, mergedChart, POINT, type Timeline } from '@ottla/platform/history'
 import { asExtension, extensionIn, KafkaError } from '@ottla/protocol'
 import { describeGroupsApi } from '@ottla/protocol/messages'
@@ -51,7 +51,7 @@ export async function lagHistory(
     for (let start = 0; start < groupIds.length; start += GROUPS_PER_REQUEST) {
       const some = await askBroker(router, brokerId, groupIds.slice(start, start + GROUPS_PER_REQUEST), span)
       if (some === undefined) return undefined
-      lines.push(...some)
+      pushAll(lines, some)
     }
     return lines
   })
@@ -127,7 +127,7 @@ async function askBroker(router: Router, brokerId: number, groupIds: readonly st
  * different times, so the last point of the summed lag would otherwise miss some of the series.
  */
 function endingTogether(lines: readonly Timeline[]): Timeline[] {
-  const end = Math.max(...lines.map((line) => line.at(-POINT) ?? 0))
+  const end = maxOf(lines.map((line) => line.at(-POINT) ?? 0))
   return lines.map((line) => {
     const [at = 0, ...values] = line.slice(-POINT)
     return line.length > 0 && at < end && end - at <= GAP_SECONDS ? [...line, end, ...values] : line

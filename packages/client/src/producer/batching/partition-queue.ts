@@ -1,3 +1,4 @@
+import { spliceAll } from '@ottla/platform'
 import { sequenceAfter } from '@ottla/protocol/record'
 import type { Connection } from '../../connection/connection.ts'
 import { type Identity, NO_IDENTITY } from '../identity.ts'
@@ -195,7 +196,7 @@ export class PartitionQueue {
     }
     for (const queue of [this.failed, this.waiting]) {
       const index = queue.indexOf(batch)
-      if (index >= 0) queue.splice(index, 1, ...parts)
+      if (index >= 0) spliceAll(queue, index, 1, parts)
     }
   }
 
@@ -211,7 +212,7 @@ export class PartitionQueue {
 
   /** Removes and returns the batches that the broker has written, up to the one that ends at `lastSequence`. */
   takeWritten(lastSequence: number | undefined): QueuedBatch[] {
-    this.waiting.unshift(...this.failed.splice(0))
+    spliceAll(this.waiting, 0, 0, this.failed.splice(0))
     const isLast = ({ baseSequence, recordCount }: QueuedBatch) =>
       baseSequence >= 0 && sequenceAfter(baseSequence, recordCount - 1) === lastSequence
     return this.waiting.splice(0, this.waiting.findIndex(isLast) + 1)
@@ -228,7 +229,7 @@ export class PartitionQueue {
    */
   recover(): Identity | undefined {
     if (this.inFlight.length > 0 || this.#isBlocked) return undefined
-    if (this.failed.length > 0) this.waiting.unshift(...this.failed.splice(0))
+    if (this.failed.length > 0) spliceAll(this.waiting, 0, 0, this.failed.splice(0))
     if (!this.#isBroken) return undefined
     this.#isBroken = false
     const left = this.identity

@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import type { ClientSession } from 'mongodb'
 import { readBson } from '../../mongodb/bson.ts'
 import type { RowValue } from '../../sql/row-struct.ts'
@@ -42,7 +43,7 @@ export class CollectionSnapshot {
       const { collection, cursor } = this.#current
       const { documents, isLast } = await cursor.read()
       for (const bytes of documents)
-        events.push(...this.#deployment.events.ofSnapshotDocument(collection, readBson(bytes), 'true'))
+        pushAll(events, this.#deployment.events.ofSnapshotDocument(collection, readBson(bytes), 'true'))
       this.#progress.rowCount += documents.length
       if (isLast) this.#current = undefined
     }

@@ -1,4 +1,5 @@
 import { ConnectError, type SourcePosition } from '@ottla/connect'
+import { pushAll } from '@ottla/platform'
 import { type BsonDocument, documentAt, isTagged, readBson } from '../../mongodb/bson.ts'
 import { toDriverDocument } from '../../mongodb/driver.ts'
 import { documentJson, keyJson } from '../../mongodb/json-writer.ts'
@@ -71,7 +72,7 @@ export class StreamReader {
       this.#followTransaction(change, events)
       if (collection.namespace === settings['signal.data.collection']) await this.#receiveSignal(change, events)
       else this.#chunks.observe(collection, change)
-      events.push(...builder.ofDocument(collection, change))
+      pushAll(events, builder.ofDocument(collection, change))
       this.#position = { sec: seconds, ord: change.ord, resume_token: this.#tokenOf(entry, bytes) }
       // Only a change's last record moves the offset, so that a crash cannot lose a tombstone or a part of a chunk.
       for (let index = start; index < events.length; index++)
@@ -127,8 +128,8 @@ export class StreamReader {
   /** A change stream does not mark commits, so a transaction ends with the first change that is not part of it. */
   #followTransaction({ transactionId, timeMs }: DocumentChange, events: ChangeEvent[]): void {
     if (transactionId === this.#transactionId) return
-    if (this.#transactionId !== undefined) events.push(...this.#deployment.events.end(this.#transactionId, timeMs))
-    if (transactionId !== undefined) events.push(...this.#deployment.events.begin(transactionId, timeMs))
+    if (this.#transactionId !== undefined) pushAll(events, this.#deployment.events.end(this.#transactionId, timeMs))
+    if (transactionId !== undefined) pushAll(events, this.#deployment.events.begin(transactionId, timeMs))
     this.#transactionId = transactionId
   }
 

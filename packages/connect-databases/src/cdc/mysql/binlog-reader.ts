@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { isDeepStrictEqual } from 'node:util'
 import { ConnectError, type SourcePosition } from '@ottla/connect'
+import { pushAll } from '@ottla/platform'
 import { SqlError } from '../../sql/sql-error.ts'
 import type { CapturedTable } from '../events/captured-table.ts'
 import type { ChangeEvent, RowChange } from '../events/change-events.ts'
@@ -357,7 +358,7 @@ export class BinlogReader {
       if (table === undefined) continue
       const source = capture.source(place, table.schema, table.name, this.#lastRow)
       this.#signals.observe(capture.capturedTable(table))
-      events.push(...capture.events.ofTruncation(capture.capturedTable(table), { source }))
+      pushAll(events, capture.events.ofTruncation(capture.capturedTable(table), { source }))
     }
     const before = progress.eventOffset(file, event, false)
     if (!progress.isInTransaction) this.#complete(event)

@@ -1,4 +1,5 @@
 import { ConnectError } from '@ottla/connect'
+import { pushAll } from '@ottla/platform'
 import type { CapturedTable } from '../events/captured-table.ts'
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
 import { type BinlogEvent, parseTableMap, tableNumberOf } from './binlog/binlog-events.ts'
@@ -70,7 +71,10 @@ export class MappedTables {
         )
       decoders.push(decoder)
     }
-    decoders.push(...hidden.map((): CellDecoder => (cursor) => cursor.int64(true)))
+    pushAll(
+      decoders,
+      hidden.map((): CellDecoder => (cursor) => cursor.int64(true)),
+    )
     return { table: capture.capturedTable(table), decoders }
   }
 

@@ -1,6 +1,7 @@
 import { readFile, truncate } from 'node:fs/promises'
 import { Client, type ClientOptions, settingsByOwner } from '@ottla/client'
 import type { ConnectorContext } from '@ottla/connect'
+import { pushAll, spliceAll } from '@ottla/platform'
 import type { CommonSettings } from '../events/capture-settings.ts'
 import { parseSignal, type Signal } from './signal.ts'
 
@@ -37,7 +38,7 @@ export class SignalChannels {
 
   /** Makes the next `take` return these signals again. */
   putBack(signals: readonly Signal[]): void {
-    this.#received.unshift(...signals)
+    spliceAll(this.#received, 0, 0, signals)
   }
 
   async close(): Promise<void> {
@@ -67,7 +68,7 @@ export class SignalChannels {
     })
     const signals = text.split('\n').flatMap((line) => (line.trim() === '' ? [] : this.#parse(line, 'file')))
     if (signals.length > 0) await truncate(path)
-    this.#received.push(...signals)
+    pushAll(this.#received, signals)
   }
 
   async #readTopic(): Promise<void> {
@@ -82,7 +83,7 @@ export class SignalChannels {
     const from = next === undefined || next < earliest || next > latest ? earliest : next
     for await (const { key, value, offset } of client.read({ topic, partition: 0, from, until: 'end' })) {
       if (key !== null && value !== null && Buffer.from(key).toString() === prefix)
-        this.#received.push(...this.#parse(Buffer.from(value).toString(), 'kafka'))
+        pushAll(this.#received, this.#parse(Buffer.from(value).toString(), 'kafka'))
       this.#nextOffset = offset + 1
     }
     this.#nextOffset ??= from

@@ -8,6 +8,7 @@ import {
   schemas,
 } from '@ottla/connect'
 import { placeholderBytes, placeholderTest } from '@ottla/connect/formats'
+import { pushAll } from '@ottla/platform'
 import {
   type Column,
   type ColumnType,
@@ -94,7 +95,10 @@ export class RowPlanner {
     const cleared = others.filter(
       ({ name, isNullable }) => clears && isNullable && (wanted.length === 0 || wanted.includes(name)),
     )
-    cells.push(...cleared.map(() => () => null))
+    pushAll(
+      cells,
+      cleared.map(() => () => null),
+    )
     const plan: RowPlan = {
       table,
       operation: isTruncation ? 'truncate' : isTombstone ? 'delete' : this.#settings['insert.mode'],

@@ -1,6 +1,6 @@
 import { PartialSendError, type Producer, type RecordOutcome, recoveryOf } from '@ottla/client'
 import { ConnectError } from '@ottla/connect-data'
-import { messageOf } from '@ottla/platform'
+import { messageOf, pushAll } from '@ottla/platform'
 import type { Properties } from '../../config/config-def.ts'
 import type { RecordMetadata, SourceTask } from '../../define/connector.ts'
 import type { SourceRecord } from '../../record.ts'
@@ -154,7 +154,7 @@ export class BatchSender {
       // The producer's error does not say which record was rejected, so send each record again separately. That may
       // duplicate some records, but only the bad ones are skipped.
       const outcomes: RecordOutcome[] = []
-      for (const record of records) outcomes.push(...(await this.#outcomesOf(topic, [record])))
+      for (const record of records) pushAll(outcomes, await this.#outcomesOf(topic, [record]))
       return outcomes
     }
   }

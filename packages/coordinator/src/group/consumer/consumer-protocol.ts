@@ -1,4 +1,4 @@
-import type { Clock, Logger, Random } from '@ottla/platform'
+import { type Clock, type Logger, pushAll, type Random } from '@ottla/platform'
 import { errorCodes, KafkaError, type MessageInput, newUuid, type Uuid } from '@ottla/protocol'
 import type { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse } from '@ottla/protocol/messages'
 import type { GroupMeter } from '../../meters.ts'
@@ -259,12 +259,12 @@ export class ConsumerProtocol {
   ): ConsumerMember {
     const { groupId } = group
     const member = { ...known, memberId, memberEpoch: JOIN_EPOCH, previousMemberEpoch: JOIN_EPOCH }
-    decision.records.push(
+    pushAll(decision.records, [
       ...memberTombstones(groupId, known.memberId),
       memberRecord(groupId, member),
       targetRecord(groupId, memberId, group.targetOf(known)),
       currentAssignmentRecord(groupId, member),
-    )
+    ])
     // Cancel the timers of the old member id, which no longer belongs to a member.
     decision.afterCommit(() => {
       if (known.memberId !== memberId) this.sessions.forget(groupId, known.memberId)

@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@ottla/platform'
+import { type Clock, type Logger, pushAll } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import { storedGroup } from '../classic/classic-records.ts'
@@ -47,7 +47,7 @@ export class GroupMigration {
     const { groupId, generation } = classic
     const { rebalancing, consumer, logger, find } = this.#options
     const { group, records } = this.#upgraded(classic)
-    decision.records.push(groupTombstone(groupId), ...records)
+    pushAll(decision.records, [groupTombstone(groupId), ...records])
     decision.afterCommit(() => {
       logger.info({ groupId, generation }, 'classic group has become a consumer group')
       rebalancing.rejectWaiters(classic)

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Random } from '@ottla/platform'
+import { type Clock, type Logger, pushAll, type Random } from '@ottla/platform'
 import { errorCodes, KafkaError, type MessageInput } from '@ottla/protocol'
 import type { StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse } from '@ottla/protocol/messages'
 import type { GroupMeter } from '../../meters.ts'
@@ -182,7 +182,8 @@ export class StreamsProtocol {
     })
     if (after !== member) decision.records.push(currentAssignmentRecord(groupId, after))
     const renamed = { ...after, memberId }
-    if (before.memberId !== memberId) decision.records.push(...renameRecords(groupId, before.memberId, renamed, target))
+    if (before.memberId !== memberId)
+      pushAll(decision.records, renameRecords(groupId, before.memberId, renamed, target))
     decision.afterCommit(() => {
       const isMember = this.#find(groupId)?.members.has(memberId) ?? false
       if (isMember) this.#timers.resetSession(groupId, renamed, settings.sessionTimeoutMs, after !== member)

@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads'
 import { DiskError } from '../../disk/disk.ts'
+import { pushAll } from '../../long-lists.ts'
 import { diskError } from './disk-error.ts'
 import { type SyncResult, type SyncTarget, syncOnPool } from './pool-sync.ts'
 import { GROUP_JOBS_MIN, syncThreadSource } from './sync-thread-source.ts'
@@ -167,7 +168,7 @@ export class SyncThreads {
   #startThread(): SyncThread {
     const thread = new SyncThread({
       onIdle: (handedBack) => {
-        this.#handedBack.push(...handedBack)
+        pushAll(this.#handedBack, handedBack)
         this.#dispatch()
         if (this.#threads.length <= this.#threadsMax) return
         this.#trimming ??= setTimeout(() => this.#trim(), TRIM_AFTER_MS).unref()

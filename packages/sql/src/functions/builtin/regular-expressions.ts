@@ -1,4 +1,5 @@
 import { BoundedPattern, expandReplacement, type PatternMatch } from '@ottla/java-compat/bounded-regex'
+import { maxOf } from '@ottla/platform'
 import { EvaluationError } from '../../types/evaluation-error.ts'
 import { type Implementation, type ScalarOverload, scalar } from '../definition.ts'
 import { cacheByText } from '../text-cache.ts'
@@ -100,7 +101,7 @@ function replaceMatches(text: string, matches: readonly PatternMatch[], replacem
   let position = 0
   for (const match of matches) {
     spendSteps(1 + referenceCount)
-    if (!isLiteral) checkLength(referenceCount * Math.max(...match.map((group) => group?.length ?? 0)))
+    if (!isLiteral) checkLength(referenceCount * maxOf(match.map((group) => group?.length ?? 0)))
     result += text.slice(position, match.index) + (isLiteral ? replacement : expandReplacement(replacement, match))
     position = match.index + match[0].length
     checkLength(result.length)

@@ -1,4 +1,4 @@
-import { messageOf } from '@ottla/platform'
+import { messageOf, pushAll } from '@ottla/platform'
 import { QueryError, TopicScan, type TopicScanOptions } from '@ottla/streams'
 import { trustsProducers } from '../../catalog/key-placement.ts'
 import { listSteps } from '../../catalog/query-plan.ts'
@@ -174,7 +174,7 @@ export class PullQueries {
       throw error
     }
     const rows: Row[] = []
-    for (const row of found) if (row !== null) rows.push(...evaluator.add(row))
+    for (const row of found) if (row !== null) pushAll(rows, evaluator.add(row))
     this.totalCount++
     return { header: this.#createHeader(prepared), rows }
   }

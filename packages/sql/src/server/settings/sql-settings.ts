@@ -1,6 +1,6 @@
 import { type ClientOptions, settingsByOwner } from '@ottla/client'
 import type { Setting } from '@ottla/client/parts'
-import { maskUrlPasswords } from '@ottla/platform'
+import { maskUrlPasswords, pushAll } from '@ottla/platform'
 import { streamsSettings } from '@ottla/streams'
 import { SqlError, suggestName } from '../../errors.ts'
 import { MEMORY_SETTING } from '../../run/row-pipeline.ts'
@@ -180,7 +180,11 @@ function addKafkaSetting(
   if (prefix === 'topic' || prefix === 'client.tag') owners.push(prefix === 'topic' ? 'topic' : 'clientTags')
   else if (prefix === undefined && has('client')) owners.push('client')
   else if (prefix === undefined && Object.hasOwn(streamsSettings, name)) owners.push('streams')
-  else owners.push(...(['producer', 'consumer'] as const).filter((owner) => (prefix ?? owner) === owner && has(owner)))
+  else
+    pushAll(
+      owners,
+      (['producer', 'consumer'] as const).filter((owner) => (prefix ?? owner) === owner && has(owner)),
+    )
   for (const owner of owners) kafka[owner][rest] = value
   return owners.length > 0
 }

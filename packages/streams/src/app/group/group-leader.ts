@@ -1,5 +1,6 @@
 import { isRetriableError, type JoinedMember, type TopicPartition } from '@ottla/client'
 import { byTopic, decodeSubscription, encodeAssignment, partitionKey } from '@ottla/client/parts'
+import { minOf } from '@ottla/platform'
 import { DecodeError } from '@ottla/protocol'
 import { type AssignmentInfo, comparePartitions, encodeAssignmentInfo } from '../../assignment/assignment-info.ts'
 import type { AssignableTask } from '../../assignment/assignment-input.ts'
@@ -32,8 +33,8 @@ export async function assignAsLeader(instance: Instance, members: readonly Joine
   const threads = members.map((member) => readMember(instance, member))
   const infos = threads.flatMap(({ info }) => info ?? [])
   const versions = {
-    version: Math.min(LATEST_VERSION, ...infos.map(({ version }) => version)),
-    commonVersion: Math.min(LATEST_VERSION, ...infos.map(({ latestVersion }) => latestVersion)),
+    version: Math.min(LATEST_VERSION, minOf(infos.map(({ version }) => version))),
+    commonVersion: Math.min(LATEST_VERSION, minOf(infos.map(({ latestVersion }) => latestVersion))),
   }
   const rejectAll = (errorCode: number) => {
     const bytes = encodeShare(noShare, { ...versions, errorCode, hosts: [] }, 0)

@@ -1,3 +1,4 @@
+import { pushAll } from '@ottla/platform'
 import type { StreamsGroupHeartbeatResponse } from '@ottla/protocol/messages'
 import { groupBy } from '../../assignment/group-by.ts'
 import { parseTaskId, type TaskId } from '../../assignment/task-id.ts'
@@ -28,7 +29,7 @@ export function unionOf(assignments: readonly GroupTasks[]): GroupTasks {
         const fresh = partitions.filter((partition) => !seen.has(`${subtopologyId}_${partition}`))
         for (const partition of fresh) seen.add(`${subtopologyId}_${partition}`)
         const entry = union[role].find((one) => one.subtopologyId === subtopologyId)
-        if (entry !== undefined) entry.partitions.push(...fresh)
+        if (entry !== undefined) pushAll(entry.partitions, fresh)
         else if (fresh.length > 0) union[role].push({ subtopologyId, partitions: fresh })
       }
     }

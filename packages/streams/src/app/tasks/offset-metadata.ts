@@ -2,6 +2,7 @@
  * Encodes and decodes the metadata that Kafka Streams stores with a committed offset. The layout is in
  * docs/formats/stream-assignor.md.
  */
+import { maxOf } from '@ottla/platform'
 import { DecodeError, Reader, Writer } from '@ottla/protocol'
 import { readList, writeList } from '../../assignment/wire-lists.ts'
 import { CLOCK_PREFIX } from '../../operators/operator.ts'
@@ -46,7 +47,10 @@ export function mergeOffsetMetadata(saved: readonly OffsetMetadata[]): OffsetMet
   const merged = new Map<string, number>()
   for (const [name, value] of saved.flatMap(({ processorMetadata }) => [...processorMetadata]))
     merged.set(name, Math.max(value, merged.get(name) ?? value))
-  return { partitionTime: Math.max(-1, ...saved.map(({ partitionTime }) => partitionTime)), processorMetadata: merged }
+  return {
+    partitionTime: Math.max(-1, maxOf(saved.map(({ partitionTime }) => partitionTime))),
+    processorMetadata: merged,
+  }
 }
 
 /** Decodes offset metadata. Metadata that other tools have committed is treated as empty. */

@@ -1,3 +1,4 @@
+import { minOf, pushAll } from '@ottla/platform'
 import type { Instance } from '../instance.ts'
 import { type ExpectedRecords, InputMerge } from './input-merge.ts'
 import type { InputPartition } from './input-partition.ts'
@@ -44,7 +45,11 @@ export class TaskAlignment {
         id,
         tasks.flatMap(({ input }) => input!.partitions),
       )
-      if (!this.#graph.writesRepartition(id)) units.push(...tasks.map((task) => this.#createUnit([task])))
+      if (!this.#graph.writesRepartition(id))
+        pushAll(
+          units,
+          tasks.map((task) => this.#createUnit([task])),
+        )
       else if (tasks.length > 0 && !starting.has(id)) units.push(this.#createUnit(tasks))
     }
     return units
@@ -77,7 +82,7 @@ export class TaskAlignment {
       for (const topic of upstream.topics) topics.add(topic)
     }
     const caughtUp: InputPartition[] = []
-    let oldestTimestamp = Math.min(...[...topics].map((topic) => this.#writes.oldestUnacknowledged(topic)))
+    let oldestTimestamp = minOf([...topics].map((topic) => this.#writes.oldestUnacknowledged(topic)))
     for (const id of subtopologyIds) {
       if (this.#starting.has(id)) return unknown
       for (const partition of this.#partitions.get(id)!) {
