@@ -28,3 +28,21 @@ it('accepts the retry of a producer that continues its sequence from a deleted t
     for (const sequence of [40, 41, 40, 41]) await send(stage, 1, sequence)
     expect(await stage.read(1)).toEqual(['batch 40', 'batch 41'])
   }))
+
+it('keeps the order of such a producer if another one writes before its retry', () =>
+  ReplicaStage.run({}, async (stage) => {
+    await stage.create()
+    await send(stage, 1, 40)
+    await stage.write(1, 'of another producer')
+    for (const sequence of [41, 40, 41]) await send(stage, 1, sequence)
+    expect(await stage.read(1, 1)).toEqual(['batch 40', 'batch 41'])
+  }))
+
+it('stops waiting for a batch that its producer never retries', () =>
+  ReplicaStage.run({}, async (stage) => {
+    await stage.create()
+    await send(stage, 1, 40)
+    await stage.write(1, 'of another producer')
+    await stage.world.sleep(61_000)
+    expect(await send(stage, 1, 41)).toBe('NONE')
+  }))

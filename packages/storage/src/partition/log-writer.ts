@@ -49,6 +49,8 @@ export interface WriterActions {
 const NO_UNDO: readonly NotedBatch[] = Object.freeze([])
 const NO_APPENDS: readonly PendingAppend[] = Object.freeze([])
 const EARLY_PRODUCERS_MAX = 10_000
+/** How long a producer's later batches wait for the retry of one that a new log has rejected. */
+const EARLY_RETRY_MS = 60_000
 /** Every producer retries this error. Some give up after a sequence error for their oldest batch. */
 const RETRY_IN_ORDER: ProducerVerdict = {
   kind: 'rejected',
@@ -79,6 +81,7 @@ export class LogWriter {
   #hasPartialWrite = false
   /** The lowest sequence with which each producer was rejected while the log was new. */
   #earlySequences: Map<number, number> | undefined
+  #earlyUntilMs = 0
   #mustSyncFirst = false
   /** The log end offset covered by the most recently started flush. */
   #flushingTo = 0
@@ -187,8 +190,17 @@ export class LogWriter {
    * producer retries its oldest batch first. If it repeats this one, its earlier batches were for a deleted topic.
    */
   #mayOvertakeFirst(view: BatchView): boolean {
-    if (this.#state.nextOffset > 0 || view.baseSequence === 0) return false
+    const { nextOffset, producers, environment } = this.#state
+    if ((nextOffset > 0 && this.#earlySequences === undefined) || view.baseSequence === 0) return false
     const { producerId, baseSequence } = view
+    const nowMs = environment.clock.monotonicMs()
+    if (nextOffset > 0) {
+      // Another producer can write between a rejection and its retry, while later batches are still in flight.
+      if (nowMs >= this.#earlyUntilMs) this.#earlySequences = undefined
+      const awaited = this.#earlySequences?.get(producerId) ?? baseSequence
+      return baseSequence > awaited && producers.get(producerId) === undefined
+    }
+    this.#earlyUntilMs = nowMs + EARLY_RETRY_MS
     if (this.#earlySequences === undefined || this.#earlySequences.size > EARLY_PRODUCERS_MAX)
       this.#earlySequences = new Map()
     const lowest = this.#earlySequences.get(producerId)
