@@ -76,8 +76,15 @@ async function selectKeptAcls(source: Client, link: LinkImage, topics: readonly 
   const newestMs = lost.reduce((newest, { createdMs = 0 }) => Math.max(newest, createdMs), -1)
   // An empty source can have gained new topics, so only an older one shows that it still has its state.
   const hasSurvivor = topics.some(({ name, createdMs = 0 }) => !lostNames.has(name) && createdMs <= newestMs)
-  return ({ resourceType, resourceName }: AclBinding) =>
-    lost.length > 0 && (!hasSurvivor || (resourceType === resourceTypes.TOPIC && lostNames.has(resourceName)))
+  const names = new Set(topics.map(({ name }) => name))
+  return ({ resourceType, resourceName, patternType }: AclBinding) => {
+    if (resourceType === resourceTypes.TOPIC) {
+      if (lostNames.has(resourceName)) return true
+      // The source has had this topic since its ACL was copied, so the ACL was revoked.
+      if (patternType === patternTypes.LITERAL && names.has(resourceName)) return false
+    }
+    return lost.length > 0 && !hasSurvivor
+  }
 }
 
 function selectAcls(link: LinkImage, linked: readonly LinkedTopic[]): (acl: AclBinding) => boolean {

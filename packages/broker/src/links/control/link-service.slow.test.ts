@@ -570,3 +570,19 @@ it('leaves the offsets of SQL behind with its state, and names a Streams applica
     expect(await client.admin.groups.committed(query)).toEqual([])
     expect(notes).toEqual([expect.stringContaining('SQL'), expect.stringContaining('Streams application billing')])
   }))
+
+it('revokes an ACL of a remaining topic after the source has deleted its oldest topic', () =>
+  play({ source: AUTHORIZER, target: AUTHORIZER }, async ({ old, client, link, settle, write }) => {
+    const acl = { principal: 'User:ann', operation: 'read', permission: 'allow', resourceType: 'topic' } as const
+    await link({ topicPattern: '.*', syncsAcls: true })
+    await settle()
+    await write(old, 'payments')
+    await old.admin.acls.create([{ ...acl, resourceName: 'payments' }])
+    await settle()
+    await old.admin.topics.delete(['orders'])
+    await settle()
+    expect(await client.admin.acls.list()).toHaveLength(1)
+    await old.admin.acls.delete([{}])
+    await settle()
+    expect(await client.admin.acls.list()).toEqual([])
+  }))
