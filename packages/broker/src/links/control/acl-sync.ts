@@ -57,6 +57,11 @@ export async function syncAcls(context: LinkContext, source: Client, link: LinkI
   const isKept = gone.length === 0 ? () => false : await selectKeptAcls(source, link, topics)
   const removed = gone.filter((id) => !image.acls.has(id) || !isKept(image.acls.get(id)!))
   const problems: string[] = []
+  if (removed.length < gone.length) {
+    problems.push(
+      `${gone.length - removed.length} ACLs that the source no longer has still apply here, because it has also lost linked topics. Fail those topics over, or delete them`,
+    )
+  }
   while (added.length + removed.length > 0) {
     const addedAcls = added.splice(0, ENTRIES_PER_CHANGE)
     const removedAclIds = removed.splice(0, ENTRIES_PER_CHANGE - addedAcls.length)

@@ -540,7 +540,7 @@ it.each([
     await old.admin.topics.delete(lost)
     await old.admin.acls.delete([{}])
     await write(old, 'newer')
-    await settle()
+    expect((await settle()).problems).toContainEqual(expect.stringContaining(`${kept.length} ACLs that the source`))
     expect((await client.admin.acls.list()).map(({ resourceName }) => resourceName).sort()).toEqual(kept)
   }),
 )
