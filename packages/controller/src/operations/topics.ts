@@ -183,7 +183,8 @@ function createTopic(state: ControllerState, topic: CreatableTopic): Outcome<Cre
     replicationFactor: assignments[0]!.length,
     configs: describeTopicConfig(config, own).map((setting) => ({
       name: setting.name,
-      value: setting.value,
+      // Unlike DescribeConfigs, this response has an override as it was typed.
+      value: setting.value === null ? null : (own.get(setting.name) ?? setting.value),
       readOnly: setting.isReadOnly,
       configSource: setting.source,
       isSensitive: setting.isSensitive,
