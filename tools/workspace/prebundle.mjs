@@ -5,6 +5,7 @@
 import { isBuiltin } from 'node:module'
 import { basename, join } from 'node:path'
 import { build } from 'esbuild'
+// @boundaries-ignore The bundler is a build script, which app-kit does not export.
 import { collectLicenses } from '../../packages/app-kit/bundle.mjs'
 
 /** Returns the script's file name if an import, as esbuild describes it, refers to the prebundled module. */

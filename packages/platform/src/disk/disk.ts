@@ -113,15 +113,7 @@ export interface DiskFile {
 }
 
 export type DiskErrorKind =
-  | 'not-found'
-  | 'exists'
-  | 'is-directory'
-  | 'not-directory'
-  | 'denied'
-  | 'full'
-  | 'too-many-files'
-  | 'io'
-  | 'closed'
+  'not-found' | 'exists' | 'is-directory' | 'not-directory' | 'denied' | 'full' | 'too-many-files' | 'io' | 'closed'
 
 /** A failed disk operation. `cause` holds the operating system's error. */
 export class DiskError extends Error {
