@@ -55,6 +55,7 @@ it('cover every version of every message of Kafka', () => {
     'LinkChange 0',
     'LinkChangeResult 0',
     'LinkCommand 0',
+    'LinkOffset 0',
     'LinkPeerQuery 0',
     'LinkPeerReport 0',
     'LinkQuery 0',
