@@ -46,3 +46,14 @@ it('stops waiting for a batch that its producer never retries', () =>
     await stage.world.sleep(61_000)
     expect(await send(stage, 1, 41)).toBe('NONE')
   }))
+
+it('stops waiting for such a batch while the log stays empty, and keeps the order of later ones', () =>
+  ReplicaStage.run({}, async (stage) => {
+    await stage.create()
+    await send(stage, 1, 40)
+    await stage.world.sleep(40_000)
+    expect(await send(stage, 1, 41)).toBe('NOT_LEADER_OR_FOLLOWER')
+    await stage.world.sleep(21_000)
+    for (const sequence of [42, 41, 42, 41, 42]) await send(stage, 1, sequence)
+    expect(await stage.read(1)).toEqual(['batch 41', 'batch 42'])
+  }))

@@ -79,8 +79,8 @@ export class LogWriter {
   readonly #idleWaiters: (() => void)[] = []
   /** Whether a failed write may have left extra bytes at the end of the active segment's file. */
   #hasPartialWrite = false
-  /** The lowest sequence with which each producer was rejected while the log was new. */
-  #earlySequences: Map<number, number> | undefined
+  /** The lowest sequence with which each producer was rejected while the log was new, and its deadline. */
+  #earlySequences: Map<number, { readonly sequence: number; readonly untilMs: number }> | undefined
   #earlyUntilMs = 0
   #mustSyncFirst = false
   /** The log end offset covered by the most recently started flush. */
@@ -197,15 +197,16 @@ export class LogWriter {
     if (nextOffset > 0) {
       // Another producer can write between a rejection and its retry, while later batches are still in flight.
       if (nowMs >= this.#earlyUntilMs) this.#earlySequences = undefined
-      const awaited = this.#earlySequences?.get(producerId) ?? baseSequence
+      const awaited = this.#earlySequences?.get(producerId)?.sequence ?? baseSequence
       return baseSequence > awaited && producers.get(producerId) === undefined
     }
     this.#earlyUntilMs = nowMs + EARLY_RETRY_MS
     if (this.#earlySequences === undefined || this.#earlySequences.size > EARLY_PRODUCERS_MAX)
       this.#earlySequences = new Map()
     const lowest = this.#earlySequences.get(producerId)
-    this.#earlySequences.set(producerId, Math.min(lowest ?? baseSequence, baseSequence))
-    return lowest !== baseSequence
+    if (lowest === undefined || baseSequence < lowest.sequence || nowMs >= lowest.untilMs)
+      this.#earlySequences.set(producerId, { sequence: baseSequence, untilMs: this.#earlyUntilMs })
+    return lowest?.sequence !== baseSequence
   }
 
   /** Appends replicated batches, keeping the offsets and leader epochs that the leader assigned. */
