@@ -1,5 +1,6 @@
 import { World } from '@ottla/platform/simulated'
 import { createTopicsApi, metadataApi } from '@ottla/protocol/messages'
+import { readTextFile, replaceFile } from '@ottla/storage'
 import { expect, it } from 'vitest'
 import { SimulatedCluster } from '../testing/simulated-cluster.ts'
 
@@ -59,3 +60,30 @@ it.each(['write', 'sync'] as const)(
       await cluster.until('the node is ready again', () => cluster.node(active).broker.health.isReady)
     }),
 )
+
+it('starts a broker that has missed the growth of its quorum', { tags: 'slow' }, async () => {
+  const world = new World('late broker')
+  const cluster = await SimulatedCluster.prepare(world, { controllerIds: IDS, brokerIds: [4] })
+  const broker = cluster.node(4)
+  const path = '/data/__cluster_metadata-0'
+  const stopWithOneVoter = async () => {
+    await broker.stop()
+    const { disk } = broker.node.restart()
+    const text = (await readTextFile(disk, `${path}/quorum-state`)) ?? ''
+    await replaceFile(disk, path, 'quorum-state', text.replace(/\[.*\]/, '[{"voterId":1}]'))
+  }
+  await world.run(async () => {
+    await cluster.start()
+    await stopWithOneVoter()
+    await broker.start()
+    expect(await create(cluster, 4, 'first')).toBe(0)
+
+    // Without its origin, the broker cannot recognize another quorum. The error's advice starts it.
+    await stopWithOneVoter()
+    broker.node.disk.volume.remove(`${path}/quorum-origin`)
+    await expect(broker.start()).rejects.toThrow("delete this broker's quorum-state file")
+    broker.node.disk.volume.remove(`${path}/quorum-state`)
+    await broker.start()
+    expect(await create(cluster, 4, 'second')).toBe(0)
+  })
+})

@@ -37,9 +37,14 @@ export async function firstVoters({ config, endpoints, quorumState }: FirstVoter
 
 /**
  * Throws if the configured voters could elect a leader that lacks this node's metadata: if new voters are a majority,
- * or if this node would become the sole voter although the previous run had others.
+ * or if this node would become the sole voter although the previous run had others. A broker may have missed several
+ * additions, so it is exempt if it knows its `QuorumOrigin`, with which another quorum rejects its fetches.
  */
-export function checkKnownVoters({ voters, lastVoterIds }: FirstVoters, { nodeId }: BrokerConfig): void {
+export function checkKnownVoters(
+  { voters, lastVoterIds }: FirstVoters,
+  { nodeId, processRoles }: BrokerConfig,
+  isOriginKnown = false,
+): void {
   const isSame = lastVoterIds.length === 0 || (lastVoterIds.length === 1 && lastVoterIds[0] === nodeId)
   const stored = `quorum-state lists the voters ${lastVoterIds.join(', ')}`
   if (voters.length === 1 && voters[0]!.id === nodeId && !isSame) {
@@ -48,11 +53,14 @@ export function checkKnownVoters({ voters, lastVoterIds }: FirstVoters, { nodeId
   }
   const newIds = voters.map(({ id }) => id).filter((id) => !lastVoterIds.includes(id))
   if (lastVoterIds.length === 0 || newIds.length * 2 <= voters.length) return
+  const isController = processRoles.includes('controller')
+  if (!isController && isOriginKnown) return
+  const remedy = isController ? 'repeat those steps on this node' : "delete this broker's quorum-state file"
   throw new MetadataError(
     'inconsistent',
     `${stored}, but controller.quorum.voters has a majority of new voters (${newIds.join(', ')}), which can form ` +
-      "an empty quorum without this node's metadata. Restore the previous voters, erase the new controllers' " +
-      'directories, and add controllers one at a time',
+      "an empty quorum without this node's metadata. If they were added one at a time and have the cluster's " +
+      `topics, ${remedy}. Otherwise restore the previous voters, and add empty controllers one at a time`,
   )
 }
 

@@ -80,7 +80,7 @@ export class QuorumMember implements MetadataQuorum {
       transport: origin.sendingOn(transport),
       onStorageFailure: (error) => options.storage?.report(error),
     })
-    if (driver.kraftVersion === 0) checkKnownVoters(known, config)
+    if (driver.kraftVersion === 0) checkKnownVoters(known, config, origin.isKnown)
     else if (config.controllerQuorumVoters.length > 0) platform.logger.warn({}, IGNORED_VOTERS)
     if (driver.kraftVersion > 0) checkNotCopied(driver.voters, options.endpoints, config)
     return new QuorumMember(driver, origin, options)

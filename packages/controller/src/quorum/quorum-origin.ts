@@ -36,6 +36,10 @@ export class QuorumOrigin {
     this.#origin = text?.match(/^(\d+) \1\n$/)?.[1]
   }
 
+  get isKnown(): boolean {
+    return this.#origin !== undefined
+  }
+
   /** Call this when any record is committed, which shows that the first one is. */
   noteCommit(): void {
     if (this.#origin === undefined) this.#learning ??= this.#learn()
