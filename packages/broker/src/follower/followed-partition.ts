@@ -22,6 +22,8 @@ export class FollowedPartition {
   hasReportedDamage = false
   /** Whether the leader has accepted such a request. */
   isDamageKnown = false
+  /** The time since which the copy has been waiting for this replica to leave the ELR. */
+  eligibleSinceMs: number | undefined
   /** Whether the first log start offset from this leader has been checked. See `ignoredStartOffset`. */
   isStartChecked = false
   /** The leader's log start offset, if it must be ignored because the leader is unaware of the remote records. */

@@ -1,6 +1,7 @@
+import { alterPartitionReassignmentsApi, incrementalAlterConfigsApi } from '@ottla/protocol/messages'
 import { batches } from '@ottla/protocol/record'
 import { describe, expect, it } from 'vitest'
-import { ReplicaStage } from '../testing/replica-stage.ts'
+import { OBSERVER, ReplicaStage } from '../testing/replica-stage.ts'
 
 const values = Array.from({ length: 30 }, (_, index) => `order ${index}`)
 const flips = [
@@ -143,3 +144,37 @@ it('keeps a tombstone until an absent replica has it, and removes it then', { ta
     expect(new Set(await stage.read(2))).toEqual(new Set(['filler']))
   }),
 )
+
+describe('a compacted replica that restarts while it is being added', { tags: 'slow' }, () => {
+  /** Broker 1 copies one batch in each fetch, so that the throttle applies. */
+  const slowCopy = { 'replica.fetch.max.bytes': '1' }
+
+  async function reassign(stage: ReplicaStage, replicas: number[] | null): Promise<void> {
+    const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas }] }]
+    await (await stage.cluster.connect(OBSERVER)).send(alterPartitionReassignmentsApi, { topics, timeoutMs: 5_000 })
+  }
+
+  it.each([
+    { name: 'continues its copy', isAddedAgain: false, filesAside: 0 },
+    { name: 'keeps only one old copy if it was removed in between', isAddedAgain: true, filesAside: 1 },
+  ])('$name', ({ isAddedAgain, filesAside }) =>
+    ReplicaStage.run(slowCopy, async (stage) => {
+      await stage.create({ 'cleanup.policy': 'compact', 'follower.replication.throttled.replicas': '*' }, [[2]])
+      for (const value of values) await stage.write(2, value, { key: value })
+      const configs = [{ name: 'follower.replication.throttled.rate', configOperation: 0, value: '50' }]
+      const resources = [{ resourceType: 4, resourceName: '1', configs }]
+      await (await stage.cluster.connect(1)).send(incrementalAlterConfigsApi, { resources })
+      await reassign(stage, [2, 1])
+      await stage.world.sleep(3_000)
+      for (let round = 0; round < 3; round += 1) {
+        await stage.cluster.stop([1])
+        if (isAddedAgain) for (const replicas of [null, [2, 1]]) await reassign(stage, replicas)
+        await stage.cluster.start([1])
+        await stage.world.sleep(3_000)
+      }
+      expect(await stage.state()).toBe('2: 2')
+      expect(await filesOf(stage, 1, '.set-aside')).toHaveLength(filesAside)
+      await expectRepaired(stage)
+    }),
+  )
+})

@@ -294,3 +294,21 @@ it('keeps the remote part when it restarts at the local start of a leader withou
       areRemoteEpochsLost: true,
     })
   }))
+
+it('reports a remedy if it must copy its log again but stays an eligible leader replica', () =>
+  withFetcher(async ({ world, leader, log, followed, fetcher }) => {
+    const { partition } = followed
+    log.setConfig({ ...log.config, isCompacted: true })
+    log.markOutdated()
+    partition.update({ ...partition.image, isr: [LEADER], eligibleLeaderReplicas: [1] })
+    for (let count = 0; count < 100; count += 1) leader.answers.push({ highWatermark: 3 })
+    fetcher.add(followed)
+    await world.sleep(50_000)
+    expect(world.log.errors()).toEqual([])
+    await world.sleep(20_000)
+    expect(world.log.errors().map(({ message }) => message)).toEqual([expect.stringContaining('min.insync.replicas')])
+    expect(log.logEndOffset).toBe(3)
+    partition.update({ ...partition.image, eligibleLeaderReplicas: [] })
+    await world.sleep(3_000)
+    expect(log.isCopying).toBe(true)
+  }))

@@ -443,6 +443,7 @@ export class ReplicaFetcher {
     const { log, partition, isDamageKnown } = followed
     followed.isDamageKnown = log.needsCopy
     if (!log.needsCopy) return
+    this.#reportIfStuck(followed)
     const hasCommitted = highWatermark !== 0 || log.highWatermark > 0
     if (!isDamageKnown || (hasCommitted && partition.isElectable)) {
       this.#retryLater(followed, 'KAFKA_STORAGE_ERROR', 'the replica waits to leave the ISR, to be copied again')
@@ -451,8 +452,31 @@ export class ReplicaFetcher {
     noteSituation('follower-copies-log-again')
     const facts = { topic: partition.topic, partition: partition.partition, leaderId: followed.leaderId }
     this.#options.logger.warn(facts, 'copying a log from its leader again; its old files are set aside')
-    await this.#change(followed, () => log.restartCopy())
+    // A new replica can get here at every start, and its unfinished copies must not fill the disk.
+    const keepsFiles = !(partition.isBeingAdded && log.isCopying)
+    await this.#change(followed, () => log.restartCopy({ keepsFiles }))
     followed.isDamageKnown = false
+  }
+
+  /**
+   * Reports a replica that stays in the ELR, from which Apache Kafka and Ottla 0.3.0 do not remove it. It must not copy
+   * anyway: if it were elected with a partial copy, the intact replicas would truncate committed records.
+   */
+  #reportIfStuck(followed: FollowedPartition): void {
+    const { clock, config } = this.#options
+    const { topic, partition, image } = followed.partition
+    if (!image.eligibleLeaderReplicas.includes(config.nodeId)) {
+      followed.eligibleSinceMs = undefined
+      return
+    }
+    const nowMs = clock.monotonicMs()
+    followed.eligibleSinceMs ??= nowMs
+    if (nowMs - followed.eligibleSinceMs < ELR_WAIT_MS) return
+    this.#warningLogger.error(
+      { topic, partition, leaderId: followed.leaderId, isrSize: image.isr.length },
+      'a damaged replica cannot be copied again while it is an eligible leader replica. ' +
+        "Lower the topic's min.insync.replicas to the size of the ISR, and restore it once the copy has started",
+    )
   }
 
   /** Handles OFFSET_MOVED_TO_TIERED_STORAGE: the follower skips the records that its leader has only remotely. */
@@ -555,6 +579,7 @@ const TRANSIENT_ERRORS: readonly ErrorName[] = [
   'UNKNOWN_TOPIC_ID',
   'UNKNOWN_TOPIC_OR_PARTITION',
 ]
+const ELR_WAIT_MS = 60_000
 const SLOW_WORK_MS = 2_000
 const TRANSIENT_RETRY_MS = 20
 const START_CHECK_MS = 1_000

@@ -200,7 +200,9 @@ export class ReplicaMetadata {
       replicas.removeOffline(topic.id, number)
       this.#resignedEpochs.delete(partitionKey(topic.id, number))
       // A log from before this start may be left from an earlier assignment, for which no tombstones were kept.
-      if (image.addingReplicas.includes(brokerId) && !image.isr.includes(brokerId)) log.markOutdated()
+      // Removing a replica bumps the leader epoch, so a log with the current epoch is from this assignment.
+      const isCatchingUp = image.addingReplicas.includes(brokerId) && !image.isr.includes(brokerId)
+      if (isCatchingUp && log.leaderEpoch !== image.leaderEpoch) log.markOutdated()
       const partition = new Partition({ log, brokerId, clock, image, settings: config, inSync })
       partition.linked = this.#image && linkedTopicOf(this.#image, topic.id)
       replicas.add(partition)

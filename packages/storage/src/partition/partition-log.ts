@@ -557,15 +557,17 @@ export class PartitionLog {
   /**
    * Sets the damaged segment and all later ones aside, so that a follower fetches them again. A compacted log sets all
    * segments aside, because its leader may have removed the tombstones for earlier ones. Rejects like `truncateTo`.
+   * Without `keepsFiles`, a log that restarts from its beginning deletes its segments instead.
    */
-  restartCopy(): Promise<void> {
+  restartCopy({ keepsFiles = true }: { readonly keepsFiles?: boolean } = {}): Promise<void> {
     const damagedBase = this.#state.damage.segment?.baseOffset ?? 0
     const offset = this.config.isCompacted || damagedBase <= this.logStartOffset ? 0 : damagedBase
     // The segment before the damaged one becomes active again, so it must no longer count as indexed.
     return this.#truncate(Math.max(offset - 1, 0), async (state) => {
       const { damage, segments, retainedStartOffset: start } = state
+      const aside = keepsFiles ? damage : undefined
       if (offset > state.logStartOffset) await truncateTo(state, offset, damage, segments.indexFor(offset - 1))
-      else await restartAfterRemote(state, { startOffset: start, endOffset: start, epochs: [] }, damage)
+      else await restartAfterRemote(state, { startOffset: start, endOffset: start, epochs: [] }, aside)
       damage.isDoubtful = false
     })
   }
