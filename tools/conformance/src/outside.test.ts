@@ -25,7 +25,7 @@ describe.skipIf(directory === '')('recordings outside the repository (needs --ou
         '54 of 54 agree in protobuf-diffs.jsonl',
       ],
     },
-    { command: 'debezium connect/debezium --database=mongodb', last: ['427 records agree, 0 differences'] },
+    { command: 'debezium connect/debezium --database=mongodb', last: ['429 records agree, 0 differences'] },
     { command: 'debezium connect/debezium --only=cloud,notify,reselect', last: ['110 records agree, 0 differences'] },
     { command: 'tiered tiered', last: ['20 steps, 0 failed'] },
     ...['clean', 'killed'].map((stop) => ({

@@ -15,6 +15,22 @@ function addInsert(collection: string, id: number, fields = ''): Correction {
   }
 }
 
+/** Adds the two documents that Debezium drops, because it takes the types of an array's fields from its first element. */
+const addMixedArrays: Correction = (records) => {
+  const model = records[2]!
+  const withArray = (id: number, a: object[], x: object) => {
+    const { schema } = JSON.parse(model.value!)
+    schema.fields[1].items.fields = [{ ...x, field: 'x' }]
+    const key = model.key!.replace('{"id":3}', `{"id":${id}}`)
+    return { ...model, key, value: JSON.stringify({ schema, payload: { _id: id, a } }) }
+  }
+  const int32 = { type: 'int32', optional: true }
+  const q = { type: 'array', items: { type: 'boolean', optional: true }, optional: true, field: 'q' }
+  const struct = { type: 'struct', fields: [{ ...int32, field: 'p' }, q], optional: true, name: `${model.topic}.a.x` }
+  const nested = withArray(5, [{ x: { p: 1, q: null } }, { x: { p: null, q: [true] } }], struct)
+  return [...records.toSpliced(4, 0, nested), withArray(12, [{ x: null }, { x: 1 }], int32)]
+}
+
 const withoutDatabase =
   (name: string): Correction =>
   (records) =>
@@ -27,6 +43,7 @@ export const mongodbCorrections: Readonly<Record<string, Correction>> = {
   include_db: withoutDatabase('d_include_db_a2'),
   literal: addInsert('C', 2),
   signal_alone: addInsert('c', 2, ',"name": "Bob","qty": 2'),
+  unwrap_arrays: addMixedArrays,
   unwrap_odd: replace([':-294967296000', ':4000000000000']),
 }
 

@@ -46,7 +46,9 @@ export async function replayMongodb(
 export async function replayMongodbScenario(server: MongodbServer, line: string): Promise<Comparison> {
   for (const { name } of (await server.client.db().admin().listDatabases({ nameOnly: true })).databases)
     if (!['admin', 'config', 'local'].includes(name)) await server.client.db(name).dropDatabase()
-  const run = new ScenarioRun(server, JSON.parse(line))
+  const scenario = JSON.parse(line)
+  if (scenario.name in mongodbCorrections) scenario.doNotCopy ??= 'see its correction'
+  const run = new ScenarioRun(server, scenario)
   await run.play(parseDocument(line))
   return judge(run, { corrections: mongodbCorrections, normalize: normalizeMongodb })
 }
