@@ -19,6 +19,7 @@ export const longTests: Readonly<Record<string, RegExp>> = {
     /^with a dynamic quorum|acknowledged record (?!in a rolling|when a disk)/,
   'tools/end-to-end/src/replication/index.test.ts': ALL,
   'tools/end-to-end/src/upgrade/going-back.test.ts': ALL,
+  'packages/tables/src/table/maintenance.test.ts': /after 10,000 commits/,
   // swarm.test.ts still runs two seeds of every workload, and all regression seeds.
   'tools/sim/src/workload/balance.test.ts': /^balance seeds/,
   'tools/sim/src/workload/cluster.test.ts': /^cluster seeds [1-9]/,
