@@ -258,16 +258,14 @@ it.each([
   ['insert delete', false, 'c d'],
   ['update', true, 'u{"region": 1}'],
 ])('corrects "%s" around a changed shard key if the document exists: %s', async (operations, exists, expected) => {
-  const changes = operations
-    .split(' ')
-    .map((type, region) =>
-      change(type, 1, {
-        documentKey: { region, _id: 1 },
-        clusterTime: new driver.Timestamp({ t: 5, i: region }),
-        lsid: { id: 1 },
-        txnNumber: 1n,
-      }),
-    )
+  const changes = operations.split(' ').map((type, region) =>
+    change(type, 1, {
+      documentKey: { region, _id: 1 },
+      clusterTime: new driver.Timestamp({ t: 5, i: region }),
+      lsid: { id: 1 },
+      txnNumber: 1n,
+    }),
+  )
   const { reader, deployment } = open({ 'tombstones.on.delete': false }, [changes])
   Object.assign(deployment, {
     startSession: async () => ({ endSession: async () => {} }),
