@@ -49,12 +49,12 @@ export class NodeLink {
   }
 
   /** Responds to the supervisor's requests for metrics and health. */
-  serveMetrics(monitored: Monitored): void {
+  serveMetrics(monitored: Partial<Monitored>): void {
     const read = async ({ subject, request }: Question) =>
-      subject === undefined ? monitored.metrics() : JSON.stringify(await monitored[subject](request))
+      subject === undefined ? monitored.metrics?.() : JSON.stringify(await monitored[subject]?.(request))
     process.on('message', ({ question, ...asked }: ToBroker) => {
       read(asked).then(
-        (text) => this.#send({ kind: 'metrics', question, text }),
+        (text = '') => this.#send({ kind: 'metrics', question, text }),
         () => this.#send({ kind: 'metrics', question, text: '' }),
       )
     })

@@ -144,7 +144,8 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
     if (!(process.stdout.isTTY && process.stderr.isTTY)) logger.info(factsOf(broker), 'started')
     process.stdout.write(bannerOf(broker, config, monitoring, companionLines))
     if (node !== undefined) {
-      if (monitoring !== undefined) node.serveMetrics(monitoring)
+      // A rolling restart asks whether the broker is in sync, also if it has no metrics.
+      node.serveMetrics(monitoring ?? { syncHealth: async () => broker.syncHealth })
       const [first] = broker.listeners
       node.ready({ clusterId: broker.clusterId, bootstrap: first && reachableAddressOf(first) })
     }

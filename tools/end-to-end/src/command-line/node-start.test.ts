@@ -34,7 +34,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-function start(...more: string[]): OttlaCommand {
+function start(metricsPort: number | null = port + 2): OttlaCommand {
   const settings = {
     listeners: `SASL_PLAINTEXT://127.0.0.1:${port}`,
     'inter.broker.listener.name': 'SASL_PLAINTEXT',
@@ -43,12 +43,12 @@ function start(...more: string[]): OttlaCommand {
     'sasl.mechanism.inter.broker.protocol': 'PLAIN',
     'listener.name.sasl_plaintext.plain.sasl.jaas.config': `${LOGIN} user_admin="secret";`,
     'log.dirs': join(folder, 'data'),
-    'metrics.listen': `127.0.0.1:${port + 2}`,
+    ...(metricsPort !== null && { 'metrics.listen': `127.0.0.1:${metricsPort}` }),
     'broker.session.timeout.ms': '3000',
     'broker.heartbeat.interval.ms': '500',
   }
   const overrides = Object.entries(settings).flatMap(([name, value]) => ['--override', `${name}=${value}`])
-  return new OttlaCommand('node', 'start', '--brokers', '2', ...overrides, ...more)
+  return new OttlaCommand('node', 'start', '--brokers', '2', ...overrides)
 }
 
 /** Returns each broker's process ID, from the combined metrics. */
@@ -109,7 +109,16 @@ it('stops all brokers on SIGTERM, and keeps their data across a restart', async 
 })
 
 it('exits with the reason if a broker cannot start', async () => {
-  const second = start('--override', `metrics.listen=127.0.0.1:${port + 3}`)
+  const second = start(port + 3)
   expect(await second.exitCode()).toBe(1)
   expect(second.errors).toMatch(/^ottla: broker \d+ did not start: .*data.* is in use by process \d+/m)
+})
+
+it('finishes a rolling restart without metrics.listen', async () => {
+  node.signal('SIGTERM')
+  await node.exitCode()
+  node = start(null)
+  await node.printed('restart with')
+  node.signal('SIGUSR2')
+  await vi.waitFor(() => expect(node.errors).toContain('all brokers were restarted'), 240_000)
 })
