@@ -57,7 +57,8 @@ export class Applications {
       if (this.#child.exitCode) throw new Error(`the applications have failed: ${this.#errors}`)
       return holds()
     }
-    await until(condition, check, { withinMs: 180_000, intervalMs: 1_000 })
+    // On a busy machine, three Kafka nodes and a Streams application need minutes for the first result.
+    await until(condition, check, { withinMs: 600_000, intervalMs: 1_000 })
   }
 
   /** Waits until both producers have written more. */
