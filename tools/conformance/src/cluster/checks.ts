@@ -85,7 +85,9 @@ export async function replicaProblems(cluster: BrokerCluster): Promise<string[]>
     problems = (await Promise.all(partitions.map((partition) => differencesOf(cluster, partition)))).flat()
     return problems
   }
-  await until('the replicas on all disks are the same', look, SAME_WITHIN_MS).catch(() => {})
+  await until('the replicas on all disks are the same', look, SAME_WITHIN_MS).catch((error: unknown) =>
+    problems.push(String(error)),
+  )
   return problems
 }
 
