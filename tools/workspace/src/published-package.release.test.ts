@@ -103,6 +103,19 @@ describe('the client', { timeout }, () => {
   })
 })
 
+it('runs libraries that load KafkaJS through the alias', { timeout }, async () => {
+  const project = mkdtempSync(join(folder, 'alias-'))
+  await addFromClone(project, ['kafkajs'])
+  await npmInstall(project, [
+    'moleculer@0.14',
+    '@moleculer/channels@0.1.8',
+    '@opentelemetry/sdk-trace-node@2',
+    '@opentelemetry/instrumentation-kafkajs@0.32.0',
+  ])
+  cpSync(join(import.meta.dirname, '../testdata/kafkajs-libraries.cjs'), join(project, 'test.cjs'))
+  expect(await run(project, process.execPath, '--test', '--test-timeout=180000', 'test.cjs')).toContain('pass 2')
+})
+
 describe('add.mjs', { timeout }, () => {
   it.each([
     ['pnpm@10', 'pnpm-workspace.yaml', 'node_modules/.pnpm'],

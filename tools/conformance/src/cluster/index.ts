@@ -2,6 +2,7 @@ import { succeeded } from '@ottla/client'
 import { findJava, kafkaJars } from '@ottla/rig'
 import { clientColumns } from '../clients.ts'
 import type { Make } from '../quorum/mixed-cluster.ts'
+import { fillAndDrain } from './balance.ts'
 import { BrokerCluster, type BrokerClusterOptions } from './broker-cluster.ts'
 import { cutOff } from './cut-off.ts'
 import { moveByReassignment, moveInPlace } from './move.ts'
@@ -51,6 +52,14 @@ export const clusterScenarios: readonly ClusterScenario[] = ['4.4.0', '3.9.1'].f
       play,
     }
   }),
+  {
+    name: `the balancer with kafka ${kafkaVersion}`,
+    kafkaVersion,
+    controller: 'ottla',
+    brokers: ['ottla', 'ottla', 'ottla'],
+    settings: { 'balancer.interval.ms': '2000' },
+    play: fillAndDrain,
+  },
 ])
 
 export interface ClusterOptions {

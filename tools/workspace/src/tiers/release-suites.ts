@@ -94,6 +94,7 @@ export const releaseSuites: readonly ReleaseSuite[] = [
   { name: 'kafka-broker', steps: [...conformance('client --broker kafka'), ...endToEnd('sql --kafka 4.4.0')] },
   { name: 'kafka-directories', steps: conformance('handover', 'zookeeper') },
   { name: 'kafka-nodes', steps: conformance('combined', 'secure-cluster', 'tiered-cluster') },
+  { name: 'kafka-balancer', steps: conformance('cluster --only balancer') },
   { name: 'kafka-links', steps: conformance('links') },
   {
     name: 'kafka-streams',
