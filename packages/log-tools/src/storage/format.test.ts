@@ -128,6 +128,12 @@ describe('format', () => {
     expect(await format({ ignoreFormatted })).toEqual(['All of the log directories are already formatted.'])
   })
 
+  it('accepts kraft.version=1 for a broker without static voters (KAFKA-19719)', async () => {
+    const broker = { ...dynamic, 'process.roles': 'broker', listeners: 'PLAINTEXT://127.0.0.1:19392' }
+    await format({ features: ['kraft.version=1'] }, broker)
+    expect(existsSync(join(folder, 'a', 'meta.properties'))).toBe(true)
+  })
+
   it.each<[string, Partial<FormatRequest>, Record<string, string>]>([
     ["Unknown metadata.version '9.9'. Supported metadata.version are: 3.3-IV3", { releaseVersion: '9.9' }, {}],
     ['equals sign not found', { features: ['transaction.version'] }, {}],

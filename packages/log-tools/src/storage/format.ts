@@ -44,7 +44,7 @@ export async function formatStorage(
   const hasQuorum =
     request.ignoreFormatted && (await disk.stat(joinPath(metadataLogDir, 'meta.properties'))) !== undefined
   const quorum = quorumOf(settings, request, random, hasQuorum)
-  checkKraftVersion(chosen.kraftVersion, quorum)
+  checkKraftVersion(chosen.kraftVersion, settings, quorum)
   const formatted = await formatCluster({
     disk,
     random,
@@ -120,9 +120,14 @@ function quorumOf(settings: StorageSettings, request: FormatRequest, random: Ran
 
 const QUORUM_FLAGS = 'the flags --standalone, --initial-controllers, or --no-initial-controllers is used'
 
-function checkKraftVersion(wanted: number | undefined, { isDynamic }: Quorum): void {
+function checkKraftVersion(
+  wanted: number | undefined,
+  { hasStaticVoters }: StorageSettings,
+  { isDynamic }: Quorum,
+): void {
   if (wanted === undefined) return
-  if (wanted > 0 && !isDynamic) {
+  // A broker of a dynamic quorum needs none of the quorum flags.
+  if (wanted > 0 && hasStaticVoters) {
     throw new StorageToolError(
       `Cannot set ${KRAFT_VERSION} to ${wanted} unless controller.quorum.voters is empty and one of ${QUORUM_FLAGS}.`,
     )
