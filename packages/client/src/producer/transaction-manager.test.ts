@@ -178,3 +178,51 @@ describe('after a commit whose first EndTxn was not answered', () => {
       }),
   )
 })
+
+describe('an abort that the coordinator rejects with INVALID_TXN_STATE', () => {
+  const record = { value: 'a', partition: 0 }
+
+  it.each(['CONCURRENT_TRANSACTIONS', 'TOPIC_AUTHORIZATION_FAILED'] as const)(
+    'succeeds if the first partition was rejected with %s (KAFKA-18464)',
+    (errorName) =>
+      play(async (broker, producer, client) => {
+        broker.rejection = (name) => {
+          if (name === 'EndTxn') return 'INVALID_TXN_STATE'
+          return name === 'AddPartitionsToTxn' ? errorName : undefined
+        }
+        await producer.begin()
+        const sending = Promise.allSettled([producer.send('orders', record)])
+        await client.clock.sleep(200)
+        await producer.abort()
+        broker.rejection = () => undefined
+        await client.clock.sleep(1_000)
+        expect(broker.requests.at(-1)).not.toBe('AddPartitionsToTxn')
+        expect(await sending).toMatchObject([{ status: 'rejected' }])
+        await producer.transaction((transaction) => transaction.send('orders', record))
+        expect(broker.logs[0]).toEqual(['a'])
+      }),
+  )
+
+  it('fails if the transaction has records, which may be committed', () =>
+    play(async (broker, producer) => {
+      await producer.begin()
+      await producer.send('orders', record)
+      broker.rejection = () => 'INVALID_TXN_STATE'
+      await expect(producer.abort()).rejects.toMatchObject({ errorName: 'INVALID_TXN_STATE' })
+    }))
+})
+
+it('ends a transaction that only an unanswered AddOffsetsToTxn has begun, because a new epoch would fence it', () =>
+  play(async (broker, producer) => {
+    let aborting: Promise<void> | undefined
+    broker.rejection = (name) => {
+      if (name === 'AddOffsetsToTxn') aborting = producer.abort()
+      return undefined
+    }
+    await producer.begin()
+    await expect(producer.sendOffsets([{ topic: 'orders', partition: 0, offset: 5 }], 'readers')).rejects.toThrow(
+      'aborted',
+    )
+    await aborting
+    expect(broker.requests.slice(-2)).toEqual(['EndTxn', 'InitProducerId'])
+  }))

@@ -66,15 +66,17 @@ export class TransactionManager implements SendGate {
   #error: unknown
   #isV2 = false
   #beganAtMs = 0
-  /** Whether the coordinator knows this transaction, so that EndTxn is required. */
+  /** Whether the coordinator may know this transaction, so that EndTxn is required. */
   #isStarted = false
+  /** Whether the coordinator has accepted a partition or a group for this transaction (version 1 only). */
+  #isAccepted = false
   /** Whether the epoch must be bumped to keep this transaction's late batches out of the next one. */
   #needsEpoch = false
   /** Whether that bump has failed after a successful commit, so that `begin` must repeat it. */
   #isEpochOwed = false
   readonly #partitions = new Set<PartitionQueue>()
   readonly #toAdd = new Set<PartitionQueue>()
-  #isAdding = false
+  #adding: Promise<void> | undefined
   /** The unsettled `sendOffsets` calls. An abort cancels them, so that no retry lands in the next transaction. */
   readonly #offsetCalls = new Set<AbortController>()
   #lastCommit: Promise<void> | undefined
@@ -161,7 +163,7 @@ export class TransactionManager implements SendGate {
     }
     if (this.#partitions.has(queue)) return true
     this.#toAdd.add(queue)
-    void this.#addPartitions()
+    this.#adding ??= this.#addPartitions()
     return false
   }
 
@@ -206,13 +208,14 @@ export class TransactionManager implements SendGate {
     const call = new AbortController()
     const { signal } = call
     this.#offsetCalls.add(call)
+    this.#isStarted = true
     try {
       if (!this.#isV2) {
         const add = (connection: Connection) => addOffsets(connection, this.#transactor, groupId)
         await this.#sendToCoordinator('transaction', this.transactionalId, add, signal)
         signal.throwIfAborted()
+        this.#isAccepted = true
       }
-      this.#isStarted = true
       await this.#commitOffsets(offsets, group, signal)
     } catch (error) {
       throw signal.aborted ? signal.reason : this.#handleError(error)
@@ -257,6 +260,8 @@ export class TransactionManager implements SendGate {
     accumulator.abandon(error)
     // Wait for batches in flight, which could otherwise arrive after the marker and belong to no transaction.
     await accumulator.flush()
+    // A partition that is added after the abort would begin a transaction that nobody ends.
+    await this.#adding
     await this.#end(false)
   }
 
@@ -288,12 +293,18 @@ export class TransactionManager implements SendGate {
         const isV2 = this.#isV2
         const next = await this.#sendToTransactionCoordinator((connection, transactor) =>
           endTransaction(connection, transactor, { committed, isV2 }),
-        )
+        ).catch((error: unknown) => {
+          // Version 1 rejects the abort of a transaction that has never begun at the coordinator.
+          const mayBeUnknown = !committed && !isV2 && !this.#isAccepted
+          if (mayBeUnknown && error instanceof KafkaError && error.errorName === 'INVALID_TXN_STATE') return undefined
+          throw error
+        })
         if (next !== undefined) {
           identity.replace(next)
           this.#needsEpoch = false
         }
         this.#isStarted = false
+        this.#isAccepted = false
       }
       if (this.#needsEpoch) {
         await this.#bumpEpoch().catch((error: unknown) => {
@@ -325,15 +336,15 @@ export class TransactionManager implements SendGate {
   }
 
   async #addPartitions(): Promise<void> {
-    if (this.#isAdding) return
-    this.#isAdding = true
     try {
       while (this.#toAdd.size > 0) {
         const queues = [...this.#toAdd]
         this.#isStarted = true
-        await this.#sendToTransactionCoordinator((connection, transactor) =>
-          addPartitions(connection, transactor, queues),
-        )
+        await this.#sendToTransactionCoordinator(async (connection, transactor) => {
+          if (this.#state === 'aborting') return
+          await addPartitions(connection, transactor, queues)
+          this.#isAccepted = true
+        })
         for (const queue of queues) {
           // An abort may have cleared the set while the request was in flight.
           if (!this.#toAdd.delete(queue)) continue
@@ -345,7 +356,7 @@ export class TransactionManager implements SendGate {
       this.#toAdd.clear()
       this.#handleError(error)
     } finally {
-      this.#isAdding = false
+      this.#adding = undefined
     }
   }
 

@@ -1,7 +1,7 @@
 import { type Clock, messageOf, type Timer } from '@ottla/platform'
 import { type CompressionType, compress } from '@ottla/protocol/compression'
 import type { Cluster } from '../../cluster.ts'
-import { abortReason, ClientError } from '../../errors.ts'
+import { abortReason, ClientError, isRetriableError } from '../../errors.ts'
 import type { Topic } from '../../serde/topic.ts'
 import type { Identity } from '../identity.ts'
 import { ANY_PARTITION, type Partitioner, type PartitionerOptions } from '../partitioner.ts'
@@ -530,7 +530,7 @@ export class Accumulator {
   #blockedError(topic: TopicQueues, queued: QueuedSend): ClientError {
     const { bufferMemory, maxBlockMs } = this.#options.config
     if (topic.queues.length === 0) {
-      const cause = this.#options.cluster.metadata.errors.get(topic.name)
+      const cause = topic.metadataError ?? this.#options.cluster.metadata.errors.get(topic.name)
       const reason = cause === undefined ? 'no broker has returned it' : cause.message
       return new ClientError('timeout', `no metadata of topic ${topic.name} within ${maxBlockMs} ms: ${reason}`, {
         cause,
@@ -554,8 +554,12 @@ export class Accumulator {
     if (topic.isLearning) return
     topic.isLearning = true
     const { cluster, config } = this.#options
+    const isRetriable = (error: unknown) => {
+      topic.metadataError = error as Error
+      return isRetriableError(error)
+    }
     cluster
-      .topic(topic.name, { allowAutoTopicCreation: true, mustBeFresh: true, timeoutMs: config.maxBlockMs })
+      .topic(topic.name, { allowAutoTopicCreation: true, mustBeFresh: true, timeoutMs: config.maxBlockMs, isRetriable })
       .then(
         () => topic.updatePartitions(cluster.metadata),
         (error: unknown) => {

@@ -13,6 +13,8 @@ export class TopicQueues {
   /** Sends that wait for metadata, memory or a serializer, in order. Later sends queue behind them. */
   readonly blocked: QueuedSend[] = []
   isLearning = false
+  /** Why the last request for the topic's metadata failed. */
+  metadataError: Error | undefined
   #id: Uuid | undefined
   /** The queues from before the topic was forgotten, until its metadata is known again. */
   #formerQueues: readonly PartitionQueue[]
