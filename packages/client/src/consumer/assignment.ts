@@ -47,6 +47,8 @@ export interface AssignmentOptions {
 
 /** A consumer's current partitions, and the steps of assigning, revoking and losing them. */
 export class Assignment implements AssignmentOwner {
+  /** Whether the consumer is about to leave its group, and therefore ignores partitions that the group assigns. */
+  isLeavingGroup = false
   readonly #options: AssignmentOptions
   readonly #partitions = new Map<string, AssignedPartition>()
   /** Callbacks to run when the application has finished the records that it is processing. */
@@ -103,16 +105,21 @@ export class Assignment implements AssignmentOwner {
   }
 
   /** Adds partitions. With `isSought`, positions are not looked up yet, so that the application can seek first. */
-  async take(partitions: readonly TopicPartition[], { isSought = false } = {}): Promise<void> {
+  async take(partitions: readonly TopicPartition[], { isSought = false, isManual = false } = {}): Promise<void> {
+    if (this.isLeavingGroup && !isManual) return
     const { handlers, fetcher, source, finder } = this.#options
     const taken = partitions.map(({ topic, partition }) => new AssignedPartition(topic, partition))
-    for (const partition of taken) this.#partitions.set(partitionKey(partition), partition)
+    for (const partition of taken) {
+      partition.isArriving = true
+      this.#partitions.set(partitionKey(partition), partition)
+    }
     this.#pauses.apply(this.#partitions)
     this.applySubscription()
     // Fetching starts only after `onAssigned`, so that the application can seek first.
     await this.#notify(taken, () => handlers.onAssigned?.(partitions))
     for (const partition of taken) {
-      if (this.#partitions.get(partitionKey(partition)) !== partition) continue
+      if (!this.#isCurrent(partition)) continue
+      partition.isArriving = false
       source.add(partition)
       fetcher.add(partition)
     }
@@ -132,7 +139,7 @@ export class Assignment implements AssignmentOwner {
     handlers.onLeaving?.(leaving.map(toTopicPartition))
     if (!skipsProcessing) await this.#finished(leaving)
     // The partitions may have been lost while their last records were processed.
-    const left = leaving.filter((partition) => this.#partitions.get(partitionKey(partition)) === partition)
+    const left = leaving.filter((partition) => this.#isCurrent(partition))
     if (left.length === 0) return
     if (config.enableAutoCommit && committer !== undefined) {
       try {
@@ -142,8 +149,12 @@ export class Assignment implements AssignmentOwner {
         cluster.logger?.warn({ error, partitions: left.map(String) }, 'could not commit before partitions were revoked')
       }
     }
-    await this.#notify(left, () => handlers.onRevoked?.(left.map(toTopicPartition)))
-    this.#remove(left)
+    // `onRevoked` promises that no other member has the partitions yet, which may have changed during the commit.
+    const held = left.filter((partition) => this.#isCurrent(partition))
+    if (held.every(({ isLost }) => isLost)) return this.#lose(held)
+    await this.#notify(held, () => handlers.onRevoked?.(held.map(toTopicPartition)))
+    // The application may have assigned them again meanwhile.
+    this.#remove(held.filter((partition) => this.#isCurrent(partition)))
   }
 
   /** Revokes all other partitions, and those that a failed callback has left half assigned or half revoked. */
@@ -164,8 +175,11 @@ export class Assignment implements AssignmentOwner {
     this.#wake()
   }
 
-  async loseAll(): Promise<void> {
-    const lost = this.partitions.filter(({ isLeaving }) => isLeaving)
+  loseAll(): Promise<void> {
+    return this.#lose(this.partitions.filter(({ isLeaving }) => isLeaving))
+  }
+
+  async #lose(lost: readonly AssignedPartition[]): Promise<void> {
     this.#remove(lost)
     if (lost.length > 0) await this.#options.handlers.onLost?.(lost.map(toTopicPartition))
   }
@@ -215,6 +229,10 @@ export class Assignment implements AssignmentOwner {
       for (const partition of partitions) this.#interrupted.add(partition)
       throw error
     }
+  }
+
+  #isCurrent(partition: AssignedPartition): boolean {
+    return this.#partitions.get(partitionKey(partition)) === partition
   }
 
   #wake(): void {

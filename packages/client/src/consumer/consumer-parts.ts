@@ -189,10 +189,12 @@ export class ConsumerParts {
     this.#membership = undefined
     if (before === undefined) return
     this.#leaving = before
+    this.assignment.isLeavingGroup = true
     try {
       await this.assignment.revoke(this.assignment.partitions)
     } finally {
       this.#leaving = undefined
+      this.assignment.isLeavingGroup = false
       await before.leave('partitions are assigned by hand from now on')
     }
   }

@@ -1,9 +1,15 @@
 // @ts-nocheck
 import { TransientError } from '@ottla/platform'
 import { errorCodes } from '@ottla/protocol'
-import { consumerGroupHeartbeatApi, heartbeatApi, joinGroupApi, offsetFetchApi } from '@ottla/protocol/messages'
+import {
+  consumerGroupHeartbeatApi,
+  heartbeatApi,
+  joinGroupApi,
+  offsetCommitApi,
+  offsetFetchApi,
+} from '@ottla/protocol/messages'
 import { describe, expect, it, vi } from 'vitest'
-import { play, t0 } from '../testing/consumer-scene.ts'
+import { play, t0, t1 } from '../testing/consumer-scene.ts'
 import { encodeSubscription } from './group/consumer-protocol.ts'
 
 const kinds = {
@@ -14,6 +20,16 @@ const kinds = {
 }
 const values = async (consumer, options = {}) =>
   (await consumer.poll({ timeoutMs: 5_000, ...options })).map(({ value }) => value)
+
+const rejectCommit =
+  (errorName) =>
+  ({ topics }) => ({
+    topics: topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: errorCodes[errorName] })),
+    })),
+  })
+const heartbeatWith = (...topicPartitions) => ({ memberEpoch: 1, assignment: { topicPartitions } })
 
 function create({ stub, consume }, kind, options = {}) {
   const assignment = { topicPartitions: [{ topicId: stub.metadata.topic('t').id, partitions: [0, 1] }] }
@@ -36,6 +52,15 @@ describe.each(Object.keys(kinds))('a member of the kind %s', (kind) => {
         expect(await values(consumer).catch(() => values(consumer))).toEqual(['a', 'b'])
       }),
   )
+
+  it('subscribes again after it has read with a manual assignment (KAFKA-20428)', () =>
+    play(async (scene) => {
+      const consumer = create(scene, kind)
+      await consumer.assign([])
+      await values(consumer)
+      consumer.subscribe('t')
+      expect(await values(consumer)).toEqual(['a', 'b'])
+    }))
 
   it('delivers no record of a topic that has left its subscription (KAFKA-19356)', () =>
     play(async (scene) => {
@@ -74,6 +99,42 @@ describe.each(['eager', 'cooperative', 'consumer'])('a group member of the kind 
         consumer.close(),
       ])
       expect(scene.stub.committed.get('0 t')).toBe(2)
+    }))
+
+  it('resets no position before onAssigned has ended (KAFKA-16556)', () =>
+    play(async (scene) => {
+      scene.stub.committed.set('1 t', 0)
+      const onAssigned = async () => {
+        await consumer.position(t1)
+        await consumer.seek(t0, 1)
+      }
+      const consumer = create(scene, kind, { autoOffsetReset: 'none', onAssigned })
+      expect(await values(consumer)).toEqual(['b'])
+    }))
+
+  it('ends onLost before it joins again after a poll timeout (KAFKA-16165)', () =>
+    play(async (scene) => {
+      const events = []
+      const consumer = create(scene, kind, {
+        maxPollIntervalMs: 50_000,
+        onAssigned: () => events.push('assigned'),
+        onLost: () => scene.sleep(3_000).then(() => events.push('lost')),
+      })
+      await values(consumer)
+      await scene.sleep(51_000)
+      expect(await values(consumer)).toEqual(['a', 'b'])
+      expect(events).toEqual(['assigned', 'lost', 'assigned'])
+    }))
+
+  it('calls onLost instead of onRevoked if it is fenced during its last commit (KAFKA-16375)', () =>
+    play(async (scene) => {
+      const handlers = { onLost: vi.fn(), onRevoked: vi.fn() }
+      const consumer = create(scene, kind, handlers)
+      await values(consumer)
+      scene.respond(offsetCommitApi, rejectCommit('UNKNOWN_MEMBER_ID'))
+      await consumer.assign([])
+      expect(handlers.onRevoked).not.toHaveBeenCalled()
+      expect(handlers.onLost).toHaveBeenCalledOnce()
     }))
 
   it('commits as a member before it changes to a manual assignment', () =>
@@ -163,3 +224,76 @@ it.each(['eager', 'consumer'])('finishes onLost before onAssigned when a member 
     expect(calls).toEqual(['assigned', 'lost', 'assigned'])
   }),
 )
+
+describe('a commit', () => {
+  it.each([0, 5])('of an offset that was committed before is sent again after a commit of %i', (offset) =>
+    play(async (scene) => {
+      const consumer = create(scene, 'eager', { enableAutoCommit: false })
+      await values(consumer)
+      await consumer.commit()
+      await consumer.commit({ ...t0, offset })
+      if (offset > 2) await consumer.seek(t0, 2)
+      await consumer.commit()
+      expect(scene.stub.committed.get('0 t')).toBe(2)
+    }),
+  )
+
+  it('fails if its retry leaves out a partition (KAFKA-16033)', () =>
+    play(async (scene) => {
+      const consumer = create(scene, 'eager', { enableAutoCommit: false })
+      await values(consumer)
+      scene.respond(offsetCommitApi, rejectCommit('NOT_COORDINATOR'))
+      const offsets = ['t', 'u'].map((topic) => ({ topic, partition: 0, offset: 1 }))
+      await expect(consumer.commit(offsets)).rejects.toMatchObject({ errorName: 'NOT_COORDINATOR' })
+      expect([...scene.stub.committed]).toEqual([['0 t', 1]])
+    }))
+})
+
+it('keeps a manual assignment that was made during a slow onRevoked', () =>
+  play(async (scene) => {
+    const consumer = create(scene, 'eager', { onRevoked: vi.fn().mockImplementationOnce(() => scene.sleep(3_000)) })
+    await values(consumer)
+    await consumer.commit()
+    consumer.subscribe('u')
+    await scene.sleep(1_000)
+    await consumer.assign([t0])
+    await values(consumer)
+    expect(consumer.assigned).toEqual([t0])
+  }))
+
+describe('a member of the consumer protocol', () => {
+  it('reads its other topics while one is missing from the metadata (KAFKA-20145)', () =>
+    play(async (scene) => {
+      const onAssigned = vi.fn()
+      const consumer = create(scene, 'consumer', { onAssigned })
+      const ids = [scene.stub.metadata.topic('t').id, 'Exng330odi4LoL5zu_qi9A']
+      scene.respond(consumerGroupHeartbeatApi, heartbeatWith(...ids.map((topicId) => ({ topicId, partitions: [0] }))))
+      expect(await values(consumer)).toEqual(['a', 'b'])
+      await values(consumer)
+      expect(onAssigned).toHaveBeenCalledOnce()
+    }))
+
+  it('joins again if its group no longer exists', () =>
+    play(async (scene) => {
+      const consumer = create(scene, 'consumer', { enableAutoCommit: false })
+      await values(consumer)
+      scene.respond(consumerGroupHeartbeatApi, 'GROUP_ID_NOT_FOUND')
+      expect(await values(consumer)).toEqual(['a', 'b'])
+    }))
+
+  it.each(['close', 'assign'])('takes no partition while %s waits for onRevoked (KAFKA-20428)', (call) =>
+    play(async (scene) => {
+      const assigned = []
+      const consumer = create(scene, 'consumer', {
+        onAssigned: (partitions) => assigned.push(...partitions),
+        onRevoked: () => scene.sleep(5_000),
+      })
+      const topicId = scene.stub.metadata.topic('t').id
+      scene.respond(consumerGroupHeartbeatApi, heartbeatWith({ topicId, partitions: [0] }))
+      await values(consumer)
+      scene.respond(consumerGroupHeartbeatApi, heartbeatWith({ topicId, partitions: [0, 1] }))
+      await (call === 'close' ? consumer.close() : consumer.assign([]))
+      expect(assigned).toEqual([t0])
+    }),
+  )
+})

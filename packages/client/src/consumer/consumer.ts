@@ -98,6 +98,8 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   #isStarted = false
   #hasFailed = false
   #hasTimedOut = false
+  /** Set while the consumer leaves after a poll timeout. It must not join again before `onLost` has ended. */
+  #departure: { isStartWanted: boolean } | undefined
   #closing: Promise<void> | undefined
   /** Whether `close` has made its last commit. Until then, handlers and `onRevoked` may still commit. */
   #isClosed = false
@@ -262,8 +264,13 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
 
   /** Replaces the subscription with these topics. */
   subscribe(topics: TopicSelection): void {
+    const wasManual = this.#parts.membership() === undefined
     this.#parts.subscribe(topics)
     this.#waiter.wake()
+    if (this.#isStarted && wasManual) {
+      this.#start()
+      return
+    }
     if (this.#isStarted) this.#parts.lookUpTopics()
     // The membership may still be running after a failure such as a topic authorization error.
     if (this.#isStarted || this.#hasFailed) this.#parts.membership()?.resubscribe()
@@ -285,7 +292,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     if (isSought) this.#isStarted = false
     await assignment.take(
       partitions.filter((one) => !assignment.has(one)),
-      { isSought },
+      { isSought, isManual: true },
     )
   }
 
@@ -517,6 +524,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   async #close(timeoutMs: number): Promise<void> {
     const { assignment, committer, config, fetcher, finder, group, stop } = this.#parts
     const { clock } = this.#cluster
+    assignment.isLeavingGroup = true
     this.#waiter.end()
     this.#pollTimer?.cancel()
     const isHandling = this.#reader !== undefined
@@ -755,6 +763,10 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
 
   #start(): void {
     if (this.#waiter.isOver) return
+    if (this.#departure !== undefined) {
+      this.#departure.isStartWanted = true
+      return
+    }
     this.#isStarted = true
     this.#hasTimedOut = false
     this.#blocks.start()
@@ -793,8 +805,15 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     )
     this.#hasTimedOut = true
     assignment.stopAll()
-    await membership.leave('the application exceeded max.poll.interval.ms', { isForGood: false })
-    await assignment.loseAll()
+    const departure = { isStartWanted: false }
+    this.#departure = departure
+    try {
+      await membership.leave('the application exceeded max.poll.interval.ms', { isForGood: false })
+      await assignment.loseAll()
+    } finally {
+      this.#departure = undefined
+    }
+    if (departure.isStartWanted) this.#start()
   }
 
   #deliveredFields(): LogFields {

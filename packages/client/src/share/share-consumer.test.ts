@@ -316,6 +316,16 @@ describe('failures', () => {
       expect(asked('ShareGroupHeartbeat', 'subscribedTopicNames')).toEqual([['t'], null, ['t'], null, ['t']])
     }))
 
+  it('joins again if its group no longer exists', () =>
+    world.run(async () => {
+      const consumer = consume()
+      await consumer.poll()
+      once(shareGroupHeartbeatApi.key, () => ({ errorCode: errorCodes.GROUP_ID_NOT_FOUND }))
+      await values(consumer)
+      await values(consumer)
+      expect(asked('ShareGroupHeartbeat', 'memberEpoch').slice(0, 3)).toEqual([0, 1, 0])
+    }))
+
   it('reports broker errors to the application, and retries on the next read', () =>
     world.run(async () => {
       once(shareGroupHeartbeatApi.key, () => ({ errorCode: errorCodes.GROUP_ID_NOT_FOUND, errorMessage: 'other type' }))

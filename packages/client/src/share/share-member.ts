@@ -7,7 +7,7 @@ import {
 } from '@ottla/protocol/messages'
 import type { Cluster } from '../cluster.ts'
 import type { CoordinatorLink } from '../consumer/group/group-protocol.ts'
-import { HeartbeatLoop, isUnsupportedGroupError } from '../consumer/group/heartbeat-loop.ts'
+import { HeartbeatLoop, isMemberRemoved, isUnsupportedGroupError } from '../consumer/group/heartbeat-loop.ts'
 import { rejectedSubscription } from '../consumer/topic-lookup.ts'
 import { ClientError } from '../errors.ts'
 import type { AssignedTopics } from './share-fetcher.ts'
@@ -96,7 +96,7 @@ export class ShareMember {
     const { cluster, config, memberId, onAssigned } = this.#options
     const { groupId } = config
     const errorName = errorNameOf(response.errorCode)
-    if (errorName === 'UNKNOWN_MEMBER_ID' || errorName === 'FENCED_MEMBER_EPOCH') {
+    if (isMemberRemoved(errorName, this.#epoch)) {
       cluster.logger?.info({ groupId, memberId, errorName }, 'the member was removed from its group')
       this.#forgetMembership()
       onAssigned([])

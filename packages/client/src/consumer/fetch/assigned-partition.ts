@@ -41,6 +41,8 @@ export class AssignedPartition {
   isPaused = false
   /** False between a change of the subscription and the rebalance that revokes the partition. */
   isSubscribed = true
+  /** Whether `onAssigned` has not finished yet, and may still choose the position. */
+  isArriving = false
   /** Whether the partition is being revoked, so that no more records are delivered. */
   isLeaving = false
   /** Whether the consumer no longer owns the partition. If the partition returns, it gets a new object. */
@@ -74,7 +76,7 @@ export class AssignedPartition {
    * records are skipped.
    */
   skippedOffsets = new Set<number>()
-  /** The last offset that this consumer committed. */
+  /** The processed offset that needs no further commit. A seek or a reset clears it. */
   committedOffset: number | undefined
   /** Delivered offsets that may be unprocessed, although the application has requested later ones. `to` is exclusive. */
   unconfirmed: { from: number; readonly to: number } | undefined
@@ -133,6 +135,7 @@ export class AssignedPartition {
     const superseded = [...this.superseded, this.progress].filter(({ activeCount }) => activeCount > 0)
     this.moveTo(offset)
     this.superseded = superseded
+    this.committedOffset = undefined
   }
 
   /** Moves the position and drops buffered data. `undefined` leaves the position to be looked up. */

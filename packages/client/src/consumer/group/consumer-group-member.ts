@@ -13,7 +13,7 @@ import { partitionKey, type TopicPartition } from '../offsets/topic-partition.ts
 import type { Subscription } from '../subscription.ts'
 import { rejectedSubscription } from '../topic-lookup.ts'
 import type { CoordinatorLink } from './group-protocol.ts'
-import { HeartbeatLoop } from './heartbeat-loop.ts'
+import { HeartbeatLoop, isMemberRemoved } from './heartbeat-loop.ts'
 import type { AssignmentOwner, Membership } from './membership.ts'
 
 export interface ConsumerGroupMemberOptions {
@@ -52,7 +52,7 @@ export class ConsumerGroupMember implements Membership {
   #committer: Committer | undefined
   #owned: readonly TopicPartition[] = []
   #target: TopicIds = []
-  /** The `onLost` call of a restart, which must end before `onAssigned` is called. */
+  /** The last `onLost` call, which must end before `onAssigned` is called. */
   #losing: Promise<void> | undefined
   #isReconciling = false
   #lastSent = ''
@@ -187,7 +187,7 @@ export class ConsumerGroupMember implements Membership {
   }
 
   #rejected(errorName: ErrorName, message: string | null): void {
-    if (errorName === 'UNKNOWN_MEMBER_ID' || errorName === 'FENCED_MEMBER_EPOCH') {
+    if (isMemberRemoved(errorName, this.#epoch)) {
       this.#lose(errorName)
       return
     }
@@ -203,7 +203,7 @@ export class ConsumerGroupMember implements Membership {
     this.#heartbeats.suspend()
     this.#resetMembership()
     owner.stopAll()
-    owner.loseAll().then(
+    this.#losing = owner.loseAll().then(
       () => this.#heartbeats.beatNow(),
       (error: unknown) => this.#heartbeats.fail(error),
     )
@@ -221,45 +221,58 @@ export class ConsumerGroupMember implements Membership {
   }
 
   async #settle(): Promise<void> {
-    const { owner } = this.#options
-    if (this.#losing !== undefined) await this.#losing
-    for (let target = this.#target, isFirst = true; isFirst || target !== this.#target; isFirst = false) {
-      target = this.#target
-      const wanted = await this.#resolveTopicNames(target)
-      if (target !== this.#target || !this.#heartbeats.isRunning) continue
-      const places = new Set(wanted.map(partitionKey))
-      const given = this.#owned.filter((one) => !places.has(partitionKey(one)))
-      if (given.length > 0) {
-        await owner.revoke(given)
-        this.#owned = this.#owned.filter((one) => !given.includes(one))
-        this.#heartbeats.beatNow()
-        if (target !== this.#target || !this.#heartbeats.isRunning) continue
-      }
-      const before = new Set(this.#owned.map(partitionKey))
-      const taken = wanted.filter((one) => !before.has(partitionKey(one)))
-      this.#owned = wanted
-      await owner.take(taken)
-      this.#heartbeats.beatNow()
+    for (let failureCount = 1; this.#heartbeats.isRunning; ) {
+      const target = this.#target
+      await this.#losing
+      if (!this.#isResolved(target)) await this.#refreshMetadata()
+      const isResolved = this.#isResolved(target)
+      if (this.#isCurrent(target)) await this.#moveTo(target, isResolved)
+      if (!this.#isCurrent(target)) continue
+      if (isResolved) return
+      // A new topic will appear in the metadata. If the topic has been deleted, the coordinator will send a new target.
+      await this.#options.cluster.clock.sleep(backoffAfter(failureCount++))
     }
   }
 
-  /** Resolves the target's topic ids to names, and refreshes metadata for topics that were just created. */
-  async #resolveTopicNames(target: TopicIds): Promise<TopicPartition[]> {
-    const { cluster, subscription } = this.#options
-    for (let failureCount = 1; ; failureCount += 1) {
-      const { metadata } = cluster
-      const missing = target.filter(({ topicId }) => metadata.topicById(topicId) === undefined)
-      if (missing.length === 0 || target !== this.#target || !this.#heartbeats.isRunning) break
-      try {
-        await cluster.refresh({ topics: subscription().wantedMetadata })
-      } catch (error) {
-        if (!isRetriableError(error) || cluster.isClosed) throw error
-      }
-      // If the topic has been deleted, the coordinator will send a new target.
-      if (missing.some(({ topicId }) => cluster.metadata.topicById(topicId) === undefined)) {
-        await cluster.clock.sleep(backoffAfter(failureCount))
-      }
+  /** Applies the part of the target whose topics are known, so that an unknown topic does not hold up the others. */
+  async #moveTo(target: TopicIds, isResolved: boolean): Promise<void> {
+    const { owner } = this.#options
+    const wanted = this.#resolveTopicNames(target)
+    const places = new Set(wanted.map(partitionKey))
+    const given = this.#owned.filter((one) => !places.has(partitionKey(one)))
+    if (given.length > 0) {
+      await owner.revoke(given)
+      this.#owned = this.#owned.filter((one) => !given.includes(one))
+      this.#heartbeats.beatNow()
+      if (!this.#isCurrent(target)) return
     }
+    const before = new Set(this.#owned.map(partitionKey))
+    const taken = wanted.filter((one) => !before.has(partitionKey(one)))
+    if (taken.length === 0 && !isResolved) return
+    this.#owned = wanted
+    await owner.take(taken)
+    this.#heartbeats.beatNow()
+  }
+
+  #isCurrent(target: TopicIds): boolean {
+    return target === this.#target && this.#heartbeats.isRunning
+  }
+
+  #isResolved(target: TopicIds): boolean {
+    return target.every(({ topicId }) => this.#options.cluster.metadata.topicById(topicId) !== undefined)
+  }
+
+  async #refreshMetadata(): Promise<void> {
+    const { cluster, subscription } = this.#options
+    try {
+      await cluster.refresh({ topics: subscription().wantedMetadata })
+    } catch (error) {
+      if (!isRetriableError(error) || cluster.isClosed) throw error
+    }
+  }
+
+  #resolveTopicNames(target: TopicIds): TopicPartition[] {
+    const { cluster } = this.#options
     return target.flatMap(({ topicId, partitions }) => {
       const topic = cluster.metadata.topicById(topicId)?.name
       return topic === undefined ? [] : partitions.map((partition) => ({ topic, partition }))

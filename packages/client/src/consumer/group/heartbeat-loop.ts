@@ -219,3 +219,9 @@ export function isUnsupportedGroupError(error: unknown): boolean {
   if (error instanceof ConnectionError) return error.kind === 'unsupported-version'
   return error instanceof KafkaError && error.errorName === 'UNSUPPORTED_VERSION'
 }
+
+/** Whether a heartbeat's error means that the member must join again. Its whole group may have been deleted. */
+export function isMemberRemoved(errorName: ErrorName, memberEpoch: number): boolean {
+  if (errorName === 'GROUP_ID_NOT_FOUND') return memberEpoch > 0
+  return errorName === 'UNKNOWN_MEMBER_ID' || errorName === 'FENCED_MEMBER_EPOCH'
+}

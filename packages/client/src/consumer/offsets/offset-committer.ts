@@ -72,14 +72,14 @@ export class OffsetCommitter {
   commit(offsets: readonly OffsetToCommit[]): Promise<void> {
     return this.#commits.runExclusive(async () => {
       // If the application commits ahead of the processed offset, the next auto-commit must not move it back.
-      const behind = offsets.flatMap((one) => {
+      const covered = offsets.flatMap((one) => {
         const partition = this.#options.assigned(one)
-        const handledOffset = partition?.committableOffset
-        return handledOffset === undefined || handledOffset >= one.offset ? [] : [{ partition, handledOffset }]
+        if (partition?.committableOffset === undefined) return []
+        return [{ partition, offset: Math.min(partition.committableOffset, one.offset) }]
       })
       const [deleted] = await this.#commit(offsets)
       if (deleted !== undefined) throw this.#errorOf(deleted, 'UNKNOWN_TOPIC_OR_PARTITION')
-      for (const { partition, handledOffset } of behind) partition!.committedOffset = handledOffset
+      for (const { partition, offset } of covered) partition.committedOffset = offset
     })
   }
 
@@ -102,12 +102,24 @@ export class OffsetCommitter {
     // A cooperative member keeps its partitions while it joins, so a commit can race with the new generation. Retry
     // only if no other member can have owned the partitions meanwhile. Otherwise the retry could overwrite that
     // member's offsets.
-    const owned = offsets.map((one) => assigned(one))
-    const ownsAll = () => owned.every((one) => one !== undefined && !one.isLost && assigned(one) === one)
+    const owned = new Map(offsets.map((one) => [one, assigned(one)]))
+    const isOwned = (one: OffsetToCommit) => {
+      const partition = owned.get(one)
+      return member === undefined || (partition !== undefined && !partition.isLost && assigned(one) === partition)
+    }
+    const ownsAll = () => offsets.every(isOwned)
     let raceError: KafkaError | undefined
+    let lastError: unknown
+    let isPartial = false
     await cluster.retrying(
       async () => {
         if (raceError !== undefined && !ownsAll()) throw raceError
+        if (lastError !== undefined && !missing.every(isOwned)) {
+          // Do not retry partitions that have moved to another member.
+          isPartial = true
+          missing = missing.filter(isOwned)
+          if (missing.length === 0) return
+        }
         const wasJoining = member?.isJoining
         const committer = member === undefined ? outsider : member.committer
         if (committer === undefined) {
@@ -138,15 +150,15 @@ export class OffsetCommitter {
         timeoutMs,
         // STALE_MEMBER_EPOCH is retried, because a heartbeat in flight returns the current epoch.
         isRetriable: (error) => {
+          lastError = error
           if (error === raceError) return ownsAll()
           const errorName = error instanceof KafkaError ? error.errorName : undefined
           const isStale = errorName === 'STALE_MEMBER_EPOCH'
-          // Do not retry partitions that have moved to another member.
-          if (member !== undefined) missing = missing.filter((one) => assigned(one) !== undefined)
-          return missing.length > 0 && (isStale || isRetriableError(error))
+          return missing.some(isOwned) && (isStale || isRetriableError(error))
         },
       },
     )
+    if (isPartial) throw lastError
     return deleted
   }
 }

@@ -32,6 +32,8 @@ export class PositionFinder {
   readonly #lost = new WeakSet<AssignedPartition>()
   readonly #requested = new WeakSet<AssignedPartition>()
   #search: Promise<void> | undefined
+  /** Whether `find` was called after the search last listed the partitions. */
+  #isDue = false
   #isClosed = false
 
   constructor(options: PositionFinderOptions) {
@@ -44,8 +46,10 @@ export class PositionFinder {
    */
   find(requested?: AssignedPartition): Promise<void> {
     if (requested !== undefined) this.#requested.add(requested)
+    this.#isDue = true
     this.#search ??= this.#run().finally(() => {
       this.#search = undefined
+      if (this.#isDue && !this.#isClosed) void this.find()
     })
     return this.#search
   }
@@ -54,6 +58,8 @@ export class PositionFinder {
   reset(partition: AssignedPartition, truncatedTo?: number): void {
     const { resetOf, onFailed, cluster } = this.#options
     const { topic, partition: number, position } = partition
+    // The topic may have been deleted with its committed offsets, and created again.
+    partition.committedOffset = undefined
     const reset = resetOf(topic)
     const place = { topic, partition: number, offset: position }
     if (reset.kind === 'none') {
@@ -84,11 +90,12 @@ export class PositionFinder {
 
   #needsPosition(partition: AssignedPartition): boolean {
     if (partition.position !== undefined) return false
-    return !partition.isLeaving || (this.#requested.has(partition) && !partition.isLost)
+    return !(partition.isArriving || partition.isLeaving) || (this.#requested.has(partition) && !partition.isLost)
   }
 
   async #run(): Promise<void> {
     for (let failureCount = 0; !this.#isClosed; ) {
+      this.#isDue = false
       const missing = this.#options.partitions().filter((one) => this.#needsPosition(one))
       if (missing.length === 0) return
       try {
@@ -97,6 +104,7 @@ export class PositionFinder {
       } catch (error) {
         if (this.#isClosed) return
         if (!isRetriableError(error) || this.#options.cluster.isClosed) {
+          this.#isDue = false
           this.#options.onFailed(error)
           return
         }
