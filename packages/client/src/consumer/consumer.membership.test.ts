@@ -62,16 +62,17 @@ describe.each(Object.keys(kinds))('a member of the kind %s', (kind) => {
       expect(await values(consumer)).toEqual(['a', 'b'])
     }))
 
-  it('delivers no record of a topic that has left its subscription (KAFKA-19356)', () =>
+  it.each(['u', /^u$/])('delivers no record of its old topic after it subscribes to %s (KAFKA-19356)', (topics) =>
     play(async (scene) => {
       scene.stub.createTopic('u')
       const consumer = create(scene, kind)
       expect(await values(consumer, { recordsMax: 1 })).toEqual(['a'])
-      consumer.subscribe('u')
+      consumer.subscribe(topics)
       expect(await values(consumer)).toEqual([])
       consumer.subscribe('t')
       expect((await values(consumer)).at(-1)).toBe('b')
-    }))
+    }),
+  )
 })
 
 describe.each(['eager', 'cooperative', 'consumer'])('a group member of the kind %s', (kind) => {
@@ -271,6 +272,11 @@ describe('a member of the consumer protocol', () => {
       expect(await values(consumer)).toEqual(['a', 'b'])
       await values(consumer)
       expect(onAssigned).toHaveBeenCalledOnce()
+    }))
+
+  it('reads a topic that its pattern matches only in RE2', () =>
+    play(async (scene) => {
+      expect(await values(create(scene, 'consumer', { topics: /[[:alpha:]]/ }))).toEqual(['a', 'b'])
     }))
 
   it('joins again if its group no longer exists', () =>

@@ -1,5 +1,8 @@
 import type { MetadataSnapshot } from '../metadata-snapshot.ts'
 
+/** Syntax that RE2 reads differently: POSIX classes, a class that starts with `]`, and escapes such as `\pL`. */
+const DIALECT_SYNTAX = /\[:|\[\^?]|\\(?![bdsw])[a-z]/i
+
 /** A consumer's subscription: a list of topic names, or a pattern. */
 export class Subscription {
   readonly names: readonly string[]
@@ -24,9 +27,10 @@ export class Subscription {
     return new Subscription(new RegExp(`${pattern.source}|^(?:${quoted})$`, pattern.flags), options)
   }
 
-  /** A pattern may match any topic, because the coordinator evaluates it in another dialect. */
+  /** A pattern may match any topic if the coordinator, which uses RE2, could read it differently. */
   mayInclude(topic: string): boolean {
-    return this.pattern !== undefined || this.#named.has(topic)
+    const { pattern } = this
+    return pattern === undefined ? this.#named.has(topic) : pattern.test(topic) || DIALECT_SYNTAX.test(pattern.source)
   }
 
   /** The topics whose metadata is needed to resolve the subscription. */

@@ -190,3 +190,11 @@ async function disturb(scene: GroupScene, faults: readonly { delayMs: number; ki
     }
   }
 }
+
+it('lets a restarted static member into its full group, but no other (KAFKA-20601)', () =>
+  new GroupScene({ config: { groupSizeMax: 1 } }).run(async (scene) => {
+    const errors: ErrorName[] = []
+    for (const groupInstanceId of ['a', 'a', 'b'])
+      errors.push(errorNameOf((await scene.join({ groupInstanceId })).errorCode ?? 0))
+    expect(errors).toEqual(['NONE', 'NONE', 'GROUP_MAX_SIZE_REACHED'])
+  }))

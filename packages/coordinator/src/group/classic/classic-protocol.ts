@@ -110,7 +110,10 @@ export class ClassicProtocol {
       }
       group = this.#groups.create(groupId, decision)
     }
-    if (!this.#hasRoom(group, memberId)) {
+    // A restarted static member has no member id, but takes no further room.
+    const instanceId = memberId === UNKNOWN_MEMBER_ID ? request.groupInstanceId : null
+    const replacedId = instanceId === null ? undefined : group.memberIdOf(instanceId)
+    if (!this.#hasRoom(group, replacedId ?? memberId)) {
       const isMember = group.members.has(memberId)
       this.#rebalancing.remove(group, memberId, decision)
       if (isMember) this.#rebalancing.completeIfAllJoined(group, decision)
