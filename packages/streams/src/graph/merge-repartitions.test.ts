@@ -44,6 +44,34 @@ describe('a repartition that moves in front of a join with a global table', () =
     expect(written).toEqual([kind === 'can write the input' ? ' {"total":7}' : '{"total":7}', '7'])
     expect(driver.written.at(-1)!.headers).toEqual([])
   })
+
+  test.each([
+    ['no default serde', undefined],
+    ['another default serde', text.value],
+    ['the default serde', lossy],
+  ])('fails if no serde keeps the values, with %s, and names a remedy that works', async (_, standard) => {
+    const run = async (
+      result: Serde<unknown>,
+      order: { total: number; note: unknown },
+      value?: Serde<typeof order>,
+    ) => {
+      const builder = new StreamsBuilder({ optimization: 'all', defaults: { key: text.key, value: standard } })
+      const totals: unknown[] = []
+      builder
+        .stream('in', text)
+        .map((key) => [key, order], { value })
+        .leftJoin(builder.globalTable(topic('table', text)), String, ({ total }) => total)
+        .toTable({ name: 'totals', value: result as Serde<number> })
+        .toStream()
+        .foreach((total) => void totals.push(total))
+      await new TopologyTestDriver(builder.build()).createInputTopic(topic('in', text)).pipeInput('k', 'v')
+      return totals
+    }
+    const dated = { total: 7, note: new Date(0) }
+    await expect(run(lossy, dated)).rejects.toThrow('pass a `value` serde')
+    expect(await run(lossy, dated, json())).toEqual([7])
+    expect(await run(json(), { total: 7, note: undefined })).toEqual([7])
+  })
 })
 
 describe.each(['classic', 'streams'] as const)(

@@ -52,8 +52,7 @@ function chooseValueSerde(keyChange: GraphNode, repartition: GraphNode, defaults
   const { value = standard } = repartition.traits.repartition!
   for (let node = keyChange; node !== repartition; node = childLeadingTo(node, repartition)) {
     if (node.traits.globalJoin === undefined) continue
-    const { input = standard } = node.traits.globalJoin
-    return value && input ? fallbackSerde(value, input) : value
+    return value && fallbackSerde(value, node.traits.globalJoin.input, standard)
   }
   return value
 }
