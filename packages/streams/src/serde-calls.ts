@@ -58,8 +58,12 @@ export function prepareSerdes(
 }
 
 /** Returns the properties that a wrapping serde inherits from the inner serde. */
-export function traitsOf(inner: Serde<unknown>): Pick<Serde<unknown>, 'isImmediate' | 'prepare'> {
-  return { ...(inner.isImmediate && { isImmediate: true }), prepare: (context) => inner.prepare?.(context) }
+export function traitsOf(inner: Serde<unknown>): Pick<Serde<unknown>, 'isImmediate' | 'usesHeaders' | 'prepare'> {
+  return {
+    ...(inner.isImmediate && { isImmediate: true }),
+    ...(inner.usesHeaders && { usesHeaders: true }),
+    prepare: (context) => inner.prepare?.(context),
+  }
 }
 
 export function asyncSerdeError(promise: Promise<unknown>, { topic, part }: SerdeContext): StreamsError {

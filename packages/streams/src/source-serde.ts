@@ -1,5 +1,6 @@
 import type { Serde, SerdeContext } from '@ottla/client'
 import { isPromise, type MaybePromise } from './maybe-promise.ts'
+import { traitsOf } from './serde-calls.ts'
 
 /** A serde context that marks repartition topics and the topics of foreign-key joins as internal. */
 export interface InternalSerdeContext extends SerdeContext {
@@ -29,7 +30,7 @@ export function sourceSerde<T>(serde: Serde<T>, sourceTopic: string): Serde<T> {
   }
   return {
     ...('inner' in serde && { inner: serde.inner }),
-    ...(serde.isImmediate && { isImmediate: true }),
+    ...traitsOf(serde),
     serialize: (value, context, headers) => call(context, (used) => serde.serialize(value, used, headers)),
     deserialize: (bytes, context, headers) => call(context, (used) => serde.deserialize(bytes, used, headers)),
     prepare: (context) => call({ ...context, isInternal: true }, (used) => serde.prepare!(used)),

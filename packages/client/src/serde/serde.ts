@@ -46,6 +46,11 @@ export interface Deserializer<T> {
  * ```
  */
 export interface Serde<T> extends Serializer<T>, Deserializer<T> {
+  /**
+   * Asks Streams for the current record's headers in the stores and joins that keep none. These can differ from the
+   * headers with which an entry was written, and are empty if there is no current record.
+   */
+  readonly usesHeaders?: true
   /** Loads whatever the serde needs to work synchronously for this context. The state stores of Streams call it. */
   prepare?(context: SerdeContext): void | Promise<void>
 }

@@ -1,9 +1,11 @@
 import { succeeded, topic } from '@ottla/client'
 import { expect, test } from 'vitest'
 import {
+  JoinWindows,
   type KStream,
   type ProcessingContext,
   type SessionStore,
+  SessionWindows,
   type StoreBuilder,
   StreamsBuilder,
   sessionStore,
@@ -116,3 +118,70 @@ test('the compaction lag of a versioned store covers the age of its data', { tag
     expect(await lagAfter(120)).toBe(49)
   }),
 )
+
+test('the history of a versioned store outlasts idleness and a stop, and a long crash is reported', () =>
+  Scene.run(async (scene) => {
+    const lagHours = async () => {
+      await scene.world.sleep(6000)
+      const resource = { type: 'topic', name: 'app-v-changelog' } as const
+      const found = await scene.client.admin.configs.describe([resource], { names: ['min.compaction.lag.ms'] })
+      return Math.round(Number(succeeded(found)[0]!.settings[0]!.value) / HOUR)
+    }
+    const passTwoDays = () => scene.world.node('one').time.jump(48 * HOUR)
+    const topology = build((stream) => stream.toTable({ store: 'v', history: HOUR }))
+    await writeAt(scene, 119, 'a')
+    const app = await scene.start('one', topology)
+    expect(await lagHours()).toBe(25)
+    passTwoDays()
+    expect(await lagHours()).toBe(48 + 25)
+    await app.close()
+    expect(await lagHours()).toBeGreaterThan(24 * 3650)
+    passTwoDays()
+    await scene.start('one', topology)
+    expect([await lagHours(), scene.warnings]).toEqual([96 + 25, []])
+    passTwoDays()
+    await scene.start('one', topology)
+    expect(scene.warnings).toEqual([expect.stringContaining('can lack old versions')])
+  }))
+
+test('KAFKA-13499: a restore skips the windows that a store had dropped', () =>
+  Scene.run(async (scene) => {
+    const topology = build((stream) => {
+      stream
+        .groupByKey()
+        .windowedBy(TimeWindows.ofSizeAndGrace(HOUR, HOUR))
+        .reduce((a, b) => a + b, { store: 'w' })
+        .toStream()
+        .selectKey(() => 'k')
+        .to('out', text)
+      stream.join(stream, (a, b) => a + b, JoinWindows.ofTimeDifferenceAndGrace(1, 2 * HOUR)).to('table', text)
+    })
+    for (const hours of [0, 1, 8, 9]) await writeAt(scene, hours, String(hours))
+    const app = await scene.start('one', topology)
+    await scene.world.sleep(2000)
+    await app.close()
+    const counts: number[] = []
+    await scene.start('two', topology, {
+      onRestore: ({ kind, restoredCount }) => void (kind === 'end' && counts.push(restoredCount)),
+    })
+    expect(counts).toEqual([2, 2, 2])
+    await writeAt(scene, 8, 'x')
+    await scene.expectRecords('out', ['0', '1', '8', '9', '8x'])
+    await scene.expectRecords('table', ['00', '11', '88', '99', 'x8', '8x', 'xx'])
+  }))
+
+test('a purge keeps an open session whose last record is days older than its end', () =>
+  Scene.run(async (scene) => {
+    const topology = build((stream) =>
+      stream
+        .groupByKey()
+        .windowedBy(SessionWindows.ofInactivityGapWithNoGrace(24 * HOUR))
+        .reduce((a, b) => a + b, { store: 's' }),
+    )
+    for (const hours of [0, 20, 40, 60, 1]) await writeAt(scene, hours, 'a')
+    await scene.start('one', topology, { commitIntervalMs: 1000, repartitionPurgeIntervalMs: 1000 })
+    await scene.world.sleep(2000)
+    await scene.client.produce('in', [{ key: 'other', value: 'b', timestampMs: START + 61 * HOUR }])
+    await scene.world.sleep(3000)
+    expect(await scene.read('app-s-changelog')).toEqual(['aaaaa', 'b'])
+  }))

@@ -4,20 +4,12 @@
  */
 import { isRetriableError, succeeded, type TopicPartition } from '@ottla/client'
 import { noteSituation } from '@ottla/platform'
-import { groupBy } from '../assignment/group-by.ts'
-import { minOf, WATERMARK_KEY } from '../runtime/event-time.ts'
 import type { Task } from '../runtime/task.ts'
-import type { Subtopology } from '../topology/subtopologies.ts'
 import type { Instance } from './instance.ts'
-import { decodeOffsetMetadata, mergeOffsetMetadata } from './tasks/offset-metadata.ts'
 import type { TaskPlan } from './topic-plan.ts'
 
 /** The records of a partition before the first one with the timestamp `at` are no longer needed. */
 type ExpiredRange = TopicPartition & { readonly at: number }
-
-const LAG = 'min.compaction.lag.ms'
-/** About half a day. It is odd, so that a multiple of it cannot be mistaken for an operator's choice. */
-const LAG_STEP_MS = 43_200_001
 
 function listExpiring({ planner }: Instance, { subtopology }: TaskPlan) {
   return planner.changelogsOf(subtopology).flatMap(({ store, topic, isSource, spec }) => {
@@ -60,34 +52,4 @@ export function findExpired(instance: Instance, plan: TaskPlan, { stores, time }
     )
     return at > 0 ? { topic, partition: plan.partition, at } : []
   })
-}
-
-/** Adds the age of the slowest task's stream time to the compaction lag of versioned stores, which protects their history. */
-export async function adjustCompactionLag(
-  { planner, client, settings }: Instance,
-  subtopology: Subtopology,
-): Promise<void> {
-  const versioned = planner
-    .changelogsOf(subtopology)
-    .filter(({ isSource, spec }) => !isSource && spec.historyMs !== undefined && !(LAG in spec.config))
-  if (versioned.length === 0) return
-  const { configs, groups } = client.admin
-  const offsets = (await groups.committed(settings.applicationId)).filter(({ topic }) =>
-    subtopology.nodes.includes(planner.sources.nodeOf(topic)!),
-  )
-  const slowest = minOf(groupBy(offsets, ({ partition }) => partition).values(), (inputs) => {
-    const task = mergeOffsetMetadata(inputs.map(({ metadata }) => decodeOffsetMetadata(metadata ?? '')))
-    return [task.processorMetadata.get(WATERMARK_KEY) ?? -1, task.partitionTime].find((time) => time >= 0)
-  })
-  // The usual lag has a day to spare, which covers the rounding.
-  const ageMs = Math.max(0, Math.floor((client.clock.now() - slowest) / LAG_STEP_MS)) * LAG_STEP_MS
-  for (const { topic, spec } of versioned) {
-    const resource = { type: 'topic', name: topic } as const
-    const usualMs = Number(planner.changelogConfigs(spec)[LAG])
-    const [described] = succeeded(await configs.describe([resource], { names: [LAG] }))
-    const addedMs = Number(described?.settings[0]?.value) - usualMs
-    if (addedMs === ageMs || addedMs % LAG_STEP_MS !== 0) continue
-    const value = String(usualMs + ageMs)
-    succeeded(await configs.alter([{ resource, changes: [{ name: LAG, operation: 'set', value }] }]))
-  }
 }

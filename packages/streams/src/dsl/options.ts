@@ -65,6 +65,8 @@ export interface Materialized<K, V> extends Serdes<K, V> {
   readonly history?: Duration | undefined
   /** How long windows are retained. Must be at least the window size plus the grace period. */
   readonly retention?: Duration | undefined
+  /** @internal Called when a stream's aggregate gets a record that is older than one that it already has. */
+  readonly onOlderRecord?: (() => void) | undefined
 }
 
 // biome-ignore format: The list is easier to read with several names on a line.

@@ -12,11 +12,11 @@ import type { Change } from '../record.ts'
 import { sessionWindowedSerde, timeWindowedSerde } from '../serde/windowed-serde.ts'
 import type { StoreOptions } from '../state/key-value-stores.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
-import { inFormat, plainForm, timestampedForm } from '../state/value-form.ts'
+import { inFormat, loggedAtSessionEnd, plainForm, timestampedForm } from '../state/value-form.ts'
 import { sessionBuilder, windowBuilder } from '../state/window-stores.ts'
 import type { Topology } from '../topology/topology.ts'
 import type { Windowed } from '../windowed.ts'
-import { type FixedWindows, type SessionWindows, SlidingWindows } from '../windows.ts'
+import { type FixedWindows, type SessionWindows, SlidingWindows, TimeWindows } from '../windows.ts'
 import { type EmitStrategy, type Materialized, type Named, retentionOf } from './options.ts'
 import { formatOf, historyOf, rejectMaxEntries, storeNameOf, tableStore } from './stores.ts'
 import type { StreamGroup } from './stream-group.ts'
@@ -51,7 +51,7 @@ export function withoutWindows<K, V, A>(
 ): AggregateKind<K, V, K, A> {
   return {
     key: serdes.key,
-    operatorOf: (store, add) => new Aggregate(store, synchronous('an initializer', begin), add),
+    operatorOf: (store, add) => new Aggregate(store, synchronous('an initializer', begin), add, options.onOlderRecord),
     storeOf: (topology, store) => tableStore(topology, store, options, serdes),
   }
 }
@@ -73,6 +73,7 @@ export function withWindows<K, V, A>(
         store,
         begin: synchronous('an initializer', begin),
         add,
+        onOlderRecord: options.onOlderRecord,
         isFinalOnly: emit !== 'onWindowUpdate',
         emitsExpired: emit === 'onWindowCloseOrExpiry',
       }
@@ -83,11 +84,12 @@ export function withWindows<K, V, A>(
     storeOf: (topology, store) => {
       const retention = retentionOf(store, options, Math.min(Number.MAX_SAFE_INTEGER, shortest))
       const resolved = storeOptionsOf(topology, store, options, serdes)
-      return windowBuilder(
+      const builder = windowBuilder(
         store,
         { ...resolved, size, retention, ...(windows instanceof SlidingWindows && uncachedIfFinal(emit)) },
         inFormat(formatOf(topology, resolved), timestampedForm(resolved.value)),
       )
+      return { ...builder, logsWindowTime: windows instanceof TimeWindows }
     },
   }
 }
@@ -106,7 +108,14 @@ export function withSessions<K, V, A>(
     operatorOf: (store, add) =>
       new SessionAggregate(
         windows,
-        { store, begin, add, isFinalOnly: emit !== 'onWindowUpdate', emitsExpired: emit === 'onWindowCloseOrExpiry' },
+        {
+          store,
+          begin,
+          add,
+          onOlderRecord: options.onOlderRecord,
+          isFinalOnly: emit !== 'onWindowUpdate',
+          emitsExpired: emit === 'onWindowCloseOrExpiry',
+        },
         merge,
       ),
     storeOf: (topology, store) => {
@@ -115,7 +124,7 @@ export function withSessions<K, V, A>(
       return sessionBuilder(
         store,
         { ...resolved, retention, ...uncachedIfFinal(emit) },
-        inFormat(formatOf(topology, resolved), plainForm(resolved.value)),
+        loggedAtSessionEnd(inFormat(formatOf(topology, resolved), plainForm(resolved.value))),
       )
     },
   }

@@ -99,13 +99,13 @@ export class StreamsBuilder {
   stream<K, V>(topics: TopicsToRead<K, V>, options?: Consumed<K, V>): KStream<K, V>
   stream<K, V>(topics: TopicsToRead<K, V>, options: Consumed<K, V> & { tombstones?: 'keep' | 'skip' } = {}): unknown {
     const { tombstones } = options
-    const { names, key, value } = toRead(topics, options)
+    const { names, key, value, serdes } = toRead(topics, options)
     const name = this.#graph.nameStep('KSTREAM-SOURCE-', options.name)
     const { reset, timestamps } = options as Consumed<unknown, unknown>
     const node = new GraphNode(
       name,
       (topology) => topology.addSource(name, { topics: names, key, value, reset, timestamps, tombstones }),
-      { source: { topics: names, reset, timestamps, isTable: false, skipsTombstones: tombstones === 'skip' } },
+      { source: { topics: names, reset, timestamps, serdes, isTable: false, skipsTombstones: tombstones === 'skip' } },
     )
     this.#graph.add([this.#graph.root], node)
     return new KStream({ graph: this.#graph, node, key, value, isRekeyed: false, sources: new Set([name]) })
@@ -219,6 +219,7 @@ function toRead<K, V>(
 ): { names: readonly string[] | RegExp } & Pick<Topic<K, V>, never> & {
     key: Consumed<K, V>['key']
     value: Consumed<K, V>['value']
+    serdes: readonly unknown[]
   } {
   if (typeof topics === 'object' && 'serialize' in (topics as object)) throw new TypeError('a serde is not a topic')
   checkStepOptions(options)
@@ -226,7 +227,8 @@ function toRead<K, V>(
   const names = typed !== undefined ? [typed.name] : topics instanceof RegExp ? topics : ([topics].flat() as string[])
   const inherited = <T>(serde: Serde<T> | undefined) =>
     serde === undefined || names instanceof RegExp ? serde : sourceSerde(serde, names[0]!)
-  return { names, key: inherited(options.key ?? typed?.key), value: inherited(options.value ?? typed?.value) }
+  const serdes = [options.key ?? typed?.key, options.value ?? typed?.value] as const
+  return { names, serdes, key: inherited(serdes[0]), value: inherited(serdes[1]) }
 }
 
 const GENERATED_NAME = /[A-Z]-\d{10}(-|$)/

@@ -8,6 +8,8 @@ export interface SourceTraits {
   readonly timestamps: TimestampExtractor | undefined
   readonly isTable: boolean
   readonly skipsTombstones?: boolean
+  /** The key and value serdes of a stream, as the user gave them. */
+  readonly serdes?: readonly unknown[]
 }
 
 export interface RepartitionTraits {

@@ -40,9 +40,9 @@ export class Graph extends StepNames {
   toTopology(defaults: DefaultSerdes, storeDefaults: StoreDefaults): Topology {
     mergeSources(this.root, this.#merged)
     if (this.optimizations.has('merge.repartition.topics')) mergeRepartitions(this.root, this.#merged, defaults)
-    if (this.optimizations.has('single.store.self.join')) mergeSelfJoins(this.root)
     const topology = new Topology(defaults, storeDefaults)
     for (const [name, merged] of this.#merged) topology.mergedSources.set(name, merged)
+    if (this.optimizations.has('single.store.self.join')) mergeSelfJoins(this.root, topology)
     const written = new Set<GraphNode>([this.root])
     const waiting = [...this.root.children]
     while (waiting.length > 0) {

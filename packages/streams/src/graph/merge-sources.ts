@@ -18,12 +18,15 @@ export function mergeSources(root: GraphNode, renamed: Map<string, string>): voi
     if (same.traits.source!.skipsTombstones !== source.skipsTombstones) {
       throw new StreamsError('topology', `all streams of ${String(source.topics)} must skip tombstones, or none`)
     }
+    renamed.set(node.name, same.name)
+    // A stream that reads records in its own way keeps its children. The topology adds it to the first stream's node.
+    const { serdes = [], timestamps } = same.traits.source!
+    if (timestamps !== source.timestamps || serdes.some((serde, index) => serde !== source.serdes?.[index])) continue
     for (const child of [...node.children]) {
       node.removeChild(child)
       same.addChild(child)
     }
     root.removeChild(node)
-    renamed.set(node.name, same.name)
   }
 }
 

@@ -20,10 +20,12 @@ export class Aggregate<K, V, A> implements TableOperator<K, A> {
   readonly #store: string
   readonly #begin: (value: V) => A | undefined
   readonly #add: Aggregator<K, V, A>
+  readonly #onOlderRecord: (() => void) | undefined
   #sendsOldValues = false
 
   /** `begin` returns undefined if the first value becomes the aggregate, as in `reduce`. */
-  constructor(store: string, begin: (value: V) => A | undefined, add: Aggregator<K, V, A>) {
+  constructor(store: string, begin: (value: V) => A | undefined, add: Aggregator<K, V, A>, onOlderRecord?: () => void) {
+    this.#onOlderRecord = onOlderRecord
     this.#store = store
     this.#begin = begin
     this.#add = add
@@ -45,6 +47,7 @@ export class Aggregate<K, V, A> implements TableOperator<K, A> {
       const { isCached } = store
       const save = (record: StreamRecord<K, V>, found: ValueAndTimestamp<A> | null, aggregate: A | null) => {
         const timestamp = found === null ? record.timestamp : Math.max(record.timestamp, found.timestamp)
+        if (timestamp > record.timestamp) this.#onOlderRecord?.()
         const outcome = store.write(record.key, aggregate, timestamp)
         if (isCached || outcome === 'rejected') return
         return forwarder.forward(record.withTimestamp(timestamp), aggregate, found?.value ?? null, outcome === 'latest')

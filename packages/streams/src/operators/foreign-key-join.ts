@@ -206,7 +206,10 @@ export class ForeignKeyJoin<K, V, F, R, J> {
   ): Processor<KIn, VIn, KOut, VOut> {
     return operator((context) => {
       const { serdes, topics } = this.#parts
-      const codec = context.shared(serdes, () => new JoinCodec(serdes, context.applicationId, topics))
+      const codec = context.shared(
+        serdes,
+        () => new JoinCodec(serdes, context.applicationId, topics, () => context.recordContext),
+      )
       const work = begin(context, codec)
       const prepare = () => context.retryDuringOutage(() => codec.prepare())
       return (record) => (codec.isPrepared ? work(record) : whenReady(prepare(), () => work(record)))

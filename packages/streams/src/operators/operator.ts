@@ -8,6 +8,8 @@ export type Work<KIn, VIn> = (record: StreamRecord<KIn, VIn>) => MaybePromise<vo
 
 /** The prefix of processor metadata entries that hold an operator's stream time. */
 export const CLOCK_PREFIX = 'time:'
+/** The prefix of the entries with the time before which a store has dropped all windows. */
+export const DROPPED_PREFIX = `${CLOCK_PREFIX}dropped:`
 
 /** The stream time of one operator: the largest timestamp that it has seen, but at most the task's watermark. */
 export interface StreamClock {

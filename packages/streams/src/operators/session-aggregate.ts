@@ -98,6 +98,7 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
         }
         const isLate = endMs < closeTime
         if (isLate) context.dropLate(timestamp)
+        else if (endMs > timestamp) this.#options.onOlderRecord?.()
 
         return whenReady(isLate ? undefined : work(), () =>
           isFinalOnly ? results.emit(closeTime, record.headers) : undefined,

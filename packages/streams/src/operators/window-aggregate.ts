@@ -18,6 +18,7 @@ export interface WindowAggregateOptions<K, V, A> {
   readonly store: string
   readonly begin: Initializer<A>
   readonly add: Aggregator<K, V, A>
+  readonly onOlderRecord?: (() => void) | undefined
   readonly isFinalOnly: boolean
   /** True if a window gets its final result even when a jump in time expires it. */
   readonly emitsExpired: boolean
@@ -129,6 +130,7 @@ export class WindowUpdates<K, V, A> {
     const { begin, add } = this.options
     const before = found === null ? begin() : found.value
     const timestamp = Math.max(record.timestamp, found?.timestamp ?? -1)
+    if (timestamp > record.timestamp) this.options.onOlderRecord?.()
     const added = add(record.key, record.value, before)
     if (isPromise(added)) return this.#putLater(record, window, added, timestamp, before)
     if (change !== undefined && added !== null && this.store.putAt(change, { value: added, timestamp })) return

@@ -107,7 +107,8 @@ export class Sink implements Processor<unknown, unknown> {
     if (!('inner' in this.#node.key) || !isPresent(record.key)) return undefined
     const { inner } = this.#node.key as WindowedSerde<unknown>
     const { key } = record.key as Windowed<unknown>
-    return whenReady(serialize(inner, key, keyContext, []), (bytes) => partitionForKey(bytes!, count))
+    const headers = inner.usesHeaders ? [...record.headers] : []
+    return whenReady(serialize(inner, key, keyContext, headers), (bytes) => partitionForKey(bytes!, count))
   }
 
   #send(record: SinkRecord): void {

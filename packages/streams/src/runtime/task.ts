@@ -3,7 +3,7 @@ import { StateFailure } from '../disk/state-failure.ts'
 import { StreamsError } from '../errors.ts'
 import { inOrder, isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import { InlineOperator } from '../operators/inline-operator.ts'
-import { Operator } from '../operators/operator.ts'
+import { DROPPED_PREFIX, Operator } from '../operators/operator.ts'
 import { ProcessingFailure } from '../operators/processing-failure.ts'
 import { filtering, passingOn } from '../operators/stateless.ts'
 import type { Cancellable, Schedule } from '../processor.ts'
@@ -18,6 +18,7 @@ import { retryDuringOutage } from './outages.ts'
 import { ProcessorStep } from './processor-step.ts'
 import { Punctuations } from './punctuations.ts'
 import { fail, logAndContinue, type TaskSettings } from './settings.ts'
+import { SharedSource, selectStream } from './shared-source.ts'
 import { Sink } from './sink.ts'
 import { Source } from './source.ts'
 import { Step } from './step.ts'
@@ -227,7 +228,14 @@ export class Task implements StoreContext, TaskWork {
   /** Flushes caches and buffers before the offsets are committed. */
   flush(): MaybePromise<void> {
     this.isCommitRequested = false
-    return whenReady(this.#flushStores(this.stores.size), () => this.time.save())
+    return whenReady(this.#flushStores(this.stores.size), () => {
+      this.time.save()
+      for (const [name, store] of this.stores) {
+        const { droppedBefore = 0 } = store as { readonly droppedBefore?: number }
+        if (droppedBefore > 0 && this.#topology.stores.get(name)!.builder.logsWindowTime)
+          this.processorMetadata.set(DROPPED_PREFIX + name, droppedBefore)
+      }
+    })
   }
 
   close(): void {
@@ -402,7 +410,7 @@ export class Task implements StoreContext, TaskWork {
   }
 
   #addStep(node: TopologyNode): void {
-    const { stores } = this.#topology
+    const { stores, declaredParents, laterStreams } = this.#topology
     if (node.kind === 'source') {
       const step = new Step(
         node.name,
@@ -417,7 +425,10 @@ export class Task implements StoreContext, TaskWork {
     const isOwn = processor instanceof Operator || processor instanceof InlineOperator || processor instanceof Sink
     const step = new (isOwn ? Step : ProcessorStep)(node.name, this, processor)
     this.#steps.set(node.name, step)
-    for (const parent of node.parents) this.#steps.get(parent)!.children.push(step)
+    for (const declared of declaredParents.get(node.name) ?? node.parents) {
+      const parent = this.#topology.resolveSource(declared)
+      this.#steps.get(parent)!.children.push(laterStreams.has(parent) ? selectStream(declared, step, this) : step)
+    }
     for (const [name, store] of this.stores) {
       if (stores.get(name)!.users.has(node.name)) step.stores.set(name, store)
     }
@@ -430,7 +441,9 @@ export class Task implements StoreContext, TaskWork {
       topics instanceof RegExp ? matchesWhole(topics, topic) : topics.some((name) => this.topicName(name) === topic),
     )
     if (found === undefined) return undefined
-    const source = new Source(topic, found, this)
+    const source = this.#topology.laterStreams.has(found.node.name)
+      ? new SharedSource(topic, found, this, this.#topology)
+      : new Source(topic, found, this)
     this.#sourceOf.set(topic, source)
     return source
   }

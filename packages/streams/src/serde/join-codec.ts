@@ -1,6 +1,8 @@
 import type { Serde, SerdeContext } from '@ottla/client'
 import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import { serializeNow } from '../serde-calls.ts'
+import { withCurrentHeaders, withoutSchemaIds } from '../state/record-context.ts'
+import type { RecordContext } from '../state/state-store.ts'
 import { murmur3 } from './murmur3.ts'
 
 export interface JoinSerdes<K, V, F, R> {
@@ -25,9 +27,9 @@ export function responseKeySerde<K>(key: Serde<K>, registrations: string, respon
   if (key.prepare === undefined) return key
   return {
     serialize: (value, context, headers) => key.serialize(value, context, headers),
-    deserialize: (bytes, context) => {
+    deserialize: (bytes, context, headers) => {
       const topic = `${context.topic.slice(0, -responses.length)}${registrations}-pk`
-      return key.deserialize(bytes, { ...context, topic }, [])
+      return key.deserialize(bytes, { ...context, topic }, key.usesHeaders ? withoutSchemaIds(headers) : [])
     },
   }
 }
@@ -40,8 +42,19 @@ export class JoinCodec<K, V, F, R> {
   readonly #serdes: JoinSerdes<K, V, F, R>
   readonly #contexts: Record<(typeof roles)[number], SerdeContext>
 
-  constructor(serdes: JoinSerdes<K, V, F, R>, applicationId: string, { registrations, responses }: JoinTopics) {
-    this.#serdes = serdes
+  constructor(
+    serdes: JoinSerdes<K, V, F, R>,
+    applicationId: string,
+    { registrations, responses }: JoinTopics,
+    current: () => RecordContext,
+  ) {
+    this.#serdes = {
+      key: withCurrentHeaders(serdes.key, current),
+      // This serde only computes hashes, which must be the same whichever record causes a response.
+      value: serdes.value,
+      foreignKey: withCurrentHeaders(serdes.foreignKey, current),
+      other: withCurrentHeaders(serdes.other, current),
+    }
     this.#contexts = {
       key: { topic: `${applicationId}-${registrations}-pk`, part: 'key' },
       value: { topic: `${applicationId}-${registrations}-vh`, part: 'value' },

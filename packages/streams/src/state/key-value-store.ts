@@ -87,7 +87,7 @@ export class SerdeKeyValueStore<K, E> extends SerdeStore<K, K, E> implements Key
   }
 
   prefixScan<P>(prefix: P, serde: Serde<P>): Iterable<readonly [K, E]> {
-    const from = rowKeyOf(serde, prefix, this.topic, this.keyHeaders())
+    const from = rowKeyOf(this.bindSerde(serde), prefix, this.topic, this.keyHeaders())
     return this.#entries({ from, to: prefixUpperBound(from) })
   }
 

@@ -1,5 +1,7 @@
+import type { Serde } from '@ottla/client'
 import type { Reader } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
+import { traitsOf } from '../serde-calls.ts'
 import type { RecordContext } from './state-store.ts'
 
 /** Copies headers that outlive their record. Their values are views, which would keep a whole fetch response in memory. */
@@ -15,6 +17,20 @@ export function withCopiedHeaders(record: RecordContext): RecordContext {
 /** Stored bytes have their schema id in front. A header with an id describes the input record, and would override it. */
 export function withoutSchemaIds(headers: readonly RecordHeader[]): RecordHeader[] {
   return headers.filter(({ key }) => key !== '__key_schema_id' && key !== '__value_schema_id')
+}
+
+/**
+ * Passes a copy of the current record's headers to a serde that asks for them. Any other serde is returned as it is,
+ * because the headers of an unrelated record could change how it reads stored bytes.
+ */
+export function withCurrentHeaders<T>(serde: Serde<T>, current: () => RecordContext | undefined): Serde<T> {
+  if (!serde.usesHeaders) return serde
+  const headers = () => withoutSchemaIds(current()?.headers ?? [])
+  return {
+    ...traitsOf(serde),
+    serialize: (value, context) => serde.serialize(value, context, headers()),
+    deserialize: (bytes, context) => serde.deserialize(bytes, context, headers()),
+  }
 }
 
 export function sizeOfHeaders(headers: readonly RecordHeader[]): number {

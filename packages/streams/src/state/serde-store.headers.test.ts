@@ -86,3 +86,52 @@ test.each([false, true])('KAFKA-20262: a tombstone has the headers of its key (c
   await driver.createInputTopic(topic('in', text)).pipeInput('a', 'v')
   expect(driver.written).toMatchObject([{ value: null, headers: [{ key: 'wide-key' }] }])
 })
+
+type Text = streams.KStream<string, string>
+const concat = (a: string | null, b: string | null) => `${a}${b}`
+const withoutStoredHeaders: Record<string, (stream: Text, other: Text) => unknown> = {
+  'a table': (stream) => stream.groupByKey().reduce(concat),
+  'a versioned table': (stream) => stream.groupByKey().reduce(concat, { store: 'v', history: 1000 }),
+  windows: (stream) => stream.groupByKey().windowedBy(streams.TimeWindows.ofSizeWithNoGrace(1000)).reduce(concat),
+  sessions: (stream) =>
+    stream.groupByKey().windowedBy(streams.SessionWindows.ofInactivityGapWithNoGrace(1000)).reduce(concat),
+  'an outer join': (stream, other) =>
+    stream.outerJoin(other, concat, streams.JoinWindows.ofTimeDifferenceAndGrace(1, 0)),
+  'a foreign-key join': (stream) => stream.toTable().joinByForeignKey(stream.toTable(), String, concat),
+}
+
+test.each(Object.keys(withoutStoredHeaders))(
+  'KAFKA-20173: in %s, only a serde that asks gets the current headers',
+  async (kind) => {
+    const observe = async (traits: { usesHeaders?: true }) => {
+      const seen = new Set<string>()
+      const note = (name: string, headers: readonly { key: string }[]) => {
+        if (/changelog|-pk|-fk|response/.test(name)) seen.add(headers.map(({ key }) => key).join())
+      }
+      const serde: Serde<string> = {
+        ...traits,
+        prepare() {},
+        serialize(data, context, headers) {
+          note(context.topic, headers)
+          if (context.topic.endsWith('changelog')) headers.push({ key: 'added', value: null })
+          return data
+        },
+        deserialize(bytes, context, headers) {
+          note(context.topic, headers)
+          return Buffer.from(bytes).toString()
+        },
+      }
+      const builder = new streams.StreamsBuilder()
+      const read = (name: string) => builder.stream(name, { key: serde, value: serde })
+      withoutStoredHeaders[kind]!(read('in'), read('other'))
+      const driver = new TopologyTestDriver(builder.build(), { emitIntervalMs: 0 })
+      for (const timestamp of [10, 100]) {
+        const headers = [`at-${timestamp}`, '__value_schema_id'].map((key) => ({ key, value: null }))
+        await driver.pipe({ topic: 'in', key: Buffer.from('a'), value: Buffer.from('a'), timestamp, headers })
+      }
+      return [...seen]
+    }
+    expect(await observe({})).toEqual([''])
+    expect(await observe({ usesHeaders: true })).toEqual(['at-10', 'at-100'])
+  },
+)

@@ -4,7 +4,7 @@ import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import { asyncSerdeError, deserializeNow, prepareSerdes, toBytes } from '../serde-calls.ts'
 import { recentRowKey, rememberNumberedKeys } from './recent-keys.ts'
-import { withoutSchemaIds } from './record-context.ts'
+import { withCurrentHeaders, withoutSchemaIds } from './record-context.ts'
 import type { RetainingSerde } from './retaining-serde.ts'
 import { fromRowKey, type RowKey, type RowRange, toRowKey } from './rows/rows.ts'
 import type { StoredRows } from './rows/stored-rows.ts'
@@ -51,9 +51,9 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
     this.name = name
     this.isPersistent = isPersistent
     this.rows = rows
-    this.#key = key
-    this.#form = form
-    rows.serialize = (entry) => form.toRow(entry as E, this.topic)!
+    this.#key = this.bindSerde(key, form)
+    this.#form = form.serde.usesHeaders ? { ...form, ...form.withSerde?.(this.bindSerde(form.serde, form)) } : form
+    rows.serialize = (entry) => this.#form.toRow(entry as E, this.topic)!
   }
 
   get isCached(): boolean {
@@ -195,6 +195,10 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
     return this.#form.serde
   }
 
+  protected bindSerde<T>(serde: Serde<T>, form = this.#form): Serde<T> {
+    return form.name === 'headers' ? serde : withCurrentHeaders(serde, () => this.#context?.record)
+  }
+
   protected numberOf(key: K): number | undefined {
     return key === null || key === undefined ? undefined : this.#key.numberOf?.(key)
   }
@@ -219,7 +223,7 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
     if (number !== undefined) return this.#numberedRowKeyOf(key, number)
     if (this.#lastRowKey !== undefined && Object.is(key, this.#lastKey)) return this.#lastRowKey
     const rowKey = rowKeyOf(this.#key, key, this.topic)
-    if (typeof key !== 'object' || this.#key.canRetain?.(key)) {
+    if (!this.#key.usesHeaders && (typeof key !== 'object' || this.#key.canRetain?.(key))) {
       this.#lastKey = key
       this.#lastRowKey = rowKey
     }

@@ -37,6 +37,8 @@ export interface StoreBuilder<S extends StateStore = StateStore> {
   readonly changelog: ChangelogSpec | undefined
   /** The information that interactive queries need even on an instance without a partition of the store. */
   readonly queryable?: QueryableSpec | undefined
+  /** @internal True for a window store whose changelog records are never older than the start of their window. */
+  readonly logsWindowTime?: boolean
   /** @internal True if the store keeps records that are emitted long after their timestamps. */
   readonly delaysRecords?: boolean
   /** Creates the store instance of one task. */

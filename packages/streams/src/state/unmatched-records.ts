@@ -2,6 +2,7 @@ import { list, type Serde, type SerdeContext } from '@ottla/client'
 import { type MaybePromise, whenReady } from '../maybe-promise.ts'
 import { deserializeNow, prepareSerdes, serializeNow } from '../serde-calls.ts'
 import { isMissingSubject } from '../source-serde.ts'
+import { withCurrentHeaders } from './record-context.ts'
 import { MemoryRows } from './rows/memory-rows.ts'
 import { fromRowKey, type RowKey, toRowKey } from './rows/rows.ts'
 import { StoredRows } from './rows/stored-rows.ts'
@@ -38,7 +39,7 @@ export class UnmatchedRecords<K> implements StateStore {
   readonly name: string
   readonly isPersistent: boolean
   readonly #rows: StoredRows
-  readonly #options: UnmatchedRecordsOptions<K>
+  #options: UnmatchedRecordsOptions<K>
   #topic = ''
   /** The topic name passed to the right serde, which determines its subject in a schema registry. */
   #rightTopic = ''
@@ -73,6 +74,9 @@ export class UnmatchedRecords<K> implements StateStore {
     this.#topic = context.changelogTopic(this.name)
     this.#rightTopic = this.#topic
     this.#rows.init(context)
+    const { key, left, right } = this.#options
+    const bind = <T>(serde: Serde<T>) => withCurrentHeaders(serde, () => context.record)
+    this.#options = { ...this.#options, key: bind(key), left: bind(left), right: right && bind(right) }
   }
 
   add(isLeft: boolean, key: K, timestamp: number, value: unknown): void {

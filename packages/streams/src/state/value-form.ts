@@ -3,9 +3,11 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import { allocate, copyBytes, readInt64, writeInt64 } from '../bytes.ts'
 import { deserializeNow, serializeNow } from '../serde-calls.ts'
 import type { RetainingSerde } from './retaining-serde.ts'
+import type { RowKey } from './rows/rows.ts'
 import type { LoggedForm } from './rows/stored-rows.ts'
 import type { RecordContext } from './state-store.ts'
 import { readStoredHeaders, writeStoredHeaders } from './stored-headers.ts'
+import { sessionEndOf } from './time-key.ts'
 
 /** A value with its timestamp. */
 export interface ValueAndTimestamp<V> {
@@ -38,9 +40,11 @@ export interface ValueForm<E> {
   readonly hasEmptyHeaders?: true
   /** Returns whether the record cache may keep the entry in place of its bytes. */
   readonly canRetain?: ((entry: E) => boolean) | undefined
+  /** Creates the format with another serde. A format that stores headers does not have it. */
+  withSerde?(serde: Serde<unknown>): ValueForm<E>
   toRow(entry: E, topic: string): Uint8Array | null
   fromRow(row: Uint8Array, topic: string): E
-  toLogged(row: Uint8Array | null, record: RecordContext): LoggedForm
+  toLogged(row: Uint8Array | null, record: RecordContext, key?: RowKey): LoggedForm
   /** Converts a changelog record to the bytes that the store keeps. */
   fromLogged(value: Uint8Array, timestamp: number, headers: RecordHeader[]): Uint8Array
 }
@@ -53,6 +57,7 @@ export function plainForm<V>(serde: Serde<V>): ValueForm<V> {
   return {
     name: 'plain',
     serde,
+    withSerde: (other) => plainForm(other as Serde<V>),
     toRow: (value, topic) => serializeNow(serde, value, { topic, part: 'value' }),
     fromRow: (row, topic) => deserializeNow(serde, row, { topic, part: 'value' }),
     toLogged: (row, { timestamp }) => ({ value: row, timestamp, headers: NO_HEADERS }),
@@ -68,6 +73,7 @@ export function timestampedForm<V>(serde: RetainingSerde<V>): ValueForm<ValueAnd
   return {
     name: 'timestamped',
     serde,
+    withSerde: (other) => timestampedForm(other as Serde<V>),
     canRetain: serde.canRetain && (({ value }) => value !== null && serde.canRetain!(value)),
     toRow: ({ value, timestamp }, topic) => {
       const bytes = serializeNow(serde, value, { topic, part: 'value' })
@@ -130,6 +136,20 @@ export function sessionHeadersForm<V>(serde: Serde<V>): ValueForm<AggregationWit
     },
     toLogged: (row, record) => ({ ...form.toLogged(row, record), timestamp: record.timestamp }),
     fromLogged: form.fromLogged,
+  }
+}
+
+/** Within this distance from a session's end, a changelog record keeps the timestamp that Kafka Streams gives it. */
+const SESSION_SLACK_MS = 3_600_000
+
+/** Logs a session at its end if a much older record has updated it. Otherwise it would be purged while it is open. */
+export function loggedAtSessionEnd<E>(form: ValueForm<E>): ValueForm<E> {
+  return {
+    ...form,
+    toLogged: (row, record, key) => {
+      const [logged, endMs] = [form.toLogged(row, record), sessionEndOf(key!)]
+      return endMs - record.timestamp > SESSION_SLACK_MS ? { ...logged, timestamp: endMs } : logged
+    },
   }
 }
 

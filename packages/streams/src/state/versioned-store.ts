@@ -3,6 +3,7 @@ import { type Duration, toMs } from '../duration.ts'
 import type { MaybePromise } from '../maybe-promise.ts'
 import { deserializeNow, prepareSerdes, serializeNow } from '../serde-calls.ts'
 import { changelogOf, checkStoreOptions, type StoreOptions } from './key-value-stores.ts'
+import { withCurrentHeaders } from './record-context.ts'
 import { MemoryRows } from './rows/memory-rows.ts'
 import { type RowKey, toRowKey } from './rows/rows.ts'
 import { rowKeyOf } from './serde-store.ts'
@@ -78,8 +79,8 @@ export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, Table
     this.name = name
     this.isPersistent = isInMemory !== true
     this.#versions = versions
-    this.#key = key
-    this.#value = value
+    this.#key = withCurrentHeaders(key, () => this.#context?.record)
+    this.#value = withCurrentHeaders(value, () => this.#context?.record)
     this.#isLogged = logging !== false
   }
 

@@ -70,6 +70,10 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     return this.#parts.times.latest
   }
 
+  get droppedBefore(): number {
+    return this.#parts.times.droppedBefore
+  }
+
   hasExpired(startMs: number): boolean {
     return startMs <= this.#parts.times.expiredBefore
   }

@@ -64,7 +64,8 @@ export function joinWindowStore<K, V>(
   options: WindowStoreOptions<K, V>,
 ): StoreBuilder<WindowStore<K, V>> {
   const toLogged: ValueForm<V>['toLogged'] = (value, { timestamp, headers }) => ({ value, timestamp, headers })
-  return windowBuilder(name, { ...options, hasDuplicates: true }, { ...plainForm(options.value), toLogged })
+  const builder = windowBuilder(name, { ...options, hasDuplicates: true }, { ...plainForm(options.value), toLogged })
+  return { ...builder, logsWindowTime: true }
 }
 
 /** Creates the builder of a session store, which holds an entry for each key and session. */

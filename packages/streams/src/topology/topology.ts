@@ -89,6 +89,12 @@ export class Topology implements TopologyParts {
   readonly copartitioned: string[][] = []
   /** @internal The names of the source nodes that were merged, each with the name of the node that has replaced it. */
   readonly mergedSources = new Map<string, string>()
+  /** @internal For a source node, the merged streams that have their own serdes or timestamp extractor. */
+  readonly laterStreams = new Map<string, SourceNode[]>()
+  /** @internal The parents of each node before sources were merged. */
+  readonly declaredParents = new Map<string, readonly string[]>()
+  /** @internal The pairs of merged streams that share the store of a self-join. */
+  readonly selfJoinedStreams: (readonly [string, string])[] = []
   /** @internal The source nodes that fill the tables of stream-table joins, each with its `tableFirstUntil` or -1. */
   readonly lookupSources = new Map<string, number>()
   /** The stores of each processor, in the order in which they were connected. */
@@ -112,19 +118,23 @@ export class Topology implements TopologyParts {
     if (!(wanted instanceof RegExp) && wanted.length === 0) {
       throw new StreamsError('topology', `the source ${name} names no topic`)
     }
+    const first = this.nodes.get(this.mergedSources.get(name) ?? '') as SourceNode | undefined
     for (const other of this.nodes.values()) {
-      if (other.kind === 'source') rejectSharedTopic(wanted, name, other)
+      if (other.kind === 'source' && other !== first) rejectSharedTopic(wanted, name, other)
     }
-    return this.#add({
+    const node: SourceNode = {
       kind: 'source',
       name,
       topics: wanted,
-      key: this.serdeFor(name, 'key', key),
-      value: this.serdeFor(name, 'value', value),
+      key: this.serdeFor(name, 'key', key ?? this.#defaults.key ?? first?.key),
+      value: this.serdeFor(name, 'value', value ?? this.#defaults.value ?? first?.value),
       reset,
       timestamps,
       skipsTombstones: tombstones === 'skip',
-    })
+    }
+    if (first === undefined) return this.#add(node)
+    this.laterStreams.set(first.name, [...(this.laterStreams.get(first.name) ?? []), node])
+    return this
   }
 
   /** Adds a processor node. `make` is called for each task and must return a new processor. */
@@ -261,7 +271,9 @@ export class Topology implements TopologyParts {
     return this
   }
 
-  #parentsOf(name: string, parents: readonly string[]): readonly string[] {
+  #parentsOf(name: string, declared: readonly string[]): readonly string[] {
+    this.declaredParents.set(name, declared)
+    const parents = [...new Set(declared.map((parent) => this.resolveSource(parent)))]
     if (parents.length === 0) throw new StreamsError('topology', `${name} has no parent to get records from`)
     for (const parent of parents) {
       const node = this.nodes.get(parent)

@@ -10,6 +10,8 @@ export interface ChangelogBounds {
   readonly startOffset: number
   /** The end offset of the changelog. If an input topic serves as the changelog, this is its committed offset. */
   readonly endOffset: number
+  /** The records before this offset belong to windows that the store had dropped at its last commit. */
+  readonly unexpiredOffset?: number | undefined
 }
 
 export type RestoreListener = (event: Omit<RestoreEvent, 'taskId'>) => void
@@ -67,7 +69,7 @@ export class Changelog {
     this.#endOffset = bounds.endOffset
     this.#topicId = bounds.topicId ?? this.#topicId
     if (this.#reading !== undefined) return
-    const feed = feeds.open(this.plan, Math.max(this.offset, bounds.startOffset))
+    const feed = feeds.open(this.plan, Math.max(this.offset, bounds.startOffset, bounds.unexpiredOffset ?? 0))
     this.#reading = { cursor: new FeedCursor(feed, bounds.endOffset), listener, count: 0 }
     this.#report('start')
   }

@@ -255,7 +255,8 @@ export class LocalTask {
         instance.logger.warn({ taskId: plan.id, error }, 'could not look up offsets; retrying')
       else wakeup.fail(error)
     }
-    lookUpTaskStart(plan, { instance, group, isActive, followsCommits, signal }).then(onFound, onFailed)
+    const unread = this.changelogs.filter(({ offset }) => offset === 0).map((one) => one.plan)
+    lookUpTaskStart(plan, { instance, group, isActive, followsCommits, unread, signal }).then(onFound, onFailed)
   }
 
   #follow(start: TaskStart): void {

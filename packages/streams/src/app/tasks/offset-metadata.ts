@@ -5,7 +5,7 @@
 import { maxOf } from '@ottla/platform'
 import { DecodeError, Reader, Writer } from '@ottla/protocol'
 import { readList, writeList } from '../../assignment/wire-lists.ts'
-import { CLOCK_PREFIX } from '../../operators/operator.ts'
+import { CLOCK_PREFIX, DROPPED_PREFIX } from '../../operators/operator.ts'
 
 const VERSION = 2
 
@@ -21,12 +21,15 @@ const empty: OffsetMetadata = { partitionTime: -1, processorMetadata: new Map() 
 const LENGTH_MAX = 4096
 
 export function encodeOffsetMetadata({ partitionTime, processorMetadata }: OffsetMetadata): string {
-  const whole = encode({ partitionTime, processorMetadata })
-  if (whole.length <= LENGTH_MAX) return whole
-  // The broker would reject the commit, so the operators' stream times are dropped. Operators can estimate them from
-  // their stores.
-  const essential = [...processorMetadata].filter(([name]) => !name.startsWith(CLOCK_PREFIX))
-  return encode({ partitionTime, processorMetadata: new Map(essential) })
+  let text = encode({ partitionTime, processorMetadata })
+  // The broker would reject a longer commit. The first kind of entry only saves time, and operators can estimate their
+  // stream times from their stores.
+  for (const prefix of [DROPPED_PREFIX, CLOCK_PREFIX]) {
+    if (text.length <= LENGTH_MAX) break
+    const kept = [...processorMetadata].filter(([name]) => !name.startsWith(prefix))
+    text = encode({ partitionTime, processorMetadata: new Map(kept) })
+  }
+  return text
 }
 
 function encode({ partitionTime, processorMetadata }: OffsetMetadata): string {

@@ -1,11 +1,14 @@
 import type { TopicPartition } from '@ottla/client'
-import { type GroupOffset, partitionKey } from '@ottla/client/parts'
+import { type GroupOffset, listOffsets, partitionKey } from '@ottla/client/parts'
+import { DROPPED_PREFIX } from '../../operators/operator.ts'
 import { disableRetention } from '../changelog-expiry.ts'
+import { checkCompactionLag } from '../compaction-lag.ts'
 import type { TaskGroup } from '../group/task-group.ts'
 import type { Instance } from '../instance.ts'
 import { logBounds, type OffsetOf } from '../log-bounds.ts'
 import type { ChangelogPlan, TaskPlan } from '../topic-plan.ts'
 import type { ChangelogBounds } from './changelog.ts'
+import { decodeOffsetMetadata, mergeOffsetMetadata } from './offset-metadata.ts'
 
 /** The committed offsets and log bounds that a task needs before it starts reading. */
 export interface TaskStart {
@@ -20,12 +23,14 @@ interface LookupParts {
   readonly isActive: boolean
   /** True if a standby needs the committed offsets too. */
   readonly followsCommits: boolean
+  /** The changelogs of the stores that have no local state. */
+  readonly unread: readonly ChangelogPlan[]
   readonly signal: AbortSignal
 }
 
 export async function lookUpTaskStart(
   plan: TaskPlan,
-  { instance, group, isActive, followsCommits, signal }: LookupParts,
+  { instance, group, isActive, followsCommits, unread, signal }: LookupParts,
 ): Promise<TaskStart> {
   const { changelogs } = plan
   // One task acts for all partitions of its changelogs.
@@ -44,6 +49,14 @@ export async function lookUpTaskStart(
     const offsetOf = await logBounds(instance, added, { signal, bound: 'start' })
     for (const one of added) committed.set(partitionKey(one), { offset: offsetOf(one), leaderEpoch: -1, metadata: '' })
   }
+  const saved = mergeOffsetMetadata([...committed.values()].map(({ metadata }) => decodeOffsetMetadata(metadata ?? '')))
+  if (isActive) await checkCompactionLag(instance, plan, saved)
+  const cutoffs = unread.flatMap(({ store, topic, partition }) => {
+    const timestamp = saved.processorMetadata.get(DROPPED_PREFIX + store)
+    return timestamp === undefined ? [] : { topic, partition, timestamp }
+  })
+  const timeoutMs = instance.settings.consumer.defaultApiTimeoutMs
+  const unexpired = await listOffsets(instance.client.cluster, cutoffs, { signal, timeoutMs, isCommittedOnly: false })
   const isCommittedOnly = instance.settings.consumer.isolationLevel === 'read_committed'
   const [inputEndOf, startOf, endOf] = await Promise.all([
     logBounds(instance, isActive ? inputs : [], { signal, bound: isCommittedOnly ? 'stable-end' : 'end' }),
@@ -56,7 +69,12 @@ export async function lookUpTaskStart(
   const boundsOf = (changelog: ChangelogPlan) => {
     const end = endOf(changelog)
     const endOffset = changelog.isSource ? Math.min(committedOf(changelog)?.offset ?? 0, end) : end
-    return { topicId: instance.client.metadata.topic(changelog.topic)?.id, startOffset: startOf(changelog), endOffset }
+    return {
+      topicId: instance.client.metadata.topic(changelog.topic)?.id,
+      startOffset: startOf(changelog),
+      endOffset,
+      unexpiredOffset: unexpired.get(partitionKey(changelog))?.offset,
+    }
   }
   return { committedOf, inputEndOf, boundsOf }
 }

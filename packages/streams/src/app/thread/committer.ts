@@ -1,7 +1,8 @@
 import { succeeded, type TopicPartition } from '@ottla/client'
 import { partitionKey } from '@ottla/client/parts'
 import type { Sensor } from '../../metrics/sensor.ts'
-import { adjustCompactionLag, findExpired } from '../changelog-expiry.ts'
+import { findExpired } from '../changelog-expiry.ts'
+import { adjustCompactionLag } from '../compaction-lag.ts'
 import type { InputOffset, TaskGroup } from '../group/task-group.ts'
 import type { Instance } from '../instance.ts'
 import type { LocalTask } from '../tasks/local-task.ts'
@@ -9,6 +10,8 @@ import type { Output } from './output.ts'
 
 /** The delay before retrying a commit that a rebalance or an outage prevented. */
 const RETRY_MS = 250
+/** The history of an idle application ages too. */
+const LAG_INTERVAL_MS = 3_600_000
 
 /** Commits all running tasks of a thread together, because they share its producer. */
 export class Committer {
@@ -22,6 +25,10 @@ export class Committer {
   /** The tasks that have committed since the last purge, by id. */
   readonly #advanced = new Set<string>()
   #purgedMs: number
+  /** When the compaction lags are adjusted next, on the wall clock. */
+  #lagsDueMs = 0
+  #adjusting = Promise.resolve()
+  #isClosed = false
 
   constructor(instance: Instance, group: TaskGroup, sensor: Sensor) {
     this.#instance = instance
@@ -57,8 +64,30 @@ export class Committer {
     for (const { task } of changed) this.#advanced.add(task.id)
     if (this.#advanced.size > 0 && startMs - this.#purgedMs >= settings.repartitionPurgeIntervalMs) {
       void this.#purge(tasks.filter(({ task }) => this.#advanced.has(task.id)))
-    }
+    } else if (tasks.length > 0 && client.clock.now() >= this.#lagsDueMs) void this.#adjustLags()
     return true
+  }
+
+  /** Suspends the compaction of versioned stores. Any thread that still runs resumes it. */
+  async close(timeoutMs: number): Promise<void> {
+    this.#isClosed = true
+    await new Promise<void>((resolve) => {
+      const timer = this.#instance.client.clock.setTimer(timeoutMs, resolve)
+      void this.#adjustLags().then(() => {
+        timer.cancel()
+        resolve()
+      })
+    })
+  }
+
+  /** Adjustments run one at a time, so that an earlier one cannot undo that of `close`. */
+  #adjustLags(): Promise<void> {
+    const { client, planner } = this.#instance
+    this.#lagsDueMs = client.clock.now() + LAG_INTERVAL_MS
+    this.#adjusting = this.#adjusting.then(async () => {
+      for (const one of planner.subtopologies) await adjustCompactionLag(this.#instance, one, this.#isClosed)
+    })
+    return this.#adjusting
   }
 
   async #commitChanged(tasks: readonly LocalTask[], output: Output): Promise<boolean> {
@@ -104,12 +133,7 @@ export class Committer {
         .then((found) => topics.deleteRecords(succeeded(found).filter(({ offset }) => offset > 0)))
         .then(succeeded)
         .catch(warn('could not purge a changelog'))
-    for (const subtopology of new Set(advanced.map(({ assigned }) => assigned.plan.subtopology)))
-      await adjustCompactionLag(this.#instance, subtopology).catch(
-        warn(
-          'could not adjust min.compaction.lag.ms, which keeps the history of a versioned store for old data; allow DescribeConfigs and AlterConfigs',
-        ),
-      )
+    await this.#adjustLags()
     this.#purgedMs = client.clock.monotonicMs()
   }
 }

@@ -91,6 +91,7 @@ export class StreamThread {
       this.#parts.inputFeeds.close()
       this.#parts.changelogFeeds.close()
       await this.#output?.close(LAST_WRITES_MS)
+      await this.#committer.close(LAST_WRITES_MS)
     }
   }
 

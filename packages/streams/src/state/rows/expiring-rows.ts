@@ -160,6 +160,11 @@ export class ExpiringRows implements Rows, Expirable {
     return this.#latest - this.#options.retentionMs
   }
 
+  /** The start of the oldest time segment that has not expired. */
+  get droppedBefore(): number {
+    return this.#segmentOf(this.expiredBefore + 1) * this.#segmentMs
+  }
+
   /** Whether a segment expires when the stream time moves from `fromMs` to `toMs`. */
   expiresSegment(fromMs: number, toMs: number): boolean {
     const firstKept = (time: number) => this.#segmentOf(time - this.#options.retentionMs + 1)
