@@ -10,6 +10,10 @@ export interface RunEnvironment extends ExpressionEnvironment {
   readonly reportsRows?: boolean | undefined
   /** Called for each record of a stream for which a joined table has only a newer row. */
   readonly onNewerRow?: (() => void) | undefined
+  /** Called when a step that chooses by order of arrival gets a row that is older than an earlier one of its key. */
+  readonly onReorderedRow?: (() => void) | undefined
+  /** Returns whether a query writes or has written the topic. */
+  readonly isWrittenTopic?: ((topic: string) => boolean) | undefined
   /** If it is set, an aggregate whose changelog record would be larger becomes null instead of failing the query. */
   readonly maxStateBytes?: number | undefined
 }

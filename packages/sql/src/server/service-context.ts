@@ -44,4 +44,6 @@ export interface ServiceContext extends SqlServiceOptions {
   readonly registry: RegistryClient | undefined
   readonly permissions: Permissions
   readonly logs: ProcessingLogs
+  /** Returns whether a query writes or has written the topic. */
+  readonly isWrittenTopic?: (topic: string) => boolean
 }

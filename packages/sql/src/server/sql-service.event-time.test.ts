@@ -140,6 +140,31 @@ describe('old events', { tags: 'slow' }, () => {
       expect((await sql.query('SELECT n FROM r ORDER BY n;')).slice(0, -1)).toEqual(['0', '4'])
     }))
 
+  test('a choice by order of arrival reports rows that a chain has reordered, with a remedy that works', () =>
+    run(async (sql) => {
+      const latest = (from: string) => `TABLE % AS SELECT k, LATEST_BY_OFFSET(n) n FROM ${from} GROUP BY k`
+      const first = (order = '') => `% AS SELECT * FROM r QUALIFY ROW_NUMBER() OVER (PARTITION BY k ${order}) = 1`
+      const counts: [string, number | undefined][] = [
+        [`TABLE ${first('ORDER BY ROWTIME DESC')}`, undefined],
+        [latest('s'), undefined],
+        [latest('r'), 2],
+        [latest('r WINDOW TUMBLING (SIZE 1 HOUR)'), 2],
+        [latest('r WINDOW SESSION (1 HOUR)'), 2],
+        [latest('s').replaceAll(' k', ' LEN(k)'), 1],
+        [`STREAM ${first()}`, 1],
+        [`STREAM ${first()} WITHIN 1 HOUR`, 1],
+      ]
+      await sql.execute(`CREATE STREAM t (k STRING KEY, n INT) ${on('t', 1)} CREATE STREAM r AS SELECT * FROM s;`)
+      await sql.write('t', [at(1, 'a', 1)])
+      await sql.write('s', [at(2, 'a', 2), at(4, 'a', 4), at(3, 'a', 3)])
+      await sql.execute('INSERT INTO r SELECT * FROM t;')
+      await sql.execute(counts.map(([query], index) => `CREATE ${query.replace('%', `q${index}`)};`).join(''))
+      await sql.world.sleep(3000)
+      const { queryDescriptions } = await sql.execute('SHOW QUERIES EXTENDED;')
+      expect(counts.map(([query], index) => [query, queryDescriptions[index + 2].reorderedRows])).toEqual(counts)
+      expect(await sql.query('SELECT n FROM q0;')).toEqual(['4'])
+    }))
+
   test('a new query warns if the brokers have deleted results of the query before it', () =>
     run(async (sql) => {
       const copy = async (name: string) =>

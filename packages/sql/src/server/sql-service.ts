@@ -79,6 +79,7 @@ export class SqlService {
       registry: options.registry,
       permissions: new Permissions(settings, hasLogins),
       logs: new ProcessingLogs(options),
+      isWrittenTopic: (topic) => this.#parts.commands.state.catalog.writtenTopics.has(topic),
     }
     this.#persistent = new PersistentQueries(this.#context)
     this.#pull = new PullQueries(this.#context, this.#persistent)

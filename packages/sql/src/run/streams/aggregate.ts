@@ -1,6 +1,14 @@
 import type { Serde } from '@ottla/client'
-import { type KGroupedStream, KStream, type KTable, SessionWindows, TimeWindows, Windowed } from '@ottla/streams'
-import type { StepOf } from '../../catalog/query-plan.ts'
+import {
+  type KGroupedStream,
+  KStream,
+  type KTable,
+  type Materialized,
+  SessionWindows,
+  TimeWindows,
+  Windowed,
+} from '@ottla/streams'
+import { isRepartitioned, listSteps, type StepOf } from '../../catalog/query-plan.ts'
 import { compileProjection } from '../../expressions/compile.ts'
 import { readFlag } from '../../plan/context.ts'
 import type { Row } from '../../types/value.ts'
@@ -55,7 +63,7 @@ export function buildAggregate(
           ? preaggregate(rows, groupOf, aggregator, { fieldCount, maxKeys })
           : rows.map((_key, row) => [groupOf(row), aggregator.narrow(row)])
     const grouped = (keyed as KStream<Row, Row>).groupByKey({ ...serdes, name: `${step.name}-GroupBy` })
-    states = aggregateStream(step, grouped, aggregator, add, store)
+    states = aggregateStream(step, grouped, aggregator, add, { ...store, onOlderRecord: watchOrder(step, environment) })
   } else {
     const grouped = input.groupBy((_key, row) => [groupOf(row)!, aggregator.narrow(row)], {
       ...serdes,
@@ -72,6 +80,16 @@ export function buildAggregate(
     const row = toAggregateRow(aggregator, group, state)
     return step.groupBy?.length === 0 ? row.slice(ALL_ROWS.length) : row
   })
+}
+
+/** Reports rows that are out of time order, unless that order is the producer's, which `_BY_OFFSET` asks for. */
+function watchOrder(step: StepOf<'aggregate'>, { onReorderedRow, isWrittenTopic }: RunEnvironment) {
+  if (!step.aggregates.some(({ name }) => name.endsWith('_BY_OFFSET'))) return undefined
+  if (isRepartitioned(step)) return onReorderedRow
+  const topics = listSteps(step).flatMap((one) => (one.kind === 'source' ? one.source.topic : []))
+  return () => {
+    if (isWrittenTopic && topics.some(isWrittenTopic)) onReorderedRow?.()
+  }
 }
 
 /** The key of an aggregate without GROUP BY. It is not empty, because a key without bytes would count as null. */
@@ -101,7 +119,7 @@ function aggregateStream(
   grouped: KGroupedStream<Row, Row>,
   aggregator: RowAggregator,
   add: (group: Row, row: Row, state: Row) => Row,
-  store: { readonly key: Serde<Row>; readonly value: Serde<Row>; readonly store: string },
+  store: Materialized<Row, Row>,
 ): KTable<RecordKey, Row> {
   if (window === undefined) return grouped.aggregate(aggregator.init, add, store) as KTable<RecordKey, Row>
   const { sizeMs, advanceMs, graceMs, retentionMs: retention } = window

@@ -14,10 +14,11 @@ import { packKey, type RecordKey, unpackKey } from '../record-key.ts'
 import { rowSerde } from '../row-encoding.ts'
 import type { RowStream } from './flow.ts'
 
-/** The stores need only their keys, but a value without bytes would count as a delete. */
+/** The window store needs only its keys, but a value without bytes would count as a delete. */
 const SEEN: Row = [true]
 
-type Judge = (identity: Row, timestamp: number) => 'first' | 'duplicate' | 'late'
+/** `overtaken` is a duplicate that is older than the record that has passed. */
+type Judge = (identity: Row, timestamp: number) => 'first' | 'duplicate' | 'overtaken' | 'late'
 
 /** Passes the first record for each value of the step's expressions. Records keep their own keys. */
 export function buildDeduplicate(
@@ -48,6 +49,7 @@ export function buildDeduplicate(
           return (record) => {
             const verdict = judge(record.key, record.timestamp)
             if (verdict === 'duplicate') return
+            if (verdict === 'overtaken') return environment.onReorderedRow?.()
             const original = record.withKey(unpackKey(record.value[0]!)).withValue(record.value[1] as Row)
             return verdict === 'first' ? context.forward(original) : context.dropLate(record.timestamp, original)
           }
@@ -58,7 +60,12 @@ export function buildDeduplicate(
 
 function rememberingForever(context: ProcessingContext, storeName: string): Judge {
   const seen = context.getStateStore<KeyValueStore<Row, Row>>(storeName)
-  return (identity) => (seen.putIfAbsent(identity, SEEN) === null ? 'first' : 'duplicate')
+  return (identity, timestamp) => {
+    const earlier = seen.putIfAbsent(identity, [timestamp])
+    if (earlier === null) return 'first'
+    // The entries of earlier releases have no timestamp.
+    return typeof earlier[0] === 'number' && earlier[0] > timestamp ? 'overtaken' : 'duplicate'
+  }
 }
 
 /** A record is a duplicate if one that passed has the same identity, and a timestamp at most `withinMs` away. */
@@ -66,7 +73,7 @@ function rememberingWithin(context: ProcessingContext, storeName: string, within
   const seen = context.getStateStore<SerdeWindowStore<Row, Row>>(storeName)
   return (identity, timestamp) => {
     const [earlier] = seen.fetch(identity, Math.max(0, timestamp - withinMs), timestamp + withinMs)
-    if (earlier !== undefined) return 'duplicate'
+    if (earlier !== undefined) return earlier[0] > timestamp ? 'overtaken' : 'duplicate'
     // The record that this one repeats may have been forgotten.
     if (seen.hasExpired(timestamp - withinMs)) return 'late'
     seen.put(identity, SEEN, timestamp)

@@ -49,6 +49,8 @@ export interface QueryStatus {
   readonly lateRecordCount?: number
   /** Likewise for the records of a stream for which a joined table had only a newer row. */
   readonly newerRowCount?: number
+  /** Likewise for the rows that were out of time order in a step that chooses by order of arrival. */
+  readonly reorderedRowCount?: number
   /** The active tasks that are still loading their state, with the changelog records that they have yet to read. */
   readonly restoring?: { readonly tasks: number; readonly remainingRecords: number }
   readonly watermark?: QueryWatermark | undefined

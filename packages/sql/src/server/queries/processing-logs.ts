@@ -108,11 +108,8 @@ export class ProcessingLogs {
     })
   }
 
-  warnOfNewerRow(queryId: string): void {
-    this.#options.logger.warn(
-      { queryId },
-      'a joined table has no version of a row for the time of a record, only a newer one; EXPLAIN counts these records as newerTableRows',
-    )
+  warn(queryId: string, message: string): void {
+    this.#options.logger.warn({ queryId }, message)
   }
 
   async close(): Promise<void> {
@@ -125,6 +122,7 @@ export class QueryLog {
   failedRecordCount = 0
   lateRecordCount = 0
   newerRowCount = 0
+  reorderedRowCount = 0
   readonly #logs: ProcessingLogs
   readonly #queryId: string
 
@@ -154,7 +152,19 @@ export class QueryLog {
   }
 
   newerRow(): void {
-    if (this.newerRowCount++ === 0) this.#logs.warnOfNewerRow(this.#queryId)
+    if (this.newerRowCount++ > 0) return
+    this.#logs.warn(
+      this.#queryId,
+      'a joined table has no version of a row for the time of a record, only a newer one; EXPLAIN counts these records as newerTableRows',
+    )
+  }
+
+  reorderedRow(): void {
+    if (this.reorderedRowCount++ > 0) return
+    this.#logs.warn(
+      this.#queryId,
+      'rows of one key arrived out of time order, so LATEST_BY_OFFSET, EARLIEST_BY_OFFSET or deduplication may have chosen another row than in time order; EXPLAIN counts them as reorderedRows. To choose by time, use QUALIFY ROW_NUMBER() OVER (PARTITION BY ... ORDER BY ROWTIME) = 1, with DESC for the latest row',
+    )
   }
 
   productionError(error: unknown): void {
@@ -170,7 +180,12 @@ export class QueryLog {
 }
 
 export function toRunEnvironment(
-  { functions, registry, client }: Pick<RunEnvironment, 'functions' | 'registry'> & { readonly client: Client },
+  {
+    functions,
+    registry,
+    client,
+    isWrittenTopic,
+  }: Pick<RunEnvironment, 'functions' | 'registry' | 'isWrittenTopic'> & { readonly client: Client },
   settings: SqlSettings,
   log: QueryLog,
 ): RunEnvironment {
@@ -188,6 +203,8 @@ export function toRunEnvironment(
     now: () => client.clock.now(),
     random: () => client.random.float(),
     onNewerRow: settings.get(TABLES_FIRST_SETTING) ? undefined : () => log.newerRow(),
+    isWrittenTopic,
+    onReorderedRow: () => log.reorderedRow(),
     onError: (error, row) => log.processingError(error, row),
   }
 }

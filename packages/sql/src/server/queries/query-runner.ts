@@ -131,6 +131,7 @@ export class QueryRunner {
       failedRecordCount: this.log.failedRecordCount,
       lateRecordCount: this.log.lateRecordCount,
       newerRowCount: this.log.newerRowCount,
+      reorderedRowCount: this.log.reorderedRowCount,
       watermark: slowestWatermark(tasks.map(({ watermark, heldBy }) => ({ timestamp: watermark, heldBy }))),
     }
   }

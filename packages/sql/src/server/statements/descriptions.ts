@@ -164,7 +164,12 @@ export class Descriptions {
     const watermark = slowestWatermark(statuses.map((status) => status.watermark))
     const lateRecords = statuses.reduce((sum, { lateRecordCount = 0 }) => sum + lateRecordCount, 0)
     const newerTableRows = statuses.reduce((sum, { newerRowCount = 0 }) => sum + newerRowCount, 0)
-    return { ...(watermark && { watermark, lateRecords }), ...(newerTableRows > 0 && { newerTableRows }) }
+    const reorderedRows = statuses.reduce((sum, { reorderedRowCount = 0 }) => sum + reorderedRowCount, 0)
+    return {
+      ...(watermark && { watermark, lateRecords }),
+      ...(newerTableRows > 0 && { newerTableRows }),
+      ...(reorderedRows > 0 && { reorderedRows }),
+    }
   }
 
   /** The state stays RUNNING meanwhile, because ksqlDB's clients know no state for this. */
