@@ -5,6 +5,7 @@ import type { HostInfo } from '@ottla/streams'
 import type { FunctionCatalog } from '../functions/catalog.ts'
 import type { Permissions, SqlCaller } from './cluster/caller.ts'
 import type { Peers } from './cluster/peers.ts'
+import type { QueryOrigin } from './cluster/query-origin.ts'
 import type { ProcessingLogs } from './queries/processing-logs.ts'
 import type { SqlSettings } from './settings/sql-settings.ts'
 
@@ -46,4 +47,5 @@ export interface ServiceContext extends SqlServiceOptions {
   readonly logs: ProcessingLogs
   /** Returns whether a query writes or has written the topic. */
   readonly isWrittenTopic?: (topic: string) => boolean
+  readonly originOf?: (queryId: string) => QueryOrigin | undefined
 }

@@ -80,6 +80,7 @@ export class SqlService {
       permissions: new Permissions(settings, hasLogins),
       logs: new ProcessingLogs(options),
       isWrittenTopic: (topic) => this.#parts.commands.state.catalog.writtenTopics.has(topic),
+      originOf: (queryId) => this.#parts.commands.state.origins.get(queryId),
     }
     this.#persistent = new PersistentQueries(this.#context)
     this.#pull = new PullQueries(this.#context, this.#persistent)

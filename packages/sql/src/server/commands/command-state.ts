@@ -1,6 +1,7 @@
 import type { Client } from '@ottla/client'
 import { Catalog } from '../../catalog/catalog.ts'
 import type { Command } from '../../catalog/command.ts'
+import type { QueryOrigin } from '../cluster/query-origin.ts'
 import { commitStartOffsets, type StartOffsets } from '../cluster/start-offsets.ts'
 
 /** The topic that the server of a `DROP ... DELETE TOPIC` deletes after it has written the command. */
@@ -20,6 +21,7 @@ export interface LoggedCommand extends Command {
   readonly commandId: string
   readonly message: string
   readonly queryId?: string | undefined
+  readonly origin?: QueryOrigin | undefined
   readonly deletion?: TopicDeletion | undefined
   /** True in the first command of a service that has recorded creators from its start. */
   readonly knowsCreators?: true | undefined
@@ -57,6 +59,7 @@ export class CommandState {
   /** The reason why the server has stopped applying commands. It keeps running the queries that it knows. */
   problem: string | undefined
   readonly statuses = new Map<string, CommandStatus>()
+  readonly origins = new Map<string, QueryOrigin>()
   /** The queries that were terminated. Their topics and groups may be deleted. */
   readonly endedQueryIds = new Set<string>()
   /** The last deletion of each topic that no later stream or table uses. It may still be in progress. */
@@ -72,6 +75,7 @@ export class CommandState {
         for (const id of before.queries.keys()) this.endedQueryIds.add(id)
         for (const id of this.catalog.queries.keys()) this.endedQueryIds.delete(id)
       }
+      if (entry.origin !== undefined) this.origins.set(entry.queryId!, entry.origin)
       if (entry.deletion !== undefined) this.deletions.set(entry.deletion.topic, entry.deletion)
       if (entry.change.kind === 'putSource') this.deletions.delete(entry.change.source.topic)
       this.statuses.set(entry.commandId, { status: 'SUCCESS', message: entry.message, queryId: entry.queryId ?? null })

@@ -7,6 +7,7 @@ import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
 import type { TableReader } from '../../run/streams/table-reader.ts'
 import { buildPersistentTopology } from '../../run/streams/topologies.ts'
 import { type QueryFailure, type QueryStatus, slowestWatermark } from '../cluster/peers.ts'
+import { completeMovedQuery } from '../cluster/query-origin.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { type QueryLog, toRunEnvironment } from './processing-logs.ts'
 import { applicationIdOf, inputTopicsOf, toStreamsOptions } from './query-application.ts'
@@ -180,6 +181,9 @@ export class QueryRunner {
     // The query may be older than the secrets in its topic, or than the rule against reading them.
     for (const topic of inputTopicsOf(this.#query))
       await this.#context.permissions.requireNoSecrets(this.#context, topic)
+    const { client, settings, originOf } = this.#context
+    const origin = originOf?.(this.#query.id)
+    if (origin !== undefined) await completeMovedQuery(client, applicationIdOf(settings, this.#query.id), origin)
     if (this.#stopping.signal.aborted) return
     const { topology, table, application } = buildQuery(this.#context, this.#query, this.log)
     const onStateChange = (state: string) => {

@@ -11,7 +11,7 @@ import { quoteName } from '../../types/sql-type.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
 import { nameLogin, protectsSources } from '../cluster/creators.ts'
 import { describeTopic, KafkaCluster } from '../cluster/kafka-cluster.ts'
-import type { StartOffsets } from '../cluster/start-offsets.ts'
+import type { QueryOrigin } from '../cluster/query-origin.ts'
 import type { CommandStore, LoggedCommand } from '../commands/command-state.ts'
 import { checkCacheRoom, measureCache } from '../queries/memory-limits.ts'
 import type { PersistentQueries } from '../queries/persistent-queries.ts'
@@ -78,16 +78,17 @@ export class CommandExecutor {
         sequence: sequence ?? lastOffset + 1,
       })
       const { command, message } = prepared
-      const start = command && (await this.#provide(command.change, prepared.effects, { session, catalog, cluster }))
+      const origin = command && (await this.#provide(command.change, prepared.effects, { session, catalog, cluster }))
       const entry: LoggedCommand | undefined = command && {
         ...command,
         commandId,
         message,
         queryId: queryOf(command.change)?.id,
+        origin,
         knowsCreators: lastOffset < 0 || undefined,
         deletion: await deletions.announce(prepared.effects),
       }
-      return { ...prepared, entry, start, before: catalog }
+      return { ...prepared, entry, start: origin?.start, before: catalog }
     })
     // A query that still wrote to a deleted topic would create it again.
     const endedIds = [...before.queries.keys()].filter((id) => !commands.state.catalog.queries.has(id))
@@ -168,7 +169,7 @@ export class CommandExecutor {
     change: CatalogChange,
     effects: readonly Effect[],
     { session: { caller }, catalog, cluster }: Omit<Planning, 'sequence'>,
-  ): Promise<StartOffsets | undefined> {
+  ): Promise<QueryOrigin | undefined> {
     const { context } = this.#parts
     const query = queryOf(change)
     const built = query && buildQuery(context, query)
@@ -197,7 +198,12 @@ export class CommandExecutor {
         await applyEffects({ effects: [effect] }, cluster)
     }
     if (built === undefined || catalog.queries.has(query!.id)) return undefined
-    return findStartOffsets(context, built.topology, built.application)
+    return {
+      clusterId: context.client.metadata.clusterId,
+      timeMs: context.client.clock.now(),
+      topics: topics.map(({ topic }) => topic),
+      start: await findStartOffsets(context, built.topology, built.application),
+    }
   }
 
   /**
