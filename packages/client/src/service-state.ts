@@ -79,6 +79,17 @@ export const RECORD_START_BYTES = 1024
 const SQL_NOTE =
   "the state and offsets of SQL queries stay behind. Run their statements again with 'auto.offset.reset'='earliest'"
 
+const CENTURY_MS = 100 * 365 * 86_400_000
+
+/**
+ * Returns whether a `retention.ms` keeps records forever. A schema history has a huge one instead of -1.
+ *
+ * @internal
+ */
+export function neverExpires(retentionMs: string | null | undefined): boolean {
+  return retentionMs === '-1' || Number(retentionMs) >= CENTURY_MS
+}
+
 /** @internal */
 export function findStateNamed(topic: string): ServiceState | undefined {
   return rules.find(({ name }) => name?.test(topic))

@@ -1,11 +1,18 @@
 import { KafkaError } from '@ottla/protocol'
 import type { Client } from './client.ts'
-import { findStateByRecord, findStateNamed, RECORD_START_BYTES, type ServiceTopic } from './service-state.ts'
+import {
+  findStateByRecord,
+  findStateNamed,
+  neverExpires,
+  RECORD_START_BYTES,
+  type ServiceTopic,
+} from './service-state.ts'
 
 export {
   findLeftBehind,
   findStateByRecord,
   findStateNamed,
+  neverExpires,
   type ServiceState,
   type ServiceTopic,
   sqlCommandTopicOf,
@@ -71,7 +78,7 @@ async function settingsOf({ admin }: Client, type: 'topic' | 'broker', name: str
 async function findByRecords(client: Client, topic: string, partitions: readonly { partition: number }[]) {
   const [policy, retentionMs] = await settingsOf(client, 'topic', topic, ['cleanup.policy', 'retention.ms'])
   // No service keeps its state in a topic whose records expire.
-  if (policy === 'delete' && retentionMs !== '-1') return undefined
+  if (policy === 'delete' && !neverExpires(retentionMs)) return undefined
   const read = async () => {
     for (const { partition } of partitions.slice(0, PARTITIONS_MAX)) {
       const range = { topic, partition, from: 'earliest', until: 'end', maxBytes: 16 * RECORD_START_BYTES } as const

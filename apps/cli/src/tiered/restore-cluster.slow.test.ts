@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect, succeeded } from '@ottla/client'
+import { findServiceTopic } from '@ottla/client/service-topics'
 import { once } from '@ottla/platform'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
 import { expect, it, onTestFinished, vi } from 'vitest'
@@ -431,4 +432,28 @@ it("restores a listed MySQL schema history, and reports another one and a drill'
   await next.restore('--take-over')
   expect(await next.admin.groups.committed('audit')).toMatchObject([{ offset: 0 }])
   expect(await readAll(next.client, 'shop-history')).toEqual(history)
+})
+
+it('finds a MySQL schema history by itself, and follows it and a changed password after a drill', async () => {
+  const store = makeStore('unencrypted')
+  const [old, next] = [await startCluster(store), await startCluster(store)]
+  const history = ['CREATE TABLE t (id INT)', 'ALTER TABLE t ADD n INT'].map((ddl, pos) =>
+    JSON.stringify({ source: { server: 'shop' }, position: { file: 'binlog.000001', pos }, ddl }),
+  )
+  for (const name of ['shop-ddl', 'ledger'])
+    await old.admin.createTopic({ name, partitions: 1, configs: { 'retention.ms': '9223372036854775807' } })
+  await old.client.produce('ledger', [{ value: 'paid' }])
+  const restoreAfter = async (value: string, password: string, ...args: string[]) => {
+    await old.client.produce('shop-ddl', [{ value }])
+    succeeded(await old.admin.scramUsers.set([{ user: 'ann', ...ANN, password }]))
+    await old.untilSaved()
+    return (await next.restore(...args)).err
+  }
+  expect.soft(await restoreAfter(history[0]!, 'leaked')).toContain('never expire: ledger\n')
+  expect.soft(await restoreAfter(history[1]!, 'rotated', '--take-over')).toContain('passwords in this cluster: ann.')
+  expect.soft(await findServiceTopic(old.client, 'shop-ddl')).toMatchObject({ part: 'schema-history' })
+  expect(await next.ottla('users', 'delete', 'ann', '--yes')).toMatchObject({ code: 0 })
+  expect(await next.restore('--take-over')).toMatchObject({ code: 0 })
+  await next.logIn('rotated')
+  expect(await readAll(next.client, 'shop-ddl')).toEqual(history)
 })

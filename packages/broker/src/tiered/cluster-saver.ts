@@ -4,8 +4,8 @@ import { ClusterSnapshot, type SavedGroup, type SnapshotParts } from '@ottla/tie
 import type { ShareHost } from '../coordinator/share-host.ts'
 import { Queues } from '../share/queues.ts'
 import type { LeaderAccess } from './leader-requests.ts'
-import { describeCluster, selectSavedTopics } from './saved-metadata.ts'
-import { readSavedRecords } from './saved-records.ts'
+import { describeCluster, mayBeHistory, selectSavedTopics } from './saved-metadata.ts'
+import { readIfHistory, readSavedRecords } from './saved-records.ts'
 import { logFailure, type TieringContext } from './tiering-context.ts'
 import { tieringMetrics } from './tiering-metrics.ts'
 
@@ -48,7 +48,8 @@ export class ClusterSaver {
     for (const [part, read] of this.#ownParts(metadataTopic)) {
       if (signal.aborted) break
       try {
-        await snapshot.write(this.#context, part, await read())
+        const content = await read()
+        if (content !== undefined) await snapshot.write(this.#context, part, content)
       } catch (error) {
         this.#failedCount = Math.max(this.#failedCount, ++failedCount)
         logFailure(this.#context, { part }, error, 'cannot save a part of the cluster snapshot; retrying')
@@ -60,7 +61,7 @@ export class ClusterSaver {
 
   *#ownParts(
     metadataTopic: TopicImage,
-  ): Generator<[keyof SnapshotParts, () => Promise<SnapshotParts[keyof SnapshotParts]>]> {
+  ): Generator<[keyof SnapshotParts, () => Promise<SnapshotParts[keyof SnapshotParts] | undefined>]> {
     const { image, brokerId, storage } = this.#context
     const config = this.#context.config()
     const includesSecrets = storage.keyRing !== undefined || config.remoteLogSnapshotUnencryptedSecretsEnable
@@ -74,6 +75,10 @@ export class ClusterSaver {
     for (const topic of selectSavedTopics(image(), scope).saved) {
       for (const number of ledIn(topic))
         yield [`records-${topic.id}-${number}`, () => readSavedRecords(this.#sources, topic, number, includesSecrets)]
+    }
+    for (const topic of topicsByName.values()) {
+      if (topic.partitions[0]?.leader === brokerId && mayBeHistory(image(), topic, scope))
+        yield [`records-${topic.id}-0`, () => readIfHistory(this.#sources, topic)]
     }
     if (ledIn(metadataTopic).includes(0)) yield ['metadata', async () => describeCluster(image(), scope)]
   }

@@ -1,5 +1,5 @@
 import { type BrokerConfig, describeBrokerDefaults } from '@ottla/broker-config'
-import { findStateNamed } from '@ottla/client/service-topics'
+import { findStateNamed, neverExpires } from '@ottla/client/service-topics'
 import {
   BALANCER_STATE,
   CONSUMER_OFFSETS,
@@ -41,6 +41,20 @@ export function selectSavedTopics(image: MetadataImage, { config, includesSecret
   return { saved, withheld }
 }
 
+/** A MySQL connector needs its schema history, whose topic has no default name, but always has this shape. */
+export function mayBeHistory(image: MetadataImage, { id, name, partitions }: TopicImage, scope: SavedScope): boolean {
+  const configs = image.configs.get(configKey(TOPIC, name))
+  return (
+    scope.includesSecrets &&
+    partitions.length === 1 &&
+    neverExpires(configs?.get('retention.ms')) &&
+    configs?.get('remote.storage.enable') !== 'true' &&
+    findStateNamed(name) === undefined &&
+    !scope.config.remoteLogSnapshotTopics.includes(name) &&
+    !linkedTopicOf(image, id)
+  )
+}
+
 /** Selects the metadata that a new cluster can take over, and names the rest. */
 export function describeCluster(image: MetadataImage, scope: SavedScope): SavedMetadata {
   const { clusterId, config, includesSecrets } = scope
@@ -60,6 +74,7 @@ export function describeCluster(image: MetadataImage, scope: SavedScope): SavedM
       replicationFactor: replicas.length - removingReplicas.length,
       configs: Object.fromEntries(configsAt(configKey(TOPIC, name))),
       hasRecords: saved.has(topic),
+      ...(mayBeHistory(image, topic, scope) && { mayBeHistory: true }),
     })
   }
   const settings: SavedMetadata['settings'][number][] = []

@@ -61,6 +61,24 @@ export async function readSavedRecords(
   return committed.list()
 }
 
+/** Reads a topic if its first record shows that it is a schema history. */
+export async function readIfHistory(
+  access: LeaderAccess,
+  topic: TopicImage,
+): Promise<SavedRecord[] | null | undefined> {
+  for await (const { batch } of readBatches(access, topic, 0)) {
+    if (batch.isControl) continue
+    const [first] = await batch.decodedRecords(RECORD_BYTES_MAX)
+    if (first === undefined || findStateByRecord([first])?.part !== 'schema-history') break
+    // A history that has grown too large replaces its outdated copy with none, and a restore then names it as lost.
+    return readSavedRecords(access, topic, 0, true).catch((error: unknown) => {
+      if (error instanceof RemoteStorageError) return []
+      throw error
+    })
+  }
+  return undefined
+}
+
 async function* readBatches(access: LeaderAccess, topic: TopicImage, number: number) {
   const findOffset = async (timestamp: number) => {
     const [found] = await listAtLeader(access, topic, [number], timestamp)

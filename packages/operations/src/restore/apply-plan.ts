@@ -79,15 +79,8 @@ export async function applyPlan(client: Client, plan: ClusterPlan, options: Rest
       (group) => restoreOffsets(client, group, options),
     )
   await restoreGroups(plan.groups)
-  const existing = new Set(
-    (plan.users.length === 0 ? [] : succeeded(await admin.scramUsers.describe())).flatMap(({ user, credentials }) =>
-      credentials.map(({ mechanism }) => `${mechanism === 'SCRAM-SHA-256' ? 1 : 2} ${user}`),
-    ),
-  )
-  // The new cluster's brokers and its administrator keep the passwords with which they are logged in.
-  const users = plan.users.filter(({ name, mechanism }) => !existing.has(`${mechanism} ${name}`))
   await restoreEach(
-    users,
+    await selectUsers(client, plan.users, options),
     ({ name }) => `the user ${name}`,
     (user) => restoreUser(client, user),
   )
@@ -150,6 +143,29 @@ async function restoreTopic(client: Client, topic: PlannedTopic, options: Restor
     throw new InputError(`it exists with a partition count of ${existing.partitions.length} instead of ${partitions}`)
   } else await client.admin.alterConfigs({ type: 'topic', name }, toChanges(saved))
   if (!startsWork(topic)) await restoreRecords(client, topic, options)
+}
+
+/**
+ * Returns the credentials that the cluster lacks, so that its brokers and its administrator keep the passwords with
+ * which they are logged in. No request reveals whether a kept password differs from the saved one.
+ */
+async function selectUsers({ admin }: Client, saved: ClusterPlan['users'], { onNotice }: RestoreOptions) {
+  const present = saved.length === 0 ? [] : succeeded(await admin.scramUsers.describe())
+  if (present.length > 0)
+    onNotice(
+      `these users keep their passwords in this cluster: ${present
+        .map(({ user }) => user)
+        .sort()
+        .join(
+          ', ',
+        )}. If one was changed or deleted in the old cluster since a drill, run ottla users delete for it here, and repeat the command`,
+    )
+  const existing = new Set(
+    present.flatMap(({ user, credentials }) =>
+      credentials.map(({ mechanism }) => `${mechanism === 'SCRAM-SHA-256' ? 1 : 2} ${user}`),
+    ),
+  )
+  return saved.filter(({ name, mechanism }) => !existing.has(`${mechanism} ${name}`))
 }
 
 async function restoreUser(

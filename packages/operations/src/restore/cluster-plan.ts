@@ -52,6 +52,11 @@ export async function planCluster(storage: RemoteStorage, snapshot: ClusterSnaps
       if (saved === null) omitted.add(`the secrets in ${name}`)
       records.push(saved ?? [])
     }
+    const history = topic.mayBeHistory && remote === undefined ? await snapshot.read(`records-${id}-0`) : undefined
+    if (history?.content && findPart(name, [history.content]) === 'schema-history') {
+      records.push(history.content)
+      savedMs = Math.min(savedMs, history.savedMs)
+    }
     // Partitions may have been added since the snapshot.
     const partitions = plans.reduce(
       (most, { info, partition }) => Math.max(most, info?.partitionCount ?? 0, partition.partition + 1),

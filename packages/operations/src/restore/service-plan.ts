@@ -1,12 +1,15 @@
 /** Decides how each service continues after a restore. */
-import { findLeftBehind, findStateByRecord, findStateNamed, sqlCommandTopicOf } from '@ottla/client/service-topics'
+import {
+  findLeftBehind,
+  findStateByRecord,
+  findStateNamed,
+  neverExpires,
+  sqlCommandTopicOf,
+} from '@ottla/client/service-topics'
 import type { SavedLink, SavedRecord } from '@ottla/tiered-storage/recovery'
 import type { PlannedGroup, PlannedTopic } from './plan.ts'
 import { decode } from './saved-records.ts'
 import { readQueries } from './sql-queries.ts'
-
-/** Debezium's schema history, among others, has a huge `retention.ms` instead of -1. */
-const CENTURY_MS = 100 * 365 * 86_400_000
 
 const NOTES: Readonly<Record<string, string>> = {
   connectors: 'connectors and tables stay paused until --take-over',
@@ -50,9 +53,7 @@ export function planServices(
   const lasting = empty.filter(
     ({ name, configs }) =>
       findStateNamed(name) === undefined &&
-      (configs['cleanup.policy'] === 'compact' ||
-        configs['retention.ms'] === '-1' ||
-        Number(configs['retention.ms']) >= CENTURY_MS),
+      (configs['cleanup.policy'] === 'compact' || neverExpires(configs['retention.ms'])),
   )
   if (lasting.length > 0)
     omitted.push(`the records of these topics that never expire: ${lasting.map(({ name }) => name).join(', ')}`)

@@ -16,6 +16,8 @@ export interface SavedTopic {
   readonly configs: Settings
   /** Whether the snapshot has the topic's records, in one part for each partition. */
   readonly hasRecords: boolean
+  /** Whether the records are saved if they are a schema history, which only the partition's leader can see. */
+  readonly mayBeHistory?: true
 }
 
 /** The definitions of a cluster. Types, operations and mechanisms have their codes from Kafka's protocol. */

@@ -45,7 +45,7 @@ export async function describeLink(sync: LinkSync, cutover: Cutover): Promise<Li
         'after a failover, aggregates can miss or repeat the last records. For exact ones, rebuild the applications and queries of',
         changelogs.map(({ name }) => name),
       ),
-      ...abridge([...groups.notes, ...sync.schemas.notes]),
+      ...abridge([...groups.notes, ...sync.schemas.notes, ...sync.histories.listNotes(listTopics(context, link.name))]),
     ],
     topics: listTopics(context, link.name)
       .sort((one, other) => (one.name < other.name ? -1 : 1))

@@ -746,3 +746,22 @@ it.each([9_000, 300_000])(
       expect(await settle()).toMatchObject({ problems: [], topics: [{ lag: 0 }, { lag: 0 }] })
     }),
 )
+
+it('says what the schema history of a linked MySQL connector needs', () =>
+  play({}, async ({ old, link, settle, write }) => {
+    const configure = (name: string) => ({
+      key: `connector-${name}`,
+      value: JSON.stringify({ properties: { 'schema.history.internal.kafka.topic': `${name}-ddl` } }),
+    })
+    await old.produce('connect-configs', ['shop', 'crm', 'gone'].map(configure))
+    await write(old, 'shop-ddl')
+    await link({ topics: ['connect-configs', 'shop-ddl'] })
+    await old.produce('connect-configs', [{ key: 'connector-gone', value: null }])
+    expect(await settle()).toMatchObject({
+      problems: [],
+      notes: [
+        expect.stringMatching(/connector shop .*bootstrap.servers to this cluster/),
+        expect.stringContaining('connector crm stays behind in crm-ddl'),
+      ],
+    })
+  }))

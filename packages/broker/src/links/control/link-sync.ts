@@ -8,6 +8,7 @@ import { GroupSync } from './group-sync.ts'
 import { abridge, collectProblems } from './problems.ts'
 import { Progress } from './progress.ts'
 import { withRegistries } from './registries.ts'
+import { SchemaHistories } from './schema-histories.ts'
 import { SchemaSync } from './schema-sync.ts'
 import { openSource, readSourceSettings } from './source-settings.ts'
 import { checkClusterId } from './source-topics.ts'
@@ -39,6 +40,7 @@ export class LinkSync {
   /** The names of the source's own open links. */
   sourceLinks: readonly string[] = []
   readonly schemas: SchemaSync
+  readonly histories = new SchemaHistories()
   readonly #mutexes = { metadata: new Mutex(), schemas: new Mutex() }
   readonly #problems = { metadata: [] as string[], schemas: [] as string[] }
   readonly #timers = new Map<string, Timer>()
@@ -112,6 +114,10 @@ export class LinkSync {
           ...(await collectProblems('groups', () =>
             this.groups.run(source, link, this.topics.withoutSuspects(copied()), promoted !== undefined),
           )),
+          ...(await collectProblems('connectors', async () => {
+            await this.histories.follow(source, this.topics.withoutSuspects(copied()))
+            return []
+          })),
         ]
       })
       if (promoted === undefined) this.#noteProblems('metadata', problems)
