@@ -72,6 +72,9 @@ transaction.state.log.replication.factor: {{ $replicas }}
 transaction.state.log.min.isr: {{ $minIsr }}
 share.coordinator.state.topic.replication.factor: {{ $replicas }}
 share.coordinator.state.topic.min.isr: {{ $minIsr }}
+{{- if $values.schemaRegistry.enabled }}
+confluent.schema.registry.url: http://{{ include "ottla.host" (list $root "schema-registry") }}:8081
+{{- end }}
 {{- if $values.rack.enabled }}
 broker.rack: '%{rack}'
 {{- end }}

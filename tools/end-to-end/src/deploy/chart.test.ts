@@ -42,13 +42,14 @@ describe.skipIf(!isInstalled('helm'))('the chart (needs helm)', () => {
     expect(changed).not.toEqual(before)
   })
 
-  test('connects each companion to all those that it can call', async () => {
+  test('connects the brokers and each companion to all those that it can call', async () => {
     const manifests = await renderChart('secured', 'sql.enabled=true')
-    const called = ['connect', 'rest-proxy', 'sql', 'console'].map((name) => {
+    const called = ['broker', 'connect', 'rest-proxy', 'sql', 'console'].map((name) => {
       const settings = findManifest(manifests, 'ConfigMap', `ottla-${name}`).data!['app.properties']!
       return [...new Set(settings.match(/(?<=http:\/\/ottla-)[\w-]+/g))].sort().join()
     })
     expect(called).toEqual([
+      'schema-registry',
       'schema-registry',
       'schema-registry',
       'connect,schema-registry',
