@@ -95,7 +95,9 @@ export class ReplicationTask implements SourceTask {
     })
     for (const [{ topic, partition, topicId }, lostId] of this.#lost)
       if ((lostId ?? topicId) === topicId)
-        this.#context.reportGap?.(`records of ${topic}-${partition} were deleted before they were read, or truncated`)
+        this.#context.reportGap?.(
+          `records of ${topic}-${partition} were deleted before they were read, or truncated. Have their source send them again`,
+        )
     this.#lost.clear()
     if (consumed.length === 0) this.commit()
     const nowMs = this.#flow.clock.now()

@@ -24,8 +24,13 @@ export interface ConnectorContext {
 export interface TaskContext extends ConnectorContext {
   /** The zero-based index of the task. */
   readonly taskId: number
-  /** Logs that the task continues although its copy may be wrong, and shows the reason in its status. */
+  /** Logs that the copy may be wrong, and shows the reason in the task's status. With `task.on.gap=stop`, it throws. */
   reportGap?(gap: string): void
+  /** Small JSON objects that outlast the task. They are kept by connector name, and are not part of its offsets. */
+  readonly notes?: {
+    read(name: string): Promise<SourcePosition | null>
+    store(name: string, note: SourcePosition): Promise<void>
+  }
 }
 
 /** Validation error messages, keyed by the name of the setting that each concerns. */

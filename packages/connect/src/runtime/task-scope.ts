@@ -1,8 +1,9 @@
 import type { Producer, ProducerOptions } from '@ottla/client'
+import { ConnectError } from '@ottla/connect-data'
 import type { Clock, Logger, Platform } from '@ottla/platform'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import type { TaskContext } from '../define/connector.ts'
-import { type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
+import { taskSettings, type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
 import { NEVER_GIVE_UP } from '../storage/topic-log.ts'
 import type { ClientLease, ClientRole, Clients } from './clients.ts'
 import type { Plugins } from './plugins.ts'
@@ -56,8 +57,22 @@ export class TaskScope {
       logger,
       platform: { ...platform, logger },
       signal: this.signal,
-      reportGap: (gap) => this.host.reportGap(gap),
+      reportGap: (gap) => this.reportGap(gap),
+      notes: {
+        read: (name) => host.readNote({ note_of: connectorName, name }),
+        store: (name, offset) => host.storeNote({ partition: { note_of: connectorName, name }, offset }),
+      },
     }
+  }
+
+  reportGap(gap: string): void {
+    this.host.reportGap(gap)
+    const settings = parseConfig(taskSettings, { ...this.spec.worker, ...this.spec.connector })
+    if (settings['task.on.gap'].toLowerCase() === 'continue') return
+    const error = new ConnectError(`${gap}. Set task.on.gap=continue to let the task go on`)
+    // The task fails even if its connector catches the error.
+    this.fail(error)
+    throw error
   }
 
   setPaused(isPaused: boolean): void {

@@ -3,7 +3,7 @@ import type { ConfigOf } from '../config/config-def.ts'
 import { optional } from './setting.ts'
 
 /** Worker settings that a connector can override for its own tasks. */
-export const isolationSettings = {
+export const taskSettings = {
   'task.isolation': optional(
     'STRING',
     'none',
@@ -17,6 +17,12 @@ export const isolationSettings = {
     {
       check: atLeast(32),
     },
+  ),
+  'task.on.gap': optional(
+    'STRING',
+    'continue',
+    'Whether a task continues or fails if its copy may differ from its source. Its status shows the cause in both cases.',
+    oneOf('continue', 'stop'),
   ),
 }
 
@@ -50,7 +56,7 @@ export const workerSettings = {
     'A task that stays in one call for this long is reported in the log and in its status.',
     { check: atLeast(1) },
   ),
-  ...isolationSettings,
+  ...taskSettings,
   'plugin.path': optional('LIST', [], 'Directories that contain plug-ins, as npm packages or JavaScript files.'),
   'config.providers': optional('LIST', [], 'The config providers that settings may refer to.'),
   'connector.client.config.override.policy': optional(

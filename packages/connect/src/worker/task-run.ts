@@ -6,7 +6,7 @@ import { launchTask } from '../runtime/launch-task.ts'
 import { traceOf } from '../runtime/redaction.ts'
 import type { TaskHandle, TaskHost, TaskLaunch, TaskSpec } from '../runtime/task.ts'
 import { TaskCounters, taskCalls } from '../runtime/task-counters.ts'
-import { isolationSettings } from '../settings/worker-settings.ts'
+import { taskSettings } from '../settings/worker-settings.ts'
 import type { ConnectorOffsets } from '../storage/connector-offsets.ts'
 import { parseJob } from '../storage/job.ts'
 import { WORKER_NOTES } from '../storage/offset-store.ts'
@@ -151,7 +151,7 @@ export class TaskRun extends JobRun {
 
   #launch(launch: TaskLaunch): TaskHandle {
     const { parts } = this.options
-    const isolation = parseConfig(isolationSettings, { ...launch.spec.worker, ...launch.spec.connector })
+    const isolation = parseConfig(taskSettings, { ...launch.spec.worker, ...launch.spec.connector })
     if (isolation['task.isolation'].toLowerCase() === 'none') return launchTask(launch, parts)
     if (parts.taskModule === undefined)
       throw new ConfigError('task.isolation is thread, but this worker was started without a taskModule')

@@ -11,7 +11,7 @@ import { type ConnectorPlugin, knownPlugin, versionProblem } from '../runtime/pl
 import { redact } from '../runtime/redaction.ts'
 import { conditionSettings, settingsOf, versionSetting } from '../settings/connector-settings.ts'
 import { optional, required } from '../settings/setting.ts'
-import { isolationSettings } from '../settings/worker-settings.ts'
+import { taskSettings } from '../settings/worker-settings.ts'
 import { isSecretName, type Resolved } from './secrets.ts'
 import { callConnector, isExactlyOnce, type WorkerParts } from './worker-parts.ts'
 
@@ -67,7 +67,7 @@ class Validation {
     const plugin = this.#plugin
     for (const [name, value] of Object.entries(this.#given))
       if (value === null) this.#add(name, `${name} must not be null`)
-    for (const [name, key] of Object.entries(isolationSettings)) if (name in this.#given) this.#keys.set(name, key)
+    for (const [name, key] of Object.entries(taskSettings)) if (name in this.#given) this.#keys.set(name, key)
     const wrongVersion = versionProblem(plugin, this.#properties['connector.plugin.version'])
     for (const name of ['connector.class', 'connector.plugin.version']) this.#add(name, wrongVersion)
     this.#nested('key.converter', 'key.converter.', plugins.converters)

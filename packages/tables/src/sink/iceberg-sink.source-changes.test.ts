@@ -82,6 +82,12 @@ it.each(['1', '3'])(
 
 describe('a renamed column', () => {
   copies(
+    'that may also be a new one stops the table with task.on.gap=stop',
+    [[event('c', { id: 1 }, { a: 'x' })], [event('c', { id: 2 }, { b: 'y' })]],
+    'a new column b, and no longer a',
+    { 'task.on.gap': 'stop' },
+  )
+  copies(
     'is not assumed when a column is dropped between two updates of one commit',
     [
       [event('c', { id: 1 }, { a: large(1), b: '' })],

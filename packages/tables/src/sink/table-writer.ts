@@ -148,12 +148,14 @@ export class TableWriter {
       const next = batch.mapper.evolve(record, change, () => nearby().map(({ value }) => value))
       if (next === batch.mapper.state) return this.#apply(batch, record, change)
       if (batch.sizeBytes > 0) await this.commit()
+      // Once the schema has changed, a restarted task no longer sees the rename.
+      const doubt = describePossibleRename(batch.mapper.state.schema, next.schema, change)
+      if (doubt !== undefined) this.#host.context.reportGap?.(doubt)
       if (await table.changeSchema(batch.base, next.schema, next.lastColumnId))
         table.platform.logger.info(
           { table: table.label, schemaId: table.metadata['current-schema-id'] },
           "changed the table's schema",
         )
-      const doubt = describePossibleRename(batch.mapper.state.schema, next.schema, change)
       if (doubt !== undefined) this.#notes.push(doubt)
       if (batch.isCurrent) throw new Error(`the catalog did not change the schema of ${table.label}`)
       this.#batch = undefined

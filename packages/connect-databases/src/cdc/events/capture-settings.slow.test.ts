@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import {
   type Properties,
   RetriableError,
+  type SourceContext,
   type SourcePlugin,
   type SourcePosition,
   type SourceRecord,
@@ -56,11 +57,15 @@ afterEach(async () => {
 })
 
 /** Replaces the running task. Its clock moves only when it sleeps. */
-async function start(settings: Properties = {}, offset: SourcePosition | null = null) {
+async function start(
+  settings: Properties = {},
+  offset: SourcePosition | null = null,
+  more: Partial<SourceContext> = {},
+) {
   await stop()
   const properties = { 'topic.prefix': 'db', ...subject.settings, ...settings }
   const stopping = new AbortController()
-  const context = testContext({ properties, signal: stopping.signal, offsetOf: async () => offset })
+  const context = testContext({ properties, signal: stopping.signal, offsetOf: async () => offset, ...more })
   const sleep = vi.spyOn(context.platform.clock, 'sleep')
   const task = await subject.plugin.startTask(properties, context)
   stopTask = () => task.stop?.()
@@ -325,6 +330,24 @@ describe.skipIf(isMissing('PostgreSQL'))('PostgreSQL', () => {
       await run.poll()
     }
     expect(gaps).toEqual(['the partition a was truncated or rewritten', 'the partition b was dropped or detached'])
+  })
+
+  it('reports a partition that was truncated while no task ran, once', async () => {
+    await sql(`CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE a PARTITION OF p FOR VALUES IN (5);
+      CREATE TABLE b PARTITION OF p DEFAULT; INSERT INTO p VALUES (5), (6)`)
+    const settings = { 'publication.name': name, 'publish.via.partition.root': 'true', 'skipped.operations': 'none' }
+    const gaps: string[] = []
+    const stored = new Map<string, SourcePosition>()
+    const worker: Partial<SourceContext> = {
+      reportGap: (gap) => void gaps.push(gap.split(',')[0]!),
+      notes: { read: async (key) => stored.get(key) ?? null, store: async (key, note) => void stored.set(key, note) },
+    }
+    const run = await start(settings, null, worker)
+    await run.take(4)
+    await stop()
+    await sql('TRUNCATE a')
+    for (const _ of [1, 2]) await start(settings, run.records.at(-1)!.sourceOffset, worker)
+    expect(gaps).toEqual(['the partition a was truncated or rewritten'])
   })
 
   it('announces the rename of the last column, but not its replacement', async () => {

@@ -56,7 +56,7 @@ export class CdcTask implements SourceTask {
   readonly #plan: SnapshotPlan
   readonly #channels: SignalChannels
   readonly #renames = new RenamedColumns()
-  readonly #partitions = new PartitionWatch()
+  readonly #partitions: PartitionWatch
   #published: readonly PublishedTable[] = []
   /** The offset after the records that `poll` has returned. */
   #offset: CdcOffset | undefined
@@ -99,6 +99,7 @@ export class CdcTask implements SourceTask {
     const isResuming = offset?.isInSnapshot === false
     this.#parts = parts
     this.#context = context
+    this.#partitions = new PartitionWatch(context, offset !== undefined)
     this.#plan = snapshotPlanOf(settings)
     this.#channels = new SignalChannels(settings, context, typeof signalOffset === 'number' ? signalOffset : undefined)
     this.#offset = offset
@@ -175,18 +176,13 @@ export class CdcTask implements SourceTask {
     connections.changes ??= await this.#openStream(connections)
     const { changes, session } = connections
     if (changes.isBlocked) return this.#readBlockingSnapshot(connections, changes)
-    await this.#watchPartitions(session)
+    await this.#partitions.poll(session, this.#published)
     const events = await changes.read()
     const offset = session.events.isHeartbeatDue ? changes.offsetBetweenTransactions : undefined
     if (offset === undefined) return events
     const query = session.settings['heartbeat.action.query']
     if (query !== '') await session.client.query(query).catch(explainFailure('heartbeat.action.query failed'))
     return [...events, session.events.heartbeat(offset)]
-  }
-
-  async #watchPartitions(session: Session): Promise<void> {
-    const gap = await this.#partitions.poll(session, this.#published)
-    if (gap !== undefined) this.#context.reportGap?.(gap)
   }
 
   async #connect(): Promise<Connections> {
@@ -225,7 +221,7 @@ export class CdcTask implements SourceTask {
       client,
       this.#published.map(({ oid }) => oid),
     )
-    await this.#watchPartitions(connections.session)
+    await this.#partitions.poll(connections.session, this.#published)
     const begin = async (lsn: bigint, exported?: string) => {
       connections.slotLsn = lsn
       if (this.#needsSnapshot) await this.#beginSnapshot(connections, exported)

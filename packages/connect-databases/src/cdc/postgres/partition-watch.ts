@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { SourceContext } from '@ottla/connect'
 import type { PublishedTable } from './publication.ts'
 import type { Session } from './session.ts'
 
@@ -8,45 +10,65 @@ const LEAVES = `WITH RECURSIVE tree (root, oid) AS (SELECT oid, oid FROM unnest(
     UNION ALL SELECT root, inhrelid FROM tree JOIN pg_inherits ON inhparent = tree.oid)
   SELECT root, c.oid, c.relname, c.relfilenode, c.xmin FROM tree JOIN pg_class c USING (oid) WHERE c.relkind = 'r'`
 
-interface Leaf {
-  readonly name: string
-  /** A truncation gives the partition a new file. */
-  readonly file: string
-  readonly transactionId: string
-}
+/** The partitions of a table by their OIDs. A truncation gives a partition a new file. */
+type Leaves = Record<string, { readonly name: string; readonly file: string; readonly transactionId: string }>
 
-/** Finds the partitions that have lost their rows without a message in the log, by polling the catalog. */
+/**
+ * Reports the partitions that have lost their rows without a message in the log, by polling the catalog. It stores the
+ * last result, because that can also happen while no task runs.
+ */
 export class PartitionWatch {
-  /** The partitions by the OIDs of their table and themselves. */
-  #known = new Map<number, Map<number, Leaf>>()
+  readonly #context: SourceContext
+  readonly #isResuming: boolean
+  readonly #known = new Map<number, Leaves>()
   #dueAtMs = 0
 
-  /** Returns a description of the changes since the last poll, if there are any. */
-  async poll({ client, settings, context }: Session, tables: readonly PublishedTable[]): Promise<string | undefined> {
-    const nowMs = context.platform.clock.monotonicMs()
-    if (nowMs < this.#dueAtMs || settings['skipped.operations'].includes('t')) return undefined
+  constructor(context: SourceContext, isResuming: boolean) {
+    this.#context = context
+    this.#isResuming = isResuming
+  }
+
+  async poll({ client, settings }: Session, tables: readonly PublishedTable[]): Promise<void> {
+    const { platform, notes, logger } = this.#context
+    const nowMs = platform.clock.monotonicMs()
+    if (nowMs < this.#dueAtMs || settings['skipped.operations'].includes('t')) return
     this.#dueAtMs = nowMs + INTERVAL_MS
     const roots = tables.filter(({ isPartitioned }) => isPartitioned)
-    if (roots.length === 0) return undefined
-    const found = new Map(roots.map(({ oid }) => [oid, new Map<number, Leaf>()]))
+    if (roots.length === 0) return
+    const found = new Map<number, Leaves>(roots.map(({ oid }) => [oid, {}]))
     for (const [root, oid, name, file, transactionId] of await client.rows(LEAVES, [`{${[...found.keys()]}}`]))
-      found.get(Number(root))!.set(Number(oid), { name: name!, file: file!, transactionId: transactionId! })
-    const changes = roots.flatMap(({ oid, partitionOids }) => {
-      const now = found.get(oid)!
-      const before = [...(this.#known.get(oid) ?? [])]
-      const rewritten = before.filter(([id, { file }]) => (now.get(id)?.file ?? file) !== file)
-      // The log does have the truncation of a whole table, and that of a partition which is published by itself.
-      const isWhole =
-        rewritten.length > 1 &&
-        rewritten.length === before.length &&
-        new Set(rewritten.map(([id]) => now.get(id)!.transactionId)).size === 1
-      return [
-        ...before.filter(([id]) => !now.has(id)).map(([, { name }]) => `${name} was dropped or detached`),
-        ...(isWhole || partitionOids ? [] : rewritten).map(([, { name }]) => `${name} was truncated or rewritten`),
-      ]
-    })
-    this.#known = found
-    if (changes.length === 0) return undefined
-    return `the partition ${changes.join(', ')}, which PostgreSQL does not log. Delete any rows that it has lost from the copies`
+      found.get(Number(root))![oid!] = { name: name!, file: file!, transactionId: transactionId! }
+    for (const { oid } of roots)
+      if (this.#isResuming && !this.#known.has(oid))
+        this.#known.set(oid, ((await notes?.read(`partitions-${oid}`)) ?? {}) as Leaves)
+    const changes = roots.flatMap((root) =>
+      describeChanges(root, this.#known.get(root.oid) ?? {}, found.get(root.oid)!),
+    )
+    if (changes.length > 0)
+      this.#context.reportGap?.(
+        `the partition ${changes.join(', ')}, which PostgreSQL does not log. Delete any rows that it has lost from the copies`,
+      )
+    for (const [oid, leaves] of found) {
+      if (isDeepStrictEqual(leaves, this.#known.get(oid))) continue
+      this.#known.set(oid, leaves)
+      // This is not awaited, because the task's own open transaction can delay the store.
+      notes
+        ?.store(`partitions-${oid}`, leaves)
+        .catch((error: unknown) => logger.warn({ oid, error }, "could not store the list of a table's partitions"))
+    }
   }
+}
+
+function describeChanges({ partitionOids }: PublishedTable, known: Leaves, now: Leaves): string[] {
+  const before = Object.entries(known)
+  const rewritten = before.filter(([id, { file }]) => (now[id]?.file ?? file) !== file)
+  // The log does have the truncation of a whole table, and that of a partition which is published by itself.
+  const isWhole =
+    rewritten.length > 1 &&
+    rewritten.length === before.length &&
+    new Set(rewritten.map(([id]) => now[id]!.transactionId)).size === 1
+  return [
+    ...before.filter(([id]) => !(id in now)).map(([, { name }]) => `${name} was dropped or detached`),
+    ...(isWhole || partitionOids ? [] : rewritten).map(([, { name }]) => `${name} was truncated or rewritten`),
+  ]
 }

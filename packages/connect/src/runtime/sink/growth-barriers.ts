@@ -63,16 +63,24 @@ export class GrowthBarriers {
     await this.advance()
   }
 
+  /** Returns the first offset that the group has not committed, for all partitions of the topic. */
+  async findUncommitted(partitions: readonly TopicPartition[]): Promise<number[]> {
+    const [committed, starts] = await Promise.all([
+      this.#consumer.committed(partitions),
+      this.#log.offsetsAt(partitions, 'earliest'),
+    ])
+    for (const { partition, offset } of committed) starts[partition] = Math.max(starts[partition]!, offset)
+    return starts
+  }
+
   /** Removes the barriers that the group has reached. */
   async advance(): Promise<void> {
     if (this.limitMs === Infinity) return
     const partitions = this.#partitions
-    const [committed, starts, ends] = await Promise.all([
-      this.#consumer.committed(partitions),
-      this.#log.offsetsAt(partitions, 'earliest'),
+    const [starts, ends] = await Promise.all([
+      this.findUncommitted(partitions),
       this.#log.offsetsAt(partitions, 'latest'),
     ])
-    for (const { partition, offset } of committed) starts[partition] = Math.max(starts[partition]!, offset)
     const reads = starts.map(async (offset, at) => {
       if (this.#heads[at]?.offset !== offset || this.#heads[at].timeMs === Infinity)
         this.#heads[at] = { offset, timeMs: await this.#log.findFirstTime(partitions[at]!, offset, ends[at]!) }

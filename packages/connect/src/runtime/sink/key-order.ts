@@ -1,6 +1,7 @@
 import type { ConsumedRecord, Consumer } from '@ottla/client'
 import type { TaskScope } from '../task-scope.ts'
 import { GrowthBarriers } from './growth-barriers.ts'
+import { MovedKeys } from './moved-keys.ts'
 import { PartitionerWatch } from './partitioner-watch.ts'
 import type { SinkLog } from './sink-log.ts'
 import type { SinkPartition } from './sink-partitions.ts'
@@ -26,6 +27,9 @@ export class KeyOrder {
   readonly #scope: TaskScope
   readonly #watches = new Map<number, PartitionerWatch>()
   readonly #barriers: GrowthBarriers
+  readonly #moved: MovedKeys
+  /** The queued records of a custom partitioner that have not been checked for moved keys. */
+  readonly #unexplained: ConsumedRecord[] = []
   #ends: readonly number[] = []
 
   constructor(topic: string, log: SinkLog, consumer: Consumer, scope: TaskScope) {
@@ -33,6 +37,7 @@ export class KeyOrder {
     this.#log = log
     this.#scope = scope
     this.#barriers = new GrowthBarriers(log, consumer)
+    this.#moved = new MovedKeys(log, scope.clock)
   }
 
   get hasBarrier(): boolean {
@@ -70,14 +75,34 @@ export class KeyOrder {
       }
       for (const record of state.queue) {
         if (record.offset >= this.#endOf(state)) break
-        const finding = record.offset < watch.nextOffset ? undefined : watch.observe(record, this.#ends.length)
-        if (finding !== undefined) this.#barriers.addChange(record.timestampMs)
-        if (finding === 'mixed')
-          this.#scope.host.reportGap(
-            `producers disagree on the partitions of keys in ${this.#topic}, which several tasks cannot order. Set tasks.max=1, and read the topic again`,
-          )
+        if (record.offset >= watch.nextOffset) this.#observe(watch, record)
       }
     }
+    if (this.#unexplained.length > 0) await this.#findMovedKeys(partitions)
+  }
+
+  #observe(watch: PartitionerWatch, record: ConsumedRecord): void {
+    const finding = watch.observe(record, this.#ends.length)
+    if (finding !== undefined) this.#barriers.addChange(record.timestampMs)
+    if (finding === 'mixed' || (finding === 'settled' && !this.#moved.isComplete)) this.#reportDisorder()
+    if (watch.isCustom && !this.#moved.hasGivenUp) this.#unexplained.push(record)
+  }
+
+  async #findMovedKeys(partitions: readonly Fetched[]): Promise<void> {
+    const moved = this.#moved
+    const own = new Set(partitions.map(({ state }) => state.partition))
+    const all = this.#ends.map((_, partition) => ({ topic: this.#topic, partition }))
+    const others = all.filter(({ partition }) => !own.has(partition))
+    await moved.read(others, this.#ends, () => this.#barriers.findUncommitted(all))
+    const barriersMs = moved.findBarriers(this.#unexplained.splice(0))
+    for (const timeMs of barriersMs) this.#barriers.addChange(timeMs)
+    if (barriersMs.length > 0 && (moved.hasGivenUp || !moved.isComplete)) this.#reportDisorder()
+  }
+
+  #reportDisorder(): void {
+    this.#scope.reportGap(
+      `producers disagree on the partitions of keys in ${this.#topic}, which several tasks cannot order. Set tasks.max=1, and read the topic again`,
+    )
   }
 
   async #startRound(ownCount: number): Promise<void> {

@@ -25,11 +25,19 @@ export class PartitionerWatch {
   #wasCertain = false
   #changeCount = 0
 
+  /** Whether the keys have contradicted each other, and have not settled on a known partitioner since. */
+  get isCustom(): boolean {
+    return this.#changeCount > 0 && !this.#isCertain
+  }
+
   /**
    * Returns `changed` for the first key that contradicts the earlier ones, and `mixed` if the keys do not settle on
-   * another partitioner then.
+   * another partitioner then. Returns `settled` when they have left a custom partitioner for a known one.
    */
-  observe({ key, partition, offset }: ConsumedRecord, partitionCount: number): 'changed' | 'mixed' | undefined {
+  observe(
+    { key, partition, offset }: ConsumedRecord,
+    partitionCount: number,
+  ): 'changed' | 'mixed' | 'settled' | undefined {
     this.nextOffset = offset + 1
     if (key === null || key.length === 0) return undefined
     if (this.#isCertain && this.#candidates!.some(({ hash, count }) => hash(key) % count === partition))
@@ -40,7 +48,7 @@ export class PartitionerWatch {
     if (this.#candidates.length > 0) {
       const { size } = this.#keys.add(murmur2(key))
       this.#isCertain = this.#candidates.some(({ count }) => count ** size >= CERTAIN_ODDS)
-      return undefined
+      return this.#isCertain && this.#changeCount > 0 ? 'settled' : undefined
     }
     const isMixed = this.#wasCertain && !this.#isCertain
     this.#changeCount = this.#isCertain ? 0 : this.#changeCount + 1

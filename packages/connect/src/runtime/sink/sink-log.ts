@@ -22,7 +22,7 @@ export class SinkLog {
 
   /** Returns the timestamp of the first record in a range of offsets, or Infinity if there is none. */
   async findFirstTime(partition: TopicPartition, from: number, until: number): Promise<number> {
-    if (from < until) for await (const record of this.#read(partition, from)) return record.timestampMs
+    if (from < until) for await (const record of this.read(partition, from)) return record.timestampMs
     return Infinity
   }
 
@@ -32,7 +32,7 @@ export class SinkLog {
     const wanted = new Set(offsets.filter((offset) => offset >= start! && offset < end!))
     const rest = [...wanted].sort((one, other) => other - one)
     while (rest.length > 0) {
-      for await (const record of this.#read(partition, rest.pop()!)) {
+      for await (const record of this.read(partition, rest.pop()!)) {
         if (wanted.delete(record.offset)) yield record
         while (rest.at(-1)! <= record.offset) rest.pop()
         if ((rest.at(-1) ?? Infinity) > record.offset + SKIPPED_RECORDS_MAX) break
@@ -40,11 +40,11 @@ export class SinkLog {
     }
   }
 
-  #read(partition: TopicPartition, from: number) {
+  read(partition: TopicPartition, from: number, until: number | 'end' = 'end'): AsyncIterable<ConsumedRecord> {
     return this.client.read({
       ...nameOf(partition),
       from,
-      until: 'end',
+      until,
       isolation: this.#isolation,
       maxBytes: FETCH_BYTES,
     })

@@ -223,3 +223,88 @@ test('orders keys that move between old partitions while the new one stays empty
     expect([...rows.values()]).toEqual(keys.map(() => 'of 3'))
   }),
 )
+
+type Placement = (id: number) => number
+const byTenant: Placement = (id) => (id >> 2) % 2
+
+test.each<[string, Placement[], number, RegExp]>([
+  ['for the default one', [(id) => partitionForKey(Buffer.from(`k${id}`), 2)], 0, /^,$/],
+  ['for another one', [(id) => (id >> 3) % 2], 0, /^,$/],
+  ['in a backlog that is too large to compare', [(id) => (id >> 3) % 2], 180_000, /Set tasks.max=1/],
+  ['again and again', Array.from({ length: 9 }, (_, turn) => (id) => (id + turn) % 2), 0, /Set tasks.max=1/],
+])('notices with two tasks that a producer leaves its partitioner %s', { tags: 'slow' }, (_, later, padding, trace) =>
+  simulateConnect(async (simulated) => {
+    const { client, world, eventually } = simulated
+    succeeded(await client.admin.topics.create([{ name: 'in', partitions: 2 }]))
+    const rows = new Map<unknown, unknown>()
+    let isSlow = true
+    const put: SinkTask['put'] = (records) => {
+      if (isSlow && records.some(({ value, partition }) => String(value).startsWith('old') && partition === 0))
+        throw new RetriableError('busy')
+      for (const { key, value } of records) rows.set(key, value)
+    }
+    const write = async (value: string, place: Placement) => {
+      const records = Array.from({ length: 100 }, (_, id) => ({ key: `k${id}`, partition: place(id) }))
+      await client.produce(
+        'in',
+        records.map((one) => ({
+          ...one,
+          value: value === 'old' && one.partition === 0 ? value.padEnd(padding) : value,
+        })),
+      )
+      await world.sleep(1000)
+    }
+    await write('first', byTenant)
+    const { traces } = await startSink(simulated, { put }, { 'tasks.max': '2' })
+    await world.sleep(10_000)
+    await write('old', byTenant)
+    for (const place of later) await write('new', place)
+    isSlow = false
+    await world.sleep(10_000)
+    await eventually(() => expect([...rows.values()].filter((value) => value === 'new').length).toBe(100))
+    await eventually(() => expect(traces()).toMatch(trace))
+  }),
+)
+
+test('stops at a gap with task.on.gap=stop, also after a restart, until the gap is accepted', () =>
+  simulateConnect(async (simulated) => {
+    const { client, eventually } = simulated
+    await client.produce('in', [{ value: 'a' }, { value: 'b' }, { value: 'c' }])
+    await client.admin.groups.commit('connect-s', [{ topic: 'in', partition: 0, offset: 1 }])
+    await client.admin.topics.deleteRecords([{ topic: 'in', partition: 0, offset: 2 }])
+    const seen: unknown[] = []
+    const put: SinkTask['put'] = (records) => {
+      for (const { value } of records) seen.push(value)
+    }
+    const { herder, become } = await startSink(simulated, { put }, { 'task.on.gap': 'stop' })
+    const failure = { state: 'FAILED', trace: expect.stringMatching(/offset 1 on were deleted.*task.on.gap=continue/) }
+    await eventually(() => expect(herder.status('s')!.tasks).toMatchObject([failure]))
+    await become('STOPPED')
+    await become('STARTED')
+    await eventually(() => expect(herder.status('s')!.tasks).toMatchObject([failure]))
+    expect(seen).toEqual([])
+    await herder.putConnector('s', { 'connector.class': 'Own', topics: 'in', 'task.on.gap': 'continue' })
+    await eventually(() => expect(seen).toEqual(['c']))
+  }))
+
+test("keeps a connector's notes for its next task, and from other connectors", () =>
+  simulateConnect(async ({ start, world }) => {
+    const found: unknown[] = []
+    const note = { 16384: { file: '7' } }
+    const sink = defineSink({
+      name: 'Own',
+      version: '1',
+      settings: {},
+      async start(_settings, { notes }) {
+        found.push(await notes!.read('files'))
+        await notes!.store('files', note)
+        return { put: () => {} }
+      },
+    })
+    const { herder } = await start('worker', [sink])
+    for (const [at, name] of ['a', 'b', 'a'].entries()) {
+      await herder.putConnector(name, { 'connector.class': 'Own', topics: `in-${at}` })
+      await world.sleep(5000)
+    }
+    expect(found).toEqual([null, null, note])
+  }))

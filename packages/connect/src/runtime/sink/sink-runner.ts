@@ -213,10 +213,10 @@ export class SinkRunner {
         const offset = lost.truncatedTo ?? queue[0]?.offset ?? (await this.#findPosition(state))?.offset ?? read
         state.lost = undefined
         if (offset < read) restarts.push({ ...nameOf(state), offset })
-        this.#scope.host.reportGap(
+        this.#scope.reportGap(
           offset < read
-            ? `${keyOf(state)} was truncated after it was read up to offset ${read}`
-            : `records of ${keyOf(state)} from offset ${read} on were deleted before they were read`,
+            ? `${keyOf(state)} was truncated after it was read up to offset ${read}. Write the lost records to the topic again, or rebuild the copy`
+            : `records of ${keyOf(state)} from offset ${read} on were deleted before they were read. Have their source send them again, as with a snapshot`,
         )
       }
     }
