@@ -105,3 +105,17 @@ describe.each(['classic', 'streams'] as const)(
     )
   },
 )
+
+test('a branch that moves behind a merged repartition still gets records without a key', async () => {
+  const builder = optimized()
+  const kept = builder
+    .stream('in', text)
+    .selectKey((): string | null => null)
+    .filter(() => true)
+  kept.groupByKey().count().toStream().mapValues(String).to('out')
+  kept.to('out')
+  const driver = new TopologyTestDriver(builder.build())
+  await driver.createInputTopic(topic('in', text)).pipeInput('k', 'a')
+  const results = driver.written.filter((record) => record.topic === 'out')
+  expect(results.map(({ value }) => Buffer.from(value!).toString())).toEqual(['a'])
+})

@@ -19,7 +19,11 @@ export function mergeRepartitions(root: GraphNode, renamed: Map<string, string>,
     const first = found[0]
     if (first === undefined) continue
     const traits = first.traits.repartition!
-    const merged = repartitionNode(traits.topic, { ...traits, value: chooseValueSerde(keyChange, first, defaults) })
+    const merged = repartitionNode(traits.topic, {
+      ...traits,
+      value: chooseValueSerde(keyChange, first, defaults),
+      keepsNullKeys: found.some((one) => hasSideBranch(keyChange, one)),
+    })
     merged.order = keyChange.order
     if (new Set(found.map((one) => childLeadingTo(keyChange, one))).size < found.length) {
       throw new StreamsError(
@@ -80,4 +84,10 @@ function visit(node: GraphNode, act: (node: GraphNode) => void, seen: Set<GraphN
   seen.add(node)
   act(node)
   for (const child of node.children) visit(child, act, seen)
+}
+
+/** Whether a step between the two nodes has another child, whose records did not pass a repartition before. */
+function hasSideBranch(from: GraphNode, repartition: GraphNode): boolean {
+  const next = childLeadingTo(from, repartition)
+  return next !== repartition && (next.children.length > 1 || hasSideBranch(next, repartition))
 }

@@ -6,6 +6,7 @@ import { GraphNode, type RepartitionTraits } from './graph-node.ts'
 import type { StepNames } from './step-names.ts'
 
 export interface RepartitionOptions extends Omit<RepartitionTraits, 'topic'> {
+  readonly keepsNullKeys?: boolean
   readonly partitionCount?: number | undefined
   readonly partitioner?: StreamPartitioner<unknown, unknown> | undefined
 }
@@ -44,7 +45,7 @@ export function repartitionNode(
   return new GraphNode(
     steps.source,
     (topology, parents, node) => {
-      const keepsNullKeys = node.hasBehind(({ acceptsNullKeys }) => acceptsNullKeys)
+      const keepsNullKeys = options.keepsNullKeys || node.hasBehind(({ acceptsNullKeys }) => acceptsNullKeys)
       topology.addInternalTopic({ name: topic, partitionCount })
       topology.addProcessor(steps.filter, () => droppingNullKeys(keepsNullKeys), { parents })
       topology.addSink(steps.sink, topic, { parents: [steps.filter], key, value, partitioner })

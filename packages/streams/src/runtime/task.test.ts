@@ -88,3 +88,18 @@ test('a store is available only to the nodes connected to it', () => {
     .addStateStore(keyValueStore('counts', { key: string(), value: int64() }))
   expect(() => new TopologyTestDriver(topology)).toThrow('stranger is not connected to a store counts')
 })
+
+test('closes all processors although one of them fails to close (KAFKA-20616)', async () => {
+  const closed = []
+  const topology = new Topology().addSource('source', { topics: 'in', key: string(), value: string() })
+  for (const name of ['one', 'two']) {
+    const close = () => {
+      closed.push(name)
+      throw new Error(`${name} cannot close`)
+    }
+    topology.addProcessor(name, () => ({ process: () => {}, close }), { parents: ['source'] })
+  }
+  const driver = new TopologyTestDriver(topology)
+  await expect(async () => driver.close()).rejects.toThrow('one cannot close')
+  expect(closed).toEqual(['one', 'two'])
+})

@@ -146,7 +146,7 @@ export class Task implements StoreContext, TaskWork {
     this.time.stop()
     this.#byStreamTime.clear()
     this.#byWallClock.clear()
-    for (const step of steps) step.close()
+    closeAll(steps)
   }
 
   reads(topic: string): boolean {
@@ -242,7 +242,7 @@ export class Task implements StoreContext, TaskWork {
     try {
       this.stop()
     } finally {
-      for (const store of this.stores.values()) store.close()
+      closeAll(this.stores.values())
     }
   }
 
@@ -456,4 +456,17 @@ function endsTask(error: unknown): boolean {
 
 function copyOf(bytes: Uint8Array | null): Uint8Array | null {
   return bytes === null ? null : new Uint8Array(bytes)
+}
+
+/** Closes every part even if some fail, so that none leaks, and then throws the first error. */
+function closeAll(parts: Iterable<{ close(): void }>): void {
+  const errors: unknown[] = []
+  for (const part of parts) {
+    try {
+      part.close()
+    } catch (error) {
+      errors.push(error)
+    }
+  }
+  if (errors.length > 0) throw errors[0]
 }

@@ -20,6 +20,15 @@ function changeSteps(change: (step: Step, parent: Step | undefined, trial: Trial
   }
 }
 
+function keepRepartitionsIf(isAffected: (step: Step, program: readonly Step[]) => boolean) {
+  return (trial: Trial): Trial => {
+    const { config, program } = trial
+    if (!('topology.optimization' in config) || !program.some((step) => isAffected(step, program))) return trial
+    const optimization = 'reuse.ktable.source.topics,single.store.self.join'
+    return { ...trial, config: { ...config, 'topology.optimization': optimization } }
+  }
+}
+
 const isInMemory = ({ config }: Trial) => 'dsl.store.suppliers.class' in config
 const isTableJoin = (step: Step, { program }: Trial) =>
   /join$/i.test(step.op) && isTable(program.find(({ as }) => as === step.on)!, program)
@@ -59,11 +68,15 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     reason: 'Kafka moves a repartition in front of a processor that changes the key',
-    avoid: (trial) => {
-      if (!('topology.optimization' in trial.config) || trial.program.every(({ op }) => op !== 'process')) return trial
-      const optimization = 'reuse.ktable.source.topics,single.store.self.join'
-      return { ...trial, config: { ...trial.config, 'topology.optimization': optimization } }
-    },
+    avoid: keepRepartitionsIf(({ op }) => op === 'process'),
+  },
+  {
+    reason: 'Kafka drops null keys for a branch that moves behind a merged repartition',
+    avoid: keepRepartitionsIf(
+      ({ op, as }, program) =>
+        /^(filter|filterNot|peek|join|leftJoin)$/.test(op) &&
+        program.filter(({ on, other }) => on === as || other === as).length > 1,
+    ),
   },
   {
     reason: "Kafka's cache returns windows and sessions that the store has expired",
