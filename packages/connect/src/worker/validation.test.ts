@@ -31,17 +31,3 @@ test.each([
   expect(JSON.stringify(response)).not.toMatch(/hunter2/i)
   expect(response.configs.flatMap(({ value }) => value.errors)).toEqual([expect.stringContaining(reference)])
 })
-
-test('KAFKA-19112: empty list entries fail a new config, but not one that a worker starts with', async () => {
-  const parts = workerBase({ properties, plugins: [sink] }, new World(1).node('worker').platform) as WorkerParts
-  const transform = { transforms: 't,', 'transforms.t.type': 'ReplaceField$Value', 'transforms.t.exclude': 'a, ,b' }
-  const settings = { name: 'c', 'connector.class': 'FileStreamSink', topics: 'in,', ...transform }
-  const errors = async (isStrict: boolean) =>
-    (await validateConnector(parts, settings, isStrict)).configs.flatMap(({ value }) => value.errors)
-  expect(await errors(true)).toEqual(
-    ['transforms', 'topics', 'transforms.t.exclude'].map(
-      (name) => `${name} has an empty entry: remove the extra comma`,
-    ),
-  )
-  expect(await errors(false)).toEqual([])
-})

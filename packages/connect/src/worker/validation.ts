@@ -31,7 +31,7 @@ const ALIASES_MAX = 200
 
 /**
  * Finds all problems in a connector config. Throws a ConfigError if it does not name a known connector. If `isStrict`
- * is false, the unsupported settings that a task only logs are not problems, nor are empty entries in lists.
+ * is false, the unsupported settings that a task only logs are not problems.
  */
 export function validateConnector(
   parts: WorkerParts,
@@ -76,7 +76,6 @@ class Validation {
     this.#chain('Transforms', plugins.transformations)
     this.#chain('Predicates', plugins.predicates)
     this.#overrides()
-    this.#emptyEntries('', settingsOf(isFromKafka(plugin) ? plugin : { ...plugin, config: {} }))
     if (plugin.kind === 'sink') this.#subscription()
     if (isValid(plugin.config, this.#properties)) {
       await this.#ownChecks().catch((error: unknown) => this.#add('connector.class', messageOf(error)))
@@ -112,7 +111,6 @@ class Validation {
       const plugin = knownPlugin(known, setting, this.#properties[setting])
       const own = withPrefix(this.#properties, prefix)
       this.#define(prefix, plugin.config, group)
-      if (isFromKafka(plugin)) this.#emptyEntries(prefix, plugin.config)
       this.#add(`${prefix}plugin.version`, versionProblem(plugin, own['plugin.version']))
       if (plugin.original && this.#isStrict)
         rejectUnsupportedSettings(checkOriginalSettings(plugin.original, plugin.config, own))
@@ -153,14 +151,6 @@ class Validation {
       if (negate?.trim().toLowerCase() === 'true' && !predicate)
         this.#add(`${prefix}type`, `${prefix}negate needs ${prefix}predicate`)
     }
-  }
-
-  /** Only validation rejects these, so that a stored connector that has one keeps running. */
-  #emptyEntries(prefix: string, def: ConfigDef): void {
-    if (!this.#isStrict) return
-    for (const { name, value } of validateConfig(def, withPrefix(this.#properties, prefix)))
-      if (Array.isArray(value) && value.includes(''))
-        this.#add(prefix + name, `${prefix}${name} has an empty entry: remove the extra comma`)
   }
 
   #overrides(): void {
@@ -247,11 +237,6 @@ class Validation {
       configs,
     }
   }
-}
-
-/** Kafka's own lists allow no empty entries. In those of other plug-ins, one can have a meaning. */
-function isFromKafka({ className }: { readonly className: string }): boolean {
-  return className.startsWith('org.apache.kafka.')
 }
 
 function isValid(def: ConfigDef, properties: Properties): boolean {
