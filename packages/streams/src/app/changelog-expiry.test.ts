@@ -185,3 +185,32 @@ test('a purge keeps an open session whose last record is days older than its end
     await scene.world.sleep(3000)
     expect(await scene.read('app-s-changelog')).toEqual(['aaaaa', 'b'])
   }))
+
+test('a purge keeps the windows that a processor writes days ahead of its records', () =>
+  Scene.run(async (scene) => {
+    const builder = new StreamsBuilder()
+    builder.addStateStore(windowStore('due', { ...text, size: HOUR, retention: 10 * HOUR }))
+    builder.stream('in', text).process(
+      () => {
+        let due: WindowStore<string, string>
+        return {
+          init: (context: ProcessingContext) => {
+            due = context.getStateStore('due')
+          },
+          process: ({ value }) => due.put('order', value, START + Number(value) * HOUR),
+        }
+      },
+      { stores: ['due'] },
+    )
+    for (const [hours, dueHours] of [
+      [0, '0'],
+      [1, '72'],
+      [70, '73'],
+    ] as const)
+      await writeAt(scene, hours, dueHours)
+    await scene.start('one', builder.build(), { commitIntervalMs: 1000, repartitionPurgeIntervalMs: 1000 })
+    await scene.world.sleep(2000)
+    await writeAt(scene, 71, '74')
+    await scene.world.sleep(3000)
+    expect(await scene.read('app-due-changelog')).toEqual(['72', '73', '74'])
+  }))

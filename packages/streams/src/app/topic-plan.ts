@@ -176,7 +176,7 @@ export class TopicPlanner {
       if (builder.changelog === undefined) return []
       const isSource = sourceTopic !== undefined
       const topic = isSource ? this.sources.fullName(sourceTopic) : `${this.#settings.applicationId}-${store}-changelog`
-      return [{ store, topic, isSource, spec: builder.changelog }]
+      return [{ store, topic, isSource, builder, spec: builder.changelog }]
     })
   }
 

@@ -12,7 +12,7 @@ import type { Change } from '../record.ts'
 import { sessionWindowedSerde, timeWindowedSerde } from '../serde/windowed-serde.ts'
 import type { StoreOptions } from '../state/key-value-stores.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
-import { inFormat, loggedAtSessionEnd, plainForm, timestampedForm } from '../state/value-form.ts'
+import { inFormat, plainForm, timestampedForm } from '../state/value-form.ts'
 import { sessionBuilder, windowBuilder } from '../state/window-stores.ts'
 import type { Topology } from '../topology/topology.ts'
 import type { Windowed } from '../windowed.ts'
@@ -124,7 +124,7 @@ export function withSessions<K, V, A>(
       return sessionBuilder(
         store,
         { ...resolved, retention, ...uncachedIfFinal(emit) },
-        loggedAtSessionEnd(inFormat(formatOf(topology, resolved), plainForm(resolved.value))),
+        inFormat(formatOf(topology, resolved), plainForm(resolved.value)),
       )
     },
   }

@@ -1,6 +1,6 @@
 import type { Serde } from '@ottla/client'
 import type { ExpiryLimit } from './rows/expiring-rows.ts'
-import type { RowTable } from './rows/rows.ts'
+import type { RowKey, RowTable } from './rows/rows.ts'
 import type { StateStore } from './state-store.ts'
 
 /** The settings with which a store's changelog topic is created. */
@@ -37,6 +37,8 @@ export interface StoreBuilder<S extends StateStore = StateStore> {
   readonly changelog: ChangelogSpec | undefined
   /** The information that interactive queries need even on an instance without a partition of the store. */
   readonly queryable?: QueryableSpec | undefined
+  /** @internal Returns the time from which the retention of a window or session counts. */
+  readonly timeOfKey?: (key: RowKey) => number
   /** @internal True for a window store whose changelog records are never older than the start of their window. */
   readonly logsWindowTime?: boolean
   /** @internal True if the store keeps records that are emitted long after their timestamps. */

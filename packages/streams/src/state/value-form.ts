@@ -3,11 +3,9 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import { allocate, copyBytes, readInt64, writeInt64 } from '../bytes.ts'
 import { deserializeNow, serializeNow } from '../serde-calls.ts'
 import type { RetainingSerde } from './retaining-serde.ts'
-import type { RowKey } from './rows/rows.ts'
 import type { LoggedForm } from './rows/stored-rows.ts'
 import type { RecordContext } from './state-store.ts'
 import { readStoredHeaders, writeStoredHeaders } from './stored-headers.ts'
-import { sessionEndOf } from './time-key.ts'
 
 /** A value with its timestamp. */
 export interface ValueAndTimestamp<V> {
@@ -44,7 +42,7 @@ export interface ValueForm<E> {
   withSerde?(serde: Serde<unknown>): ValueForm<E>
   toRow(entry: E, topic: string): Uint8Array | null
   fromRow(row: Uint8Array, topic: string): E
-  toLogged(row: Uint8Array | null, record: RecordContext, key?: RowKey): LoggedForm
+  toLogged(row: Uint8Array | null, record: RecordContext): LoggedForm
   /** Converts a changelog record to the bytes that the store keeps. */
   fromLogged(value: Uint8Array, timestamp: number, headers: RecordHeader[]): Uint8Array
 }
@@ -136,20 +134,6 @@ export function sessionHeadersForm<V>(serde: Serde<V>): ValueForm<AggregationWit
     },
     toLogged: (row, record) => ({ ...form.toLogged(row, record), timestamp: record.timestamp }),
     fromLogged: form.fromLogged,
-  }
-}
-
-/** Within this distance from a session's end, a changelog record keeps the timestamp that Kafka Streams gives it. */
-const SESSION_SLACK_MS = 3_600_000
-
-/** Logs a session at its end if a much older record has updated it. Otherwise it would be purged while it is open. */
-export function loggedAtSessionEnd<E>(form: ValueForm<E>): ValueForm<E> {
-  return {
-    ...form,
-    toLogged: (row, record, key) => {
-      const [logged, endMs] = [form.toLogged(row, record), sessionEndOf(key!)]
-      return endMs - record.timestamp > SESSION_SLACK_MS ? { ...logged, timestamp: endMs } : logged
-    },
   }
 }
 

@@ -94,6 +94,7 @@ export function windowBuilder<K, V, E>(
   return {
     name,
     changelog,
+    timeOfKey: windowStartOf,
     queryable: { kind: 'window', hasTimestamps: form.name !== 'plain', key },
     build: (host) => {
       return new SerdeWindowStore({
@@ -120,6 +121,7 @@ export function sessionBuilder<K, V, E>(
   return {
     name,
     changelog,
+    timeOfKey: sessionEndOf,
     queryable: { kind: 'session', hasTimestamps: false, key },
     build: (host) => new SerdeSessionStore({ name, isPersistent: !isInMemory, ...openRows(host), key, form }),
   }

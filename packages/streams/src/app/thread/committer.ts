@@ -1,7 +1,7 @@
 import { succeeded, type TopicPartition } from '@ottla/client'
 import { partitionKey } from '@ottla/client/parts'
 import type { Sensor } from '../../metrics/sensor.ts'
-import { findExpired } from '../changelog-expiry.ts'
+import { findExpired, purgeExpired } from '../changelog-expiry.ts'
 import { adjustCompactionLag } from '../compaction-lag.ts'
 import type { InputOffset, TaskGroup } from '../group/task-group.ts'
 import type { Instance } from '../instance.ts'
@@ -118,7 +118,7 @@ export class Committer {
   async #purge(advanced: readonly LocalTask[]): Promise<void> {
     const expired = advanced.flatMap(({ assigned, task }) => findExpired(this.#instance, assigned.plan, task))
     const { client, logger } = this.#instance
-    const { topics, partitions } = client.admin
+    const { topics } = client.admin
     const offsets = [...this.#toPurge.values()]
     this.#toPurge.clear()
     this.#advanced.clear()
@@ -126,13 +126,7 @@ export class Committer {
     const warn = (message: string) => (error: unknown) => logger.warn({ error }, message)
     if (offsets.length > 0)
       await topics.deleteRecords(offsets).then(succeeded).catch(warn('could not purge a repartition topic'))
-    if (expired.length > 0)
-      await partitions
-        .offsets(expired)
-        // The offset is -1 if no record is that new, and deleting up to -1 would also delete those written since.
-        .then((found) => topics.deleteRecords(succeeded(found).filter(({ offset }) => offset > 0)))
-        .then(succeeded)
-        .catch(warn('could not purge a changelog'))
+    if (expired.length > 0) await purgeExpired(client, expired).catch(warn('could not purge a changelog'))
     await this.#adjustLags()
     this.#purgedMs = client.clock.monotonicMs()
   }

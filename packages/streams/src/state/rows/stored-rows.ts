@@ -23,7 +23,7 @@ export interface StoredRowsOptions {
   readonly isCached: boolean
   /** Called when a deletion is applied to the underlying `Rows`. */
   readonly onDelete?: ((key: RowKey) => void) | undefined
-  toLogged(row: Uint8Array | null, record: RecordContext, key: RowKey): LoggedForm
+  toLogged(row: Uint8Array | null, record: RecordContext): LoggedForm
 }
 
 /** The change of one key, as reported when the cache flushes. */
@@ -236,7 +236,7 @@ export class StoredRows {
     const { name, isLogged, toLogged } = this.#options
     if (!isLogged) return
     const context = this.#context!
-    const { value, timestamp, headers } = toLogged(row, record ?? context.liveRecord ?? context.record, key)
+    const { value, timestamp, headers } = toLogged(row, record ?? context.liveRecord ?? context.record)
     context.log(name, { key: fromRowKey(key), value, timestamp, headers })
   }
 }
