@@ -326,6 +326,10 @@ export class BrokerRole {
     await this.#logs.openLogs(
       (topic) => logConfigOf(topicConfigIn(image, this.#config, topic), topic, this.#config),
       (folder) => topicIdOfReplica(image, { ...folder, brokerId: this.#config.nodeId, ownIds: this.#directoryIds() }),
+      (topicId, number) => {
+        const partition = image.topicsById.get(topicId)?.partitions[number]
+        return partition?.directories[partition.replicas.indexOf(this.#config.nodeId)]
+      },
     )
     if (isWronglyEligible(image, this.#logs, this.#config.nodeId)) {
       logger.warn({}, 'a log has lost records since the clean shutdown; registering again as after a crash')

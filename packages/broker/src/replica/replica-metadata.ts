@@ -309,13 +309,15 @@ export function topicIdOfReplica(
  */
 export function isWronglyEligible(image: MetadataImage, logs: LogManager, brokerId: number): boolean {
   // A missing log may be in an offline directory, and is then not created again.
-  const areAllOnline = logs.directories.every(({ failure }) => failure === undefined)
+  const online = logs.directories.filter(({ failure }) => failure === undefined)
+  const isCreatedAgain = (directoryId: Uuid | undefined) =>
+    online.length === logs.directories.length || online.some(({ id }) => id === directoryId)
   return [...image.topicsById.values()].some(({ id, partitions }) =>
     partitions.some(
-      ({ replicas, eligibleLeaderReplicas }, number) =>
+      ({ replicas, directories, eligibleLeaderReplicas }, number) =>
         replicas.length > 1 &&
         eligibleLeaderReplicas.includes(brokerId) &&
-        (logs.get(id, number)?.hasLostRecords ?? areAllOnline),
+        (logs.get(id, number)?.hasLostRecords ?? isCreatedAgain(directories[replicas.indexOf(brokerId)])),
     ),
   )
 }

@@ -228,3 +228,13 @@ it('reads past a last record that is no event', () =>
     const reader = open()
     expect([await reader.catchUp(), reader.stateAt(0).nextOffset]).toEqual([new Map(), 1])
   }))
+
+it('reports a batch that it cannot decode as an error of its partition', () =>
+  playTiering(async (scene) => {
+    const { leader, open } = setUp(scene)
+    leader.values.push(eventOf(scene.add(0)))
+    const builder = new RecordBatchBuilder()
+    builder.append(0, null, leader.values[0])
+    leader.override = { records: builder.buildSync().fill(0xff, 61) }
+    expect((await open().catchUp()).get(0)).toMatchObject({ errorName: 'CORRUPT_MESSAGE' })
+  }))

@@ -1,5 +1,5 @@
 import type { MetadataImage, TopicImage } from '@ottla/metadata'
-import { type Clock, type Disk, DiskError, type Logger, Mutex, nextTurn } from '@ottla/platform'
+import { AssertionError, type Clock, type Disk, DiskError, type Logger, Mutex, nextTurn } from '@ottla/platform'
 import { type ErrorName, KafkaError, type Uuid } from '@ottla/protocol'
 import { BatchCursor, RecordBatchBuilder } from '@ottla/protocol/record'
 import type { Codecs } from '@ottla/storage'
@@ -235,7 +235,16 @@ export class MetadataTopic {
       if (topic?.id !== shard.topicId) throw missingTopic()
       const offset = state.nextOffset
       try {
-        await this.#apply(shard, state, await readAtLeader(this.#options, topic, shard.number, offset))
+        const batches = await readAtLeader(this.#options, topic, shard.number, offset)
+        await this.#apply(shard, state, batches).catch((cause: unknown) => {
+          if (cause instanceof AssertionError) throw cause
+          // A batch that is damaged or too large must not end every broker that reads it.
+          throw new KafkaError(
+            'CORRUPT_MESSAGE',
+            `cannot load ${topic.name}-${shard.number} at offset ${state.nextOffset}`,
+            { cause },
+          )
+        })
       } catch (error) {
         if (!(error instanceof KafkaError) || error.errorName !== 'OFFSET_OUT_OF_RANGE') throw error
         // The topic has a retention limit, and its oldest records are gone.

@@ -430,3 +430,22 @@ it('does not use a late read that exceeds the limit of its partition, or a share
     expect(await Promise.all([fetch([30, 20], { partitionBytes: 50 }), fetch([20])])).toEqual([[[30], []], [[20, 21]]])
     expect(refresh).not.toHaveBeenCalled()
   }))
+
+it.each([
+  ['gone', 30],
+  ['missing from truncated metadata', 0],
+  ['unmatched, because the leader epochs were lost during the read', 0],
+])('starts a log whose segments are %s at %i', (reason, startOffset) =>
+  playTiering(async (scene) => {
+    const { storage, metadata, log } = scene
+    const { fetch } = setUp(scene)
+    storage.readBatches = async () => {
+      if (reason.startsWith('unmatched'))
+        Object.assign(log, { areRemoteEpochsLost: true, epochs: [{ epoch: 5, startOffset: 30 }] })
+      else Object.assign(metadata, { segmentsOf: () => undefined, mayLackRecords: () => reason !== 'gone' })
+      throw missing
+    }
+    expect(await fetch([0])).toEqual([startOffset > 0 ? 'OFFSET_OUT_OF_RANGE' : 'UNKNOWN_SERVER_ERROR'])
+    expect(log.servedStartOffset).toBe(startOffset)
+  }),
+)

@@ -273,7 +273,9 @@ export class RemoteRequests {
         if (isMissing && remote.log.servedStartOffset !== startOffset) continue
         if (isMissing && !isRetry) {
           await this.#refresh(remote)
-          if (remote.isLeader) remote.log.incrementLogStartOffset(findFirstStoredOffset(remote))
+          // The segments below the new start are deleted, so they must be gone, and not just unknown to this broker.
+          const knowsAll = !metadata.mayLackRecords(remote.id) && !remote.log.areRemoteEpochsLost
+          if (remote.isLeader && knowsAll) remote.log.incrementLogStartOffset(findFirstStoredOffset(remote))
           continue
         }
         const rejection = remote.partition.requestError()

@@ -18,7 +18,7 @@ export interface CleaningRules {
   readonly keepsLegacyDeletes: boolean
   /** Whether to retain all tombstones and markers, because a replica may not have them yet. */
   readonly keepsAllDeletes?: boolean
-  /** The end of the cleanable range. The last batch before it is always retained, to preserve the log's offsets. */
+  /** The batch that ends here is always retained, so that consumers reach this offset. It is -1 if none must be. */
   readonly endOffset: number
   /** Each producer's last batch, as packed by `packLastRecords`. */
   readonly lastRecords: Float64Array

@@ -2,7 +2,7 @@ import { defineTasks } from '@ottla/platform'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { BatchCursor, CorruptBatchError } from '@ottla/protocol/record'
 import { BatchCleaner, type CleaningRules, type CleaningStats, indexKeys } from './batch-cleaner.ts'
-import { type IndexEntries, type IndexProgress, noteBatch } from './index-entries.ts'
+import { type IndexEntries, type IndexProgress, noteBatches } from './index-entries.ts'
 import { KeyList } from './key-list.ts'
 import { OffsetMap, type OffsetMapState } from './offset-map.ts'
 import { OutputBytes } from './output-bytes.ts'
@@ -95,9 +95,7 @@ export function cleanChunk(input: CleanChunkInput): CleanChunkOutput {
   const cleaner = new BatchCleaner(input.rules, new OffsetMap(input.map), new TransactionWalk(transactions), out)
   const cursor = new BatchCursor(new Uint8Array(memory), { end: input.sizeBytes })
   while (cursor.moveNext()) cleaner.clean(cursor.view)
-  const entries: IndexEntries = { offsets: [], times: [] }
-  const written = new BatchCursor(out.bytes, { end: out.length })
-  while (written.moveNext()) noteBatch(written.view, progress, indexIntervalBytes, entries)
+  const entries = noteBatches(out.bytes.subarray(0, out.length), progress, indexIntervalBytes)
   return {
     memory,
     output: out.bytes.buffer,

@@ -1,12 +1,12 @@
 import { assert, type Clock, type Disk } from '@ottla/platform'
 import type { Throttle } from '../concurrency/throttle.ts'
-import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import type { CleaningStats } from './batch-cleaner.ts'
 import { type Chunk, ChunkMemory, ChunkReader } from './chunk-reader.ts'
 import type { ChunkWork } from './chunk-work.ts'
-import { type CleanableLog, type CleanableSegment, SegmentsGoneError } from './cleanable-log.ts'
+import { type CleanableLog, type CleanableSegment, type CleanedSegment, SegmentsGoneError } from './cleanable-log.ts'
 import type { CleanableRange } from './cleanable-range.ts'
 import { CleanedTooLargeError, CleanedWriter } from './cleaned-writer.ts'
+import { noteBatches } from './index-entries.ts'
 import { type LastRecord, packLastRecords } from './last-records.ts'
 import { newOffsetMap, type OffsetMapState, type TableMemory } from './offset-map.ts'
 import { groupSegments } from './segment-groups.ts'
@@ -49,7 +49,7 @@ export interface RoundResult extends CleaningStats {
 /** A segment cannot be larger, because index positions are int32. */
 const SEGMENT_BYTES_MAX = 0x7fffffff
 
-/** A cleaned segment would exceed the maximum segment size, which can happen because rewritten batches may grow. */
+/** The output of a single chunk of batches exceeds the maximum segment size, so that no split can help. */
 export class SegmentTooLargeError extends Error {
   constructor(path: string, { baseOffset, sizeBytes }: CleanableSegment, cause: CleanedTooLargeError) {
     super(`${path}: segment ${baseOffset} of ${sizeBytes} bytes would exceed the segment size limit after compaction`, {
@@ -96,6 +96,9 @@ class Round {
   #mapBytesRead = 0
   #bytesRead = 0
   #bytesWritten = 0
+  #segmentsWritten = 0
+  /** Whether every consumer can read a batch after the cleanable range, which takes it across a gap at its end. */
+  readonly #isFollowed: boolean
 
   constructor(log: CleanableLog, range: CleanableRange, options: RoundOptions) {
     this.#log = log
@@ -104,6 +107,7 @@ class Round {
     this.#memory = new ChunkMemory(options.chunkBytes)
     this.#nowMs = options.clock.now()
     const { firstDirtyOffset, endOffset } = range
+    this.#isFollowed = log.lastStableOffset > endOffset
     this.#segments = log.segments().filter((segment) => segment.baseOffset < endOffset)
     const lastClean = this.#segments.findLast((segment) => segment.baseOffset < firstDirtyOffset)
     this.#legacyHorizonMs = lastClean === undefined ? 0 : lastClean.modifiedMs - log.config.deleteRetentionMs
@@ -118,6 +122,8 @@ class Round {
 
   async run(): Promise<RoundResult> {
     const { endOffset } = this.#range
+    // Otherwise a power loss could leave a log that ends with a gap.
+    if (this.#isFollowed) await this.#log.flush?.()
     const isMapFull = await this.#indexDirtyPart()
     const cleanEnd = this.#map.latestOffset + 1
     // An empty offset map is an error only if the very first batch did not fit into it. Otherwise the dirty section
@@ -154,7 +160,7 @@ class Round {
       mapUse: this.#map.count / this.#map.countMax,
       isMapFull,
       segmentsBefore: segments.length,
-      segmentsAfter: groups.length,
+      segmentsAfter: this.#segmentsWritten,
     }
   }
 
@@ -216,24 +222,40 @@ class Round {
     const { indexSizeBytesMax, segmentSizeBytes } = log.config
     const bytesMax = this.#options.segmentBytesMax ?? SEGMENT_BYTES_MAX
     const { first, last } = boundsOf(group)
-    const writer = await CleanedWriter.create(disk, log.path, {
-      baseOffset: first.baseOffset,
-      indexBytesMax: indexSizeBytesMax,
+    const writers: CleanedWriter[] = []
+    const startSegment = async (baseOffset: number) => {
       // Do not apply `segment.bytes` to a group of one segment, which may have been written when that setting was
       // larger.
-      logBytesMax: group.length === 1 ? bytesMax : Math.min(bytesMax, segmentSizeBytes),
-    })
+      const logBytesMax = group.length === 1 ? bytesMax : Math.min(bytesMax, segmentSizeBytes)
+      const writer = await CleanedWriter.create(disk, log.path, {
+        baseOffset,
+        indexBytesMax: indexSizeBytesMax,
+        logBytesMax,
+      })
+      writers.push(writer)
+      return writer
+    }
+    const writer = await startSegment(first.baseOffset)
+    const splitBytes = group.length === 1 ? bytesMax : Number.POSITIVE_INFINITY
     let transactions = before
     try {
-      const kept: AbortedTransaction[] = []
       const lastRecords = packLastRecords(this.#lastRecordsIn(group))
       for (const segment of group)
-        transactions = await this.#cleanSegment(segment, { writer, transactions, lastRecords, kept })
-      const cleaned = await writer.finish(last.modifiedMs, await log.encodeAborted(kept))
+        transactions = await this.#cleanSegment(segment, {
+          writer,
+          transactions,
+          lastRecords,
+          splitBytes,
+          startSegment,
+        })
+      const cleaned: CleanedSegment[] = []
+      for (const each of writers)
+        cleaned.push(await each.finish(last.modifiedMs, await log.encodeAborted(each.aborted)))
       signal.throwIfAborted()
-      if (!(await log.replace(group, cleaned))) throw new SegmentsGoneError(log.path)
+      if (!(await log.replace(group, cleaned[0]!, cleaned.slice(1)))) throw new SegmentsGoneError(log.path)
+      this.#segmentsWritten += cleaned.length
     } catch (error) {
-      if (!log.isOffline) await writer.discard()
+      if (!log.isOffline) for (const each of writers) await each.discard()
       throw error
     }
     return transactions
@@ -245,19 +267,20 @@ class Round {
       writer: CleanedWriter
       transactions: TransactionWalkState
       lastRecords: Float64Array
-      kept: AbortedTransaction[]
+      /** Output beyond this size continues in another segment. */
+      splitBytes: number
+      startSegment: (baseOffset: number) => Promise<CleanedWriter>
     },
   ): Promise<TransactionWalkState> {
     const { work, throttle, signal, keepsAllDeletes = false } = this.#options
-    const { writer } = target
     const { deleteRetentionMs, indexIntervalBytes } = this.#log.config
-    let { transactions } = target
+    let { writer, transactions } = target
     const rules = {
       nowMs: this.#nowMs,
       deleteRetentionMs,
       keepsAllDeletes,
       keepsLegacyDeletes: keepsAllDeletes || segment.modifiedMs > this.#legacyHorizonMs,
-      endOffset: this.#range.endOffset,
+      endOffset: this.#isFollowed ? -1 : this.#range.endOffset,
       lastRecords: target.lastRecords,
     }
     const reader = new ChunkReader(segment, this.#memory)
@@ -267,18 +290,23 @@ class Round {
         signal.throwIfAborted()
         await this.#addAborted(transactions, chunk)
         const input = { ...chunk, output: this.#memory.take(), map: this.#map, transactions, rules, indexIntervalBytes }
-        const done = await work.clean({ ...input, progress: writer.progress })
+        const done = await work.clean({ ...input, progress: { ...writer.progress } })
         this.#map = done.map
         transactions = done.transactions
-        for (const aborted of new TransactionWalk(transactions).takeKept()) target.kept.push(aborted)
-        writer.progress = done.progress
+        const bytes = new Uint8Array(done.output, 0, done.outputBytes)
+        let { entries } = done
+        if (done.progress.position > target.splitBytes && writer.progress.position > 0) {
+          writer = await target.startSegment(chunk.fromOffset)
+          entries = noteBatches(bytes, writer.progress, indexIntervalBytes)
+        } else writer.progress = done.progress
+        for (const aborted of new TransactionWalk(transactions).takeKept()) writer.aborted.push(aborted)
         this.#memory.give(done.memory)
         this.#count(done.stats)
         this.#bytesRead += chunk.sizeBytes
         this.#bytesWritten += done.outputBytes
         await throttle.spend(chunk.sizeBytes + done.outputBytes, signal)
         await writing
-        writing = writer.append(new Uint8Array(done.output, 0, done.outputBytes), done.entries)
+        writing = writer.append(bytes, entries)
         // This write runs while the next chunk of batches is being cleaned, and is awaited after that.
         writing.catch(() => undefined)
         void writing.then(

@@ -63,6 +63,8 @@ export interface CleanableLog {
   segments(): readonly CleanableSegment[]
   /** Verifies the segments in the background, after the cleaner has met a batch that it cannot read. */
   checkForDamage?(): void
+  /** Syncs all records. */
+  flush?(): Promise<void>
   lastRecords(): Iterable<LastRecord>
   /**
    * Returns the aborted transactions that overlap the range from `fromOffset` (inclusive) to `toOffset` (exclusive).
@@ -71,16 +73,20 @@ export interface CleanableLog {
   /** Encodes aborted transactions in the transaction index file format. */
   encodeAborted(transactions: readonly AbortedTransaction[]): Uint8Array | Promise<Uint8Array>
   /**
-   * Replaces segments with a cleaned segment. Returns false, with nothing changed, if any of them is no longer in the
-   * log.
+   * Replaces segments with a cleaned segment, and with `overflow` if the output for a single segment was split. Returns
+   * false, with nothing changed, if any of them is no longer in the log, or if the log is no longer compacted.
    */
-  replace(segments: readonly CleanableSegment[], cleaned: CleanedSegment): Promise<boolean>
+  replace(
+    segments: readonly CleanableSegment[],
+    cleaned: CleanedSegment,
+    overflow?: readonly CleanedSegment[],
+  ): Promise<boolean>
 }
 
 /** Segments were removed from the log while they were being cleaned. */
 export class SegmentsGoneError extends Error {
   constructor(path: string) {
-    super(`${path}: segments were removed while they were cleaned`)
+    super(`${path}: segments were removed while they were cleaned, or compaction was turned off`)
     this.name = 'SegmentsGoneError'
   }
 }

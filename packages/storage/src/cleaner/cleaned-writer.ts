@@ -2,6 +2,7 @@ import type { Disk, DiskFile } from '@ottla/platform'
 import { crc32c } from '@ottla/protocol'
 import { OffsetIndex } from '../indexes/offset-index.ts'
 import { TIME_ENTRY_BYTES, TimeIndex } from '../indexes/time-index.ts'
+import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import type { CleanedSegment } from './cleanable-log.ts'
 import { addTimeEntry, type IndexEntries, type IndexProgress, newIndexProgress } from './index-entries.ts'
 import { cleanedPath, removeCleaned } from './swap-files.ts'
@@ -29,6 +30,8 @@ export class CleanedWriter {
    * updated from the task's result.
    */
   progress: IndexProgress
+  /** The entries of the transaction index. */
+  readonly aborted: AbortedTransaction[] = []
   readonly #disk: Disk
   readonly #folder: string
   readonly #indexBytesMax: number

@@ -1,4 +1,4 @@
-import { type BatchView, LEGACY_TIMESTAMP_AT, MAX_TIMESTAMP_AT, readInt32 } from '@ottla/protocol/record'
+import { BatchCursor, type BatchView, LEGACY_TIMESTAMP_AT, MAX_TIMESTAMP_AT, readInt32 } from '@ottla/protocol/record'
 import { compareInt64 } from '../indexes/time-index.ts'
 
 /**
@@ -39,13 +39,16 @@ export interface IndexEntries {
   readonly times: number[]
 }
 
+/** Advances the indexing state past these batches, and returns their index entries. */
+export function noteBatches(bytes: Uint8Array, progress: IndexProgress, indexIntervalBytes: number): IndexEntries {
+  const entries: IndexEntries = { offsets: [], times: [] }
+  for (const cursor = new BatchCursor(bytes); cursor.moveNext(); )
+    noteBatch(cursor.view, progress, indexIntervalBytes, entries)
+  return entries
+}
+
 /** Advances the indexing state past the next batch of the new segment, and adds index entries if they are due. */
-export function noteBatch(
-  batch: BatchView,
-  progress: IndexProgress,
-  indexIntervalBytes: number,
-  entries: IndexEntries,
-): void {
+function noteBatch(batch: BatchView, progress: IndexProgress, indexIntervalBytes: number, entries: IndexEntries): void {
   const { bytes, magic } = batch
   if (magic > 0) {
     const at = batch.position + (magic === 1 ? LEGACY_TIMESTAMP_AT : MAX_TIMESTAMP_AT)

@@ -201,3 +201,18 @@ test('does not report a disk failure if a log is deleted while it is examined', 
     expect(await cleaner.cleanOnce()).toBe(false)
     expect([failures, cleaner.isUncleanable(log)]).toEqual([[], false])
   }))
+
+test('does not bring back the checkpoint of a log that is deleted while the cleaner measures it', () =>
+  withCleaner({}, async ({ cleaner, checkpoint, newLog }) => {
+    const log = await newLog('t', 5)
+    await checkpoint.set('t', 0, 3)
+    log.logStartOffset = 6
+    log.config = { ...log.config, minCompactionLagMs: 1 }
+    log.segments()[2]!.maxTimestampMs = async () => {
+      await cleaner.pause(log)
+      await checkpoint.forget('t', 0)
+      return 0
+    }
+    await cleaner.cleanOnce()
+    expect(checkpoint.get('t', 0)).toBeUndefined()
+  }))

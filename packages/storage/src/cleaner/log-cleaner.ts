@@ -280,6 +280,8 @@ export class LogCleaner {
     const checkpoint = checkpointOf(log.directory)
     try {
       const range = await cleanableRange(log, checkpoint.get(log.topic, log.partition), nowMs)
+      // The checkpoint of a log that was truncated or deleted meanwhile must not return.
+      if (this.#disturbed.has(log.path)) return undefined
       if (range.isCheckpointWrong) await checkpoint.set(log.topic, log.partition, range.firstDirtyOffset)
       return range
     } catch (error) {

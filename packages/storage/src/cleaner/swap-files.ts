@@ -27,6 +27,9 @@ import {
  * Every new segment has an `X.txnindex.swap`, possibly empty, which marks the swap as unfinished until the last step.
  * Recovery then retires the later segments that overlap the offsets of `X.log`.
  *
+ * If the output for X is split, the later parts are promoted and settled first. Recovery removes them again as long as
+ * the old X overlaps them.
+ *
  * The suffixes mean the same as in Kafka, so each can finish the other's swap. Kafka renames in a different order, and
  * recovery handles those states too.
  */
@@ -139,9 +142,11 @@ async function finishSwap(
   const isPromoted = names.includes(logName + SWAP_SUFFIX)
   const before = (await logsIn(disk, folder)).findLast((base) => base < baseOffset)
   const beforeEnd = before === undefined ? 0 : await endOffsetOf(disk, folder, before)
-  // Kafka also uses `.swap` files to split a segment in two. If only the second half was renamed to `.swap`, the
-  // original segment is still valid.
-  if (isPromoted && beforeEnd > baseOffset) return
+  // This is a later part of a split segment, and the original is still valid.
+  if (beforeEnd > baseOffset) {
+    if (!isPromoted && !names.includes(logName + CLEANED_SUFFIX)) await retire(disk, folder, [baseOffset])
+    return removeRetired(disk, folder, [baseOffset])
+  }
   if (isPromoted) {
     for (const kind of OFFSET_KINDS) {
       // Kafka renames the log to `.swap` before the indexes.

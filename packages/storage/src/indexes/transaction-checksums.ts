@@ -4,10 +4,10 @@
  */
 export const TRANSACTION_CHECKSUMS = 'transaction-index-checksums'
 
-interface ChecksummedSegment {
+export interface ChecksummedSegment {
   readonly baseOffset: number
   readonly sizeBytes: number
-  readonly transactionsChecksum: number | undefined
+  readonly transactionsChecksum?: number | undefined
 }
 
 export function formatTransactionChecksums(segments: Iterable<ChecksummedSegment>): string {

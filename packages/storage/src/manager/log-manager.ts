@@ -209,8 +209,9 @@ export class LogManager {
   async openLogs(
     configFor: KnownLogs['configFor'],
     topicIdFor: KnownLogs['topicIdFor'] = () => undefined,
+    directoryIdFor: KnownLogs['directoryIdFor'] = () => undefined,
   ): Promise<void> {
-    await this.#opener.openAll({ configFor, topicIdFor })
+    await this.#opener.openAll({ configFor, topicIdFor, directoryIdFor })
     this.#areLogsOpen = true
     await this.#openCleaner()
     startPeriodicTasks(this.#environment, this.#background)

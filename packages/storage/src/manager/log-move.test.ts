@@ -606,3 +606,30 @@ it('sets aside a copy whose log was created again in the same directory (KAFKA-1
     await expectDense(third.get(testTopicId, 0)!, 10)
   })
 })
+
+it.each([
+  ['/b', '/m'],
+  ['/a', '/b'],
+])('ends in the last directory if moves to %s and %s overlap', (first, last) =>
+  inWorld(10, async (node, world) => {
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    await log.append(testBatch(10), fromClient)
+    if (first === '/a') await manager.moveLog(id, last)
+    await Promise.all([manager.moveLog(id, first), manager.moveLog(id, last)])
+    await world.sleep(5_000)
+    expect(log.directory).toBe(last)
+  }),
+)
+
+it('remembers across a move that a log must be copied from its leader again', () =>
+  inWorld(11, async (node, world) => {
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    log.setConfig({ ...config, isCompacted: true })
+    await log.append(testBatch(10), fromClient)
+    await manager.moveLog(id, '/b')
+    log.markOutdated()
+    await world.sleep(5_000)
+    expect([log.directory, log.needsCopy]).toEqual(['/b', true])
+  }))

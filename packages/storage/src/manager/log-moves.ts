@@ -35,6 +35,8 @@ export class LogMoves {
   readonly #background: BackgroundWork
   readonly #options: LogMovesOptions
   readonly #moves = new Map<PartitionLog, LogMove>()
+  /** The latest target of each log whose earlier move is being cancelled. */
+  readonly #requested = new Map<PartitionLog, LogDirectoryState>()
   readonly #slots: Slots
   readonly #throttle: Throttle
 
@@ -75,8 +77,11 @@ export class LogMoves {
    */
   async moveTo(log: PartitionLog, target: LogDirectoryState): Promise<void> {
     const running = this.#moves.get(log)
-    if (running?.target === target) return
+    if (running?.target === target && !this.#requested.has(log)) return
+    this.#requested.set(log, target)
     await running?.cancel()
+    if (this.#requested.get(log) !== target) return
+    this.#requested.delete(log)
     const isStillThere = this.#logs.get(log.topicId, log.partition) === log
     if (isStillThere && !this.#moves.has(log) && log.directory !== target.path) this.#start(log, { target })
   }
@@ -86,10 +91,13 @@ export class LogMoves {
    * future replica is compared with its source log as it is now.
    */
   async resume(copies: readonly LeftCopy[]): Promise<void> {
-    await Promise.all(copies.map((copy) => this.#background.run(copy.directory, this.#resume(copy))))
+    const starts: (() => void)[] = []
+    await Promise.all(copies.map((copy) => this.#background.run(copy.directory, this.#examine(copy, starts))))
+    // No log may change its directory while the copies are still being compared with the logs.
+    for (const start of starts) start()
   }
 
-  async #resume({ directory, name }: LeftCopy): Promise<void> {
+  async #examine({ directory, name }: LeftCopy, starts: (() => void)[]): Promise<void> {
     const { disk, logger } = this.#environment
     const folder = classifyFolder(name)
     const path = directory.pathOf(name)
@@ -112,10 +120,12 @@ export class LogMoves {
       logger.warn({ path: aside }, 'set aside the copy from a log move, because the original is missing')
       return
     }
-    const isWanted = log !== undefined && log.directory !== directory.path && !this.#moves.has(log)
-    // A future replica without a topic ID may hold the records of another topic, so it is removed instead of resumed.
-    if (isWanted) this.#start(log, { target: directory, ...(topicId === undefined ? {} : { left: name }) })
-    if (!isWanted || topicId === undefined) void this.#background.run(directory, disk.remove(path))
+    starts.push(() => {
+      const isWanted = log !== undefined && log.directory !== directory.path && !this.#moves.has(log)
+      // A future replica without a topic ID may hold the records of another topic, so it is removed instead of resumed.
+      if (isWanted) this.#start(log, { target: directory, ...(topicId === undefined ? {} : { left: name }) })
+      if (!isWanted || topicId === undefined) void this.#background.run(directory, disk.remove(path))
+    })
   }
 
   #logOf({ topic, partition }: { topic: string; partition: number }, topicId: Uuid | undefined) {

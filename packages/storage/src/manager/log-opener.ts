@@ -35,6 +35,8 @@ export interface KnownLogs {
   readonly configFor: (topic: string, topicId: Uuid) => LogConfig
   /** Returns the topic ID for a log that has lost its `partition.metadata`, or undefined if it is unknown. */
   readonly topicIdFor: (folder: FolderOfLog) => Uuid | undefined
+  /** Returns the log directory that the metadata has for this node's replica. */
+  readonly directoryIdFor: (topicId: Uuid, partition: number) => Uuid | undefined
 }
 
 export interface FolderOfLog {
@@ -94,6 +96,7 @@ export class LogOpener {
     try {
       await this.#setSupersededAside()
       await Promise.all(directories.map((directory) => this.#openDirectory(directory, known, progress)))
+      for (const copy of [...this.leftCopies]) await this.#background.run(copy.directory, this.#promote(copy, known))
     } finally {
       timer.cancel()
     }
@@ -133,7 +136,11 @@ export class LogOpener {
     }
   }
 
-  #openIn(directory: LogDirectoryState, identity: LogIdentity, found: CheckpointedLog): Promise<PartitionLog> {
+  #openIn(
+    directory: LogDirectoryState,
+    identity: LogIdentity,
+    found: CheckpointedLog & { isIncomplete?: boolean },
+  ): Promise<PartitionLog> {
     const { topic, topicId, partition, config } = identity
     const path = directory.pathOf(partitionFolderName(topic, partition))
     return PartitionLog.open(this.#environment, {
@@ -153,6 +160,48 @@ export class LogOpener {
       // Never truncate the metadata log at corruption, because all other logs depend on its records.
       isRotRefused: topic === METADATA_TOPIC,
     })
+  }
+
+  #reject(directory: LogDirectoryState, path: string, error: unknown): void {
+    const failure = storageErrorOf(error, `open ${path}`)
+    this.#rejected.set(path, failure)
+    this.#environment.logger.error({ path, kind: failure.kind, error: failure }, 'log could not be opened')
+    if (failure.kind === 'io') this.#logs.failDirectory(directory.path, failure)
+  }
+
+  /**
+   * Makes a future replica the log if its source is lost and the metadata already has its directory. Kafka assigns that
+   * directory once the copy has caught up, so the copy lacks only the records that arrived after that.
+   */
+  async #promote(copy: LeftCopy, known: KnownLogs): Promise<void> {
+    const { disk, logger } = this.#environment
+    const { directory, name } = copy
+    const folder = classifyFolder(name)
+    if (folder.kind !== 'future' || directory.failure !== undefined) return
+    const { topic, partition } = folder
+    const topicId = await readPartitionMetadata(disk, directory.pathOf(name))
+    if (topicId === undefined || known.directoryIdFor(topicId, partition) !== directory.id) return
+    const ownName = partitionFolderName(topic, partition)
+    const path = directory.pathOf(ownName)
+    const mayOpenLater = this.#logs.directories.some(
+      (each) => !each.failure && this.#rejected.has(each.pathOf(ownName)),
+    )
+    if (mayOpenLater || this.#logs.get(topicId, partition) || (await disk.stat(path))) return
+    await disk.rename(directory.pathOf(name), path)
+    this.leftCopies.splice(this.leftCopies.indexOf(copy), 1)
+    logger.warn(
+      { path },
+      'promoted the copy from a log move, because the original is lost; it may lack the last records',
+    )
+    const identity = { topic, topicId, partition, config: known.configFor(topic, topicId) }
+    const found = { ...directory.checkpointed(topic, partition), wasCleanShutdown: false, isIncomplete: true }
+    try {
+      await directory.syncNames()
+      this.#logs.remember(directory, await this.#openIn(directory, identity, found))
+    } catch (error) {
+      this.#reject(directory, path, error)
+    }
+    await directory.recoveryPoints.write()
   }
 
   /** Renames the logs that a move has left in a directory that failed, once that directory is online again. */
@@ -210,7 +259,7 @@ export class LogOpener {
     known: KnownLogs,
     progress: { opened: number; total: number },
   ): Promise<void> {
-    const { config, logger } = this.#environment
+    const { config } = this.#environment
     if (directory.failure !== undefined) return
     const folders = await this.#foldersIn(directory)
     progress.total += folders.length
@@ -223,10 +272,7 @@ export class LogOpener {
         if (topicId === undefined) await this.#removeFolder(directory, path)
         else await this.open(directory, { topic, topicId, partition, config: known.configFor(topic, topicId) })
       } catch (error) {
-        const failure = storageErrorOf(error, `open ${path}`)
-        this.#rejected.set(path, failure)
-        logger.error({ path, kind: failure.kind, error: failure }, 'log could not be opened')
-        if (failure.kind === 'io') this.#logs.failDirectory(directory.path, failure)
+        this.#reject(directory, path, error)
       }
       progress.opened += 1
     })

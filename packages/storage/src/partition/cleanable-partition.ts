@@ -19,11 +19,13 @@ import type { LogState } from './log-state.ts'
 export class CleanablePartition implements CleanableLog {
   readonly topic: string
   readonly partition: number
+  readonly flush: () => Promise<void>
   readonly #state: LogState
   /** Caches the first timestamp of each inactive segment, which never changes. */
   readonly #firstTimestamps = new WeakMap<Segment, number>()
 
-  constructor(topic: string, partition: number, state: LogState) {
+  constructor(topic: string, partition: number, state: LogState, flush: () => Promise<void>) {
+    this.flush = flush
     this.topic = topic
     this.partition = partition
     this.#state = state
@@ -94,28 +96,37 @@ export class CleanablePartition implements CleanableLog {
     return encodeTransactionsInTurns(this.#state.environment.clock, transactions)
   }
 
-  replace(segments: readonly CleanableSegment[], cleaned: CleanedSegment): Promise<boolean> {
+  replace(
+    segments: readonly CleanableSegment[],
+    cleaned: CleanedSegment,
+    overflow: readonly CleanedSegment[] = [],
+  ): Promise<boolean> {
     const old = segments.map((segment) => (segment as PartitionSegment).segment)
-    return this.#state.fileWork.runExclusive(() => this.#replace(old, cleaned))
+    return this.#state.fileWork.runExclusive(() => this.#replace(old, [cleaned, ...overflow]))
   }
 
-  async #replace(old: readonly Segment[], cleaned: CleanedSegment): Promise<boolean> {
+  async #replace(old: readonly Segment[], parts: readonly CleanedSegment[]): Promise<boolean> {
     const state = this.#state
     const { disk, files, loadedIndexes } = state.environment
-    if (state.failure !== undefined || !state.segments.holds(old)) return false
-    const { baseOffset } = cleaned
+    if (state.failure !== undefined || !state.config.isCompacted || !state.segments.holds(old)) return false
+    const last = parts.at(-1)!
     const retired = old.slice(1).map((segment) => segment.baseOffset)
+    // A crash can leave either the old segments or the new ones, so the file has the checksums of both.
+    await state.writeChecksums(parts)
     await detachAll(old)
     try {
-      await promote(disk, state.path, baseOffset)
+      await promote(disk, state.path, last.baseOffset)
     } catch (error) {
-      await this.#rollBack(old, baseOffset, storageErrorOf(error, `compact ${state.path}`))
+      await this.#rollBack(old, last.baseOffset, storageErrorOf(error, `compact ${state.path}`))
       throw error
     }
     try {
-      await settle(disk, state.path, baseOffset)
+      for (const { baseOffset } of parts.toReversed()) {
+        if (baseOffset !== last.baseOffset) await promote(disk, state.path, baseOffset)
+        await settle(disk, state.path, baseOffset)
+      }
       await retire(disk, state.path, retired)
-      await endSwap(disk, state.path, baseOffset)
+      for (const { baseOffset } of parts) await endSwap(disk, state.path, baseOffset)
     } catch (error) {
       // The replacement of the old segments by the cleaned one is half done. Keep the log offline until the next
       // startup completes it.
@@ -123,23 +134,26 @@ export class CleanablePartition implements CleanableLog {
       state.fail(failure)
       throw failure
     }
-    const segment = new Segment({
-      disk,
-      files,
-      loadedIndexes,
-      folder: state.path,
-      baseOffset,
-      sizeBytes: cleaned.sizeBytes,
-      hasTransactionIndex: cleaned.hasTransactionIndex,
-      transactionsChecksum: cleaned.transactionsChecksum,
-      createdMs: cleaned.modifiedMs,
-      indexIntervalBytes: this.config.indexIntervalBytes,
-      jitterMs: 0,
-    })
-    state.segments.replace(old, segment)
+    const replacements = parts.map(
+      (cleaned) =>
+        new Segment({
+          disk,
+          files,
+          loadedIndexes,
+          folder: state.path,
+          baseOffset: cleaned.baseOffset,
+          sizeBytes: cleaned.sizeBytes,
+          hasTransactionIndex: cleaned.hasTransactionIndex,
+          transactionsChecksum: cleaned.transactionsChecksum,
+          createdMs: cleaned.modifiedMs,
+          indexIntervalBytes: this.config.indexIntervalBytes,
+          jitterMs: 0,
+        }),
+    )
+    state.segments.replace(old, replacements)
     // The cache of recently written batches could still return aborted records that the cleaned segment's transaction
     // index no longer lists.
-    state.recent.dropBelow(cleaned.nextOffset)
+    state.recent.dropBelow(state.segments.after(replacements.at(-1)!)!.baseOffset)
     // A read in flight finishes on the open file. A reader that finds a segment closed retries with the new segment
     // list.
     for (const segment of old) await segment.close()

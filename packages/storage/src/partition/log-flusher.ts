@@ -2,7 +2,6 @@ import { DiskError, noteSituation, replaceContent } from '@ottla/platform'
 import { StorageError, storageErrorOf } from '../errors.ts'
 import { formatEpochCheckpoint } from '../files/checkpoint.ts'
 import { joinPath, LEADER_EPOCH_CHECKPOINT } from '../files/disk-layout.ts'
-import { formatTransactionChecksums, TRANSACTION_CHECKSUMS } from '../indexes/transaction-checksums.ts'
 import { encodeProducerSnapshot, syncProducerSnapshot } from '../producers/producer-snapshot.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
@@ -112,7 +111,7 @@ export class LogFlusher {
       await this.#syncSnapshots()
       await this.#writeEpochs()
       if (isLast) await this.#complete()
-      if (isLast || state.areNamesDirty) await this.#writeChecksums()
+      if (isLast || state.areNamesDirty) await state.writeChecksums()
       await this.#syncNames()
       // The unsynced-rolls marker file tells recovery that a rolled segment may not be synced. Remove it only if no
       // segment roll started during this flush, because such a roll may depend on it.
@@ -198,15 +197,6 @@ export class LogFlusher {
       epochs.isDirty = true
       throw error
     }
-  }
-
-  async #writeChecksums(): Promise<void> {
-    const { segments, environment, path } = this.#state
-    const text = formatTransactionChecksums(segments)
-    if (text === this.#state.writtenChecksums) return
-    await replaceContent(environment.disk, joinPath(path, TRANSACTION_CHECKSUMS), new TextEncoder().encode(text))
-    this.#state.writtenChecksums = text
-    this.#state.areNamesDirty = true
   }
 
   async #syncNames(): Promise<void> {

@@ -152,3 +152,35 @@ it.each(['before', 'after'])('keeps a batch that is appended to an expired segme
     await log.close()
   }),
 )
+
+it.each(['a longer retention', 'a truncation'])('deletes nothing that %s saves during a check', (change) =>
+  new World(8).runOn('a', async (node) => {
+    const log = await openTestLog(testEnvironment(node.platform), { config: { ...config, retentionBytes: 2000 } })
+    for (let index = 0; index < 6; index += 1) await log.append(testBatch(1, { valueBytes: 800 }), fromClient)
+    log.advanceHighWatermark(2)
+    const truncating = change === 'a truncation' ? log.truncateTo(2) : undefined
+    const deleting = log.deleteOldSegments()
+    if (truncating === undefined) log.setConfig({ ...log.config, retentionBytes: none })
+    await Promise.all([deleting, truncating])
+    expect(log.logStartOffset).toBe(0)
+  }),
+)
+
+it('restarts a follower from nothing if local retention passes the offset of a waiting truncation', () =>
+  new World(9).runOn('a', async (node) => {
+    let truncating: Promise<void> | undefined
+    const tiering = { isCopying: true, localRetentionMs: none, localRetentionBytes: 0 }
+    const log = await openTestLog(testEnvironment(node.platform), { config: { ...config, isTiered: true, tiering } })
+    for (let index = 0; index < 6; index += 1) await log.append(testBatch(1, { valueBytes: 800 }), fromClient)
+    log.advanceHighWatermark(5)
+    let askedCount = 0
+    log.copiedEndOffset = () => {
+      // Retention asks for the second time just before it deletes.
+      if (++askedCount === 2) truncating = log.truncateDiverged(2)
+      return 4
+    }
+    expect(await log.deleteOldSegments()).toBe(4)
+    await truncating
+    // At offset 2, the log would continue without its producers and open transactions.
+    expect(log.logEndOffset).toBe(0)
+  }))

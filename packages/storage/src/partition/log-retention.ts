@@ -51,8 +51,8 @@ export async function deleteOldSegments(state: LogState, actions: RetentionActio
   await actions.flushFinished()
   const found = segments.slice(0, breach.count)
   const removed = await state.fileWork.runExclusive(async () =>
-    // The settings decide whether the segments must have been copied, so a change of them needs a new check.
-    state.config.tiering?.isCopying === config.tiering?.isCopying ? remove(state, found, actions) : 0,
+    // New settings need a new check, and so does a log that compaction or a truncation has made smaller.
+    state.config === config && state.segments.version === version ? remove(state, found, actions) : 0,
   )
   if (removed > 0) {
     const { path } = state

@@ -1,9 +1,15 @@
-import { Mutex } from '@ottla/platform'
+import { Mutex, replaceContent } from '@ottla/platform'
 import { RecentBatches } from '../batches/recent-batches.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import type { StorageError } from '../errors.ts'
+import { joinPath } from '../files/disk-layout.ts'
 import type { LeaderEpochs } from '../indexes/leader-epochs.ts'
+import {
+  type ChecksummedSegment,
+  formatTransactionChecksums,
+  TRANSACTION_CHECKSUMS,
+} from '../indexes/transaction-checksums.ts'
 import { writeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
 import type { LoadedLog } from '../recovery/log-loader.ts'
@@ -205,6 +211,19 @@ export class LogState {
     if (offset <= this.logStartOffset) return
     this.remoteStartOffset = this.retainedStartOffset
     this.logStartOffset = offset
+  }
+
+  /** Stores the checksums of the transaction indexes, also for segments that are about to join the log. */
+  async writeChecksums(joining: readonly ChecksummedSegment[] = []): Promise<void> {
+    const text = formatTransactionChecksums([...this.segments, ...joining])
+    if (text === this.writtenChecksums) return
+    await replaceContent(
+      this.environment.disk,
+      joinPath(this.path, TRANSACTION_CHECKSUMS),
+      new TextEncoder().encode(text),
+    )
+    this.writtenChecksums = text
+    this.areNamesDirty = true
   }
 
   /** Writes a snapshot of the producer state for the records below `offset`. */

@@ -64,6 +64,8 @@ export interface OpenLogOptions {
   readonly isRecoveryPointLost?: boolean
   readonly isLogStartDoubted?: boolean
   readonly isRotRefused?: boolean
+  /** Whether this is the copy from an unfinished move, which may lack committed records. */
+  readonly isIncomplete?: boolean
   /**
    * Makes the partition directory, its entries and its topic ID durable. If provided, an empty log defers that until
    * its first write, so thousands of empty partitions can be created, recovered and closed without an fsync.
@@ -81,7 +83,7 @@ export class PartitionLog {
   readonly topic: string
   readonly partition: number
   readonly topicId: Uuid
-  /** Whether the log lacked synced records when it was opened. */
+  /** Whether the log lacked synced records when it was opened, or may have. */
   readonly hasLostRecords: boolean
   readonly #environment: LogEnvironment
   /** The state, writer, flusher and reader are replaced when the log moves to another log directory. */
@@ -129,7 +131,7 @@ export class PartitionLog {
     this.#environment = environment
     this.#state = state
     this.#uncertainEndOffset = options.wasCleanShutdown ? 0 : state.logEndOffset
-    this.hasLostRecords = state.logEndOffset < options.recoveryPoint
+    this.hasLostRecords = options.isIncomplete === true || state.logEndOffset < options.recoveryPoint
     // Recovery has removed synced records, which the other replicas may have compacted since.
     if (this.hasLostRecords) this.markOutdated()
     this.#flusher = new LogFlusher(state)
@@ -262,7 +264,7 @@ export class PartitionLog {
 
   /** The cleaner's view of this log. */
   get cleanable(): CleanableLog {
-    this.#cleanable ??= new CleanablePartition(this.topic, this.partition, this.#state)
+    this.#cleanable ??= new CleanablePartition(this.topic, this.partition, this.#state, () => this.flush())
     return this.#cleanable
   }
 
@@ -498,18 +500,20 @@ export class PartitionLog {
    */
   async truncateDiverged(offset: number): Promise<void> {
     const { clock, logger, config, onTruncated } = this.#environment
-    const { topic, partition, logStartOffset, servedStartOffset, highWatermark, logEndOffset } = this
+    const { topic, partition, servedStartOffset, highWatermark, logEndOffset } = this
     const firstRemoved = Math.max(offset, servedStartOffset)
     const isCommitted = firstRemoved < highWatermark
     const isWanted =
       (isCommitted || firstRemoved < this.#uncertainEndOffset) && (config.truncatedRetentionBytes ?? 0) > 0
     // The producer state at an offset in remote storage cannot be rebuilt locally. Such a follower starts again from
     // nothing, and its leader then directs it to a remote segment that has the state.
-    const isRemote = offset < logStartOffset && servedStartOffset < logStartOffset
+    const mayBeRemote = offset < highWatermark && this.config.tiering !== undefined
     const lower = Math.min(offset, servedStartOffset)
     let aside: TruncatedRecords | undefined
     let hasBegun = false
-    await this.#truncate(isRemote ? lower : offset, (state) => {
+    await this.#truncate(mayBeRemote ? lower : offset, (state) => {
+      // Local retention may have passed the offset while this truncation waited for its turn.
+      const isRemote = mayBeRemote && Math.max(offset, state.servedStartOffset) < state.logStartOffset
       hasBegun = true
       aside = isWanted ? new TruncatedRecords(state, { topic, partition, timeMs: clock.now(), isCommitted }) : undefined
       const base = { startOffset: lower, endOffset: lower, epochs: [] }
@@ -800,6 +804,7 @@ export class PartitionLog {
         other.#state.producers.takeOver(old.producers)
         other.#state.epochs.takeOver(old.epochs)
         other.#state.areRemoteEpochsLost = old.areRemoteEpochsLost
+        other.#state.damage.isDoubtful = old.damage.isDoubtful
         other.#state.moveStart(old.retainedStartOffset)
         this.#state = other.#state
         this.#writer = other.#writer

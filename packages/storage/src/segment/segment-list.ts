@@ -95,19 +95,20 @@ export class SegmentList {
     return first >= 0 && segments.every((segment, index) => this.#segments[first + index] === segment)
   }
 
-  /** Replaces consecutive inactive segments with one segment. */
-  replace(segments: readonly Segment[], replacement: Segment): void {
+  /** Replaces consecutive inactive segments. */
+  replace(segments: readonly Segment[], replacements: readonly Segment[]): void {
     const first = this.#segments.indexOf(segments[0]!)
     assert(
       this.holds(segments) && first + segments.length < this.#segments.length,
       'only inactive segments in the list are replaced',
     )
     assert(
-      replacement.baseOffset === segments[0]!.baseOffset,
+      replacements[0]?.baseOffset === segments[0]!.baseOffset,
       'a replacement has the base offset of the first segment that it replaces',
     )
     this.version += 1
-    this.#segments.splice(first, segments.length, replacement)
+    this.#segments.splice(first, segments.length)
+    for (const [index, segment] of replacements.entries()) this.#segments.splice(first + index, 0, segment)
   }
 
   /** Removes and returns the segments from `index` onwards. The first segment cannot be removed. */

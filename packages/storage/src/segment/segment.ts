@@ -562,7 +562,8 @@ export class Segment implements IndexHolder {
       const opened = this.log.acquire()
       if (opened instanceof Promise) await opened
       // Loop, because an index can be evicted again while the other is loading.
-      while (!this.#indexes.isLoaded || this.loadTransactions() !== undefined) {
+      // A rebuild must end too, or it would overwrite the index files of the cleaned segment.
+      while (!this.areIndexesLoaded || this.loadTransactions() !== undefined) {
         await this.loadIndexes()
         await this.loadTransactions()
       }
@@ -651,6 +652,8 @@ export class Segment implements IndexHolder {
   async #rebuildIndexes(kind: SegmentFileKind, warning: string): Promise<boolean> {
     if (this.#isActive || this.#isDetached || this.#isGone) return false
     if (!(await this.#isWhole()) || this.#isDetached || this.#isGone) return false
+    // Until its indexes are written, a segment may take appends, and its aborted transactions are only in memory.
+    if (!this.areIndexesWritten && this.#loading === undefined) return false
     this.#logger?.warn({ path: this.#files.path(kind) }, warning)
     // Readers must wait for the new indexes, which must not be evicted before they are complete.
     this.#loadedIndexes.forget(this)
