@@ -153,12 +153,16 @@ export class Client implements Router {
       ...connectionSecurity(config, options, { ...options.platform, ...(logger !== undefined && { logger }) }),
       ...(options.observer !== undefined && { observer: options.observer }),
     })
+    const bootstrap = parseBootstrapServers((options.bootstrapServers ?? options['bootstrap.servers'])!)
+    for (const { host } of bootstrap) {
+      if (/[^\p{L}\w.:%-]/u.test(host)) logger?.warn({ host }, 'a bootstrap server has an invalid host name')
+    }
     this.cluster = new Cluster({
       clock,
       random,
       logger,
       pool,
-      bootstrap: parseBootstrapServers((options.bootstrapServers ?? options['bootstrap.servers'])!),
+      bootstrap,
       isRebootstrapping: config.metadataRecoveryStrategy === 'rebootstrap',
       checksCluster: config.metadataClusterCheckEnable,
       rebootstrapAfterMs: config.metadataRecoveryRebootstrapTriggerMs,

@@ -71,14 +71,18 @@ export class ClusterMetadata {
 
   /**
    * Requests metadata for the given topics, or for all with `null`. Updates the snapshot and returns the raw response.
+   * With `areIds`, the topics are given by their ids.
    */
   async ask(
     connection: Connection,
     topics: readonly string[] | null,
-    options: { allowAutoTopicCreation?: boolean } = {},
+    options: { allowAutoTopicCreation?: boolean; areIds?: boolean } = {},
   ): Promise<MetadataResponse> {
     const response = await connection.send(metadataApi, {
-      topics: topics === null ? null : topics.map((name) => ({ name })),
+      topics:
+        topics === null
+          ? null
+          : topics.map((topic) => (options.areIds ? { name: null, topicId: topic } : { name: topic })),
       allowAutoTopicCreation: options.allowAutoTopicCreation ?? false,
     })
     const error = KafkaError.fromCode(response.errorCode)

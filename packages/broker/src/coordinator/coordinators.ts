@@ -60,6 +60,8 @@ export class Coordinators {
   readonly #metadata: MetadataPublisher
   readonly #logger: Logger
   readonly #config: () => BrokerConfig
+  /** The image whose changes the groups were last notified of. `metadata.image` follows only after all listeners. */
+  #notifiedImage: MetadataImage | undefined
   #unsubscribe: (() => void) | undefined
 
   constructor(options: CoordinatorsOptions) {
@@ -71,7 +73,11 @@ export class Coordinators {
     this.topics = new InternalTopics(options)
     const image = () => metadata.image
     const groupConfig = deriveOnce(config, image, groupConfigOf)
-    const topicView = deriveOnce(config, image, (_config, current) => topicViewOf(current))
+    const topicView = deriveOnce(
+      config,
+      () => this.#notifiedImage ?? image(),
+      (_config, current) => topicViewOf(current),
+    )
     const transactionConfig = deriveOnce(config, image, transactionConfigOf)
     const decode: ShareParts['decode'] = (batch) => codecs.decode(batch, BATCH_BYTES_MAX)
     const host = { brokerId, clock, logger, replicas, config, image, decode }
@@ -154,6 +160,7 @@ export class Coordinators {
   }
 
   #onMetadata(image: MetadataImage, delta: ImageChanges): void {
+    this.#notifiedImage = image
     this.others.apply(image)
     this.groups.apply(image)
     this.#transactionHost.apply(image)

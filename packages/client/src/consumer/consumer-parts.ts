@@ -151,7 +151,7 @@ export class ConsumerParts {
     if (retryTopics.size > 0) this.#subscription = this.#subscription.with([...retryTopics])
     this.#membership ??= this.#createMembership()
     this.assignment.applySubscription()
-    this.#stopRefreshing ??= this.#cluster.keepFresh(() => this.#subscription!.wantedMetadata, metadataMaxAgeMs)
+    this.#stopRefreshing ??= this.#cluster.keepFresh(() => this.#wantedMetadata(), metadataMaxAgeMs)
   }
 
   /** Requests metadata for the topics subscribed by name, which auto-creates missing ones if that is allowed. */
@@ -203,6 +203,12 @@ export class ConsumerParts {
     this.#stopRefreshing?.()
     this.#lookup.stop()
     this.group?.link.close()
+  }
+
+  #wantedMetadata(): readonly string[] | 'all' {
+    const { pattern, wantedMetadata } = this.#subscription!
+    const isResolvedByBroker = pattern !== undefined && this.#membership instanceof ConsumerGroupMember
+    return isResolvedByBroker ? this.assignment.partitions.map(({ topic }) => topic) : wantedMetadata
   }
 
   #subscribedNames(): readonly string[] {

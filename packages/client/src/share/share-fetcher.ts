@@ -1,4 +1,4 @@
-import { backoffAfter, type Timer } from '@ottla/platform'
+import { backoffAfter, endsWithin, type Timer } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
 import type { RecordDecoder } from '../consumer/record-decoder.ts'
@@ -9,6 +9,9 @@ import { type Acquired, readAcquired } from './read-acquired.ts'
 import type { RetryPolicy } from './retry-policy.ts'
 import { ShareSession } from './share-session.ts'
 import type { ShareConfig } from './share-settings.ts'
+
+/** A broker whose response is this late no longer keeps the consumer from fetching from the others. */
+const TURN_MARGIN_MS = 1_000
 
 /** An assignment as the coordinator sends it. */
 export type AssignedTopics = readonly { readonly topicId: Uuid; readonly partitions: readonly number[] }[]
@@ -42,6 +45,8 @@ export class ShareFetcher {
   #assigned: AssignedTopics = []
   #isWanted = false
   #decodingCount = 0
+  #isTurnTaken = false
+  #turnsWithoutRecords = 0
   #lookup: Timer | undefined
   #lookupCount = 0
 
@@ -141,7 +146,8 @@ export class ShareFetcher {
       new ShareSession(nodeId, {
         ...this.#options,
         purpose: this.#purpose,
-        isWanted: () => this.#isWanted && this.#decodingCount === 0,
+        isWanted: () => this.#isWanted && this.#decodingCount === 0 && !this.#isTurnTaken,
+        runFetch: (fetch) => this.#runFetch(nodeId, fetch),
         onAcquired: (delivery, acquired) => void this.#decode(delivery, acquired),
         onStale: () => this.#lookUp(),
       })
@@ -149,10 +155,30 @@ export class ShareFetcher {
     return session
   }
 
+  /** With `record_limit` the brokers take turns, because each of them would lock `max.poll.records` records. */
+  async #runFetch(nodeId: number, fetch: (waitMs: number) => Promise<void>): Promise<void> {
+    const { cluster, config } = this.#options
+    const { size } = this.#sessions
+    if (config.shareAcquireMode !== 'record_limit' || size === 1) return fetch(config.fetchMaxWaitMs)
+    // An idle broker must not delay the records of the others, so none waits until all have been found empty.
+    const waitMs = this.#turnsWithoutRecords++ < size ? 0 : Math.ceil(config.fetchMaxWaitMs / size)
+    this.#isTurnTaken = true
+    const fetching = fetch(waitMs)
+    await endsWithin(cluster.clock, waitMs + TURN_MARGIN_MS, fetching)
+    this.#isTurnTaken = false
+    // The sessions get their turns in the order of the map.
+    const session = this.#sessionWith(nodeId)
+    this.#sessions.delete(nodeId)
+    this.#sessions.set(nodeId, session)
+    this.want(this.#isWanted)
+    await fetching
+  }
+
   async #decode(delivery: Delivery, acquired: Acquired): Promise<void> {
     const { cluster, config, decoderOf, onData } = this.#options
     const decoder = decoderOf(delivery.partition.topic)
     this.fetchedBytes += acquired.bytes.length
+    this.#turnsWithoutRecords = 0
     this.#decodingCount += 1
     await readAcquired(delivery, acquired, { decoder, isCrcChecked: config.checkCrcs, codecs: cluster.codecs, cluster })
     this.#decodingCount -= 1

@@ -41,6 +41,8 @@ export interface ShareSessionOptions {
   readonly purpose: ConnectionPurpose
   /** Whether the application is waiting for records. */
   readonly isWanted: () => boolean
+  /** Calls `fetch` at once, with the time for which the broker may wait for records. */
+  readonly runFetch: (fetch: (waitMs: number) => Promise<void>) => Promise<void>
   readonly onAcquired: (delivery: Delivery, acquired: Acquired) => void
   readonly onOutcome: (outcome: AcknowledgementOutcome) => void
   readonly onProgress: () => void
@@ -220,12 +222,17 @@ export class ShareSession {
       // records while the connection was opening.
       return
     }
+    const connection = this.#connection
+    await this.#options.runFetch((waitMs) => this.#sendFetch(connection, waitMs))
+  }
+
+  async #sendFetch(connection: Connection, waitMs: number): Promise<void> {
     const requested = this.#held.takeAcknowledgements()
     this.#isAcknowledging = requested.size > 0
     try {
-      const request = this.#fetchRequest(this.#connection, requested)
+      const request = this.#fetchRequest(connection, requested, waitMs)
       const timeoutMs = request.maxWaitMs + FETCH_MARGIN_MS
-      this.#fetched(await this.#connection.send(shareFetchApi, request, { timeoutMs }), requested)
+      this.#fetched(await connection.send(shareFetchApi, request, { timeoutMs }), requested)
     } catch (error) {
       this.#fail(error, requested)
     }
@@ -233,7 +240,7 @@ export class ShareSession {
   }
 
   /** Builds an incremental request: only changed partitions, and those with acknowledgements. */
-  #fetchRequest(connection: Connection, requested: RequestedPartitions) {
+  #fetchRequest(connection: Connection, requested: RequestedPartitions, waitMs: number) {
     const { config, memberId } = this.#options
     const isLimited = config.shareAcquireMode === 'record_limit'
     if (isLimited && connection.versionFor(shareFetchApi) < RENEW_FROM) {
@@ -246,7 +253,7 @@ export class ShareSession {
       groupId: config.groupId,
       memberId,
       shareSessionEpoch: this.#epoch,
-      maxWaitMs: this.#held.isHolding ? Math.min(config.fetchMaxWaitMs, BUSY_WAIT_MS) : config.fetchMaxWaitMs,
+      maxWaitMs: this.#held.isHolding ? Math.min(waitMs, BUSY_WAIT_MS) : waitMs,
       minBytes: config.fetchMinBytes,
       maxBytes: config.fetchMaxBytes,
       maxRecords: config.maxPollRecords,

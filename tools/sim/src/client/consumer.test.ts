@@ -292,3 +292,49 @@ it('rejects misspelled and invalid options', () =>
       { fields: { problem: 'timeout is not an option of poll; did you mean timeoutMs?' } },
     ])
   }))
+
+it('finds new topics, without requesting all metadata, if the broker resolves its pattern (KAFKA-18117)', () =>
+  play(async (stage, client) => {
+    const own = stage.client({ metadataMaxAgeMs: 1_000 })
+    const state = collect(own, { topics: /^a/, groupProtocol: 'consumer' })
+    await client.produce('a', [{ value: '1' }])
+    await stage.until(() => state.seen.length === 1)
+    await client.admin.createTopic({ name: 'another' })
+    await client.produce('another', [{ value: '2' }])
+    await stage.until(() => state.seen.length === 2, 60_000)
+    expect(stage.sent('Metadata').filter(({ request }) => request.topics === null)).toEqual([])
+  }))
+
+it('does not commit the offsets of a deleted topic to a new one with its name (KAFKA-15283)', () =>
+  play(async (stage, client) => {
+    await client.produce('a', [{ value: 'old' }])
+    const consumer = client.consumer({ ...inGroup, enableAutoCommit: false })
+    await consumer.assign([{ topic: 'a', partition: 0 }])
+    await stage.until(async () => (await consumer.poll()).length === 1)
+    consumer.pause()
+    await client.admin.deleteTopics(['a'])
+    await client.admin.createTopic({ name: 'a' })
+    await client.produce('a', [{ value: 'new' }])
+    await consumer.commit()
+    expect(await committedIn(client, 'a')).toBe(0)
+    consumer.resume()
+    await stage.until(async () => (await consumer.poll()).length === 1)
+    await consumer.commit()
+    expect(await committedIn(client, 'a')).toBe(1)
+  }))
+
+it('commits to a topic that was created again after the client last looked it up', () =>
+  play(async (stage, client) => {
+    const own = stage.client()
+    await own.topic('a')
+    await client.admin.deleteTopics(['a'])
+    await client.admin.createTopic({ name: 'a' })
+    await own.consumer(inGroup).commit({ topic: 'a', partition: 0, offset: 3 })
+    expect(await committedIn(client, 'a')).toBe(3)
+  }))
+
+it('warns of an invalid bootstrap host, and uses the others (KAFKA-16824)', () =>
+  play(async (stage) => {
+    await stage.client({ bootstrapServers: 'broker:9092,[::1]:9092,one two:9092' }).topic('a')
+    expect(stage.warnings).toMatchObject([{ fields: { host: 'one two' } }])
+  }))

@@ -62,6 +62,8 @@ describe('a transaction', () => {
       await broker.stop()
       await expect(producer.send('a', { value: 'credit' }, { isSkippable: true })).rejects.toThrow('not acknowledged')
       await broker.start()
+      // A repeated send could be a duplicate (KAFKA-19176).
+      await expect(producer.send('a', { value: 'credit' })).rejects.toMatchObject({ recovery: 'abortable' })
       await expect(producer.commit()).rejects.toMatchObject({ kind: 'transaction-aborted' })
     }))
 

@@ -1,7 +1,7 @@
 // @ts-nocheck
 
 import { errorCodes, KafkaError, uuidFromBytes } from '@ottla/protocol'
-import { consumerGroupHeartbeatApi, offsetCommitApi } from '@ottla/protocol/messages'
+import { consumerGroupHeartbeatApi, metadataApi, offsetCommitApi } from '@ottla/protocol/messages'
 import { expect, it, vi } from 'vitest'
 import { ConnectionError } from '../../connection/connection-error.ts'
 import { play, t0, t1 } from '../../testing/consumer-scene.ts'
@@ -125,10 +125,12 @@ it('waits with backoff for the metadata of an assigned topic', () =>
   play(async (scene) => {
     const { stub, respond } = scene
     const { consumer, assigning } = setUp(scene, { topics: /u/ })
-    const refresh = vi.spyOn(stub, 'refresh').mockRejectedValueOnce(new ConnectionError('unreachable', 'away'))
-    respond(consumerGroupHeartbeatApi, assigning([0], uuidFromBytes(new Uint8Array(16).fill(8), 0)))
+    const topicId = uuidFromBytes(new Uint8Array(16).fill(8), 0)
+    const lookUp = vi.fn(async () => ({})).mockRejectedValueOnce(new ConnectionError('unreachable', 'away'))
+    stub.answers.set(metadataApi.key, lookUp)
+    respond(consumerGroupHeartbeatApi, assigning([0], topicId))
     await consumer.poll({ timeoutMs: 500 })
-    expect(refresh.mock.calls).toEqual(Array(4).fill([{ topics: 'all' }]))
+    expect(lookUp.mock.calls).toMatchObject(Array(4).fill([{ topics: [{ name: null, topicId }] }]))
     stub.createTopic('u')
     await consumer.poll()
     expect(consumer.assigned).toEqual([{ topic: 'u', partition: 0 }])

@@ -264,8 +264,11 @@ export class ConsumerGroupMember implements Membership {
 
   async #refreshMetadata(): Promise<void> {
     const { cluster, subscription } = this.#options
+    const { pattern, names } = subscription()
+    const ids = this.#target.map(({ topicId }) => topicId)
     try {
-      await cluster.refresh({ topics: subscription().wantedMetadata })
+      if (pattern === undefined) await cluster.refresh({ topics: names })
+      else await cluster.metadataHolder.ask(await cluster.connection('any', 'control'), ids, { areIds: true })
     } catch (error) {
       if (!isRetriableError(error) || cluster.isClosed) throw error
     }

@@ -50,6 +50,7 @@ it.each([
       groupInstanceId: 'i',
       topics: [
         {
+          topicId: stub.metadata.topic('t').id,
           name: 't',
           partitions: [{ partitionIndex: 0, committedOffset: 4, committedLeaderEpoch: -1, committedMetadata: 'm' }],
         },

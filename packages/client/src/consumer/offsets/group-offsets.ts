@@ -1,4 +1,4 @@
-import { type ErrorName, errorNameOf } from '@ottla/protocol'
+import { type ErrorName, errorNameOf, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import { offsetCommitApi, offsetFetchApi } from '@ottla/protocol/messages'
 import { describeCode } from '../../errors.ts'
 import type { CoordinatorLink } from '../group/group-protocol.ts'
@@ -62,15 +62,24 @@ export async function fetchGroupOffsets(
   return found
 }
 
-/** Commits offsets and returns the errors of failed partitions, keyed by `partitionKey`. */
+/**
+ * Commits offsets and returns the errors of failed partitions, keyed by `partitionKey`. If `topicIds` has all topics,
+ * the offsets cannot land in a topic that was created again with the same name.
+ */
 export async function commitGroupOffsets(
   link: CoordinatorLink,
   groupId: string,
   {
     offsets,
     committer,
-  }: { readonly offsets: readonly (TopicPartition & GroupOffset)[]; readonly committer: Committer },
+    topicIds = new Map(),
+  }: {
+    readonly offsets: readonly (TopicPartition & GroupOffset)[]
+    readonly committer: Committer
+    readonly topicIds?: ReadonlyMap<string, Uuid | undefined>
+  },
 ): Promise<ReadonlyMap<string, ErrorName>> {
+  const hasIds = offsets.length > 0 && offsets.every(({ topic }) => topicIds.get(topic) !== undefined)
   const response = await link.send(
     offsetCommitApi,
     () => ({
@@ -83,12 +92,14 @@ export async function commitGroupOffsets(
         committedOffset: offset,
         committedLeaderEpoch: leaderEpoch,
         committedMetadata: metadata,
-      })),
+      })).map((topic) => ({ ...topic, topicId: topicIds.get(topic.name) ?? ZERO_UUID })),
     }),
-    { versionMax: NAMES_UP_TO, isUrgent: true },
+    { versionMax: hasIds ? offsetCommitApi.latestStable : NAMES_UP_TO, isUrgent: true },
   )
   const failures = new Map<string, ErrorName>()
-  for (const { name: topic, partitions } of response.topics) {
+  const names = new Map(Array.from(topicIds, ([name, id]) => [id, name]))
+  for (const { name, topicId, partitions } of response.topics) {
+    const topic = names.get(topicId) ?? name
     for (const { partitionIndex: partition, errorCode } of partitions) {
       if (errorCode !== 0) failures.set(partitionKey({ topic, partition }), errorNameOf(errorCode))
     }

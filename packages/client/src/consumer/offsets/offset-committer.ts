@@ -21,6 +21,7 @@ export interface OffsetCommitterOptions {
 
 export type OffsetToCommit = TopicPartition & GroupOffset
 
+const unknownTopic: ReadonlySet<ErrorName> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'])
 /** Errors that require a new coordinator lookup. */
 const moved: ReadonlySet<ErrorName> = new Set(['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'])
 
@@ -108,6 +109,12 @@ export class OffsetCommitter {
       return member === undefined || (partition !== undefined && !partition.isLost && assigned(one) === partition)
     }
     const ownsAll = () => offsets.every(isOwned)
+    // The metadata may already have a new topic, while the offsets are still those of the deleted one.
+    const topicIds = new Map<string, string | undefined>()
+    for (const { topic, fetchedTopicId } of [...owned.values()].filter((one) => one !== undefined)) {
+      const latestId = cluster.metadata.topic(topic)?.id
+      if ((topicIds.get(topic) ?? latestId) === latestId) topicIds.set(topic, fetchedTopicId ?? latestId)
+    }
     let raceError: KafkaError | undefined
     let lastError: unknown
     let isPartial = false
@@ -127,13 +134,12 @@ export class OffsetCommitter {
         }
         let failures: ReadonlyMap<string, ErrorName>
         try {
-          failures = await commitGroupOffsets(link, groupId, { offsets: missing, committer })
+          failures = await commitGroupOffsets(link, groupId, { offsets: missing, committer, topicIds })
         } catch (error) {
           link.forget()
           throw error
         }
-        for (const one of missing)
-          if (failures.get(partitionKey(one)) === 'UNKNOWN_TOPIC_OR_PARTITION') deleted.add(one)
+        for (const one of missing) if (unknownTopic.has(failures.get(partitionKey(one)) ?? 'NONE')) deleted.add(one)
         missing = missing.filter((one) => failures.has(partitionKey(one)) && !deleted.has(one))
         const [first] = missing
         if (first === undefined) return
