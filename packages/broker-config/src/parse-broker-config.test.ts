@@ -429,3 +429,12 @@ it.each(['localhost', '127.0.0.1'])('does not advertise the voter address %s to 
   const { config } = parseBrokerConfig(configOf(settings).layers.static, { hostName: 'one.example' })
   expect(config?.advertisedControllerListeners).toMatchObject([{ host: 'one.example', port: 9093 }])
 })
+
+it('warns of a controller listener as the inter-broker listener of a controller (KAFKA-18305)', () => {
+  const controller = { 'process.roles': 'controller', listeners: 'CONTROLLER://localhost:9093' }
+  expect(parse(controller).warnings).toEqual([])
+  expect(parse({ ...controller, 'inter.broker.listener.name': 'controller' })).toMatchObject({
+    problems: [],
+    warnings: [{ settings: ['inter.broker.listener.name'] }],
+  })
+})

@@ -80,6 +80,12 @@ function parseTexts(texts: Map<string, string>, options: ParseOptions): ParsedBr
       settings: ['broker.heartbeat.interval.ms', 'broker.session.timeout.ms'],
     })
   }
+  if (
+    !known.processRoles.includes('broker') &&
+    resolved.controllerListenerNames.includes(known.interBrokerListenerName?.toUpperCase() ?? '')
+  ) {
+    warnings.push({ message: INTER_BROKER_WARNING, settings: ['inter.broker.listener.name'] })
+  }
   if (lines.length === 0) {
     const layers: ConfigLayers = { static: texts, dynamicDefault: new Map(), dynamicBroker: new Map() }
     return { config: assemble(settings, resolved, layers), problems: [], warnings }
@@ -89,6 +95,7 @@ function parseTexts(texts: Map<string, string>, options: ParseOptions): ParsedBr
 
 const HEARTBEAT_WARNING =
   'the interval is over half of the session timeout, so one lost heartbeat can fence this broker'
+const INTER_BROKER_WARNING = 'a controller listener has no effect here, and Apache Kafka would not start with it'
 const REGISTRY_URL_WARNING = 'not a list of http:// or https:// URLs; topics with schema validation accept no records'
 
 function isHttpUrl(text: string): boolean {

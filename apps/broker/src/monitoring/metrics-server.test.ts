@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { parseBrokerConfig, singleNodeSettings } from '@ottla/broker'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import type { MetricRegistry } from '@ottla/platform'
@@ -26,6 +27,15 @@ it("serves the broker's metrics with their JMX names, and the process metrics", 
   )
   expect(text).toMatch(/^kafka_controller_active_brokers 1$/m)
   expect(text).toMatch(/^process_resident_memory_bytes \d+$/m)
+})
+
+it.runIf(existsSync('/proc/self/io'))('reports the I/O counters of the process (KAFKA-20223)', async () => {
+  for (const type of ['KafkaServer', 'ControllerServer']) {
+    for (const name of ['rchar', 'wchar', 'syscr', 'syscw', 'cancelled-write-bytes']) {
+      const response = await ask(`/jolokia/read/kafka.server:type=${type},name=linux-disk-${name}/Value`)
+      expect(await response.json()).toMatchObject({ status: 200, value: expect.any(Number) })
+    }
+  }
 })
 
 it('serves Jolokia by GET, and by POST with any content type', async () => {

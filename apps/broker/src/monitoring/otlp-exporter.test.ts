@@ -64,3 +64,11 @@ it('rejects a malformed header without revealing it', async () => {
     /^otlp.headers: entry 2 is not a valid NAME=VALUE pair$/,
   )
 })
+
+it('divides a metric with many series among requests', async () => {
+  const { registry, posted } = await exporterOf({ metricsIntervalMs: 1 })
+  const series = Array.from({ length: 5_001 }, (_, value) => ({ labels: { group: `g${value}` }, value }))
+  registry.observeAll({ name: 'lag', kind: 'gauge', unit: 'count', labels: ['group'], text: '' }, () => series)
+  const { metrics } = JSON.parse((await posted).body).resourceMetrics[0].scopeMetrics[0]
+  expect(metrics.at(-1).gauge.dataPoints.length).toBe(5_000)
+})

@@ -92,12 +92,16 @@ export class OtlpExporter implements TelemetrySink {
     let batch: object[] = []
     let sampleCount = 0
     for (const family of registry.eachFamily()) {
-      batch.push(metricOf(family, { startMs: this.#startMs, nowMs: platform.clock.now() }))
-      sampleCount += family.samples.length
-      if (sampleCount < SAMPLES_PER_REQUEST) continue
-      yield batch
-      batch = []
-      sampleCount = 0
+      // A family with millions of series would not fit into one string.
+      for (let at = 0; at < family.samples.length; at += SAMPLES_PER_REQUEST) {
+        const samples = family.samples.slice(at, at + SAMPLES_PER_REQUEST)
+        batch.push(metricOf({ ...family, samples }, { startMs: this.#startMs, nowMs: platform.clock.now() }))
+        sampleCount += samples.length
+        if (sampleCount < SAMPLES_PER_REQUEST) continue
+        yield batch
+        batch = []
+        sampleCount = 0
+      }
     }
     if (batch.length > 0) yield batch
   }

@@ -46,13 +46,13 @@ export const requestPhaseMetrics = defineMetrics({
   fetchTimeMs: histogram(
     'kafka_network_fetch_total_time_ms',
     ['request'],
-    'Total time of Fetch, split into FetchConsumer and FetchFollower.',
+    'Total time of Fetch, split into FetchConsumer and FetchFollower. Also has ListClientMetricsResources, which is version 0 of ListConfigResources.',
     `${REQUESTS}TotalTimeMs`,
   ),
   fetches: counter(
     'kafka_network_fetch_requests_total',
     ['request', 'version'],
-    'Fetch requests, split into FetchConsumer and FetchFollower.',
+    'Fetch requests, split into FetchConsumer and FetchFollower. Also has ListClientMetricsResources.',
     `${REQUESTS}RequestsPerSec`,
   ),
 })

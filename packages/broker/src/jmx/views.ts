@@ -28,6 +28,8 @@ export function viewsOf(definition: MetricDefinition): readonly View[] {
   const plain = plainView(definition, kafkaName)
   // Kafka also reports each topic metric without the topic tag, as a total for the broker.
   if (definition.labels.join() === 'topic') return [plain, { ...plain, isSum: true }]
+  if (name.startsWith('kafka_server_linux_disk_'))
+    return [plain, valueView(kafkaName.replace('KafkaServer', 'ControllerServer'))]
   return specialViews[name]?.(plain) ?? [plain]
 }
 
@@ -99,8 +101,6 @@ const specialViews: Readonly<Record<string, Special>> = {
       attributes: (reading) => suffixedAttributes('remote-fetch-throttle-time-avg', reading),
     },
   ],
-  kafka_server_linux_disk_read_bytes_total: alsoAs(`${SERVER}ControllerServer,name=linux-disk-read-bytes`),
-  kafka_server_linux_disk_write_bytes_total: alsoAs(`${SERVER}ControllerServer,name=linux-disk-write-bytes`),
   kafka_server_raft_high_watermark: (plain) => [
     plain,
     { object: `${CONTROLLER}LastCommittedRecordOffset`, attributes: ({ value }) => ({ Value: value - 1 }) },

@@ -31,6 +31,12 @@ export const nodeStateMetric = gauge(
   `${SERVER}BrokerState`,
 )
 
+/** Defines the metric for a field of `/proc/self/io`. */
+function ioCounter(field: string, description: string) {
+  const kafkaName = `${SERVER}linux-disk-${field.replaceAll('_', '-')}`
+  return counter(`kafka_server_linux_disk_${field}_total`, [], `${description}. Linux only.`, kafkaName)
+}
+
 /** Process-level metrics, which the application that runs the broker must update. */
 export const processMetrics = defineMetrics({
   appInfo: gauge(
@@ -56,17 +62,15 @@ export const processMetrics = defineMetrics({
     'Time that the event loop was idle. Its rate is the idle ratio, from 0 to 1.',
     'kafka.server:type=KafkaRequestHandlerPool,name=RequestHandlerAvgIdlePercent',
   ),
-  diskReadBytes: counter(
-    'kafka_server_linux_disk_read_bytes_total',
-    [],
-    'Bytes that the process read from disks and not from the page cache. Linux only.',
-    `${SERVER}linux-disk-read-bytes`,
-  ),
-  diskWriteBytes: counter(
-    'kafka_server_linux_disk_write_bytes_total',
-    [],
-    'Bytes that the process wrote to disks. Linux only.',
-    `${SERVER}linux-disk-write-bytes`,
+  diskReadBytes: ioCounter('read_bytes', 'Bytes that the process read from disks and not from the page cache'),
+  diskWriteBytes: ioCounter('write_bytes', 'Bytes that the process wrote to disks'),
+  diskReadChars: ioCounter('rchar', 'Bytes that the process read, including those from the page cache and sockets'),
+  diskWriteChars: ioCounter('wchar', 'Bytes that the process wrote, including those to the page cache and sockets'),
+  diskReadCalls: ioCounter('syscr', 'System calls with which the process read'),
+  diskWriteCalls: ioCounter('syscw', 'System calls with which the process wrote'),
+  diskCancelledBytes: ioCounter(
+    'cancelled_write_bytes',
+    'Written bytes that were deleted or truncated before they reached a disk',
   ),
   exportFailures: counter(
     'kafka_server_otlp_export_failures_total',

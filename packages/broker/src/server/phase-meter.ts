@@ -7,7 +7,7 @@ import type { Request } from './request.ts'
 export class PhaseMeter {
   readonly #clock: Clock
   readonly #ofApi
-  readonly #ofFetcher
+  readonly #ofAlias
   readonly #ofListener
 
   constructor(metrics: Metrics, clock: Clock) {
@@ -20,7 +20,7 @@ export class PhaseMeter {
       throttleTimeMs: metrics.histogram(requestPhaseMetrics.throttleTimeMs, { request }),
       sendTimeMs: metrics.histogram(requestPhaseMetrics.sendTimeMs, { request }),
     }))
-    this.#ofFetcher = lazyMap((request: string) => ({
+    this.#ofAlias = lazyMap((request: string) => ({
       totalTimeMs: metrics.histogram(requestPhaseMetrics.fetchTimeMs, { request }),
       requests: lazyMap((version: number) =>
         metrics.counter(requestPhaseMetrics.fetches, { request, version: String(version) }),
@@ -36,11 +36,11 @@ export class PhaseMeter {
 
   onResponseReady(request: Request, apiName: string): void {
     const readyMs = this.#clock.monotonicMs()
-    const fetcher = request.details?.fetcher
+    const alias = request.details?.alias
     request.whenSent(() => {
       const sendMs = this.#clock.monotonicMs() - readyMs
       this.#ofApi(apiName).sendTimeMs.record(sendMs)
-      if (fetcher !== undefined) this.#ofApi(fetcher).sendTimeMs.record(sendMs)
+      if (alias !== undefined) this.#ofApi(alias).sendTimeMs.record(sendMs)
     })
   }
 
@@ -52,11 +52,11 @@ export class PhaseMeter {
     if (details.errors === undefined) errors('NONE').add(1)
     else for (const [name, count] of details.errors) errors(name).add(count)
     this.#recordPhases(request, apiName, totalMs)
-    if (details.fetcher === undefined) return
-    this.#recordPhases(request, details.fetcher, totalMs)
-    const ofFetcher = this.#ofFetcher(details.fetcher)
-    ofFetcher.totalTimeMs.record(totalMs)
-    ofFetcher.requests(request.apiVersion).add(1)
+    if (details.alias === undefined) return
+    this.#recordPhases(request, details.alias, totalMs)
+    const ofAlias = this.#ofAlias(details.alias)
+    ofAlias.totalTimeMs.record(totalMs)
+    ofAlias.requests(request.apiVersion).add(1)
   }
 
   #recordPhases({ details, receivedMs, throttleTimeMs }: Request, name: string, totalMs: number): void {

@@ -96,7 +96,7 @@ function isExempt(request: Request, api: ApiInfo): boolean {
   if (BEFORE_AUTHENTICATION.includes(api.key)) return true
   const isOfBrokers =
     api.clusterAction ||
-    request.details?.fetcher === 'FetchFollower' ||
+    request.details?.alias === 'FetchFollower' ||
     (api.key === ADD_PARTITIONS_TO_TXN.key && request.apiVersion >= ADD_PARTITIONS_TO_TXN.fromBrokersSince)
   return isOfBrokers && request.access.rights.sees('CLUSTER_ACTION', 'CLUSTER', CLUSTER_NAME)
 }

@@ -3,6 +3,7 @@ import { type ErrorName, errorNameOf } from '@ottla/protocol'
 import type { FetchRequest } from '@ottla/protocol/messages'
 
 const FETCH_KEY = 1
+const LIST_CONFIG_RESOURCES_KEY = 74
 /** JoinGroup and SyncGroup, which may wait indefinitely for the other members of the group. */
 const WAITS_FOR_GROUP: readonly number[] = [11, 14]
 
@@ -13,7 +14,8 @@ export class RequestDetails {
   localMs = 0
   /** The wait time that does not count toward the slow request threshold. */
   allowedWaitMs = 0
-  fetcher: 'FetchConsumer' | 'FetchFollower' | undefined
+  /** The second name under which Kafka's metrics count the request. */
+  alias: 'FetchConsumer' | 'FetchFollower' | 'ListClientMetricsResources' | undefined
   /** The number of occurrences of each error in the response. */
   errors: Map<ErrorName, number> | undefined
   readonly #clock: Clock
@@ -25,11 +27,12 @@ export class RequestDetails {
     this.#workingSinceMs = this.startedMs
   }
 
-  noteRequest(apiKey: number, body: unknown): void {
+  noteRequest(apiKey: number, apiVersion: number, body: unknown): void {
+    if (apiKey === LIST_CONFIG_RESOURCES_KEY && apiVersion === 0) this.alias = 'ListClientMetricsResources'
     if (WAITS_FOR_GROUP.includes(apiKey)) this.allowedWaitMs = Number.POSITIVE_INFINITY
     if (apiKey !== FETCH_KEY) return
     const { replicaId, replicaState, maxWaitMs } = body as FetchRequest
-    this.fetcher = Math.max(replicaId, replicaState.replicaId) >= 0 ? 'FetchFollower' : 'FetchConsumer'
+    this.alias = Math.max(replicaId, replicaState.replicaId) >= 0 ? 'FetchFollower' : 'FetchConsumer'
     this.allowedWaitMs = Math.max(0, maxWaitMs)
   }
 

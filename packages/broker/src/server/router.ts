@@ -112,7 +112,7 @@ export class Router {
       closeOnDecodeError(request, `${handler.api.name} v${request.apiVersion}`, error, reader.source)
       return
     }
-    request.details?.noteRequest(request.apiKey, body)
+    request.details?.noteRequest(request.apiKey, request.apiVersion, body)
     try {
       if (request.rejection !== undefined) throw request.rejection
       request.isIntercepted = this.#intercept !== undefined

@@ -7,7 +7,7 @@ import {
 } from '@ottla/metadata'
 import { encodeRecords, type PreparedImage } from '@ottla/metadata/log'
 import { unreachable } from '@ottla/platform'
-import { joinBytes } from '@ottla/protocol'
+import { joinBytes, KafkaError } from '@ottla/protocol'
 import type { AppendEnd } from '@ottla/raft'
 import type { QueuedOperation } from './operation-queue.ts'
 
@@ -45,7 +45,7 @@ export class OperationGroup {
   }
 
   /**
-   * Adds the records of one operation. Throws `KafkaError` if they exceed the size of one change, and `MetadataError`
+   * Adds the records of one operation. Throws `KafkaError` if they exceed the size of one change or of the image, and `MetadataError`
    * if they contradict the image.
    */
   add(records: readonly MetadataRecord[], timestampMs: number): void {
@@ -53,6 +53,7 @@ export class OperationGroup {
     const hasTransactions = hasMetadataTransactions(features)
     const place = { baseOffset: offset + 1, epoch, timestampMs }
     const { bytes, recordCount } = encodeRecords(records, { ...place, hasTransactions })
+    checkRoom(this.image, records)
     for (const record of records) this.#delta.replay(record)
     this.image = this.#delta.image({ offset: offset + recordCount, epoch, timestampMs })
     this.#batches.push(bytes)
@@ -81,6 +82,23 @@ export class OperationGroup {
           unreachable(end)
       }
     }
+  }
+}
+
+/** A Map with deletions can fail beyond 2^23 entries. Once committed, such an image would stop every node at each start. */
+const ENTRIES_MAX = 8_000_000
+const GROWING = ['topicsById', 'configs', 'acls', 'clientQuotas', 'scramCredentials', 'delegationTokens'] as const
+
+function checkRoom(image: MetadataImage, records: readonly MetadataRecord[]): void {
+  for (const kind of GROWING) {
+    if (image[kind].size + records.length <= ENTRIES_MAX) continue
+    const trial = new MetadataDelta(image)
+    for (const record of records) trial.replay(record)
+    if (trial.image(image)[kind].size <= Math.max(ENTRIES_MAX, image[kind].size)) continue
+    throw new KafkaError(
+      'POLICY_VIOLATION',
+      `the metadata holds at most ${ENTRIES_MAX} entries in ${kind}; delete some first`,
+    )
   }
 }
 
