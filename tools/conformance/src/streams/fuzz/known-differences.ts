@@ -63,6 +63,13 @@ export const knownDifferences: readonly KnownDifference[] = [
     }),
   },
   {
+    reason: 'Kafka 4.4 logs optional headers for the old values in the buffer of suppress',
+    avoid: (trial) =>
+      'dsl.store.format' in trial.config && trial.program.some(({ op }) => op === 'suppress')
+        ? { ...trial, config: { ...trial.config, 'dsl.store.format': 'DEFAULT' } }
+        : trial,
+  },
+  {
     reason: 'Kafka fails at a null key in a left join with a grace period',
     avoid: changeSteps((step) => (step.joined === undefined ? undefined : { ...step, op: 'join' })),
   },
