@@ -84,3 +84,23 @@ export function variantNameOf(column: StructField, shape?: Shape): string {
     [type.replace(/\(\d+, (\d+)\)/, '$1'), ...(type === 'struct' ? [] : Array.from(children.values(), label))].join('_')
   return `${column.name}_${shape?.isDeclared ? label(shape) : 'double'}`
 }
+
+const VARIANT_SUFFIX = new RegExp(
+  `^(_(${[...Object.keys(accepted), 'boolean', 'list', 'map', 'struct'].join('|')})\\d*)+$`,
+)
+
+/** Renames a column in place, and with it the second columns of its field. `siblings` are the record's fields. */
+export function renameColumn(
+  columns: StructField[],
+  index: number,
+  name: string,
+  siblings: { has(name: string): boolean },
+): void {
+  const former = columns[index]!.name
+  for (const [at, column] of columns.entries()) {
+    const suffix = column.name.slice(former.length)
+    const isVariant = column.name.startsWith(former) && VARIANT_SUFFIX.test(suffix) && !siblings.has(column.name)
+    const isFree = () => !siblings.has(name + suffix) && columns.every((other) => other.name !== name + suffix)
+    if (at === index || (isVariant && isFree())) columns[at] = { ...column, name: name + suffix }
+  }
+}

@@ -3,7 +3,7 @@ import type { SinkRecord } from '@ottla/connect'
 import { RENAME_HEADER } from '@ottla/connect/formats'
 import type { TableSchema } from '../format/metadata.ts'
 import { listFieldNames, type RowChange } from './change-events.ts'
-import { avoidReservedName } from './column-match.ts'
+import { avoidReservedName, renameColumn } from './column-match.ts'
 
 /** Applies the renames that the source has announced. `names` are the fields of the record's row. */
 export function applyRenameHeaders(
@@ -11,13 +11,14 @@ export function applyRenameHeaders(
   { headers }: SinkRecord,
   names: readonly string[],
 ): TableSchema {
-  let { fields } = schema
+  const fields = [...schema.fields]
   for (const { key, value } of headers) {
     const [field, former] = [key.slice(RENAME_HEADER.length), String(value)]
     if (!key.startsWith(RENAME_HEADER) || !names.includes(field) || names.includes(former)) continue
     const name = avoidReservedName(field)
     if (fields.some((column) => column.name === name)) continue
-    fields = fields.map((column) => (column.name === avoidReservedName(former) ? { ...column, name } : column))
+    const index = fields.findIndex((column) => column.name === avoidReservedName(former))
+    if (index >= 0) renameColumn(fields, index, name, new Set(names))
   }
   return { ...schema, fields }
 }

@@ -140,7 +140,7 @@ export class RowMapper {
     if (connector === 'postgresql' && this.#options.followsRenames)
       evolution.schema = applyRenameHeaders(evolution.schema, record, listFieldNames({ schema, value }))
     if (shape !== undefined && schema !== null && connector === 'postgresql' && this.#options.followsRenames)
-      evolution.followRenames(listFieldNames({ schema, value }), shape, metadataColumn)
+      evolution.followRenames(listFieldNames({ schema, value }), metadataColumn)
     if (shape !== undefined) evolution.include(shape, { own: [toFields(value)], later: () => later().map(toFields) })
     if (metadataColumn !== '') evolution.include(findShape(schemas.struct({ [metadataColumn]: METADATA }), null)!)
     return evolution

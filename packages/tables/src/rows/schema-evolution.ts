@@ -3,7 +3,14 @@ import { shorten } from '@ottla/platform'
 import { parsePrimitive } from '../format/cells.ts'
 import { childrenOf } from '../format/columns.ts'
 import type { IcebergType, StructField, TableSchema } from '../format/metadata.ts'
-import { avoidReservedName, type ColumnMatcher, canHold, holdsIntegers, variantNameOf } from './column-match.ts'
+import {
+  avoidReservedName,
+  type ColumnMatcher,
+  canHold,
+  holdsIntegers,
+  renameColumn,
+  variantNameOf,
+} from './column-match.ts'
 import type { Variant } from './row-converter.ts'
 import { COLUMNS_MAX, descend, hasFraction, PRECISION_MAX, type Shape } from './shape.ts'
 
@@ -53,7 +60,7 @@ export class SchemaEvolution {
    * Follows the renames in a row of PostgreSQL, which adds columns only at the end. New names before a known one must
    * therefore be those of the columns that have disappeared from the same positions.
    */
-  followRenames(names: readonly string[], { children }: Shape, metadataColumn: string): void {
+  followRenames(names: readonly string[], metadataColumn: string): void {
     const fields = [...this.schema.fields]
     const byName = new Map(fields.map(({ name }, index) => [name.toLowerCase(), index]))
     const indexes = names.map((name) => byName.get(name.toLowerCase()) ?? byName.get(avoidReservedName(name)) ?? -1)
@@ -62,13 +69,10 @@ export class SchemaEvolution {
       if (index < 0) continue
       const added = names.slice(known + 1, at)
       const gone = fields.slice((indexes[known] ?? -1) + 1, index).filter(({ name }) => name !== metadataColumn)
-      const isRenamed = (column: StructField, place: number) => {
-        const shape = children.get(added[place]!)
-        return !indexes.includes(fields.indexOf(column)) && (!shape?.isDeclared || canHold(column.type, shape))
-      }
-      if (gone.length === added.length && gone.every(isRenamed))
-        for (const [place, column] of gone.entries())
-          fields[fields.indexOf(column)] = { ...column, name: avoidReservedName(added[place]!) }
+      const places = gone.map((column) => fields.indexOf(column))
+      if (gone.length === added.length && !places.some((place) => indexes.includes(place)))
+        for (const [count, place] of places.entries())
+          renameColumn(fields, place, avoidReservedName(added[count]!), new Set(names))
       known = at
     }
     this.schema = { ...this.schema, fields }
@@ -96,7 +100,7 @@ export class SchemaEvolution {
       let index = find(name)
       if (index < 0) {
         index = fields.findIndex((field) => shape.aliases?.includes(field.name) && !parent.children.has(field.name))
-        if (index >= 0) fields[index] = { ...fields[index]!, name }
+        if (index >= 0) renameColumn(fields, index, name, parent.children)
       }
       const column = fields[index]
       if (

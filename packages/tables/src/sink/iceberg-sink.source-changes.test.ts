@@ -112,6 +112,26 @@ describe('a renamed column', () => {
     ],
   )
   copies(
+    'is renamed although its type changes too',
+    [[event('c', { id: 1 }, { zip: 8001, n: 1 })], [event('c', { id: 2 }, { postcode: 'SW1A', n: 1 })]],
+    [
+      { id: 1, postcode: 8001, n: 1 },
+      { id: 2, postcode_string: 'SW1A', n: 1 },
+    ],
+  )
+  copies(
+    'takes the column of its second type along, but not a field with a similar name',
+    [
+      [event('c', { id: 1 }, { zip: 8001, zip_date: 1 }), event('c', { id: 2 }, { zip: 'SW1A', zip_date: 1 })],
+      [event('c', { id: 3 }, { postcode: 'EC1A', zip_date: 1 })],
+    ],
+    [
+      { id: 1, postcode: 8001, zip_date: 1 },
+      { id: 2, postcode_string: 'SW1A', zip_date: 1 },
+      { id: 3, postcode_string: 'EC1A', zip_date: 1 },
+    ],
+  )
+  copies(
     'keeps its unchanged value as a new column, beside a dropped one',
     [
       [event('c', { id: 1 }, { note: 'x', a: large(1), b: large(2) })],

@@ -85,7 +85,7 @@ export class SqlWorkload {
     const { name, type, aliases = [] } = columns[index]!
     const next =
       retyped > 0 ? { name, type: type === 'bigint' ? 'text' : 'bigint' } : { name: `c${this.#columnCount++}`, type }
-    columns[index] = { ...next, aliases: [...aliases, name, `${name}_string`] }
+    columns[index] = { ...next, aliases: [...aliases, name, `${name}_string`, `${next.name}_string`] }
     return `${alter} ${retyped > 0 ? `ALTER ${name} TYPE ${next.type}` : `RENAME ${name} TO ${next.name}`}; ${update('id')}`
   }
 
