@@ -1,4 +1,4 @@
-import type { Timer } from '@ottla/platform'
+import { endsWithin, type Timer } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
 import type { ConfigOf } from '../config/parse-settings.ts'
@@ -45,6 +45,9 @@ export interface AssignmentOptions {
   readonly commitLimits: () => ReadonlyMap<AssignedPartition, number>
 }
 
+/** How long a revocation waits for the `onRevoked` of an earlier one, which may itself be awaiting `close` or `assign`. */
+const EARLIER_CALLBACK_MS = 10_000
+
 /** A consumer's current partitions, and the steps of assigning, revoking and losing them. */
 export class Assignment implements AssignmentOwner {
   /** Whether the consumer is about to leave its group, and therefore ignores partitions that the group assigns. */
@@ -56,6 +59,8 @@ export class Assignment implements AssignmentOwner {
   readonly #pauses = new Pauses()
   /** Partitions that deliver nothing, because `onAssigned` or `onRevoked` has thrown. */
   readonly #interrupted = new WeakSet<AssignedPartition>()
+  /** The `onRevoked` call of each partition. A rebalance, `close` and `assign` can revoke it at the same time. */
+  readonly #revocations = new WeakMap<AssignedPartition, Promise<void>>()
   #commits: Timer | undefined
 
   constructor(options: AssignmentOptions) {
@@ -152,7 +157,7 @@ export class Assignment implements AssignmentOwner {
     // `onRevoked` promises that no other member has the partitions yet, which may have changed during the commit.
     const held = left.filter((partition) => this.#isCurrent(partition))
     if (held.every(({ isLost }) => isLost)) return this.#lose(held)
-    await this.#notify(held, () => handlers.onRevoked?.(held.map(toTopicPartition)))
+    await this.#notifyRevoked(held)
     // The application may have assigned them again meanwhile.
     this.#remove(held.filter((partition) => this.#isCurrent(partition)))
   }
@@ -222,11 +227,29 @@ export class Assignment implements AssignmentOwner {
     }
   }
 
+  /** Calls `onRevoked` once for each partition, and again only if it has thrown. */
+  async #notifyRevoked(partitions: readonly AssignedPartition[]): Promise<void> {
+    const { handlers, cluster } = this.#options
+    const earlier = partitions.flatMap((one) => this.#revocations.get(one) ?? [])
+    if (earlier.length > 0) await endsWithin(cluster.clock, EARLIER_CALLBACK_MS, Promise.allSettled(earlier))
+    const rest = partitions.filter((one) => this.#isCurrent(one) && !this.#revocations.has(one))
+    if (rest.length === 0) return
+    // The callback starts after it is registered, because it may revoke the partitions itself.
+    const call = Promise.resolve().then(() =>
+      this.#notify(rest, () => handlers.onRevoked?.(rest.map(toTopicPartition))),
+    )
+    for (const partition of rest) this.#revocations.set(partition, call)
+    await call
+  }
+
   async #notify(partitions: readonly AssignedPartition[], callback: () => unknown): Promise<void> {
     try {
       await callback()
     } catch (error) {
-      for (const partition of partitions) this.#interrupted.add(partition)
+      for (const partition of partitions) {
+        this.#interrupted.add(partition)
+        this.#revocations.delete(partition)
+      }
       throw error
     }
   }

@@ -262,6 +262,41 @@ it('keeps a manual assignment that was made during a slow onRevoked', () =>
     expect(consumer.assigned).toEqual([t0])
   }))
 
+describe.each(['close', 'assign'])('%s during a rebalance', (call) => {
+  const leave = (consumer) => (call === 'close' ? consumer.close() : consumer.assign([]))
+
+  it.each(['eager', 'cooperative', 'consumer'])('waits for onRevoked, and does not repeat it (%s)', (kind) =>
+    play(async (scene) => {
+      const committed = []
+      const onRevoked = vi.fn(async (partitions) => {
+        await scene.sleep(4_000)
+        await consumer.commit()
+        committed.push(...partitions)
+      })
+      const consumer = create(scene, kind, { onRevoked, enableAutoCommit: false })
+      await values(consumer)
+      await values(consumer)
+      const topicId = scene.stub.metadata.topic('t').id
+      if (kind === 'consumer') scene.respond(consumerGroupHeartbeatApi, heartbeatWith({ topicId, partitions: [1] }))
+      else consumer.subscribe('u')
+      while (onRevoked.mock.calls.length === 0) await scene.sleep(100)
+      await leave(consumer)
+      expect([committed, scene.stub.committed.get('0 t')]).toEqual([[t0, t1], 2])
+    }),
+  )
+
+  it('may be awaited by onRevoked', () =>
+    play(async (scene) => {
+      const onRevoked = vi.fn().mockImplementationOnce(() => leave(consumer))
+      const consumer = create(scene, 'eager', { onRevoked })
+      await values(consumer)
+      await consumer.commit()
+      consumer.subscribe('u')
+      await scene.sleep(15_000)
+      expect([onRevoked.mock.settledResults, scene.sent('LeaveGroup')]).toMatchObject([[{ type: 'fulfilled' }], [{}]])
+    }))
+})
+
 describe('a member of the consumer protocol', () => {
   it('reads its other topics while one is missing from the metadata (KAFKA-20145)', () =>
     play(async (scene) => {
