@@ -1,7 +1,7 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 import { type Connection, ConnectionError, ConnectionPool, type ConnectionProtection } from '@ottla/client/connection'
 import type { MetadataImage } from '@ottla/metadata'
-import type { Platform } from '@ottla/platform'
+import { endsWithin, type Platform } from '@ottla/platform'
 import {
   type ApiSpec,
   decodeResponse,
@@ -46,6 +46,7 @@ const NOT_ASKED = { kind: 'not-asked' } as const
 const UNKNOWN = { kind: 'unknown' } as const
 /** The backoff between attempts, as in Kafka. */
 const RETRY_MS = 50
+const HEARTBEAT_TIMEOUT_MIN_MS = 2_000
 const LENGTH_BYTES = 4
 
 /**
@@ -134,14 +135,17 @@ export class ControllerChannel {
     request: Request,
     context: ControllerContext & { readonly deadlineMs: number },
   ): Promise<Outcome<Response>> {
-    const { config, submitHere } = this.#options
+    const { config, platform, submitHere } = this.#options
     const [listenerName] = config.controllerListenerNames
     if (id === config.nodeId && submitHere !== undefined) return toOutcome(submitHere(row, request, context))
     const endpoint = endpoints.find(({ name }) => name === listenerName)
     if (endpoint === undefined) return NOT_ASKED
     let connection: Connection
     try {
-      connection = await this.#pool.get(endpoint.host, endpoint.port, `${purposeOf(row.api)}:${epoch}`)
+      const opening = this.#pool.get(endpoint.host, endpoint.port, `${purposeOf(row.api)}:${epoch}`)
+      const timeoutMs = this.#timeoutMs(row.api, context.deadlineMs)
+      if (timeoutMs < this.#nodeTimeoutMs && !(await endsWithin(platform.clock, timeoutMs, opening))) return NOT_ASKED
+      connection = await opening
     } catch (error) {
       if (error instanceof ConnectionError) return NOT_ASKED
       throw error
@@ -167,7 +171,7 @@ export class ControllerChannel {
     request: Request,
     { deadlineMs }: { readonly deadlineMs: number },
   ): Promise<Response> {
-    const timeoutMs = purposeOf(api) === 'forward' ? this.#timeLeftMs(deadlineMs) : this.#nodeTimeoutMs
+    const timeoutMs = this.#timeoutMs(api, deadlineMs)
     const sent = inVersion?.(connection.versionFor(api), request) ?? request
     const response = await connection.send(api, sent as MessageInput<Request>, { timeoutMs })
     const { errorCode = 0 } = response as { readonly errorCode?: number }
@@ -196,6 +200,14 @@ export class ControllerChannel {
     if (error !== undefined) throw error
     if (responseData === null) throw new KafkaError('UNKNOWN_SERVER_ERROR', 'the controller has sent an empty envelope')
     return decodeResponse(api, version, responseData)
+  }
+
+  #timeoutMs(api: { readonly key: number }, deadlineMs: number): number {
+    if (purposeOf(api) === 'forward') return this.#timeLeftMs(deadlineMs)
+    if (api.key !== brokerHeartbeatApi.key) return this.#nodeTimeoutMs
+    // The next heartbeat waits for this one, so a long request timeout would let the broker's session expire.
+    const leftMs = deadlineMs - this.#options.platform.clock.monotonicMs()
+    return Math.min(this.#nodeTimeoutMs, Math.max(leftMs, HEARTBEAT_TIMEOUT_MIN_MS))
   }
 
   /** The time until the deadline plus a margin, so that the controller's own timeout response arrives first. */
