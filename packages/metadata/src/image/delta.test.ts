@@ -124,6 +124,11 @@ describe('MetadataDelta', () => {
     }
   })
 
+  it.each(['foo', ''])('skips a deleted topic when it clears the ELR of %j (KAFKA-19383)', (topicName) => {
+    const records = [metadataRecord('removeTopic', 0, { topicId: FOO }), metadataRecord('clearElr', 0, { topicName })]
+    expect(replayed(records, base).image.topicsById.size).toBe(0)
+  })
+
   it.each<[string, MetadataRecord]>([
     ['a topic that is there', topic('foo', BAR)],
     ['a change of a partition that is not', change(FOO, 7, { isr: [1] })],

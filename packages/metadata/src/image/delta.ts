@@ -329,9 +329,7 @@ export class MetadataDelta {
       return
     }
     const topic = this.#topicsByName.get(topicName)
-    if (topic === undefined)
-      throw new MetadataError('inconsistent', `a record clears the ELR of topic ${topicName}, which does not exist`)
-    this.#clearElrOf(topic.id)
+    if (topic !== undefined) this.#clearElrOf(topic.id)
   }
 
   #clearElrOf(id: Uuid): void {
