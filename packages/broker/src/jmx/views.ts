@@ -95,6 +95,12 @@ const specialViews: Readonly<Record<string, Special>> = {
   kafka_log_remote_queued_reads: alsoAs(`${READER_POOL}RemoteLogReaderTaskQueueSize`),
   kafka_server_remote_copy_quota_bytes_per_second: () => [byteRateView('RLMCopy')],
   kafka_server_remote_fetch_quota_bytes_per_second: () => [byteRateView('RLMFetch')],
+  kafka_server_remote_copy_throttle_time_ms: () => [
+    {
+      object: `${SERVER}RemoteLogManager`,
+      attributes: (reading) => suffixedAttributes('remote-copy-throttle-time-avg', reading),
+    },
+  ],
   kafka_server_remote_fetch_throttle_time_ms: () => [
     {
       object: `${SERVER}RemoteLogManager`,

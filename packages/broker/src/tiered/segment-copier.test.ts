@@ -209,4 +209,6 @@ it('notices a raised quota within a second', () =>
     scene.config.remoteLogManagerCopyMaxBytesPerSecond = 1e9
     await copying
     expect([Math.round(scene.world.nowMs), scene.counts.copyRequests]).toEqual([1_000, 2])
+    const samples = scene.context.metrics.samplesOf('kafka_server_remote_copy_throttle_time_ms')
+    expect(samples.find(({ name }) => name.endsWith('_count'))?.value).toBe(1)
   }))

@@ -1,5 +1,5 @@
 import { windowsOf } from '@ottla/metadata/quota'
-import { assert, backoffAfter, noteSituation } from '@ottla/platform'
+import { assert, backoffAfter, type Histogram, noteSituation } from '@ottla/platform'
 import { KafkaError, newUuid } from '@ottla/protocol'
 import type { ClosedSegment } from '@ottla/storage'
 import { changeState, type RemoteSegment, RemoteStorageError } from '@ottla/tiered-storage'
@@ -22,6 +22,7 @@ export class SegmentCopier {
   readonly #deleter: SegmentDeleter
   readonly #pool: TaskPool
   readonly #quota: TransferQuota
+  readonly #throttleMs: Histogram
   readonly #running = new Map<RemoteLog, AbortController>()
   /** Partitions for which the store returned too much custom metadata. As in Kafka, they are not copied any more. */
   readonly #stopped = new WeakSet<RemoteLog>()
@@ -43,6 +44,7 @@ export class SegmentCopier {
       windowsOf(count, seconds),
       () => config().remoteLogManagerCopyMaxBytesPerSecond,
     )
+    this.#throttleMs = metrics.histogram(tieringMetrics.copyThrottleMs)
     metrics.observe(tieringMetrics.copiersIdle, () => this.#pool.idleRatio)
     metrics.observe(tieringMetrics.copyRate, () => this.#quota.bytesPerSecond)
   }
@@ -92,6 +94,7 @@ export class SegmentCopier {
 
   async #copyNext(remote: RemoteLog, signal: AbortSignal): Promise<void> {
     const { clock, random, brokerId, meter, logger } = this.#context
+    if (this.#quota.throttleMs > 0) this.#throttleMs.record(this.#quota.throttleMs)
     while (this.#quota.throttleMs > 0) await clock.sleep(Math.min(this.#quota.throttleMs, QUOTA_CHECK_MS), signal)
     if (this.#failures.has(remote)) await this.#probeStore()
     signal.throwIfAborted()

@@ -145,6 +145,12 @@ export const tieringMetrics = defineMetrics({
     'The remote read rate that counts against its quota.',
     'kafka.server:type=RLMFetch,name=byte-rate',
   ),
+  copyThrottleMs: histogram(
+    'kafka_server_remote_copy_throttle_time_ms',
+    [],
+    'How long the copy quota was going to stay exceeded when it held back a copy.',
+    'kafka.server:type=RemoteLogManager,name=remote-copy-throttle-time-avg',
+  ),
   fetchThrottleMs: histogram(
     'kafka_server_remote_fetch_throttle_time_ms',
     [],
