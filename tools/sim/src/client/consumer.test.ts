@@ -333,6 +333,52 @@ it('commits to a topic that was created again after the client last looked it up
     expect(await committedIn(client, 'a')).toBe(3)
   }))
 
+it('commits a seek in an assigned topic that was created again after the client last looked it up', () =>
+  play(async (stage, client) => {
+    const own = stage.client()
+    const consumer = own.consumer(inGroup)
+    const partition = { topic: 'a', partition: 0 }
+    await own.topic('a')
+    await consumer.assign([partition])
+    consumer.pause()
+    await client.admin.deleteTopics(['a'])
+    await client.admin.createTopic({ name: 'a' })
+    await consumer.seek(partition, 3)
+    await consumer.commit()
+    expect(await committedIn(client, 'a')).toBe(3)
+  }))
+
+it('commits to a new topic while another partition is still at the deleted one', () =>
+  play(async (stage, client) => {
+    const partitions = [0, 1].map((partition) => ({ topic: 'b', partition }))
+    await client.produce('b', [{ value: 'old', partition: 1 }])
+    const consumer = client.consumer({ ...inGroup, enableAutoCommit: false })
+    await consumer.assign(partitions)
+    await stage.until(async () => (await consumer.poll()).length === 1)
+    consumer.pause(partitions.slice(1))
+    await client.admin.deleteTopics(['b'])
+    await client.admin.createTopic({ name: 'b', partitions: 2 })
+    await client.produce('b', [{ value: 'new', partition: 0 }])
+    await stage.until(async () => (await consumer.poll()).length === 1)
+    await consumer.commit()
+    expect(await consumer.committed()).toMatchObject([{ partition: 0, offset: 1 }])
+  }))
+
+it('reads a new topic from its start, although it got no record from the deleted one', () =>
+  play(async (stage, client) => {
+    await client.produce('a', [{ value: 'old' }])
+    await client.consumer(inGroup).commit({ topic: 'a', partition: 0, offset: 1 })
+    const { consumer, seen } = collect(stage.client(), { topics: ['a'], allowAutoCreateTopics: false })
+    await stage.until(() => stage.sent('Fetch').length > 1)
+    consumer.pause()
+    await client.admin.deleteTopics(['a'])
+    await client.admin.createTopic({ name: 'a' })
+    await client.produce('a', [{ value: '1' }, { value: '2' }])
+    consumer.resume()
+    await stage.until(() => seen.includes('2'))
+    expect(seen).toEqual(['1', '2'])
+  }))
+
 it('warns of an invalid bootstrap host, and uses the others (KAFKA-16824)', () =>
   play(async (stage) => {
     await stage.client({ bootstrapServers: 'broker:9092,[::1]:9092,one two:9092' }).topic('a')

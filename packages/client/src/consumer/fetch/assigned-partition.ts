@@ -21,7 +21,7 @@ export class AssignedPartition {
   fetchOffset: number | undefined
   /** The leader epoch of the last batch before `fetchOffset`. The broker uses it to detect truncation (KIP-320). */
   fetchedEpoch = -1
-  /** The id of the topic that `fetchOffset` refers to, once records have been fetched. */
+  /** The id of the topic that `fetchOffset` refers to, once a fetch has succeeded. */
   fetchedTopicId: string | undefined
   /** The leader epoch of the record before `position`. */
   positionEpoch = -1

@@ -410,6 +410,8 @@ export class Fetcher {
           if (mayBeStale && leaderId < 0) stale.add(partition.topic)
           continue
         }
+        // Even without records, any offset but 0 is now known to belong to this topic.
+        if (partition.fetchOffset !== 0) partition.fetchedTopicId = wanted.topicId
         if (result.records !== null) memory ??= new SharedMemory(responseMemory, result.records, 0)
         if (!this.#handlePartition(partition, result, memory, isOfFollower)) continue
         partition.fetchedTopicId = wanted.topicId

@@ -63,8 +63,8 @@ export async function fetchGroupOffsets(
 }
 
 /**
- * Commits offsets and returns the errors of failed partitions, keyed by `partitionKey`. If `topicIds` has all topics,
- * the offsets cannot land in a topic that was created again with the same name.
+ * Commits offsets and returns the errors of failed partitions, keyed by `partitionKey`. If all offsets have a topic id,
+ * they cannot land in a topic that was created again with the same name.
  */
 export async function commitGroupOffsets(
   link: CoordinatorLink,
@@ -72,14 +72,22 @@ export async function commitGroupOffsets(
   {
     offsets,
     committer,
-    topicIds = new Map(),
+    topicIdOf = () => undefined,
   }: {
     readonly offsets: readonly (TopicPartition & GroupOffset)[]
     readonly committer: Committer
-    readonly topicIds?: ReadonlyMap<string, Uuid | undefined>
+    readonly topicIdOf?: (partition: TopicPartition) => Uuid | undefined
   },
 ): Promise<ReadonlyMap<string, ErrorName>> {
-  const hasIds = offsets.length > 0 && offsets.every(({ topic }) => topicIds.get(topic) !== undefined)
+  // Some partitions of a name may still be at the deleted topic, while others have moved on to the new one.
+  const topics = byTopic(offsets, (one) => one).flatMap(({ name, partitions }) =>
+    Array.from(new Set(partitions.map(topicIdOf)), (id) => ({
+      name,
+      topicId: id ?? ZERO_UUID,
+      partitions: partitions.filter((one) => topicIdOf(one) === id).map(toRequestPartition),
+    })),
+  )
+  const hasIds = topics.length > 0 && topics.every(({ topicId }) => topicId !== ZERO_UUID)
   const response = await link.send(
     offsetCommitApi,
     () => ({
@@ -87,24 +95,28 @@ export async function commitGroupOffsets(
       memberId: committer.memberId,
       generationIdOrMemberEpoch: committer.generationId,
       groupInstanceId: committer.groupInstanceId,
-      topics: byTopic(offsets, ({ partition, offset, leaderEpoch, metadata }) => ({
-        partitionIndex: partition,
-        committedOffset: offset,
-        committedLeaderEpoch: leaderEpoch,
-        committedMetadata: metadata,
-      })).map((topic) => ({ ...topic, topicId: topicIds.get(topic.name) ?? ZERO_UUID })),
+      topics,
     }),
     { versionMax: hasIds ? offsetCommitApi.latestStable : NAMES_UP_TO, isUrgent: true },
   )
   const failures = new Map<string, ErrorName>()
-  const names = new Map(Array.from(topicIds, ([name, id]) => [id, name]))
+  const names = new Map(topics.map(({ topicId, name }) => [topicId, name]))
   for (const { name, topicId, partitions } of response.topics) {
-    const topic = names.get(topicId) ?? name
+    const topic = name || names.get(topicId)!
     for (const { partitionIndex: partition, errorCode } of partitions) {
       if (errorCode !== 0) failures.set(partitionKey({ topic, partition }), errorNameOf(errorCode))
     }
   }
   return failures
+}
+
+function toRequestPartition({ partition, offset, leaderEpoch, metadata }: TopicPartition & GroupOffset) {
+  return {
+    partitionIndex: partition,
+    committedOffset: offset,
+    committedLeaderEpoch: leaderEpoch,
+    committedMetadata: metadata,
+  }
 }
 
 function throwIfFailed(errorCode: number, what: string): void {

@@ -6,7 +6,7 @@ import { explainErrorName } from '../../partition-error.ts'
 import type { AssignedPartition } from '../fetch/assigned-partition.ts'
 import type { CoordinatorLink } from '../group/group-protocol.ts'
 import type { Membership } from '../group/membership.ts'
-import { commitGroupOffsets, type GroupOffset, outsider } from './group-offsets.ts'
+import { type Committer, commitGroupOffsets, type GroupOffset, outsider } from './group-offsets.ts'
 import { partitionKey, type TopicPartition } from './topic-partition.ts'
 
 export interface OffsetCommitterOptions {
@@ -110,11 +110,7 @@ export class OffsetCommitter {
     }
     const ownsAll = () => offsets.every(isOwned)
     // The metadata may already have a new topic, while the offsets are still those of the deleted one.
-    const topicIds = new Map<string, string | undefined>()
-    for (const { topic, fetchedTopicId } of [...owned.values()].filter((one) => one !== undefined)) {
-      const latestId = cluster.metadata.topic(topic)?.id
-      if ((topicIds.get(topic) ?? latestId) === latestId) topicIds.set(topic, fetchedTopicId ?? latestId)
-    }
+    const fetchedIds = new Map(offsets.map((one) => [one, owned.get(one)?.fetchedTopicId]))
     let raceError: KafkaError | undefined
     let lastError: unknown
     let isPartial = false
@@ -134,7 +130,7 @@ export class OffsetCommitter {
         }
         let failures: ReadonlyMap<string, ErrorName>
         try {
-          failures = await commitGroupOffsets(link, groupId, { offsets: missing, committer, topicIds })
+          failures = await this.#send(missing, committer, fetchedIds)
         } catch (error) {
           link.forget()
           throw error
@@ -166,5 +162,22 @@ export class OffsetCommitter {
     )
     if (isPartial) throw lastError
     return deleted
+  }
+
+  /** An offset that no fetch has tied to a topic id belongs to whichever topic has the name, even if the metadata is stale. */
+  async #send(
+    offsets: readonly OffsetToCommit[],
+    committer: Committer,
+    fetchedIds: ReadonlyMap<TopicPartition, string | undefined>,
+  ): Promise<ReadonlyMap<string, ErrorName>> {
+    const { cluster, link, groupId } = this.#options
+    const topicIdOf = (one: TopicPartition) => fetchedIds.get(one) ?? cluster.metadata.topic(one.topic)?.id
+    const failures = new Map(await commitGroupOffsets(link, groupId, { offsets, committer, topicIdOf }))
+    const stale = offsets.filter(
+      (one) => !fetchedIds.get(one) && failures.get(partitionKey(one)) === 'UNKNOWN_TOPIC_ID',
+    )
+    if (stale.length === 0) return failures
+    for (const one of stale) failures.delete(partitionKey(one))
+    return new Map([...failures, ...(await commitGroupOffsets(link, groupId, { offsets: stale, committer }))])
   }
 }
