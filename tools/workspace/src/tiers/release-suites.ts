@@ -92,6 +92,7 @@ export const releaseSuites: readonly ReleaseSuite[] = [
   { name: 'failover-node', steps: conformance("clients --failover --client kafkajs platformatic 'ottla client'") },
   { name: 'kafka-responses', steps: conformance('release 4.4.0', 'compare', 'compare-deletes') },
   { name: 'kafka-broker', steps: [...conformance('client --broker kafka'), ...endToEnd('sql --kafka 4.4.0')] },
+  { name: 'kafka-broker-3.9.1', steps: conformance('client --broker kafka --kafka-version 3.9.1') },
   { name: 'kafka-directories', steps: conformance('handover', 'zookeeper') },
   { name: 'kafka-nodes', steps: conformance('combined', 'secure-cluster', 'tiered-cluster') },
   { name: 'kafka-balancer', steps: conformance('cluster --only balancer') },

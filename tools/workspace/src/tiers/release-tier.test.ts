@@ -53,6 +53,11 @@ describe('the release tier', { tags: 'tools' }, () => {
     expect(await run({ continue: true })).toMatchObject({ code: 0, ran: 'a' })
   })
 
+  it('runs a step that begins with a variable', async () => {
+    const suites = [{ name: 'one', steps: ['a=0 sh step a'] }]
+    expect(await createClone().run({ suites }, { a: '1' })).toMatchObject({ code: 0, ran: 'a' })
+  })
+
   it('starts over if a file has changed', async () => {
     const { run, write } = createClone()
     await run({})

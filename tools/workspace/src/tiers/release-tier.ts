@@ -48,7 +48,7 @@ export async function runReleaseTier(
       const isDone = earlier.lastIndexOf(entry(true)) > earlier.lastIndexOf(entry(false))
       print(`== ${name}: ${step}${isDone ? ' (passed earlier)' : ''}`)
       // `timeout` passes a signal on to all processes of the step. With CI set, a check that cannot run fails.
-      const script = `. .ci/install && exec timeout --verbose --kill-after=1m ${STEP_TIMEOUT} ${step} </dev/null`
+      const script = `. .ci/install && exec timeout --verbose --kill-after=1m ${STEP_TIMEOUT} env ${step} </dev/null`
       const env = { ...process.env, CI: 'true', INPUT: input, INIT_CWD: workspace.root, OTTLA_TEST_ALL: '' }
       const code = isDone ? 0 : await workspace.run('bash', ['-c', script], { cwd: workspace.root, env })
       if (workspace.isInterrupted(code)) {
