@@ -151,14 +151,10 @@ async function restoreTopic(client: Client, topic: PlannedTopic, options: Restor
  */
 async function selectUsers({ admin }: Client, saved: ClusterPlan['users'], { onNotice }: RestoreOptions) {
   const present = saved.length === 0 ? [] : succeeded(await admin.scramUsers.describe())
-  if (present.length > 0)
+  const names = present.map(({ user }) => user).sort()
+  if (names.length > 0)
     onNotice(
-      `these users keep their passwords in this cluster: ${present
-        .map(({ user }) => user)
-        .sort()
-        .join(
-          ', ',
-        )}. If one was changed or deleted in the old cluster since a drill, run ottla users delete for it here, and repeat the command`,
+      `these users keep their passwords in this cluster: ${names.join(', ')}. If one was changed or deleted in the old cluster since a drill, run ottla users delete for it here, and repeat the command`,
     )
   const existing = new Set(
     present.flatMap(({ user, credentials }) =>

@@ -1,5 +1,6 @@
 import { succeeded, type TopicPartition } from '@ottla/client'
 import { partitionKey } from '@ottla/client/parts'
+import { endsWithin } from '@ottla/platform'
 import type { Sensor } from '../../metrics/sensor.ts'
 import { findExpired, purgeExpired } from '../changelog-expiry.ts'
 import { adjustCompactionLag } from '../compaction-lag.ts'
@@ -71,13 +72,7 @@ export class Committer {
   /** Suspends the compaction of versioned stores. Any thread that still runs resumes it. */
   async close(timeoutMs: number): Promise<void> {
     this.#isClosed = true
-    await new Promise<void>((resolve) => {
-      const timer = this.#instance.client.clock.setTimer(timeoutMs, resolve)
-      void this.#adjustLags().then(() => {
-        timer.cancel()
-        resolve()
-      })
-    })
+    await endsWithin(this.#instance.client.clock, timeoutMs, this.#adjustLags())
   }
 
   /** Adjustments run one at a time, so that an earlier one cannot undo that of `close`. */
