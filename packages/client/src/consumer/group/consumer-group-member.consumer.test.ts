@@ -165,3 +165,15 @@ it('recognizes a broker without the protocol', () => {
   ]
   expect(errors.map(isUnsupportedGroupError)).toEqual([true, true, false, false])
 })
+
+it('fails the poll after an automatic commit is fenced (KAFKA-16169)', () =>
+  play(async (scene) => {
+    const { stub } = scene
+    const { consumer } = setUp(scene, { groupInstanceId: 'i', enableAutoCommit: true, autoCommitIntervalMs: 500 })
+    stub.append('t', 0, ['a'])
+    await consumer.poll()
+    stub.answers.set(offsetCommitApi.key, () => ({
+      topics: [{ name: 't', partitions: [{ partitionIndex: 0, errorCode: errorCodes.FENCED_INSTANCE_ID }] }],
+    }))
+    await expect(consumer.poll({ timeoutMs: 4_000 })).rejects.toMatchObject({ errorName: 'FENCED_INSTANCE_ID' })
+  }))

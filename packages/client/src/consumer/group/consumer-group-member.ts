@@ -100,6 +100,7 @@ export class ConsumerGroupMember implements Membership {
     // The response to a heartbeat in flight carries a newer epoch.
     if (errorName === 'STALE_MEMBER_EPOCH') this.#heartbeats.beatNow()
     else if (errorName === 'UNKNOWN_MEMBER_ID' || errorName === 'FENCED_MEMBER_EPOCH') this.#lose(errorName)
+    else if (errorName === 'FENCED_INSTANCE_ID') this.#heartbeats.fail(this.#groupError(errorName))
   }
 
   resubscribe(): void {
@@ -193,7 +194,11 @@ export class ConsumerGroupMember implements Membership {
     }
     const { names } = this.#options.subscription()
     if (errorName === 'TOPIC_AUTHORIZATION_FAILED' && names.length > 0) throw rejectedSubscription(names)
-    throw new KafkaError(errorName, `group ${this.#options.groupId}: ${message ?? explainErrorName(errorName)}`)
+    throw this.#groupError(errorName, message)
+  }
+
+  #groupError(errorName: ErrorName, message?: string | null): KafkaError {
+    return new KafkaError(errorName, `group ${this.#options.groupId}: ${message ?? explainErrorName(errorName)}`)
   }
 
   /** Drops all partitions, which other members may already own, and rejoins with the same member id. */
