@@ -120,3 +120,12 @@ test('a server does not start with settings or a file that it cannot run', () =>
       sql.start('one', {}, {}, { statements: "DEFINE a='1';\nDROP TYPE IF EXISTS p;" }),
     ).rejects.toMatchObject({ cause: { code: 'unsupported', position: { line: 2 } } })
   }))
+
+test('a running server keeps applying commands after its command topic gains partitions', () =>
+  run(async (sql) => {
+    await sql.start('one', {}, { client: sql.client })
+    succeeded(await sql.client.admin.topics.createPartitions([{ topic: TOPIC, count: 7 }]))
+    await sql.client.topic(TOPIC, { fresh: true })
+    await sql.execute('CREATE TYPE p AS INT;')
+    expect(await sql.execute('SHOW TYPES;')).toHaveProperty('types.P')
+  }))

@@ -168,6 +168,7 @@ export class CommandTopic implements CommandStore {
 
   async #commit(producer: Producer, entry: LogEntry, start: StartOffsets | undefined, writeId: string): Promise<void> {
     const record = {
+      partition: 0,
       key: JSON.stringify(entry.commandId),
       value: JSON.stringify(entry),
       headers: { [WRITE_ID_HEADER]: writeId },
