@@ -8,6 +8,8 @@ import type { TopicPartition } from './offsets/topic-partition.ts'
 export interface CompactedTopicReaderOptions {
   readonly topic: string
   readonly partitionCount: number
+  /** Whether to also read partitions that are added to the topic later. */
+  readonly followsNewPartitions?: boolean
   readonly isolationLevel: 'read_committed' | 'read_uncommitted'
   /** Receives the records of each partition in order. If it throws, the record is logged and skipped. */
   readonly apply: (record: ConsumedRecord) => void
@@ -56,7 +58,7 @@ const END_CHECK_MS = 5_000
 export class CompactedTopicReader {
   readonly #client: Client
   readonly #options: CompactedTopicReaderOptions
-  readonly #partitions: readonly TopicPartition[]
+  readonly #partitions: TopicPartition[]
   readonly #consumer: Consumer
   readonly #stopping = new AbortController()
   readonly #waiters = new Set<Waiter>()
@@ -106,14 +108,25 @@ export class CompactedTopicReader {
   }
 
   async #readToEnd(): Promise<void> {
+    const { topic, followsNewPartitions } = this.#options
+    if (followsNewPartitions) await this.#client.retrying(() => this.#client.topic(topic, { fresh: true }))
+    const partitions = this.#listPartitions()
     // These end offsets include open transactions. Committed records may follow an open transaction, so the reader
     // waits until it ends.
-    const listEnds = () => this.#client.admin.partitions.offsetsAt(this.#partitions, 'latest')
+    const listEnds = () => this.#client.admin.partitions.offsetsAt(partitions, 'latest')
     let ends = await listEnds()
     const isRead = () => ends.every((end, partition) => (this.#positions[partition] ?? 0) >= end)
     while (!(await this.#waitUntil(isRead, END_CHECK_MS))) {
       ends = (await listEnds()).map((end, partition) => Math.min(end, ends[partition]!))
     }
+  }
+
+  /** The list never shrinks, because a broker with stale metadata may report fewer partitions. */
+  #listPartitions(): TopicPartition[] {
+    const { topic, followsNewPartitions } = this.#options
+    const count = followsNewPartitions ? (this.#client.metadata.topic(topic)?.partitions.length ?? 0) : 0
+    while (this.#partitions.length < count) this.#partitions.push({ topic, partition: this.#partitions.length })
+    return [...this.#partitions]
   }
 
   /** Rejects if the reader is closed, or meets an error that is not retriable. */
@@ -129,18 +142,20 @@ export class CompactedTopicReader {
   }
 
   async #follow(): Promise<void> {
-    const { topic, logger } = this.#options
+    const { topic, logger, followsNewPartitions } = this.#options
+    const stopRefreshing = followsNewPartitions ? this.#client.cluster.keepFresh(() => [topic]) : undefined
     const { signal } = this.#stopping
     const consumer = this.#consumer
     let records: readonly ConsumedRecord[] = []
     for (let failureCount = 0; !signal.aborted; ) {
       try {
-        if (consumer.assigned.length === 0) await consumer.assign(this.#partitions)
+        const partitions = this.#listPartitions()
+        if (consumer.assigned.length < partitions.length) await consumer.assign(partitions)
         // After receiving records, poll again without waiting. That moves the positions past a transaction marker that
         // may follow them.
         records = await consumer.poll({ timeoutMs: records.length > 0 ? 0 : POLL_MS })
         if (!records.every((record) => this.#apply(record))) break
-        this.#positions = await Promise.all(this.#partitions.map((partition) => consumer.position(partition)))
+        this.#positions = await Promise.all(partitions.map((partition) => consumer.position(partition)))
         failureCount = 0
         for (const { isDone, resolve } of this.#waiters) if (isDone()) resolve()
       } catch (error) {
@@ -151,6 +166,7 @@ export class CompactedTopicReader {
         await Promise.allSettled([this.#client.clock.sleep(backoffAfter(++failureCount, RETRY_BACKOFF), signal)])
       }
     }
+    stopRefreshing?.()
     this.#stopping.abort()
     for (const { reject } of this.#waiters) reject(this.#failure ?? this.#closedError())
   }

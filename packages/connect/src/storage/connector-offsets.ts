@@ -58,7 +58,8 @@ export class ConnectorOffsets {
     const store = own ?? shared
     assert(store instanceof TopicOffsetStore, 'only a distributed worker has exactly-once sources')
     await this.#removeCopies(offsets)
-    return { topic: store.topic, records: store.table.encode(connector, offsets) }
+    const records = store.table.encode(connector, offsets)
+    return { topic: store.topic, records: store.log.route?.(records) ?? records }
   }
 
   committed(offsets: readonly PlaceOffset[]): void {

@@ -32,7 +32,8 @@ export class FencingWriter {
     return this.#exclusive(async () => {
       if (this.#producer === undefined)
         throw new Error('this worker was fenced and can no longer write the config topic')
-      await this.#producer.transaction((transaction) => transaction.send(this.#options.topic, records))
+      const routed = records.map((record) => ({ ...record, partition: 0 }))
+      await this.#producer.transaction((transaction) => transaction.send(this.#options.topic, routed))
     })
   }
 

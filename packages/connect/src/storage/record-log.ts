@@ -2,6 +2,8 @@
 export interface TextRecord {
   readonly key: string
   readonly value: string | null
+  /** The partition to write to. By default, the key's hash decides. */
+  readonly partition?: number
 }
 
 /** Receives each record of a log in order. It throws for a record that it cannot parse, which is then skipped. */
@@ -16,6 +18,8 @@ export interface RecordLog {
   start(): Promise<void>
   /** Resolves when every record written before the call has been applied. */
   readToEnd(): Promise<void>
+  /** Chooses partitions as `write` does, for records that another producer will write. */
+  route?(records: readonly TextRecord[]): TextRecord[]
   write(records: readonly TextRecord[]): Promise<void>
   stop(): Promise<void>
 }

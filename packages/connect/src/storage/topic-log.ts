@@ -3,6 +3,7 @@ import { CompactedTopicReader } from '@ottla/client/parts'
 import { ConfigError, ConnectError } from '@ottla/connect-data'
 import type { Logger } from '@ottla/platform'
 import { ensureCompactedTopic } from './ensure-topic.ts'
+import { KeyLocations } from './key-locations.ts'
 import type { ApplyRecord, RecordLog, TextRecord } from './record-log.ts'
 
 export interface TopicLogOptions {
@@ -27,12 +28,14 @@ export class TopicLog implements RecordLog {
   readonly #options: TopicLogOptions
   readonly #apply: ApplyRecord
   readonly #producer: Producer
+  readonly #keys: KeyLocations
   #reader: CompactedTopicReader | undefined
   #isStopped = false
 
   constructor(options: TopicLogOptions, apply: ApplyRecord) {
     this.#options = options
     this.#apply = apply
+    this.#keys = new KeyLocations(options.client.clock)
     this.#producer = options.client.producer({ lingerMs: 0, ...NEVER_GIVE_UP })
   }
 
@@ -54,10 +57,14 @@ export class TopicLog implements RecordLog {
     this.#reader = new CompactedTopicReader(client, {
       topic: topic.name,
       partitionCount: partitions.length,
+      followsNewPartitions: !isOrdered,
       isolationLevel: 'read_committed',
       logger,
-      apply: ({ key, value, offset }) =>
-        this.#apply({ key: key === null ? '' : decoder.decode(key), value: value && decoder.decode(value) }, offset),
+      apply: (record) => {
+        const { value, offset } = record
+        const key = record.key === null ? '' : decoder.decode(record.key)
+        if (this.#keys.accept(key, record)) this.#apply({ key, value: value && decoder.decode(value) }, offset)
+      },
     })
   }
 
@@ -66,8 +73,19 @@ export class TopicLog implements RecordLog {
     await this.#reader.readToEnd()
   }
 
+  /** Sends a known key to every partition that holds it, so that no old value survives when the topic grows. */
+  route(records: readonly TextRecord[]): TextRecord[] {
+    const { client, topic, isOrdered } = this.#options
+    // The topic may have been created again with fewer partitions.
+    const count = client.metadata.topic(topic.name)?.partitions.length ?? Number.POSITIVE_INFINITY
+    return records.flatMap((record) => {
+      const partitions = isOrdered ? [0] : this.#keys.partitionsOf(record.key).filter((partition) => partition < count)
+      return partitions.length === 0 ? [record] : partitions.map((partition) => ({ ...record, partition }))
+    })
+  }
+
   async write(records: readonly TextRecord[]): Promise<void> {
-    if (records.length > 0) await this.#producer.send(this.#options.topic.name, records)
+    if (records.length > 0) await this.#producer.send(this.#options.topic.name, this.route(records))
   }
 
   async stop(): Promise<void> {
