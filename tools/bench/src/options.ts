@@ -47,7 +47,12 @@ export interface ThroughputOptions extends CommonOptions {
 export async function brokersOf(options: CommonOptions): Promise<(BrokerProgram | BrokerTarget)[]> {
   const own = options.bootstrap === undefined ? ottla() : externalBroker(options.bootstrap)
   if (options.peer === undefined) return [own]
-  return [own, options.peer === 'kafka' ? await apacheKafka(options.kafkaVersion) : ottlaBuild(programOf(options.peer))]
+  return [
+    own,
+    options.peer === 'kafka'
+      ? await apacheKafka(options.kafkaVersion, { isForBenchmark: true })
+      : ottlaBuild(programOf(options.peer)),
+  ]
 }
 
 /** Returns the `ottla.js` of the build that `--peer` names, either by that file or by its checkout. */

@@ -13,11 +13,15 @@ export const START_SCRIPT_FLAGS = [
   '-XX:InitiatingHeapOccupancyPercent=35',
 ]
 
+/** The optimizing compiler and a concurrent collector cost a short test more CPU time than they save. */
+export const QUICK_START_FLAGS = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
+
 /** Describes a single Apache Kafka node in combined mode (broker and controller). */
-export async function apacheKafka(version: string): Promise<BrokerProgram> {
+export async function apacheKafka(version: string, { isForBenchmark = false } = {}): Promise<BrokerProgram> {
   const { java } = await findJava()
   const classPath = join(await kafkaJars(version), '*')
-  const run = (mainClass: string, ...args: string[]) => runProgram(java, ['-cp', classPath, mainClass, ...args])
+  const run = (mainClass: string, ...args: string[]) =>
+    runProgram(java, [...QUICK_START_FLAGS, '-cp', classPath, mainClass, ...args])
   return {
     name: `kafka ${version}`,
     // The single-node settings from Kafka's default server.properties.
@@ -42,7 +46,7 @@ export async function apacheKafka(version: string): Promise<BrokerProgram> {
     command: (place) => ({
       file: java,
       args: [
-        ...START_SCRIPT_FLAGS,
+        ...(isForBenchmark ? START_SCRIPT_FLAGS : ['-Xmx1G', ...QUICK_START_FLAGS]),
         `-Dlog4j.configuration=file:${join(place.folder, 'log4j.properties')}`,
         `-Dlog4j2.configurationFile=${join(place.folder, 'log4j2.properties')}`,
         ...['-cp', classPath, 'kafka.Kafka', propertiesFile(place)],

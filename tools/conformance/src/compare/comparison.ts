@@ -57,7 +57,7 @@ export class Comparison {
     const serving = this.#peers.findIndex((peer) => step.version < 0 || peer.serves(step.apiKey, step.version))
     const judge = Math.max(0, serving)
     const expected = found[judge]
-    const differences = compared(expected, step.outcome)
+    const differences = compared(expected, step.outcome, others[judge]?.at(-1)?.outcome)
     const alike = found.findIndex((outcome, index) => index !== judge && compared(outcome, step.outcome).length === 0)
     return {
       caseName,
@@ -83,10 +83,11 @@ async function stepsOf(one: CompareCase, side: Side, prefix: string): Promise<re
   return probe.steps
 }
 
-function compared(expected: Outcome | undefined, found: Outcome): Difference[] {
+function compared(expected: Outcome | undefined, found: Outcome, lastExpected?: Outcome): Difference[] {
   if (expected === undefined) {
     const what = found.kind === 'stuck' ? `stuck: ${found.reason}` : found.kind
-    return [{ path: '', expected: 'the step was not reached', found: what }]
+    const cause = lastExpected?.kind === 'stuck' ? `: ${lastExpected.reason}` : ''
+    return [{ path: '', expected: `the step was not reached${cause}`, found: what }]
   }
   return differencesOf(expected, found)
 }

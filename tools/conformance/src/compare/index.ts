@@ -61,7 +61,8 @@ async function runTogether(
   const { settings = {}, user } = cases[0]![1]
   const started: BrokerProcess[] = []
   const launch = async (program: Parameters<typeof BrokerProcess.launch>[0]): Promise<BrokerTarget> => {
-    const broker = await BrokerProcess.launch(program, { settings, readyWithinMs: 180_000 })
+    // After a kill, Kafka recovers the partitions of all earlier cases.
+    const broker = await BrokerProcess.launch(program, { settings, readyWithinMs: 600_000 })
     started.push(broker)
     return broker
   }
