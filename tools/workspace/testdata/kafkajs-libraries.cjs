@@ -1,6 +1,8 @@
 const assert = require('node:assert/strict')
 const { test } = require('node:test')
+// @boundaries-ignore the test installs it
 const { KafkaJsInstrumentation } = require('@opentelemetry/instrumentation-kafkajs')
+// @boundaries-ignore the test installs it
 const { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } = require('@opentelemetry/sdk-trace-node')
 
 const exporter = new InMemorySpanExporter()
@@ -8,7 +10,9 @@ new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).
 // It patches the package when that is loaded.
 new KafkaJsInstrumentation()
 const { Kafka } = require('kafkajs')
+// @boundaries-ignore the test installs it
 const { Middleware } = require('@moleculer/channels')
+// @boundaries-ignore the test installs it
 const { ServiceBroker } = require('moleculer')
 
 const brokers = process.env.KAFKA_BROKERS.split(',')
