@@ -13,7 +13,7 @@ test('each stream of a topic uses its own serdes, and skips only the records tha
   Scene.run(async (scene) => {
     const builder = new StreamsBuilder({ defaults: text })
     builder
-      .stream('in', { value: json<string>(), tombstones: 'skip' })
+      .stream('in', { key: string(), value: json<string>(), tombstones: 'skip' })
       .merge(builder.stream('in', { key: shouted, value: shouted, tombstones: 'skip' }))
       .merge(builder.stream('in', { tombstones: 'skip' }))
       .mapValues((value, key) => `${key}=${value}`)
