@@ -14,6 +14,9 @@ const SEED_COUNTS: Readonly<Record<string, number>> = {
   metadata: 10,
   groups: 0,
   transactions: 0,
+  links: 1,
+  balance: 1,
+  'sql-windows': 1,
 }
 
 /** Creates a workload that only runs `step`. */

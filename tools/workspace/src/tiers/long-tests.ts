@@ -28,7 +28,8 @@ export const longTests: Readonly<Record<string, RegExp>> = {
   'packages/tables/src/table/maintenance.test.ts': /after 10,000 commits/,
   // Every workload still runs, and so do all regression seeds.
   'tools/sim/src/main.test.ts': /replays a '(share|streams)' seed/,
-  'tools/sim/src/swarm.test.ts': /^(cluster|share|streams|sql) produces the same run|^produce seed \d\d$/,
+  'tools/sim/src/swarm.test.ts':
+    /^(cluster|share|streams|sql|sql-windows|links|balance) produces the same run|^produce seed \d\d$/,
   'tools/sim/src/workload/balance.test.ts': /^balance seeds/,
   'tools/sim/src/workload/cluster.test.ts': /^cluster seeds [1-9]/,
   'tools/sim/src/workload/groups.test.ts': /^groups seeds [1-9]/,
