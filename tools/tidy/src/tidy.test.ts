@@ -3,7 +3,9 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import { findCycles } from './checks/cycles.ts'
+import { exportList } from './checks/export-list.ts'
 import { filesInMap } from './checks/file-map.ts'
+import { readExportedNames } from './exported-names.ts'
 import { checks } from './tidy.ts'
 import { importsOf, Tree } from './tree.ts'
 
@@ -32,6 +34,7 @@ function treeOf(files: Record<string, string>): Tree {
     'packages/storage/README.md': '## File map\n\n| `index.ts` | the list |\n| `a.ts` | a |\n',
     'packages/storage/src/index.ts': "export * from './a.ts'\n",
     'packages/storage/src/a.ts': 'export const a = 1\n',
+    'tools/tidy/exports.txt': '@ottla/storage a public\n',
     ...files,
   }
   for (const [path, text] of Object.entries(all)) {
@@ -177,6 +180,58 @@ describe('tidy', () => {
   })
 })
 
+describe('the list of exports', () => {
+  const list = 'tools/tidy/exports.txt'
+  const source = 'packages/storage/src/a.ts'
+  const manifest = 'packages/storage/package.json'
+  const internal = { [list]: '@ottla/storage a internal\n' }
+
+  it.each<[string, Record<string, string>, string]>([
+    ['a new type', { [source]: 'export const a = 1\nexport type B = 1\n' }, 'add the line "@ottla/storage B internal"'],
+    ['a removed name', { [source]: '' }, '@ottla/storage a is no longer exported'],
+    ['a removed internal name', { ...internal, [source]: '' }, 'export it again'],
+    ['a removed entry point', { [manifest]: '{ "name": "@ottla/storage" }' }, 'no longer exported'],
+    ['a removed package', { [list]: '@ottla/storage a public\n@ottla/gone a public\n' }, '@ottla/gone a is no longer'],
+    ['two marks for one name', { [list]: '@ottla/storage a public\n@ottla/storage a internal\n' }, 'listed twice'],
+    ['a line without a mark', { [list]: '@ottla/storage a public\n@ottla/storage b\n' }, 'expected'],
+    [
+      'an internal name in the docs',
+      { ...internal, 'docs/a.md': "import {\n  type a as b,\n} from '@ottla/storage'" },
+      'a is internal',
+    ],
+    [
+      'an internal name in an example',
+      { ...internal, 'examples/a/a.cjs': "const { a } = require('@ottla/storage')" },
+      'a is internal',
+    ],
+  ])('reports %s', (_, files, expected) => {
+    expect(exportList.run(treeOf(files)).map(({ message }) => message)).toEqual([expect.stringContaining(expected)])
+  })
+
+  it('reads declarations, lists and re-exports', () => {
+    const lines = [
+      'export async function* a() {}',
+      'export abstract class B {}',
+      'export declare const enum C {}',
+      "export {\n  /** Old, but kept. */\n  x as d,\n  type E,\n} from './x.ts'",
+      'export const { x: f, g } = x',
+      "export * as h from './x.ts'",
+      "export type * from '@ottla/storage'",
+      'export default x',
+    ]
+    const tree = treeOf({ [source]: lines.join('\n') })
+    expect(readExportedNames(tree, source).join(' ')).toBe('a B C d E f g h default')
+    expect(readExportedNames(tree, 'packages/storage/src/index.ts').join(' ')).toBe('a B C d E f g h')
+  })
+
+  it.each([
+    ['export const [a] = x', 'as export { NAME }'],
+    ["export * from 'zod'", 'Cannot list the exports of zod'],
+  ])('rejects %s, whose names it cannot read', (code, message) => {
+    expect(() => exportList.run(treeOf({ [source]: code }))).toThrow(message)
+  })
+})
+
 describe('reading sources', () => {
   it('sees static, type, re-exporting and lazy imports over several lines', () => {
     const text =
@@ -219,6 +274,7 @@ describe('reading sources', () => {
       treeOf({
         'packages/storage/README.md': readme,
         'packages/storage/src/index.ts': "import './top/a.ts'\nimport './bottom/b.ts'\n",
+        'tools/tidy/exports.txt': '',
         'packages/storage/src/top/a.ts': "import '../bottom/c.ts'\nimport '../a.ts'\n",
         'packages/storage/src/bottom/b.ts': "import '../top/a.ts'\nimport './c.ts'\n",
         'packages/storage/src/bottom/c.ts': 'export const c = 1\n',
@@ -235,7 +291,7 @@ describe('reading sources', () => {
 
   it('finds an object literal that is spread into another, and no other spread', () => {
     const spread = '...' + '{ b: 1 }'
-    const text = `export const a = { c: 2, ${spread} }\nexport const d = { ...a, ...(a ? {} : { e: 1 }) } // ${spread}\n`
+    const text = `export const a = { c: 2, ${spread} }\nconst d = { ...a, ...(a ? {} : { e: 1 }) } // ${spread}\n`
     const tree = treeOf({ 'packages/storage/src/a.ts': text })
     expect(failures(tree)).toEqual({
       'no object literal is spread into another': ['write the properties of `...{ }` without the spread'],

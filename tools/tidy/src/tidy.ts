@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { citations } from './checks/citations.ts'
 import { cycles } from './checks/cycles.ts'
+import { exportList } from './checks/export-list.ts'
 import { fileMap } from './checks/file-map.ts'
 import { folderOrder } from './checks/folder-order.ts'
 import { lockFile } from './checks/lock-file.ts'
@@ -31,6 +32,7 @@ export const checks: readonly Check[] = [
   snippets,
   names,
   members,
+  exportList,
   lockFile,
   rootManifest,
   size,
@@ -39,12 +41,13 @@ export const checks: readonly Check[] = [
 /** The packages whose `generate` script writes committed files. With `--check`, it only compares them. */
 const generators = ['packages/protocol', 'packages/broker', 'packages/client', 'apps/cli']
 
-/** Runs every check on the current directory and returns the exit code. */
+/** Runs every check on the current directory, or one with `--exports`, and returns the exit code. */
 export async function main(args: readonly string[]): Promise<number> {
   const root = process.cwd()
   const tree = new Tree(root)
   let failed = 0
-  for (const check of checks) {
+  const isExportsOnly = args.includes('--exports')
+  for (const check of isExportsOnly ? [exportList] : checks) {
     const findings = check.run(tree)
     const isFailure = check.level === 'fails' && findings.length > 0
     if (isFailure) failed++
@@ -54,7 +57,7 @@ export async function main(args: readonly string[]): Promise<number> {
     if (isFailure || args.includes('--verbose'))
       for (const finding of findings) console.log(`        ${format(finding)}`)
   }
-  for (const member of generators) {
+  for (const member of isExportsOnly ? [] : generators) {
     const { scripts } = JSON.parse(tree.read(`${member}/package.json`) ?? '') as { scripts: { generate: string } }
     const [, ...command] = scripts.generate.split(' ')
     const { status, stdout, stderr } = spawnSync(process.execPath, [...command, '--check'], {
