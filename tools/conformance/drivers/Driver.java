@@ -106,13 +106,13 @@ public class Driver {
             case "cluster":
                 return cluster();
             case "create_topics":
-                return admin().createTopics(newTopics(a.get("topics"))).all().get(20, TimeUnit.SECONDS);
+                return admin().createTopics(newTopics(a.get("topics"))).all().get(patientMs(20_000), TimeUnit.MILLISECONDS);
             case "delete_topics":
-                return admin().deleteTopics(strings(a.get("names"))).all().get(20, TimeUnit.SECONDS);
+                return admin().deleteTopics(strings(a.get("names"))).all().get(patientMs(20_000), TimeUnit.MILLISECONDS);
             case "create_partitions":
                 Map<String, NewPartitions> wanted =
                     Map.of(a.get("topic").asText(), NewPartitions.increaseTo(a.get("count").asInt()));
-                return admin().createPartitions(wanted).all().get(20, TimeUnit.SECONDS);
+                return admin().createPartitions(wanted).all().get(patientMs(20_000), TimeUnit.MILLISECONDS);
             case "describe_configs":
                 return describeConfigs(topicResource(a));
             case "alter_configs":
@@ -120,10 +120,10 @@ public class Driver {
                 a.get("configs").properties().forEach(entry -> operations.add(new AlterConfigOp(
                     new ConfigEntry(entry.getKey(), entry.getValue().asText()), AlterConfigOp.OpType.SET)));
                 return admin().incrementalAlterConfigs(Map.of(topicResource(a), operations))
-                    .all().get(20, TimeUnit.SECONDS);
+                    .all().get(patientMs(20_000), TimeUnit.MILLISECONDS);
             case "delete_records":
                 RecordsToDelete before = RecordsToDelete.beforeOffset(a.get("offset").asLong());
-                admin().deleteRecords(Map.of(place(a), before)).all().get(20, TimeUnit.SECONDS);
+                admin().deleteRecords(Map.of(place(a), before)).all().get(patientMs(20_000), TimeUnit.MILLISECONDS);
                 return null;
             case "produce":
                 return produce(a);
@@ -170,11 +170,11 @@ public class Driver {
 
     private Object cluster() throws Exception {
         List<String> brokers = new ArrayList<>();
-        admin().describeCluster().nodes().get(20, TimeUnit.SECONDS)
+        admin().describeCluster().nodes().get(patientMs(20_000), TimeUnit.MILLISECONDS)
             .forEach(node -> brokers.add(node.host() + ":" + node.port()));
         Map<String, Integer> topics = new HashMap<>();
-        Collection<String> names = admin().listTopics().names().get(20, TimeUnit.SECONDS);
-        for (TopicDescription topic : admin().describeTopics(names).allTopicNames().get(20, TimeUnit.SECONDS).values()) {
+        Collection<String> names = admin().listTopics().names().get(patientMs(20_000), TimeUnit.MILLISECONDS);
+        for (TopicDescription topic : admin().describeTopics(names).allTopicNames().get(patientMs(20_000), TimeUnit.MILLISECONDS).values()) {
             topics.put(topic.name(), topic.partitions().size());
         }
         return Map.of("brokers", brokers, "topics", topics);
@@ -182,7 +182,7 @@ public class Driver {
 
     private Object describeConfigs(ConfigResource resource) throws Exception {
         Map<String, String> configs = new HashMap<>();
-        admin().describeConfigs(List.of(resource)).all().get(20, TimeUnit.SECONDS).get(resource).entries()
+        admin().describeConfigs(List.of(resource)).all().get(patientMs(20_000), TimeUnit.MILLISECONDS).get(resource).entries()
             .forEach(entry -> configs.put(entry.name(), entry.value()));
         return configs;
     }
