@@ -85,11 +85,17 @@ function partitionsOf(request: ProduceRequest, context: RequestContext): Request
       }
     }
   }
-  return requested.length > 1 ? mergeDuplicates(requested) : requested
+  return requested.length > 1 && mayHaveDuplicates(requested) ? mergeDuplicates(requested) : requested
 }
 
 function addPartitionCount(sum: number, { partitionData }: ProduceRequest['topicData'][number]): number {
   return sum + partitionData.length
+}
+
+/** Comparing the pairs of a short list is much cheaper than building its keys. */
+function mayHaveDuplicates(requested: readonly RequestedPartition[]): boolean {
+  if (requested.length > 32) return true
+  return requested.some((one) => requested.find(({ index, name }) => index === one.index && name === one.name) !== one)
 }
 
 /** Merges duplicate partitions. Each is appended and reported once, with the last records given for it. */

@@ -95,7 +95,7 @@ export class LogReader {
     try {
       if (!this.#isKnownNotToFit(options)) {
         const result = options.takesRange ? this.#rangeFor(options, endOffset) : undefined
-        if (result !== undefined || options.minOneBatch) return result
+        if (result !== undefined || options.minOneBatch || this.#isKnownToFit(options)) return result
         const sizeBytes = findBatchBytes(this.#state, offset)
         if (sizeBytes === undefined || sizeBytes <= options.maxBytes) return undefined
         this.#measured = { offset, sizeBytes, version: this.#state.segments.version }
@@ -106,6 +106,15 @@ export class LogReader {
       if (error instanceof CorruptBatchError || error instanceof DiskError) return undefined
       throw error
     }
+  }
+
+  /** Whether the index shows that a sequential reader's next batch fits. A stale position only costs a read. */
+  #isKnownToFit({ offset, maxBytes }: ReadOptions): boolean {
+    const point = this.#resumePoints?.find((each) => each.offset === offset)
+    return (
+      point?.segment.areIndexesLoaded === true &&
+      point.segment.batchBoundaryUpTo(point.position + maxBytes) > point.position
+    )
   }
 
   #isKnownNotToFit({ offset, maxBytes, minOneBatch }: ReadOptions): boolean {
