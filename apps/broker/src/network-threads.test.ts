@@ -205,6 +205,31 @@ describe.runIf(process.platform === 'linux')('network threads, which need Linux,
     })
   })
 
+  it('send lent and copied chunks in order, and read none after its flush or the close', async () => {
+    const { connect, peers } = await start(true)
+    const random = new SeededRandom(2)
+    for (const [index, ending] of ['end', 'destroy', 'destroy', 'destroy'].entries()) {
+      const client = await connect()
+      const { socket, onClose } = peers[index]
+      const chunk = () => Buffer.alloc(random.integer(2 ** random.integer(22)) + 3, random.bytes(251)).subarray(3)
+      const writes = Array.from({ length: 80 }, () => Array.from({ length: random.integer(5) }, chunk))
+      const sent = Buffer.concat(writes.flat())
+      const reuse = (chunks) => chunks.map((bytes) => bytes.fill(0))
+      const flushed = []
+      const received = []
+      onClose.mockImplementation(() => reuse(writes.flat().reverse()))
+      client.on('data', (bytes) => received.push(bytes)).resume()
+      for (const [at, chunks] of writes.entries()) socket.write(chunks, () => flushed.push(at) && reuse(chunks))
+      if (ending === 'destroy') await once(client, 'data')
+      socket[ending]()
+      await once(client, 'close')
+      await until(() => expect(onClose.mock.calls).toEqual([[undefined]]))
+      const bytes = Buffer.concat(received)
+      expect(bytes.equals(ending === 'end' ? sent : sent.subarray(0, bytes.length))).toBe(true)
+      if (ending === 'end') expect(flushed).toEqual([...writes.keys()])
+    }
+  })
+
   it('verify client certificates, and use a replaced certificate for new connections', async () => {
     const server = await start(true)
     const before = [await server.connect(), await server.connect()]

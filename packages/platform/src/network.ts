@@ -98,6 +98,8 @@ export interface Socket {
   write(chunks: readonly Uint8Array[], onFlushed?: () => void): void
   /** The number of queued bytes that the operating system has not accepted yet. */
   readonly pendingWriteBytes: number
+  /** Set if the socket works best with this many queued bytes, because `onFlushed` comes from another thread. */
+  readonly writeAheadBytes?: number
   /**
    * The socket's file descriptor, to pass to `DiskFile.sendNow`. It is valid only until the caller yields to the event
    * loop. Absent if the socket is encrypted, is closing or has bytes queued.

@@ -2,7 +2,7 @@ export type { AppendOptions, AppendOrigin, AppendResult, RecordError } from './b
 export { type Codecs, synchronousCodecs, threadedCodecs } from './batches/batch-validator.ts'
 export { withinLimit } from './batches/large-batches.ts'
 export { withoutLinkedBlocks } from './batches/lz4-linked-blocks.ts'
-export { type Precheck, precheckBatch } from './batches/precheck.ts'
+export { findCorruption, type Precheck, precheckBatch } from './batches/precheck.ts'
 export { compactionTasks } from './cleaner/chunk-tasks.ts'
 export type { CleanableLog, CleanableSegment, CleanedSegment, CompactionConfig } from './cleaner/cleanable-log.ts'
 export { CleanerCheckpoint } from './cleaner/cleaner-checkpoint.ts'

@@ -24,7 +24,7 @@ import { FollowerSession } from './follower-session.ts'
 
 type PartitionData = FetchResponse['responses'][number]['partitions'][number]
 /** The part of a connection that a fetcher uses. */
-export type LeaderConnection = Pick<Connection, 'send' | 'isOpen' | 'close'>
+export type LeaderConnection = Pick<Connection, 'send' | 'isOpen' | 'close'> & Partial<Pick<Connection, 'isPrechecked'>>
 
 export interface ReplicaFetcherOptions {
   readonly leaderId: number
@@ -177,7 +177,7 @@ export class ReplicaFetcher {
       throw new KafkaError(errorName, `the leader rejected a fetch`)
     }
     this.#session.answered(response.sessionId)
-    await this.#applyResponse(response)
+    await this.#applyResponse(response, connection.isPrechecked?.(response) === true)
   }
 
   async #connected(): Promise<LeaderConnection> {
@@ -190,7 +190,7 @@ export class ReplicaFetcher {
     return connection
   }
 
-  async #applyResponse(response: FetchResponse): Promise<void> {
+  async #applyResponse(response: FetchResponse, isPrechecked: boolean): Promise<void> {
     const { pool } = this.#options
     const works = new Map<FollowedPartition, Promise<void>>()
     let memory: SharedMemory | undefined
@@ -202,7 +202,7 @@ export class ReplicaFetcher {
           continue
         }
         if (pool !== undefined && data.records?.length) memory ??= new SharedMemory(pool, data.records, 1)
-        const work = this.#apply(followed, data, memory)
+        const work = this.#apply(followed, data, memory, isPrechecked)
         if (work !== undefined) works.set(followed, work)
       }
     }
@@ -225,6 +225,7 @@ export class ReplicaFetcher {
     followed: FollowedPartition,
     data: PartitionData,
     memory: SharedMemory | undefined,
+    isPrechecked = false,
   ): Promise<void> | undefined {
     const errorName = errorNameOf(data.errorCode)
     if (followed.hasReportedDamage && READ_RESULTS.includes(errorName)) {
@@ -260,7 +261,7 @@ export class ReplicaFetcher {
       if (followed.log.servedStartOffset !== followed.reportedStartOffset) this.#session.moved(followed)
       return undefined
     }
-    return this.#finishWork(followed, this.#append(followed, data, data.records, memory))
+    return this.#finishWork(followed, this.#append(followed, data, data.records, memory, isPrechecked))
   }
 
   /**
@@ -376,6 +377,7 @@ export class ReplicaFetcher {
     data: PartitionData,
     records: Uint8Array,
     memory: SharedMemory | undefined,
+    isPrechecked: boolean,
   ): Promise<void> {
     const { log, partition } = followed
     let batches: Uint8Array
@@ -386,7 +388,7 @@ export class ReplicaFetcher {
       this.#retryLater(followed, 'CORRUPT_MESSAGE', error.message)
       return
     }
-    let appended = await this.#change(followed, () => log.appendAsFollower(batches, memory))
+    let appended = await this.#change(followed, () => log.appendAsFollower(batches, memory, isPrechecked))
     if (appended.errorName === 'OFFSET_OUT_OF_RANGE' && !followed.isStopped) {
       // The follower's log ends in the middle of the first fetched batch, so truncate it to the start of that batch.
       // This happens if the log was truncated or restarted at such an offset: after DeleteRecords, the leader's log

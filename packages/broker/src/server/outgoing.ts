@@ -99,7 +99,7 @@ export class Outgoing {
 
   get #maySend(): boolean {
     if (this.#isClosed || this.#isCopying || this.#queuedBytes === this.#directBytes) return false
-    return this.#writingBytes < SLICE_BYTES && this.#directBytes < DIRECT_BYTES_MAX
+    return this.#writingBytes < (this.#socket.writeAheadBytes ?? SLICE_BYTES) && this.#directBytes < DIRECT_BYTES_MAX
   }
 
   #sendSlice(chunks: readonly Uint8Array[]): void {

@@ -1,11 +1,11 @@
 import { FrameLengthError, FrameReceiver } from '@ottla/client/connection'
 import type { MemoryPool } from '@ottla/platform'
-import { DecodeError, decodeRequestHeader } from '@ottla/protocol'
-import { produceApi } from '@ottla/protocol/messages'
-import { type Precheck, precheckBatch } from '@ottla/storage'
+import { DecodeError, decodeRequestHeader, decodeResponse } from '@ottla/protocol'
+import { fetchApi, produceApi } from '@ottla/protocol/messages'
+import { findCorruption, type Precheck, precheckBatch } from '@ottla/storage'
 import { decodeBody, requestReader } from './message-limits.ts'
 
-/** What a network thread knows of Kafka's protocol: the frames, and where a Produce request has its batches. */
+/** What a network thread knows of Kafka's protocol: the frames, and where Produce and Fetch have their batches. */
 export const threadProtocol = {
   createSplitter: (options: ConstructorParameters<typeof FrameReceiver>[0]) => new FrameReceiver(options),
 
@@ -35,7 +35,26 @@ export const threadProtocol = {
       throw error
     }
   },
+
+  /**
+   * Returns the version of Fetch in which a frame is a response with intact batches. A response does not name its API or
+   * version, so the connection compares this guess with its request.
+   */
+  inspectResponse(frame: Uint8Array): number | undefined {
+    if (frame.length < INSPECTED_RESPONSE_BYTES_MIN) return undefined
+    try {
+      const isIntact = decodeResponse(fetchApi, fetchApi.latestStable, frame).responses.every(({ partitions }) =>
+        partitions.every(({ records }) => records === null || findCorruption(records) === undefined),
+      )
+      return isIntact ? fetchApi.latestStable : undefined
+    } catch (error) {
+      if (error instanceof DecodeError) return undefined
+      throw error
+    }
+  },
 }
 
 /** The first Produce version with record batches. */
 const BATCHES_FROM = 3
+/** The checksums of a smaller response cost less than decoding it twice. */
+const INSPECTED_RESPONSE_BYTES_MIN = 16 * 1024

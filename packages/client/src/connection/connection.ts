@@ -141,6 +141,7 @@ export class Connection {
   /** The callbacks of `acks=0` requests that the operating system has not yet accepted. */
   readonly #writing = new Set<(error?: unknown) => void>()
   readonly #hasOwnPool: boolean
+  readonly #prechecked = new WeakSet<object>()
   #lastUsedMs: number
   readonly #probesAfterSilence: boolean
   /** When the last request was sent, on the wall clock: the monotonic one may stop while the machine is suspended. */
@@ -200,6 +201,11 @@ export class Connection {
   /** The cluster's finalized feature levels at the time of connecting. */
   get features(): ReadonlyMap<string, number> {
     return this.#features
+  }
+
+  /** Whether a network thread has verified the checksums of all batches in this Fetch response. */
+  isPrechecked(response: object): boolean {
+    return this.#prechecked.has(response)
   }
 
   /** Replaces the observer, starting with the next request. */
@@ -480,6 +486,7 @@ export class Connection {
     const version = pending.api.key === apiVersionsApi.key && isUnsupported(frame) ? 0 : pending.version
     try {
       const response = decodeResponse(pending.api, version, this.#unshareRecords(pending.api, frame))
+      if (this.#frames.notes === version && pending.api.key === fetchApi.key) this.#prechecked.add(response as object)
       if (pending.exchange !== undefined) this.#observer!.onAnswered(pending.exchange, response, frame.length)
       const { throttleTimeMs = 0 } = response as { readonly throttleTimeMs?: number }
       if (throttleTimeMs > 0 && this.#onThrottled !== undefined) {

@@ -5,6 +5,8 @@ export interface Libc {
   func(declaration: string): (...values: unknown[]) => number | bigint
   /** The errno of the last call. */
   errno(): number
+  /** Returns the address of the first byte. */
+  address(bytes: Uint8Array): bigint
 }
 
 /** The supported architectures. The bindings declare offsets and addresses as 64-bit. */
@@ -36,9 +38,10 @@ export function koffiPath(): string | undefined {
 
 function load<T>(bind: (libc: Libc) => T): T | undefined {
   try {
-    const koffi = optionalPackage('koffi') as { load(path: null): Pick<Libc, 'func'>; errno(): number }
+    const koffi = optionalPackage('koffi') as Omit<Libc, 'func'> & { load(path: null): Pick<Libc, 'func'> }
     const library = koffi.load(null)
-    return bind({ func: (declaration) => library.func(declaration), errno: () => koffi.errno() })
+    const { errno, address } = koffi
+    return bind({ func: (declaration) => library.func(declaration), errno, address })
   } catch {
     // koffi is optional and may have no build for this system. Callers then fall back to plain Node.
     return undefined

@@ -1,6 +1,6 @@
 import type { MemoryPool } from '@ottla/platform'
 import { DecompressionError, hasCommonForm } from '@ottla/protocol/compression'
-import { BATCH_HEADER_BYTES, BatchView, CorruptBatchError, RecordCursor } from '@ottla/protocol/record'
+import { BATCH_HEADER_BYTES, BatchCursor, BatchView, CorruptBatchError, RecordCursor } from '@ottla/protocol/record'
 import type { LogConfig } from '../config.ts'
 import { AT_ONCE_BYTES_MAX } from './large-batches.ts'
 
@@ -80,4 +80,16 @@ export function suitsTopic(
     (hasKeys || !config.isCompacted) &&
     contentBytes <= (config.maxDecompressedRecordBytes ?? contentBytes)
   )
+}
+
+/** Returns what is wrong with the batches of another log, or `undefined` if all are whole and have valid checksums. */
+export function findCorruption(records: Uint8Array): string | undefined {
+  const cursor = new BatchCursor(records)
+  try {
+    while (cursor.moveNext()) if (!cursor.view.isCrcValid()) return `wrong checksum at ${cursor.view.position}`
+    return cursor.tornBytes === 0 ? undefined : `${cursor.tornBytes} bytes after the last whole batch`
+  } catch (error) {
+    if (error instanceof CorruptBatchError) return error.message
+    throw error
+  }
 }

@@ -1,8 +1,9 @@
 import { assert, Mutex, noteSituation, type SharedMemory } from '@ottla/platform'
 import { METADATA_TOPIC_ID, type Uuid } from '@ottla/protocol'
-import { BatchCursor, BatchView, CorruptBatchError } from '@ottla/protocol/record'
+import { BatchView, CorruptBatchError } from '@ottla/protocol/record'
 import { type AppendOptions, type AppendResult, failedAppend, failedByDisk } from '../batches/append.ts'
 import { type Validated, validateRecords } from '../batches/batch-validator.ts'
+import { findCorruption } from '../batches/precheck.ts'
 import type { CleanableLog } from '../cleaner/cleanable-log.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
@@ -310,11 +311,12 @@ export class PartitionLog {
   /**
    * Appends batches from another log unchanged, including offsets and leader epochs. An offset gap is accepted, but an
    * offset below the log end is rejected. If the batches are in pooled `memory`, the log takes its own reference, and
-   * the caller must keep its reference until the append has completed.
+   * the caller must keep its reference until the append has completed. `isPrechecked` says that a network thread has
+   * already run `findCorruption`.
    */
-  appendAsFollower(records: Uint8Array, memory?: SharedMemory): Promise<AppendResult> {
+  appendAsFollower(records: Uint8Array, memory?: SharedMemory, isPrechecked = false): Promise<AppendResult> {
     if (this.#appendQueue.isHeld) return this.#appendQueue.afterHold(() => this.appendAsFollower(records, memory))
-    const damage = findCorruption(records)
+    const damage = isPrechecked ? undefined : findCorruption(records)
     if (damage !== undefined) return Promise.resolve(failedAppend('CORRUPT_MESSAGE', damage))
     return new Promise((resolve) => this.#writer.appendAsFollower(records, resolve, memory))
   }
@@ -905,15 +907,4 @@ async function cutAt(state: LogState, offset: number, aside?: TruncatedRecords):
   if (offset >= state.logEndOffset) state.epochs.truncateFromEnd(offset)
   else if (offset < state.segments.first.baseOffset) await restartAt(state, offset, aside)
   else await truncateTo(state, offset, aside)
-}
-
-function findCorruption(records: Uint8Array): string | undefined {
-  const cursor = new BatchCursor(records)
-  try {
-    while (cursor.moveNext()) if (!cursor.view.isCrcValid()) return `wrong checksum at ${cursor.view.position}`
-    return cursor.tornBytes === 0 ? undefined : `${cursor.tornBytes} bytes after the last whole batch`
-  } catch (error) {
-    if (error instanceof CorruptBatchError) return error.message
-    throw error
-  }
 }

@@ -19,7 +19,7 @@ const NO_BYTES = new Uint8Array(0)
 /**
  * One end of the link between the main thread and a network thread. The events of one event loop turn share a message.
  *
- * No memory is shared. Bytes are copied, or their buffer is transferred, which takes it away from the sender. For each
+ * Bytes are copied, or their buffer is transferred, which takes it away from the sender. For each
  * buffer that arrives, a free one goes back, so that neither side has to allocate.
  */
 export class Channel<Sent, Received> {
@@ -72,7 +72,9 @@ export class Channel<Sent, Received> {
   }
 
   /** Copies bytes for the next event. */
-  copy(chunks: readonly Uint8Array[], sizeBytes: number): Payload {
+  copy(chunks: readonly Uint8Array[]): Payload {
+    let sizeBytes = 0
+    for (const chunk of chunks) sizeBytes += chunk.length
     const isMoved = sizeBytes >= MOVED_BYTES_MIN
     if (!isMoved) this.#reserve(sizeBytes)
     const target = isMoved ? this.#pool.takeSlice(sizeBytes) : this.#packed
@@ -92,7 +94,7 @@ export class Channel<Sent, Received> {
       this.#moved.push(bytes.buffer as ArrayBuffer)
       return bytes
     }
-    const payload = this.copy([bytes], bytes.length)
+    const payload = this.copy([bytes])
     this.#pool.give(bytes)
     return payload
   }

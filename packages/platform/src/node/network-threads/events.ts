@@ -1,13 +1,14 @@
 import type { ConnectOptions, Endpoint, NetworkErrorKind } from '../../network.ts'
 import type { TlsServerOptions } from '../../tls.ts'
 import type { Payload } from './channel.ts'
+import type { Loan } from './loans.ts'
 
 /** What the main thread tells a network thread. The second field is the id of a socket, or for `tls` of a listener. */
 export type Command =
   | [kind: 'tls', listenerId: number, options: TlsServerOptions]
   | [kind: 'adopt', id: number, frameBytesMax: number, descriptor: number, tlsListenerId: number | undefined]
   | [kind: 'connect', id: number, frameBytesMax: number, options: ConnectOptions]
-  | [kind: 'write', id: number, payload: Payload]
+  | [kind: 'write', id: number, parts: (Payload | Loan)[]]
   | [kind: 'credit', id: number, sizeBytes: number]
   | [kind: 'bulk' | 'pause' | 'resume' | 'end' | 'destroy', id: number]
 
@@ -27,7 +28,8 @@ export type Report =
   | ReadReport
   | [kind: 'connected', id: number, remote: Endpoint, local: Endpoint]
   | [kind: 'secured', id: number, certificate: Uint8Array | undefined]
-  | [kind: 'flushed' | 'ended', id: number]
+  | [kind: 'flushed', id: number, sizeBytes: number]
+  | [kind: 'ended', id: number]
   | [kind: 'closed', id: number, failure: { kind: NetworkErrorKind; message: string; code: unknown } | undefined]
 
 /**

@@ -10,6 +10,7 @@ import { networkError } from '../network/network-error.ts'
 import { type Handshake, NodeSocket } from '../network/socket.ts'
 import { Channel } from './channel.ts'
 import { BULK_WINDOW_BYTES, type Command, type ReadReport, type Report, WINDOW_BYTES } from './events.ts'
+import { type Part, WriteQueue } from './write-queue.ts'
 
 /** The part of a protocol that runs on a network thread. It has no state beyond a partly received frame. */
 export interface ThreadProtocol {
@@ -18,6 +19,8 @@ export interface ThreadProtocol {
   invalidLengthOf(error: unknown): number
   /** Returns the notes on a frame of a socket whose owner has called `expectBulk`. */
   inspect(frame: Uint8Array, pool: MemoryPool): unknown
+  /** Returns the notes on a frame of an outgoing connection. */
+  inspectResponse?(frame: Uint8Array): unknown
 }
 
 interface Splitter {
@@ -42,7 +45,7 @@ const POOL_PIECE_BYTES_MIN = 4 * 1024
 /** Each frame also takes this much of the window, because a tiny frame needs far more memory than its bytes. */
 const FRAME_COST_BYTES = 256
 const TRIM_INTERVAL_MS = 10_000
-/** Nothing on the main thread waits for the flush of a smaller write. */
+/** Nothing on the main thread waits for the flush of fewer bytes. */
 const AWAITED_WRITE_BYTES = 256 * 1024
 
 /** Runs a network thread of a `ThreadedNetwork`. The thread's script calls it once. */
@@ -71,10 +74,7 @@ export function serveSockets(protocol: ThreadProtocol): void {
     const options = { fd, allowHalfOpen: true, pauseOnCreate: true }
     lastAdoptedId[0] = id
     try {
-      sockets.set(
-        id,
-        new ServedSocket(id, new NodeSocket(new net.Socket(options), handshake), frameBytesMax, WINDOW_BYTES, around),
-      )
+      sockets.set(id, new ServedSocket(id, new NodeSocket(new net.Socket(options), handshake), frameBytesMax, around))
     } catch (error) {
       onClosed(id, networkError('connection', { host: '', port: 0 }, error))
     }
@@ -83,8 +83,8 @@ export function serveSockets(protocol: ThreadProtocol): void {
   function run(command: Command): void {
     const id = command[1]
     if (command[0] === 'write') {
-      const bytes = channel.unpack(command[2])
-      sockets.get(id)?.write(bytes)
+      const parts = command[2].map((part) => (Array.isArray(part) ? part : channel.unpack(part)))
+      sockets.get(id)?.write(parts)
     } else if (command[0] === 'credit') sockets.get(id)?.credit(command[2])
     else if (command[0] === 'tls') tlsByListener.set(id, command[2])
     else if (command[0] === 'adopt') adopt(id, command[2], command[3], command[4])
@@ -92,7 +92,9 @@ export function serveSockets(protocol: ThreadProtocol): void {
       network.connect(command[3]).then(
         (socket) => {
           channel.send(['connected', id, socket.remote, socket.local])
-          sockets.set(id, new ServedSocket(id, socket, command[2], BULK_WINDOW_BYTES, around))
+          const served = new ServedSocket(id, socket, command[2], around)
+          sockets.set(id, served)
+          served.bulk((frame) => protocol.inspectResponse?.(frame))
         },
         (error: NetworkError) => onClosed(id, error),
       )
@@ -106,21 +108,24 @@ class ServedSocket {
   readonly #socket: Socket
   readonly #around: Surroundings
   readonly #splitter: Splitter
-  #windowBytes: number
+  readonly #writes: WriteQueue
+  #windowBytes = WINDOW_BYTES
   #uncreditedBytes = 0
+  #lazilyFlushedBytes = 0
+  #lastFlush: Extract<Report, { 0: 'flushed' }> | undefined
   #lastRead: ReadReport | undefined
-  #isInspected = false
+  #inspect: ThreadProtocol['inspect'] | undefined
   #isPaused = false
   #isStopped = false
   #isEnding = false
   #hasInvalidFrame = false
 
-  constructor(id: number, socket: Socket, frameBytesMax: number, windowBytes: number, around: Surroundings) {
+  constructor(id: number, socket: Socket, frameBytesMax: number, around: Surroundings) {
     const { protocol, channel, scratch, pool, onClosed } = around
     this.#id = id
     this.#socket = socket
     this.#around = around
-    this.#windowBytes = windowBytes
+    this.#writes = new WriteQueue(socket, pool, (sizeBytes, isIdle) => this.#onFlushed(sizeBytes, isIdle))
     this.#splitter = protocol.createSplitter({ frameBytesMax, scratch, pool })
     socket.setHandlers({
       receiveInto: () => this.#splitter.memory,
@@ -129,17 +134,14 @@ class ServedSocket {
       onEnd: () => channel.send(['ended', id]),
       onClose: (error) => {
         this.#splitter.close()
+        this.#writes.close()
         onClosed(id, error)
       },
     })
   }
 
-  write(bytes: Uint8Array): void {
-    const { channel, pool } = this.#around
-    this.#socket.write([bytes], () => {
-      channel.send(['flushed', this.#id], bytes.length < AWAITED_WRITE_BYTES && !this.#isPaused)
-      pool.give(bytes)
-    })
+  write(parts: readonly Part[]): void {
+    this.#writes.push(parts)
   }
 
   credit(sizeBytes: number): void {
@@ -147,8 +149,8 @@ class ServedSocket {
     this.#updateReading()
   }
 
-  bulk(): void {
-    this.#isInspected = true
+  bulk(inspect = this.#around.protocol.inspect): void {
+    this.#inspect = inspect
     this.#windowBytes = BULK_WINDOW_BYTES
     this.#updateReading()
   }
@@ -165,15 +167,29 @@ class ServedSocket {
 
   end(): void {
     this.#isEnding = true
-    this.#socket.end()
+    this.#socket.resume()
+    this.#writes.end()
   }
 
   destroy(): void {
     this.#socket.destroy()
   }
 
+  #onFlushed(sizeBytes: number, isIdle: boolean): void {
+    const { channel } = this.#around
+    if (this.#lastFlush === undefined || !channel.isLast(this.#lastFlush)) {
+      this.#lastFlush = ['flushed', this.#id, 0]
+      channel.send(this.#lastFlush, true)
+    }
+    this.#lastFlush[2] += sizeBytes
+    this.#lazilyFlushedBytes += sizeBytes
+    if (!isIdle || (!this.#isPaused && this.#lazilyFlushedBytes < AWAITED_WRITE_BYTES)) return
+    this.#lazilyFlushedBytes = 0
+    channel.hurry()
+  }
+
   #onData(chunk: Uint8Array): void {
-    if (this.#hasInvalidFrame) return
+    if (this.#hasInvalidFrame || this.#isEnding) return
     const { channel, protocol, pool } = this.#around
     const splitter = this.#splitter
     // TLS delivers 16 KB at a time, so consecutive reads share a report.
@@ -187,7 +203,7 @@ class ServedSocket {
     try {
       splitter.push(chunk)
       for (let frame = splitter.next(); frame !== undefined; frame = splitter.next()) {
-        if (this.#isInspected) notes[frames.length] = protocol.inspect(frame, pool)
+        if (this.#inspect !== undefined) notes[frames.length] = this.#inspect(frame, pool)
         frames.push(channel.move(frame))
         costBytes += FRAME_COST_BYTES
       }

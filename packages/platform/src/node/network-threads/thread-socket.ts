@@ -1,25 +1,36 @@
 import { type Endpoint, NetworkError, type Socket, type SocketHandlers } from '../../network.ts'
-import type { Channel } from './channel.ts'
+import type { Channel, Payload } from './channel.ts'
 import { BULK_WINDOW_BYTES, type Command, type ReadReport, type Report, WINDOW_BYTES } from './events.ts'
+import { type Loan, lend } from './loans.ts'
 
 /** Above this backlog `writeNow` declines, so that the owner notices a peer that does not read. */
 const WRITE_NOW_PENDING_BYTES_MAX = 64 * 1024
+
+interface Write {
+  readonly sizeBytes: number
+  /** Keeps the lent chunks alive, also after `destroy`: a socket is reachable until its thread has closed it. */
+  readonly lent: readonly Uint8Array[]
+  readonly onFlushed: (() => void) | undefined
+}
 
 /** The main thread's side of a socket that a network thread serves. Its owner must handle `onFrames`. */
 export class ThreadSocket implements Socket {
   remote: Endpoint
   local: Endpoint
   pendingWriteBytes = 0
+  readonly writeAheadBytes = 8 * 1024 * 1024
   readonly #id: number
   readonly #channel: Channel<Command, Report>
-  readonly #writes: { readonly sizeBytes: number; readonly onFlushed: (() => void) | undefined }[] = []
+  readonly #writes: Write[] = []
   /** The reports that arrive together with the connection itself, before its owner has set the handlers. */
   readonly #early: (() => void)[] = []
   #handlers: SocketHandlers | undefined
   #connecting: { resolve(socket: Socket): void; reject(error: unknown): void } | undefined
   #windowBytes = WINDOW_BYTES
   #uncreditedBytes = 0
-  #state: 'open' | 'ending' | 'closed' = 'open'
+  /** The flushed bytes of the oldest write. */
+  #flushedBytes = 0
+  #state: 'open' | 'ending' | 'destroying' | 'closed' = 'open'
 
   constructor(id: number, channel: Channel<Command, Report>, { remote, local }: Pick<Socket, 'remote' | 'local'>) {
     this.#id = id
@@ -41,17 +52,12 @@ export class ThreadSocket implements Socket {
   }
 
   write(chunks: readonly Uint8Array[], onFlushed?: () => void): void {
-    if (this.#state !== 'open') return
-    let sizeBytes = 0
-    for (const chunk of chunks) sizeBytes += chunk.length
-    this.pendingWriteBytes += sizeBytes
-    this.#writes.push({ sizeBytes, onFlushed })
-    this.#channel.send(['write', this.#id, this.#channel.copy(chunks, sizeBytes)])
+    if (this.#state === 'open') this.#write(chunks, true, onFlushed)
   }
 
   writeNow(chunks: readonly Uint8Array[]): boolean {
     if (this.#state !== 'open' || this.pendingWriteBytes > WRITE_NOW_PENDING_BYTES_MAX) return false
-    this.write(chunks)
+    this.#write(chunks, false)
     return true
   }
 
@@ -76,17 +82,20 @@ export class ThreadSocket implements Socket {
   }
 
   destroy(): void {
-    if (this.#state === 'closed') return
-    this.#state = 'closed'
+    if (this.#state === 'closed' || this.#state === 'destroying') return
     this.#channel.send(['destroy', this.#id])
-    setImmediate(() => this.#handlers?.onClose())
+    // The owner may reuse its chunks after `onClose`, so that waits until the thread has stopped reading them.
+    this.#state = this.#writes.some(({ lent }) => lent.length > 0) ? 'destroying' : 'closed'
+    if (this.#state === 'closed') setImmediate(() => this.#handlers?.onClose())
   }
 
   /** Handles a report of the network thread. `frames` are its unpacked payloads. */
   receive(report: Report, frames: readonly Uint8Array[]): void {
     const handlers = this.#handlers
     if (this.#state === 'closed') return
-    if (report[0] === 'connected') {
+    if (this.#state === 'destroying') {
+      if (report[0] === 'closed') this.#onClosed(undefined)
+    } else if (report[0] === 'connected') {
       this.remote = report[2]
       this.local = report[3]
       this.#connecting?.resolve(this)
@@ -94,12 +103,32 @@ export class ThreadSocket implements Socket {
     } else if (handlers === undefined && this.#connecting === undefined)
       this.#early.push(() => this.receive(report, frames))
     else if (report[0] === 'closed') this.#onClosed(report[2])
-    else if (report[0] === 'flushed') this.#onFlushed()
+    else if (report[0] === 'flushed') this.#onFlushed(report[2])
     else if (this.#state === 'ending') return
     else if (report[0] === 'read') this.#onRead(report, frames)
     else if (report[0] === 'secured') handlers?.onSecured?.(report[2])
     else if (handlers?.onEnd === undefined) this.end()
     else handlers.onEnd()
+  }
+
+  #write(chunks: readonly Uint8Array[], mayLend: boolean, onFlushed?: () => void): void {
+    const parts: (Payload | Loan)[] = []
+    const lent: Uint8Array[] = []
+    let sizeBytes = 0
+    let copyFrom = 0
+    for (const [index, chunk] of chunks.entries()) {
+      sizeBytes += chunk.length
+      const loan = mayLend ? lend(chunk) : undefined
+      if (loan === undefined) continue
+      if (copyFrom < index) parts.push(this.#channel.copy(chunks.slice(copyFrom, index)))
+      copyFrom = index + 1
+      parts.push(loan)
+      lent.push(chunk)
+    }
+    if (copyFrom < chunks.length) parts.push(this.#channel.copy(chunks.slice(copyFrom)))
+    this.pendingWriteBytes += sizeBytes
+    this.#writes.push({ sizeBytes, lent, onFlushed })
+    this.#channel.send(['write', this.#id, parts])
   }
 
   #onRead(
@@ -114,10 +143,14 @@ export class ThreadSocket implements Socket {
     this.#uncreditedBytes = 0
   }
 
-  #onFlushed(): void {
-    const { sizeBytes, onFlushed } = this.#writes.shift()!
-    this.pendingWriteBytes -= sizeBytes
-    onFlushed?.()
+  #onFlushed(sizeBytes: number): void {
+    this.#flushedBytes += sizeBytes
+    for (let write = this.#writes[0]; write && write.sizeBytes <= this.#flushedBytes; write = this.#writes[0]) {
+      this.#writes.shift()
+      this.#flushedBytes -= write.sizeBytes
+      this.pendingWriteBytes -= write.sizeBytes
+      write.onFlushed?.()
+    }
   }
 
   #onClosed(failure: Extract<Report, { 0: 'closed' }>[2]): void {
