@@ -146,7 +146,9 @@ function findWorkspaceSources() {
  * files are left alone, changed files are replaced atomically, and stale chunks are removed last.
  */
 function replaceFiles(files, dist) {
-  for (const [path, contents] of files) {
+  // The files directly in `dist` come last, so that a command that finds its entry point also finds the chunks.
+  const rank = ([path]) => Number(dirname(path) === dist)
+  for (const [path, contents] of [...files].sort((left, right) => rank(left) - rank(right))) {
     if (existsSync(path) && readFileSync(path).equals(contents)) continue
     mkdirSync(dirname(path), { recursive: true })
     writeFileSync(`${path}.${process.pid}`, contents)

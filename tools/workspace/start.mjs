@@ -4,16 +4,10 @@
  */
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { bundleProgram, install, isUpToDate, requireNode, root } from './workspace.mjs'
+import { prepareProgram, requireNode, root } from './workspace.mjs'
 
 requireNode()
-const isFresh = !isUpToDate()
-if (isFresh) {
-  await install({ isForProgram: true })
-  await bundleProgram()
-}
-// Exclude installation time from the startup time that the broker reports.
-if (isFresh) performance.mark('ottla:launch')
+await prepareProgram({ needsOnlyBroker: !process.argv.some((argument) => /^(--with|--help$|-h$)/.test(argument)) })
 const program = join(root, 'apps', 'cli', 'bin', 'ottla.js')
 process.argv = [process.argv[0], program, 'broker', 'start', ...process.argv.slice(2)]
 await import(pathToFileURL(program).href)

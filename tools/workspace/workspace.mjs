@@ -24,7 +24,9 @@ import { fileURLToPath } from 'node:url'
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 export const stateFolder = join(root, 'node_modules', '.cache', 'ottla')
-const program = join(root, 'apps', 'cli', 'dist', 'ottla.js')
+const dist = join(root, 'apps', 'cli', 'dist')
+const WHOLE_PROGRAM = { name: 'bundle', output: join(dist, 'ottla.js'), flags: [] }
+const BROKER_ONLY = { name: 'bundle-broker', output: join(dist, 'broker', 'script.js'), flags: ['--broker-only'] }
 
 const FORWARDED = ['SIGINT', 'SIGTERM', 'SIGHUP']
 /** Shells report death by a signal as this value plus the signal number. */
@@ -133,15 +135,28 @@ export async function install({ isForProgram = false } = {}) {
   writeStamp(name, stamp)
 }
 
+/**
+ * Installs and builds whatever the CLI needs to run. The broker takes a quarter of the build time, so a fresh clone with
+ * `needsOnlyBroker` leaves the rest to the first command that uses it. Once the rest exists, it is always kept current.
+ */
+export async function prepareProgram({ needsOnlyBroker = false } = {}) {
+  const bundle = needsOnlyBroker && !existsSync(WHOLE_PROGRAM.output) ? BROKER_ONLY : WHOLE_PROGRAM
+  if (isUpToDate(bundle, sourceStamp())) return
+  await install({ isForProgram: true })
+  await bundleProgram(bundle)
+  // Exclude installation time from the startup time that the broker reports.
+  performance.mark('ottla:launch')
+}
+
 /** Bundles the `ottla` CLI if its sources have changed. */
-export async function bundleProgram() {
+export async function bundleProgram(bundle = WHOLE_PROGRAM) {
   const stamp = sourceStamp()
-  if (existsSync(program) && readStamp('bundle') === stamp) return
+  if (isUpToDate(bundle, stamp)) return
   const code = await showProgress('Building ottla', () =>
-    runQuietly(process.execPath, [join('apps', 'cli', 'build.mjs')]),
+    runQuietly(process.execPath, [join('apps', 'cli', 'build.mjs'), ...bundle.flags]),
   )
   if (code !== 0) giveUp(code, 'ottla could not be built; see the errors above')
-  writeStamp('bundle', stamp)
+  writeStamp(bundle.name, stamp)
 }
 
 /** Prints the activity, and then a dot each second until it has finished. */
@@ -168,9 +183,8 @@ function giveUp(code, message) {
   process.exit(code)
 }
 
-/** Whether the installation and build are current. Costs only a few hundred `stat` calls. */
-export function isUpToDate() {
-  return existsSync(program) && readStamp('bundle') === sourceStamp()
+function isUpToDate({ name, output }, stamp) {
+  return existsSync(output) && readStamp(name) === stamp
 }
 
 /** Returns a stamp of the names, sizes and modification times of the CLI's inputs and the lock file. */

@@ -19,16 +19,30 @@ const isHelp = process.argv.includes('--help') || process.argv.includes('-h')
 const isBroker = command === 'broker' && action === 'start' && !isHelp
 const isQuick = ['topics', 'topic', 'groups', 'group', 'cluster', 'log-dirs', 'api-versions'].includes(command)
 const bundleName = isBroker ? 'broker/script' : isQuick ? 'ottla/quick' : 'ottla'
-const bundle = new URL(`../dist/${bundleName}.js`, pathToFileURL(__filename))
-if (!existsSync(bundle)) {
-  console.error('ottla is not built yet: run `npm start` or `pnpm build` in its folder first.')
-  process.exit(1)
+const locate = (path) => new URL(path, pathToFileURL(__filename))
+const bundle = locate(`../dist/${bundleName}.js`)
+
+// In a clone, the first `npm start` builds only the broker. The first command that needs more builds the rest.
+const needsOnlyBroker = isBroker && !args.some((argument) => argument.startsWith('--with'))
+const workspace = locate('../../../tools/workspace/workspace.mjs')
+const isPartlyBuilt = () => !existsSync(locate('../dist/ottla.js')) && existsSync(locate('../dist/broker/script.js'))
+if (!needsOnlyBroker && isPartlyBuilt() && existsSync(workspace)) {
+  void import(workspace.href).then(({ prepareProgram }) => prepareProgram()).then(runBundle)
+} else {
+  runBundle()
 }
 
-if (isBroker || isQuick) {
-  require('../dist/cached-script.cjs').runScript(bundle, args)
-} else {
-  // Node 22 and later cache compiled code between runs.
-  require('node:module').enableCompileCache?.()
-  void import(bundle.href).then(({ main }) => main(args))
+function runBundle() {
+  if (!existsSync(bundle)) {
+    console.error('ottla is not built yet: run `npm start` or `pnpm build` in its folder first.')
+    process.exit(1)
+  }
+
+  if (isBroker || isQuick) {
+    require('../dist/cached-script.cjs').runScript(bundle, args)
+  } else {
+    // Node 22 and later cache compiled code between runs.
+    require('node:module').enableCompileCache?.()
+    void import(bundle.href).then(({ main }) => main(args))
+  }
 }

@@ -7,9 +7,7 @@ import { expect, onTestFinished, test } from 'vitest'
 
 const WITHIN_MS = 600_000
 
-test('the first npm start installs only what the CLI needs, and npm run setup adds the rest', {
-  timeout: 2 * WITHIN_MS,
-}, async () => {
+function createClone(): string {
   const root = workspaceFolder()
   const clone = mkdtempSync(join(tmpdir(), 'ottla-first-start-'))
   onTestFinished(() => rmSync(clone, { recursive: true, force: true }))
@@ -21,6 +19,41 @@ test('the first npm start installs only what the CLI needs, and npm run setup ad
   for (const file of files.split('\0')) {
     if (file !== '' && existsSync(join(root, file))) cpSync(join(root, file), join(clone, file))
   }
+  return clone
+}
+
+test('a plain first npm start builds only the broker, and the first command builds the rest', {
+  timeout: 2 * WITHIN_MS,
+}, async () => {
+  const clone = createClone()
+  const [port, controllerPort] = await freePorts(2)
+  const listeners = `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`
+  const start = () => new AppProcess('npm start', 'npm', ['--prefix', clone, 'start', '--', '--override', listeners])
+  let broker = start()
+  onTestFinished(() => broker.stop())
+  await broker.printed(/ready in/, WITHIN_MS)
+  await broker.stop()
+  broker = start()
+  await broker.printed(/ready in/, WITHIN_MS)
+  expect(broker.output).not.toContain('Building')
+  expect(existsSync(join(clone, 'apps/cli/dist/ottla.js'))).toBe(false)
+
+  const ottla = (...args: string[]) =>
+    runProgram(
+      process.execPath,
+      [join(clone, 'apps/cli/bin/ottla.js'), ...args, '--bootstrap-server', `127.0.0.1:${port}`],
+      { timeoutMs: WITHIN_MS },
+    )
+  const created = await ottla('topics', 'create', 'events')
+  expect(created).toMatchObject({ code: 0, stderr: expect.stringContaining('Building ottla') })
+  const consumed = await ottla('consume', 'events', '--exit-at-end')
+  expect(consumed).toMatchObject({ code: 0, stderr: expect.not.stringContaining('Building') })
+})
+
+test('the first npm start installs only what the CLI needs, and npm run setup adds the rest', {
+  timeout: 2 * WITHIN_MS,
+}, async () => {
+  const clone = createClone()
   const [port, controllerPort, consolePort] = await freePorts(3)
   const listeners = `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`
   const flags = ['--override', listeners, '--with', `console=127.0.0.1:${consolePort}`]
