@@ -156,6 +156,11 @@ export function findLeftBehind(moved: Selection, left: Selection) {
   return { omittedIds, notes: [...notes] }
 }
 
+/** @deprecated Use `findLeftBehind`. */
+export function findStatelessGroups(groupIds: readonly string[], uncopiedTopics: readonly string[]) {
+  return findLeftBehind({ topics: [], groupIds }, { topics: uncopiedTopics, groupIds: [] })
+}
+
 type Selection = Readonly<Record<'topics' | 'groupIds', readonly string[]>>
 
 /** A changelog is named APPLICATION-STORE-changelog, and both names can have dashes. */

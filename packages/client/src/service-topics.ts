@@ -11,6 +11,7 @@ import {
 export {
   findLeftBehind,
   findStateByRecord,
+  findStatelessGroups,
   findStateNamed,
   neverExpires,
   type ServiceState,
