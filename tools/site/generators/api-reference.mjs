@@ -15,10 +15,11 @@ import {
 const readJson = (file) => JSON.parse(readFileSync(file, 'utf8'))
 const { root, base, modules, CONSTRUCTED_CLASSES } = readJson('dist/site.json')
 
-const files = modules.map(({ name }) => {
-  const [, directory, ...subpath] = name.split('/')
-  const { exports } = readJson(join(root, 'packages', directory, 'package.json'))
-  return realpathSync(join(root, 'packages', directory, exports[['.', ...subpath].join('/')].source))
+// TypeDoc shows every export of a file, so it gets files that export only the public names.
+const files = modules.map(({ source, publicNames }, index) => {
+  const file = `dist/module-${index}.mts`
+  writeFileSync(file, `export { ${publicNames.join(', ')} } from ${JSON.stringify(realpathSync(source))}`)
+  return realpathSync(file)
 })
 const compilerOptions = { composite: false, types: ['node'], typeRoots: [join(root, 'node_modules/@types')] }
 writeFileSync(
@@ -29,6 +30,7 @@ writeFileSync(
 const app = await Application.bootstrapWithPlugins({
   name: 'Ottla API reference',
   entryPoints: files,
+  sortEntryPoints: false,
   tsconfig: 'dist/tsconfig.json',
   // The plug-in adds pages for types that signatures use but modules do not export, such as that of `admin.topics`.
   plugin: ['typedoc-plugin-missing-exports'],
@@ -76,7 +78,8 @@ app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, symbol) => {
   const module = modules[files.indexOf(declaration?.fileName)]
   if (module === undefined) return
   symbol.name = module.name
-  symbol.comment = new Comment([{ kind: 'text', text: `${module.summary} [Read the guide](${module.guide}) first.` }])
+  const link = module.guide === undefined ? '' : ` [Read the guide](${module.guide}) first.`
+  symbol.comment = new Comment([{ kind: 'text', text: module.summary + link }])
 })
 
 // The priorities run these two listeners before and after the plug-in adds its types.
@@ -98,7 +101,8 @@ app.converter.on(
     }
     const used = findUsedSymbols(project)
     for (const symbol of listSymbols(project)) {
-      if (!used.has(symbol)) project.removeReflection(symbol)
+      const { internalNames } = modules.find(({ name }) => name === symbol.parent.name)
+      if (!used.has(symbol) || internalNames.includes(symbol.name)) project.removeReflection(symbol)
       else if (!exported.has(symbol)) addToGroup(symbol, 'Not exported')
       else if (commentOf(symbol)?.getTag('@example')) addToGroup(symbol, 'Main entry points')
     }

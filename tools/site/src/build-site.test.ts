@@ -5,6 +5,7 @@ import { chromiumPath, launchBrowser, workspaceFolder } from '@ottla/rig'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { buildSite } from './build-site.ts'
 import { readManual } from './manual/manual-pages.ts'
+import { readPublicModules } from './public-modules.ts'
 import { serveSite } from './serve-site.ts'
 
 const BASE = '/base/path/'
@@ -122,6 +123,22 @@ describe('the real site', () => {
   test('hides internal constructors and members', () => {
     expect(read('api/client/class-Producer.html')).not.toContain('id="constructor"')
     expect(read('api/testing/class-TestTopic.html')).not.toContain('containsRecord')
+  })
+
+  test('lists the public names of each module, and no internal one', () => {
+    for (const { name, publicNames, internalNames } of readPublicModules(workspaceFolder())) {
+      const page = read(`api/${name.replace('@ottla/', '')}/index.html`)
+      const listed = new Set([...page.matchAll(/ id="(\w+)(?:-\d+)?"/g)].map(([, id]) => id))
+      // ErrorName is generated code, which has no pages.
+      expect(
+        publicNames.filter((each) => !listed.has(each) && each !== 'ErrorName'),
+        name,
+      ).toEqual([])
+      expect(
+        internalNames.filter((each) => listed.has(each)),
+        name,
+      ).toEqual([])
+    }
   })
 
   test('reports a port that is in use', async () => {

@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, write
 import { dirname, join } from 'node:path'
 import { runProgram, ToolError } from '@ottla/rig'
 import { type Page, readManual } from './manual/manual-pages.ts'
-import { CONSTRUCTED_CLASSES, PUBLIC_MODULES } from './public-modules.ts'
+import { CONSTRUCTED_CLASSES, readPublicModules } from './public-modules.ts'
 import SearchIndex from './search/search-index.ts'
 
 /** This file marks a directory as the output of an earlier build, which the next build may delete. */
@@ -23,7 +23,8 @@ export async function buildSite({ root, out, base }: Record<'root' | 'out' | 'ba
   const fileOf = ({ url }: Page) => url.replace(/html$/, 'md')
   for (const page of pages) write(join(STAGE, 'pages', fileOf(page)), page.content)
   const hrefs = Object.fromEntries(pages.map((page) => [fileOf(page), page.hrefs]))
-  const modules = PUBLIC_MODULES.map((module) => {
+  const modules = readPublicModules(root).map((module) => {
+    if (module.guide === undefined) return module
     const guide = pages.find(({ path }) => path === module.guide)
     if (guide === undefined) throw new ToolError(`${module.guide} is not a page of the manual; fix public-modules.ts.`)
     return { ...module, guide: base + guide.url }
