@@ -1,4 +1,4 @@
-export { compactOf, elementsOf, endOfString, type JsonMember, membersOf } from '@ottla/java-compat/raw-json'
+export { compactOf, elementsOf, endOfString, endOfValue, type JsonMember, membersOf } from '@ottla/java-compat/raw-json'
 export { bufferOf } from '@ottla/platform'
 export { type BuiltInDecoder, createBuiltInDecoder } from './built-in-decoder.ts'
 export { ByteOrderMark } from './byte-order-mark.ts'

@@ -1,6 +1,7 @@
 /** Writes Extended JSON byte for byte as MongoDB's Java driver does, in the styles that Debezium uses. */
-import { replaceOutsideStrings } from '@ottla/connect/formats'
+
 import { formatDouble } from '@ottla/java-compat/numbers'
+import { indentJson } from '@ottla/java-compat/raw-json'
 import type { Bson, TaggedBson } from './bson.ts'
 
 const ISO_DATE_MS_MAX = 253_402_300_799_999n
@@ -78,14 +79,7 @@ export const canonicalJson = new JsonStyle('canonical', ',')
 
 /** Writes the style of an outbox event's payload. */
 export function writeIndentedJson(value: Bson): string {
-  let depth = 0
-  const newLine = () => `\n${'  '.repeat(depth)}`
-  return replaceOutsideStrings(canonicalJson.write(value), /"|\{\}|\[\]|[{}[\],]/g, ([token]) => {
-    if (token.length > 1) return token
-    const isEnd = token === '}' || token === ']'
-    if (token !== ',') depth += isEnd ? -1 : 1
-    return isEnd ? newLine() + token : token + newLine()
-  })
+  return indentJson(canonicalJson.write(value))
 }
 
 function quote(text: string): string {

@@ -1,5 +1,6 @@
 import { type ConnectSchema, type ConnectValue, DataError, type SourceContext, schemas } from '@ottla/connect'
 import { isJsonObject, type JsonNode, JsonParser, logicalTypeOf, Numeral } from '@ottla/connect/formats'
+import { removeSpace } from '@ottla/java-compat/raw-json'
 import { messageOf } from '@ottla/platform'
 import { absentValue, quoted, type Spelling, textReader } from '../text/value-reader.ts'
 import type { FileFormat, RowData } from './file-format.ts'
@@ -20,7 +21,7 @@ const stringSchema = schemas.string()
 /** The format that emits each value as a JSON string, with whitespace between tokens removed. */
 export const schemalessJson = formatOf(() => (text) => {
   parseWhole(text)
-  return { valueSchema: stringSchema, value: text.replace(/("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g, '$1') }
+  return { valueSchema: stringSchema, value: removeSpace(text) }
 })
 
 export function jsonFormat(settings: SchemaSettings, context: SourceContext): FileFormat {

@@ -1,4 +1,5 @@
 import { DataError } from '@ottla/connect'
+import { BracketMatcher } from '@ottla/java-compat/raw-json'
 import { ROW_LENGTH_MAX } from './file-format.ts'
 
 export interface JsonText {
@@ -12,14 +13,12 @@ export interface JsonText {
  * only finds their boundaries and does not validate them.
  */
 export class JsonSplitter {
+  readonly #brackets = new BracketMatcher()
   #line = 1
   #startLine = 0
   /** The start of the current value, carried over from earlier chunks. */
   #held = ''
-  #depth = 0
   #isInValue = false
-  #isInString = false
-  #isEscaped = false
   #isFirst = true
   #isInArray = false
   #isWrapped = false
@@ -30,21 +29,19 @@ export class JsonSplitter {
     if (this.#held.length > ROW_LENGTH_MAX)
       throw new DataError(`line ${this.#startLine}: the value is longer than ${ROW_LENGTH_MAX} characters`)
     const texts: JsonText[] = []
-    let start = 0
-    for (let index = 0; index < piece.length; index += 1) {
-      const char = piece[index]!
-      if (!this.#isInValue && this.#begins(char)) start = index
-      if (this.#isInValue && this.#endsWith(char)) {
-        // A number or a literal such as `true` is terminated by the character after it.
-        const isBare = this.#depth === 0 && char !== '"'
-        texts.push({ text: this.#held + piece.slice(start, isBare ? index : index + 1), line: this.#startLine })
-        if (isBare && char === ']') this.#isInArray = false
+    for (let start = 0, end = 0; start < piece.length; start = end) {
+      const char = piece[start]!
+      end = start + 1
+      if (this.#isInValue || this.#begins(char)) {
+        end = this.#findEnd(piece, start)
+        const part = piece.slice(start, end)
+        for (let at = part.indexOf('\n'); at >= 0; at = part.indexOf('\n', at + 1)) this.#line += 1
+        this.#held += part
+        if (this.#isInValue) break
+        texts.push({ text: this.#held, line: this.#startLine })
         this.#held = ''
-        this.#isInValue = false
-      }
-      if (char === '\n') this.#line += 1
+      } else if (char === '\n') this.#line += 1
     }
-    if (this.#isInValue) this.#held += piece.slice(start)
     return texts
   }
 
@@ -71,23 +68,21 @@ export class JsonSplitter {
     }
     this.#isInValue = true
     this.#startLine = this.#line
-    this.#depth = 0
     return true
   }
 
-  #endsWith(char: string): boolean {
-    if (this.#isInString) {
-      this.#isInString = this.#isEscaped || char !== '"'
-      this.#isEscaped = !this.#isEscaped && char === '\\'
-      return !this.#isInString && this.#depth === 0
+  #findEnd(piece: string, start: number): number {
+    for (let at = start; at < piece.length; at++) {
+      const char = piece[at]!
+      if (this.#brackets.isOpen || char === '"' || char === '{' || char === '[') {
+        const end = this.#brackets.findEnd(piece, at)
+        this.#isInValue = this.#brackets.isOpen
+        return end
+      }
+      // A number or a literal such as `true` is terminated by the character after it.
+      this.#isInValue = char !== '\n' && !(this.#isInArray && (char === ',' || char === ']'))
+      if (!this.#isInValue) return at
     }
-    if (char === '"') this.#isInString = true
-    else if (char === '{' || char === '[') this.#depth += 1
-    else if (this.#depth === 0) return char === '\n' || (this.#isInArray && (char === ',' || char === ']'))
-    else if (char === '}' || char === ']') {
-      if (this.#depth === 1) return true
-      this.#depth -= 1
-    }
-    return false
+    return piece.length
   }
 }

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { maskConnectSecrets } from '@ottla/operations'
-import { bufferOf, endOfString, type ReadableAvro, type ShownRecord, UsageError } from '@ottla/record-io'
+import { bufferOf, endOfString, endOfValue, type ReadableAvro, type ShownRecord, UsageError } from '@ottla/record-io'
 
 export type MaskedRecord = ShownRecord & { readonly isMasked?: true }
 
@@ -132,7 +132,7 @@ function maskedJson(text: string, fields: ReadonlySet<string>): string {
       }
     } else if (string === ANY_BYTES || isHiddenMember(JSON.parse(string), fields)) {
       result += text.slice(copied, colon.lastIndex) + MASK
-      end = valueEnd(text, colon.lastIndex)
+      end = endOfValue(text, colon.lastIndex)
       copied = end
     }
     start = text.indexOf('"', end)
@@ -147,14 +147,4 @@ function isHiddenMember(name: string, fields: ReadonlySet<string>): boolean {
   if (!plain.startsWith('[') || !plain.endsWith(']')) return false
   const fullName = plain.slice(1, -1)
   return fields.has(fullName) || fields.has(fullName.slice(fullName.lastIndexOf('.') + 1))
-}
-
-function valueEnd(text: string, start: number): number {
-  for (let [at, depth] = [start, 0]; ; ) {
-    const character = text[at]!
-    if (depth === 0 && ',}]'.includes(character)) return at
-    if (character === '{' || character === '[') depth += 1
-    if (character === '}' || character === ']') depth -= 1
-    at = character === '"' ? endOfString(text, at) : at + 1
-  }
 }

@@ -1,4 +1,6 @@
+import * as Byte from './json-bytes.ts'
 import { type Json, JsonNumber } from './json-tree.ts'
+import { findClosingQuote } from './value-bounds.ts'
 
 /** Thrown for invalid JSON. The message starts with the line and the column of the problem. */
 export class InvalidJsonError extends Error {}
@@ -32,20 +34,11 @@ export function parseJson(text: string, options?: JsonReaderOptions): Json {
   return value
 }
 
-const QUOTE = 0x22
-const COMMA = 0x2c
-const MINUS = 0x2d
-const SLASH = 0x2f
-const ZERO = 0x30
-const COLON = 0x3a
-const OPENING_BRACKET = 0x5b
-const BACKSLASH = 0x5c
-const CLOSING_BRACKET = 0x5d
-const OPENING_BRACE = 0x7b
-const CLOSING_BRACE = 0x7d
 const END = -1
 
-const WORD = /[-+.\w$]*/y
+/** A number or a literal. It must not be the start of a longer word, as in `1x`. */
+const LENIENT_WORD = /(?:-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|true|false|null)(?![-+.\w$])/y
+const VALID_WORD = new RegExp(`(?!-?0\\d)${LENIENT_WORD.source}`, 'y')
 const COMMENT = /\/\/[^\n]*|\/\*[\s\S]*?\*\//y
 /** The contents of a string up to its closing quote, a backslash or a control character. */
 const UNESCAPED = /[ !#-[\]-\uffff]*/y
@@ -86,34 +79,22 @@ export class JsonReader {
   }
 
   #value(): unknown {
-    switch (this.#peek()) {
-      case OPENING_BRACE:
-        return this.#object()
-      case OPENING_BRACKET:
-        return this.#array()
-      case QUOTE:
-        return this.#string()
-      case 0x74:
-        return this.#literal('true', true)
-      case 0x66:
-        return this.#literal('false', false)
-      case 0x6e:
-        return this.#literal('null', null)
-      default:
-        return this.#number()
-    }
+    const first = this.#peek()
+    if (first === Byte.QUOTE) return this.#string()
+    if (first === Byte.OPENING_BRACE) return this.#object()
+    return first === Byte.OPENING_BRACKET ? this.#array() : this.#word(first)
   }
 
   #object(): unknown {
     const map = this.#createNumber === undefined ? new Map<string, unknown>() : undefined
     const object: Record<string, unknown> = {}
-    for (let hasMore = this.#open(CLOSING_BRACE); hasMore; hasMore = this.#continues(CLOSING_BRACE)) {
-      if (this.#peek() !== QUOTE) this.#fail('expected a key in double quotes')
+    for (let hasMore = this.#open(Byte.CLOSING_BRACE); hasMore; hasMore = this.#continues(Byte.CLOSING_BRACE)) {
+      if (this.#peek() !== Byte.QUOTE) this.#fail('expected a key in double quotes')
       const key = this.#string()
       if (this.#options.rejectsDuplicates && (map?.has(key) ?? Object.hasOwn(object, key))) {
         this.#fail(`the key ${JSON.stringify(key)} occurs twice`)
       }
-      if (this.#peek() !== COLON) this.#fail(`a colon has to follow the key ${JSON.stringify(key)}`)
+      if (this.#peek() !== Byte.COLON) this.#fail(`a colon has to follow the key ${JSON.stringify(key)}`)
       this.#position++
       const value = this.#value()
       if (map !== undefined) map.set(key, value)
@@ -126,7 +107,7 @@ export class JsonReader {
 
   #array(): unknown[] {
     const items: unknown[] = []
-    for (let hasMore = this.#open(CLOSING_BRACKET); hasMore; hasMore = this.#continues(CLOSING_BRACKET)) {
+    for (let hasMore = this.#open(Byte.CLOSING_BRACKET); hasMore; hasMore = this.#continues(Byte.CLOSING_BRACKET)) {
       items.push(this.#value())
     }
     this.#depth--
@@ -145,9 +126,9 @@ export class JsonReader {
 
   #continues(closing: number): boolean {
     const code = this.#peek()
-    if (code !== COMMA && code !== closing) this.#fail(`expected a comma or ${String.fromCharCode(closing)}`)
+    if (code !== Byte.COMMA && code !== closing) this.#fail(`expected a comma or ${String.fromCharCode(closing)}`)
     this.#position++
-    return code === COMMA
+    return code === Byte.COMMA
   }
 
   #string(): string {
@@ -156,12 +137,11 @@ export class JsonReader {
     UNESCAPED.lastIndex = start + 1
     UNESCAPED.test(text)
     let end = UNESCAPED.lastIndex
-    if (codeAt(text, end) === QUOTE) {
+    if (codeAt(text, end) === Byte.QUOTE) {
       this.#position = end + 1
       return text.slice(start + 1, end)
     }
-    end = text.indexOf('"', end)
-    while (end > 0 && isEscaped(text, end)) end = text.indexOf('"', end + 1)
+    end = findClosingQuote(text, end)
     if (end < 0) this.#fail('this string has no closing quote')
     try {
       const value = JSON.parse(text.slice(start, end + 1)) as string
@@ -172,49 +152,17 @@ export class JsonReader {
     }
   }
 
-  #number(): unknown {
-    const text = this.#text
+  #word(first: number): unknown {
     const start = this.#position
-    const first = codeAt(text, start) === MINUS ? start + 1 : start
-    const integerEnd = this.#skipDigits(first)
-    if (integerEnd > first + 1 && text.charCodeAt(first) === ZERO && !this.#options.allowsLeadingZeros) this.#failWord()
-    let end = codeAt(text, integerEnd) === 0x2e ? this.#skipDigits(integerEnd + 1) : integerEnd
-    if ((codeAt(text, end) | 0x20) === 0x65) {
-      const sign = codeAt(text, end + 1)
-      end = this.#skipDigits(sign === MINUS || sign === 0x2b ? end + 2 : end + 1)
-    }
-    this.#endWord(end)
-    const number = text.slice(start, end)
-    if (this.#createNumber === undefined) return new JsonNumber(number)
-    const integer = end === integerEnd ? Number(number) : Number.NaN
-    return Number.isSafeInteger(integer) ? integer + 0 : this.#createNumber(number)
-  }
-
-  /** Returns the position after one or more digits. */
-  #skipDigits(start: number): number {
-    let end = start
-    for (let code = codeAt(this.#text, end); code >= ZERO && code <= 0x39; code = codeAt(this.#text, end)) end++
-    if (end === start) this.#failWord()
-    return end
-  }
-
-  #literal<T>(word: string, value: T): T {
-    if (!this.#text.startsWith(word, this.#position)) this.#failWord()
-    this.#endWord(this.#position + word.length)
-    return value
-  }
-
-  /** Moves to the end of a number or a literal. It must not be the start of a longer word, as in `1x`. */
-  #endWord(end: number): void {
-    const code = codeAt(this.#text, end)
-    const isDelimiter = code === COMMA || code === CLOSING_BRACE || code === CLOSING_BRACKET || code <= 0x20
-    if (!isDelimiter && this.#wordAt(end) !== '') this.#failWord()
-    this.#position = end
-  }
-
-  #wordAt(position: number): string {
-    WORD.lastIndex = position
-    return WORD.exec(this.#text)?.[0] ?? ''
+    const pattern = this.#options.allowsLeadingZeros ? LENIENT_WORD : VALID_WORD
+    pattern.lastIndex = start
+    if (!pattern.test(this.#text)) this.#failWord()
+    this.#position = pattern.lastIndex
+    if (first > Byte.NINE) return this.#text[start] === 'n' ? null : this.#text[start] === 't'
+    const text = this.#text.slice(start, this.#position)
+    if (this.#createNumber === undefined) return new JsonNumber(text)
+    const integer = /[.eE]/.test(text) ? Number.NaN : Number(text)
+    return Number.isSafeInteger(integer) ? integer + 0 : this.#createNumber(text)
   }
 
   /** Skips white space and comments, and returns the code of the next character. */
@@ -222,7 +170,7 @@ export class JsonReader {
     for (;;) {
       const code = codeAt(this.#text, this.#position)
       if (code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09) this.#position++
-      else if (code !== SLASH || !this.#skipComment()) return code
+      else if (code !== Byte.SLASH || !this.#skipComment()) return code
     }
   }
 
@@ -234,8 +182,8 @@ export class JsonReader {
   }
 
   #failWord(): never {
-    const word = this.#wordAt(this.#position).slice(0, 100)
-    this.#fail(word === '' ? 'expected a value' : `'${word}' is not JSON`)
+    const word = /^[-+.\w$]{1,100}/.exec(this.#text.slice(this.#position))?.[0]
+    this.#fail(word === undefined ? 'expected a value' : `'${word}' is not JSON`)
   }
 
   #fail(problem: string): never {
@@ -250,10 +198,4 @@ export class JsonReader {
  */
 function codeAt(text: string, position: number): number {
   return position < text.length ? text.charCodeAt(position) : END
-}
-
-function isEscaped(text: string, position: number): boolean {
-  let start = position
-  while (text.charCodeAt(start - 1) === BACKSLASH) start--
-  return (position - start) % 2 === 1
 }

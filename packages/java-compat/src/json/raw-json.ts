@@ -1,4 +1,6 @@
 import { isUtf8 } from 'node:buffer'
+import { COLON, COMMA, QUOTE, SPACE } from './json-bytes.ts'
+import { endOfString, endOfValue } from './value-bounds.ts'
 
 /**
  * Splits JSON losslessly: numbers keep their digits, and duplicate names and invalid UTF-8 are preserved.
@@ -7,13 +9,7 @@ import { isUtf8 } from 'node:buffer'
  * `JSON.parse` can check that, because all JSON syntax is ASCII.
  */
 
-const SPACE = 0x20
-const QUOTE = 0x22
-const COMMA = 0x2c
-const OPENING_BRACKET = 0x5b
-const CLOSING_BRACKET = 0x5d
-const OPENING_BRACE = 0x7b
-const CLOSING_BRACE = 0x7d
+export { BracketMatcher, endOfString, endOfValue } from './value-bounds.ts'
 
 export interface JsonMember {
   readonly name: string
@@ -24,13 +20,12 @@ export interface JsonMember {
 /** The members of an object, in order. */
 export function membersOf(object: string): JsonMember[] {
   const members: JsonMember[] = []
-  let position = skipSpace(object, 1 + skipSpace(object, 0))
-  while (object[position] !== '}') {
-    const nameEnd = endOfValue(object, position)
-    const start = skipSpace(object, skipSpace(object, nameEnd) + 1)
+  for (let at = object.indexOf('"'); object[at] === '"'; ) {
+    const nameEnd = endOfString(object, at)
+    const start = skipSeparators(object, nameEnd)
     const end = endOfValue(object, start)
-    members.push({ name: nameOf(object.slice(position, nameEnd)), text: object.slice(start, end) })
-    position = skipComma(object, end)
+    members.push({ name: nameOf(object.slice(at, nameEnd)), text: object.slice(start, end) })
+    at = skipSeparators(object, end)
   }
   return members
 }
@@ -42,13 +37,12 @@ function nameOf(string: string): string {
 /** The source text of each array element. */
 export function elementsOf(array: string): string[] {
   const elements: string[] = []
-  let position = skipSpace(array, 1 + skipSpace(array, 0))
-  while (array[position] !== ']') {
-    const end = endOfValue(array, position)
-    elements.push(array.slice(position, end))
-    position = skipComma(array, end)
+  for (let at = skipSeparators(array, 1 + skipSeparators(array, 0)); ; ) {
+    const end = endOfValue(array, at)
+    if (end <= at) return elements
+    elements.push(array.slice(at, end))
+    at = skipSeparators(array, end)
   }
-  return elements
 }
 
 /**
@@ -56,14 +50,18 @@ export function elementsOf(array: string): string[] {
  * bytes.
  */
 export function compactOf(value: string): string {
-  const hasEscapes = /\\[u/]/.test(value)
+  return removeSpace(value, /\\[u/]/.test(value) ? withFewestEscapes : undefined)
+}
+
+/** Removes the white space between tokens. The strings stay as they are, unless `rewrite` changes them. */
+export function removeSpace(value: string, rewrite?: (string: string) => string): string {
   let compact = ''
   let copied = 0
   for (let position = 0; position < value.length; ) {
     const code = value.charCodeAt(position)
     const end = code === QUOTE ? endOfString(value, position) : position + 1
-    if (code <= SPACE || (code === QUOTE && hasEscapes)) {
-      compact += value.slice(copied, position) + (code === QUOTE ? withFewestEscapes(value.slice(position, end)) : '')
+    if (code <= SPACE || (code === QUOTE && rewrite)) {
+      compact += value.slice(copied, position) + (code === QUOTE && rewrite ? rewrite(value.slice(position, end)) : '')
       copied = end
     }
     position = end
@@ -101,36 +99,42 @@ export class HalfCharacterError extends Error {
   }
 }
 
-function endOfValue(text: string, start: number): number {
+/**
+ * Replaces the matches of a global pattern in JSON. The pattern must also match `"`, which skips that string. A pattern
+ * for a whole string would overflow the stack on millions of escapes.
+ */
+export function replaceOutsideStrings(
+  json: string,
+  pattern: RegExp,
+  replace: (match: RegExpExecArray) => string,
+): string {
+  let result = ''
+  let copiedTo = 0
+  pattern.lastIndex = 0
+  for (let match = pattern.exec(json); match !== null; match = pattern.exec(json)) {
+    if (match[0] === '"') pattern.lastIndex = endOfString(json, match.index)
+    else {
+      result += json.slice(copiedTo, match.index) + replace(match)
+      copiedTo = pattern.lastIndex
+    }
+  }
+  return result + json.slice(copiedTo)
+}
+
+/** Puts each member and element of single-line JSON on a line of its own. */
+export function indentJson(json: string): string {
   let depth = 0
-  for (let position = start; position < text.length; ) {
-    const code = text.charCodeAt(position)
-    const isClosing = code === CLOSING_BRACE || code === CLOSING_BRACKET
-    if (depth === 0 && (isClosing || code === COMMA || code <= SPACE)) return position
-    position = code === QUOTE ? endOfString(text, position) : position + 1
-    if (code === OPENING_BRACE || code === OPENING_BRACKET) depth += 1
-    else if (isClosing) depth -= 1
-    if (depth === 0 && (isClosing || code === QUOTE)) return position
-  }
-  return text.length
+  const newLine = () => `\n${'  '.repeat(depth)}`
+  return replaceOutsideStrings(json, /"|\{\}|\[\]|[{}[\],]/g, ([token]) => {
+    if (token.length > 1) return token
+    const isEnd = token === '}' || token === ']'
+    if (token !== ',') depth += isEnd ? -1 : 1
+    return isEnd ? newLine() + token : token + newLine()
+  })
 }
 
-/** Returns the position after a string's closing quote, which follows an even number of backslashes. */
-export function endOfString(text: string, start: number): number {
-  for (let quote = text.indexOf('"', start + 1); ; quote = text.indexOf('"', quote + 1)) {
-    let backslashes = 0
-    while (text[quote - 1 - backslashes] === '\\') backslashes += 1
-    if (backslashes % 2 === 0) return quote + 1
-  }
-}
-
-function skipSpace(text: string, start: number): number {
-  let position = start
-  while (text.charCodeAt(position) <= SPACE) position += 1
-  return position
-}
-
-function skipComma(text: string, start: number): number {
-  const position = skipSpace(text, start)
-  return text[position] === ',' ? skipSpace(text, position + 1) : position
+function skipSeparators(text: string, start: number): number {
+  let at = start
+  for (let code = text.charCodeAt(at); code <= SPACE || code === COMMA || code === COLON; ) code = text.charCodeAt(++at)
+  return at
 }

@@ -1,3 +1,5 @@
+import { isUtf8 } from 'node:buffer'
+import { createJsonSamples } from '@ottla/java-compat/testing'
 import { SeededRandom } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
 import { parseBody } from '../routing/input.ts'
@@ -37,4 +39,11 @@ it.each(['1,', '"",', '[[1]],', '{"a":{"b":12}},', '1'])('rejects a long run of 
 it('leaves a request without records, or with too many, to the general path', () => {
   for (const count of [0, 100_001])
     expect(readCompactRecords(Buffer.from(`{"records":[${Array(count).fill('{"value":1}')}]}`))).toBeUndefined()
+})
+
+it('accepts only values that JSON.parse accepts', () => {
+  const wrap = (bytes: Buffer) => Buffer.concat([Buffer.from('{"records":[{"value":'), bytes, Buffer.from('}]}')])
+  const accepted = createJsonSamples(1500).filter(({ bytes }) => readCompactRecords(wrap(bytes)))
+  expect(accepted.filter(({ bytes, value }) => value === undefined || !isUtf8(bytes))).toEqual([])
+  expect(accepted.length).toBeGreaterThan(200)
 })

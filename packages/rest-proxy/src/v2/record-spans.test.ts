@@ -1,3 +1,4 @@
+import { createJsonSamples } from '@ottla/java-compat/testing'
 import { SeededRandom } from '@ottla/platform/simulated'
 import { compactOf, elementsOf, membersOf } from '@ottla/record-io'
 import { expect, it } from 'vitest'
@@ -38,4 +39,12 @@ it('finds the same keys and values as splitting the body level by level', () => 
     compactCount += compact.length
   }
   expect(compactCount).toBeGreaterThan(300)
+})
+
+it('finds every value that JSON.parse accepts, at any depth', () => {
+  const texts = createJsonSamples(1000).flatMap(({ text, value }) => (value === undefined ? [] : [text]))
+  texts.unshift('['.repeat(600_000) + ']'.repeat(600_000))
+  const body = Buffer.from(`{"records":[${texts.map((text) => `{"value":${text}}`)}]}`)
+  const found = findRecordSpans(body).map(({ value }) => body.toString('utf8', value!.start, value!.end))
+  expect(found).toEqual(texts.map((text) => text.trim()))
 })

@@ -1,15 +1,13 @@
 import { HttpError } from '@ottla/http-server'
-
-const [QUOTE, BACKSLASH, OPEN, CLOSE, SPACE] = [0x22, 0x5c, 0x7b, 0x7d, 0x20]
+import { OPENING_BRACE, SPACE } from '@ottla/java-compat/json-core'
+import { BracketMatcher } from '@ottla/java-compat/raw-json'
 
 /** Splits a chunked stream of concatenated JSON objects. It only matches braces and does not validate the JSON. */
 export class ObjectSplitter {
   readonly #bytesMax: number
   #pieces: Buffer[] = []
   #heldBytes = 0
-  #depth = 0
-  #isInString = false
-  #isEscaped = false
+  readonly #braces = new BracketMatcher(false)
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax
@@ -25,40 +23,23 @@ export class ObjectSplitter {
    * object.
    */
   *split(chunk: Buffer): Generator<Buffer> {
+    const text = chunk.toString('latin1')
     for (let position = 0; position < chunk.length; ) {
-      if (this.#depth === 0 && chunk[position] !== OPEN) {
+      if (!this.#braces.isOpen && chunk[position] !== OPENING_BRACE) {
         if (chunk[position]! > SPACE) throw new HttpError(400, 'the body has to be JSON objects, one for each record')
         position += 1
         continue
       }
-      const end = this.#scan(chunk, position)
+      const end = this.#braces.findEnd(text, position)
       this.#heldBytes += end - position
       if (this.#heldBytes > this.#bytesMax) throw new HttpError(413, `a record is larger than ${this.#bytesMax} bytes`)
       this.#pieces.push(chunk.subarray(position, end))
       position = end
-      if (this.#depth > 0) return
+      if (this.#braces.isOpen) return
       const pieces = this.#pieces
       this.#pieces = []
       this.#heldBytes = 0
       yield pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces)
     }
-  }
-
-  /**
-   * Scans for the end of the current JSON object. Returns the position after its closing brace, or the end of the chunk
-   * if the object continues.
-   */
-  #scan(chunk: Buffer, start: number): number {
-    for (let position = start; position < chunk.length; position += 1) {
-      const byte = chunk[position]
-      if (this.#isEscaped) this.#isEscaped = false
-      else if (this.#isInString) {
-        if (byte === BACKSLASH) this.#isEscaped = true
-        else if (byte === QUOTE) this.#isInString = false
-      } else if (byte === QUOTE) this.#isInString = true
-      else if (byte === OPEN) this.#depth += 1
-      else if (byte === CLOSE && --this.#depth === 0) return position + 1
-    }
-    return chunk.length
   }
 }

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { isDeepStrictEqual } from 'node:util'
+import { createJsonSamples } from '@ottla/java-compat/testing'
 import { SeededRandom } from '@ottla/platform/simulated'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { LayoutReader } from './layout-reader.ts'
@@ -93,4 +94,16 @@ it('leaves all records to the general parser if code generation is disallowed', 
   onTestFinished(() => compile.mockRestore())
   expect(train(samples).read(Buffer.from('1'))).toBeUndefined()
   expect(compile).toHaveBeenCalledOnce()
+})
+
+it('reads generated records like JSON.parse, or not at all', () => {
+  const reader = train(['1'])
+  let readCount = 0
+  for (const { bytes, text, value } of createJsonSamples(1500)) {
+    const found = train(['1'], reader, 10).read(bytes)
+    if (found === undefined) continue
+    readCount++
+    expect(isUtf8(bytes) && isDeepStrictEqual(found, value), text).toBe(true)
+  }
+  expect(readCount).toBeGreaterThan(250)
 })

@@ -1,5 +1,5 @@
 import { Layouts } from './layouts.ts'
-import { INPUT_BYTES_MAX, input, parseIfValid } from './scalar-reader.ts'
+import { INPUT_BYTES_MAX, input } from './scalar-reader.ts'
 
 /** Compiling pays only for a reader that is used often. */
 const FIRST_SKIP_COUNT = 1000
@@ -30,8 +30,7 @@ export class LayoutReader {
       this.#skipCount--
       return undefined
     }
-    input.bytes.set(bytes)
-    input.bytes[bytes.length] = 0
+    input.load(bytes)
     const value = this.#parse?.(start)
     if (value !== undefined && input.position === bytes.length) {
       this.#hitCount++
@@ -58,5 +57,14 @@ export class LayoutReader {
       if (!(error instanceof EvalError)) throw error
       this.#skipCount = Number.POSITIVE_INFINITY
     }
+  }
+}
+
+function parseIfValid(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    // The general parser reads the record next, and reports the error.
+    return undefined
   }
 }

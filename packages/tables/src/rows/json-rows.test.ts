@@ -1,4 +1,5 @@
 import { converters, findPlugin, type SinkRecord } from '@ottla/connect'
+import { createJsonSamples } from '@ottla/java-compat/testing'
 import { World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
 import { createLayout } from '../parquet/layout.ts'
@@ -55,4 +56,22 @@ it('decodes the strings of partition columns, and leaves required and reserved c
   expect(
     ['{"a":"x"}', '{"a":null}', '{"c":null}', '{"a":"x","b":null}'].map((text) => parser.parse(Buffer.from(text))),
   ).toEqual([['x', null], undefined, undefined, undefined])
+})
+
+it('reads generated records like the converter and JSON.parse, or not at all', async () => {
+  const first = await converter.toConnectData('', Buffer.from('{"s":"","n":1,"x":0.5,"l":[""]}'))
+  const table = new RowMapper(NO_COLUMNS, [], options).evolve(record, first, () => [])
+  const mapper = new RowMapper(table, [], options)
+  const parser = new JsonRowParser(table.schema.fields, [])
+  const buffer = new RowBuffer(createLayout(table.schema))
+  let parsedCount = 0
+  for (const { bytes, text, value } of createJsonSamples(1500)) {
+    const row = parser.parse(bytes)
+    if (row === undefined) continue
+    parsedCount += 1
+    if (value === undefined) expect(text, 'only leading zeros are tolerated').toMatch(/:\s*-?0\d/)
+    const expected = mapper.map(record, await converter.toConnectData('', bytes)).row
+    expect(buffer.get(buffer.add(row, bytes)), text).toEqual(buffer.get(buffer.add(expected)))
+  }
+  expect(parsedCount).toBeGreaterThan(150)
 })

@@ -3,28 +3,30 @@
  * anything unusual, such as a new field, a conversion or invalid JSON, and leaves that to the converter and `RowMapper`.
  */
 import { isUtf8 } from 'node:buffer'
-import { bufferOf } from '@ottla/platform'
+import * as Byte from '@ottla/java-compat/json-core'
+import {
+  EXACT_DIGITS,
+  HAS_ESCAPES,
+  HAS_NON_ASCII,
+  JsonCursor,
+  type JsonToken,
+  POWERS_OF_TEN,
+  toJsonToken,
+} from '@ottla/java-compat/json-core'
 import type { Cell, Row } from '../format/cells.ts'
 import { childrenOf } from '../format/columns.ts'
 import type { StructField } from '../format/metadata.ts'
 import { SPAN_LIMIT } from '../parquet/row-buffer.ts'
 import { compileScalar } from './scalars.ts'
 
-const [QUOTE, BACKSLASH, COMMA, COLON, MINUS, POINT, ZERO, SPACE] = [0x22, 0x5c, 0x2c, 0x3a, 0x2d, 0x2e, 0x30, 0x20]
-const [OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] = [0x7b, 0x7d, 0x5b, 0x5d]
-const NULL = Buffer.from('null')
-const TRUE = Buffer.from('true')
-const FALSE = Buffer.from('false')
-/** A double holds this many digits, and their power of ten, exactly. Their quotient is then rounded correctly. */
-const EXACT_DIGITS = 15
 /** Comparing a name with this many others is faster than decoding it. */
 const SEARCHED_FIELDS_MAX = 32
-const VALID_STRING = /^"(?:[^\\]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*"$/
+const cursor = new JsonCursor(SPAN_LIMIT)
 
 interface Node {
   readonly kind: 'struct' | 'list' | 'span' | 'long' | 'double' | 'other' | 'reserved'
   readonly required: boolean
-  readonly quotedName: Uint8Array
+  readonly quotedName: JsonToken
   readonly children: readonly Node[]
   readonly indexes: ReadonlyMap<string, number>
   readonly requiredIndexes: readonly number[]
@@ -43,7 +45,7 @@ function compile({ id, name, required, type }: StructField, decodedIds: readonly
   return {
     kind,
     required,
-    quotedName: Buffer.from(JSON.stringify(name)),
+    quotedName: toJsonToken(JSON.stringify(name)),
     children: fields.map((field) => compile(field, decodedIds, reservedId)),
     indexes: new Map(fields.map((field, index) => [field.name, index])),
     requiredIndexes: fields.flatMap((field, index) => (field.required ? [index] : [])),
@@ -54,10 +56,8 @@ function compile({ id, name, required, type }: StructField, decodedIds: readonly
 
 export class JsonRowParser {
   readonly #root: Node
-  #bytes: Uint8Array = NULL
-  #at = 0
-  /** The bits of all bytes in the record's strings, which show whether it is ASCII. */
-  #seenBits = 0
+  /** The flags of all strings in the record. */
+  #seenFlags = 0
 
   /** Strings become spans for `RowBuffer`, except in the columns `decodedIds`. No record may name the reserved column. */
   constructor(fields: readonly StructField[], decodedIds: readonly number[], reservedId?: number) {
@@ -66,42 +66,39 @@ export class JsonRowParser {
 
   parse(bytes: Uint8Array): Row | undefined {
     if (bytes.length >= SPAN_LIMIT) return undefined
-    this.#bytes = bytes
-    this.#at = 0
-    this.#seenBits = 0
+    cursor.load(bytes)
+    this.#seenFlags = 0
     const row = this.#readValue(this.#root) as Row | undefined
-    const isValid = this.#peek() === -1 && (this.#seenBits < 0x80 || isUtf8(bytes))
-    this.#bytes = NULL
-    return isValid ? row : undefined
+    return cursor.isAtEnd() && (!(this.#seenFlags & HAS_NON_ASCII) || isUtf8(bytes)) ? row : undefined
   }
 
   #readValue(node: Node): Cell | undefined {
     if (node.kind === 'reserved') return undefined
-    const first = this.#peek()
-    if (first === QUOTE) {
+    const first = cursor.peek()
+    if (first === Byte.QUOTE) {
       const text = this.#readString(node.kind === 'span')
       return typeof text === 'string' ? node.convert(text) : text
     }
-    if (first === MINUS || isDigit(first)) return this.#readNumber(node)
-    if (first === OPEN_OBJECT) return node.kind === 'struct' ? this.#readStruct(node) : undefined
-    if (first === OPEN_ARRAY) return node.kind === 'list' ? this.#readList(node.children[0]!) : undefined
-    if (this.#skipWord(NULL)) return node.required ? undefined : null
-    if (this.#skipWord(FALSE)) return node.convert(false)
-    return this.#skipWord(TRUE) ? node.convert(true) : undefined
+    if (first <= Byte.NINE) return this.#readNumber(node)
+    if (first === Byte.OPENING_BRACE) return node.kind === 'struct' ? this.#readStruct(node) : undefined
+    if (first === Byte.OPENING_BRACKET) return node.kind === 'list' ? this.#readList(node.children[0]!) : undefined
+    const literal = cursor.readLiteral()
+    if (typeof literal === 'boolean') return node.convert(literal)
+    return node.required ? undefined : literal
   }
 
   #readStruct({ children, indexes, empty, requiredIndexes }: Node): Row | undefined {
     const row = empty.slice()
     let next = 0
-    this.#at += 1
+    cursor.position += 1
     do {
-      if (this.#peek() !== QUOTE) return undefined
+      if (cursor.peek() !== Byte.QUOTE) return undefined
       let index: number | undefined = next
       // Fields usually come in the order of the columns.
-      if (next === children.length || !this.#skipWord(children[next]!.quotedName)) {
+      if (next === children.length || !cursor.skipToken(children[next]!.quotedName)) {
         index =
           children.length <= SEARCHED_FIELDS_MAX
-            ? children.findIndex(({ quotedName }) => this.#skipWord(quotedName))
+            ? children.findIndex(({ quotedName }) => cursor.skipToken(quotedName))
             : -1
         if (index < 0) {
           const name = this.#readString(false)
@@ -109,103 +106,51 @@ export class JsonRowParser {
           index = indexes.get(name as string)
         }
       }
-      if (!this.#skip(COLON)) return undefined
+      if (!cursor.skip(Byte.COLON)) return undefined
       if (index === undefined) {
-        if (this.#peek() === NULL[0] && this.#skipWord(NULL)) continue
+        cursor.peek()
+        if (cursor.readLiteral() === null) continue
         return undefined
       }
       const cell = this.#readValue(children[index]!)
       if (cell === undefined || row[index] !== null) return undefined
       row[index] = cell
       next = index + 1
-    } while (this.#skip(COMMA))
+    } while (cursor.skip(Byte.COMMA))
     for (const index of requiredIndexes) if (row[index] === null) return undefined
-    return this.#skip(CLOSE_OBJECT) ? row : undefined
+    return cursor.skip(Byte.CLOSING_BRACE) ? row : undefined
   }
 
   #readList(element: Node): Cell[] | undefined {
     const items: Cell[] = []
-    this.#at += 1
-    if (this.#skip(CLOSE_ARRAY)) return items
+    cursor.position += 1
+    if (cursor.skip(Byte.CLOSING_BRACKET)) return items
     do {
       const item = this.#readValue(element)
       if (item === undefined) return undefined
       items.push(item)
-    } while (this.#skip(COMMA))
-    return this.#skip(CLOSE_ARRAY) ? items : undefined
+    } while (cursor.skip(Byte.COMMA))
+    return cursor.skip(Byte.CLOSING_BRACKET) ? items : undefined
   }
 
   #readString(asSpan: boolean): string | number | undefined {
-    const bytes = this.#bytes
-    const start = this.#at + 1
-    let hasEscape = false
-    let bits = 0
-    for (let at = start; at < bytes.length; at++) {
-      const byte = bytes[at]!
-      bits |= byte
-      if (byte > QUOTE && byte !== BACKSLASH) continue
-      if (byte < SPACE) return undefined
-      if (byte === BACKSLASH) {
-        hasEscape = true
-        at += 1
-      } else if (byte === QUOTE) {
-        this.#at = at + 1
-        this.#seenBits |= bits
-        if (!hasEscape) return asSpan ? start * SPAN_LIMIT + at - start : this.#decode(start, at)
-        const quoted = this.#decode(start - 1, at + 1)
-        return VALID_STRING.test(quoted) ? JSON.parse(quoted) : undefined
-      }
-    }
-    return undefined
+    const start = cursor.position
+    const flags = cursor.skipString()
+    if (flags === 0) return undefined
+    this.#seenFlags |= flags
+    if (!asSpan || flags & HAS_ESCAPES) return cursor.decodeString(start, flags)
+    return (start + 1) * SPAN_LIMIT + cursor.position - start - 2
   }
 
   #readNumber({ kind, convert }: Node): Cell | undefined {
-    const bytes = this.#bytes
-    const start = this.#at
-    const first = bytes[start] === MINUS ? start + 1 : start
-    let at = first
-    let digits = 0
-    let divisor = 1
-    for (; at < bytes.length && isDigit(bytes[at]!); at++) digits = digits * 10 + (bytes[at]! - ZERO)
-    if (at === first || (kind !== 'long' && kind !== 'double')) return undefined
-    if (kind === 'double' && bytes[at] === POINT && isDigit(bytes[at + 1]!))
-      for (at += 1; at < bytes.length && isDigit(bytes[at]!); at++, divisor *= 10)
-        digits = digits * 10 + (bytes[at]! - ZERO)
-    this.#at = at
-    if (first > start && digits === 0) return undefined
-    if (at - first <= EXACT_DIGITS) return convert((first > start ? -digits : digits) / divisor)
-    if (kind === 'long') return convert(this.#decode(start, at))
-    return divisor > 1 && at - first <= 2 * EXACT_DIGITS ? Number(this.#decode(start, at)) : undefined
+    const start = cursor.position
+    // `JsonConverter` allows leading zeros.
+    if (!cursor.readNumber(true) || cursor.hasExponent) return undefined
+    const { unscaled, digitCount, scale } = cursor
+    if (Object.is(unscaled, -0) || (kind !== 'double' && (kind !== 'long' || scale > 0))) return undefined
+    if (digitCount <= EXACT_DIGITS) return convert(unscaled / POWERS_OF_TEN[scale]!)
+    const text = cursor.sliceAscii(start, cursor.position)
+    if (kind === 'long') return convert(text)
+    return scale > 0 && digitCount < 2 * EXACT_DIGITS ? Number(text) : undefined
   }
-
-  #decode(start: number, end: number): string {
-    return bufferOf(this.#bytes).toString('utf8', start, end)
-  }
-
-  /** Skips white space, and returns the next byte or -1. */
-  #peek(): number {
-    for (const bytes = this.#bytes; this.#at < bytes.length; this.#at++) {
-      const byte = bytes[this.#at]!
-      if (byte > SPACE || (byte !== SPACE && byte !== 0x09 && byte !== 0x0a && byte !== 0x0d)) return byte
-    }
-    return -1
-  }
-
-  #skip(byte: number): boolean {
-    if (this.#peek() !== byte) return false
-    this.#at += 1
-    return true
-  }
-
-  #skipWord(word: Uint8Array): boolean {
-    const bytes = this.#bytes
-    const at = this.#at
-    for (let index = 0; index < word.length; index++) if (bytes[at + index] !== word[index]) return false
-    this.#at += word.length
-    return true
-  }
-}
-
-function isDigit(byte: number): boolean {
-  return byte >= ZERO && byte <= ZERO + 9
 }

@@ -1,8 +1,9 @@
 import { parseJson } from '@ottla/java-compat/json'
+import { isDigitWord, JsonCursor, skipPlainBytes } from '@ottla/java-compat/json-core'
+import { createJsonSamples } from '@ottla/java-compat/testing'
 import { expect, test } from 'vitest'
 import { Evaluator } from '../../expressions/testing/evaluate.ts'
 import { convertJson } from './convert-json.ts'
-import { isDigitWord, isPlainWord } from './json-bytes.ts'
 import { compileLayout } from './json-layout.ts'
 import { JsonScanner } from './json-scanner.ts'
 import { JsonShape } from './json-shape.ts'
@@ -89,25 +90,19 @@ test.each([false, true])('a layout reads common values in place, and builds none
   const text = '{"a": "web shop", "b":99.99,"c":2147483647,"d":0.5,"e":999999999999999}'
   const row = scan(text, shape) as unknown[]
   expect(row.slice(0, 2).map(String)).toEqual(isUnused ? ['null', 'null'] : ['web shop', '99.99'])
-  const bytes = new TextEncoder().encode(`${text}\0\0\0\0`)
-  const read = compileLayout(shape, shape.properties, {
-    bytes,
-    view: new DataView(bytes.buffer),
-    ascii: (start, end) => text.slice(start, end),
-    readAt: () => expect.unreachable(),
-    position: () => 0,
-  })
-  expect(read(0, text.length)).toEqual(isUnused ? row.map(() => null) : row)
+  const cursor = new JsonCursor(100).load(Buffer.from(text))
+  const read = compileLayout(shape, shape.properties, cursor, () => expect.unreachable())
+  expect(read(0)).toEqual(isUnused ? row.map(() => null) : row)
+  expect(cursor.position).toBe(text.length)
 })
 
 test('classifies every byte at every position of a word', () => {
   for (let byte = 0; byte < 256; byte++) {
     const character = String.fromCharCode(byte)
     for (let at = 0; at < 4; at++) {
-      const word = Buffer.from('5555')
-        .fill(byte, at, at + 1)
-        .readInt32LE()
-      expect([isDigitWord(word), isPlainWord(word)]).toEqual([/\d/.test(character), /[ !#-[\]-\x7f]/.test(character)])
+      const view = new DataView(new Uint8Array(8).fill(0x35, 0, 4).fill(byte, at, at + 1).buffer)
+      expect(isDigitWord(view.getInt32(0, true))).toBe(/\d/.test(character))
+      expect(skipPlainBytes(view, 0)).toBe(/[ !#-[\]-\x7f]/.test(character) ? 4 : at)
     }
   }
 })
@@ -121,3 +116,21 @@ test('reads and writes values that cross the end of a buffer', () => {
     }
   }
 })
+
+test.each([false, true])(
+  'reads only what JSON.parse accepts, and like the general parser (layout: %s)',
+  (hasLayout) => {
+    const shape = createShape('STRUCT<n BIGINT, x DOUBLE, s STRING, l ARRAY<STRING>>')
+    if (hasLayout) shape.missCountMax = 1
+    scan('{"n":1,"x":1,"s":"","l":[]}', shape)
+    shape.missCountMax = Number.POSITIVE_INFINITY
+    let readCount = 0
+    for (const { bytes, text, value } of createJsonSamples(1500)) {
+      const row = hasLayout ? scanner.scanAt(bytes, 0, bytes.length, shape) : scanner.scan(bytes, 0, shape)
+      if (row === undefined) continue
+      readCount++
+      expect([value !== undefined, row], text).toEqual([true, convertJson(parseJson(text), shape.type)])
+    }
+    expect(readCount).toBeGreaterThan(300)
+  },
+)

@@ -1,9 +1,9 @@
 import { DAY_MS } from '@ottla/java-compat/dates'
 import { quoteJsonUtf8 } from '@ottla/java-compat/json'
+import { type JsonToken, toJsonToken } from '@ottla/java-compat/json-core'
 import type { SqlType } from '../../types/sql-type.ts'
 import type { Value } from '../../types/value.ts'
 import * as Kind from './json-kind.ts'
-import { type JsonToken, toJsonToken } from './json-token.ts'
 
 const KINDS: Readonly<Record<SqlType['kind'], number>> = {
   INTEGER: Kind.INTEGER,
@@ -29,8 +29,8 @@ export interface Property {
   readonly index: number
 }
 
-/** Reads an object that is between two positions. Returns undefined if it has other properties than expected. */
-export type LayoutReader = (start: number, end: number) => Value[] | undefined
+/** Reads the object at a position. Returns undefined if it has other properties than expected. */
+export type LayoutReader = (start: number) => Value[] | undefined
 
 /** Compiling pays only for a query that reads many records. */
 const FIRST_LAYOUT_AFTER = 500

@@ -1,22 +1,10 @@
 import { formatJsonDouble, quoteJsonUtf8 } from '@ottla/java-compat/json'
+import * as Byte from '@ottla/java-compat/json-core'
+import { INTEGER_BYTES_MAX, writeInteger } from '@ottla/java-compat/json-core'
 import { bufferOf } from '@ottla/platform'
 import type { SqlDecimal } from '../../types/decimal.ts'
 import type { MapValue, Row, Value } from '../../types/value.ts'
 import { SlabWriter } from '../slab-writer.ts'
-import {
-  BACKSLASH,
-  CLOSING_BRACE,
-  CLOSING_BRACKET,
-  COLON,
-  COMMA,
-  INTEGER_BYTES_MAX,
-  MINUS,
-  OPENING_BRACE,
-  OPENING_BRACKET,
-  POINT,
-  QUOTE,
-  writeInteger,
-} from './json-bytes.ts'
 import * as Kind from './json-kind.ts'
 import type { JsonShape } from './json-shape.ts'
 
@@ -53,7 +41,7 @@ export class JsonWriter {
 
   #struct(values: Row, { children, labels }: JsonShape): void {
     const slab = this.#slab
-    this.#byte(OPENING_BRACE)
+    this.#byte(Byte.OPENING_BRACE)
     for (let index = 0; index < children.length; index++) {
       const label = labels[index]!
       const value = values[index] as Value
@@ -68,29 +56,29 @@ export class JsonWriter {
         this.#value(value, shape)
       }
     }
-    this.#byte(CLOSING_BRACE)
+    this.#byte(Byte.CLOSING_BRACE)
   }
 
   #array(elements: Row, shape: JsonShape): void {
-    this.#byte(OPENING_BRACKET)
+    this.#byte(Byte.OPENING_BRACKET)
     for (let index = 0; index < elements.length; index++) {
-      if (index > 0) this.#byte(COMMA)
+      if (index > 0) this.#byte(Byte.COMMA)
       this.#value(elements[index] as Value, shape)
     }
-    this.#byte(CLOSING_BRACKET)
+    this.#byte(Byte.CLOSING_BRACKET)
   }
 
   #map(map: MapValue, shape: JsonShape): void {
-    this.#byte(OPENING_BRACE)
+    this.#byte(Byte.OPENING_BRACE)
     let isFirst = true
     for (const [key, value] of map) {
-      if (!isFirst) this.#byte(COMMA)
+      if (!isFirst) this.#byte(Byte.COMMA)
       isFirst = false
       this.#string(String(key))
-      this.#byte(COLON)
+      this.#byte(Byte.COLON)
       this.#value(value, shape)
     }
-    this.#byte(CLOSING_BRACE)
+    this.#byte(Byte.CLOSING_BRACE)
   }
 
   #decimal(decimal: SqlDecimal): void {
@@ -100,14 +88,14 @@ export class JsonWriter {
       this.#ascii(decimal.toString())
       return
     }
-    if (unscaled < 0) this.#byte(MINUS)
+    if (unscaled < 0) this.#byte(Byte.MINUS)
     const size = Math.abs(unscaled)
     const whole = Math.floor(size / unit)
     this.#integer(whole)
     if (unit === 1) return
     // Adding the unit keeps the fraction's leading zeros, and the point replaces its digit.
     this.#integer(size - whole * unit + unit)
-    this.#slab.bytes[this.#slab.position - decimal.scale - 1] = POINT
+    this.#slab.bytes[this.#slab.position - decimal.scale - 1] = Byte.POINT
   }
 
   #integer(integer: number): void {
@@ -126,12 +114,12 @@ export class JsonWriter {
       let index = 0
       for (; index < length; index++) {
         const code = text.charCodeAt(index)
-        if (code < 0x20 || code >= 0x80 || code === QUOTE || code === BACKSLASH) break
+        if (code < 0x20 || code >= 0x80 || code === Byte.QUOTE || code === Byte.BACKSLASH) break
         bytes[start + index] = code
       }
       if (index === length) {
-        bytes[start - 1] = QUOTE
-        bytes[start + length] = QUOTE
+        bytes[start - 1] = Byte.QUOTE
+        bytes[start + length] = Byte.QUOTE
         slab.position = start + length + 1
         return
       }

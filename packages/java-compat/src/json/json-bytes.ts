@@ -5,6 +5,7 @@ export const QUOTE = 0x22
 export const COMMA = 0x2c
 export const MINUS = 0x2d
 export const POINT = 0x2e
+export const SLASH = 0x2f
 export const ZERO = 0x30
 export const NINE = 0x39
 export const COLON = 0x3a
@@ -14,12 +15,21 @@ export const CLOSING_BRACKET = 0x5d
 export const OPENING_BRACE = 0x7b
 export const CLOSING_BRACE = 0x7d
 
+/** The flags of a valid string. `PLAIN` alone means ASCII without escapes. */
+export const PLAIN = 1
+export const HAS_ESCAPES = 2
+export const HAS_NON_ASCII = 4
+
 /** The size of a word, which is the number of bytes that the functions below examine at once. */
 export const WORD_BYTES = 4
 
 /** A double holds every integer of this many digits, and each of these powers of ten, exactly. */
 export const EXACT_DIGITS = 15
 export const POWERS_OF_TEN = [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15]
+
+export function isDigit(byte: number): boolean {
+  return byte >= ZERO && byte <= NINE
+}
 
 /** Returns whether all bytes of a word are decimal digits. */
 export function isDigitWord(word: number): boolean {
@@ -70,9 +80,14 @@ export function writeInteger(view: DataView, position: number, integer: number):
   return at + 2 * WORD_BYTES
 }
 
-/** Returns whether all bytes of a word are ASCII characters that a JSON string holds without an escape. */
-export function isPlainWord(word: number): boolean {
-  // Each subtraction sets the top bit of a byte that is a control character, a quote or a backslash.
-  const borrows = (word - 0x20202020) | ((word ^ 0x22222222) - 0x01010101) | ((word ^ 0x5c5c5c5c) - 0x01010101)
-  return ((word | borrows) & 0x80808080) === 0
+/** Skips the ASCII characters that a JSON string holds without an escape, and returns the position after them. */
+export function skipPlainBytes(view: DataView, start: number): number {
+  for (let at = start; ; at = (at + WORD_BYTES) | 0) {
+    const word = view.getInt32(at, true)
+    // Each subtraction sets the top bit of a byte that is a control character, a quote or a backslash.
+    const borrows = (word - 0x20202020) | ((word ^ 0x22222222) - 0x01010101) | ((word ^ 0x5c5c5c5c) - 0x01010101)
+    const mask = (word | borrows) & 0x80808080
+    // A borrow can mark later bytes too, so only the lowest set bit is reliable.
+    if (mask !== 0) return at + ((31 - Math.clz32(mask & ~(mask - 1))) >> 3)
+  }
 }
