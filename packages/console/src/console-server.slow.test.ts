@@ -105,7 +105,7 @@ describe('without sign-in', () => {
     expect((await open.ask('/api/create-topic', { name: 'new', settings: {} }, { origin: publicUrl })).status).toBe(200)
   })
 
-  it('names what is wrong with an input, and creates no topic by reading', { tags: 'slow' }, async () => {
+  it('names what is wrong with an input, and creates no topic by reading', async () => {
     await expect(served.read('topics', { page: 'x' })).rejects.toThrow(/400.*page/)
     await expect(served.search({ topic: 'typo' })).rejects.toThrow('UNKNOWN_TOPIC_OR_PARTITION')
     await expect(served.read('message', { topic: 'typo', partition: '0', offset: '0' })).rejects.toThrow('404')
@@ -129,7 +129,7 @@ describe('without sign-in', () => {
     [{ key: 'k3' }, all.filter((n) => n % 10 === 3).reverse()],
     [{ filter: 'value % 2 == 0' }, all.filter((n) => n % 2 === 0).reverse()],
     [{ from: 'oldest', text: '1' }, all.filter((n) => `${n}`.includes('1'))],
-  ])('returns each match of %o once and in order, across all pages', { tags: 'slow' }, async (query, expected) => {
+  ])('returns each match of %o once and in order, across all pages', async (query, expected) => {
     const found: unknown[] = []
     let rest: SearchEvent['rest']
     do {

@@ -63,7 +63,7 @@ test('queries over a stream start and end where they are told to', () =>
     ])
   }))
 
-test('a lookup returns the same rows when its plan is reused', { tags: 'slow' }, () =>
+test('a lookup returns the same rows when its plan is reused', () =>
   run(async (sql) => {
     await sql.execute(`CREATE TABLE pairs WITH (FORMAT='JSON') AS SELECT k, n, COUNT(*) c FROM s GROUP BY k, n;
       CREATE TABLE numbers AS SELECT n, COUNT(*) c FROM s GROUP BY n;
@@ -94,8 +94,7 @@ test('a lookup returns the same rows when its plan is reused', { tags: 'slow' },
       ['SELECT c FROM pairs WHERE n = 0;', '2'],
       ['SELECT c FROM numbers WHERE n = 0;', /^40001/],
     ])
-  }),
-)
+  }))
 
 test.for([
   ['TUMBLING (SIZE 1 SECOND)', 2000],
@@ -183,7 +182,7 @@ test('a persistent query logs a bad key as such', () =>
     ])
   }, LOG))
 
-test('the processing log takes a thousand entries in a second', { tags: 'slow' }, () =>
+test('the processing log takes a thousand entries in a second', () =>
   run(
     async (sql) => {
       await sql.client.produce('s', Array(1001).fill({ value: 'bad' }))
@@ -194,10 +193,9 @@ test('the processing log takes a thousand entries in a second', { tags: 'slow' }
       }
     },
     { ...LOG, 'ksql.logging.processing.topic.name': 'log' },
-  ),
-)
+  ))
 
-test('a failed query restarts with a doubling delay, keeps its last errors, and recovers', { tags: 'slow' }, () =>
+test('a failed query restarts with a doubling delay, keeps its last errors, and recovers', () =>
   run(
     async (sql) => {
       const { commandStatus } = await sql.execute(
@@ -220,5 +218,4 @@ test('a failed query restarts with a doubling delay, keeps its last errors, and 
       expect((await explain()).state).toBe('RUNNING')
     },
     { ...LOG, 'ksql.query.error.max.queue.size': '2' },
-  ),
-)
+  ))

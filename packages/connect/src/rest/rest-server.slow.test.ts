@@ -105,9 +105,7 @@ async function ask(worker: RunningWorker, request: string, body?: unknown, more:
 const statusOf = async (...request: Parameters<typeof ask>) => (await ask(...request)).status
 const waitFor = (check: () => unknown) => vi.waitFor(check, 60_000)
 
-test("a follower forwards changes and signs its task configs, and restarts reach each task's worker", {
-  tags: 'slow',
-}, async () => {
+test("a follower forwards changes and signs its task configs, and restarts reach each task's worker", async () => {
   for (const name of ['a/b', 'c']) {
     const created = await ask(follower, 'POST /connectors', {
       name,

@@ -131,7 +131,7 @@ test('descriptions and metrics show the progress of a query', () => {
   )
 })
 
-test('a server reports the others, and forgets one that has been silent for a minute', { tags: 'slow' }, () =>
+test('a server reports the others, and forgets one that has been silent for a minute', () =>
   run(async (sql) => {
     await sql.execute(`SET 'num.standby.replicas'='1'; ${SUMS}`)
     await sql.world.sleep(1000)
@@ -166,8 +166,7 @@ test('a server reports the others, and forgets one that has been silent for a mi
     ])
     await sql.world.sleep(15_000)
     expect(await counts()).toEqual({ RUNNING: 1 })
-  }),
-)
+  }))
 
 test('only its user sees and ends a push query', () =>
   run(async (sql) => {

@@ -212,9 +212,7 @@ it('fences a producer, whose open transaction is then aborted', async () => {
   expect((await served.search({ topic: 'paid', committed: 'true' })).messages).toEqual([])
 })
 
-it("shows a reassignment's progress, cancels it, and elects the preferred leader after another", {
-  tags: 'slow',
-}, async () => {
+it("shows a reassignment's progress, cancels it, and elects the preferred leader after another", async () => {
   const place = { topic: 'moving', partition: 0 }
   await create('moving')
   for (let count = 0; count < 4; count++) await client.produce('moving', [{ value: 'x'.repeat(900_000) }])
@@ -342,7 +340,7 @@ it('keeps the type of a Protobuf message that is edited and written again', asyn
   )
 })
 
-it('writes, shows and finds binary keys, which are not mistaken for schema ids', { tags: 'slow' }, async () => {
+it('writes, shows and finds binary keys, which are not mistaken for schema ids', async () => {
   await create('balances')
   for (const key of ['9007199254740993', '9007199254740992']) {
     const parts = { key: { format: 'long', text: key }, value: { format: 'double', text: '19.99' } }
@@ -399,7 +397,7 @@ it('rejects every change to the topics of services, also under other names, and 
   expect((await served.read('topics', { q: '_schemas' })).rows).toEqual([])
 })
 
-it('decodes the records of __consumer_offsets', { tags: 'slow' }, async () => {
+it('decodes the records of __consumer_offsets', async () => {
   await create('invoices')
   await client.admin.groups.commit('billing', [{ topic: 'invoices', partition: 0, offset: 0 }])
   const filter = 'key.type == "OffsetCommit" && key.group == "billing"'
@@ -409,9 +407,7 @@ it('decodes the records of __consumer_offsets', { tags: 'slow' }, async () => {
   ])
 })
 
-it('shows, filters and rewrites Avro in its readable form, and exports its JSON encoding', {
-  tags: 'slow',
-}, async () => {
+it('shows, filters and rewrites Avro in its readable form, and exports its JSON encoding', async () => {
   await create('charges')
   const fields = [
     { name: 'amount', type: { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 } },
@@ -434,7 +430,7 @@ it('shows, filters and rewrites Avro in its readable form, and exports its JSON 
   expect(csv.text).toContain('""amount"":249.30,')
 })
 
-it('writes an edited message with its own schema, and searches both forms of Avro', { tags: 'slow' }, async () => {
+it('writes an edited message with its own schema, and searches both forms of Avro', async () => {
   const topic = 'refunds'
   await create(topic)
   const register = (...fields: object[]) => {

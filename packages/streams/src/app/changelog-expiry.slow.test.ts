@@ -32,40 +32,37 @@ test.for([
   ['a new changelog', 'classic', false],
   ['the changelog of an earlier release', 'classic', true],
   ['the changelog of a streams group', 'streams', false],
-] as const)(
-  '%s keeps an open window of old data, and loses it by event time',
-  { tags: 'slow' },
-  ([, groupProtocol, exists]) =>
-    Scene.run(
-      async (scene) => {
-        const name = 'app-w-changelog'
-        const configs = { 'cleanup.policy': 'compact,delete', 'retention.ms': String(25 * HOUR) }
-        if (exists) await scene.client.admin.createTopic({ name, partitions: 1, configs })
-        const topology = build((stream) =>
-          stream
-            .groupByKey()
-            .windowedBy(TimeWindows.ofSizeWithNoGrace(HOUR))
-            .reduce((a, b) => a + b, { store: 'w' })
-            .toStream()
-            .selectKey(() => 'k')
-            .to('out', text),
-        )
-        for (const [machine, hours, value] of [
-          ['one', 0, 'a'],
-          ['two', 0, 'b'],
-          ['three', 30, 'c'],
-        ] as const) {
-          const app = await scene.start(machine, topology, { groupProtocol, repartitionPurgeIntervalMs: 1000 })
-          await writeAt(scene, hours, value)
-          await scene.world.sleep(4000)
-          await app.close()
-        }
-        expect(await scene.read('out')).toEqual(['a', 'ab', 'c'])
-        expect(await scene.read(name)).toEqual(['c'])
-      },
-      1,
-      { 'log.retention.check.interval.ms': '1000', 'log.initial.task.delay.ms': '0' },
-    ),
+] as const)('%s keeps an open window of old data, and loses it by event time', ([, groupProtocol, exists]) =>
+  Scene.run(
+    async (scene) => {
+      const name = 'app-w-changelog'
+      const configs = { 'cleanup.policy': 'compact,delete', 'retention.ms': String(25 * HOUR) }
+      if (exists) await scene.client.admin.createTopic({ name, partitions: 1, configs })
+      const topology = build((stream) =>
+        stream
+          .groupByKey()
+          .windowedBy(TimeWindows.ofSizeWithNoGrace(HOUR))
+          .reduce((a, b) => a + b, { store: 'w' })
+          .toStream()
+          .selectKey(() => 'k')
+          .to('out', text),
+      )
+      for (const [machine, hours, value] of [
+        ['one', 0, 'a'],
+        ['two', 0, 'b'],
+        ['three', 30, 'c'],
+      ] as const) {
+        const app = await scene.start(machine, topology, { groupProtocol, repartitionPurgeIntervalMs: 1000 })
+        await writeAt(scene, hours, value)
+        await scene.world.sleep(4000)
+        await app.close()
+      }
+      expect(await scene.read('out')).toEqual(['a', 'ab', 'c'])
+      expect(await scene.read(name)).toEqual(['c'])
+    },
+    1,
+    { 'log.retention.check.interval.ms': '1000', 'log.initial.task.delay.ms': '0' },
+  ),
 )
 
 const writing =
@@ -101,7 +98,7 @@ test.each<[string, Parameters<typeof build>[0]]>([
   }),
 )
 
-test('the compaction lag of a versioned store covers the age of its data', { tags: 'slow' }, () =>
+test('the compaction lag of a versioned store covers the age of its data', () =>
   Scene.run(async (scene) => {
     const { configs } = scene.client.admin
     const [resource, name] = [{ type: 'topic', name: 'app-v-changelog' } as const, 'min.compaction.lag.ms']
@@ -116,8 +113,7 @@ test('the compaction lag of a versioned store covers the age of its data', { tag
     expect([await lagAfter(0), await lagAfter(72)]).toEqual([120 + 25, 48 + 25])
     await configs.alter([{ resource, changes: [{ name, operation: 'set', value: String(49 * HOUR) }] }])
     expect(await lagAfter(120)).toBe(49)
-  }),
-)
+  }))
 
 test('the history of a versioned store outlasts idleness and a stop, and a long crash is reported', () =>
   Scene.run(async (scene) => {

@@ -447,23 +447,19 @@ async function play(
 }
 
 describe.each(['3.9', 'newest'] as const)('at %s feature levels', (release) => {
-  it(
-    'an idle follower on a failed disk stays out of the ISR, and copies everything to its new disk',
-    { tags: 'slow' },
-    () =>
-      play(LEVELS[release], async ({ stateOn, breakDisk, replaceDisk, storedBytes }, cluster) => {
-        const sizeBytes = await storedBytes(1)
-        expect(sizeBytes).toBeGreaterThan(0)
-        await breakDisk()
-        expect(await stateOn(1)).toMatchObject({ leaderId: 1, isrNodes: [1], offlineReplicas: [2] })
-        await cluster.node(1).stop()
-        await replaceDisk()
-        expect(await stateOn(2)).toMatchObject({ leaderId: -1 })
-        await cluster.node(1).start()
-        await cluster.until('both are in sync', async () => (await stateOn(1)).isrNodes.length === 2)
-        expect([await storedBytes(1), await storedBytes(2)]).toEqual([sizeBytes, sizeBytes])
-      }),
-  )
+  it('an idle follower on a failed disk stays out of the ISR, and copies everything to its new disk', () =>
+    play(LEVELS[release], async ({ stateOn, breakDisk, replaceDisk, storedBytes }, cluster) => {
+      const sizeBytes = await storedBytes(1)
+      expect(sizeBytes).toBeGreaterThan(0)
+      await breakDisk()
+      expect(await stateOn(1)).toMatchObject({ leaderId: 1, isrNodes: [1], offlineReplicas: [2] })
+      await cluster.node(1).stop()
+      await replaceDisk()
+      expect(await stateOn(2)).toMatchObject({ leaderId: -1 })
+      await cluster.node(1).start()
+      await cluster.until('both are in sync', async () => (await stateOn(1)).isrNodes.length === 2)
+      expect([await storedBytes(1), await storedBytes(2)]).toEqual([sizeBytes, sizeBytes])
+    }))
 
   it('the last in-sync replica does not lead from a new disk, so the other replica keeps its records', () =>
     play(LEVELS[release], async ({ partition, stateOn, breakDisk, replaceDisk, storedBytes }, cluster) => {

@@ -70,9 +70,7 @@ const record = (name: string, ...fields: object[]) => ({ type: 'record', name, n
 const id = { name: 'id', type: 'long' }
 const json = async (...args: string[]) => JSON.parse((await run(...args, '-o', 'json')).out)
 
-it('registers a file and the neighbouring files that it references once, and returns it as a file', {
-  tags: 'slow',
-}, async () => {
+it('registers a file and the neighbouring files that it references once, and returns it as a file', async () => {
   save('avro/customer.avsc', record('Customer', { name: 'name', type: 'string' }))
   const order = save('avro/order.avsc', record('Order', id, { name: 'customer', type: 'Customer' }))
   const rows = [
@@ -170,7 +168,7 @@ it('prints or writes the types of a directory and of subjects as one module', as
   expect((await run('types', 'nowhere')).err).toBe('nowhere is neither a file nor a schema of the registry')
 })
 
-it('produces and consumes records with schemas, returning identical JSON', { tags: 'slow' }, async () => {
+it('produces and consumes records with schemas, returning identical JSON', async () => {
   const order = save('p/order.avsc', record('Order', id, { name: 'note', type: ['null', 'string'], default: null }))
   const pay = save('p/pay.proto', 'syntax = "proto3"; message Pay { int64 the_cents = 1; repeated string to = 2; }')
   const person = '{"type":"object","properties":{"age":{"type":"integer"}}}'
@@ -195,7 +193,7 @@ it('produces and consumes records with schemas, returning identical JSON', { tag
   }
 })
 
-it('prints readable Avro on request, and always filters on the readable form', { tags: 'slow' }, async () => {
+it('prints readable Avro on request, and always filters on the readable form', async () => {
   const schema = record(
     'Payment',
     { name: 'amount', type: { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 } },

@@ -223,7 +223,6 @@ describe('cluster drain and decommission', () => {
   })
 
   it('resumes a drain after a pause, and unregisters the broker once it has stopped', {
-    tags: 'slow',
     timeout: WAIT_MS,
   }, async () => {
     await client.admin.topics.create([{ name: 'leaving', assignment: [[2]] }])

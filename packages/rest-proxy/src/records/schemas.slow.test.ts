@@ -58,7 +58,7 @@ it.each([
   expect((await stream.recordsUntil('end'))[0]!.text).toContain(`"value":${value},"value_type":"JSON"`)
 })
 
-it('returns readable Avro on request, and always filters on the readable form', { tags: 'slow' }, async () => {
+it('returns readable Avro on request, and always filters on the readable form', async () => {
   const amount = { name: 'amount', type: { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 } }
   const schema = JSON.stringify({ type: 'record', name: 'Payment', fields: [amount, fields[1]] })
   const records = [9.99, 249.3].map((one) => ({ value: { amount: one, note: 'gift' } }))

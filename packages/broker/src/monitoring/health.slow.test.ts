@@ -25,7 +25,7 @@ function untilInSync(cluster: SimulatedCluster, ids: number[]): Promise<void> {
   return cluster.until(`${ids} are in sync`, () => ids.every((id) => cluster.node(id).broker.syncHealth.isReady))
 }
 
-test('a restarted broker is ready before it is in sync', { tags: 'slow' }, () =>
+test('a restarted broker is ready before it is in sync', () =>
   play([9], async (cluster, world) => {
     await createTopic(cluster, 't', BROKERS)
     await cluster.stop([3])
@@ -37,8 +37,7 @@ test('a restarted broker is ready before it is in sync', { tags: 'slow' }, () =>
     expect(syncHealth).toEqual({ isReady: false, reasons: ['the broker is not in the ISR of t-0'] })
     world.network.heal()
     await untilInSync(cluster, [...BROKERS, 9])
-  }),
-)
+  }))
 
 test('a replica that a reassignment is adding does not affect sync health', () =>
   play([9], async (cluster, world) => {
@@ -51,7 +50,7 @@ test('a replica that a reassignment is adding does not affect sync health', () =
     expect(cluster.node(3).broker.syncHealth.reasons).toEqual([])
   }))
 
-test('a controller is not in sync while it cannot fetch the metadata log', { tags: 'slow' }, () =>
+test('a controller is not in sync while it cannot fetch the metadata log', () =>
   play([7, 8, 9], async (cluster, world) => {
     await cluster.stop([9])
     world.network.isolate('node-9')
@@ -63,8 +62,7 @@ test('a controller is not in sync while it cannot fetch the metadata log', { tag
     world.network.isolate('node-9')
     await world.sleep(SESSION_AND_LAG_MS)
     expect(controller.syncHealth.reasons).toContain('the metadata log has not caught up with a leader of the quorum')
-  }),
-)
+  }))
 
 test('all nodes get in sync after a cold start', () =>
   play(BROKERS, async (cluster) => {

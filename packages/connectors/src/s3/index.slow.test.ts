@@ -94,7 +94,7 @@ async function faultyStore(fault: (request: SeenRequest) => 'request' | 'answer'
   return { requests: endpoint.requests, settings: { 'store.url': endpoint.url, 's3.part.retries': '0' } }
 }
 
-test('names objects as the Java connector does, and commits only what is in the bucket', { tags: 'slow' }, async () => {
+test('names objects as the Java connector does, and commits only what is in the bucket', async () => {
   const bucket = await newBucket({})
   const task = await bucket.start()
   await task.put(numbered(5))
@@ -247,7 +247,7 @@ test('reports a bad record with its offset, and writes the others', async () => 
   expect([(await parquetReadObjects({ file: await bucket.bytes(key!) })).length, others]).toEqual([2, []])
 })
 
-test('uploads a large object in parts, and repeats only the part that failed', { tags: 'slow' }, async () => {
+test('uploads a large object in parts, and repeats only the part that failed', async () => {
   let hasFailed = false
   const store = await faultyStore(({ url }) => {
     if (hasFailed || !url.includes('partNumber=2')) return undefined
@@ -299,51 +299,47 @@ test('fails if the store rejects the tags, unless told to ignore that', async ()
   expect(await bucket.keys()).toHaveLength(2)
 })
 
-test.each([1, 2])(
-  'writes the same objects with and without crashes and lost requests, seed %i',
-  { tags: 'slow' },
-  async (seed) => {
-    const random = new SeededRandom(seed)
-    const records: SinkRecord[] = Array.from({ length: 60 }, (_, id) =>
-      sinkRecord(id, {
-        timestamp: id * 1000 + random.integer(3000),
-        value: id % 9 === 4 ? null : { id, group: random.integer(2) },
-      }),
-    )
-    const settings = {
-      ...partitioner('Field'),
-      'partition.field.name': 'group',
-      'flush.size': '7',
-      'rotate.interval.ms': '6000',
-      'timestamp.extractor': 'Record',
-      'behavior.on.null.values': 'ignore',
-    }
-    const calm = await newBucket(settings)
-    await (await calm.start()).put(records)
+test.each([1, 2])('writes the same objects with and without crashes and lost requests, seed %i', async (seed) => {
+  const random = new SeededRandom(seed)
+  const records: SinkRecord[] = Array.from({ length: 60 }, (_, id) =>
+    sinkRecord(id, {
+      timestamp: id * 1000 + random.integer(3000),
+      value: id % 9 === 4 ? null : { id, group: random.integer(2) },
+    }),
+  )
+  const settings = {
+    ...partitioner('Field'),
+    'partition.field.name': 'group',
+    'flush.size': '7',
+    'rotate.interval.ms': '6000',
+    'timestamp.extractor': 'Record',
+    'behavior.on.null.values': 'ignore',
+  }
+  const calm = await newBucket(settings)
+  await (await calm.start()).put(records)
 
-    const store = await faultyStore(() => (['request', 'answer'] as const)[random.integer(8)])
-    const troubled = await newBucket({ ...settings, ...store.settings })
-    let committed = 0
-    for (let next = 0; next < records.length; ) {
-      const task = await troubled.start()
-      for (next = committed; next < records.length && random.chance(0.85); ) {
-        const batch = records.slice(next, next + 1 + random.integer(9))
-        try {
-          await task.put(batch)
-          next += batch.length
-        } catch (error) {
-          if (!(error instanceof RetriableError)) throw error
-          // A worker would retry the batch, as the multipart test does. This test simulates a task crash instead.
-          break
-        } finally {
-          if (random.chance(0.6)) committed = (await task.preCommit!(taken(next)))[0]?.offset ?? committed
-        }
+  const store = await faultyStore(() => (['request', 'answer'] as const)[random.integer(8)])
+  const troubled = await newBucket({ ...settings, ...store.settings })
+  let committed = 0
+  for (let next = 0; next < records.length; ) {
+    const task = await troubled.start()
+    for (next = committed; next < records.length && random.chance(0.85); ) {
+      const batch = records.slice(next, next + 1 + random.integer(9))
+      try {
+        await task.put(batch)
+        next += batch.length
+      } catch (error) {
+        if (!(error instanceof RetriableError)) throw error
+        // A worker would retry the batch, as the multipart test does. This test simulates a task crash instead.
+        break
+      } finally {
+        if (random.chance(0.6)) committed = (await task.preCommit!(taken(next)))[0]?.offset ?? committed
       }
     }
-    expect((await calm.keys()).length).toBeGreaterThan(10)
-    expect(await troubled.texts()).toEqual(await calm.texts())
-  },
-)
+  }
+  expect((await calm.keys()).length).toBeGreaterThan(10)
+  expect(await troubled.texts()).toEqual(await calm.texts())
+})
 
 test.each<[Properties, string]>([
   [{ 's3.bucket.name': 'absent' }, 'the bucket absent of s3.bucket.name does not exist'],

@@ -72,7 +72,7 @@ async function expectRestored(stage: TieredStage): Promise<void> {
   ])
 }
 
-it('restores a partition on all replicas, and continues it', { tags: 'slow' }, () =>
+it('restores a partition on all replicas, and continues it', () =>
   inNewCluster(async (stage) => {
     expect(await create(stage, TOPIC)).toBe('NONE')
     await stage.settle()
@@ -86,8 +86,7 @@ it('restores a partition on all replicas, and continues it', { tags: 'slow' }, (
     await stage.endTransaction(COMMITTED, true)
     expect(await stage.readAll()).toEqual([...visible, 0, 1])
     expect(stage.errors).toEqual([])
-  }),
-)
+  }))
 
 it('serves and deletes nothing while the store is down, and restores on the next leader', () =>
   inNewCluster(async (stage) => {
@@ -102,7 +101,7 @@ it('serves and deletes nothing while the store is down, and restores on the next
     expect([...stage.bucket.objects.keys()].sort()).toEqual([...objects.keys()].sort())
   }))
 
-it('restores again on a follower that is elected while it has only the log start offset', { tags: 'slow' }, () =>
+it('restores again on a follower that is elected while it has only the log start offset', () =>
   inNewCluster(async (stage) => {
     const isRestored = () =>
       stage.world.log.lines().some(({ message }) => message === 'restored a partition from remote storage')
@@ -114,10 +113,9 @@ it('restores again on a follower that is elected while it has only the log start
     await stage.settle()
     expect([...stage.bucket.objects.keys()].sort()).toEqual([...objects.keys()].sort())
     await expectRestored(stage)
-  }),
-)
+  }))
 
-it('changes nothing in the store until the topic is taken over', { tags: 'slow' }, () =>
+it('changes nothing in the store until the topic is taken over', () =>
   inNewCluster(async (stage) => {
     const settings = { 'internal.segment.bytes': '1000', 'remote.log.delete.on.disable': 'true' }
     const changed: string[] = []
@@ -151,8 +149,7 @@ it('changes nothing in the store until the topic is taken over', { tags: 'slow' 
     await stage.deleteTopic()
     await stage.settle()
     expect([...stage.bucket.objects.keys()]).toEqual([])
-  }),
-)
+  }))
 
 it('does not abort a new transaction whose first records were deleted', () =>
   inNewCluster(async (stage) => {

@@ -71,7 +71,7 @@ test.each([
 )
 
 describe('regressions known from Kafka Streams', () => {
-  test('KAFKA-9891: a standby never has the writes of a transaction that did not commit', { tags: 'slow' }, () =>
+  test('KAFKA-9891: a standby never has the writes of a transaction that did not commit', () =>
     Scene.run(async (scene) => {
       const options = { ...exactlyOnce, numStandbyReplicas: 1, commitIntervalMs: 5000 }
       await scene.start('one', concatenation(), options)
@@ -86,8 +86,7 @@ describe('regressions known from Kafka Streams', () => {
       expect(stored(standby)).toBe('a')
       await scene.expectRecords('out', ['a', 'ab'])
       expect(stored(standby)).toBe('ab')
-    }),
-  )
+    }))
 
   test.each(['a kill', 'a failed thread'])('KAFKA-7192: %s leaves no uncommitted writes in the store', (end) =>
     Scene.run(async (scene) => {
@@ -291,7 +290,7 @@ describe('a streams group', () => {
   const rolesOf = (app: KafkaStreams) => app.report().threads.flatMap(({ tasks }) => tasks.map(({ role }) => role))
   const withStandbys = { 'group.streams.num.standby.replicas': '1' }
 
-  test('promotes the standby of a killed instance and reports the new host of a key', { tags: 'slow' }, () =>
+  test('promotes the standby of a killed instance and reports the new host of a key', () =>
     Scene.run(
       async (scene) => {
         const restored: RestoreEvent[] = []
@@ -315,32 +314,27 @@ describe('a streams group', () => {
       },
       1,
       withStandbys,
-    ),
-  )
+    ))
 
-  test(
-    'keeps the tasks of a static member during its restart, unless it closes with leaveGroup',
-    { tags: 'slow' },
-    () =>
-      Scene.run(async (scene) => {
-        const start = (name: string) =>
-          scene.start(name, concatenation(), { ...streams, consumer: { groupInstanceId: name } })
-        const epochs = () => scene.world.log.lines().filter(({ message }) => message === 'group has a new epoch').length
-        const [other, first] = [await start('one'), await start('two')]
-        await scene.until(() => first.taskIds.length === 1)
-        await scene.write('in', 'a')
-        await scene.expectRecords('out', ['a'])
-        const before = { epochs: epochs(), taskIds: first.taskIds }
-        await first.close()
-        const second = await start('two')
-        expect({ epochs: epochs(), taskIds: second.taskIds }).toEqual(before)
-        await scene.write('in', 'b')
-        await scene.expectRecords('out', ['a', 'ab'])
-        await second.close({ leaveGroup: true })
-        expect(await scene.client.admin.groups.describeStreams(['app'])).toMatchObject([{ members: [{}] }])
-        await scene.until(() => other.taskIds.length === 2)
-      }, 2),
-  )
+  test('keeps the tasks of a static member during its restart, unless it closes with leaveGroup', () =>
+    Scene.run(async (scene) => {
+      const start = (name: string) =>
+        scene.start(name, concatenation(), { ...streams, consumer: { groupInstanceId: name } })
+      const epochs = () => scene.world.log.lines().filter(({ message }) => message === 'group has a new epoch').length
+      const [other, first] = [await start('one'), await start('two')]
+      await scene.until(() => first.taskIds.length === 1)
+      await scene.write('in', 'a')
+      await scene.expectRecords('out', ['a'])
+      const before = { epochs: epochs(), taskIds: first.taskIds }
+      await first.close()
+      const second = await start('two')
+      expect({ epochs: epochs(), taskIds: second.taskIds }).toEqual(before)
+      await scene.write('in', 'b')
+      await scene.expectRecords('out', ['a', 'ab'])
+      await second.close({ leaveGroup: true })
+      expect(await scene.client.admin.groups.describeStreams(['app'])).toMatchObject([{ members: [{}] }])
+      await scene.until(() => other.taskIds.length === 2)
+    }, 2))
 
   test.each([true, false])(
     'describes its processors to the broker if topology.description.push.enabled is %s',
@@ -538,23 +532,20 @@ describe('a backlog that is in time order in each partition', () => {
     ['two repartitioned streams', {}],
     ['a repartitioned stream and a keyed one', {}],
     ['a repartitioned stream and a keyed one', exactlyOnce],
-  ] as const)(
-    'loses nothing with task.time.alignment in a join of %s and a second window (%o)',
-    { tags: 'slow' },
-    (name, options) =>
-      Scene.run(async (scene) => {
-        for (const input of ['in', 'table', 'dead']) await writeBacklog(scene, input, { isKeyed: input === 'dead' })
-        const builder = new StreamsBuilder()
-        let count = 0
-        joins[name](builder)
-          .groupBy((_key, value) => `${Number(value) % 5}`, text)
-          .windowedBy(TimeWindows.ofSizeWithNoGrace(2000))
-          .count()
-          .toStream()
-          .foreach(() => void count++)
-        await scene.start('a', builder.build(), { ...options, ...aligned })
-        await scene.until(() => count === COUNT)
-      }, PARTITIONS),
+  ] as const)('loses nothing with task.time.alignment in a join of %s and a second window (%o)', (name, options) =>
+    Scene.run(async (scene) => {
+      for (const input of ['in', 'table', 'dead']) await writeBacklog(scene, input, { isKeyed: input === 'dead' })
+      const builder = new StreamsBuilder()
+      let count = 0
+      joins[name](builder)
+        .groupBy((_key, value) => `${Number(value) % 5}`, text)
+        .windowedBy(TimeWindows.ofSizeWithNoGrace(2000))
+        .count()
+        .toStream()
+        .foreach(() => void count++)
+      await scene.start('a', builder.build(), { ...options, ...aligned })
+      await scene.until(() => count === COUNT)
+    }, PARTITIONS),
   )
 
   test('loads the table of a join although its rows are newer than an aligned stream', () =>

@@ -74,9 +74,7 @@ it.each(['standard', 'readable'] as const)('writes %s JSON back byte for byte', 
   }
 })
 
-it("resolves every value to the reader's schema if the registry considers the pair compatible", {
-  tags: 'slow',
-}, () => {
+it("resolves every value to the reader's schema if the registry considers the pair compatible", () => {
   let compatibleCount = 0
   for (const { random, type, values, label } of cases()) {
     const text = evolveSchema(type, random)

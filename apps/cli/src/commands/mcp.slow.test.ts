@@ -66,7 +66,7 @@ async function openMcp(flags: Partial<McpFlags> = {}, env = {}) {
   return { call, callText, audited, tools: (await mcp.listTools()).tools }
 }
 
-it('shows topics, lag and schemas', { tags: 'slow' }, async () => {
+it('shows topics, lag and schemas', async () => {
   const { call } = await openMcp()
   expect(await call('describe_cluster')).toMatchObject({ brokers: [{ isUp: true }], offline: 0 })
   expect(await call('list_topics', { search: 'orders' })).toMatchObject({ rows: [{ name: 'orders', records: 60 }] })
@@ -97,7 +97,7 @@ it('returns every record once through cursors, within the size limit', async () 
   expect(JSON.parse(large).notes[0]).toMatch(/value has \d+ of 100000 characters/)
 })
 
-it('changes nothing by default, and leaves no topics or groups', { tags: 'slow' }, async () => {
+it('changes nothing by default, and leaves no topics or groups', async () => {
   const { call, callText, tools } = await openMcp()
   const names = async () => ({
     topics: (await client.admin.topics.list()).map(({ name }) => name).sort(),
@@ -167,7 +167,7 @@ it('makes and audits changes if they are allowed', async () => {
   expect((await call('delete_topic', { topic })).error).toContain('internal topic')
 })
 
-it('hides masked fields from reads, searches and filters, and offers no SQL', { tags: 'slow' }, async () => {
+it('hides masked fields from reads, searches and filters, and offers no SQL', async () => {
   const { call, callText, tools } = await openMcp({ mask: ['email', 'pay*:cardNumber'], allowChanges: true })
   const value = '{"id":9007199254740993,"card_number":"4111-1111"}'
   expect(await call('write_record', { topic: 'payments', value, valueFormat: 'schema' })).toMatchObject({ offset: 0 })

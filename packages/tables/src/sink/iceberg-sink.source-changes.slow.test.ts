@@ -60,24 +60,21 @@ function dropProperty({ warehouse }: SinkScene, name: string): void {
   warehouse.tables.set('default.orders', { ...metadata, properties })
 }
 
-it.each(['1', '3'])(
-  'keeps the newest row of a key that changes its partition, with %s tasks',
-  { tags: 'slow' },
-  (tasks) =>
-    SinkScene.run(
-      async (scene) => {
-        const ids = Array.from({ length: 60 }, (_, id) => id)
-        await scene.send(...ids.map((id) => [`k${id}`, { id, v: 1 }]))
-        await scene.client.admin.topics.createPartitions([{ topic: 'orders', count: 3 }])
-        await scene.client.admin.topics.metadata(['orders'])
-        await scene.send(...ids.map((id) => [`k${id}`, id % 2 ? null : { id, v: 2 }]))
-        await scene.start({ 'tasks.max': tasks, 'iceberg.control.commit.interval-ms': '600000' })
-        await scene.world.sleep(15_000)
-        expect((await read(scene)).map(({ v }) => v)).toEqual(Array(30).fill(2))
-        expect(scene.progress.topics[0]!.offsets[2]).toBeGreaterThan(0)
-      },
-      { ...COMPACTED, partitions: 2 },
-    ),
+it.each(['1', '3'])('keeps the newest row of a key that changes its partition, with %s tasks', (tasks) =>
+  SinkScene.run(
+    async (scene) => {
+      const ids = Array.from({ length: 60 }, (_, id) => id)
+      await scene.send(...ids.map((id) => [`k${id}`, { id, v: 1 }]))
+      await scene.client.admin.topics.createPartitions([{ topic: 'orders', count: 3 }])
+      await scene.client.admin.topics.metadata(['orders'])
+      await scene.send(...ids.map((id) => [`k${id}`, id % 2 ? null : { id, v: 2 }]))
+      await scene.start({ 'tasks.max': tasks, 'iceberg.control.commit.interval-ms': '600000' })
+      await scene.world.sleep(15_000)
+      expect((await read(scene)).map(({ v }) => v)).toEqual(Array(30).fill(2))
+      expect(scene.progress.topics[0]!.offsets[2]).toBeGreaterThan(0)
+    },
+    { ...COMPACTED, partitions: 2 },
+  ),
 )
 
 describe('a renamed column', () => {
@@ -408,7 +405,7 @@ it('keeps values out of manifests as write.metadata.metrics says', () =>
     })
   }))
 
-it.each([300, 3000])('reads under 250 kB for five unchanged values among %i rows', { tags: 'slow' }, (length) =>
+it.each([300, 3000])('reads under 250 kB for five unchanged values among %i rows', (length) =>
   SinkScene.run(async (scene) => {
     const update = (id: number) => event('u', { id }, { body: UNCHANGED })
     await scene.send(...Array.from({ length }, (_, id) => event('c', { id }, { body: large(id) })))

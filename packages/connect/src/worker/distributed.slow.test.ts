@@ -55,7 +55,7 @@ test.each([
   }),
 )
 
-test('the tasks of a lost worker wait for its return, and are reassigned after the delay', { tags: 'slow' }, () =>
+test('the tasks of a lost worker wait for its return, and are reassigned after the delay', () =>
   simulateConnect(async (simulated) => {
     const { world, eventually } = simulated
     const { a, b, join, starts } = await twoWorkers(simulated, { 'scheduled.rebalance.max.delay.ms': '20000' })
@@ -69,8 +69,7 @@ test('the tasks of a lost worker wait for its return, and are reassigned after t
     await world.sleep(18_000)
     expect(taskCount(a)).toBe(2)
     await eventually(() => expect(taskCount(a)).toBe(4))
-  }),
-)
+  }))
 
 test('KAFKA-9184: a worker that cannot reach the coordinator stops its tasks', () =>
   simulateConnect(async (simulated) => {
@@ -126,7 +125,7 @@ test('KAFKA-13719: each worker restarts only its own tasks, also during a rebala
     expect([taskCount(c), live.length, doubled]).toEqual([1, 4, []])
   }))
 
-test('source partitions that move between tasks and workers are not read again', { tags: 'slow' }, () =>
+test('source partitions that move between tasks and workers are not read again', () =>
   simulateConnect(async (simulated) => {
     const { world, eventually, values } = simulated
     const { a } = await twoWorkers(simulated, { 'offset.flush.interval.ms': '60000' }, { count: '60' })
@@ -136,8 +135,7 @@ test('source partitions that move between tasks and workers are not read again',
     }
     await eventually(async () => expect(new Set(await values('x')).size).toBe(240))
     expect(await values('x')).toHaveLength(240)
-  }),
-)
+  }))
 
 test("an offset reset waits for the tasks' last commits, and a delete leaves no status", () =>
   simulateConnect(async (simulated) => {
@@ -152,38 +150,35 @@ test("an offset reset waits for the tasks' last commits, and a delete leaves no 
 test.each([
   ['poll', 1],
   ['interval', 2],
-])(
-  'exactly once by %s: no record is lost or repeated when workers freeze and die',
-  { tags: 'slow' },
-  (boundary, seed) =>
-    simulateConnect(async (simulated) => {
-      const { world, eventually, values } = simulated
-      const connector = { count: '100', 'transaction.boundary': boundary, 'exactly.once.support': 'required' }
-      const { a, b, join } = await twoWorkers(
-        simulated,
-        { 'exactly.once.source.support': 'enabled', 'session.timeout.ms': '6000' },
-        connector,
+])('exactly once by %s: no record is lost or repeated when workers freeze and die', (boundary, seed) =>
+  simulateConnect(async (simulated) => {
+    const { world, eventually, values } = simulated
+    const connector = { count: '100', 'transaction.boundary': boundary, 'exactly.once.support': 'required' }
+    const { a, b, join } = await twoWorkers(
+      simulated,
+      { 'exactly.once.source.support': 'enabled', 'session.timeout.ms': '6000' },
+      connector,
+    )
+    await world.sleep(1_500)
+    world.node('b').pause()
+    await a.herder.patchConnector('x', { 'offsets.storage.topic': 'own-offsets' })
+    await eventually(() => expect(places(a)).toEqual(Array(4).fill('RUNNING a')))
+    world.node('b').resume()
+    await world.sleep(2_500)
+    world.node('a').kill()
+    await join('a')
+    await eventually(async () =>
+      expect((await b.herder.offsets('x')).map(({ offset }) => offset?.last)).toEqual([100, 100, 100, 100]),
+    )
+    // The transaction marker may reach the offsets topic before it reaches the records' topic.
+    await eventually(async () => expect((await values('x')).length).toBeGreaterThanOrEqual(400))
+    const written = await values('x')
+    for (const task of [0, 1, 2, 3]) {
+      expect(written.filter((value) => value.startsWith(`${task}:`))).toEqual(
+        Array.from({ length: 100 }, (_, index) => `${task}:${index + 1}`),
       )
-      await world.sleep(1_500)
-      world.node('b').pause()
-      await a.herder.patchConnector('x', { 'offsets.storage.topic': 'own-offsets' })
-      await eventually(() => expect(places(a)).toEqual(Array(4).fill('RUNNING a')))
-      world.node('b').resume()
-      await world.sleep(2_500)
-      world.node('a').kill()
-      await join('a')
-      await eventually(async () =>
-        expect((await b.herder.offsets('x')).map(({ offset }) => offset?.last)).toEqual([100, 100, 100, 100]),
-      )
-      // The transaction marker may reach the offsets topic before it reaches the records' topic.
-      await eventually(async () => expect((await values('x')).length).toBeGreaterThanOrEqual(400))
-      const written = await values('x')
-      for (const task of [0, 1, 2, 3]) {
-        expect(written.filter((value) => value.startsWith(`${task}:`))).toEqual(
-          Array.from({ length: 100 }, (_, index) => `${task}:${index + 1}`),
-        )
-      }
-    }, seed),
+    }
+  }, seed),
 )
 
 test('skips invalid records in the internal topics, and rejects topics that would lose records', () =>

@@ -114,7 +114,7 @@ describe('ottla consume', () => {
     expect(err).toContain('threw for 3 records, left out; first orders-0 at offset 1')
   })
 
-  it('warns about an assignment in a filter', { tags: 'slow' }, async () => {
+  it('warns about an assignment in a filter', async () => {
     const told = async (filter: string) => (await kafka.ottla('consume', 'orders', '-e', '--filter', filter)).err
     expect([await told('value.id = 1'), await told('key != "a=b"')]).toEqual([
       '--filter: a single = assigns; == compares\n',

@@ -183,9 +183,7 @@ it('describes the changes of exactly the APIs that the handler table marks as ad
   expect(sorted(adminTests.keys())).toEqual(sorted(mixedApis))
 })
 
-it('records initial configs, auto-created topics and offset resets, and rejects the audit topic as a dead letter topic', {
-  tags: 'slow',
-}, async () => {
+it('records initial configs, auto-created topics and offset resets, and rejects the audit topic as a dead letter topic', async () => {
   const { disk, admin, text } = await startAudited({ 'audit.log.topic': 'audit', 'auto.create.topics.enable': 'true' })
   const configs = [{ name: 'retention.ms', value: '1000' }]
   const created = await admin.send(messages.createTopicsApi, { topics: [{ ...topicOf('orders').topics[0], configs }] })

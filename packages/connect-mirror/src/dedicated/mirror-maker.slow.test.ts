@@ -98,30 +98,26 @@ async function ownConfigs({ admin }: Client, name: string) {
   )
 }
 
-test(
-  'copies a record of 3 MB that both topics allow, and says what to change if the target does not',
-  { tags: 'slow' },
-  () =>
-    twoClusters(async ({ a, b, start, eventually }) => {
-      await a.admin.createTopic({ name: 'videos', configs: { 'max.message.bytes': '4000000' } })
-      const producer = a.producer({ 'max.request.size': 4_000_000 })
-      const value = new Uint8Array(3_000_000)
-      await producer.send('videos', [{ value }])
-      await start('one', { 'sync.topic.configs.enabled': 'false' })
-      await eventually(async () => expect(await read(b, 'a.videos')).toHaveLength(1))
-      const changes = [{ name: 'max.message.bytes', operation: 'set', value: '1000000' }] as const
-      succeeded(await b.admin.configs.alter([{ resource: { type: 'topic', name: 'a.videos' }, changes }]))
-      await producer.send('videos', [{ value }])
-      await eventually(async () => {
-        const statuses = (await read(b, 'mm2-status.a.internal')).map((record) => Buffer.from(record.value ?? []))
-        expect(String(statuses)).toMatch(
-          /videos.*offset.*Set max.message.bytes of the topic a.videos to at least 3000\d{3}/,
-        )
-      })
-    }),
-)
+test('copies a record of 3 MB that both topics allow, and says what to change if the target does not', () =>
+  twoClusters(async ({ a, b, start, eventually }) => {
+    await a.admin.createTopic({ name: 'videos', configs: { 'max.message.bytes': '4000000' } })
+    const producer = a.producer({ 'max.request.size': 4_000_000 })
+    const value = new Uint8Array(3_000_000)
+    await producer.send('videos', [{ value }])
+    await start('one', { 'sync.topic.configs.enabled': 'false' })
+    await eventually(async () => expect(await read(b, 'a.videos')).toHaveLength(1))
+    const changes = [{ name: 'max.message.bytes', operation: 'set', value: '1000000' }] as const
+    succeeded(await b.admin.configs.alter([{ resource: { type: 'topic', name: 'a.videos' }, changes }]))
+    await producer.send('videos', [{ value }])
+    await eventually(async () => {
+      const statuses = (await read(b, 'mm2-status.a.internal')).map((record) => Buffer.from(record.value ?? []))
+      expect(String(statuses)).toMatch(
+        /videos.*offset.*Set max.message.bytes of the topic a.videos to at least 3000\d{3}/,
+      )
+    })
+  }))
 
-test('replicates records unchanged, and picks up new topics, partitions and configs', { tags: 'slow' }, () =>
+test('replicates records unchanged, and picks up new topics, partitions and configs', () =>
   twoClusters(async ({ world, a, b, start, eventually }) => {
     const configs = { 'retention.ms': '-1', 'segment.ms': '7000000', 'min.insync.replicas': '1' }
     await a.admin.createTopic({ name: 'orders', partitions: 2, configs })
@@ -163,10 +159,9 @@ test('replicates records unchanged, and picks up new topics, partitions and conf
       'a.late',
       'a.orders',
     ])
-  }),
-)
+  }))
 
-test('bidirectional replication creates no cycles, and replicates heartbeats', { tags: 'slow' }, () =>
+test('bidirectional replication creates no cycles, and replicates heartbeats', () =>
   twoClusters(async ({ world, a, b, start, eventually }) => {
     for (const client of [a, b]) await client.admin.createTopic({ name: 't' })
     await start('one', { 'b->a.enabled': 'true', 'emit.heartbeats.enabled': 'true', topics: '.*t' })
@@ -183,12 +178,10 @@ test('bidirectional replication creates no cycles, and replicates heartbeats', {
       'heartbeats',
       't',
     ])
-  }),
-)
+  }))
 
 test.each(['source', 'target'])(
   'groups continue in the target without a gap, with offset syncs in the %s',
-  { tags: 'slow' },
   (location) =>
     twoClusters(async ({ world, a, b, start, eventually }) => {
       await a.admin.createTopic({ name: 't' })
@@ -243,7 +236,7 @@ test.each([
       'exactly.once.support': 'requested',
     },
   ],
-])('%s: a killed node and an outage of the source lose no record', { tags: 'slow' }, (mode, given) =>
+])('%s: a killed node and an outage of the source lose no record', (mode, given) =>
   twoClusters(async ({ world, a, b, source, start, eventually }) => {
     await a.admin.createTopic({ name: 't', partitions: 2 })
     const settings = { ...given, 'tasks.max': '2', 'replication.policy.class': 'IdentityReplicationPolicy' }
@@ -266,30 +259,26 @@ test.each([
   }),
 )
 
-test(
-  'a deleted source topic blocks no other topic, and is copied from the start when recreated',
-  { tags: 'slow' },
-  () =>
-    twoClusters(async ({ world, a, b, start, eventually }) => {
-      for (const name of ['gone', 't']) await a.admin.createTopic({ name })
-      await write(a, 'gone', 0, 5)
-      const mirror = await start('one', { 'refresh.topics.enabled': 'false' })
-      await eventually(async () => expect(await numbersIn(b, 'a.gone')).toEqual(range(0, 5)))
-      await a.admin.deleteTopics(['gone'])
-      await world.sleep(10_000)
-      await write(a, 't', 0, 2)
-      await eventually(async () => expect(await numbersIn(b, 'a.t')).toEqual([0, 1]))
-      await a.admin.createTopic({ name: 'gone' })
-      await write(a, 'gone', 5, 7)
-      await eventually(async () => expect(await numbersIn(b, 'a.gone')).toEqual(range(0, 7)))
-      await mirror.stop()
-      await a.admin.deleteTopics(['gone'])
-      await a.admin.createTopic({ name: 'gone' })
-      await write(a, 'gone', 7, 12)
-      await start('one')
-      await eventually(async () => expect(await numbersIn(b, 'a.gone')).toEqual(range(0, 12)))
-    }),
-)
+test('a deleted source topic blocks no other topic, and is copied from the start when recreated', () =>
+  twoClusters(async ({ world, a, b, start, eventually }) => {
+    for (const name of ['gone', 't']) await a.admin.createTopic({ name })
+    await write(a, 'gone', 0, 5)
+    const mirror = await start('one', { 'refresh.topics.enabled': 'false' })
+    await eventually(async () => expect(await numbersIn(b, 'a.gone')).toEqual(range(0, 5)))
+    await a.admin.deleteTopics(['gone'])
+    await world.sleep(10_000)
+    await write(a, 't', 0, 2)
+    await eventually(async () => expect(await numbersIn(b, 'a.t')).toEqual([0, 1]))
+    await a.admin.createTopic({ name: 'gone' })
+    await write(a, 'gone', 5, 7)
+    await eventually(async () => expect(await numbersIn(b, 'a.gone')).toEqual(range(0, 7)))
+    await mirror.stop()
+    await a.admin.deleteTopics(['gone'])
+    await a.admin.createTopic({ name: 'gone' })
+    await write(a, 'gone', 7, 12)
+    await start('one')
+    await eventually(async () => expect(await numbersIn(b, 'a.gone')).toEqual(range(0, 12)))
+  }))
 
 const withAuthorizer = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -373,35 +362,31 @@ test('fails to start with invalid connector settings', () =>
     ).rejects.toThrow('needs emit.offset-syncs.enabled=true')
   }))
 
-test(
-  'KAFKA-9914: a topic that has passed the source before is replicated only if its copy exists',
-  { tags: 'slow' },
-  () =>
-    twoClusters(async ({ world, a, b, eventually }) => {
-      // Another MirrorMaker, which calls the target `backup`, has copied `a.orders` back.
-      for (const name of ['orders', 'backup.a.orders', 'a.local']) await a.admin.createTopic({ name })
-      await b.admin.createTopic({ name: 'a.a.local' })
-      await write(a, 'a.local', 0, 1)
-      const warnings: unknown[] = []
-      const logger = defineLogger({
-        isEnabled: (level) => level === 'warn',
-        write: (level, fields) => void warnings.push({ level, ...fields }),
-      })
-      await startMirrorMaker({ platform: { ...world.node('one').platform, logger }, properties: file })
-      await eventually(async () => expect(await numbersIn(b, 'a.a.local')).toEqual([0]))
-      expect((await topicsOf(b)).filter((name) => name.endsWith('orders'))).toEqual(['a.orders'])
-      const copy = 'a.backup.a.orders'
-      expect(warnings).toContainEqual(expect.objectContaining({ level: 'warn', topic: 'backup.a.orders', copy }))
-      await write(a, 'backup.a.orders', 0, 1)
-      await b.admin.createTopic({ name: copy })
-      await eventually(async () => expect(await numbersIn(b, copy)).toEqual([0]))
-    }),
-)
+test('KAFKA-9914: a topic that has passed the source before is replicated only if its copy exists', () =>
+  twoClusters(async ({ world, a, b, eventually }) => {
+    // Another MirrorMaker, which calls the target `backup`, has copied `a.orders` back.
+    for (const name of ['orders', 'backup.a.orders', 'a.local']) await a.admin.createTopic({ name })
+    await b.admin.createTopic({ name: 'a.a.local' })
+    await write(a, 'a.local', 0, 1)
+    const warnings: unknown[] = []
+    const logger = defineLogger({
+      isEnabled: (level) => level === 'warn',
+      write: (level, fields) => void warnings.push({ level, ...fields }),
+    })
+    await startMirrorMaker({ platform: { ...world.node('one').platform, logger }, properties: file })
+    await eventually(async () => expect(await numbersIn(b, 'a.a.local')).toEqual([0]))
+    expect((await topicsOf(b)).filter((name) => name.endsWith('orders'))).toEqual(['a.orders'])
+    const copy = 'a.backup.a.orders'
+    expect(warnings).toContainEqual(expect.objectContaining({ level: 'warn', topic: 'backup.a.orders', copy }))
+    await write(a, 'backup.a.orders', 0, 1)
+    await b.admin.createTopic({ name: copy })
+    await eventually(async () => expect(await numbersIn(b, copy)).toEqual([0]))
+  }))
 
 test.each([
   ['whole', 0],
   ['compacted', -1],
-])('continues its checkpoints from %s internal topics', { tags: 'slow' }, (_kind, first) =>
+])('continues its checkpoints from %s internal topics', (_kind, first) =>
   twoClusters(async ({ world, a, b, start, eventually }) => {
     const [syncs, checkpoints] = ['mm2-offset-syncs.b.internal', 'a.checkpoints.internal']
     const at = (topic: string, upstreamOffset: number) => ({

@@ -72,7 +72,6 @@ function interceptTopics(
 }
 
 it('shares queries between two servers, routes lookups to the owner, and survives the loss of one', {
-  tags: 'slow',
   timeout: 120_000,
 }, async () => {
   const [a, b] = await Promise.all([start('pair_'), start('pair_')])
@@ -110,7 +109,6 @@ it('shares queries between two servers, routes lookups to the owner, and survive
 })
 
 it('rejects a CREATE as a duplicate if another server overtakes it after any request about its topic', {
-  tags: 'slow',
   timeout: 120_000,
 }, async () => {
   const [a, b] = await Promise.all([start('overtaken_'), start('overtaken_')])
@@ -155,7 +153,6 @@ it('makes a CREATE wait until the DROP of another server has deleted the same to
 }, 120_000)
 
 it('counts all of a backlog in a window without grace, and describes the query without its variables', {
-  tags: 'slow',
   timeout: 120_000,
 }, async () => {
   const server = await start('backlog_')
@@ -282,7 +279,6 @@ it('runs a file without a command topic in headless mode', async () => {
 })
 
 it("lets a user read and write through SQL only what the broker's ACLs allow", {
-  tags: 'slow',
   timeout: 120_000,
 }, async () => {
   const server = await start('secured_', { 'ksql.authorization.cache.expiry.time.secs': '1' }, false)
@@ -350,7 +346,7 @@ it("lets a user read and write through SQL only what the broker's ACLs allow", {
   expect(await running.text()).toContain('"error_code":40301')
 })
 
-it("applies the brokers' ACLs to the columns and the streams of other users", { tags: 'slow' }, async () => {
+it("applies the brokers' ACLs to the columns and the streams of other users", async () => {
   const server = await start('columns_', {}, false)
   const ask = async (user: string, ksql: string) =>
     JSON.stringify(await server.ask(/^(SELECT|WITH)/.test(ksql) ? '/query' : '/ksql', { ksql }, as(user)))

@@ -239,7 +239,7 @@ it('resumes after a restart, and keeps the source log if the target fails', asyn
   })
 })
 
-it('cancels a queued move immediately', { tags: 'slow' }, async () => {
+it('cancels a queued move immediately', async () => {
   await inWorld(3, async (node) => {
     const manager = await started(node)
     const large = { ...config, segmentSizeBytes: 10_000_000, flushMessages: Number.POSITIVE_INFINITY }
