@@ -14,6 +14,8 @@ process.env.TURBO_TELEMETRY_DISABLED = '1'
 process.env.TURBO_NO_UPDATE_NOTIFIER = '1'
 process.env.DO_NOT_TRACK = '1'
 process.env.NX_DAEMON = 'false'
+// tsc and esbuild, which many tests and checks run, are Go programs. This makes them collect garbage less often.
+process.env.GOGC ??= '400'
 
 const args = process.argv.slice(2)
 if (['--help', '-h'].includes(args[0])) {
@@ -38,9 +40,8 @@ const { readOptions } = await import(`data:text/javascript,${encodeURIComponent(
 const options = readOptions(args)
 if (typeof options === 'number') process.exit(options)
 
-// Further checkers would each resolve the same types again. tsc already builds several packages at once. GOGC
-// makes it collect garbage less often.
-const compiling = runQuietly(bin('tsc'), ['-b', '--checkers', '1'], { env: { GOGC: '400', ...process.env } })
+// Further checkers would each resolve the same types again. tsc already builds several packages at once.
+const compiling = runQuietly(bin('tsc'), ['-b', '--checkers', '1'])
 await bundleProgram()
 const typesCode = await showProgress('Compiling the workspace', () => compiling)
 console.log(`${typesCode === 0 ? 'ok' : 'FAILED'}  types`)

@@ -124,9 +124,18 @@ export function importsOf(file: SourceFile): { specifier: string; line: number; 
   return found
 }
 
+/** Most checks ask for the same files. */
+const codeByText = new Map<string, string>()
+
 /** Replaces comments with spaces, preserving line and column positions. */
 export function withoutComments(text: string): string {
-  return text.replace(/\/\*[\s\S]*?\*\/|(^|[^:'"`])\/\/[^\n]*/g, (match, before: string | undefined) =>
-    before === undefined ? match.replace(/[^\n]/g, ' ') : before + ' '.repeat(match.length - before.length),
-  )
+  const code =
+    codeByText.get(text) ??
+    text.replace(/\/\*[\s\S]*?\*\/|(^|[^:'"`])\/\/[^\n]*/g, (match, before: string | undefined) =>
+      before === undefined
+        ? match.replace(/[^\n]+/g, (line) => ' '.repeat(line.length))
+        : before + ' '.repeat(match.length - before.length),
+    )
+  codeByText.set(text, code)
+  return code
 }

@@ -53,10 +53,11 @@ function isSourcePath(name: string): boolean {
 /** Whether the path exists relative to the root, the page or a package, or is the suffix of a source path. */
 function isThere(tree: Tree, page: string, name: string): boolean {
   if (tree.has(name) || tree.has(posix.join(posix.dirname(page), name))) return true
+  const suffix = `/${name}`
+  for (const path of tree.sources.keys()) if (path.endsWith(suffix)) return true
   for (const { path } of tree.members) {
     if (['', 'codegen/', 'schema/'].some((folder) => tree.has(`${path}/${folder}${name}`))) return true
   }
-  for (const path of tree.sources.keys()) if (path.endsWith(`/${name}`)) return true
   return false
 }
 
