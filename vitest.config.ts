@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
 import { defineConfig, type Plugin } from 'vitest/config'
+import { SHORT_RUN_NODE_FLAGS } from './tools/rig/src/node-flags.ts'
 import { suites } from './tools/workspace/src/tiers/suites.ts'
 
 const FILTER_THREAD = '/record-io/src/filter-thread.ts'
@@ -16,12 +17,23 @@ const isCompiled = Boolean(process.env.OTTLA_TEST_COMPILED)
 const compiledSources: Plugin = {
   name: 'compiled sources',
   enforce: 'pre',
-  async resolveId(id, importer, options) {
-    const source = await this.resolve(id, importer, { ...options, skipSelf: true })
-    if (source === null || source.id.endsWith('.test.ts')) return source
-    const compiled = source.id.replace(/^(.*\/(?:packages|apps|tools)\/[\w-]+)\/src\/(.*)\.ts$/, '$1/dist/$2.js')
-    return compiled !== source.id && existsSync(compiled) ? compiled : source
+  async resolveId(id, importer = '', options) {
+    const isRelative = id.startsWith('.')
+    // Vite's resolver is slow, and a package name means the same in all files of a src directory.
+    const key = isRelative ? join(importer, '..', id) : `${importer.replace(/(.*)\/src\/.*/, '$1')} ${id}`
+    const known = isRelative ? findCompiled(key) : resolvedIds.get(key)
+    if (known !== undefined) return known
+    const source = await this.resolve(id, importer || undefined, { ...options, skipSelf: true })
+    const resolved = source && (findCompiled(source.id) ?? source)
+    resolvedIds.set(key, resolved)
+    return resolved
   },
+}
+const resolvedIds = new Map<string, string | { id: string } | null>()
+
+function findCompiled(source: string): string | undefined {
+  const compiled = source.replace(/^(.*\/(?:packages|apps|tools)\/[\w-]+)\/src\/(.*)\.ts$/, '$1/dist/$2.js')
+  return compiled !== source && !source.endsWith('.test.ts') && existsSync(compiled) ? compiled : undefined
 }
 
 /**
@@ -63,9 +75,7 @@ export default defineConfig({
     server: { deps: { external: [/\/dist\/.*\.js$/] } },
     // The tests of tools/mutate run vitest on changed sources, which must not be replaced by their compiled files.
     env: { OTTLA_TEST_COMPILED: '' },
-    // Simulated brokers allocate quickly, and most of their objects die in a young generation of this size.
-    // Tests end before inlining pays for its compile time.
-    execArgv: ['--max-semi-space-size=64', '--no-turbo-inlining'],
+    execArgv: SHORT_RUN_NODE_FLAGS,
     setupFiles: ['tools/workspace/src/compare-bytes.ts'],
     pool: 'forks',
     // Share processes between test files, because starting one and loading the broker takes longer than most files.

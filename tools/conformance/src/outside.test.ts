@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { freePortRange, runProgram, workspaceFolder } from '@ottla/rig'
+import { freePortRange, runProgram, SHORT_RUN_NODE_FLAGS, workspaceFolder } from '@ottla/rig'
 import { describe, expect, test } from 'vitest'
 
 /** The directory from `npm run test:all -- --outside DIR`. Its recordings belong to other projects, or are too large to commit. */
@@ -39,6 +39,7 @@ describe.skipIf(directory === '')('recordings outside the repository (needs --ou
   ])('conformance $command has its exact counts', async ({ command, last }) => {
     const [name, ...paths] = command.split(' ')
     const args = [
+      ...SHORT_RUN_NODE_FLAGS,
       join(import.meta.dirname, '../bin/conformance.js'),
       name!,
       ...paths.map((path) => (path.startsWith('--') ? path : join(directory, path))),

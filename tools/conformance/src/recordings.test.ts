@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findMariadb, findPostgres } from '@ottla/connect-databases/testing'
-import { runProgram } from '@ottla/rig'
+import { runProgram, SHORT_RUN_NODE_FLAGS } from '@ottla/rig'
 import { describe, expect, test } from 'vitest'
 import { replayConnect } from './connect/replay.ts'
 import { replayDebezium } from './debezium/replay.ts'
@@ -53,7 +53,7 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
   ])('matches Kafka: conformance %s', async (command, { annotate, expect }) => {
     const [name, path, ...flags] = command.split(' ')
     const args = [join(import.meta.dirname, '../bin/conformance.js'), name!, recording(path!), ...flags]
-    const replay = () => runProgram(process.execPath, args, { timeoutMs: 600_000 })
+    const replay = () => runProgram(process.execPath, [...SHORT_RUN_NODE_FLAGS, ...args], { timeoutMs: 600_000 })
     let result = await replay()
     // Recorded command lines and logins contain timeouts of a second or two, which an overloaded machine can exceed.
     const timeout = result.code === 0 ? undefined : findReplayTimeout(String(result.stdout), result.stderr)

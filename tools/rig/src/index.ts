@@ -44,7 +44,8 @@ export {
   kafkaStreamsTestJars,
   kafkaTieringJars,
 } from './java.ts'
-export { apacheKafka } from './kafka-program.ts'
+export { apacheKafka, QUICK_START_FLAGS } from './kafka-program.ts'
+export { SHORT_RUN_NODE_FLAGS } from './node-flags.ts'
 export { startOpenSearch } from './opensearch.ts'
 export { ottla, ottlaBuild, ottlaFile } from './ottla-program.ts'
 export { cpuSecondsOf, type MemoryUse, memoryOf } from './process-use.ts'

@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
-import { BrokerProcess, ottla, runProgram, workspaceFolder } from '@ottla/rig'
+import { BrokerProcess, ottla, runProgram, SHORT_RUN_NODE_FLAGS, workspaceFolder } from '@ottla/rig'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { npmInstall, packWithDependencies, RegistryUnreachable } from './published-package.ts'
 
@@ -102,7 +102,7 @@ test.each([
   const imports = entries().map((name, index) => `import * as entry${index} from '${name}'\n`)
   for (const file of files) writeFileSync(join(project, file), imports.join('') + program)
   const strict = ['--noEmit', '--strict', '--target', 'es2022', '--lib', 'es2022', '--types', 'node']
-  const result = await node('node_modules/typescript/bin/tsc', ...strict, ...options, ...files)
+  const result = await node(...SHORT_RUN_NODE_FLAGS, 'node_modules/typescript/bin/tsc', ...strict, ...options, ...files)
   expect(result).toEqual({ code: 0, stdout: '', stderr: '' })
 })
 

@@ -73,7 +73,7 @@ async function swap(disk: Disk): Promise<void> {
 /** Returns whether the recovered directory has the old or the new segments, and fails if it has a mixture. */
 async function outcome(disk: Disk): Promise<'old' | 'new'> {
   const names = (await disk.list(folder)).map(({ name }) => name)
-  for (const name of names) expect(name).not.toMatch(/cleaned|swap/)
+  expect(names.join()).not.toMatch(/cleaned|swap/)
   const logs = names.filter((name) => name.endsWith('.log')).map((name) => Number.parseInt(name, 10))
   const offsets: number[] = []
   for (const base of logs) {
@@ -142,7 +142,7 @@ describe('a segment swap', () => {
       const outcomes = new Set<string>()
       for (let step = 0; step <= steps; step += 1) {
         for (let seed = 0; seed < (ending === 'kill' ? 1 : 60); seed += 1) {
-          const world = new World(`${step} ${seed}`)
+          const world = new World(`${step} ${seed}`, { eventsPerTurn: 32 })
           const node = world.node('a')
           await world.run(() => prepare(node.platform.disk))
           await endAt(world, step, ending, swap)
@@ -164,7 +164,7 @@ describe('a segment swap', () => {
     const steps = await stepsOf(swap, prepare)
     for (let step = 0; step <= steps; step += 1) {
       for (let again = 0; again < 30; again += 1) {
-        const world = new World(`${step} ${again}`)
+        const world = new World(`${step} ${again}`, { eventsPerTurn: 32 })
         const node = world.node('a')
         await world.run(() => prepare(node.platform.disk))
         await endAt(world, step, 'crash', swap)

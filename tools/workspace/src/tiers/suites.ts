@@ -7,12 +7,21 @@ export interface Suite {
   readonly needs?: 'outside'
 }
 
-/** A file belongs to the first suite that matches it. The suites start in this order, so the long files come first. */
+/**
+ * A file belongs to the first suite that matches it. The suites start in this order. Those that compute in the workers
+ * come before `browser`, because Playwright leaves an `AsyncLocalStorage` enabled, which slows every later promise.
+ */
 export const suites: readonly Suite[] = [
   {
     name: 'release',
     description: 'Test files of the release tier; runs only if it is named',
     files: /\.release\.test\.ts$/,
+  },
+  { name: 'sim', description: 'The simulator, with every seed', files: /^tools\/sim\// },
+  {
+    name: 'slow',
+    description: 'The costly tests of the packages and apps',
+    files: /^(?!packages\/connect-databases\/).*\.slow\.test\.ts$/,
   },
   {
     name: 'manual',
@@ -36,6 +45,16 @@ export const suites: readonly Suite[] = [
     files: /^tools\/conformance\//,
   },
   {
+    name: 'databases',
+    description: 'Connectors and tiered storage with PostgreSQL, MySQL, MariaDB, MongoDB, Redis and MinIO',
+    files: /^packages\/connect-databases\/src\/(index\.|cdc\/\w+\/\w+-cdc\.|.*\.slow\.test\.ts$)/,
+  },
+  {
+    name: 'tools',
+    description: 'The benchmarks, the mutation tester, the test runner, and the costly checks of types',
+    files: /^tools\/(bench|mutate)\/|^tools\/workspace\/src\/(type-checks|tiers\/test-runner)\./,
+  },
+  {
     name: 'browser',
     description: 'The console and the documentation site in Chromium',
     files: /^tools\/(end-to-end\/src\/console|site)\//,
@@ -45,18 +64,6 @@ export const suites: readonly Suite[] = [
     description: 'Real processes under kills, full disks and upgrades; the deployment files',
     files: /^tools\/end-to-end\/|^examples\/nestjs\//,
   },
-  {
-    name: 'databases',
-    description: 'Connectors and tiered storage with PostgreSQL, MySQL, MariaDB, MongoDB, Redis and MinIO',
-    files: /^packages\/connect-databases\/src\/(index\.|cdc\/\w+\/\w+-cdc\.|.*\.slow\.test\.ts$)/,
-  },
-  { name: 'sim', description: 'The simulator, with every seed', files: /^tools\/sim\// },
-  {
-    name: 'tools',
-    description: 'The benchmarks, the mutation tester, the test runner, and the costly checks of types',
-    files: /^tools\/(bench|mutate)\/|^tools\/workspace\/src\/(type-checks|tiers\/test-runner)\./,
-  },
-  { name: 'slow', description: 'The costly tests of the packages and apps', files: /\.slow\.test\.ts$/ },
 ]
 
 /** Returns the suite that has all tests of a file. Without one, the file's untagged tests are in the first tier. */

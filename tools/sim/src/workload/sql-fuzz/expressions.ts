@@ -17,10 +17,11 @@ export function code(parts: TemplateStringsArray, ...values: (Code | readonly Co
     String.raw(
       parts,
       ...values.map((value) =>
-        [value]
-          .flat()
-          .map((one) => (typeof one === 'object' ? one[dialect] : one))
-          .join(', '),
+        typeof value !== 'object'
+          ? value
+          : 'sql' in value
+            ? value[dialect]
+            : value.map((one) => one[dialect]).join(', '),
       ),
     )
   return { sql: render('sql'), lite: render('lite') }
