@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheFolder, findJava, kafkaJars, lastLines, runProgram, workspaceFolder } from '@ottla/rig'
+import { cacheFolder, findJava, kafkaJars, lastLines, QUICK_START_FLAGS, runProgram, workspaceFolder } from '@ottla/rig'
 import { ConsoleTools } from './console-tools.ts'
 import { DriverClient } from './driver-client.ts'
 import { type ForeignClient, NotHere } from './foreign-client.ts'
@@ -84,10 +84,9 @@ async function startJava(version: string): Promise<ForeignClient> {
   const jars = await kafkaJars(version).catch((cause: Error) => {
     throw new NotHere(cause.message, { cause })
   })
-  const quickStart = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
   const args = [
     '-Xmx512M',
-    ...quickStart,
+    ...QUICK_START_FLAGS,
     '-cp',
     join(jars, '*'),
     '-Dslf4j.internal.verbosity=ERROR',

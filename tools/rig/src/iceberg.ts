@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline'
 import { AppProcess } from './apps/app-process.ts'
 import { adopt, lastLines, runProgram } from './child-program.ts'
 import { findJava, icebergJars, icebergSparkJars } from './java.ts'
+import { QUICK_START_FLAGS } from './kafka-program.ts'
 import { ToolError } from './tool-error.ts'
 import { cacheFolder, workspaceFolder } from './workspace.ts'
 
@@ -104,7 +105,7 @@ export async function startJavaCatalog(directory: string): Promise<{ readonly ur
 }
 
 async function buildJavaCommand(driver: string, ...args: string[]): Promise<[string, string[]]> {
-  const flags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', `${await icebergJars()}/*`]
+  const flags = [...QUICK_START_FLAGS, '-cp', `${await icebergJars()}/*`]
   return [(await findJava()).java, [...flags, driverPath(driver), ...args]]
 }
 

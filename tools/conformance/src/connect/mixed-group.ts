@@ -1,5 +1,13 @@
 import { deepStrictEqual, strictEqual } from 'node:assert'
-import { BrokerProcess, ConnectProcess, FilePipe, kafkaConnect, ottla, ottlaConnect } from '@ottla/rig'
+import {
+  BrokerProcess,
+  ConnectProcess,
+  FilePipe,
+  kafkaConnect,
+  ottla,
+  ottlaConnect,
+  QUICK_START_FLAGS,
+} from '@ottla/rig'
 
 export interface MixedGroupOptions {
   readonly kafkaVersion: string
@@ -7,7 +15,7 @@ export interface MixedGroupOptions {
   readonly exactlyOnce?: boolean
 }
 
-export const LIGHT_JVM = ['-Xmx512M', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
+export const LIGHT_JVM = ['-Xmx512M', ...QUICK_START_FLAGS]
 const LINES_PER_STEP = 100
 
 /** Runs an Apache Kafka and an Ottla Connect worker in one group, with each as the leader in turn. */

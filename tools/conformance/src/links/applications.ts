@@ -2,7 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { adopt, findJava, kafkaStreamsTestJars, until, workspaceFolder } from '@ottla/rig'
+import { adopt, findJava, kafkaStreamsTestJars, QUICK_START_FLAGS, until, workspaceFolder } from '@ottla/rig'
 
 /** One run of `drivers/LinkApplications.java`. */
 export class Applications {
@@ -22,13 +22,7 @@ export class Applications {
         .join('\n'),
     )
     const child = spawn((await findJava()).java, [
-      ...[
-        '-Xmx384M',
-        '-XX:TieredStopAtLevel=1',
-        '-XX:+UseSerialGC',
-        '-cp',
-        join(await kafkaStreamsTestJars('4.4.0'), '*'),
-      ],
+      ...['-Xmx384M', ...QUICK_START_FLAGS, '-cp', join(await kafkaStreamsTestJars('4.4.0'), '*')],
       ...[join(workspaceFolder(), 'tools/conformance/drivers/LinkApplications.java'), file, name, join(folder, name)],
     ])
     return new Applications(child)

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { findJava, kafkaJars, workspaceFolder } from '@ottla/rig'
+import { findJava, kafkaJars, QUICK_START_FLAGS, workspaceFolder } from '@ottla/rig'
 import { ClientError } from '../client-error.ts'
 import { Driver, type DriverCommand } from '../driver-client.ts'
 import { bringConfluentPython } from '../registry/clients.ts'
@@ -25,7 +25,7 @@ export const shareClients: Readonly<Record<string, () => Promise<Omit<DriverComm
     return { file, args: [driverFile('share-confluent-kafka.py')] }
   },
   async 'java 4.4.0'() {
-    const quickStart = ['-Xmx256M', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
+    const quickStart = ['-Xmx256M', ...QUICK_START_FLAGS]
     const classPath = join(await kafkaJars('4.4.0'), '*')
     // Disable log4j, which by default writes errors to standard output, among the driver's responses.
     const args = [...quickStart, '-Dlog4j2.level=OFF', '-cp', classPath, driverFile('ShareDriver.java')]

@@ -10,6 +10,7 @@ import {
   kafkaStreamsTestJars,
   lastLines,
   ottla,
+  QUICK_START_FLAGS,
   workspaceFolder,
 } from '@ottla/rig'
 import { inputTopics, MixedLedger, outputTopics, PARTITION_COUNT } from './mixed-ledger.ts'
@@ -71,7 +72,7 @@ export async function runMixedApplication(options: MixedOptions, tell: (line: st
       `instance-${started.length}:1`,
       ...(options.watermarks ? ['watermarks'] : []),
     ]
-    const jvm = ['-Xmx512M', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', join(jars, '*')]
+    const jvm = ['-Xmx512M', ...QUICK_START_FLAGS, '-cp', join(jars, '*')]
     started.push(
       make === 'Java'
         ? new AppProcess(make, java, [...jvm, join(drivers, 'StreamsInstance.java'), ...args])

@@ -1,7 +1,15 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { formatProperties } from '@ottla/platform'
-import { type BrokerProgram, findJava, kafkaJars, ottlaFile, runProgram, ToolError } from '@ottla/rig'
+import {
+  type BrokerProgram,
+  findJava,
+  kafkaJars,
+  ottlaFile,
+  QUICK_START_FLAGS,
+  runProgram,
+  ToolError,
+} from '@ottla/rig'
 import { CLUSTER_ID } from './tool-stage.ts'
 
 type Line = readonly [file: string, ...args: string[]]
@@ -19,8 +27,7 @@ export async function apacheKafkaNode(version: string): Promise<BrokerProgram> {
   const java: Line = [
     (await findJava()).java,
     '-Xmx384M',
-    '-XX:TieredStopAtLevel=1',
-    '-XX:+UseSerialGC',
+    ...QUICK_START_FLAGS,
     '-cp',
     join(await kafkaJars(version), '*'),
   ]

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { TestAuthority } from '@ottla/platform/testing'
-import { adopt, findJava, freePorts, kafkaJars, lastLines, workspaceFolder } from '@ottla/rig'
+import { adopt, findJava, freePorts, kafkaJars, lastLines, QUICK_START_FLAGS, workspaceFolder } from '@ottla/rig'
 
 export interface OldClusterOptions {
   readonly kafkaVersion: string
@@ -87,7 +87,7 @@ export class OldCluster {
     })
     const superDigest = `super:${createHash('sha1').update(SUPER_LOGIN).digest('base64')}`
     this.#child = spawn(java, [
-      ...['-Xmx512M', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xshare:auto'],
+      ...['-Xmx512M', ...QUICK_START_FLAGS, '-Xshare:auto'],
       `-Dlog4j.configuration=file:${this.#write('log4j.properties', log4j)}`,
       `-Djava.security.auth.login.config=${this.jaasFile}`,
       `-Dzookeeper.DigestAuthenticationProvider.superDigest=${superDigest}`,

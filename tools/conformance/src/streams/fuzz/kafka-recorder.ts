@@ -5,7 +5,7 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFil
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { cacheFolder, findJava, kafkaStreamsTestJars, lastLines, workspaceFolder } from '@ottla/rig'
+import { cacheFolder, findJava, kafkaStreamsTestJars, lastLines, QUICK_START_FLAGS, workspaceFolder } from '@ottla/rig'
 import type { RecordedProgram } from '../recorded.ts'
 import type { Trial } from './random-program.ts'
 
@@ -93,7 +93,7 @@ export class KafkaRecorder {
     const stateDir = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'ottla-streams-fuzz-'))
     const logConfig = join(stateDir, 'log4j2.properties')
     writeFileSync(logConfig, 'rootLogger.level = off\n')
-    const flags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx1g', `-Dlog4j2.configurationFile=${logConfig}`]
+    const flags = [...QUICK_START_FLAGS, '-Xmx1g', `-Dlog4j2.configurationFile=${logConfig}`]
     const child = spawn(java, [...flags, '-cp', join(jars, '*'), this.#source, stateDir])
     const jvm = {
       child,
