@@ -346,7 +346,9 @@ public class Driver {
         settings.put("max.request.size", a.get("request_bytes_max").asInt());
         settings.put("linger.ms", 5);
         settings.put("max.block.ms", patientMs(8_000));
-        settings.put("request.timeout.ms", 5_000);
+        // Without idempotence, a retry could arrive after a later batch.
+        if (!a.get("idempotent").asBoolean()) settings.put("max.in.flight.requests.per.connection", 1);
+        settings.put("request.timeout.ms", Math.min(5_000, patientMs(30_000) / 2));
         settings.put("delivery.timeout.ms", patientMs(30_000));
         settings.put("reconnect.backoff.max.ms", 500);
         return producers.computeIfAbsent(settings.toString(),

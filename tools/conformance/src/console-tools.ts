@@ -5,7 +5,7 @@ import { ClientError } from './client-error.ts'
 /** Each tool's main class in Kafka 4, followed by the older class if it differs. */
 const programs = {
   topics: ['org.apache.kafka.tools.TopicCommand'],
-  configs: ['kafka.admin.ConfigCommand'],
+  configs: ['org.apache.kafka.tools.ConfigCommand', 'kafka.admin.ConfigCommand'],
   producer: ['org.apache.kafka.tools.ConsoleProducer', 'kafka.tools.ConsoleProducer'],
   consumer: ['org.apache.kafka.tools.consumer.ConsoleConsumer'],
   offsets: ['org.apache.kafka.tools.GetOffsetShell'],

@@ -95,7 +95,7 @@ export const consoleScenarios: readonly Scenario[] = [
       await group.join('member')
       await group.readUntil(60)
       await group.commit()
-      const of = [...server, '--group', group.name]
+      const of = [...server, '--timeout', '60000', '--group', group.name]
       const members = await tools.run('groups', [...of, '--describe', '--members', '--verbose'])
       // The Kafka 3.9 tool omits the topic name.
       assert.match(members, new RegExp(`${group.name}.*[:(]0,1`))

@@ -58,9 +58,8 @@ export async function produceThroughCrashes(stage: Stage, crash: (place: Place) 
   for (const record of held) {
     if (next < acknowledged.length && sameRecord(record, acknowledged[next]!)) next++
   }
-  assert.equal(
-    next,
-    acknowledged.length,
-    `acknowledged but not there: ${next < acknowledged.length ? describe(acknowledged[next]!) : ''}`,
-  )
+  const awaited = acknowledged[next]
+  if (awaited === undefined) return
+  const isHeld = held.some((record) => sameRecord(record, awaited))
+  assert.fail(`acknowledged but ${isHeld ? 'out of order' : 'not there'}: ${describe(awaited)}`)
 }
