@@ -174,8 +174,14 @@ public class Driver {
             .forEach(node -> brokers.add(node.host() + ":" + node.port()));
         Map<String, Integer> topics = new HashMap<>();
         Collection<String> names = admin().listTopics().names().get(patientMs(20_000), TimeUnit.MILLISECONDS);
-        for (TopicDescription topic : admin().describeTopics(names).allTopicNames().get(patientMs(20_000), TimeUnit.MILLISECONDS).values()) {
-            topics.put(topic.name(), topic.partitions().size());
+        for (Future<TopicDescription> described : admin().describeTopics(names).topicNameValues().values()) {
+            try {
+                TopicDescription topic = described.get(patientMs(20_000), TimeUnit.MILLISECONDS);
+                topics.put(topic.name(), topic.partitions().size());
+            } catch (ExecutionException error) {
+                // Another client's scenario may have deleted its topic since the listing.
+                if (!(error.getCause() instanceof org.apache.kafka.common.errors.UnknownTopicOrPartitionException)) throw error;
+            }
         }
         return Map.of("brokers", brokers, "topics", topics);
     }

@@ -59,9 +59,9 @@ export async function replayKafkaConfigs(file: string): Promise<boolean> {
   return tally.finish()
 }
 
-/** Sorts quota output, because Kafka prints quotas in hash table order. */
+/** Masks the version. Sorts quota output, because Kafka prints quotas in hash table order. */
 function comparable(text: string): string {
-  if (!text.startsWith('Quota')) return text
+  if (!text.startsWith('Quota')) return text.replace(/^4\.\d+\.\d+$/m, '<version>')
   return text
     .split('\n')
     .map((line) =>

@@ -80,6 +80,7 @@ function comparable(text: string): string[] {
     .replace(new RegExp(HMAC, 'g'), '<hmac>')
     .replace(/(?<=^|: )[\w-]{22}(?=\s)/gm, '<token-id>')
     .replace(/\d{4}-\d\d-\d\dT\d\d:\d\d/g, '<time>')
+    .replace(/^4\.\d+\.\d+$/m, '<version>')
     .split('\n')
     .map((line) => line.replace(/^ \t/, '\t'))
     .sort()
