@@ -3,6 +3,7 @@
  * use the same version of both packages.
  */
 export { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
+export { findCopyEnd, isSameLog, isStandby, readRestoreEpochs, type TopicOrigin } from './admin/moved-topic.ts'
 export { toRetriableIfFenced } from './admin/topic-creation-error.ts'
 export { silentLogger } from './client-logger.ts'
 export { isWithoutEffect } from './config/client-settings.ts'
@@ -27,6 +28,11 @@ export { commitGroupOffsets, fetchGroupOffsets } from './consumer/offsets/group-
 export { EARLIEST, LATEST, listOffsets } from './consumer/offsets/list-offsets.ts'
 export type { OffsetReset } from './consumer/offsets/offset-reset.ts'
 export { parseOffsetReset } from './consumer/offsets/offset-reset.ts'
-export { byTopic, partitionKey, partitionKey as placeOf } from './consumer/offsets/topic-partition.ts'
+export {
+  byTopic,
+  isOfReplacedTopic,
+  partitionKey,
+  partitionKey as placeOf,
+} from './consumer/offsets/topic-partition.ts'
 export { formatPrometheus } from './metrics/prometheus.ts'
 export { parseProducerOptions } from './producer/producer-config.ts'

@@ -1,6 +1,6 @@
 /**
- * A violated invariant, which is a bug in Ottla. Only the top level of the process catches it, logs it and exits,
- * because continuing in an impossible state risks data loss.
+ * A violated invariant, which is a bug in Ottla. Continuing in an impossible state risks data loss, so it ends the owner
+ * of that state: a stream thread, a Connect task, the work of a cluster link, or else the process.
  */
 export class AssertionError extends Error {
   constructor(message: string) {
@@ -9,10 +9,7 @@ export class AssertionError extends Error {
   }
 }
 
-/**
- * Throws `AssertionError`, which ends the process, unless `condition` holds. Never use it to validate input from a
- * peer.
- */
+/** Throws `AssertionError` unless `condition` holds. Never use it to validate input from a peer. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new AssertionError(message)
 }

@@ -1,4 +1,4 @@
-import { errorCodes, ZERO_UUID } from '@ottla/protocol'
+import { errorCodes, KafkaError, ZERO_UUID } from '@ottla/protocol'
 import {
   addOffsetsToTxnApi,
   addPartitionsToTxnApi,
@@ -8,7 +8,7 @@ import {
 } from '@ottla/protocol/messages'
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection/connection.ts'
-import { byTopic } from '../consumer/offsets/topic-partition.ts'
+import { byTopic, isOfReplacedTopic } from '../consumer/offsets/topic-partition.ts'
 import { describeCode } from '../errors.ts'
 import type { Identity } from './identity.ts'
 
@@ -46,6 +46,8 @@ export interface OffsetToSend {
   readonly metadata?: string | null
   /** If `timestampMs` is set, this object is treated as a consumed record, so its offset plus one is committed. */
   readonly timestampMs?: number
+  /** @internal The id of the topic from which the offset was read. The commit fails if the name has another id. */
+  readonly fetchedTopicId?: string | undefined
 }
 
 /** The identity of a transactional producer in requests. */
@@ -126,6 +128,9 @@ export async function commitOffsets(
   cluster: Cluster,
 ): Promise<void> {
   const { groupId, memberId = '', generationId = -1, groupInstanceId = null } = group
+  const stale = offsets.find((one) => isOfReplacedTopic(cluster, one))
+  if (stale !== undefined)
+    throw new KafkaError('TRANSACTION_ABORTABLE', `the topic ${stale.topic} was created again after it was read`)
   const topics = byTopic(offsets, ({ partition, offset, leaderEpoch = -1, metadata = '', timestampMs }) => ({
     partitionIndex: partition,
     committedOffset: timestampMs === undefined ? offset : offset + 1,

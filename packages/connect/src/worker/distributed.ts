@@ -1,4 +1,5 @@
 import type { Client } from '@ottla/client'
+import { isStandby } from '@ottla/client/parts'
 import { ConfigError } from '@ottla/connect-data'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import { WorkerGroup } from '../group/worker-group.ts'
@@ -13,7 +14,7 @@ import { TopicLog } from '../storage/topic-log.ts'
 import { Herder } from './herder.ts'
 import { internalTopic } from './internal-topics.ts'
 import type { Shutdown } from './shutdown.ts'
-import { isStandby, watchPromotion } from './standby.ts'
+import { watchPromotion } from './standby.ts'
 import type { WorkerBase, WorkerParts } from './worker-parts.ts'
 
 export interface DistributedOptions {

@@ -17,14 +17,14 @@ const LAG_STEP_MS = 43_200_001
 const STOPPED_MS = 7300 * LAG_STEP_MS
 
 /** Adds the age of the slowest task's stream time to the lag. A thread that stops also allows for its absence. */
-export function adjustCompactionLag(instance: Instance, subtopology: Subtopology, isStopping: boolean): Promise<void> {
+export function adjustCompactionLag(instance: Instance, isStopping: boolean): Promise<void> {
   const { planner, client, settings } = instance
   const { configs, groups } = client.admin
-  return forEachLag(instance, subtopology, async ({ topic: name, lagMs, usualMs }) => {
+  let committed: ReturnType<typeof groups.committed> | undefined
+  return forEachLag(instance, planner.subtopologies, async ({ subtopology, topic: name, lagMs, usualMs }) => {
     if ((lagMs - usualMs) % LAG_STEP_MS !== 0) return
-    const offsets = (await groups.committed(settings.applicationId)).filter(({ topic }) =>
-      subtopology.nodes.includes(planner.sources.nodeOf(topic)!),
-    )
+    committed ??= groups.committed(settings.applicationId)
+    const offsets = (await committed).filter(({ topic }) => subtopology.nodes.includes(planner.sources.nodeOf(topic)!))
     const slowest = minOf(groupBy(offsets, ({ partition }) => partition).values(), (inputs) =>
       timeOf(mergeOffsetMetadata(inputs.map(({ metadata }) => decodeOffsetMetadata(metadata ?? '')))),
     )
@@ -39,7 +39,7 @@ export function adjustCompactionLag(instance: Instance, subtopology: Subtopology
 
 /** Reports a starting task whose history is older than the lag, because no instance was there to raise it. */
 export function checkCompactionLag(instance: Instance, plan: TaskPlan, saved: OffsetMetadata): Promise<void> {
-  return forEachLag(instance, plan.subtopology, async ({ topic, lagMs, historyMs }) => {
+  return forEachLag(instance, [plan.subtopology], async ({ topic, lagMs, historyMs }) => {
     const time = timeOf(saved)
     if (time === undefined || time - historyMs >= instance.client.clock.now() - lagMs) return
     instance.logger.error(
@@ -55,10 +55,19 @@ function timeOf({ processorMetadata, partitionTime }: OffsetMetadata): number | 
 
 async function forEachLag(
   { planner, client, logger }: Instance,
-  subtopology: Subtopology,
-  act: (changelog: { topic: string; lagMs: number; usualMs: number; historyMs: number }) => Promise<void>,
+  subtopologies: readonly Subtopology[],
+  act: (changelog: {
+    subtopology: Subtopology
+    topic: string
+    lagMs: number
+    usualMs: number
+    historyMs: number
+  }) => Promise<void>,
 ): Promise<void> {
-  for (const { topic, isSource, spec } of planner.changelogsOf(subtopology)) {
+  const changelogs = subtopologies.flatMap((subtopology) =>
+    planner.changelogsOf(subtopology).map((one) => ({ ...one, subtopology })),
+  )
+  for (const { subtopology, topic, isSource, spec } of changelogs) {
     const { historyMs, config } = spec
     if (isSource || historyMs === undefined || LAG in config) continue
     try {
@@ -66,7 +75,7 @@ async function forEachLag(
         await client.admin.configs.describe([{ type: 'topic', name: topic }], { names: [LAG] }),
       )
       const lagMs = Number(described?.settings[0]?.value)
-      await act({ topic, lagMs, historyMs, usualMs: Number(planner.changelogConfigs(spec)[LAG]) })
+      await act({ subtopology, topic, lagMs, historyMs, usualMs: Number(planner.changelogConfigs(spec)[LAG]) })
     } catch (error) {
       logger.warn(
         { topic, error },

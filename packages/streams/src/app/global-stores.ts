@@ -1,6 +1,6 @@
 import { type TopicPartition, TransientError } from '@ottla/client'
 import { PartitionFeeds } from '@ottla/client/parts'
-import { backoffAfter, noteSituation, OUTAGE_BACKOFF } from '@ottla/platform'
+import { assert, backoffAfter, noteSituation, OUTAGE_BACKOFF } from '@ottla/platform'
 import { StateFailure } from '../disk/state-failure.ts'
 import type { TaskState } from '../disk/task-state.ts'
 import { StreamsError } from '../errors.ts'
@@ -220,9 +220,11 @@ export class GlobalStores {
     const { task, state } = this.#opened!
     this.#unsavedSinceMs = undefined
     await task.flush()
-    await state.checkpoint(
-      new Map(this.#readers.map(({ key, topicId, cursor }) => [key, { topicId, offset: cursor.offset! }])),
-    )
+    const offsets = this.#readers.map(({ key, topicId, cursor: { offset } }) => {
+      assert(offset !== undefined, 'the reader of a global store has no position')
+      return [key, { topicId, offset }] as const
+    })
+    await state.checkpoint(new Map(offsets))
   }
 
   #reportRestore(

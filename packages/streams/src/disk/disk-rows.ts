@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import { StreamsError } from '../errors.ts'
 import { MemoryRows, TOMBSTONE } from '../state/rows/memory-rows.ts'
 import type { RowKey, RowRange, RowTable } from '../state/rows/rows.ts'
@@ -104,6 +105,8 @@ export class DiskRows implements RowTable {
     this.#buffers.unshift(new MemoryRows())
     await this.#folder.enqueue(async () => {
       const file = await this.#folder.write(buffer.size, (writer) => writer.addAll(buffer))
+      assert(this.#buffers.at(-1) === buffer, 'a write buffer was flushed before an older one')
+      assert(file.summary.entryCount === buffer.size, 'a sorted file lacks entries of its write buffer')
       this.files = [file, ...this.files]
       this.#buffers.pop()
       this.#compactIfDue()
@@ -186,7 +189,10 @@ export class DiskRows implements RowTable {
     const entryCount = inputs.reduce((sum, { summary }) => sum + summary.entryCount, 0)
     const merged = await this.#folder.write(entryCount, (writer) => mergeFiles(inputs, writer, options))
     if (this.#isAbandoned()) return this.#folder.enqueue(() => this.#folder.release([merged, ...inputs]))
-    this.files = this.files.toSpliced(this.files.indexOf(inputs[0]!), inputs.length, merged)
+    const start = this.files.findIndex((file) => inputs.includes(file))
+    const areAdjacent = inputs.every((file, index) => this.files[start + index] === file)
+    assert(areAdjacent, 'a merged file would replace other files than its inputs')
+    this.files = this.files.toSpliced(start, inputs.length, merged)
     for (const file of inputs) this.#merging.delete(file)
     this.#compactIfDue()
     await this.#folder.enqueue(() => this.#folder.release(inputs))

@@ -1,4 +1,4 @@
-import type { DiskFile } from '@ottla/platform'
+import { assert, type DiskFile } from '@ottla/platform'
 import { crc32c } from '@ottla/protocol'
 import { copyBytes, copyRange, writeInt32 } from '../bytes.ts'
 import { type MemoryRows, TOMBSTONE } from '../state/rows/memory-rows.ts'
@@ -6,6 +6,7 @@ import type { PackedKeys } from '../state/rows/packed-keys.ts'
 import {
   BLOCK_BYTES,
   BLOCK_HEADER_SIZE,
+  compareKey,
   DIRECTORY_ENTRY_SIZE,
   ENTRY_HEADER_SIZE,
   keyEnd,
@@ -121,6 +122,11 @@ export class SortedFileWriter {
     this.#end += this.#entries.length * DIRECTORY_ENTRY_SIZE
     const block = this.#buffer.subarray(this.#blockStart, this.#end)
     sealBlock(block, this.#entries)
+    const previous = this.#index.lastKeys.at(-1)
+    assert(
+      previous === undefined || compareKey(block, BLOCK_HEADER_SIZE, previous) > 0,
+      'the blocks of a sorted file are out of order',
+    )
     this.#index.lastKeys.push(keyOf(block, last))
     this.#index.positions.push(this.#writtenBytes + this.#end)
     this.#blockStart = this.#end

@@ -1,4 +1,4 @@
-import { messageOf } from '@ottla/platform'
+import { AssertionError, messageOf } from '@ottla/platform'
 import { StreamsError, type StreamsErrorKind } from '../errors.ts'
 import { isPromise } from '../maybe-promise.ts'
 import { ProcessingFailure } from '../operators/processing-failure.ts'
@@ -21,6 +21,8 @@ export interface Failure {
 /** Calls the exception handler and writes the dead letters. Throws unless the handler skips the record. */
 export function handleFailure(task: TaskWork, handler: FailureHandler, failure: Failure): void {
   const { kind, what, source, error } = failure
+  // A bug is not the fault of the record, and may have left the stores wrong.
+  if (error instanceof AssertionError) throw error
   const { deadLetterTopic } = task.settings
   const place = source === undefined ? '' : ` at ${source.topic}-${source.partition}, offset ${source.offset}`
   const message = `${what}${place}: ${messageOf(error)}`

@@ -1,4 +1,5 @@
 import type { Serde } from '@ottla/client'
+import { assert } from '@ottla/platform'
 import { Reader } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { MaybePromise } from '../maybe-promise.ts'
@@ -119,10 +120,13 @@ export class SuppressionBuffer<K, V> implements StateStore {
   /** Removes and returns the next update to be emitted. */
   take(): SuppressedChange<K, V> | undefined {
     const first = this.#order.next({})
+    assert(first !== undefined || this.count === 0, 'a suppressed update would never be emitted')
     if (first === undefined) return undefined
     this.#order.delete(first)
     const rowKey = first.slice(TIME_SIZE)
-    const { oldValue, newValue, record, bytes } = this.#waiting.get(rowKey)!
+    const waiting = this.#waiting.get(rowKey)
+    assert(waiting !== undefined, 'a key is due that the suppression buffer does not have')
+    const { oldValue, newValue, record, bytes } = waiting
     this.#waiting.delete(rowKey)
     this.#bytes -= bytes
     this.#dirty.add(rowKey)

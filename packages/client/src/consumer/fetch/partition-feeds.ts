@@ -127,7 +127,7 @@ export class PartitionFeed {
   /**
    * The next batch, which is being decompressed or is ready to take, and the partition's position before that batch.
    */
-  #pending: { readonly position: number | undefined; taken?: Taken<ConsumedBatch> } | undefined
+  #pending: (Pick<AssignedPartition, 'position' | 'fetchedTopicId'> & { taken?: Taken<ConsumedBatch> }) | undefined
 
   constructor(partition: AssignedPartition, owner: FeedOwner) {
     this.#partition = partition
@@ -140,6 +140,11 @@ export class PartitionFeed {
   /** The offset after the batches that were taken, and after transaction markers that follow them. */
   get position(): number | undefined {
     return (this.#pending ?? this.#partition).position
+  }
+
+  /** The id of the topic that `position` and the next batch belong to, once a fetch has succeeded. */
+  get topicId(): string | undefined {
+    return (this.#pending ?? this.#partition).fetchedTopicId
   }
 
   /** The leader epoch at `position`, which may be that of a transaction marker, or -1 while more batches wait. */
@@ -192,12 +197,12 @@ export class PartitionFeed {
   }
 
   #takeFetched(): Taken<ConsumedBatch> | undefined {
-    const { position } = this.#partition
+    const { position, fetchedTopicId } = this.#partition
     const next = this.#source.takeBatch()
     if (!isPromise(next)) return next
-    this.#pending = { position }
+    this.#pending = { position, fetchedTopicId }
     next.then((taken) => {
-      this.#pending = taken === undefined ? undefined : { position, taken }
+      this.#pending = taken === undefined ? undefined : { position, fetchedTopicId, taken }
       this.#owner.onData()
     }, this.#owner.onFailed)
     return undefined

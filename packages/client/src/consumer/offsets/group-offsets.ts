@@ -66,7 +66,7 @@ export async function fetchGroupOffsets(
  * Commits offsets and returns the errors of failed partitions, keyed by `partitionKey`. If all offsets have a topic id,
  * they cannot land in a topic that was created again with the same name.
  */
-export async function commitGroupOffsets(
+export async function commitGroupOffsets<Offset extends TopicPartition & GroupOffset>(
   link: CoordinatorLink,
   groupId: string,
   {
@@ -74,9 +74,9 @@ export async function commitGroupOffsets(
     committer,
     topicIdOf = () => undefined,
   }: {
-    readonly offsets: readonly (TopicPartition & GroupOffset)[]
+    readonly offsets: readonly Offset[]
     readonly committer: Committer
-    readonly topicIdOf?: (partition: TopicPartition) => Uuid | undefined
+    readonly topicIdOf?: (offset: Offset) => Uuid | undefined
   },
 ): Promise<ReadonlyMap<string, ErrorName>> {
   // Some partitions of a name may still be at the deleted topic, while others have moved on to the new one.

@@ -1,6 +1,6 @@
 /** Keeps the names that sinks build from offsets unique when offsets repeat, and unchanged when records only move. */
 import type { Client, Consumer } from '@ottla/client'
-import { findCopyEnd, isSameLog, readRestoreEpochs, type TopicOrigin } from '../../moved-topic.ts'
+import { findCopyEnd, isSameLog, readRestoreEpochs, type TopicOrigin } from '@ottla/client/parts'
 import type { TaskScope } from '../task-scope.ts'
 
 /** Returns the `incarnation` of a record. */

@@ -1,6 +1,6 @@
 import type { Client, Consumer } from '@ottla/client'
+import { findCopyEnd } from '@ottla/client/parts'
 import type { TopicPartition } from '../../define/connector.ts'
-import { findCopyEnd } from '../../moved-topic.ts'
 import type { TaskScope } from '../task-scope.ts'
 import { loadIncarnations } from './incarnations.ts'
 import type { SinkPartition, TopicIdentity } from './sink-partitions.ts'

@@ -1,5 +1,5 @@
 import { type coordinatorLink, isRetriableError, type TopicPartition } from '@ottla/client'
-import { type Committer, commitGroupOffsets, fetchGroupOffsets } from '@ottla/client/parts'
+import { type Committer, commitGroupOffsets, fetchGroupOffsets, isOfReplacedTopic } from '@ottla/client/parts'
 import { KafkaError } from '@ottla/protocol'
 import type { Instance } from '../instance.ts'
 import type { InputOffset } from './task-group.ts'
@@ -28,15 +28,19 @@ export class GroupOffsets {
 
   /** Commits offsets. Returns false after a retriable error, or an error that `isRebalance` accepts. */
   async commit(
-    offsets: readonly InputOffset[],
+    reached: readonly InputOffset[],
     committer: Committer,
     isRebalance: (error: unknown) => boolean,
   ): Promise<boolean> {
-    const { settings, logger } = this.#instance
+    const { client, settings, logger } = this.#instance
     const groupId = settings.applicationId
+    // In a topic that was created again, such an offset would skip records. Older brokers cannot check the id themselves.
+    const offsets = reached.filter((one) => !isOfReplacedTopic(client, one))
+    const topicIdOf = ({ topic, fetchedTopicId }: InputOffset) => fetchedTopicId ?? client.metadata.topic(topic)?.id
     try {
-      const [errorName] = (await commitGroupOffsets(this.#link, groupId, { offsets, committer })).values()
+      const [errorName] = (await commitGroupOffsets(this.#link, groupId, { offsets, committer, topicIdOf })).values()
       if (errorName === undefined) return true
+      if (errorName === 'UNKNOWN_TOPIC_ID') await client.cluster.refresh({ topics: offsets.map(({ topic }) => topic) })
       throw new KafkaError(errorName, `commit in group ${groupId}: ${errorName}`)
     } catch (error) {
       if (isRebalance(error)) return false

@@ -7,7 +7,7 @@ import type { Instance } from '../instance.ts'
 import type { TaskPlan } from '../topic-plan.ts'
 import type { Wakeup } from '../wakeup.ts'
 
-export type InputOffset = TopicPartition & GroupOffset
+export type InputOffset = TopicPartition & GroupOffset & { readonly fetchedTopicId?: string | undefined }
 
 export interface ThreadAssignment {
   readonly active: readonly TaskPlan[]

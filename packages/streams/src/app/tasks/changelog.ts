@@ -1,4 +1,5 @@
 import type { PartitionFeeds } from '@ottla/client/parts'
+import { assert } from '@ottla/platform'
 import type { CheckpointedOffset } from '../../disk/manifest.ts'
 import type { ChangelogRecord, StateStore } from '../../state/state-store.ts'
 import type { RestoreEvent } from '../listeners.ts'
@@ -85,11 +86,13 @@ export class Changelog {
       const record = cursor.peek()
       if (record === undefined || record.offset >= limit) break
       const { topic, partition, offset, key, value, timestamp, headers } = record
+      assert(offset >= this.offset, 'a changelog record is older than the store that it would restore')
       if (key !== null)
         this.#store.restore({ topic, partition, offset, key, value, timestamp, headers } as ChangelogRecord)
       cursor.pass()
     }
-    this.offset = Math.max(this.offset, Math.min(cursor.offset!, limit))
+    assert(cursor.offset !== undefined, 'the reader of a changelog has no position')
+    this.offset = Math.max(this.offset, Math.min(cursor.offset, limit))
     reading.count += count
     if (count > 0) this.#report('batch')
     // Force a fetch: standbys that are paused or waiting for a commit may have filled the shared fetch buffer.

@@ -9,6 +9,7 @@ export class FeedCursor {
   readonly feed: PartitionFeed
   readonly #listedEnd: number
   #batch: ConsumedBatch | undefined
+  #batchTopicId: string | undefined
   /** The index of the next one to open among the record batches in `#batch`. */
   #nextIndex = 0
   #isCopied = true
@@ -35,6 +36,12 @@ export class FeedCursor {
     return (this.#batch?.recordBatches[this.#nextIndex - 1] ?? this.feed).leaderEpoch
   }
 
+  /** The id of the topic that `offset` belongs to. The feed may already have moved on to a new topic of the same name. */
+  get topicId(): string | undefined {
+    this.#current ??= this.#nextInBatch()
+    return this.#current === undefined ? this.feed.topicId : this.#batchTopicId
+  }
+
   get endOffset(): number {
     return Math.max(this.#listedEnd, this.feed.endOffset)
   }
@@ -43,6 +50,7 @@ export class FeedCursor {
   peek(): RecordToProcess | undefined {
     this.#current ??= this.#nextInBatch()
     while (this.#current === undefined) {
+      this.#batchTopicId = this.feed.topicId
       this.#batch = this.feed.take()
       this.#nextIndex = 0
       this.#isCopied = true

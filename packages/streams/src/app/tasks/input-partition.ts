@@ -1,4 +1,5 @@
 import { type TopicPartition, TransientError } from '@ottla/client'
+import { assert } from '@ottla/platform'
 import { isPromise, type MaybePromise } from '../../maybe-promise.ts'
 import type { StreamRecord } from '../../record.ts'
 import { sizeOfInput } from '../../runtime/input-record.ts'
@@ -86,8 +87,10 @@ export class InputPartition implements TopicPartition {
   }
 
   processHead(task: Task): MaybePromise<void> {
-    const record = this.head!
-    const bare = this.cursor.peek()!
+    const record = this.head
+    const bare = this.cursor.peek()
+    assert(record !== undefined && bare !== undefined, 'a partition without a record was chosen for processing')
+    assert(this.pendingOffset === undefined, 'a record would overtake the previous one of its partition')
     this.head = undefined
     this.emptySinceMs = undefined
     this.lastTimestamp = record.timestamp

@@ -1,5 +1,6 @@
 import { isRetriableError, type TopicPartition } from '@ottla/client'
 import type { PartitionFeeds } from '@ottla/client/parts'
+import { assert } from '@ottla/platform'
 import { RUNNING } from '../../assignment/subscription-info.ts'
 import type { TaskState } from '../../disk/task-state.ts'
 import { TaskSensors } from '../../metrics/sensors.ts'
@@ -118,6 +119,7 @@ export class LocalTask {
 
   /** Changes the task's role or inputs. A running task must be committed first. */
   reassign(assigned: AssignedTask): void {
+    assert(!this.#mayHaveUncommitted, 'a task would keep uncommitted writes in its new role')
     this.#stop()
     this.assigned = assigned
   }
@@ -136,7 +138,8 @@ export class LocalTask {
   }
 
   async activate(): Promise<void> {
-    const start = this.#start!
+    const start = this.#start
+    assert(start !== undefined && this.canActivate && !this.isStale, 'a task would run before its stores are restored')
     for (const changelog of this.changelogs) changelog.stop('end')
     await this.task.prepareStores()
     // Checkpoint the stores before the processors start. A processor may write to a store in `init`, and then no
@@ -160,6 +163,12 @@ export class LocalTask {
     for (const changelog of this.changelogs) {
       const { plan } = changelog
       const end = plan.isSource ? offsets.find(({ topic }) => topic === plan.topic)?.offset : writtenEndOf(plan)
+      if (!plan.isSource && end !== undefined && end <= changelog.offset) {
+        this.#parts.instance.logger.error(
+          { taskId: this.task.id, topic: plan.topic, offset: changelog.offset, endOffset: end },
+          'a changelog was truncated or created again, so a restored store will lack updates; reset the application to rebuild it from the input',
+        )
+      }
       changelog.offset = end ?? changelog.offset
     }
   }
@@ -167,8 +176,7 @@ export class LocalTask {
   /** Asks for a commit if the stores may have uncommitted writes. Resolves to false if the task discards them instead. */
   commitWrites(): Promise<boolean> {
     if (this.#isReleased) return Promise.resolve(false)
-    // A standby or restoring task has only committed records.
-    if (this.input === undefined || !this.task.mayHaveWritten) return Promise.resolve(true)
+    if (!this.#mayHaveUncommitted) return Promise.resolve(true)
     this.#nextCommit ??= new Promise((resolve) => {
       this.#settleNextCommit = resolve
       this.task.isCommitRequested = true
@@ -210,6 +218,11 @@ export class LocalTask {
     }
   }
 
+  /** A standby or restoring task has only committed records. */
+  get #mayHaveUncommitted(): boolean {
+    return this.input !== undefined && this.task.mayHaveWritten
+  }
+
   async #release(): Promise<void> {
     this.#isReleased = true
     try {
@@ -220,9 +233,12 @@ export class LocalTask {
     }
   }
 
-  async #checkpoint(): Promise<void> {
+  /** It is not `async`, so that the assertion also reaches the callers that do not wait. */
+  #checkpoint(): Promise<void> {
+    assert(!this.#mayHaveUncommitted, 'a checkpoint would save uncommitted writes')
     this.#hasUnsavedState = false
-    await this.state?.checkpoint(new Map(this.changelogs.map(({ plan, checkpoint }) => [plan.store, checkpoint])))
+    const offsets = new Map(this.changelogs.map(({ plan, checkpoint }) => [plan.store, checkpoint]))
+    return this.state?.checkpoint(offsets) ?? Promise.resolve()
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { PartitionFeeds } from '@ottla/client/parts'
+import { assert } from '@ottla/platform'
 import { WATERMARK_KEY } from '../../runtime/event-time.ts'
 import type { Task } from '../../runtime/task.ts'
 import type { InputOffset } from '../group/task-group.ts'
@@ -62,7 +63,9 @@ export class TaskInput {
 
   offsets(): InputOffset[] {
     const { processorMetadata } = this.task
-    return this.partitions.flatMap(({ topic, partition, cursor: { offset, leaderEpoch }, partitionTime }) => {
+    return this.partitions.flatMap(({ topic, partition, cursor, partitionTime, pendingOffset }) => {
+      assert(pendingOffset === undefined, 'a commit would cover a record that is still being processed')
+      const { offset, leaderEpoch, topicId: fetchedTopicId } = cursor
       if (offset === undefined) return []
       return [
         {
@@ -70,6 +73,7 @@ export class TaskInput {
           partition,
           offset,
           leaderEpoch,
+          fetchedTopicId,
           metadata: encodeOffsetMetadata({ partitionTime, processorMetadata }),
         },
       ]

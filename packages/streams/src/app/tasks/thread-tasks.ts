@@ -102,8 +102,10 @@ export class ThreadTasks {
     const closing: LocalTask[] = []
     for (const task of [...this.open.values()].filter(isChanged)) {
       const next = this.#assigned.get(task.task.id)
-      if (next?.plan.changelogs.length === task.changelogs.length) task.reassign(next)
-      else closing.push(task)
+      const isKept = next?.plan.changelogs.length === task.changelogs.length
+      if (isKept) task.reassign(next)
+      // A change that a processor has cached while it closed would hide the updates of the task's next owner.
+      if (!isKept || task.task.cacheRoom.usedBytes > 0) closing.push(task)
     }
     await this.#close(closing, true)
   }

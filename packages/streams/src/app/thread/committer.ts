@@ -1,6 +1,6 @@
-import { succeeded, type TopicPartition } from '@ottla/client'
-import { partitionKey } from '@ottla/client/parts'
-import { endsWithin } from '@ottla/platform'
+import { succeeded } from '@ottla/client'
+import { isOfReplacedTopic, partitionKey } from '@ottla/client/parts'
+import { assert, endsWithin } from '@ottla/platform'
 import type { Sensor } from '../../metrics/sensor.ts'
 import { findExpired, purgeExpired } from '../changelog-expiry.ts'
 import { adjustCompactionLag } from '../compaction-lag.ts'
@@ -22,7 +22,7 @@ export class Committer {
   readonly #group: TaskGroup
   readonly #sensor: Sensor
   /** Committed offsets of repartition topics whose records are not deleted yet. */
-  readonly #toPurge = new Map<string, TopicPartition & { readonly offset: number }>()
+  readonly #toPurge = new Map<string, InputOffset>()
   /** The tasks that have committed since the last purge, by id. */
   readonly #advanced = new Set<string>()
   #purgedMs: number
@@ -77,11 +77,8 @@ export class Committer {
 
   /** Adjustments run one at a time, so that an earlier one cannot undo that of `close`. */
   #adjustLags(): Promise<void> {
-    const { client, planner } = this.#instance
-    this.#lagsDueMs = client.clock.now() + LAG_INTERVAL_MS
-    this.#adjusting = this.#adjusting.then(async () => {
-      for (const one of planner.subtopologies) await adjustCompactionLag(this.#instance, one, this.#isClosed)
-    })
+    this.#lagsDueMs = this.#instance.client.clock.now() + LAG_INTERVAL_MS
+    this.#adjusting = this.#adjusting.then(() => adjustCompactionLag(this.#instance, this.#isClosed))
     return this.#adjusting
   }
 
@@ -89,6 +86,7 @@ export class Committer {
     const byTask = tasks.map(({ input }) => input!.offsets())
     const offsets = byTask.flat()
     await output.settle()
+    assert(output.isSettled, 'a commit would cover results that the brokers have not acknowledged')
     if (!(await this.#commitOffsets(offsets, output))) return false
     for (const [index, task] of tasks.entries()) task.markCommitted(byTask[index]!, (one) => output.writtenEndOf(one))
     for (const one of offsets) {
@@ -114,7 +112,7 @@ export class Committer {
     const expired = advanced.flatMap(({ assigned, task }) => findExpired(this.#instance, assigned.plan, task))
     const { client, logger } = this.#instance
     const { topics } = client.admin
-    const offsets = [...this.#toPurge.values()]
+    const offsets = [...this.#toPurge.values()].filter((one) => !isOfReplacedTopic(client, one))
     this.#toPurge.clear()
     this.#advanced.clear()
     this.#purgedMs = Number.POSITIVE_INFINITY

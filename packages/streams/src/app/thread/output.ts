@@ -97,6 +97,11 @@ export class Output {
     return this.#unacknowledgedBytes > this.#unacknowledgedBytesMax
   }
 
+  /** True if no record is buffered or in flight. */
+  get isSettled(): boolean {
+    return this.#chunks.size === 0 && this.#unacknowledgedBytes === 0
+  }
+
   /** True if the thread has exceeded its share of `statestore.uncommitted.max.bytes`. */
   get needsCommit(): boolean {
     return this.#uncommittedBytes > this.#uncommittedBytesMax

@@ -1,4 +1,5 @@
 import { type Serde, string, TransientError, topic } from '@ottla/client'
+import { AssertionError, assert } from '@ottla/platform'
 import { describe, expect, test } from 'vitest'
 import {
   type KeyValueStore,
@@ -428,3 +429,112 @@ test('KAFKA-19943: local state that is older than state.cleanup.dir.max.age.ms i
     }
     expect(starts).toEqual([0, 1, 0])
   }))
+
+async function recreate({ client }: Scene, name: string): Promise<void> {
+  await client.admin.topics.delete([name])
+  await client.admin.createTopic({ name, partitions: 1 })
+}
+
+describe.each(['at_least_once', 'exactly_once_v2'] as const)('with %s', (processingGuarantee) => {
+  test.for([0, 3000])('the offset of a topic that was replaced %i ms ago is not committed for the new one', (delayMs) =>
+    Scene.run(async (scene) => {
+      await scene.write('in', 'a', 'b')
+      const topology = build((s) =>
+        s.peek(async (value) => {
+          if (value !== 'a') return
+          await scene.world.sleep(100)
+          await recreate(scene, 'in')
+          await scene.world.sleep(delayMs)
+          void app.close()
+        }),
+      )
+      const app = scene.create('one', topology, { processingGuarantee })
+      await app.start()
+      await app.waitUntil('stopped')
+      expect(await committed(scene)).toBe(0)
+      await scene.write('in', 'x', 'y', 'z')
+      await scene.start(
+        'one',
+        build((s) => s.to('out')),
+        { processingGuarantee },
+      )
+      await scene.expectRecords('out', ['x', 'y', 'z'])
+    }),
+  )
+
+  test.for(['source', 'step', 'sink'])('a failed assertion in a %s passes all handlers, and commits nothing', (place) =>
+    Scene.run(async (scene) => {
+      const check = (at: string) => (data: string | Uint8Array) => {
+        const value = Buffer.from(data as string).toString()
+        assert(at !== place || value !== 'b', 'bug')
+        return value
+      }
+      const value: Serde<string> = { deserialize: check('source'), serialize: check('sink') }
+      const app = await scene.start(
+        'one',
+        build((s) => s.mapValues(check('step')).to('out', { value }), value),
+        {
+          processingGuarantee,
+          deserializationExceptionHandler: logAndContinue,
+          processingExceptionHandler: logAndContinue,
+          productionExceptionHandler: logAndContinue,
+          deadLetterTopic: 'dead',
+        },
+      )
+      await scene.write('in', 'a', 'b', 'c')
+      await scene.world.sleep(2000)
+      expect([app.state, app.failure]).toEqual(['failed', new AssertionError('bug')])
+      expect([await committed(scene), await scene.read('out'), await scene.read('dead')]).toEqual([0, [], []])
+      expect(scene.warnings).toContain('a stream thread has failed')
+    }),
+  )
+})
+
+test('reports a changelog that was created again under a running task', () =>
+  Scene.run(async (scene) => {
+    await scene.start('one', concatenation())
+    await scene.write('in', 'a')
+    await scene.world.sleep(1000)
+    await recreate(scene, 'app-all-changelog')
+    await scene.write('in', 'b')
+    await scene.expectRecords('out', ['a', 'ab'])
+    await scene.until(() => scene.warnings.some((line) => line.startsWith('a changelog was truncated')))
+  }))
+
+test('a standby drops what its processor has cached while it closed', () =>
+  Scene.run(async (scene) => {
+    const topology = build((s, builder) => {
+      builder.addStateStore(keyValueStore('all', { ...text, isCached: true }))
+      s.process(
+        () => {
+          let store: KeyValueStore<string, string>
+          return {
+            init: (context) => {
+              store = context.getStateStore('all')
+            },
+            process: ({ key, value }) => {
+              seen.push(store.get(key))
+              store.put(key, value)
+            },
+            close: () => store.put('k', 'outdated'),
+          }
+        },
+        { stores: ['all'] },
+      )
+    })
+    const seen: unknown[] = []
+    const write = async (value: string) => {
+      await scene.world.sleep(5000)
+      await scene.client.produce(
+        'in',
+        [0, 1].map((partition) => ({ key: 'k', value, partition })),
+      )
+      await scene.world.sleep(2000)
+    }
+    await scene.start('one', topology, { numStandbyReplicas: 1 })
+    const other = await scene.start('two', topology, { numStandbyReplicas: 1 })
+    await write('a')
+    await other.close()
+    await write('b')
+    expect(seen).toEqual([null, null, 'a', 'a'])
+  }, 2))

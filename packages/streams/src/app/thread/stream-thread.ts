@@ -1,4 +1,5 @@
 import { PartitionFeeds } from '@ottla/client/parts'
+import { AssertionError } from '@ottla/platform'
 import { StreamsError } from '../../errors.ts'
 import { type ThreadSensors, threadSensors } from '../../metrics/sensors.ts'
 import type { HostPartitions } from '../../runtime/instance-view.ts'
@@ -76,6 +77,7 @@ export class StreamThread {
 
   /** Runs until `stop` or a failure, then closes the tasks. The thread stays in the group until `leave`. */
   async run(): Promise<void> {
+    let lastWritesMs = LAST_WRITES_MS
     try {
       this.#parts.group.join()
       while (!this.#isStopping) await this.#runOnce().catch((error: unknown) => this.#recover(error))
@@ -83,6 +85,7 @@ export class StreamThread {
       await this.tasks.closeAll({ isCommitted: true })
     } catch (error) {
       this.#isStopping = true
+      if (error instanceof AssertionError) lastWritesMs = 0
       await this.tasks.closeAll({ isCommitted: false }).catch((cause: unknown) => {
         this.#instance.logger.error({ thread: this.name, error: cause }, 'could not close the tasks of a failed thread')
       })
@@ -90,7 +93,7 @@ export class StreamThread {
     } finally {
       this.#parts.inputFeeds.close()
       this.#parts.changelogFeeds.close()
-      await this.#output?.close(LAST_WRITES_MS)
+      await this.#output?.close(lastWritesMs)
       await this.#committer.close(LAST_WRITES_MS)
     }
   }

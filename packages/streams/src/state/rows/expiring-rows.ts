@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import type { RowKey, RowRange, Rows, RowTable } from './rows.ts'
 import { type Segment, SharedSegment } from './shared-segment.ts'
 
@@ -193,6 +194,7 @@ export class ExpiringRows implements Rows, Expirable {
 
   #segmentsBetween(fromMs: number, toMs: number): Segment[] {
     const numbers = this.#order.slice(this.#indexOf(this.#segmentOf(fromMs)), this.#indexOf(this.#segmentOf(toMs) + 1))
+    assert(this.#order.length === this.#segments.size, 'a scan would miss a time segment')
     return numbers.map((segment) => this.#segments.get(segment)!)
   }
 
@@ -219,6 +221,7 @@ export class ExpiringRows implements Rows, Expirable {
   }
 
   #add(segment: number, rows: Segment): Segment {
+    assert(!this.#segments.has(segment), 'a new time segment would replace one with entries')
     if (rows instanceof SharedSegment) this.#sharedCount++
     this.#segments.set(segment, rows)
     this.#order.splice(this.#indexOf(segment), 0, segment)

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { inOrder, isPromise, type MaybePromise } from '../../maybe-promise.ts'
 import type { RecordContext, StoreContext } from '../state-store.ts'
@@ -163,6 +164,7 @@ export class StoredRows {
     const changes = cache.changes()
     this.#cache = this.#newCache()
     context.cacheRoom.usedBytes -= cache.bytes
+    assert(context.cacheRoom.usedBytes >= 0, 'a task has lost count of its cached changes')
     // Write all cached changes to the store before forwarding any, because a downstream processor may read any key
     // while it processes one change.
     for (const { key, newAddress } of changes) this.#write(key, cache.rowAt(newAddress) ?? null)

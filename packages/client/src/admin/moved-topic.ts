@@ -1,9 +1,12 @@
 /** Finds out whether a topic continues another one after a cluster link or a restore, and up to which offsets. */
-import { type Client, succeeded, type TopicPartition } from '@ottla/client'
 import { bufferOf } from '@ottla/platform'
-import { KafkaError } from '@ottla/protocol'
-import { offsetForLeaderEpochApi } from '@ottla/protocol/messages'
+import { asExtension, hasExtension, KafkaError } from '@ottla/protocol'
+import { metadataApi, offsetForLeaderEpochApi } from '@ottla/protocol/messages'
 import { readInt64 } from '@ottla/protocol/record'
+import { linkReadOnly } from '@ottla/protocol/records'
+import type { Client } from '../client.ts'
+import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
+import { succeeded } from './outcome.ts'
 
 /** Identifies the log to which offsets belong. A link changes both IDs, and a restore may change neither. */
 export type TopicOrigin = {
@@ -19,6 +22,25 @@ const RESTORE_SETTING = 'remote.log.restore.from'
 /** `docs/internals/link-copying.md` has the format of the promotion marker. */
 const MARKER = { key: Buffer.from([0, 0, 0x4f, 0x54]), copiedOffsetAt: 2, topicIdAt: 18, sizeBytes: 34 }
 const FIRST_SEARCH_OFFSETS = 1000
+const TAGGED_FIELDS_FROM = 9
+
+/** Whether one of these topics is a read-only copy from another cluster. */
+export function isStandby(client: Client, topics: readonly string[]): Promise<boolean> {
+  return client.retrying(async () => {
+    const connection = await client.anyConnection()
+    if (connection.versionFor(metadataApi) < TAGGED_FIELDS_FROM) return false
+    const response = await connection.send(metadataApi, {
+      topics: topics.map((name) => ({ name })),
+      allowAutoTopicCreation: false,
+      unknownTags: asExtension(linkReadOnly, {}),
+    })
+    if (hasExtension(linkReadOnly, response)) return true
+    // A topic that is missing on this broker may be a copy too.
+    const error = response.topics.map(({ errorCode }) => KafkaError.fromCode(errorCode)).find(Boolean)
+    if (error !== undefined) throw error
+    return false
+  })
+}
 
 /** Returns the `restoreEpoch` of each topic. It is unknown without DescribeConfigs, or if the topic is missing. */
 export async function readRestoreEpochs({ admin }: Client, topics: readonly string[]): Promise<(number | undefined)[]> {
