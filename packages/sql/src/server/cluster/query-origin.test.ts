@@ -1,6 +1,8 @@
+import { MovingTopic } from '@ottla/broker/testing'
 import { connect } from '@ottla/client'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { PATIENCE, startSqlBroker, TestServer } from '../../testing/test-server.ts'
+import { completeMovedQuery } from './query-origin.ts'
 
 async function startCluster(clusterId: string) {
   const broker = await startSqlBroker({ clusterId, settings: { 'cluster.link.sync.interval.ms': '600000' } })
@@ -39,3 +41,39 @@ it('continues a query that was created after the last sync of a link', { tags: '
     await admin.configs.describe([{ type: 'topic', name: 'TOTALS' }], { names: ['cleanup.policy'] }),
   ).toMatchObject([{ settings: [{ value: 'compact' }] }])
 })
+
+/** Returns the offsets of a query that was to start at `offset` of `orders` in the old cluster. */
+async function startAt({ client }: MovingTopic, offset: number) {
+  const start = {
+    groupId: `at-${offset}`,
+    offsets: [0, 1].map((partition) => ({ topic: 'orders', partition, offset })),
+  }
+  await completeMovedQuery(client, start.groupId, { clusterId: 'old', timeMs: client.clock.now(), topics: [], start })
+  return (await client.admin.groups.committed(start.groupId)).flatMap((one) =>
+    one.topic === 'orders' ? one.offset : [],
+  )
+}
+
+it.each(['failover', 'restore'] as const)(
+  'skips no new record if a %s has lost the start of a query',
+  { tags: 'slow' },
+  (way) =>
+    MovingTopic.run(async (topic) => {
+      await topic.move(way)
+      expect([await startAt(topic, 1), await startAt(topic, 4)]).toEqual([[1], [2]])
+    }),
+)
+
+it('waits for a link, and reads all of an input that was never copied', { tags: 'slow' }, () =>
+  MovingTopic.run(async (topic) => {
+    const { admin } = topic.client
+    await admin.links.create({ name: 'old', source: 'old:9092', topics: ['orders'] })
+    await expect(startAt(topic, 1)).rejects.toThrow('a link still copies orders')
+    await admin.links.failover('old')
+    await admin.topics.delete(['orders'])
+    for (const name of ['orders', 'other']) await admin.createTopic({ name, partitions: 1 })
+    await admin.groups.commit('at-1', [{ topic: 'other', partition: 0, offset: 0 }])
+    await topic.write(topic.client, 1, 2)
+    expect(await startAt(topic, 1)).toEqual([0])
+  }),
+)

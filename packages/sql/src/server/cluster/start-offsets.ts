@@ -8,12 +8,16 @@ export interface StartOffsets {
 }
 
 /** Commits the start offsets of a query that has no command topic, unless its group has offsets already. */
-export async function commitStartOffsets({ admin }: Client, start: StartOffsets | undefined): Promise<void> {
-  if (start === undefined || (await admin.groups.committed(start.groupId)).length > 0) return
+export async function commitStartOffsets(client: Client, start: StartOffsets | undefined): Promise<void> {
+  if (start === undefined || (await client.admin.groups.committed(start.groupId)).length > 0) return
+  await commitUnlessRunning(client, start)
+}
+
+export async function commitUnlessRunning({ admin }: Client, start: StartOffsets): Promise<void> {
   try {
     await admin.groups.commit(start.groupId, start.offsets)
   } catch (error) {
-    // Another headless server has started the query in the meantime, and has committed the offsets before it did.
+    // Another server has started the query in the meantime, and has committed the offsets before it did.
     if (!(error instanceof KafkaError && /MEMBER|GENERATION|REBALANCE/.test(error.errorName))) throw error
   }
 }

@@ -1,5 +1,6 @@
 // @ts-nocheck
 import { ClientError } from '@ottla/client'
+import { AssertionError } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { StreamsError } from '@ottla/streams'
 import { expect, test } from 'vitest'
@@ -32,6 +33,7 @@ const production = (message, cause) => new StreamsError('production', message, {
 
 test.each([
   [new Error('x'), 'UNKNOWN', /^x$/],
+  [new AssertionError('x'), 'SYSTEM', /^x$/],
   [new KafkaError('POLICY_VIOLATION', 'x'), 'USER', /^x$/],
   [new Error('x', { cause: new KafkaError('NOT_ENOUGH_REPLICAS') }), 'SYSTEM', /^x$/],
   [new StreamsError('timeout', 'x'), 'SYSTEM', /^x$/],

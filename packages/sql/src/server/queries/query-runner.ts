@@ -1,5 +1,5 @@
 import { ClientError } from '@ottla/client'
-import { backoffAfter, messageOf } from '@ottla/platform'
+import { AssertionError, backoffAfter, messageOf } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { KafkaStreams, type Pipeline, StreamsError, type TaskReport, type Topology } from '@ottla/streams'
 import type { PersistentQuery } from '../../catalog/command.ts'
@@ -234,6 +234,7 @@ function withRemedy(error: unknown): unknown {
 
 /** `USER` means that a restart will not help until someone changes the data, the query, the topics or the ACLs. */
 function classify(error: unknown): QueryFailure['type'] {
+  if (error instanceof AssertionError) return 'SYSTEM'
   if (error instanceof KafkaError) return error.retriable ? 'SYSTEM' : 'USER'
   if (error instanceof StreamsError) return error.kind === 'timeout' || error.kind === 'state' ? 'SYSTEM' : 'USER'
   return error instanceof Error && error.cause !== undefined ? classify(error.cause) : 'UNKNOWN'
