@@ -8,7 +8,7 @@ import {
   type SinkTask,
   type TopicPartition,
 } from '@ottla/connect'
-import { pushAll } from '@ottla/platform'
+import { assert, pushAll } from '@ottla/platform'
 import type { ClientSession, Document, MongoClient } from 'mongodb'
 import { classifyError, type Driver, toDriverDocument, toDriverValue } from '../mongodb/driver.ts'
 import { keyJson } from '../mongodb/json-writer.ts'
@@ -196,6 +196,7 @@ export class MongoSinkTask implements SinkTask {
       this.#missing.add(namespace, keyJson.write(change.id), record)
       return void writes.shift()
     }
+    assert(!failure || failure.index < run.length, 'a rejected write would count as written')
     for (const done of writes.splice(0, failure?.index ?? run.length)) {
       const { kind, id } = done.change
       if (done.record !== writes[0]?.record) this.#settled.add(done.record)

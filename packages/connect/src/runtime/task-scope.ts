@@ -1,6 +1,6 @@
 import type { Producer, ProducerOptions } from '@ottla/client'
 import { ConnectError } from '@ottla/connect-data'
-import type { Clock, Logger, Platform } from '@ottla/platform'
+import { AssertionError, type Clock, type Logger, type Platform } from '@ottla/platform'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import type { TaskContext } from '../define/connector.ts'
 import { taskSettings, type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
@@ -65,6 +65,11 @@ export class TaskScope {
     }
   }
 
+  /** Whether an assertion has failed, so that the task's state cannot be trusted for a last commit. */
+  get isBroken(): boolean {
+    return this.failure?.error instanceof AssertionError
+  }
+
   reportGap(gap: string): void {
     this.host.reportGap(gap)
     const settings = parseConfig(taskSettings, { ...this.spec.worker, ...this.spec.connector })
@@ -90,6 +95,7 @@ export class TaskScope {
    */
   fail(error: unknown): void {
     if (!this.signal.aborted) this.failure = { error }
+    else if (error instanceof AssertionError) this.failure ??= { error }
     else if (error !== this.failure?.error) this.logger.debug({ error }, 'an error occurred while the task stopped')
     this.stop()
   }
@@ -109,13 +115,18 @@ export class TaskScope {
     }
   }
 
-  /** Runs a step whose failure, as in Kafka, is logged and does not fail the task. */
+  /** Runs a step whose failure, as in Kafka, is logged and does not fail the task, unless it is an assertion. */
   async attempt(step: string, work: () => unknown): Promise<void> {
     try {
       await work()
     } catch (error) {
-      this.logger.error({ step, error }, 'a step of the task failed')
+      this.reportFailedStep(step, error)
     }
+  }
+
+  reportFailedStep(step: string, error: unknown): void {
+    this.logger.error({ step, error }, 'a step of the task failed')
+    if (error instanceof AssertionError) this.fail(error)
   }
 
   /** Returns the client ID that Kafka would use, such as `connector-producer-orders-0`. */

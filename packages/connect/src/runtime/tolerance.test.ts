@@ -1,5 +1,6 @@
 import { TransientError } from '@ottla/client'
 import { RetriableError } from '@ottla/connect-data'
+import { AssertionError, assert } from '@ottla/platform'
 import { expect, test } from 'vitest'
 import { defineSink, defineTransform } from '../define/define.ts'
 import { simulateConnect } from '../testing/simulated-connect.ts'
@@ -77,4 +78,47 @@ test.each([
     await world.sleep(10_000)
     expect([herder.status('s')?.tasks[0]?.state, written]).toEqual([state, expected])
   }),
+)
+
+test.each(['transform', 'put', 'reportError', 'flush'])(
+  'a failed assertion in %s fails a tolerant sink, which commits nothing',
+  (place) =>
+    simulateConnect(async ({ client, start, world, values }) => {
+      await client.admin.createTopic({ name: 'dead', partitions: 1 })
+      await client.produce('in', [{ value: 'a' }])
+      let hasRecords = false
+      const sink = defineSink({
+        name: 'Buggy',
+        version: '1',
+        settings: {},
+        start: (_settings, context) => ({
+          put: async ([record]) => {
+            assert(place !== 'put' || !hasRecords, 'bug')
+            hasRecords ||= record !== undefined
+            if (record && place === 'reportError') await context.reportError(record, new AssertionError('bug'))
+          },
+          flush: () => assert(place !== 'flush', 'bug'),
+        }),
+      })
+      const check = defineTransform({
+        name: 'Check',
+        settings: {},
+        create: () => (record) => {
+          assert(place !== 'transform', 'bug')
+          return record
+        },
+      })
+      const { herder } = await start('worker', [sink, check], { 'offset.flush.interval.ms': '3000' })
+      await herder.putConnector('s', {
+        'connector.class': 'Buggy',
+        topics: 'in',
+        transforms: 'check',
+        'transforms.check.type': 'Check',
+        'errors.tolerance': 'all',
+        'errors.deadletterqueue.topic.name': 'dead',
+      })
+      await world.sleep(5_000)
+      expect(herder.status('s')?.tasks).toMatchObject([{ state: 'FAILED', trace: expect.stringContaining('bug') }])
+      expect([await client.admin.groups.committed('connect-s'), await values('dead')]).toEqual([[], []])
+    }),
 )

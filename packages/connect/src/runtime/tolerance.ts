@@ -1,6 +1,6 @@
 import { isTransientFailure } from '@ottla/client'
 import { ConnectError, RetriableError } from '@ottla/connect-data'
-import { backoffAfter, type LogFields, messageOf } from '@ottla/platform'
+import { AssertionError, backoffAfter, type LogFields, messageOf } from '@ottla/platform'
 import { parseConfig } from '../config/config-def.ts'
 import { type CommonConfig, commonSettings } from '../settings/connector-settings.ts'
 import type { Pipeline, Stage } from './pipeline.ts'
@@ -66,6 +66,7 @@ export class Tolerance<Item> {
   failed(failure: Failure<Item>): void {
     const { counters, clock, logger } = this.#scope
     const { item, stage, error } = failure
+    if (error instanceof AssertionError) throw error
     const place = this.#options.formatSourcePosition(item)
     counters.add('failures')
     counters.add('errors')
@@ -95,6 +96,8 @@ export class Tolerance<Item> {
     const deadlineMs = timeoutMs < 0 ? Infinity : clock.monotonicMs() + timeoutMs
     let error = first
     for (let failureCount = 1; ; failureCount++) {
+      // A bug is not the fault of the record.
+      if (error instanceof AssertionError) throw error
       // With `errors.tolerance=all`, an outage of a service that a converter or transform needs would make the task
       // skip every valid record. The task therefore retries such failures without a time limit.
       const isOutage = (this.isTolerant || substitute !== undefined) && isTransientFailure(error)

@@ -35,7 +35,8 @@ export class ConfigStore {
 
   /** Writes records, and resolves once they have been read back into the state. */
   async write(records: readonly ConfigRecord[], writer: Pick<RecordLog, 'write'> = this.log): Promise<void> {
-    const written = writer.write(records.map(encodeConfigRecord))
+    const encoded = records.map(encodeConfigRecord)
+    const written = writer.write(this.log.route?.(encoded) ?? encoded)
     await within(this.#clock, { timeoutMs: TIMEOUT_MS, what: 'writing the config topic' }, written)
     await this.refresh()
   }

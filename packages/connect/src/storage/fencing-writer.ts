@@ -28,12 +28,12 @@ export class FencingWriter {
     })
   }
 
+  /** Writes records that the topic's log has routed. */
   write(records: readonly TextRecord[]): Promise<void> {
     return this.#exclusive(async () => {
       if (this.#producer === undefined)
         throw new Error('this worker was fenced and can no longer write the config topic')
-      const routed = records.map((record) => ({ ...record, partition: 0 }))
-      await this.#producer.transaction((transaction) => transaction.send(this.#options.topic, routed))
+      await this.#producer.transaction((transaction) => transaction.send(this.#options.topic, records))
     })
   }
 

@@ -61,7 +61,7 @@ test('keeps an ordered log in its first partition', () =>
     await log.write([{ key: 'a', value: 'plain' }])
     const writer = new FencingWriter({ client, topic: 'state', transactionalId: 'leader' })
     await writer.claim()
-    await writer.write([{ key: 'a', value: 'fenced' }])
+    await writer.write(log.route([{ key: 'a', value: 'fenced' }]))
     await scene.world.sleep(500)
     expect(await scene.values('state')).toEqual(['plain', 'fenced'])
   }))

@@ -6,7 +6,7 @@ import type { TableFiles } from '../files/table-files.ts'
 import { type Cell, parsePrimitive, type Row } from '../format/cells.ts'
 import { childrenOf } from '../format/columns.ts'
 import type { IcebergType, StructField, StructType } from '../format/metadata.ts'
-import { decodeFile } from '../format/permanent-error.ts'
+import { decodeFile, PermanentError } from '../format/permanent-error.ts'
 import { ColumnCursor } from './column-cursor.ts'
 import { PAGE_BYTES } from './file-writer.ts'
 import { locateChunk, PageSeeker } from './page-seeker.ts'
@@ -20,7 +20,7 @@ const BATCH_ROWS_MAX = 1024
 const SEEK_ROWS_MAX = 32
 
 type Files = Pick<TableFiles, 'get'>
-type StoredFile = { readonly path: string; readonly sizeBytes: number }
+type StoredFile = { readonly path: string; readonly sizeBytes: number; readonly rowCount?: number }
 
 /** Reads a file's rows in batches. Columns are matched by ID, and those that the file lacks are null. */
 export async function* readParquet(files: Files, file: StoredFile, schema: StructType): AsyncGenerator<Row[]> {
@@ -80,6 +80,9 @@ async function openFile(files: Files, file: StoredFile, schema: StructType, tail
   })
   const footer = new Uint8Array(await read(file.sizeBytes - footerBytes, footerBytes))
   const metadata = decodeFile(path, () => parquetMetadata(footer.buffer))
+  const rowCount = metadata.row_groups.reduce((sum, group) => sum + Number(group.num_rows), 0)
+  if (rowCount !== (file.rowCount ?? rowCount))
+    throw new PermanentError(`cannot read ${path}: it has ${rowCount} rows, but its manifest says ${file.rowCount}`)
   const root = parquetSchema(metadata)
   const leaves = listLeaves(root)
   const cursors: ColumnCursor[] = []

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import { ByteWriter } from 'hyparquet-writer/src/bytewriter.js'
 import { writeIndexes } from 'hyparquet-writer/src/indexes.js'
 import { writeMetadata } from 'hyparquet-writer/src/metadata.js'
@@ -117,6 +118,10 @@ export class FileWriter {
     const { type, path } = column.leaf
     const { pieces, pages, statistics, sizeBytes, uncompressedBytes, dictionaryBytes } = column.chunk
     const start = this.#sizeBytes
+    assert(
+      column.leaf.repetition > 0 ? statistics.count >= this.#groupRows : statistics.count === this.#groupRows,
+      'a column does not have a value for each row',
+    )
     column.chunk = new ColumnChunk()
     for (const piece of pieces) this.#pieces.push(piece)
     this.#sizeBytes += sizeBytes

@@ -1,6 +1,8 @@
 import { int64 } from '@ottla/connect'
 import { bigintFromBytes, bigintToBytes } from '@ottla/java-compat/decimal'
+import { assert } from '@ottla/platform'
 import type { Cell, Row } from '../format/cells.ts'
+import { PermanentError } from '../format/permanent-error.ts'
 import type { Layout, LayoutNode } from './layout.ts'
 
 const INITIAL_BYTES = 4096
@@ -58,10 +60,13 @@ export class RowBuffer {
     this.view = new DataView(bytes.buffer)
   }
 
-  #pack(node: LayoutNode, cell: Cell, start: number): number {
+  #pack(node: LayoutNode, cell: Cell | undefined, start: number): number {
+    assert(cell !== undefined, 'a row has fewer cells than its table has columns')
     let at = start
     this.#reserve(at, 5 + node.sizeBytes)
     if (node.isOptional) this.bytes[at++] = cell === null ? 0 : 1
+    // Another engine can make a column required although old files have nulls in it.
+    else if (cell === null) throw this.#missingValueError(node)
     if (cell === null) return at
     const { view } = this
     switch (node.kind) {
@@ -85,7 +90,7 @@ export class RowBuffer {
         break
       case 'struct':
         for (let index = 0; index < node.children.length; index++)
-          at = this.#pack(node.children[index]!, (cell as Row)[index]!, at)
+          at = this.#pack(node.children[index]!, (cell as Row)[index], at)
         break
       case 'list':
         view.setInt32(at, (cell as Row).length, true)
@@ -104,8 +109,14 @@ export class RowBuffer {
     return at + node.sizeBytes
   }
 
+  #missingValueError({ firstLeaf }: LayoutNode): PermanentError {
+    const name = this.layout.leaves[firstLeaf]?.path.join('.')
+    return new PermanentError(`a row has no value for the required column ${name}; make the column optional`)
+  }
+
   #packSpan(span: number, at: number): number {
-    const source = this.#source!
+    const source = this.#source
+    assert(source !== undefined, 'a string column has a number')
     const length = span & (SPAN_LIMIT - 1)
     const start = (span - length) / SPAN_LIMIT
     if (length > SHORT_BYTES) return this.#packBytes(source.subarray(start, start + length), at)

@@ -1,7 +1,8 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
 import { Client } from '@ottla/client'
 import { RemoteStorageError } from '@ottla/tiered-storage'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { FileWriter } from '../parquet/file-writer.ts'
 import { rewriteAsOtherWriter } from '../testing/other-writer.ts'
 import { SinkScene } from '../testing/sink-scene.ts'
 import { icebergSink } from './iceberg-sink.ts'
@@ -420,3 +421,28 @@ describe('mistakes in the settings', () => {
     await expect(scene.start({ 'tables.on.gaps': 'continue' })).rejects.toThrow('tables.on.gaps is unknown')
   })
 })
+
+it.each([
+  ['a commit', 1],
+  ['a compaction', 10],
+])('fails the task, and keeps the table, if %s loses a row', { tags: 'slow' }, (_, fileCount) =>
+  SinkScene.run(async (scene) => {
+    const { write } = FileWriter.prototype
+    const spy = vi.spyOn(FileWriter.prototype, 'write').mockImplementation(function (
+      this: FileWriter,
+      buffer,
+      positions,
+    ) {
+      return write.call(this, buffer, positions.slice(0, 1))
+    })
+    onTestFinished(() => spy.mockRestore())
+    await scene.start({ 'tables.on.error': 'table' })
+    const ids = Array.from({ length: fileCount }, (_, id) => id)
+    for (const id of ids) await scene.send({ id })
+    await scene.send({ id: 20 }, { id: 21 })
+    expect(scene.failure).toContain(fileCount === 1 ? 'the rows of its buffer' : 'the live rows of its inputs')
+    expect(scene.world.log.errors()).not.toEqual([])
+    expect([await scene.ids(), scene.warehouse.tables.size]).toEqual([ids, 1])
+    expect(await scene.client.admin.groups.committed('connect-sink')).toMatchObject([{ offset: fileCount }])
+  }),
+)

@@ -7,7 +7,7 @@ import {
   type SinkTask,
   type TopicPartition,
 } from '@ottla/connect'
-import { backoffAfter, messageOf, OUTAGE_BACKOFF } from '@ottla/platform'
+import { AssertionError, assert, backoffAfter, messageOf, OUTAGE_BACKOFF } from '@ottla/platform'
 import { RemoteStorageError } from '@ottla/tiered-storage'
 import type { Warehouse } from '../catalog/open-warehouse.ts'
 import { PermanentError } from '../format/permanent-error.ts'
@@ -27,6 +27,8 @@ export class IcebergTask implements SinkTask {
   #session: Session | undefined
   #ending = new AbortController()
   #maintaining: Promise<void> | undefined
+  /** A failed assertion of the maintenance, which runs in the background. */
+  #failure: unknown
   #commitAtMs = 0
   #hasCaughtUp = false
   #failureCount = 0
@@ -51,6 +53,7 @@ export class IcebergTask implements SinkTask {
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
+    if (this.#failure !== undefined) throw this.#failure
     if (this.#checkpoints.size === 0) return this.#clearFailures()
     // The commit saves the buffered records, which the log may no longer have.
     if (this.#context.reader!.lostPositions().length > 0 || this.#session?.isCrowded) await this.#finishSession()
@@ -93,6 +96,7 @@ export class IcebergTask implements SinkTask {
     this.#dropSession()
     await this.#maintaining
     await this.#warehouse.close()
+    if (this.#failure !== undefined) throw this.#failure
   }
 
   /** Runs only in `put`, whose records it discards, because no poll can then return records from before the seek. */
@@ -127,9 +131,15 @@ export class IcebergTask implements SinkTask {
     // Slow commits must leave time for reading.
     const tookMs = this.#context.platform.clock.monotonicMs() - nowMs
     this.#commitAtMs = nowMs + Math.max(this.#config.intervalMs, tookMs + this.#config.intervalMs / 2)
-    this.#maintaining ??= session.maintain({ isBehind: isFull }).then(() => {
-      this.#maintaining = undefined
-    })
+    this.#maintaining ??= session.maintain({ isBehind: isFull }).then(
+      () => {
+        this.#maintaining = undefined
+      },
+      (error: unknown) => {
+        this.#failure = error
+        this.#dropSession()
+      },
+    )
   }
 
   async #commit(session: Session): Promise<void> {
@@ -145,6 +155,7 @@ export class IcebergTask implements SinkTask {
   }
 
   #noteCheckpoints(session: Session): void {
+    assert(session.sizeBytes === 0, "the group's offsets would pass rows that are not committed")
     for (const checkpoint of session.listPositions()) this.#checkpoints.set(keyOf(checkpoint), checkpoint)
     this.#context.requestCommit()
   }
@@ -154,9 +165,11 @@ export class IcebergTask implements SinkTask {
     try {
       if (this.#session !== undefined) await this.#commit(this.#session)
     } catch (error) {
+      if (error instanceof AssertionError) throw error
       this.#context.logger.warn({ error }, 'could not commit the buffered records; they will be read again')
+    } finally {
+      this.#dropSession()
     }
-    this.#dropSession()
   }
 
   #dropSession(): void {
@@ -168,5 +181,7 @@ export class IcebergTask implements SinkTask {
 
 function isPermanent(error: unknown): boolean {
   if (error instanceof RemoteStorageError) return error.kind !== 'unavailable' && error.kind !== 'not-found'
-  return [PermanentError, ConnectError, TypeError, RangeError, SyntaxError].some((kind) => error instanceof kind)
+  return [AssertionError, PermanentError, ConnectError, TypeError, RangeError, SyntaxError].some(
+    (kind) => error instanceof kind,
+  )
 }

@@ -1,6 +1,7 @@
 /** The rules for the positions in a table's progress. */
 import type { PartitionOffset, TopicPartition } from '@ottla/connect'
 import { isSameLog } from '@ottla/connect/parts'
+import { assert } from '@ottla/platform'
 import { PermanentError } from '../format/permanent-error.ts'
 import type { Progress, TopicProgress } from '../format/progress.ts'
 import type { Moves } from './moves.ts'
@@ -29,6 +30,7 @@ export function haveSamePositions(one: Progress, other: Progress, partitions: re
 }
 
 export function withOffsets(progress: Progress, moved: readonly PartitionOffset[]): Progress {
+  for (const { topic } of moved) assert(entryOf(progress, topic), 'rows would be committed without their position')
   const topics = progress.topics.map((entry) => {
     const offsets = { ...entry.offsets }
     for (const { topic, partition, offset } of moved) if (topic === entry.topic) offsets[partition] = offset
@@ -47,7 +49,8 @@ export function withGaps(progress: Progress, messages: readonly string[], timest
 
 /** Returns the nearest offset in the log with a description of the gap, or undefined if the position is in the log. */
 export function findGap({ startOffsets, endOffsets }: SourceTopic, { topic, partition, offset }: PartitionOffset) {
-  const [start, end] = [startOffsets[partition]!, endOffsets[partition]!]
+  const [start, end] = [startOffsets[partition], endOffsets[partition]]
+  assert(start !== undefined && end !== undefined, 'the bounds of an assigned partition are unknown')
   if (offset < start)
     return {
       offset: start,

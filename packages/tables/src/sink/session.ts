@@ -1,5 +1,5 @@
 import { DataError, type PartitionOffset, type SinkRecord, type TopicPartition } from '@ottla/connect'
-import { type Logger, minOf, once, rateLimited, shorten } from '@ottla/platform'
+import { assert, type Logger, minOf, once, rateLimited, shorten } from '@ottla/platform'
 import { PermanentError } from '../format/permanent-error.ts'
 import { DeadLetters } from './dead-letters.ts'
 import { findGap, gapError } from './positions.ts'
@@ -93,6 +93,7 @@ export class Session {
       cursor.offset = minOf(
         (config.isDynamic ? [undefined] : stored).map((offset) => offset ?? this.#resume(checkpointOf(cursor))),
       )
+      assert(cursor.offset >= 0, 'a session has no offset to start from')
     }
   }
 

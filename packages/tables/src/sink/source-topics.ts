@@ -1,7 +1,7 @@
 import { type Client, succeeded } from '@ottla/client'
 import type { TopicPartition } from '@ottla/connect'
 import { readRestoreEpochs, type TopicOrigin } from '@ottla/connect/parts'
-import { noteSituation } from '@ottla/platform'
+import { assert, noteSituation } from '@ottla/platform'
 import { PermanentError } from '../format/permanent-error.ts'
 import { FencedError } from '../table/table.ts'
 
@@ -20,6 +20,7 @@ export interface Cursor extends TopicPartition {
 }
 
 export function moveCursor(cursor: Cursor, offset: number): void {
+  assert(offset >= cursor.offset, 'a session has gone back in a partition, and would write records twice')
   if (offset > cursor.offset) cursor.skippedTo = offset
   cursor.offset = offset
 }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Client } from '@ottla/client'
-import { noteSituation } from '@ottla/platform'
+import { assert, noteSituation } from '@ottla/platform'
 import { headOf, type TableMetadata } from '../format/metadata.ts'
 import { type Incident, type Progress, readProgress } from '../format/progress.ts'
 import { FencedError, type Table } from '../table/table.ts'
@@ -95,7 +95,10 @@ export class TableLedger {
 
   /** Returns the progress after a commit of all buffered rows. */
   advance(progress: Progress): Progress {
-    const moved = withOffsets(progress, this.#listMoved())
+    const cursors = this.#listMoved()
+    for (const cursor of cursors)
+      assert(cursor.offset > (offsetOf(progress, cursor) ?? -1), "a commit would move a table's position back")
+    const moved = withOffsets(progress, cursors)
     if (this.#rejectedCount === 0) return moved
     return {
       ...moved,

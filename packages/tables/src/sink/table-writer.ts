@@ -1,6 +1,6 @@
 import { DataError, type SchemaAndValue, type SinkContext, type SinkRecord } from '@ottla/connect'
 import { placeholderBytes } from '@ottla/connect/formats'
-import { once } from '@ottla/platform'
+import { assert, once } from '@ottla/platform'
 import { ConflictError } from '../catalog/catalog.ts'
 import { currentSchemaOf } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
@@ -158,7 +158,7 @@ export class TableWriter {
         )
       if (doubt !== undefined) this.#notes.push(doubt)
       if (batch.isCurrent) throw new Error(`the catalog did not change the schema of ${table.label}`)
-      this.#batch = undefined
+      this.#dropBatch()
     }
   }
 
@@ -173,7 +173,12 @@ export class TableWriter {
     const gaps = this.isUpsert && !this.#host.config.isDynamic ? await this.#tombstones.inspect(this.ledger) : []
     if (this.sizeBytes > 0 || this.ledger.hasNews || this.#tombstones.isStale) await this.#commitBatch(table, gaps)
     else this.ledger.check(table, await table.refresh())
-    if (!this.#batch?.isCurrent) this.#batch = undefined
+    if (!this.#batch?.isCurrent) this.#dropBatch()
+  }
+
+  #dropBatch(): void {
+    assert(this.sizeBytes === 0, 'a change of the table would discard buffered rows')
+    this.#batch = undefined
   }
 
   async #commitBatch(table: Table, gaps: string[]): Promise<void> {

@@ -1,4 +1,4 @@
-import { nextTurn, noteSituation, pushAll } from '@ottla/platform'
+import { assert, nextTurn, noteSituation, pushAll } from '@ottla/platform'
 import { Content } from '../format/manifests.ts'
 import { currentSchemaOf, type StructType } from '../format/metadata.ts'
 import { PAGE_BYTES } from '../parquet/file-writer.ts'
@@ -142,6 +142,7 @@ async function replaceInputs(table: Table, latest: SnapshotFiles, rewrites: read
       }
       pushAll(changes.removed, [file, ...latest.deletesOf(file)])
     }
+    assert(position === carried.length, 'a compacted file does not have the live rows of its inputs')
     if (output === undefined) continue
     changes.added.push(output)
     if (!carried.includes(1)) continue

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { bufferOf, nextTurn, noteSituation } from '@ottla/platform'
+import { assert, bufferOf, nextTurn, noteSituation } from '@ottla/platform'
 import { identify, type Row } from '../format/cells.ts'
 import { listColumns, selectColumns } from '../format/columns.ts'
 import type { StructType } from '../format/metadata.ts'
@@ -89,6 +89,7 @@ export class KeyIndex {
       at += digests.write(rows.map((row) => digestKey(columns.map(({ read }) => read(row)))).join(''), at, 'latin1')
       await nextTurn(this.#table.platform.clock)
     }
+    assert(at === digests.length, 'the key index lacks rows of a data file')
     return digests
   }
 }

@@ -210,3 +210,19 @@ it.each([
       expect(late / early.get(measure)!, measure).toBeLessThan(1.5)
   }),
 )
+
+it('does not compact nulls into a column that another engine has made required', () =>
+  run({}, async ({ table, upsert }) => {
+    for (const id of range(4)) await upsert([id])
+    const fields = [{ id: 3, name: 'added', required: true, type: 'long' }, ...schema.fields]
+    await table.changeSchema(table.metadata, { ...schema, fields }, 3)
+    await expect(compact(table, options)).rejects.toThrow('no value for the required column added')
+  }))
+
+it('rejects a file that has more rows than its manifest says', () =>
+  run({}, async ({ table, rows, upsert }) => {
+    for (const id of range(3)) rows.add([id, 0])
+    const added = (await rows.flush(table)).map((one) => ({ ...one, file: { ...one.file, record_count: 2n } }))
+    await table.commit(() => ({ added }))
+    await expect(upsert([2])).rejects.toThrow('it has 3 rows, but its manifest says 2')
+  }))

@@ -1,3 +1,4 @@
+import { AssertionError } from '@ottla/platform'
 import { headOf, type SnapshotId } from '../format/metadata.ts'
 import { COLD_MS, compact } from './compaction.ts'
 import { sweepOrphans } from './orphans.ts'
@@ -27,7 +28,7 @@ export class Maintenance {
     this.#options = options
   }
 
-  /** Never rejects, because a failure loses nothing and the next run tries again. */
+  /** Rejects only for a failed assertion. Any other failure loses nothing, and the next run tries again. */
   async run({ isBehind }: { readonly isBehind: boolean }): Promise<void> {
     await this.#attempt(() => this.#compact(isBehind))
     if (this.#table.platform.clock.now() < this.#sweepAtMs) return
@@ -54,6 +55,7 @@ export class Maintenance {
     try {
       if (!signal.aborted) await work()
     } catch (error) {
+      if (error instanceof AssertionError) throw error
       const level = error instanceof FencedError || signal.aborted ? 'debug' : 'warn'
       this.#table.platform.logger[level](
         { table: this.#table.label, error },

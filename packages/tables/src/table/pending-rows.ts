@@ -1,4 +1,4 @@
-import { nextTurn } from '@ottla/platform'
+import { assert, nextTurn } from '@ottla/platform'
 import { type Cell, identify, type Row } from '../format/cells.ts'
 import { Content } from '../format/manifests.ts'
 import type { PartitionSpec, StructType } from '../format/metadata.ts'
@@ -72,6 +72,7 @@ export class PendingRows {
       if (kept.length === 0) continue
       await writer.write(this.#buffer, kept, () => nextTurn(table.platform.clock))
       const written = writer.finish()
+      assert(Number(written.metrics.record_count) === kept.length, 'a data file does not have the rows of its buffer')
       added.push(table.describeFile(written, Content.data, { specId: this.spec['spec-id'], partition }))
       await uploads.add(added.at(-1)!.file.file_path, written.bytes)
     }

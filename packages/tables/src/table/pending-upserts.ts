@@ -1,5 +1,5 @@
 import { DataError } from '@ottla/connect'
-import { nextTurn, pushAll } from '@ottla/platform'
+import { assert, nextTurn, pushAll } from '@ottla/platform'
 import type { Row } from '../format/cells.ts'
 import type { Column } from '../format/columns.ts'
 import type { TableMetadata } from '../format/metadata.ts'
@@ -126,10 +126,15 @@ export class PendingUpserts {
       const positions = [...digests.keys()].filter((position) => deleted[position] === 0)
       let next = 0
       for await (const rows of readParquetAt(table.files, file, { ...schema, fields }, positions)) {
-        for (const old of rows) this.#complete(digests.get(positions[next++]!)!, old, completed)
+        for (const old of rows) {
+          const digest = digests.get(positions[next++] ?? -1)
+          assert(digest !== undefined, 'a lookup has returned more rows than were requested')
+          this.#complete(digest, old, completed)
+        }
         if (completed.sizeBytes > COMPLETED_BYTES_MAX) pushAll(added, await completed.flush(table))
         await nextTurn(table.platform.clock)
       }
+      assert(next === positions.length, 'a lookup has returned fewer rows than were requested')
     }
     for (const { isRepeated } of this.#unchanged.values()) if (!isRepeated) this.incompleteCount += 1
     return [...added, ...(await completed.flush(table))]
@@ -162,7 +167,9 @@ export class PendingUpserts {
   #complete(digest: string, old: Row, completed: PendingRows): void {
     const unchanged = this.#unchanged.get(digest)
     if (unchanged === undefined) return
-    const row = this.#rows.get(this.#latest.get(digest)!)
+    const position = this.#latest.get(digest) ?? DELETED
+    assert(position !== DELETED, 'a key waits for unchanged values, but has no row')
+    const row = this.#rows.get(position)
     const { fields } = completed.schema
     if (losesValues(old, copyUnchanged(old, row, unchanged, fields), unchanged, fields)) this.incompleteCount += 1
     completed.add(row)

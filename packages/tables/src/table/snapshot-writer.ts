@@ -1,5 +1,5 @@
 import { int64 } from '@ottla/connect'
-import { bufferOf, noteSituation, type Platform, pushAll } from '@ottla/platform'
+import { assert, bufferOf, noteSituation, type Platform, pushAll } from '@ottla/platform'
 import type { TableFiles } from '../files/table-files.ts'
 import {
   Content,
@@ -56,6 +56,9 @@ export async function writeSnapshot(
   }
   const uploads = new Uploads(table.files)
   const inherited = (await table.manifests.listManifests(parent)).filter((manifest) => liveCountOf(manifest) > 0)
+  const inheritedPaths = new Set(inherited.map((manifest) => manifest.manifest_path))
+  for (const { manifestPath } of changes.removed)
+    assert(inheritedPaths.has(manifestPath), 'a file to remove was listed from another snapshot, and would stay')
   const oldByKind = groupBy(inherited, (manifest) => `${manifest.partition_spec_id} ${manifest.content}`)
   const addedByKind = groupBy(changes.added, ({ specId, file }) => `${specId} ${Math.sign(file.content)}`)
   const manifests: Manifest[] = []

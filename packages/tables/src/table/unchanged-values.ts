@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import type { Cell, Row } from '../format/cells.ts'
 import { childrenOf } from '../format/columns.ts'
 import type { IcebergType, StructField } from '../format/metadata.ts'
@@ -25,6 +26,7 @@ export function copyUnchanged(
   { unchanged, absent = [] }: Unchanged,
   fields: readonly StructField[],
 ): number[] {
+  assert(from.length === to.length, 'unchanged values would be copied from a row with other columns')
   for (const index of unchanged) to[index] = from[index]!
   const missing = unchanged.filter((index) => to[index] === null)
   for (const index of missing) {

@@ -1,5 +1,6 @@
 import { type ConnectorContext, type ConnectSchema, type ConnectValue, DataError, schemas } from '@ottla/connect'
 import { placeholderBytes, placeholderOf } from '@ottla/connect/formats'
+import { assert } from '@ottla/platform'
 import type { RowValue } from '../../sql/row-struct.ts'
 import { nameFilter } from '../../sql/settings.ts'
 import { shown } from '../../sql/sql-time.ts'
@@ -92,18 +93,24 @@ export class CapturedTable<Cell = string> {
 
   /** Converts an old row or a snapshot's row. An omitted cell becomes null, or the default or zero if the column is NOT NULL. */
   rowBefore(row: Row<Cell>): RowValue {
-    return this.#row.read(row, 'unknown')
+    return this.#read(row, 'unknown')
   }
 
   /** Converts a new row. A cell that the log omits becomes the placeholder for unchanged values. */
   rowAfter(row: Row<Cell>): RowValue {
-    return this.#row.read(row, 'unavailable')
+    return this.#read(row, 'unavailable')
   }
 
   /** Identifies a row in an error message. */
   describe(row: Row<Cell>): string {
     const key = this.key.indexes.map((index) => `${this.definition.columns[index]!.name} = ${shown(row[index])}`)
     return `${key.length === 0 ? 'a row' : `the row with ${key.join(', ')}`} of ${this.name}`
+  }
+
+  #read(row: Row<Cell>, omitted: 'unknown' | 'unavailable'): RowValue {
+    // A row can be longer, because MariaDB logs hidden columns after the others.
+    assert(row.length >= this.definition.columns.length, 'a row has fewer cells than its table has columns')
+    return this.#row.read(row, omitted)
   }
 
   #schemaName(suffix: string): string {

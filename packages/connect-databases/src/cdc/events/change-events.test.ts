@@ -1,5 +1,8 @@
 import { createHash } from 'node:crypto'
-import { type SourceRecord, schemas, sourceRecord } from '@ottla/connect'
+import { SimulatedBroker } from '@ottla/broker/testing'
+import { defineSource, type SourceRecord, schemas, sourceRecord } from '@ottla/connect'
+import { startWorker } from '@ottla/connect/worker'
+import { World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
 import { parseRowChange, testCapture } from '../../testing/captured-table.ts'
 import { expectOutcome, hex } from '../../testing/fixtures.ts'
@@ -7,6 +10,7 @@ import { DeferredKeys } from '../postgres/deferred-keys.ts'
 import { fieldSchemaOf, valueAt } from '../transforms/change-record.ts'
 import { inHashMapOrder } from './hash-map-order.ts'
 import { adjustFieldName, adjustSchemaName, nameTopic } from './names.ts'
+import { retryOrFail } from './retry.ts'
 import { orderForSnapshot, snapshotQueryOf, tableFilter } from './table-selection.ts'
 
 const origin = { source: {} }
@@ -170,4 +174,56 @@ it.each([
       .map((change) => keys.observe(table, parseRowChange(change)))
       .join(' '),
   ).toBe(expected)
+})
+
+it('fails only its own task at a row with too few cells, whatever the error settings say', {
+  tags: 'slow',
+}, async () => {
+  const capture = testCapture({ [PROCESSING]: 'skip', [CONVERTING]: 'skip', 'errors.max.retries': -1 })
+  const source = defineSource({
+    name: 'Capture',
+    version: '1',
+    settings: {},
+    start: (_settings, { connectorName }) => {
+      const changes = ['>1,a,5', connectorName === 'broken' ? '>2,b' : '>2,b,5'].map(parseRowChange)
+      const read = async () =>
+        changes
+          .splice(0, 1)
+          .flatMap((change) => capture.events.ofChange(capture.table, change, origin))
+          .map(() => ({ topic: 't', value: 'row', sourcePartition: { server: 's' }, sourceOffset: { lsn: 1 } }))
+      return {
+        poll: () => read().catch(async (error: unknown) => Promise.reject(await retryOrFail(capture, error, 1))),
+      }
+    },
+  })
+  const world = new World(1)
+  const broker = await SimulatedBroker.prepare(world, {})
+  await world.run(async () => {
+    await broker.start()
+    const properties = {
+      'bootstrap.servers': 'broker:9092',
+      'key.converter': 'StringConverter',
+      'value.converter': 'StringConverter',
+      'offset.flush.interval.ms': '1000',
+    }
+    const { herder } = await startWorker({
+      plugins: [source],
+      platform: world.node('worker').platform,
+      rest: false,
+      properties,
+    })
+    const names = ['broken', 'sound']
+    for (const name of names)
+      await herder.putConnector(name, { 'connector.class': 'Capture', 'errors.tolerance': 'all' })
+    await world.sleep(3000)
+    expect(names.flatMap((name) => herder.status(name)?.tasks)).toMatchObject([
+      { state: 'FAILED', trace: expect.stringContaining('fewer cells') },
+      { state: 'RUNNING' },
+    ])
+    expect([await herder.offsets('broken'), await herder.offsets('sound')]).toMatchObject([
+      [],
+      [{ offset: { lsn: 1 } }],
+    ])
+    expect(world.log.errors()).toMatchObject([{ fields: { connector: 'broken' } }])
+  })
 })

@@ -7,6 +7,7 @@ import {
   type SourcePosition,
   type SourceRecordInput,
 } from '@ottla/connect'
+import { assert } from '@ottla/platform'
 import type { RowValue } from '../../sql/row-struct.ts'
 import { TopicOwners } from '../../sql/topic-owners.ts'
 import type { CaptureSettings, CommonSettings } from './capture-settings.ts'
@@ -93,15 +94,17 @@ export class ChangeEvents {
   /** Returns the events for a change: none, one, or several if it has a tombstone or changes the key. */
   ofChange<Cell>(table: CapturedTable<Cell>, change: RowChange<Cell>, origin: Origin): ChangeEvent[] {
     const { kind, before, after } = change
+    const row = kind === 'd' ? before : after
+    assert(row !== undefined, 'a change has no row')
     this.claimTopic(table.topic, table.definition)
     try {
-      if (kind === 'u' && before !== undefined) return this.#update(table, before, after!, origin)
+      if (kind === 'u' && before !== undefined) return this.#update(table, before, row, origin)
       if (this.#skipped.has(kind)) return []
-      if (kind === 'd') return this.#deletion(table, before!, origin, NO_HEADERS)
-      const content = { op: kind, key: table.key.read(after!), before: null, after: table.rowAfter(after!) }
+      if (kind === 'd') return this.#deletion(table, row, origin, NO_HEADERS)
+      const content = { op: kind, key: table.key.read(row), before: null, after: table.rowAfter(row) }
       return [this.#event(table, content, origin, NO_HEADERS)]
     } catch (error) {
-      return this.#failed(table, after ?? before!, error)
+      return this.#failed(table, row, error)
     }
   }
 

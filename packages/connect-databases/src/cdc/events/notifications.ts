@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { type ConnectorContext, type SourceRecordInput, schemas } from '@ottla/connect'
+import { assert } from '@ottla/platform'
 import type { CommonSettings } from './capture-settings.ts'
 import { inHashMapOrder } from './hash-map-order.ts'
 
@@ -44,6 +45,7 @@ export class Notifications {
 
   /** Adds the waiting notifications after a batch. They have no offset, so they can repeat after a crash. */
   appendTo(events: SourceRecordInput[]): SourceRecordInput[] {
+    for (const { sourceOffset } of events) assert(sourceOffset !== null, 'a change event has no offset')
     return this.#pending.length === 0 ? events : [...events, ...this.#pending.splice(0)]
   }
 

@@ -7,6 +7,7 @@ import {
   type SourceRecordInput,
   type SourceTask,
 } from '@ottla/connect'
+import { assert } from '@ottla/platform'
 import { classifyError, loadDriver } from '../../mongodb/driver.ts'
 import { pause } from '../../sql/pause.ts'
 import { nameFilter } from '../../sql/settings.ts'
@@ -156,7 +157,7 @@ export class MongodbTask implements SourceTask {
       await this.#closeReaders()
       this.#deployment.context.logger.info({}, 'the snapshot is complete')
     }
-    // The last batch has at most one record.
+    assert(!snapshot.isDone || events.length <= 1, 'an offset would end the snapshot before its last record')
     this.#offset = snapshot.isDone ? finish() : offset
     for (const event of events) event.sourceOffset = this.#offset
     return events

@@ -1,4 +1,5 @@
 import type { ConnectValue, SourcePosition } from '@ottla/connect'
+import { assert } from '@ottla/platform'
 import type { BinlogEvent } from './binlog/binlog-events.ts'
 import { type Gtid, GtidSet } from './binlog/gtid-set.ts'
 import { type BinlogOffset, formatBinlogOffset } from './binlog-offset.ts'
@@ -92,7 +93,8 @@ export class BinlogProgress {
 
   /** Returns the offset after `row` rows of the current event. */
   rowOffset({ serverId }: BinlogEvent, row: number): SourcePosition {
-    const { offset, index: event } = this.#transaction!
+    assert(this.#transaction !== undefined, 'a row is outside a transaction')
+    const { offset, index: event } = this.#transaction
     const { ts_sec, file, pos, gtids } = offset
     // This runs for each row, and an object literal is many times faster than a spread with further properties.
     const result: Record<string, ConnectValue> = { ts_sec, file, pos, row, server_id: serverId, event }

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { isDeepStrictEqual } from 'node:util'
 import { ConnectError, type SourcePosition } from '@ottla/connect'
-import { pushAll } from '@ottla/platform'
+import { assert, pushAll } from '@ottla/platform'
 import { SqlError } from '../../sql/sql-error.ts'
 import type { CapturedTable } from '../events/captured-table.ts'
 import type { ChangeEvent, RowChange } from '../events/change-events.ts'
@@ -96,6 +96,8 @@ export class BinlogReader {
 
   /** Returns the offset after all events that have been read, if it has changed and is not inside a transaction. */
   takeBoundaryOffset(): SourcePosition | undefined {
+    assert(this.#events.length === 0, 'an offset would pass changes that were not returned')
+    assert(this.#history.length === 0, 'an offset would pass DDL that is not in the schema history')
     const boundary = this.#isSeeking ? undefined : this.#progress.boundaryOffset
     const offset = boundary && { ...boundary, ...this.#signals.offsetFields }
     if (offset === undefined || isDeepStrictEqual(offset, this.#takenOffset)) return undefined
@@ -259,7 +261,10 @@ export class BinlogReader {
     const records = id === undefined ? [] : this.#capture.events.end(id, this.#timeMs(event))
     const isWritten = progress.isEndWritten || this.#isSeeking
     this.#complete(event)
-    if (records.length > 0 && !isWritten) this.#emit(records, progress.boundaryOffset!)
+    if (records.length === 0 || isWritten) return
+    const offset = progress.boundaryOffset
+    assert(offset !== undefined, 'a committed transaction has no offset')
+    this.#emit(records, offset)
   }
 
   #complete(event: BinlogEvent): void {

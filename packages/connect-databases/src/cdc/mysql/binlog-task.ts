@@ -6,6 +6,7 @@ import {
   type SourceRecordInput,
   type SourceTask,
 } from '@ottla/connect'
+import { assert } from '@ottla/platform'
 import { pause } from '../../sql/pause.ts'
 import type { RowValue } from '../../sql/row-struct.ts'
 import { explainFailure, isTransient, SqlError } from '../../sql/sql-error.ts'
@@ -254,13 +255,14 @@ export class BinlogTask implements SourceTask {
 
   async #readChanges(work: Work): Promise<ChangeEvent[]> {
     const { settings, events: builder } = this.#capture
-    work.stream ??= await this.#openStream(work)
+    assert(this.#offset !== undefined, 'streaming would start before the snapshot is complete')
+    work.stream ??= await this.#openStream(work, this.#offset)
     const { reader, signals } = work.stream
     await signals.work()
     const isBlocked = signals.blocking.length > 0 && !reader.isInTransaction
-    let events = reader.isInTransaction ? [] : await signals.readWithoutMarkers(this.#offset!, work.stream.reads)
+    let events = reader.isInTransaction ? [] : await signals.readWithoutMarkers(this.#offset, work.stream.reads)
     if (events.length === 0) events = await (isBlocked ? this.#readBlocking(work.session, work.stream) : reader.read())
-    const offset = reader.takeBoundaryOffset() ?? events.at(-1)?.sourceOffset ?? this.#offset!
+    const offset = reader.takeBoundaryOffset() ?? events.at(-1)?.sourceOffset ?? this.#offset
     if (builder.isHeartbeatDue) {
       if (settings['heartbeat.action.query'] !== '')
         await work.stream.reads
@@ -272,10 +274,9 @@ export class BinlogTask implements SourceTask {
     return events
   }
 
-  async #openStream({ session, snapshot }: Work): Promise<Stream> {
+  async #openStream({ session, snapshot }: Work, stored: SourcePosition): Promise<Stream> {
     const { settings, context, events } = this.#capture
     if (snapshot !== undefined) await pause(context, settings['streaming.delay.ms'])
-    const stored = this.#offset!
     const offset = await checkOffset(session, parseBinlogOffset(stored))
     session.position = offset
     this.#channels ??= new SignalChannels(

@@ -1,5 +1,5 @@
 import { ConnectError } from '@ottla/connect'
-import { pushAll } from '@ottla/platform'
+import { assert, pushAll } from '@ottla/platform'
 import type { CapturedTable } from '../events/captured-table.ts'
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
 import { type BinlogEvent, parseTableMap, tableNumberOf } from './binlog/binlog-events.ts'
@@ -75,6 +75,7 @@ export class MappedTables {
       decoders,
       hidden.map((): CellDecoder => (cursor) => cursor.int64(true)),
     )
+    assert(decoders.length === storage.length, 'a column of the binlog has no decoder')
     return { table: capture.capturedTable(table), decoders }
   }
 

@@ -8,6 +8,7 @@ import {
   type SourceRecordInput,
   type SourceTask,
 } from '@ottla/connect'
+import { assert } from '@ottla/platform'
 import { pause } from '../../sql/pause.ts'
 import { explainFailure, isTransient, SqlError } from '../../sql/sql-error.ts'
 import { type ChangeEvent, ChangeEvents } from '../events/change-events.ts'
@@ -292,6 +293,7 @@ export class CdcTask implements SourceTask {
   }
 
   async #openStream({ session, slotLsn }: Connections): Promise<ChangeReader> {
+    assert(!this.#needsSnapshot, 'streaming would start before the snapshot is complete')
     if (this.#offset?.stored.last_snapshot_record === true) await this.#pause('streaming.delay.ms')
     const stream = await ReplicationStream.open(session, this.#offset?.commitLsn ?? 0n, slotLsn)
     return new ChangeReader(session, stream, this.#channels, this.#offset, this.#renames)
@@ -314,7 +316,9 @@ export class CdcTask implements SourceTask {
         },
         offsetOf: (_position, isLast) => {
           if (isLast) signals.finishBlocking()
-          return changes.offsetBetweenTransactions!
+          const offset = changes.offsetBetweenTransactions
+          assert(offset !== undefined, 'a blocking snapshot runs inside a transaction of the stream')
+          return offset
         },
       })
       const events = await connections.blockingSnapshot.read()

@@ -1,4 +1,5 @@
 import { ConnectError, type ConnectHeader, DataError, int64, type SourcePosition } from '@ottla/connect'
+import { assert } from '@ottla/platform'
 import { explainFailure } from '../../sql/sql-error.ts'
 import type { CapturedTable } from '../events/captured-table.ts'
 import { type ChangeEvent, type Origin, type RowChange, withOldCells } from '../events/change-events.ts'
@@ -162,6 +163,7 @@ export class ChangeReader {
   }
 
   #begin({ id, lsn, commitLsn, commitUs }: Extract<Message, { kind: 'begin' }>, events: ChangeEvent[]): void {
+    assert(this.#transaction === undefined, 'a transaction begins before the previous one has committed')
     const partial = this.#from?.partial
     // Debezium stores the transaction's ID with its epoch in the upper 32 bits, or without it.
     const isResumed = partial?.id === undefined ? commitLsn === this.#from?.commitLsn : partial.id % 2 ** 32 === id
@@ -174,6 +176,7 @@ export class ChangeReader {
 
   #commit(endLsn: bigint, events: ChangeEvent[]): void {
     const { id, moment } = this.#openTransaction
+    assert(endLsn >= (this.#previousLsn ?? 0n), 'transactions are read out of commit order')
     this.#transaction = undefined
     this.#previousLsn = this.#readLsn = endLsn
     this.#probe.noteCommit(id)

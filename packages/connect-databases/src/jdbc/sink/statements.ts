@@ -1,4 +1,5 @@
 import type { SinkRecord } from '@ottla/connect'
+import { assert } from '@ottla/platform'
 import {
   type Column,
   type Dialect,
@@ -92,6 +93,7 @@ export function columnOfValue(plan: RowPlan, valueIndex: number): Column | undef
 
 function statementOf(plan: RowPlan, rows: readonly SqlRow[], dialect: Dialect): Statement {
   const { table, operation, columns, keyCount, casts } = plan
+  for (const row of rows) assert(row.length === columns.length, 'a row does not have one value for each column')
   const target = quoteTable(dialect, table)
   // MySQL's TRUNCATE would commit the transaction, and SQLite has no such statement.
   if (operation === 'truncate')
@@ -110,6 +112,7 @@ function statementOf(plan: RowPlan, rows: readonly SqlRow[], dialect: Dialect): 
     return { sql: `DELETE FROM ${target} WHERE ${where}`, values }
   }
   if (operation === 'update') {
+    assert(rows.length === 1, 'an UPDATE would write only the first of its rows')
     const changes = assignments(rows[0]!, changedColumns(plan))
     return { sql: `UPDATE ${target} SET ${changes} WHERE ${assignments(rows[0]!, keys).join(' AND ')}`, values }
   }

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { DataError, type SourceContext, type SourcePosition, type SourceRecordInput } from '@ottla/connect'
+import { assert } from '@ottla/platform'
 import {
   type Column,
   type Connection,
@@ -85,6 +86,7 @@ export class TableReader {
     const pass = this.#pass
     const { 'batch.max.rows': count, mode } = this.#options.settings
     const fetched = await pass.cursor.read(count)
+    assert(mode === 'bulk' || this.#watermark !== undefined, 'rows would be returned without offsets')
     const rows = pass.held.concat(fetched)
     const hasEnded = fetched.length < count
     if (hasEnded) this.#pass = undefined
@@ -98,6 +100,7 @@ export class TableReader {
 
   #recordOf(pass: Pass, row: SqlRow, next: SqlRow | undefined): SourceRecordInput {
     const watermark = this.#watermark
+    assert(row.length === pass.cursor.columns.length, 'a row does not have one value for each column')
     pass.rowCount += 1
     try {
       const value = pass.struct.read(row)

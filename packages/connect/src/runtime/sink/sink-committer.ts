@@ -1,4 +1,5 @@
 import type { Consumer } from '@ottla/client'
+import { AssertionError } from '@ottla/platform'
 import type { PartitionOffset, SinkTask } from '../../define/connector.ts'
 import type { TaskScope } from '../task-scope.ts'
 import { within } from '../waiting.ts'
@@ -30,6 +31,7 @@ export class SinkCommitter {
       return safe.flatMap((offset) => this.#markFlushed(offset) ?? [])
     } catch (error) {
       counters.add('commitFailures')
+      if (error instanceof AssertionError) throw error
       logger.error({ error }, 'the task could not flush; its records since the last flush are put again')
       for (const state of this.#partitions.all) state.seekTo ??= state.flushed
       return []

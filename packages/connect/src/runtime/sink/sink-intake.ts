@@ -1,6 +1,6 @@
 import { type ConsumedRecord, isRetriableError } from '@ottla/client'
 import { RetriableError } from '@ottla/connect-data'
-import { messageOf } from '@ottla/platform'
+import { AssertionError, messageOf } from '@ottla/platform'
 import type { SinkPlugin } from '../../define/connector.ts'
 import type { SinkRecord } from '../../record.ts'
 import { type Pipeline, type Stage, UNPARSED } from '../pipeline.ts'
@@ -86,6 +86,7 @@ export class SinkIntake {
       const { schema, value } = this.#pipeline.parseValue(record.consumed!)
       return { ...record, valueSchema: schema, value }
     } catch (error) {
+      if (error instanceof AssertionError) throw error
       return this.#substitute({ item: record.consumed!, stage: this.#pipeline.stage, error })
     }
   }

@@ -87,7 +87,7 @@ export class SinkRunner {
       await nextTurn(scope.clock)
     }
     await scope.attempt('close', () =>
-      this.#mutex.runExclusive(() => this.#close(this.#partitions.all, { isLost: scope.isClosed })),
+      this.#mutex.runExclusive(() => this.#close(this.#partitions.all, { isLost: scope.isClosed || scope.isBroken })),
     )
     await scope.attempt('stop', () => scope.call('stop', () => this.#task.stop?.()))
   }
@@ -156,7 +156,11 @@ export class SinkRunner {
       isAwaited: () => this.#isAwaited,
       isUnparsed: (record) => this.#intake.isUnparsed(record),
       parse: (record) => this.#intake.parse(record),
-      position: (partition) => this.#partitions.get(partition).read,
+      position: (partition) => {
+        // A seek stays pending in a partition that the consumer has just lost.
+        const { seekTo, read } = this.#partitions.get(partition)
+        return seekTo ?? read
+      },
       lostPositions: () => this.#partitions.all.flatMap(({ lost }) => lost ?? []),
       reportProblem: (problem) => this.#problems.set('task', problem ?? undefined),
     }

@@ -61,8 +61,8 @@ export class AtLeastOnce implements Delivery {
   }
 
   async #flush(): Promise<void> {
-    const { clock, config, counters, host, logger, isClosed } = this.#scope
-    if (isClosed) return
+    const { clock, config, counters, host, logger, isClosed, isBroken } = this.#scope
+    if (isClosed || isBroken) return
     const sinceMs = clock.monotonicMs()
     const offsets = new Map(this.#acknowledged)
     try {

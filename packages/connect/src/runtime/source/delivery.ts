@@ -69,7 +69,7 @@ export async function commitRecords(
       const result = task.commitRecord(records[index]!, places[index] ?? null)
       if (result instanceof Promise) await result
     } catch (error) {
-      scope.logger.error({ step: 'commitRecord', error }, 'a step of the task failed')
+      scope.reportFailedStep('commitRecord', error)
     }
   }
 }
