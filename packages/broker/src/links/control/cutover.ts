@@ -1,6 +1,7 @@
 import { sumLeaderEpochs } from '@ottla/metadata'
-import { endsWithin } from '@ottla/platform'
+import { assert, endsWithin } from '@ottla/platform'
 import { KafkaError, type Uuid } from '@ottla/protocol'
+import { reportBug } from '../link-bugs.ts'
 import type { LinkedPartitionStatus } from '../link-contract.ts'
 import type { LinkSync } from './link-sync.ts'
 import { abridge, collectProblems } from './problems.ts'
@@ -84,8 +85,14 @@ export class Cutover {
 
   /** Finishes the promotions and failovers that the metadata shows. */
   resume(): void {
-    for (const state of ['promoting', 'failing-over'] as const)
-      if (!this.#finishing.has(state)) void this.#finishAll(state)
+    const { context, link } = this.#sync
+    for (const state of ['promoting', 'failing-over'] as const) {
+      if (this.#finishing.has(state)) continue
+      // After a bug, the entry stays, so the loop does not start again.
+      void this.#finishAll(state).catch((error: unknown) =>
+        this.#finishing.set(state, [reportBug(context.platform.logger, { link: link.name }, error)]),
+      )
+    }
   }
 
   #select(names: readonly string[] | null): LinkedTopic[] {
@@ -122,7 +129,9 @@ export class Cutover {
         ]
       }
       return leaders.of(topic).flatMap((status, partition) => {
-        const obstacle = findObstacle(status, ends[index]![partition]!, stable[index]![partition]!)
+        const [endOffset, stableOffset] = [ends[index]?.[partition], stable[index]?.[partition]]
+        assert(endOffset !== undefined && stableOffset !== undefined, "a promotion lacks the source's end offsets")
+        const obstacle = findObstacle(status, endOffset, stableOffset)
         return obstacle === undefined ? [] : [`${topic.name}-${partition} ${obstacle}`]
       })
     })
@@ -165,7 +174,12 @@ export class Cutover {
     const sealed = topics.filter(isSealed)
     const waiting = topics
       .filter((topic) => !isSealed(topic))
-      .map(({ name }) => `topic ${name} waits for a leader and enough in-sync replicas in every partition`)
+      .map((topic) => {
+        const problem = leaders.of(topic).find((status) => status?.problem)?.problem
+        return problem
+          ? `topic ${topic.name}: ${problem}`
+          : `topic ${topic.name} waits for a leader and enough in-sync replicas in every partition`
+      })
     if (sealed.length === 0) return waiting
     if (state === 'promoting') {
       const problems = await collectProblems('the source', async () =>

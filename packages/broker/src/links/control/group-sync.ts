@@ -2,7 +2,7 @@ import type { Client } from '@ottla/client'
 import { findLeftBehind } from '@ottla/client/service-topics'
 import { compileLinearRegex } from '@ottla/coordinator'
 import { CONSUMER_OFFSETS, type LinkImage } from '@ottla/metadata'
-import { inTurns, pushAll } from '@ottla/platform'
+import { assert, inTurns, pushAll } from '@ottla/platform'
 import { errorCodes, KafkaError } from '@ottla/protocol'
 import type { LinkReport } from '@ottla/protocol/records'
 import type { LinkContext } from '../link-context.ts'
@@ -125,6 +125,7 @@ export class GroupSync {
             ...problems,
             `broker ${brokerId} cannot copy share groups. Upgrade it, and enable the feature share.version`,
           ]
+        assert(results.length === batch.length, 'the results of a commit do not match its groups')
         pushAll(
           problems,
           batch.flatMap((group, index) => this.#noteResult(group, results[index]!, isFinal)),
@@ -164,6 +165,7 @@ function clampOffsets(
       const status = statuses[partition]
       if (status === undefined) continue
       const committedOffset = Math.min(offset, status.copiedOffset)
+      assert(committedOffset >= 0, 'a link would commit an invalid offset')
       lag += offset - committedOffset
       if (!copied.has(topic)) copied.set(topic, { topicId: id, state, partitions: [] })
       copied.get(topic)!.partitions.push({ partitionIndex: partition, committedOffset, committedMetadata: metadata })

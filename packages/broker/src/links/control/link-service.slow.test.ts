@@ -2,7 +2,7 @@ import { STANDARD_AUTHORIZER } from '@ottla/broker-config'
 import { Client, type LinkSettings, succeeded } from '@ottla/client'
 import { Connection } from '@ottla/client/connection'
 import { ClientQuotas } from '@ottla/metadata/quota'
-import { overwriteContent } from '@ottla/platform'
+import { AssertionError, overwriteContent } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 import { asExtension, errorCodes } from '@ottla/protocol'
 import {
@@ -22,6 +22,10 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { plainSettings } from '../../testing/secure-settings.ts'
 import { SimulatedBroker } from '../../testing/simulated-broker.ts'
 import { SimulatedCluster } from '../../testing/simulated-cluster.ts'
+import { CopiedPartition } from '../copy/copied-partition.ts'
+import { SealedPartition } from '../copy/sealed-partition.ts'
+import { GroupSync } from './group-sync.ts'
+import { Progress } from './progress.ts'
 
 type Settings = Record<string, string>
 
@@ -765,3 +769,46 @@ it('says what the schema history of a linked MySQL connector needs', () =>
       ],
     })
   }))
+
+const bug = () => {
+  throw new AssertionError('broken')
+}
+
+it.each([
+  [
+    'copying',
+    () =>
+      vi.spyOn(CopiedPartition.prototype, 'rewind').mockImplementation(async function (this: CopiedPartition) {
+        this.fetchOffset = this.endOffset && this.endOffset + 1
+      }),
+  ],
+  ['a sync', () => vi.spyOn(GroupSync.prototype, 'run').mockImplementation(bug)],
+  [
+    'sealing',
+    () => vi.spyOn(SealedPartition.prototype as unknown as { append(): void }, 'append').mockImplementation(bug),
+  ],
+  ['a promotion', () => vi.spyOn(Progress.prototype, 'lagOf').mockImplementationOnce(bug)],
+])('stops the link but not the broker at a failed assertion in %s, until a restart', (_, inject) =>
+  play({}, async (scene) => {
+    const { world, links, target } = scene
+    await scene.link()
+    await scene.settle()
+    const spy = inject()
+    onTestFinished(() => spy.mockRestore())
+    world.network.resetConnections('source')
+    for (const _ of [1, 2]) await scene.write(scene.old)
+    await expect(links.promote('old', { timeoutMs: 5000 })).rejects.toThrow('a bug in Ottla')
+    const errorCount = world.log.errors().length
+    expect((await scene.settle()).problems).toContainEqual(expect.stringContaining('a bug in Ottla'))
+    expect(world.log.errors()).toHaveLength(errorCount)
+    expect(world.log.errors()[0]?.message).toContain('a cluster link has stopped')
+    await scene.write(scene.client, 'local')
+    spy.mockRestore()
+    await target.stop()
+    await target.start()
+    await links.promote('old')
+    const offsets = []
+    for await (const { offset } of scene.client.read({ ...PLACE, from: 0, until: 'end' })) offsets.push(offset)
+    expect(offsets).toHaveLength(12)
+  }),
+)

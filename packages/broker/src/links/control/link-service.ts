@@ -3,6 +3,7 @@ import { findLinkCoordinator, type LinkImage, type LinkState, linkStateOf } from
 import { endsWithin, Mutex, shorten } from '@ottla/platform'
 import { KafkaError, type MessageInput, type Uuid } from '@ottla/protocol'
 import type { LinkCommand, LinkPeerQuery, LinkPeerReport, LinkReport } from '@ottla/protocol/records'
+import { reportBug } from '../link-bugs.ts'
 import type { LinkContext } from '../link-context.ts'
 import type { LinkControl } from '../link-contract.ts'
 import { linkSyncMetrics } from '../link-sync-metrics.ts'
@@ -154,8 +155,11 @@ export class LinkService implements LinkControl {
     try {
       this.#requireCoordinator()
       return await work()
-    } catch (error) {
-      if (!(error instanceof KafkaError)) throw error
+    } catch (cause) {
+      const error =
+        cause instanceof KafkaError
+          ? cause
+          : new KafkaError('UNKNOWN_SERVER_ERROR', reportBug(this.#context.platform.logger, {}, cause))
       return {
         errorCode: error.code,
         errorMessage: shorten(error.message, 8_000),

@@ -2,6 +2,7 @@ import type { Client } from '@ottla/client'
 import { type LinkImage, linkStateOf } from '@ottla/metadata'
 import { endsWithin, Mutex, type Timer } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
+import { reportBug } from '../link-bugs.ts'
 import type { LinkContext } from '../link-context.ts'
 import { syncAcls } from './acl-sync.ts'
 import { GroupSync } from './group-sync.ts'
@@ -42,7 +43,7 @@ export class LinkSync {
   readonly schemas: SchemaSync
   readonly histories = new SchemaHistories()
   readonly #mutexes = { metadata: new Mutex(), schemas: new Mutex() }
-  readonly #problems = { metadata: [] as string[], schemas: [] as string[] }
+  readonly #problems = { metadata: [] as string[], schemas: [] as string[], bugs: [] as string[] }
   readonly #timers = new Map<string, Timer>()
   #link: LinkImage
   #source: { readonly client: Promise<Client>; readonly settings: string } | undefined
@@ -171,8 +172,13 @@ export class LinkSync {
   }
 
   async #repeat(part: string, intervals: number, sync: () => Promise<unknown>): Promise<void> {
-    if (this.#isDone()) this.#closeSource()
-    else await sync()
+    try {
+      if (this.#isDone()) this.#closeSource()
+      else await sync()
+    } catch (error) {
+      this.#problems.bugs.push(`${part}: ${reportBug(this.context.platform.logger, { link: this.link.name }, error)}`)
+      return
+    }
     if (this.isStopped) return
     const delayMs = intervals * this.context.config().clusterLinkSyncIntervalMs
     this.#timers.set(

@@ -4,6 +4,7 @@ import { linkedTopicOf, SHARE_VERSION } from '@ottla/metadata'
 import { asExtension, errorCodes, extensionIn, KafkaError } from '@ottla/protocol'
 import { describeLogDirsApi, offsetCommitRequest } from '@ottla/protocol/messages'
 import { type LinkPeerQuery, type LinkPeerReport, linkPeerQuery, linkPeerReport } from '@ottla/protocol/records'
+import { rethrowShared } from '../link-bugs.ts'
 import type { LinkContext } from '../link-context.ts'
 import { setShareOffsets } from './share-groups.ts'
 import { awaitMetadata } from './stored-links.ts'
@@ -42,7 +43,7 @@ export async function answerPeer(context: LinkContext, query: LinkPeerQuery): Pr
       if (isShare) return await setShareOffsets(context, group)
       return await context.coordinators.groups.run(group.groupId, commitCopiedOffsets(context, group))
     } catch (error) {
-      if (!(error instanceof KafkaError)) throw error
+      if (!(error instanceof KafkaError)) rethrowShared(error)
       return { errorCode: error.code, isAhead: false }
     }
   }

@@ -1,5 +1,6 @@
 import type { Client } from '@ottla/client'
 import { supportsLinks } from '@ottla/metadata'
+import { assert } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import { listOffsetsApi } from '@ottla/protocol/messages'
 import type { LinkContext } from '../link-context.ts'
@@ -82,6 +83,7 @@ export class Progress {
     // A source without isolation levels has no transactions.
     const hasLevels = isolation !== undefined && (await source.anyConnection()).versionFor(listOffsetsApi) >= 2
     const found = await source.admin.partitions.offsets(wanted, hasLevels ? { isolation } : undefined)
+    assert(found.length === wanted.length, "the source's end offsets do not match the partitions")
     let next = 0
     const ends = topics.map((topic) =>
       topic.partitions.map((_, partition) => {

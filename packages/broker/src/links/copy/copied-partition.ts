@@ -1,4 +1,4 @@
-import { type Clock, noteSituation, type SharedMemory } from '@ottla/platform'
+import { assert, type Clock, noteSituation, type SharedMemory } from '@ottla/platform'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import type { Partition } from '../../replica/partition.ts'
 import type { LinkedPartitionStatus } from '../link-contract.ts'
@@ -89,6 +89,8 @@ export class CopiedPartition extends LinkedPartition {
   /** Applies a response for `fetchOffset`, and returns the number of appended bytes. */
   async accept(data: FetchedData, memory?: SharedMemory): Promise<number> {
     const { endOffset, leaderEpoch } = this
+    // Only an empty copy may start at the source's log start offset.
+    assert(endOffset === 0 || this.fetchOffset <= endOffset, 'a fetch has skipped records of the source')
     this.#noteProgress()
     this.sourceEndOffset = data.highWatermark
     if (!this.isVerified && !this.#canVerify()) return 0

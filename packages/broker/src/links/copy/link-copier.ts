@@ -1,12 +1,20 @@
 import type { Client, Cluster } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import type { LinkImage } from '@ottla/metadata'
-import { backoffAfter, type Clock, type Logger, noteSituation, rateLimited } from '@ottla/platform'
+import {
+  AssertionError,
+  backoffAfter,
+  type Clock,
+  type Logger,
+  messageOf,
+  noteSituation,
+  rateLimited,
+} from '@ottla/platform'
 import { KafkaError, ZERO_UUID } from '@ottla/protocol'
 import { ReplicationQuota } from '../../replica/replication-quota.ts'
+import { reportBug } from '../link-bugs.ts'
 import type { LinkControl } from '../link-contract.ts'
 import type { CopiedPartition } from './copied-partition.ts'
-import { describeProblem } from './linked-partition.ts'
 import { BrokenCopyError } from './source-batches.ts'
 import { type FetcherHost, SourceFetcher } from './source-fetcher.ts'
 import type { SourcePartition } from './source-session.ts'
@@ -102,8 +110,9 @@ export class LinkCopier implements FetcherHost {
     try {
       await refreshFrom(cluster, ids[cluster.random.integer(ids.length)]!, [...topics])
     } catch (error) {
-      const fields = { link: this.link.name, problem: describeProblem(error) }
-      this.#options.logger.debug(fields, "cannot refresh the metadata of a link's source")
+      const fields = { link: this.link.name, problem: messageOf(error) }
+      const level = error instanceof AssertionError ? 'error' : 'debug'
+      this.#options.logger[level](fields, "cannot refresh the metadata of a link's source")
     }
     for (const fetcher of this.#fetchers.values()) {
       if (fetcher.session.partitions().some((source) => isOutdated(cluster, source))) fetcher.abort()
@@ -111,9 +120,14 @@ export class LinkCopier implements FetcherHost {
   }
 
   #retry(copy: CopiedPartition, error: unknown): void {
+    const { topic, partition } = copy.partition
+    if (error instanceof AssertionError) {
+      // The partition is not fetched again. It stays unverified, which blocks a promotion.
+      copy.problem = reportBug(this.#options.logger, { link: this.link.name, topic, partition }, error)
+      return
+    }
     if (error !== undefined) {
-      const problem = describeProblem(error)
-      const { topic, partition } = copy.partition
+      const problem = messageOf(error)
       // A single error is normal after an election on the source.
       if (copy.problem !== null && copy.isCurrent) {
         this.#warningLogger.warn(
@@ -204,7 +218,8 @@ export class LinkCopier implements FetcherHost {
       if (isOutdated(cluster, source) || !copy.isCurrent) return this.add(copy)
       await this.#options.control.failTopic(copy.partition.topicId, `partition ${partition}: ${error.message}`)
     } catch (failure) {
-      this.#retry(copy, `${error.message} (unconfirmed: ${describeProblem(failure)})`)
+      if (failure instanceof AssertionError) return this.#retry(copy, failure)
+      this.#retry(copy, `${error.message} (unconfirmed: ${messageOf(failure)})`)
     } finally {
       this.#failing.delete(topic)
     }

@@ -3,6 +3,7 @@ import type { Metrics, Timer } from '@ottla/platform'
 import { observeTable, sumOf } from '../../instruments/read-metric.ts'
 import type { LocalReplicas } from '../../replica/local-replicas.ts'
 import type { Partition } from '../../replica/partition.ts'
+import { reportBug } from '../link-bugs.ts'
 import type { LinkedPartitionStatus } from '../link-contract.ts'
 import { CopiedPartition } from './copied-partition.ts'
 import { LinkCopier, type LinkCopierOptions } from './link-copier.ts'
@@ -90,8 +91,8 @@ export class LinkFetchers {
     }
   }
 
-  #start(partition: Partition, { state }: LinkedTopicImage, copier: LinkCopier): LinkedPartition {
-    const { clock } = this.#options
+  #start(partition: Partition, { link, state }: LinkedTopicImage, copier: LinkCopier): LinkedPartition {
+    const { clock, logger } = this.#options
     if (state === 'copying') {
       const copy = new CopiedPartition(partition, clock)
       copier.add(copy)
@@ -99,7 +100,9 @@ export class LinkFetchers {
     }
     if (state !== 'promoting' && state !== 'failing-over') return new LinkedPartition(partition)
     const sealed = new SealedPartition(partition)
-    void sealed.seal(clock)
+    void sealed.seal(clock).catch((error: unknown) => {
+      sealed.problem = reportBug(logger, { link, topic: partition.topic, partition: partition.partition }, error)
+    })
     return sealed
   }
 

@@ -1,6 +1,8 @@
-import { AssertionError, messageOf, type SharedMemory } from '@ottla/platform'
+import { assert, type SharedMemory } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
+import { BatchView } from '@ottla/protocol/record'
 import type { Partition } from '../../replica/partition.ts'
+import { rethrowShared } from '../link-bugs.ts'
 import type { LinkedPartitionStatus } from '../link-contract.ts'
 
 /** A linked partition on its leader, for one leader epoch and one state of its topic. */
@@ -48,13 +50,11 @@ export class LinkedPartition {
   }
 
   protected async append(batches: Uint8Array, memory?: SharedMemory): Promise<void> {
-    const { errorName, errorMessage } = await this.partition.appendCopy(batches, memory)
+    const first = new BatchView(batches)
+    assert(this.isCurrent, 'a link would write after its leader epoch or the state of its topic has changed')
+    assert(first.baseOffset >= this.partition.log.logEndOffset, 'a link would write an offset twice')
+    assert(first.partitionLeaderEpoch === this.leaderEpoch, 'a link would write a leader epoch of the source')
+    const { errorName, errorMessage } = await this.partition.appendCopy(batches, memory).catch(rethrowShared)
     if (errorName !== 'NONE') throw new KafkaError(errorName, `cannot append to the copy: ${errorMessage}`)
   }
-}
-
-/** Describes a failure that will be retried. Only a bug is thrown again, so that no source can end the process. */
-export function describeProblem(error: unknown): string {
-  if (error instanceof AssertionError) throw error
-  return messageOf(error)
 }

@@ -1,8 +1,8 @@
-import { type Clock, noteSituation } from '@ottla/platform'
+import { AssertionError, type Clock, messageOf, noteSituation } from '@ottla/platform'
 import { endTransactionBatch } from '@ottla/protocol/record'
 import { type PromotionMarker, promotionMarkerBatch, promotionMarkerOf } from '@ottla/storage'
 import type { LinkedPartitionStatus } from '../link-contract.ts'
-import { describeProblem, LinkedPartition } from './linked-partition.ts'
+import { LinkedPartition } from './linked-partition.ts'
 import { inspectLastBatch } from './source-batches.ts'
 
 const RETRY_MS = 500
@@ -14,14 +14,15 @@ const RETRY_MS = 500
 export class SealedPartition extends LinkedPartition {
   #marker: PromotionMarker | undefined
 
-  /** Retries until the marker is written, or this leader is replaced. */
+  /** Retries until the marker is written, or this leader is replaced. It rejects only for a failed assertion. */
   async seal(clock: Clock): Promise<void> {
     while (this.isCurrent && this.#marker === undefined) {
       try {
         this.#marker = await this.#findOrAppendMarker(clock)
         this.problem = null
       } catch (error) {
-        this.problem = describeProblem(error)
+        if (error instanceof AssertionError) throw error
+        this.problem = messageOf(error)
         await clock.sleep(RETRY_MS)
       }
     }
