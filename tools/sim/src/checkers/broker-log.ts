@@ -26,3 +26,11 @@ export function checkLog(log: World['log'], options: { hasDiskFaults: boolean })
     throw new Violation(text, { cause: error })
   }
 }
+
+/** Finds the failed assertions of tasks, queries and links, which a restart would otherwise hide. */
+export function checkAssertions(log: World['log']): void {
+  for (const { message, fields } of log.errors()) {
+    const cause = fields.error ?? fields.trace
+    if (String(cause).startsWith('AssertionError')) throw new Violation(`${message}: ${cause}`, { cause })
+  }
+}

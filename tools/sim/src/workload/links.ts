@@ -1,3 +1,4 @@
+import { checkAssertions } from '../checkers/broker-log.ts'
 import type { Workload } from '../workload.ts'
 import { prepareStage } from './cluster.ts'
 import { createWorld } from './create-world.ts'
@@ -18,6 +19,7 @@ export const linksWorkload: Workload = {
     const target = await prepareStage(world, plan.target, { prefix: 'target' })
     try {
       await world.run(() => new LinksStory(plan, source, target).play(), { limitMs: 1_800_000 })
+      checkAssertions(world.log)
     } catch (error) {
       const faults = ['', 'faults of the source:', ...source.faults, 'faults of the target:', ...target.faults]
       if (error instanceof Error) error.message += faults.join('\n  ')

@@ -2,6 +2,7 @@ import { SimulatedBroker } from '@ottla/broker/testing'
 import { Client } from '@ottla/client'
 import type { World } from '@ottla/platform/simulated'
 import { MemoryWarehouse, type Progress, readProgress, readRows, rewriteAsOtherWriter } from '@ottla/tables/testing'
+import { checkAssertions } from '../checkers/broker-log.ts'
 import { checkTable, type TableSample } from '../checkers/table-rows.ts'
 import { demand } from '../checkers/violation.ts'
 import type { RunReport, Workload } from '../workload.ts'
@@ -35,6 +36,7 @@ export const tablesWorkload: Workload = {
     const broker = await SimulatedBroker.prepare(world, { settings })
     try {
       const counts = await world.run(() => play(world, broker, plan), { limitMs: 1_800_000 })
+      checkAssertions(world.log)
       return {
         seed,
         traceHash: world.traceHash,

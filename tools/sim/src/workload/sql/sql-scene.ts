@@ -1,6 +1,7 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
 import { Client } from '@ottla/client'
 import type { SeededRandom, World } from '@ottla/platform/simulated'
+import { checkAssertions } from '../../checkers/broker-log.ts'
 import { demand } from '../../checkers/violation.ts'
 import type { RunOptions, RunReport } from '../../workload.ts'
 import { INPUT_TIMEOUT_MS } from '../actors/instance-faults.ts'
@@ -58,6 +59,7 @@ export async function runSqlScene<Plan extends SqlPlan>(parts: SceneParts<Plan>)
   }
   try {
     const counts = await world.run(play, { limitMs: 1_800_000 })
+    checkAssertions(world.log)
     const { traceHash, eventCount, nowMs } = world
     return { seed, traceHash, eventCount, virtualMs: Math.round(nowMs), counts }
   } finally {
