@@ -163,7 +163,7 @@ async function fetch(connection: Connection, fetchOffset: number, maxBytes: numb
   const topics = [{ topic: TOPIC, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: maxBytes }] }]
   const { response, ...times } = await timed(connection.send(messages.fetchApi, { maxBytes, topics }, BY_NAME))
   const partition = response.responses[0]?.partitions[0]
-  const error = partition === undefined ? 'no topic in the response' : errorText(partition.errorCode)
+  const error = partition === undefined ? 'no topic in the answer' : errorText(partition.errorCode)
   return { ...times, error, bytes: partition?.records?.length ?? 0, throttled: response.throttleTimeMs > 0 }
 }
 
