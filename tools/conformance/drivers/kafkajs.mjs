@@ -66,7 +66,8 @@ const verbs = {
 
   async create_topics({ topics }) {
     const isNew = await (await connectedAdmin()).createTopics({
-      waitForLeaders: true,
+      // While it waits, KafkaJS fails if it asks a broker that does not know the topic yet. The scenarios wait themselves.
+      waitForLeaders: topics.every(({ replicas = 1 }) => replicas === 1),
       timeout: ADMIN_TIMEOUT_MS,
       topics: topics.map(({ name, partitions, replicas = 1, configs }) => ({
         topic: name,
