@@ -202,7 +202,7 @@ export class Assignment implements AssignmentOwner {
   giveBack({ progress, partition }: Taken<unknown>): void {
     partition.isBusy = false
     partition.superseded = []
-    if (partition.progress === progress) partition.moveTo(partition.handledOffset)
+    if (partition.progress === progress) partition.moveTo(partition.handledOffset, -1, progress.topicId)
     this.#options.fetcher.pump()
     this.#wake()
   }

@@ -20,7 +20,7 @@ import { measuredConsumer } from './measured-consumer.ts'
 import { type Committer, fetchGroupOffsets } from './offsets/group-offsets.ts'
 import { listOffsets, timestampOfPosition } from './offsets/list-offsets.ts'
 import { findNextOffset, findOffsetByKey } from './offsets/next-offset.ts'
-import { partitionKey, type TopicPartition } from './offsets/topic-partition.ts'
+import { isOfReplacedTopic, partitionKey, type TopicPartition } from './offsets/topic-partition.ts'
 import type { StartPosition } from './partition-reader.ts'
 import type { PauseOptions } from './pauses.ts'
 import { isPromise } from './record-decoder.ts'
@@ -322,7 +322,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       if (!Number.isSafeInteger(position) || position < 0) {
         throw new ClientError('invalid-argument', `${position} is not an offset: expected an integer of at least 0`)
       }
-      assigned.seek(position)
+      // A retry names an offset of the topic that its record came from.
+      const held = this.#current.findLast((taken) => partitionKey(taken.partition) === partitionKey(partition))
+      assigned.seek(position, held?.progress.topicId)
     } else {
       // Abandon this seek only if the partition's position was moved again during the offset lookup. Such a move
       // replaces the `progress` object. The `version` counter cannot be used for this check, because it also changes
@@ -441,14 +443,23 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
         throw new ClientError('invalid-state', `the consumer cannot take part in a transaction: ${reason}`)
       }
       const { timestampMs, ...rest } = given
-      return { ...rest, offset: this.#resolveOffset(given, this.#parts.assignment.get(given), new WeakSet()) }
+      const offset = this.#resolveOffset(given, this.#parts.assignment.get(given), new WeakSet())
+      return { ...rest, offset, fetchedTopicId: this.findTopicId(given, offset) }
     })
   }
 
   /** @internal Notes that the application has declared the records before these offsets processed. */
   confirmOffsets(offsets: readonly OffsetToSend[]): void {
     const { assignment } = this.#parts
-    for (const one of offsets) if (assignment.has(one)) assignment.get(one).confirm(one.offset)
+    for (const one of offsets)
+      if (assignment.has(one) && !isOfReplacedTopic(this.#cluster, one)) assignment.get(one).confirm(one.offset)
+  }
+
+  /** @internal Returns the id of the topic from which a record or offset was read. `offset` is the one to commit. */
+  findTopicId(given: TopicPartition, offset: number): string | undefined {
+    const { assignment } = this.#parts
+    const taken = this.#unconfirmed.findStreamed(given) ?? this.#current.find(({ item }) => item === given)
+    return taken?.progress.topicId ?? (assignment.has(given) ? assignment.get(given).topicIdAt(offset) : undefined)
   }
 
   /** During a `run` by key, adds the record to `finished`, and does not pass any other unfinished record. */
@@ -490,7 +501,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
         const { topic, partition, metadata = '' } = given
         const assigned = assignment.has(given) ? assignment.get(given) : undefined
         const offset = this.#resolveOffset(given, assigned, this.#committedByKey)
-        return { topic, partition, offset, leaderEpoch: -1, metadata }
+        return { topic, partition, offset, leaderEpoch: -1, metadata, fetchedTopicId: this.findTopicId(given, offset) }
       })
       this.confirmOffsets(resolved)
       committing = committer.commit(resolved)

@@ -20,7 +20,7 @@ export class UnconfirmedRecords {
   readonly #waiter: RecordWaiter
   readonly #logger: Logger | undefined
   readonly #redelivers: boolean
-  readonly #streamedFrom = new WeakMap<object, AssignedPartition>()
+  readonly #streamedFrom = new WeakMap<object, Taken<unknown>>()
   #stream: { readonly countArrived: CountArrived; deliveredCount: number; hasWarned?: true } | undefined
   /** The latest deliveries to the current stream, oldest first. */
   #recent: (Pick<Taken<unknown>, 'partition' | 'progress' | 'offset'> & { readonly idleMs: number })[] | undefined
@@ -93,12 +93,13 @@ export class UnconfirmedRecords {
   addDelivered(taken: readonly Taken<unknown>[]): void {
     if (this.#recent === undefined) return
     this.#hasLoopCommitted = false
-    for (const { item, partition, progress, offset } of taken) {
+    for (const one of taken) {
+      const { item, partition, progress, offset } = one
       if (this.#recent.push({ partition, progress, offset, idleMs: this.#waiter.idleMs }) > 2 * BUFFERED_MAX)
         this.#recent.splice(0, BUFFERED_MAX)
       if (this.#stream === undefined) continue
       this.#stream.deliveredCount += 1
-      this.#streamedFrom.set(item as object, partition)
+      this.#streamedFrom.set(item as object, one)
       if (progress === partition.progress) partition.holdFrom(offset)
     }
   }
@@ -131,7 +132,11 @@ export class UnconfirmedRecords {
 
   /** Whether this record's partition was revoked while the record was in a stream, so that it is delivered again. */
   isRevoked(record: object): boolean {
-    return this.#streamedFrom.get(record)?.isLost === true
+    return this.#streamedFrom.get(record)?.partition.isLost === true
+  }
+
+  findStreamed(record: object): Taken<unknown> | undefined {
+    return this.#streamedFrom.get(record)
   }
 
   /** Whether a commit of this record or offset could overwrite that of the partition's next owner. */
@@ -181,7 +186,7 @@ export class UnconfirmedRecords {
 
   #rewind(partition: AssignedPartition): void {
     if (partition.unconfirmed === undefined) return
-    partition.seek(partition.unconfirmed.from)
+    partition.seek(partition.unconfirmed.from, partition.fetchedTopicId)
     this.#parts.fetcher.pump()
   }
 }

@@ -128,6 +128,9 @@ export async function commitOffsets(
   cluster: Cluster,
 ): Promise<void> {
   const { groupId, memberId = '', generationId = -1, groupInstanceId = null } = group
+  // The consumer may have another client, with newer metadata.
+  const unsure = offsets.filter(({ topic, fetchedTopicId: id }) => id && id !== cluster.metadata.topic(topic)?.id)
+  if (unsure.length > 0) await cluster.refresh({ topics: unsure.map(({ topic }) => topic) })
   const stale = offsets.find((one) => isOfReplacedTopic(cluster, one))
   if (stale !== undefined)
     throw new KafkaError('TRANSACTION_ABORTABLE', `the topic ${stale.topic} was created again after it was read`)

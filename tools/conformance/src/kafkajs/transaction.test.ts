@@ -134,3 +134,38 @@ it('fails a commit if a pending send fails, and finishes a commit before it disc
   await Promise.all([next.sendBatch({ topicMessages }), next.commit(), producer.disconnect()])
   await until(() => expect(seen).toEqual(['whole']))
 })
+
+it('rejects the offsets of a replaced topic, and restarts at the start of the new one', { tags: 'slow' }, async () => {
+  const topic = 'replaced'
+  const write = async (values: string) =>
+    (await producerOf(`source of ${values}`)).send({ topic, messages: [...values].map((value) => ({ value })) })
+  await write('ab')
+  const producer = await producerOf('replacing')
+  const consumer = kafka.consumer({ groupId: topic, maxWaitTimeInMs: 100 })
+  open.push(consumer)
+  await consumer.subscribe({ topic, fromBeginning: true })
+  let committed = ''
+  await consumer.run({
+    autoCommit: false,
+    async eachMessage({ partition, message }) {
+      if (String(message.value) === 'b') {
+        const admin = kafka.admin()
+        await admin.deleteTopics({ topics: [topic] })
+        await admin.disconnect()
+        await write('xyz')
+      }
+      const transaction = await producer.transaction()
+      try {
+        const partitions = [{ partition, offset: String(Number(message.offset) + 1) }]
+        await transaction.sendOffsets({ consumerGroupId: topic, topics: [{ topic, partitions }] })
+        await transaction.commit()
+        committed += message.value
+      } catch (error) {
+        await transaction.abort()
+        throw error
+      }
+    },
+  })
+  await until(() => expect(committed).toContain('z'))
+  expect(committed).toBe('axyz')
+})

@@ -21,8 +21,8 @@ export class AssignedPartition {
   fetchOffset: number | undefined
   /** The leader epoch of the last batch before `fetchOffset`. The broker uses it to detect truncation (KIP-320). */
   fetchedEpoch = -1
-  /** The id of the topic that `fetchOffset` refers to, once a fetch has succeeded. */
-  fetchedTopicId: string | undefined
+  /** The deleted topic of the same name that was read before. The application may still hold its records. */
+  replaced: { readonly topicId: string | undefined; readonly endOffset: number } | undefined
   /** The leader epoch of the record before `position`. */
   positionEpoch = -1
   /**
@@ -88,6 +88,16 @@ export class AssignedPartition {
     this.partition = partition
   }
 
+  get fetchedTopicId(): string | undefined {
+    return this.progress.topicId
+  }
+
+  /** Returns the topic id for an offset to commit. One that only the deleted topic has reached belongs to that topic. */
+  topicIdAt(offset: number): string | undefined {
+    const { replaced, position = 0 } = this
+    return replaced && offset > position && offset <= replaced.endOffset ? replaced.topicId : this.fetchedTopicId
+  }
+
   get isReadable(): boolean {
     return (
       this.chunks.length > 0 &&
@@ -131,22 +141,25 @@ export class AssignedPartition {
   }
 
   /** Like `moveTo`, but a rebalance or `close` still waits for the records that are being processed. */
-  seek(offset: number): void {
+  seek(offset: number, topicId?: string): void {
     const superseded = [...this.superseded, this.progress].filter(({ activeCount }) => activeCount > 0)
-    this.moveTo(offset)
+    this.moveTo(offset, -1, topicId)
     this.superseded = superseded
     this.committedOffset = undefined
   }
 
-  /** Moves the position and drops buffered data. `undefined` leaves the position to be looked up. */
-  moveTo(offset: number | undefined, leaderEpoch = -1): void {
+  /**
+   * Moves the position and drops buffered data. `undefined` leaves the position to be looked up. With `topicId`, the
+   * position is reset if the topic has been created again.
+   */
+  moveTo(offset: number | undefined, leaderEpoch = -1, topicId?: string): void {
     if (offset === undefined || offset <= (this.unconfirmed?.from ?? -1)) this.unconfirmed = undefined
     this.position = offset
     this.positionEpoch = leaderEpoch
     this.fetchOffset = offset
     this.fetchedEpoch = leaderEpoch
-    this.fetchedTopicId = undefined
     this.progress = new Progress()
+    if (offset !== 0) this.progress.topicId = topicId
     this.superseded = []
     this.skippedOffsets = new Set()
     this.version += 1

@@ -400,6 +400,8 @@ export class Fetcher {
         const { version, wanted, isOfFollower } = asked.get(partition)!
         if (partition.version !== version) continue
         if (isOfNewTopic(partition, wanted)) {
+          const endOffset = Math.max(partition.highWatermark, partition.replaced?.endOffset ?? 0)
+          partition.replaced = { topicId: partition.fetchedTopicId, endOffset }
           this.#options.onLostPosition(partition)
           continue
         }
@@ -411,10 +413,10 @@ export class Fetcher {
           continue
         }
         // Even without records, any offset but 0 is now known to belong to this topic.
-        if (partition.fetchOffset !== 0) partition.fetchedTopicId = wanted.topicId
+        if (partition.fetchOffset !== 0) partition.progress.topicId = wanted.topicId
         if (result.records !== null) memory ??= new SharedMemory(responseMemory, result.records, 0)
         if (!this.#handlePartition(partition, result, memory, isOfFollower)) continue
-        partition.fetchedTopicId = wanted.topicId
+        partition.progress.topicId = wanted.topicId
         hasData = true
       }
     }

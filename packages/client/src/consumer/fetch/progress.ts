@@ -3,6 +3,8 @@
  * offset is that of the first unfinished one.
  */
 export class Progress {
+  /** The id of the topic that the offsets refer to, once a fetch has succeeded. */
+  topicId: string | undefined
   /** The offset that the application has last committed explicitly. */
   confirmedOffset = 0
   /**

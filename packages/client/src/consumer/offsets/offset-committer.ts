@@ -7,7 +7,7 @@ import type { AssignedPartition } from '../fetch/assigned-partition.ts'
 import type { CoordinatorLink } from '../group/group-protocol.ts'
 import type { Membership } from '../group/membership.ts'
 import { type Committer, commitGroupOffsets, type GroupOffset, outsider } from './group-offsets.ts'
-import { partitionKey, type TopicPartition } from './topic-partition.ts'
+import { isOfReplacedTopic, partitionKey, type TopicPartition } from './topic-partition.ts'
 
 export interface OffsetCommitterOptions {
   readonly cluster: Cluster
@@ -19,7 +19,7 @@ export interface OffsetCommitterOptions {
   readonly assigned: (partition: TopicPartition) => AssignedPartition | undefined
 }
 
-export type OffsetToCommit = TopicPartition & GroupOffset
+export type OffsetToCommit = TopicPartition & GroupOffset & { readonly fetchedTopicId?: string | undefined }
 
 const unknownTopic: ReadonlySet<ErrorName> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'])
 /** Errors that require a new coordinator lookup. */
@@ -46,11 +46,11 @@ export class OffsetCommitter {
       // Read the offsets inside the mutex, because more records may have been processed while waiting.
       const limits = findLimits?.()
       const changed = partitions.flatMap((partition) => {
-        const { committableOffset, committedOffset, topic, position, positionEpoch } = partition
+        const { committableOffset, committedOffset, topic, position, positionEpoch, fetchedTopicId } = partition
         const offset = committableOffset && Math.min(committableOffset, limits?.get(partition) ?? committableOffset)
         if (offset === undefined || offset === committedOffset) return []
         const leaderEpoch = offset === position ? positionEpoch : -1
-        return [{ topic, partition: partition.partition, offset, leaderEpoch, metadata: '' }]
+        return [{ topic, partition: partition.partition, offset, leaderEpoch, metadata: '', fetchedTopicId }]
       })
       if (changed.length === 0) return
       const deleted = await this.#commit(changed)
@@ -58,10 +58,7 @@ export class OffsetCommitter {
         const partition = deleted.has(one) ? undefined : this.#options.assigned(one)
         if (partition !== undefined) partition.committedOffset = one.offset
       }
-      if (deleted.size === 0) return
-      const { cluster, groupId } = this.#options
-      const topics = [...new Set([...deleted].map(({ topic }) => topic))]
-      cluster.logger?.warn({ groupId, topics }, 'cannot commit offsets of a topic that no longer exists')
+      this.#reportSkipped(deleted)
     })
   }
 
@@ -76,12 +73,24 @@ export class OffsetCommitter {
       const covered = offsets.flatMap((one) => {
         const partition = this.#options.assigned(one)
         if (partition?.committableOffset === undefined) return []
-        return [{ partition, offset: Math.min(partition.committableOffset, one.offset) }]
+        return [{ one, partition, offset: Math.min(partition.committableOffset, one.offset) }]
       })
-      const [deleted] = await this.#commit(offsets)
-      if (deleted !== undefined) throw this.#errorOf(deleted, 'UNKNOWN_TOPIC_OR_PARTITION')
-      for (const { partition, offset } of covered) partition.committedOffset = offset
+      const deleted = await this.#commit(offsets)
+      const { cluster } = this.#options
+      if (deleted.size > 0) await cluster.refresh({ topics: [...deleted].map(({ topic }) => topic) })
+      // The offsets of a replaced topic are no longer needed, and no retry could commit them.
+      const missing = [...deleted].find((one) => !isOfReplacedTopic(cluster, one))
+      if (missing !== undefined) throw this.#errorOf(missing, 'UNKNOWN_TOPIC_OR_PARTITION')
+      for (const { one, partition, offset } of covered) if (!deleted.has(one)) partition.committedOffset = offset
+      this.#reportSkipped(deleted)
     })
+  }
+
+  #reportSkipped(deleted: ReadonlySet<OffsetToCommit>): void {
+    if (deleted.size === 0) return
+    const { cluster, groupId } = this.#options
+    const topics = [...new Set([...deleted].map(({ topic }) => topic))]
+    cluster.logger?.warn({ groupId, topics }, 'cannot commit offsets of a topic that no longer exists')
   }
 
   #errorOf({ topic, partition }: TopicPartition, errorName: ErrorName): KafkaError {
@@ -96,10 +105,12 @@ export class OffsetCommitter {
    * the topic existed before, so it is not merely slow to appear.
    */
   async #commit(offsets: readonly OffsetToCommit[]): Promise<ReadonlySet<OffsetToCommit>> {
-    const deleted = new Set<OffsetToCommit>()
     const { cluster, link, groupId, timeoutMs, membership, assigned } = this.#options
     const member = membership()
-    let missing = offsets
+    // Older brokers cannot check the topic id themselves.
+    const deleted = new Set(offsets.filter((one) => isOfReplacedTopic(cluster, one)))
+    let missing = offsets.filter((one) => !deleted.has(one))
+    if (missing.length === 0 && deleted.size > 0) return deleted
     // A cooperative member keeps its partitions while it joins, so a commit can race with the new generation. Retry
     // only if no other member can have owned the partitions meanwhile. Otherwise the retry could overwrite that
     // member's offsets.
@@ -109,8 +120,6 @@ export class OffsetCommitter {
       return member === undefined || (partition !== undefined && !partition.isLost && assigned(one) === partition)
     }
     const ownsAll = () => offsets.every(isOwned)
-    // The metadata may already have a new topic, while the offsets are still those of the deleted one.
-    const fetchedIds = new Map(offsets.map((one) => [one, owned.get(one)?.fetchedTopicId]))
     let raceError: KafkaError | undefined
     let lastError: unknown
     let isPartial = false
@@ -130,7 +139,7 @@ export class OffsetCommitter {
         }
         let failures: ReadonlyMap<string, ErrorName>
         try {
-          failures = await this.#send(missing, committer, fetchedIds)
+          failures = await this.#send(missing, committer)
         } catch (error) {
           link.forget()
           throw error
@@ -165,17 +174,11 @@ export class OffsetCommitter {
   }
 
   /** An offset that no fetch has tied to a topic id belongs to whichever topic has the name, even if the metadata is stale. */
-  async #send(
-    offsets: readonly OffsetToCommit[],
-    committer: Committer,
-    fetchedIds: ReadonlyMap<TopicPartition, string | undefined>,
-  ): Promise<ReadonlyMap<string, ErrorName>> {
+  async #send(offsets: readonly OffsetToCommit[], committer: Committer): Promise<ReadonlyMap<string, ErrorName>> {
     const { cluster, link, groupId } = this.#options
-    const topicIdOf = (one: TopicPartition) => fetchedIds.get(one) ?? cluster.metadata.topic(one.topic)?.id
+    const topicIdOf = (one: OffsetToCommit) => one.fetchedTopicId ?? cluster.metadata.topic(one.topic)?.id
     const failures = new Map(await commitGroupOffsets(link, groupId, { offsets, committer, topicIdOf }))
-    const stale = offsets.filter(
-      (one) => !fetchedIds.get(one) && failures.get(partitionKey(one)) === 'UNKNOWN_TOPIC_ID',
-    )
+    const stale = offsets.filter((one) => !one.fetchedTopicId && failures.get(partitionKey(one)) === 'UNKNOWN_TOPIC_ID')
     if (stale.length === 0) return failures
     for (const one of stale) failures.delete(partitionKey(one))
     return new Map([...failures, ...(await commitGroupOffsets(link, groupId, { offsets: stale, committer }))])

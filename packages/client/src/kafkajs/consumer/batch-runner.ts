@@ -127,6 +127,8 @@ export class BatchRunner {
         rootLogger.namespace('Runner').error(`Error when calling ${handler}`, { ...place, stack: error.stack, error })
         // The next owner receives the message, and a lost session often is the reason for the error.
         if (handling.isLeaving) return
+        // The batch may be from a deleted topic, so only a restart at the committed offsets is sure to help.
+        if ('type' in error && error.type === 'TRANSACTION_ABORTABLE') throw backoff.exceeded(error)
         if (!mayRetry(error) && !isMembershipError(error))
           throw new KafkaJSNonRetriableError(error, { cause: error.cause ?? error })
         if (nextOffset > before) backoff = new Backoff(retry, random)

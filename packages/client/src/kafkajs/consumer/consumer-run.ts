@@ -233,6 +233,9 @@ export class ConsumerRun {
       onLeaving: (partitions) => {
         for (const handling of this.#handlingsOf(partitions)) handling.leave()
       },
+      onPositionLost: (lost) => {
+        if (lost.truncatedTo === undefined) tracker.forget([lost])
+      },
       onRevoked: (partitions) => tracker.forget(partitions),
       onLost: (partitions) => {
         for (const handling of this.#handlingsOf(partitions)) handling.isLost = true

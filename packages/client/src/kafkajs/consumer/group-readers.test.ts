@@ -4,6 +4,7 @@ import { OffsetTracker } from './offset-tracker.ts'
 
 const reader = (memberId: string, partition: number) => ({
   assigned: [{ topic: 't', partition }],
+  findTopicId: () => undefined,
   groupMember: { groupId: 'g', memberId, generationId: 3, groupInstanceId: null },
 })
 const offsets = [{ topic: 't', partition: 1 }]

@@ -2,10 +2,10 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import type { Consumer, OffsetToCommit } from '../../consumer/consumer.ts'
 import type { TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import { ClientError } from '../../errors.ts'
-import type { TransactionGroup } from '../../producer/transaction-requests.ts'
+import type { OffsetToSend, TransactionGroup } from '../../producer/transaction-requests.ts'
 import type { OffsetTracker } from './offset-tracker.ts'
 
-type Reader = Pick<Consumer, 'assigned' | 'groupMember'>
+type Reader = Pick<Consumer, 'assigned' | 'groupMember' | 'findTopicId'>
 
 interface RunningHandler extends TopicPartition {
   readonly groupId: string
@@ -78,6 +78,15 @@ export class GroupReaders {
       throw new ClientError('invalid-state', text)
     })
     return (owners[0] ?? readers[0]!).groupMember
+  }
+
+  /** Adds the id of the topic from which each offset was read. */
+  withTopicIds(groupId: string, offsets: readonly OffsetToSend[]): OffsetToSend[] {
+    const readers = [...(this.#readers.get(groupId)?.keys() ?? [])]
+    return offsets.map((one) => ({
+      ...one,
+      fetchedTopicId: readers.map((reader) => reader.findTopicId(one, one.offset)).find(Boolean),
+    }))
   }
 
   #findCaller(groupId: string, { topic, partition }: TopicPartition): RunningHandler | undefined {

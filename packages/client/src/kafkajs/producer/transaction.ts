@@ -159,7 +159,8 @@ class OpenTransaction {
       partitions.map(({ partition, offset }) => ({ topic, partition: Number(partition), offset: offsetOf(offset) })),
     )
     try {
-      await this.#core.sendOffsets(offsets, this.#readers.memberFor(consumerGroupId, offsets))
+      const member = this.#readers.memberFor(consumerGroupId, offsets)
+      await this.#core.sendOffsets(this.#readers.withTopicIds(consumerGroupId, offsets), member)
       this.#sentOffsets.push({ groupId: consumerGroupId, offsets })
     } catch (error) {
       throw kafkaJSErrorOf(error)

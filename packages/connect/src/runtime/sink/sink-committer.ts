@@ -41,7 +41,8 @@ export class SinkCommitter {
   /** Commits flushed offsets. It never rejects, because the next commit covers the same records. */
   async commit(consumer: Consumer, flushed: readonly SinkPartition[]): Promise<void> {
     const { clock, config, counters, logger } = this.#scope
-    const changed = flushed.filter((state) => state.flushed !== state.committed)
+    // After a reset, the consumer may be reading a new topic of the same name.
+    const changed = flushed.filter((state) => state.flushed !== state.committed && state.lost === undefined)
     if (changed.length === 0) return counters.add('commitSkips')
     const offsets = changed.map((state) => ({ ...nameOf(state), offset: state.flushed, metadata: state.origin ?? '' }))
     const sinceMs = clock.monotonicMs()

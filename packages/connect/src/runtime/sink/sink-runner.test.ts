@@ -12,6 +12,7 @@ async function run(
   { client, start, world }: SimulatedConnect,
   script: (context: SinkContext, puts: string[]) => Partial<SinkTask>,
   connector: Properties = {},
+  tracksPositions = false,
 ) {
   await client.produce('in', [{ value: 'a' }, { value: 'b' }, { value: 'c' }])
   const puts: string[] = []
@@ -27,7 +28,15 @@ async function run(
     }
   }
   const { herder } = await start('worker', [
-    defineSink({ name: 'Scripted', version: '1', settings: {}, start: (_settings, context) => startTask(context) }),
+    {
+      ...defineSink({
+        name: 'Scripted',
+        version: '1',
+        settings: {},
+        start: (_settings, context) => startTask(context),
+      }),
+      tracksPositions,
+    },
   ])
   await herder.putConnector('s', { 'connector.class': 'Scripted', topics: 'in', ...connector })
   await world.sleep(4_000)
@@ -149,4 +158,35 @@ test('skips a partition that is lost before it is opened, and reads it after rej
     await world.sleep(15_000)
     world.node('worker').resume()
     await eventually(() => expect([herder.status('s')?.tasks[0]?.trace, seen]).toEqual([undefined, ['open', 'a']]))
+  }))
+
+test("a sink's position is the target of a seek that is still pending", () =>
+  simulateConnect(async (simulated) => {
+    const positions: number[] = []
+    const script = (context: SinkContext, seen: string[]) => ({
+      put: () => {
+        if (seen.length === 1) context.seek([{ ...input, offset: 1 }])
+        positions.push(context.reader!.position(input))
+      },
+    })
+    expect((await run(simulated, script, {}, true)).puts).toEqual(['abc', 'bc'])
+    expect(positions).toEqual([1, 3])
+  }))
+
+test('a sink that tracks its positions commits no offset of a replaced topic', () =>
+  simulateConnect(async (simulated) => {
+    const { client, world } = simulated
+    let isFlushed = false
+    const script = (): Partial<SinkTask> => ({ preCommit: (offsets) => (isFlushed ? offsets : []) })
+    const { committed } = await run(simulated, script, {}, true)
+    await client.admin.topics.delete(['in'])
+    await client.admin.createTopic({ name: 'in', partitions: 1 })
+    await client.produce(
+      'in',
+      [...'wxyz'].map((value) => ({ value })),
+    )
+    await world.sleep(4_000)
+    isFlushed = true
+    await world.sleep(4_000)
+    expect(await committed()).toBe(0)
   }))

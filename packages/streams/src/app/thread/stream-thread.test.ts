@@ -538,3 +538,21 @@ test('a standby drops what its processor has cached while it closed', () =>
     await write('b')
     expect(seen).toEqual([null, null, 'a', 'a'])
   }, 2))
+
+test('a purge does not apply the offset of a replaced repartition topic to the new one', () =>
+  Scene.run(async (scene) => {
+    const name = 'app-r-repartition'
+    const topology = build((s) => {
+      s.repartition({ name: 'r' }).peek(async (value) => {
+        if (value !== 'a') return
+        await recreate(scene, name)
+        await scene.write(name, 'x', 'y', 'z')
+        await scene.world.sleep(3000)
+        app.pause()
+      })
+    })
+    const app = await scene.start('one', topology, { repartitionPurgeIntervalMs: 0 })
+    await scene.write('in', 'a', 'b')
+    await scene.world.sleep(10_000)
+    expect(await scene.read(name)).toEqual(['x', 'y', 'z'])
+  }))
