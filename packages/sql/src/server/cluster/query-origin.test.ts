@@ -74,6 +74,9 @@ it('waits for a link, and reads all of an input that was never copied', { tags: 
     for (const name of ['orders', 'other']) await admin.createTopic({ name, partitions: 1 })
     await admin.groups.commit('at-1', [{ topic: 'other', partition: 0, offset: 0 }])
     await topic.write(topic.client, 1, 2)
+    const warn = vi.fn()
+    Object.assign(topic.client.cluster, { logger: { warn, debug: vi.fn(), info: vi.fn() } })
     expect(await startAt(topic, 1)).toEqual([0])
+    expect(warn.mock.calls).toMatchObject([[{ topic: 'orders' }, expect.stringContaining('reads a whole partition')]])
   }),
 )

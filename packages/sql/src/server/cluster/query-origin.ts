@@ -51,6 +51,11 @@ async function translateStarts(client: Client, topic: string, starts: Offsets): 
     // Without a copy's end, the partition was created in this cluster, or retention has deleted the copied records.
     const end =
       start.offset > earliest ? await findCopyEnd(client, start, before, { topicId, restoreEpoch }) : undefined
+    if (start.offset > earliest && end === undefined)
+      client.cluster.logger?.warn(
+        { ...start, earliest },
+        'a moved query reads a whole partition, which is not known to be a copy; it may include records from before the query',
+      )
     offsets.push({ ...start, offset: Math.max(earliest, Math.min(start.offset, end ?? earliest)) })
   }
   return offsets
