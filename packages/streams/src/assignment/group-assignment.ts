@@ -1,5 +1,6 @@
 import type { TopicPartition } from '@ottla/client'
 import { partitionKey } from '@ottla/client/parts'
+import { assert } from '@ottla/platform'
 import type { HostPartitions } from '../runtime/instance-view.ts'
 import {
   type AssignableInstance,
@@ -80,6 +81,14 @@ export function assignGroup(
     const host = parseEndpoint(instance.endpoint)
     if (host !== undefined) hosts.push({ host, active: partitionsOf(active), standby: partitionsOf(standby) })
   }
+  const started = threads.flatMap(({ active }) => active)
+  assert(new Set(started).size === started.length, 'a task would be active in two threads')
+  assert(
+    started.length === tasks.length ||
+      instances.length === 0 ||
+      threads.some((one) => one.rebalanceAfterMs !== undefined),
+    'a task would stay without a thread',
+  )
   return { shares: new Map(threads.map((thread) => [thread.memberId, thread])), hosts }
 }
 

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import { type AssignableInstance, type AssignableTask, type AssignmentSettings, lagOf } from './assignment-input.ts'
 import { leastBy } from './balancer.ts'
 import { type Layout, targetLayout } from './target-layout.ts'
@@ -27,6 +28,7 @@ export function assignTasks(
   for (const [task, holders] of layout) deferrals.deferActive(task, holders)
   for (const [task, holders] of layout) {
     for (let index = 1; index < replicaCounts.get(task)!; index++) deferrals.deferStandby(task, holders, index)
+    assert(new Set(holders).size === holders.length, 'an instance would have two copies of a task')
   }
   return { layout, needsProbing: deferrals.hasDeferred }
 }

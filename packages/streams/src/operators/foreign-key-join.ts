@@ -1,4 +1,5 @@
 import { bytes } from '@ottla/client'
+import { assert } from '@ottla/platform'
 import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
 import { type Change, StreamRecord } from '../record.ts'
@@ -173,7 +174,9 @@ export class ForeignKeyJoin<K, V, F, R, J> {
         const row = table.read(key)
         const foreignKey = row === null ? null : foreignKeyOf(row.value, key)
         if (row !== null && (foreignKey !== null || isLeft)) {
-          return this.#shared(processing).askAgain!(key, row.value, foreignKey)
+          const { askAgain } = this.#shared(processing)
+          assert(askAgain !== undefined, 'a join resolves a row in another task than the one that subscribed')
+          return askAgain(key, row.value, foreignKey)
         }
         const { timestamp, headers } = processing.recordContext
         return processing.forward(new StreamRecord(key, null, timestamp, headers))

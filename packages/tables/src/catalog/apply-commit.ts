@@ -1,5 +1,5 @@
 /** The rules by which a catalog turns a commit into new metadata. */
-import { maxOf } from '@ottla/platform'
+import { assert, maxOf } from '@ottla/platform'
 import type { IcebergType, TableMetadata } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
 import { ConflictError, type NewTable, type TableCommit, type TableRequirement, type TableUpdate } from './catalog.ts'
@@ -87,11 +87,14 @@ function applyUpdate(metadata: TableMetadata, update: TableUpdate): Partial<Tabl
         'snapshot-log': log.slice(log.findLastIndex((entry) => ids.has(entry['snapshot-id'])) + 1),
       }
     }
-    case 'add-schema':
+    case 'add-schema': {
+      const id = schemas.at(-1)!['schema-id'] + 1
+      assert(!schemas.some((each) => each['schema-id'] === id), 'two schemas of a table would have the same ID')
       return {
-        schemas: [...schemas, { ...update.schema, 'schema-id': schemas.at(-1)!['schema-id'] + 1 }],
+        schemas: [...schemas, { ...update.schema, 'schema-id': id }],
         'last-column-id': Math.max(metadata['last-column-id'], update['last-column-id']),
       }
+    }
     case 'set-current-schema': {
       const id = update['schema-id']
       const schema = schemas.findLast((each) => id === -1 || each['schema-id'] === id)

@@ -1,7 +1,7 @@
 import type { Client } from '@ottla/client'
 import { findStateNamed } from '@ottla/client/service-topics'
 import { ConfigResourceType, configKey, type LinkImage, linkStateOf } from '@ottla/metadata'
-import { pushAll } from '@ottla/platform'
+import { assert, pushAll } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import type { LinkChange } from '@ottla/protocol/records'
 import type { LinkContext } from '../link-context.ts'
@@ -98,6 +98,7 @@ export class TopicSync {
         problems.push(`the settings of topic ${name} cannot be read on the source: ${result.error.message}`)
         return
       }
+      assert(topics[index]?.name === name, 'a copy would get the id and the partitions of another topic')
       const { topicId: sourceTopicId, partitions } = topics[index]!
       const ownCount = topicsByName.get(name)?.partitions.length ?? 0
       const own = ownCount === 0 ? undefined : (configs.get(configKey(ConfigResourceType.TOPIC, name)) ?? new Map())
