@@ -49,6 +49,9 @@ interface RecentChunk {
   readonly records: HeldBytes
   sizeBytes: number
   readonly costBytes: number
+  /** How many bytes the cache had received before this entry, and when it was written. */
+  readonly startByte: number
+  readonly writtenMs: number
   readonly baseOffset: number
   lastOffset: number
   older: RecentChunk | undefined
@@ -76,6 +79,8 @@ export class RecentBatches {
   #chunks: RecentChunk[] = NONE
   #first = 0
   #costBytes = 0
+  #addedBytes = 0
+  #addedMs = 0
   /** The base offset of the first batch that was added after the last read. */
   #unreadFrom = Number.POSITIVE_INFINITY
 
@@ -97,7 +102,9 @@ export class RecentBatches {
    * Caches newly written batches and releases their memory on eviction, which may be immediate. Each call must continue
    * at the offset where the previous one ended.
    */
-  add(records: HeldBytes, baseOffset: number, lastOffset: number): void {
+  add(records: HeldBytes, baseOffset: number, lastOffset: number, nowMs = Number.NEGATIVE_INFINITY): void {
+    this.#addedBytes += records.sizeBytes
+    this.#addedMs = nowMs
     if (!this.isCaching) {
       this.#dropAll()
       records.letGo()
@@ -143,6 +150,8 @@ export class RecentBatches {
       records,
       sizeBytes,
       costBytes,
+      startByte: this.#addedBytes - sizeBytes,
+      writtenMs: this.#addedMs,
       baseOffset,
       lastOffset,
       older: undefined,
@@ -224,6 +233,13 @@ export class RecentBatches {
       if (part.position + part.sizeBytes < bytes.length) break
     }
     return { chunks, sizeBytes, nextOffset, memory }
+  }
+
+  /** Returns the distance in bytes from a read's start to the end of the log, if it was all written since `sinceMs`. */
+  distanceToEnd(offset: number, { chunks: [first] }: RecentRead, sinceMs: number): number | undefined {
+    const chunk = this.#chunks[this.#find(offset)]
+    if (chunk === undefined || first === undefined || chunk.writtenMs < sinceMs) return undefined
+    return this.#addedBytes - chunk.startByte - (first.byteOffset - chunk.records.bytes.byteOffset)
   }
 
   /** Returns the index of the first chunk that ends at or after `offset`. */

@@ -17,14 +17,18 @@ interface Stage {
 }
 
 /** The simulated disk has no page cache, so this fixture makes its files report that they are cached. */
-async function withLog(config: Partial<LogConfig>, body: (stage: Stage) => Promise<void>): Promise<void> {
+async function withLog(
+  config: Partial<LogConfig>,
+  body: (stage: Stage) => Promise<void>,
+  recentBytesMax = 0,
+): Promise<void> {
   const world = new World(3)
   const { platform, disk } = world.node('a')
   const cache = { isWarm: true }
   const openFile = platform.disk.open.bind(platform.disk)
   platform.disk.open = async (path, mode) => Object.assign(await openFile(path, mode), { isCached: () => cache.isWarm })
   await world.run(async () => {
-    const open = () => openTestLog(testEnvironment(platform, { recentBytesMax: 0 }), { config })
+    const open = () => openTestLog(testEnvironment(platform, { recentBytesMax }), { config })
     const log = await open()
     await body({ log, disk, cache, world, reopen: () => log.close().then(open) })
   })
@@ -62,6 +66,47 @@ test.each([1, 2, 3, 4])('a range has the same bytes as a read, seed %i', { tags:
     }
     expect(rangeCount).toBeGreaterThan(50)
   })
+})
+
+test('a range of fresh batches has the bytes of the tail cache, across rolls and truncations', async () => {
+  const random = new SeededRandom(1)
+  const run = async ({ log, cache, world }: Stage) => {
+    let rangeCount = 0
+    const compare = () => {
+      const offset = Math.max(0, log.logEndOffset - random.integer(150))
+      const options = { ...all, offset, maxBytes: 20_000 + random.integer(200_000), upTo: 'log-end' as const }
+      const cached = log.readFromMemory({ ...options, takesRange: false })
+      const { range, hasMore } = log.readFromMemory(options) ?? {}
+      if (cached === undefined || range === undefined) return
+      rangeCount += 1
+      const bytes = Buffer.concat(cached.chunks)
+      expect([bytes.equals(range.readNow(0, range.length)!), hasMore]).toEqual([true, cached.hasMore])
+      expect([...batches(bytes)].at(-1)!.lastOffset).toBeLessThan(log.highWatermark)
+    }
+    const append = () =>
+      log.append(
+        testBatch(1 + random.integer(9), { valueBytes: random.integer(random.pick([100, 5_000])) }),
+        fromClient,
+      )
+    for (let round = 1; round < 200; round += 1) {
+      const changes = round % 60 === 0 ? [log.truncateTo(log.logEndOffset - 20)] : [append(), append()]
+      compare()
+      await Promise.all<unknown>(changes)
+      if (random.chance(0.7)) log.advanceHighWatermark(log.logEndOffset)
+      compare()
+    }
+    expect(rangeCount).toBeGreaterThan(50)
+    await log.roll()
+    const last = { ...all, offset: log.logEndOffset }
+    await fill(log, 3)
+    cache.isWarm = false
+    expect(log.readFromMemory(last)).toMatchObject({ range: undefined })
+    cache.isWarm = true
+    expect(log.readFromMemory(last)?.range).toBeDefined()
+    await world.node('a').platform.clock.sleep(2_001)
+    expect(log.readFromMemory(last)).toMatchObject({ range: undefined })
+  }
+  await withLog({ segmentSizeBytes: 700_000 }, run, 1_000_000)
 })
 
 test('a range ends at the high watermark even for a follower, because later records may be truncated', () =>

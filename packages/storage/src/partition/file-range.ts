@@ -1,6 +1,6 @@
 import { assert, DiskError, type DiskFile, type Socket } from '@ottla/platform'
 import { BatchView, batchSizeAt } from '@ottla/protocol/record'
-import type { Within } from '../batches/recent-batches.ts'
+import type { RecentRead, Within } from '../batches/recent-batches.ts'
 import { StorageError, storageErrorOf } from '../errors.ts'
 import type { Segment } from '../segment/segment.ts'
 import { HEADER_START_BYTES } from '../segment/segment-check.ts'
@@ -17,6 +17,8 @@ const WINDOW_BYTES = 8 * 1024
 const SEEK_BYTES_MAX = 8 * WINDOW_BYTES
 /** How long a page cache check stays valid. If the pages were evicted meanwhile, one send blocks on the disk. */
 const CACHED_FOR_MS = 100
+/** How long written bytes are taken to be in the page cache. */
+const FRESH_FOR_MS = 2_000
 
 /**
  * A range of complete batches in a segment file, for sending to a socket without a copy. It holds no buffer or file
@@ -79,6 +81,20 @@ export function findRange(
   if (end - start < RANGE_BYTES_MIN) return undefined
   state.damage.noteRead(segment, start, end)
   return { range: new SegmentRange(state, segment, start, end - start), nextOffset }
+}
+
+/**
+ * Returns the range of batches that were found in the tail cache, which saves their copy into the socket. They were just
+ * written, so neither their headers nor the page cache need a check.
+ */
+export function findFreshRange(state: LogState, offset: number, found: RecentRead): FileRange | undefined {
+  if (found.sizeBytes < RANGE_BYTES_MIN || found.nextOffset > state.highWatermark) return undefined
+  const segment = state.segments.lastCreated
+  const distance = state.recent.distanceToEnd(offset, found, state.environment.clock.monotonicMs() - FRESH_FOR_MS)
+  if (distance === undefined || distance > segment.sizeBytes) return undefined
+  // The empty range only asks whether this platform can send from the page cache.
+  if (segment.openLog?.isCached?.(0, 0) !== true) return undefined
+  return new SegmentRange(state, segment, segment.sizeBytes - distance, found.sizeBytes)
 }
 
 /** Returns the size of the batch that contains `offset`, or undefined if finding it could block on the disk. */

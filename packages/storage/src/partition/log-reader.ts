@@ -8,7 +8,7 @@ import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import type { Segment } from '../segment/segment.ts'
 import { findDamagedHeader, HEADER_START_BYTES } from '../segment/segment-check.ts'
 import { AbortedSearch, NONE_ABORTED } from './aborted-transactions.ts'
-import { findBatchBytes, findRange } from './file-range.ts'
+import { findBatchBytes, findFreshRange, findRange } from './file-range.ts'
 import type { LogState } from './log-state.ts'
 import { type ReadLimit, type ReadOptions, ReadResult } from './read.ts'
 
@@ -81,9 +81,15 @@ export class LogReader {
     const found = state.recent.read(offset, endOffset, options.maxBytes, options.minOneBatch)
     if (found === undefined) return this.#readFromPageCache(options, endOffset)
     const aborted = this.#abortedNow(options, found.nextOffset)
-    if (aborted !== undefined) return this.#result(found, endOffset, aborted)
+    const range = options.takesRange ? findFreshRange(state, offset, found) : undefined
+    if (aborted !== undefined && range === undefined) return this.#result(found, endOffset, aborted)
     releaseAll(found)
-    return undefined
+    const hasMore = found.nextOffset < endOffset
+    return (
+      aborted &&
+      range &&
+      new ReadResult(state, { range, sizeBytes: range.length, abortedTransactions: aborted, hasMore })
+    )
   }
 
   /**

@@ -463,7 +463,9 @@ export class LogWriter {
     }
     if (gathered.length > 0) {
       segment.commit(last.endPosition, last.max)
-      for (const { records, baseOffset, lastOffset } of gathered) state.recent.add(records, baseOffset, lastOffset)
+      const nowMs = state.environment.clock.monotonicMs()
+      for (const { records, baseOffset, lastOffset } of gathered)
+        state.recent.add(records, baseOffset, lastOffset, nowMs)
       state.logEndOffset = last.endOffset
     }
     if (group.length === 1) this.#queue.shift()

@@ -38,6 +38,7 @@ function bind(libc: Libc): PageCache {
   }
   return {
     holds(descriptor, position, sizeBytes) {
+      if (sizeBytes === 0) return true
       const start = position - (position % pageBytes)
       const spanBytes = position + sizeBytes - start
       const count = Math.ceil(spanBytes / pageBytes)
