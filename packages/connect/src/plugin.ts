@@ -26,6 +26,8 @@ export interface Converter {
   ): SchemaAndValue | Promise<SchemaAndValue>
   /** Whether `toConnectData` would synchronously read these bytes as schemaless JSON. */
   isPlainJson?(bytes: Uint8Array, headers: readonly RecordHeader[]): boolean
+  /** Makes `toConnectData` return a Decimal for a schemaless integer outside int64, instead of its lowest 64 bits. */
+  keepLargeIntegers?(): void
   /** Releases resources when the task stops. */
   close?(): void
 }

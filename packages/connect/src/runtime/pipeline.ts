@@ -91,6 +91,10 @@ export class Pipeline {
     for (const [name, reason] of Object.entries(withoutEffect)) this.withoutEffect[prefix + name] = reason
   }
 
+  keepLargeIntegers(): void {
+    for (const { instance } of [this.#key, this.#value]) instance.keepLargeIntegers?.()
+  }
+
   /** Applies the transform chain. Returns null if a transform drops the record. */
   transform<R extends ConnectRecord>(record: R): R | null {
     let changed: R | null = record

@@ -12,6 +12,9 @@ export const DEAD_LETTERS_PROPERTY = 'ottla.dead-letters'
 /** The table property that marks a table whose columns are the fields of MongoDB's documents. */
 export const DOCUMENTS_PROPERTY = 'ottla.documents'
 
+/** The table property with the names of the settings that shape or identify its rows. Their values may be secret. */
+export const ROW_SETTINGS_PROPERTY = 'ottla.row-settings'
+
 /** How far a table has read one topic. */
 export interface TopicProgress {
   readonly topic: string

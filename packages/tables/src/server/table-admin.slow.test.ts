@@ -54,6 +54,21 @@ it('resumes a table only with its mode and partitioning', () =>
     })
   }))
 
+it("resumes a table only if the request repeats or clears its rows' settings", () =>
+  SinkScene.run(async (scene) => {
+    const settings = { 'iceberg.tables.default-id-columns': 'id', transforms: '' }
+    await scene.send({ id: 1, card: '4111' })
+    await scene.start({
+      ...settings,
+      transforms: 'mask',
+      'transforms.mask.type': 'org.apache.kafka.connect.transforms.MaskField$Value',
+      'transforms.mask.fields': 'card',
+    })
+    const { create } = manage(scene)
+    await expect(create({})).rejects.toThrow('written with iceberg.tables.default-id-columns and transforms;')
+    expect(await create({ settings })).toMatchObject({ isResumed: true })
+  }))
+
 it('shows the cause of a failure once', () =>
   SinkScene.run(async (scene) => {
     await scene.send({ id: 1 }, { id: 'n/a' })

@@ -4,7 +4,7 @@ import { BuiltInCatalog } from '../catalog/built-in-catalog.ts'
 import type { Catalog, TableName } from '../catalog/catalog.ts'
 import type { StringMap, TableMetadata } from '../format/metadata.ts'
 import { parsePartitionTerms } from '../format/partition-terms.ts'
-import { MODE_PROPERTY } from '../format/progress.ts'
+import { MODE_PROPERTY, ROW_SETTINGS_PROPERTY } from '../format/progress.ts'
 import { defaultTableOf } from '../sink/sink-config.ts'
 import { describePartitioning, type FoundTable, findAdvice } from './describe-table.ts'
 import { buildConnectorSettings, type NewTableRequest } from './new-table.ts'
@@ -63,7 +63,7 @@ export class TableAdmin {
     if (existing?.connector || existing?.topics.some((other) => other !== topic))
       throw new HttpError(409, `the table ${name} exists; choose another name`)
     await this.#checkName(name, settings, connectors)
-    if (existing?.metadata) checkResumable(name, existing.metadata, request)
+    if (existing?.metadata) checkResumable(name, existing.metadata, request, settings)
     const [described] = await user.client.admin.topics.describe([topic])
     await this.#connectors.create(user, CONNECTOR_PREFIX + name, settings)
     return { name, connector: CONNECTOR_PREFIX + name, hasTopic: !described!.error, isResumed: existing !== undefined }
@@ -168,7 +168,19 @@ export class TableAdmin {
   }
 }
 
-function checkResumable(name: string, metadata: TableMetadata, { mode = 'auto', partitionBy }: NewTableRequest): void {
+function checkResumable(
+  name: string,
+  metadata: TableMetadata,
+  { mode = 'auto', partitionBy }: NewTableRequest,
+  settings: StringMap,
+): void {
+  // Without its ID columns, a table would replace other rows. Without a transform, it could expose a masked field.
+  const omitted = splitList(metadata.properties?.[ROW_SETTINGS_PROPERTY]).filter((setting) => !(setting in settings))
+  if (omitted.length > 0)
+    throw new HttpError(
+      409,
+      `the table ${name} was written with ${omitted.join(' and ')}; pass each again with --set, with its earlier value or a new one, which can be empty for a list`,
+    )
   const conflict = (property: string) =>
     new HttpError(409, `the table ${name} has ${property}, which cannot be changed; purge it, or choose another name`)
   const storedMode = metadata.properties?.[MODE_PROPERTY] ?? mode

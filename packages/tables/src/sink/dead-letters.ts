@@ -47,6 +47,7 @@ export class DeadLetters {
       branch: 'main',
       idColumns: ['id'],
       partitionBy: '',
+      isRouted: false,
       routeRegex: undefined,
     })
     await writer.load()

@@ -29,6 +29,8 @@ export class RowBatch {
   readonly #config: TableConfig
   /** The column with the record's key, if other columns identify a row. */
   readonly #recordKey: Column | undefined
+  /** The columns with the record's topic and key, if the table has both. */
+  readonly #origin: readonly [Column, Column] | undefined
   readonly #hasDocuments: boolean
   /** The timestamps by which the table is partitioned. */
   readonly #times: readonly Column[]
@@ -39,9 +41,11 @@ export class RowBatch {
     const base = table.metadata
     const schema = currentSchemaOf(base)
     const keyColumns = findKeyColumns(schema, config, base.schemas)
-    this.#recordKey = listColumns(schema).find(
-      ({ id, name }) => name === `${config.metadataColumn}.key` && !keyColumns?.some((key) => key.id === id),
+    const [topic, key] = ['topic', 'key'].map((field) =>
+      listColumns(schema).find(({ name }) => name === `${config.metadataColumn}.${field}`),
     )
+    this.#origin = topic && key && [topic, key]
+    this.#recordKey = keyColumns?.some(({ id }) => id === key?.id) ? undefined : key
     this.#hasDocuments = base.properties?.[DOCUMENTS_PROPERTY] !== undefined
     const timeIds = specOf(base).fields.flatMap((field) =>
       TIME_TRANSFORM.test(field.transform) ? field['source-id'] : [],
@@ -58,6 +62,11 @@ export class RowBatch {
 
   get sizeBytes(): number {
     return this.#rows.sizeBytes + (this.upserts?.sizeBytes ?? 0)
+  }
+
+  /** Whether the record's key identifies a row, rather than ID columns. */
+  get isKeyedByRecord(): boolean {
+    return this.#isUpsert && this.#origin !== undefined && this.#recordKey === undefined
   }
 
   get isCurrent(): boolean {
@@ -90,11 +99,26 @@ export class RowBatch {
     else upserts.truncate()
   }
 
+  /** Deletes the rows that were written with the record's topic and key. */
+  evict(record: SinkRecord): void {
+    if (this.#origin !== undefined)
+      this.upserts?.deleteWhere(this.#origin, this.mapper.mapKey(record, { schema: null, value: null }, this.#origin))
+  }
+
   #delete(upserts: PendingUpserts, record: SinkRecord, change: RowChange): void {
     const { keyColumns } = upserts
+    // A tombstone reaches every routed table, including those whose rows come from other topics with the same keys.
+    const topic = this.#config.isRouted && record.value === null ? this.#origin?.[0] : undefined
+    const remove = (columns: readonly Column[], values: Row) => {
+      // The rows of another writer have no topic.
+      if (topic !== undefined)
+        for (const name of [record.originalTopic, null]) upserts.deleteWhere([...columns, topic], [...values, name])
+      else if (columns === keyColumns) upserts.delete(values)
+      else upserts.deleteWhere(columns, values)
+    }
     const named = this.#findIdInKey(record, change)
     if (!named.includes(null)) {
-      upserts.delete(named)
+      remove(keyColumns, named)
       return
     }
     const [{ type }] = keyColumns as [Column]
@@ -102,9 +126,9 @@ export class RowBatch {
     const isPrimitive = value !== null && !isPlainObject(value) && keyColumns.length === 1
     const whole = (isPrimitive ? compileScalar(type, schema)(value) : null) ?? null
     if (this.#recordKey !== undefined && value !== null) {
-      upserts.deleteWhere([this.#recordKey], this.mapper.mapKey(record, change, [this.#recordKey]))
+      remove([this.#recordKey], this.mapper.mapKey(record, change, [this.#recordKey]))
       // The key may be the ID of a row that was written without a key.
-      if (whole !== null) upserts.deleteWhere([keyColumns[0]!, this.#recordKey], [whole, null])
+      if (whole !== null) remove([keyColumns[0]!, this.#recordKey], [whole, null])
     } else if (whole !== null && change.connector === undefined) upserts.delete([whole])
     else {
       const old = this.mapper.mapKey(record, change, keyColumns)

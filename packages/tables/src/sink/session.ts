@@ -1,11 +1,19 @@
 import { DataError, type PartitionOffset, type SinkRecord, type TopicPartition } from '@ottla/connect'
 import { assert, type Logger, minOf, once, rateLimited, shorten } from '@ottla/platform'
 import { PermanentError } from '../format/permanent-error.ts'
+import { isCapturedChange } from '../rows/change-events.ts'
 import { DeadLetters } from './dead-letters.ts'
 import { findGap, gapError } from './positions.ts'
 import { compileRouter, listTables } from './router.ts'
 import { defaultTableOf } from './sink-config.ts'
-import { type Cursor, describeTopics, moveCursor, type SourceTopic, verifyTopics } from './source-topics.ts'
+import {
+  type Cursor,
+  describeTopics,
+  moveCursor,
+  readTombstoneRetention,
+  type SourceTopic,
+  verifyTopics,
+} from './source-topics.ts'
 import { TableLedger } from './table-ledger.ts'
 import { describeMissingTable, TableWriter, type WriterHost } from './table-writer.ts'
 
@@ -29,6 +37,10 @@ export class Session {
   readonly #byTopic = new Map<string, { readonly cursors: Cursor[]; readonly tables: readonly string[] }>()
   readonly #deadLetters: DeadLetters
   readonly #route: ReturnType<typeof compileRouter> | undefined
+  /** With routing: the compacted topics, and the partitions whose last record was a delete event. */
+  readonly #compacted = new Set<string>()
+  readonly #afterDelete = new Set<Cursor>()
+  #hasReportedTombstone = false
   #topics: readonly SourceTopic[] = []
 
   constructor(host: WriterHost) {
@@ -80,6 +92,8 @@ export class Session {
     }
     // The topics are described after the tables were loaded, so no table can be newer than the description.
     this.#topics = await describeTopics(context.reader!.client, this.cursors)
+    for (const { topic } of this.#route === undefined ? [] : this.#topics)
+      if (Number.isFinite(await readTombstoneRetention(context.reader!.client, topic))) this.#compacted.add(topic)
     for (const { topic, partition, truncatedTo } of context.reader!.lostPositions())
       if (truncatedTo !== undefined) this.#topicOf(topic).endOffsets[partition] = truncatedTo
     for (const [label, writer] of this.#writers) {
@@ -114,6 +128,10 @@ export class Session {
           if (cursor.offset >= (writer.ledger.offsetOf(cursor) ?? 0) && !writer.tryWrite(record))
             await this.#writeSlowly(writer, reader.parse(record), parseAll())
         }
+      if (this.#route !== undefined && record.key !== null && !(tables instanceof Error)) {
+        if (this.#host.config.isDynamic) this.#reportSkippedTombstone(record, cursor)
+        else this.#evictFromOthers(record, cursor, tables)
+      }
       cursor.offset += 1
     }
     for (const cursor of this.cursors) moveCursor(cursor, reader.position(cursor))
@@ -137,6 +155,30 @@ export class Session {
         ledger.cursors.some(({ partition }) => partition === 0)
       if (isInCharge) await maintenance?.run(state)
     }
+  }
+
+  /** A record replaces its key's row in other tables only if the key is known to identify one thing in the topic. */
+  #evictFromOthers(record: SinkRecord, cursor: Cursor, routed: readonly string[]): void {
+    const { routeField, transformsKeys } = this.#host.config
+    const replaces =
+      this.#compacted.has(cursor.topic) || (routeField?.startsWith('after.') && isCapturedChange(record.value))
+    if (!replaces || transformsKeys) return
+    for (const [label, writer] of this.#writers)
+      if (!routed.includes(label) && cursor.offset >= (writer.ledger.offsetOf(cursor) ?? 0)) writer.evict(record)
+  }
+
+  #reportSkippedTombstone({ value }: SinkRecord, cursor: Cursor): void {
+    const isRedundant = this.#afterDelete.delete(cursor)
+    if (isCapturedChange(value) && value.op === 'd') this.#afterDelete.add(cursor)
+    if (value !== null || isRedundant || this.#hasReportedTombstone) return
+    const { config, context } = this.#host
+    const { mode, idColumns } = config.tableOf(defaultTableOf(cursor.topic))
+    const upserts = mode === 'auto' ? idColumns.length > 0 || this.#compacted.has(cursor.topic) : mode === 'upsert'
+    if (!upserts && !this.#listWriters().some(({ isUpsert }) => isUpsert)) return
+    this.#hasReportedTombstone = true
+    context.reportGap?.(
+      `dynamic routing finds no table for the tombstone at offset ${cursor.offset} of ${cursor.topic}-${cursor.partition}, so deleted rows stay. List the tables in iceberg.tables instead, and send the tombstones again`,
+    )
   }
 
   async #writeSlowly(writer: TableWriter, record: SinkRecord, neighbours: readonly SinkRecord[]): Promise<void> {

@@ -10,6 +10,9 @@ import { type SinkSettings, sinkSettings } from './settings.ts'
 export type SinkConfig = ReturnType<typeof resolveConfig>
 export type TableConfig = ReturnType<SinkConfig['tableOf']>
 
+const ROW_SETTING =
+  /^(transforms|tables\.metadata\.column|unavailable\.value\.placeholder|iceberg\.table.*(id-columns|route-field|commit-branch|evolve-schema-enabled))$/
+
 export function resolveConfig(settings: SinkSettings, properties: Properties) {
   const isApache = properties['connector.class']?.trim().endsWith('IcebergSinkConnector') ?? false
   const isTolerant = properties['errors.tolerance']?.trim().toLowerCase() === 'all'
@@ -22,6 +25,11 @@ export function resolveConfig(settings: SinkSettings, properties: Properties) {
     isDynamic,
     tables: [...new Set(splitList(settings['iceberg.tables']))],
     routeField: settings['iceberg.tables.route-field'] || undefined,
+    /** Whether a transform, such as `ValueToKey` or `ExtractField$Key`, may give unrelated records the same key. */
+    transformsKeys: splitList(properties.transforms).some((alias) =>
+      properties[`transforms.${alias}.type`]?.includes('Key'),
+    ),
+    rowSettings: Object.keys(properties).filter((name) => ROW_SETTING.test(name) && properties[name]),
     intervalMs: settings['iceberg.control.commit.interval-ms'] ?? (isApache ? 300_000 : 60_000),
     onError: settings['tables.on.error'] ?? (isTolerant ? 'topic' : 'stop'),
     timeType: settings['tables.time.type'] ?? (isApache ? 'time' : 'string'),
@@ -43,6 +51,7 @@ export function resolveConfig(settings: SinkSettings, properties: Properties) {
         branch: own['commit-branch'] || settings['iceberg.tables.default-commit-branch'],
         idColumns: splitList(own['id-columns'] ?? settings['iceberg.tables.default-id-columns']),
         partitionBy: own['partition-by'] ?? settings['iceberg.tables.default-partition-by'] ?? '',
+        isRouted: Boolean(settings['iceberg.tables.route-field']),
         routeRegex: own['route-regex'],
       }
     },

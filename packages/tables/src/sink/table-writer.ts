@@ -4,7 +4,13 @@ import { assert, once } from '@ottla/platform'
 import { ConflictError } from '../catalog/catalog.ts'
 import { currentSchemaOf } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
-import { DEAD_LETTERS_PROPERTY, DOCUMENTS_PROPERTY, MODE_PROPERTY, progressPropertyOf } from '../format/progress.ts'
+import {
+  DEAD_LETTERS_PROPERTY,
+  DOCUMENTS_PROPERTY,
+  MODE_PROPERTY,
+  progressPropertyOf,
+  ROW_SETTINGS_PROPERTY,
+} from '../format/progress.ts'
 import { isCapturedChange, type RowChange, readChange } from '../rows/change-events.ts'
 import { describeKey, KEY_FIELDS_PROPERTY, KeySpelling } from '../rows/key-spelling.ts'
 import { describePossibleRename } from '../rows/renames.ts'
@@ -12,6 +18,7 @@ import type { MappingOptions } from '../rows/row-mapper.ts'
 import { type IndexBudget, KeyIndex } from '../table/key-index.ts'
 import { Maintenance } from '../table/maintenance.ts'
 import { FencedError, Table, type TableOptions } from '../table/table.ts'
+import { describeKeyFormChange, includeKeyForm, KEY_FORM_PROPERTY } from './key-form.ts'
 import { MissingDocuments } from './missing-documents.ts'
 import { designTable } from './new-table.ts'
 import { gapError, withGaps } from './positions.ts'
@@ -49,6 +56,7 @@ export class TableWriter {
   #index: KeyIndex | undefined
   #batch: RowBatch | undefined
   #spelling: KeySpelling | undefined
+  #keyForm: string | undefined
   #mode: string
 
   constructor(host: WriterHost, config: TableConfig, beforeCommit = async () => {}) {
@@ -137,13 +145,7 @@ export class TableWriter {
     }
     const table = this.#table!
     for (;;) {
-      this.#batch ??= new RowBatch(
-        table,
-        this.config,
-        this.#mappingOptions(),
-        this.#mode === 'upsert' ? this.#index : undefined,
-      )
-      const batch = this.#batch
+      const batch = this.#openBatch(table)
       if (!this.config.evolves || change.action !== 'put') return this.#apply(batch, record, change)
       const next = batch.mapper.evolve(record, change, () => nearby().map(({ value }) => value))
       if (next === batch.mapper.state) return this.#apply(batch, record, change)
@@ -162,6 +164,11 @@ export class TableWriter {
     }
   }
 
+  /** Deletes the earlier row of a record that is routed elsewhere. */
+  evict(record: SinkRecord): void {
+    if (this.#table !== undefined && this.isUpsert) this.#openBatch(this.#table).evict(record)
+  }
+
   /** Commits the buffered rows together with the positions of the cursors. */
   async commit(): Promise<void> {
     const table = this.#table
@@ -174,6 +181,11 @@ export class TableWriter {
     if (this.sizeBytes > 0 || this.ledger.hasNews || this.#tombstones.isStale) await this.#commitBatch(table, gaps)
     else this.ledger.check(table, await table.refresh())
     if (!this.#batch?.isCurrent) this.#dropBatch()
+  }
+
+  #openBatch(table: Table): RowBatch {
+    this.#batch ??= new RowBatch(table, this.config, this.#mappingOptions(), this.isUpsert ? this.#index : undefined)
+    return this.#batch
   }
 
   #dropBatch(): void {
@@ -201,7 +213,7 @@ export class TableWriter {
       if (gaps.length > 0 && this.#host.config.settings['tables.on.gap'] === 'stop')
         throw gapError(`the table ${table.label}`, gaps)
       const deletes = (await upserts?.deleteOldRows(metadata)) ?? { added: [], removed: [] }
-      const properties = this.#mode === 'auto' ? {} : { [MODE_PROPERTY]: this.#mode, ...this.#keyProperty }
+      const properties = this.#mode === 'auto' ? {} : { [MODE_PROPERTY]: this.#mode, ...this.#rowProperties }
       return { added: [...added, ...deletes.added], removed: deletes.removed, progress, properties }
     })
     for (const gap of incidents) logger.warn({ table: table.label, gap }, 'the table continues after a gap')
@@ -210,8 +222,21 @@ export class TableWriter {
   }
 
   #apply(batch: RowBatch, record: SinkRecord, change: RowChange): void {
+    if (batch.isKeyedByRecord) this.#checkKeyForm(record)
     if (change.connector !== 'postgresql') batch.apply(record, change)
     else this.#repeats.observe(record, this.ledger.progress, (isRepeated) => batch.apply(record, change, isRepeated))
+  }
+
+  #checkKeyForm(record: SinkRecord): void {
+    // A routed tombstone may belong to another table.
+    if (this.config.isRouted && record.value === null) return
+    const form = includeKeyForm(this.#keyForm, record)
+    if (form === 'both' && form !== this.#keyForm) {
+      const doubt = describeKeyFormChange(record)
+      this.#host.context.reportGap?.(doubt)
+      this.#notes.push(doubt)
+    }
+    this.#keyForm = form
   }
 
   #readChange(record: SinkRecord): RowChange | undefined {
@@ -257,8 +282,14 @@ export class TableWriter {
     )
   }
 
-  get #keyProperty() {
-    return this.#spelling?.fields.length ? { [KEY_FIELDS_PROPERTY]: JSON.stringify(this.#spelling.fields) } : undefined
+  get #rowProperties() {
+    const settings = this.#host.config.rowSettings.join()
+    const stored = this.#table?.metadata.properties?.[ROW_SETTINGS_PROPERTY] ?? ''
+    return {
+      ...(settings !== stored && { [ROW_SETTINGS_PROPERTY]: settings }),
+      ...(this.#spelling?.fields.length ? { [KEY_FIELDS_PROPERTY]: JSON.stringify(this.#spelling.fields) } : undefined),
+      ...(this.#keyForm !== undefined && { [KEY_FORM_PROPERTY]: this.#keyForm }),
+    }
   }
 
   async #detectMode({ key, value, originalTopic }: SinkRecord): Promise<string> {
@@ -287,7 +318,7 @@ export class TableWriter {
       [MODE_PROPERTY]: this.#mode,
       ...(this.config.holdsDeadLetters && { [DEAD_LETTERS_PROPERTY]: 'true' }),
       ...(hasDocuments && { [DOCUMENTS_PROPERTY]: 'true' }),
-      ...this.#keyProperty,
+      ...this.#rowProperties,
       [CREATOR_PROPERTY]: context.connectorName,
       [progressPropertyOf(this.config.branch)]: JSON.stringify(this.ledger.progress),
     }
@@ -322,6 +353,7 @@ export class TableWriter {
       )
     if (this.#mode === 'append' && this.config.idColumns.length > 0)
       table.platform.logger.warn({ table: table.label }, 'ID columns have no effect without tables.mode=upsert')
+    this.#keyForm = properties[KEY_FORM_PROPERTY]
     this.#table = table
     this.#index = new KeyIndex(table, indexBudget)
     const { 'tables.file.target.bytes': targetBytes, 'tables.orphan.age.ms': orphanAgeMs } = config.settings

@@ -32,7 +32,7 @@ interface KnownSchema {
 export class JsonConverter extends DataAndHeaderConverter {
   readonly #settings: ConfigOf<typeof jsonSettings>
   readonly #writer: JsonWriter
-  readonly #reader: JsonValueReader
+  #reader: JsonValueReader
   readonly #layouts = new LayoutReader()
   readonly #given: KnownSchema | undefined
   /** Caches the serialized envelope prefix (everything before the payload) for each schema. */
@@ -64,6 +64,11 @@ export class JsonConverter extends DataAndHeaderConverter {
     bytes.write(payload, start.length)
     bytes[bytes.length - 1] = CLOSING_BRACE
     return bytes
+  }
+
+  keepLargeIntegers(): void {
+    const replacesNull = this.#settings['replace.null.with.default']
+    this.#reader = new JsonValueReader({ replacesNull, keepsLargeIntegers: true })
   }
 
   isPlainJson(): boolean {

@@ -25,6 +25,7 @@ export class SinkIntake {
 
   constructor(scope: TaskScope, pipeline: Pipeline, { tracksPositions = false, parsesJson = false }: SinkPlugin) {
     pipeline.defersJson = tracksPositions && parsesJson
+    if (pipeline.defersJson) pipeline.keepLargeIntegers()
     this.#tracksPositions = tracksPositions
     this.#scope = scope
     this.#pipeline = pipeline
