@@ -12,7 +12,8 @@ import type { OnStep } from './recording.ts'
 export const LAYOUTS = ['aiven', 'aiven-zstd', 'local'] as const
 export type Layout = (typeof LAYOUTS)[number]
 
-const KAFKA_VERSION = '4.4.0'
+/** Aiven's plug-in needs a class that Kafka 4.4 no longer has. */
+const KAFKA_VERSION = '4.3.1'
 const TOPIC = 'orders'
 const [EARLIEST_LOCAL, LATEST] = [-4, -1]
 const TOPIC_SETTINGS = {
