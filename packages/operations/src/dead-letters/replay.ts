@@ -46,6 +46,10 @@ export interface Replay {
   readonly onRejected?: ((description: string) => void) | undefined
 }
 
+interface StartedReplay extends Replay {
+  readonly topicId: string | undefined
+}
+
 /** A record to write, and the offset of its dead letter. */
 interface Restored {
   readonly offset: number
@@ -123,9 +127,10 @@ export async function summarizeDeadLetters(
  * await replayDeadLetters(client, { topic: 'orders.dead', ends, sources: ['orders'] })
  */
 export async function replayDeadLetters(client: Client, replay: Replay, signal?: AbortSignal): Promise<number> {
+  const { id } = await fetchTopic(client, replay.topic)
   const routes = await findRoutes(client, replay)
   const producer = client.producer({ maxRequestSize: RECORD_BYTES_MAX, bufferMemory: 2 * RECORD_BYTES_MAX })
-  const run = new ReplayRun(client, producer, replay, routes)
+  const run = new ReplayRun(client, producer, { ...replay, topicId: id }, routes)
   try {
     for (const [partition, end] of replay.ends.entries()) await run.replayPartition(partition, end, signal)
     return run.count
@@ -143,10 +148,10 @@ class ReplayRun {
   count = 0
   readonly #client: Client
   readonly #producer: Producer
-  readonly #replay: Replay
+  readonly #replay: StartedReplay
   readonly #routes: ReadonlyMap<string | null, Route>
 
-  constructor(client: Client, producer: Producer, replay: Replay, routes: ReadonlyMap<string | null, Route>) {
+  constructor(client: Client, producer: Producer, replay: StartedReplay, routes: ReadonlyMap<string | null, Route>) {
     this.#client = client
     this.#producer = producer
     this.#replay = replay
@@ -219,7 +224,11 @@ class ReplayRun {
   /** Never lowers the progress, which an interrupted repeat would otherwise do. */
   async #commit({ groupId, progress }: Route, partition: number, reached: number): Promise<void> {
     const offset = Math.max(reached, progress.get(partition) ?? 0)
-    await this.#client.admin.groups.commit(groupId, [{ topic: this.#replay.topic, partition, offset }])
+    const { topic, topicId } = this.#replay
+    // The commit is by name, so it would mark the dead letters of a new topic as replayed.
+    if ((await fetchTopic(this.#client, topic)).id !== topicId)
+      throw new InputError(`the topic ${topic} was created again during the replay; start the replay again`)
+    await this.#client.admin.groups.commit(groupId, [{ topic, partition, offset }])
     progress.set(partition, offset)
   }
 }
@@ -263,8 +272,12 @@ async function findRoutes(client: Client, { topic, sources, to }: Replay): Promi
 }
 
 async function countPartitions(client: Client, topic: string, hint = ''): Promise<number> {
+  return (await fetchTopic(client, topic, hint)).partitions.length
+}
+
+async function fetchTopic(client: Client, topic: string, hint = '') {
   try {
-    return (await client.topic(topic, { fresh: true, allowAutoTopicCreation: false })).partitions.length
+    return await client.topic(topic, { fresh: true, allowAutoTopicCreation: false })
   } catch (cause) {
     throw isUnknownTopic(cause) ? new InputError(`the topic ${topic} does not exist${hint}`, { cause }) : cause
   }

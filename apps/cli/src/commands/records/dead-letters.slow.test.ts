@@ -1,5 +1,6 @@
 import type { RecordToProduce } from '@ottla/client'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { replayDeadLetters } from '@ottla/operations'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { awkwardRecords, type CommandFixture, startCommandFixture } from '../../testing/command-fixture.ts'
 
 let kafka: CommandFixture
@@ -35,6 +36,23 @@ it.each(['__connect.errors.', '__streams.errors.', 'x-original-'])(
     expect(await run('replay', `${name}.dead`, '--again')).toMatchObject({ replayed: 7 })
   },
 )
+
+it('does not count the dead letters of a topic that was created again as replayed', async () => {
+  const { admin } = kafka.client
+  const create = () => kafka.topic('jobs.dead', 1, [failed({ value: 'a' }, '__dlq.errors.', 'jobs')])
+  await kafka.topic('jobs', 1)
+  await create()
+  const producer = kafka.client.producer()
+  vi.spyOn(kafka.client, 'producer').mockReturnValueOnce(producer)
+  vi.spyOn(producer, 'send').mockImplementationOnce(async () => {
+    await admin.topics.delete(['jobs.dead'])
+    await create()
+    return [] as never
+  })
+  const replaying = replayDeadLetters(kafka.client, { topic: 'jobs.dead', ends: [1], sources: ['jobs'] })
+  await expect(replaying).rejects.toThrow('was created again')
+  expect(await run('replay', 'jobs.dead')).toMatchObject({ replayed: 1 })
+})
 
 it('keeps separate progress for each source, and writes nothing while a target is missing or invalid', async () => {
   for (const name of ['orders', 'mails', 'parked']) await kafka.topic(name, 1)
