@@ -4,8 +4,10 @@ import { ClientError } from '../errors.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
 import type { OpenBatch } from './fetch/fetched-chunk.ts'
 import type { RecordDecoder, RecordOrigin } from './record-decoder.ts'
+import { TopicIdStamp } from './topic-id-stamp.ts'
 
 export interface BatchOptions<K, V> {
+  readonly topicId?: string | undefined
   readonly partition: number
   /** The first offset to deliver. Earlier records were already consumed. */
   readonly firstOffset: number
@@ -62,6 +64,7 @@ export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<C
     this.#decoder = options.decoder
     this.#decoded = options.decoded
     this.#memory = options.memory
+    if (options.topicId !== undefined) TopicIdStamp.add(this, options.topicId)
   }
 
   /** The number of records, including those that cannot be deserialized. */
@@ -175,7 +178,8 @@ class RecordWalk<K, V> implements IterableIterator<ConsumedRecord<K, V>> {
     if (this.#nextBatch === batches.length) return false
     const batch = batches[this.#nextBatch++]!
     this.#cursor = batch.read()
-    this.#origin = { partition: this.#place.partition, timestampType: batch.timestampType }
+    const topicId = TopicIdStamp.read(this.#place)
+    this.#origin = { topicId, partition: this.#place.partition, timestampType: batch.timestampType }
     return true
   }
 

@@ -26,6 +26,7 @@ import type { PauseOptions } from './pauses.ts'
 import { isPromise } from './record-decoder.ts'
 import { RecordWaiter } from './record-waiter.ts'
 import { type RunOptions, runHandlers } from './run.ts'
+import { TopicIdStamp } from './topic-id-stamp.ts'
 import type { RetriedRecord, TopicSelection } from './topics.ts'
 import { type TracedReader, tracedHandlers, tracedIterator, tracedRecords } from './traced-reading.ts'
 import { type CountArrived, UnconfirmedRecords } from './unconfirmed-records.ts'
@@ -324,7 +325,10 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       }
       // A retry names an offset of the topic that its record came from.
       const held = this.#current.findLast((taken) => partitionKey(taken.partition) === partitionKey(partition))
-      assigned.seek(position, held?.progress.topicId)
+      const { offset, firstOffset }: TopicPartition & { offset?: number; firstOffset?: number } = partition
+      // With any other offset, an earlier record may only serve to name the partition.
+      const retriedId = position === (offset ?? firstOffset) ? TopicIdStamp.read(partition) : undefined
+      assigned.seek(position, retriedId ?? held?.progress.topicId)
     } else {
       // Abandon this seek only if the partition's position was moved again during the offset lookup. Such a move
       // replaces the `progress` object. The `version` counter cannot be used for this check, because it also changes
@@ -458,8 +462,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   /** @internal Returns the id of the topic from which a record or offset was read. `offset` is the one to commit. */
   findTopicId(given: TopicPartition, offset: number): string | undefined {
     const { assignment } = this.#parts
-    const taken = this.#unconfirmed.findStreamed(given) ?? this.#current.find(({ item }) => item === given)
-    return taken?.progress.topicId ?? (assignment.has(given) ? assignment.get(given).topicIdAt(offset) : undefined)
+    return TopicIdStamp.read(given) ?? (assignment.has(given) ? assignment.get(given).topicIdAt(offset) : undefined)
   }
 
   /** During a `run` by key, adds the record to `finished`, and does not pass any other unfinished record. */

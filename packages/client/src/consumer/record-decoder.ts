@@ -5,6 +5,7 @@ import { keepBytes } from '../serde/bytes.ts'
 import type { Deserializer, SerdeContext } from '../serde/index.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
 import { originalTopicOf } from './failed-records.ts'
+import { TopicIdStamp } from './topic-id-stamp.ts'
 
 /**
  * What to do with a record whose key or value cannot be deserialized: `stop` throws a `DeserializationError` at that
@@ -45,6 +46,7 @@ export class DeserializerUnavailableError extends TransientError {
 
 /** The partition and timestamp type of the batch being decoded. */
 export interface RecordOrigin {
+  readonly topicId?: string | undefined
   readonly partition: number
   readonly timestampType: 'create' | 'append'
 }
@@ -91,9 +93,13 @@ export class RecordDecoder<K, V> {
   }
 
   /** Decodes the record at the cursor. Returns `undefined` for a skipped record. */
-  decode(cursor: RecordIterator, { partition, timestampType }: RecordOrigin): Decoded<K, V> | Promise<Decoded<K, V>> {
+  decode(
+    cursor: RecordIterator,
+    { topicId, partition, timestampType }: RecordOrigin,
+  ): Decoded<K, V> | Promise<Decoded<K, V>> {
     const { offset, timestamp: timestampMs, headers, key, value } = cursor
     const raw = { topic: this.topic, partition, offset, timestampMs, timestampType, key, value, headers }
+    if (topicId !== undefined) TopicIdStamp.add(raw, topicId)
     return this.#isRaw ? (raw as ConsumedRecord<K, V>) : this.#deserialize(raw)
   }
 

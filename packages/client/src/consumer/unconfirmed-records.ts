@@ -20,7 +20,7 @@ export class UnconfirmedRecords {
   readonly #waiter: RecordWaiter
   readonly #logger: Logger | undefined
   readonly #redelivers: boolean
-  readonly #streamedFrom = new WeakMap<object, Taken<unknown>>()
+  readonly #streamedFrom = new WeakMap<object, AssignedPartition>()
   #stream: { readonly countArrived: CountArrived; deliveredCount: number; hasWarned?: true } | undefined
   /** The latest deliveries to the current stream, oldest first. */
   #recent: (Pick<Taken<unknown>, 'partition' | 'progress' | 'offset'> & { readonly idleMs: number })[] | undefined
@@ -93,13 +93,12 @@ export class UnconfirmedRecords {
   addDelivered(taken: readonly Taken<unknown>[]): void {
     if (this.#recent === undefined) return
     this.#hasLoopCommitted = false
-    for (const one of taken) {
-      const { item, partition, progress, offset } = one
+    for (const { item, partition, progress, offset } of taken) {
       if (this.#recent.push({ partition, progress, offset, idleMs: this.#waiter.idleMs }) > 2 * BUFFERED_MAX)
         this.#recent.splice(0, BUFFERED_MAX)
       if (this.#stream === undefined) continue
       this.#stream.deliveredCount += 1
-      this.#streamedFrom.set(item as object, one)
+      this.#streamedFrom.set(item as object, partition)
       if (progress === partition.progress) partition.holdFrom(offset)
     }
   }
@@ -132,11 +131,7 @@ export class UnconfirmedRecords {
 
   /** Whether this record's partition was revoked while the record was in a stream, so that it is delivered again. */
   isRevoked(record: object): boolean {
-    return this.#streamedFrom.get(record)?.partition.isLost === true
-  }
-
-  findStreamed(record: object): Taken<unknown> | undefined {
-    return this.#streamedFrom.get(record)
+    return this.#streamedFrom.get(record)?.isLost === true
   }
 
   /** Whether a commit of this record or offset could overwrite that of the partition's next owner. */

@@ -79,6 +79,27 @@ describe.each([
     }),
   )
 
+  it.each(['poll', 'batches'])('recognizes an old record from %s after newer ones were read', (kind) =>
+    play(async (stage, client) => {
+      const { consumer, replace } = await prepare(stage, client)
+      const read = async (): Promise<readonly ConsumedRecord[]> => {
+        if (kind === 'batches') for await (const batch of consumer.batches()) return batch.records
+        return consumer.poll({ timeoutMs: 20_000 })
+      }
+      const old = (await read()).at(-1)!
+      await replace()
+      consumer.resume()
+      expect((await read()).map(valueAsString)).toEqual([...'xyz'])
+      await consumer.commit(old)
+      expect(await consumer.committed()).toEqual([])
+      const producer = stage.client().producer({ transactionalId: 'billing-1' })
+      const sending = producer.transaction((transaction) => transaction.sendOffsets([old], consumer))
+      await expect(sending).rejects.toThrow('was created again')
+      await consumer.seek(old, old.offset)
+      expect((await read()).map(valueAsString)).toEqual([...'xyz'])
+    }),
+  )
+
   it('is read from its start by a run after a failed one', () =>
     play(async (stage, client) => {
       const { consumer, replace } = await prepare(stage, client)

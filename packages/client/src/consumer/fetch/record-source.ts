@@ -1,4 +1,4 @@
-import { ConsumedBatch } from '../consumed-batch.ts'
+import { type BatchOptions, ConsumedBatch } from '../consumed-batch.ts'
 import type { ConsumedRecord, RecordBytes } from '../consumed-record.ts'
 import { DeserializerUnavailableError, isPromise, type RecordDecoder } from '../record-decoder.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
@@ -172,7 +172,11 @@ export class RecordSource<K, V> {
       if (batch === undefined) this.#endChunk(partition)
       else {
         this.#count(partition, batch)
-        const origin = { partition: partition.partition, timestampType: batch.timestampType }
+        const origin = {
+          topicId: partition.fetchedTopicId,
+          partition: partition.partition,
+          timestampType: batch.timestampType,
+        }
         partition.reading = { batch, cursor: batch.read(), origin, decoder: this.#options.decoderOf(partition.topic) }
       }
     }
@@ -223,6 +227,7 @@ export class RecordSource<K, V> {
     if (!isWholeChunk) chunk.isPartlyTaken = true
     const options = {
       partition: partition.partition,
+      topicId: partition.fetchedTopicId,
       highWatermark: partition.highWatermark,
       firstOffset,
       nextOffset,
@@ -285,12 +290,12 @@ export class RecordSource<K, V> {
 /** Decodes records sequentially, so that a deserializer fetches a missing schema only once. */
 async function decodeAll<K, V>(
   decoder: RecordDecoder<K, V>,
-  batch: { readonly partition: number; readonly firstOffset: number; readonly opened: readonly OpenBatch[] },
+  batch: Pick<BatchOptions<K, V>, 'topicId' | 'partition' | 'firstOffset' | 'opened'>,
   skippedOffsets: Set<number>,
 ): Promise<ConsumedRecord<K, V>[]> {
   const records: ConsumedRecord<K, V>[] = []
   for (const { read, timestampType } of batch.opened) {
-    const origin = { partition: batch.partition, timestampType }
+    const origin = { topicId: batch.topicId, partition: batch.partition, timestampType }
     const cursor = read()
     while (cursor.moveNext()) {
       if (cursor.offset < batch.firstOffset || skippedOffsets.has(cursor.offset)) continue
