@@ -1,5 +1,6 @@
 import { type ConnectSchema, DataError, type SourceContext } from '@ottla/connect'
 import { messageOf } from '@ottla/platform'
+import { normalizeLineEnds } from '../text/text-file.ts'
 import { absentValue, quoted, textReader } from '../text/value-reader.ts'
 import { type CsvRow, csvRows } from './csv-rows.ts'
 import type { FileFormat, Row, RowData } from './file-format.ts'
@@ -54,7 +55,8 @@ class Table {
   }
 
   rowOf(row: CsvRow): Row {
-    return { offset: row.lastLine, text: row.cells.join('\0'), read: () => this.#checkedRead(row) }
+    // Stored checksums must stay valid, whether or not carriage returns are kept.
+    return { offset: row.lastLine, text: normalizeLineEnds(row.cells.join('\0')), read: () => this.#checkedRead(row) }
   }
 
   #checkedRead(row: CsvRow): RowData {
@@ -109,7 +111,7 @@ class Table {
  * separators.
  */
 function headerNames({ cells, line }: CsvRow): string[] {
-  const given = cells.map((cell) => cell?.trim() ?? '')
+  const given = cells.map((cell) => normalizeLineEnds(cell?.trim() ?? ''))
   const names = given
     .slice(0, given.findLastIndex((name) => name !== '') + 1)
     .map((name, index) => name || numberedName(index))

@@ -1,7 +1,7 @@
 import { DataError } from '@ottla/connect'
 import { maxOf } from '@ottla/platform'
 import { CsvError, type Options, parse } from 'csv-parse'
-import { countLineEnds, type TextFile } from '../text/text-file.ts'
+import { countLineEnds, normalizeLineEnds, type TextFile } from '../text/text-file.ts'
 import { ROW_LENGTH_MAX } from './file-format.ts'
 import type { CsvSettings } from './settings.ts'
 
@@ -25,11 +25,13 @@ export async function* csvRows(
   columnCount: number | undefined,
 ): AsyncGenerator<CsvRow[]> {
   const { options, skippedLines } = await dialectOf(file, settings, columnCount)
+  const keep = settings['csv.keep.carriage.return']
+  const ownEnd = keep === 'auto' ? findReturnEnding(await startOf(afterLines(file, skippedLines, true))) : undefined
   let rows: CsvRow[] = []
   let line = skippedLines + 1
   const parser = parse({
     ...options,
-    record_delimiter: '\n',
+    record_delimiter: ['\n', '\r\n', '\r'],
     relax_column_count: true,
     relax_quotes: true,
     max_record_size: ROW_LENGTH_MAX,
@@ -38,15 +40,16 @@ export async function* csvRows(
   parser.push = (cells: (string | null)[] | null) => {
     if (cells === null) return false
     let lastLine = line
-    for (const cell of cells) if (cell) lastLine += countLineEnds(cell)
-    if (cells.some((cell) => cell?.trim())) rows.push({ cells, line, lastLine })
+    for (const cell of cells) if (cell) lastLine += countLineEnds(normalizeLineEnds(cell))
+    const read = ownEnd && lastLine > line ? cells.map((cell) => cell?.replace(ownEnd, '\n') ?? null) : cells
+    if (cells.some((cell) => cell?.trim())) rows.push({ cells: read, line, lastLine })
     line = lastLine + 1
     return true
   }
   // Errors are handled through the callbacks of `write` and `end`.
   parser.on('error', () => {})
   let error: unknown
-  for await (const piece of afterLines(file, skippedLines)) {
+  for await (const piece of afterLines(file, skippedLines, keep !== 'false')) {
     error = await new Promise((resolve) => parser.write(piece, resolve))
     if (error) break
     yield rows
@@ -55,6 +58,13 @@ export async function* csvRows(
   error ??= await new Promise((resolve) => parser.end(resolve as () => void))
   yield rows
   if (error) throw error instanceof CsvError ? syntaxError(error, line) : error
+}
+
+/** Returns a pattern for the ending of the first row, unless that is LF. */
+function findReturnEnding(start: string): RegExp | undefined {
+  const ending = /\r\n?|\n/.exec(start.replace(/"[^"]*"/g, 'x'))?.[0]
+  // An LF after another CR would form a CRLF, and change the row's checksum.
+  return ending === '\r\n' ? /(?<!\r)\r\n/g : ending === '\r' ? /\r(?!\n)/g : undefined
 }
 
 function syntaxError(error: CsvError, line: number): DataError {
@@ -67,12 +77,13 @@ function syntaxError(error: CsvError, line: number): DataError {
   return new DataError(`line ${line}, column ${Number(error.index) + 1}: ${reason}`)
 }
 
-async function* afterLines(file: TextFile, count: number): AsyncGenerator<string> {
+async function* afterLines(file: TextFile, count: number, keepsReturns = false): AsyncGenerator<string> {
   let left = count
-  for await (const piece of file.pieces()) {
+  for await (const piece of file.pieces(keepsReturns)) {
     let start = 0
-    for (let end = piece.indexOf('\n'); left > 0 && end >= 0; end = piece.indexOf('\n', start)) {
-      start = end + 1
+    const lineEnd = /\r\n?|\n/g
+    while (left > 0 && lineEnd.test(piece)) {
+      start = lineEnd.lastIndex
       left -= 1
     }
     if (left === 0 && start < piece.length) yield piece.slice(start)

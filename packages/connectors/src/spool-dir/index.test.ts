@@ -127,6 +127,27 @@ describe('CSV', () => {
     expect(await read(content, { ...typed, ...settings })).toEqual(orders)
   })
 
+  test.each([
+    ['\n', 'a\rb\r\nc\r'],
+    ['\r\n', 'a\rb\nc\r'],
+    ['\r', 'a\nb\r\nc\n'],
+  ])('keeps quoted carriage returns in rows that end with %j', async (end, byDefault) => {
+    const rows = Array.from({ length: 70 }, () => ({ name: 'a\rb\r\nc\r' }))
+    const text = ['title', 'name', ...rows.map(({ name }) => `"${name}"`), ''].join(end)
+    const settings = { ...generated, 'csv.skip.lines': '1', 'file.buffer.size.bytes': '67' }
+    expect(await read(text, settings)).toEqual(rows.map(() => ({ name: byDefault })))
+    expect(await read(text, { ...settings, 'csv.keep.carriage.return': 'true' })).toEqual(rows)
+    expect(await read(text, { ...settings, 'csv.keep.carriage.return': 'false' })).toContainEqual({ name: 'a\nb\nc\n' })
+  })
+
+  test('resumes from the offset of rows whose quoted line endings were LF', async () => {
+    const folder = spool(generated)
+    folder.drop('a.txt', '"full\nname"\n"a\nb\nc"\n')
+    const [first] = await folder.run()
+    folder.drop('a.txt', '"full\r\nname"\n"a\r\nb\rc"\nd\n')
+    expect(await folder.run()).toEqual([{ [Object.keys(first as object)[0]!]: 'd' }])
+  })
+
   test('reads gzip, and characters and line endings that span two reads', async () => {
     const rows = Array.from({ length: 200 }, (_, index) => ({ name: `é😀\n${index}` }))
     const text = `name\r\n${rows.map(({ name }) => `"${name}"\r\n`).join('')}`

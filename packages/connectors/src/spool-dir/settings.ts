@@ -113,7 +113,10 @@ export const csvSettings = {
   'csv.file.charset': charset,
   'csv.strict.quotes': only('false'),
   'csv.ignore.quotations': only('false'),
-  'csv.keep.carriage.return': only('false'),
+  'csv.keep.carriage.return': choice(
+    ['auto', 'true', 'false'],
+    'Whether a quoted CR or CRLF is kept instead of becoming LF. With auto, it is kept unless it also ends the rows.',
+  ),
 }
 
 export function spoolDirOriginal(format: string): Original {

@@ -12,7 +12,7 @@ export interface TextFileOptions {
   readonly signal: AbortSignal
 }
 
-/** A text file, optionally compressed with gzip, that is read in chunks. All line endings become `\n`. */
+/** A text file, optionally compressed with gzip, that is read in chunks. By default, line endings become `\n`. */
 export class TextFile {
   readonly path: string
   readonly #options: TextFileOptions
@@ -36,13 +36,14 @@ export class TextFile {
     return this.#isGuess ? this.#encoding : undefined
   }
 
-  async *pieces(): AsyncGenerator<string> {
+  async *pieces(keepsReturns = false): AsyncGenerator<string> {
     let held = ''
     for await (const decoded of this.#decoded(true)) {
       const text = held + decoded
       // Hold back a trailing CR, because the next chunk may begin with its LF.
       held = text.endsWith('\r') ? '\r' : ''
-      yield text.slice(0, text.length - held.length).replace(/\r\n?/g, '\n')
+      const piece = text.slice(0, text.length - held.length)
+      yield keepsReturns ? piece : normalizeLineEnds(piece)
     }
     if (held !== '') yield '\n'
   }
@@ -117,6 +118,10 @@ export class TextFile {
 /** Returns the standard name of an encoding given by its Java or WHATWG name. Throws if it is unknown. */
 export function encodingOf(charset: string): string {
   return new TextDecoder(charset.replace(/^ISO8859_/i, 'iso-8859-').replace(/^MacRoman$/i, 'macintosh')).encoding
+}
+
+export function normalizeLineEnds(text: string): string {
+  return text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text
 }
 
 export function countLineEnds(text: string): number {
