@@ -26,8 +26,11 @@ export interface Converter {
   ): SchemaAndValue | Promise<SchemaAndValue>
   /** Whether `toConnectData` would synchronously read these bytes as schemaless JSON. */
   isPlainJson?(bytes: Uint8Array, headers: readonly RecordHeader[]): boolean
-  /** Makes `toConnectData` return a Decimal for a schemaless integer outside int64, instead of its lowest 64 bits. */
-  keepLargeIntegers?(): void
+  /**
+   * Makes `toConnectData` call `onLoss` for each value that it wraps or replaces. With `keepsDigits`, schemaless numbers
+   * keep all their digits, so an integer outside int64 becomes a Decimal.
+   */
+  watchLosses?(onLoss: (problem: string) => void, keepsDigits: boolean): void
   /** Releases resources when the task stops. */
   close?(): void
 }

@@ -1,10 +1,12 @@
 import { DataError } from '../errors.ts'
 import type { Decimal } from '../values/decimal.ts'
+import { withDetails } from '../values/details.ts'
 import { dateOfNumber, decimalOfBytes } from '../values/logical-value.ts'
 import { StructCompiler } from '../values/recursion.ts'
 import { type ConnectSchema, logicalTypeOf } from '../values/schema.ts'
-import { float64, int64 } from '../values/typed-number.ts'
+import { float64, int64, TypedNumber } from '../values/typed-number.ts'
 import { type ConnectValue, getOwn, setOwn } from '../values/value.ts'
+import { isPreserved, isSameNumber } from './json-loss.ts'
 import { isObject, type JsonNode, kindOf, Numeral } from './json-node.ts'
 import type { Exactness } from './json-reader.ts'
 import type { JsonWriterOptions } from './json-writer.ts'
@@ -14,6 +16,10 @@ export type ReadValue = (node: JsonNode | undefined) => ConnectValue
 interface ReaderOptions extends Omit<JsonWriterOptions, 'writesNumericDecimals'> {
   /** Whether a schemaless integer outside int64 becomes a Decimal. Java keeps only its lowest 64 bits. */
   readonly keepsLargeIntegers?: boolean
+  /** Whether a schemaless number that a double rounds keeps its digits as a detail. */
+  readonly keepsDigits?: boolean
+  /** Called for each value that is wrapped or replaced. It may throw to reject the value. */
+  readonly onLoss?: (problem: string) => void
   /** Whether `1.0` counts as an integer, as it does in JSON Schema. */
   readonly ignoresZeroFraction?: boolean
 }
@@ -27,6 +33,8 @@ export class JsonValueReader {
   readonly #oneOf: string | undefined
   readonly #hasNamedEntries: boolean
   readonly #keepsLargeIntegers: boolean
+  readonly #keepsDigits: boolean
+  readonly #onLoss: ReaderOptions['onLoss']
   readonly #normalize: (node: JsonNode | undefined) => JsonNode | undefined
   readonly #readers = new WeakMap<ConnectSchema, ReadValue>()
   readonly #structs = new StructCompiler<ReadValue>()
@@ -36,23 +44,54 @@ export class JsonValueReader {
     oneOf,
     hasNamedEntries = false,
     keepsLargeIntegers = false,
+    keepsDigits = false,
+    onLoss,
     ignoresZeroFraction,
   }: ReaderOptions) {
     this.#normalize = ignoresZeroFraction ? dropZeroFraction : (node) => node
     this.#keepsLargeIntegers = keepsLargeIntegers
     this.#replacesNull = replacesNull
+    this.#keepsDigits = keepsDigits
+    this.#onLoss = onLoss
     this.#oneOf = oneOf
     this.#hasNamedEntries = hasNamedEntries
   }
 
   readerOf(schema: ConnectSchema | null): ReadValue {
-    if (schema === null) return (node) => readUntyped(node, this.#keepsLargeIntegers)
+    if (schema === null) return (node) => readUntyped(node, this.#readNumeral)
     let reader = this.#readers.get(schema)
     if (reader === undefined) {
-      reader = this.#withNull(schema, this.#typedReader(schema))
+      reader = this.#withNull(schema, this.#withLossCheck(schema, this.#typedReader(schema)))
       this.#readers.set(schema, reader)
     }
     return reader
+  }
+
+  readonly #readNumeral = (node: Numeral): ConnectValue => {
+    if (node.isWhole) {
+      const long = node.toInt64()
+      if (isSameNumber(node, long)) return int64(long)
+      const exact = this.#keepsLargeIntegers ? node.toDecimal() : undefined
+      if (exact === undefined) this.#onLoss?.('a JSON integer is outside the range of int64')
+      return exact ?? int64(long)
+    }
+    const double = node.toNumber()
+    if (!Number.isFinite(double) || (double === 0 && !isSameNumber(node, 0)))
+      this.#onLoss?.('a JSON number is outside the range of float64')
+    else if (this.#keepsDigits && !isSameNumber(node, double))
+      return withDetails(new TypedNumber('float64', double), { digits: node.text })
+    return float64(double)
+  }
+
+  #withLossCheck(schema: ConnectSchema, read: ReadValue): ReadValue {
+    const onLoss = this.#onLoss
+    if (onLoss === undefined) return read
+    return (node) => {
+      const value = read(node)
+      if (value !== node && !isPreserved(node, value, schema))
+        onLoss(`${kindOf(node)} in the JSON does not fit its schema's type ${schema.type}`)
+      return value
+    }
   }
 
   #withNull(schema: ConnectSchema, read: ReadValue): ReadValue {
@@ -229,18 +268,13 @@ function base64Of(text: string): Buffer {
   throw new DataError('the string in a bytes field is not valid base64')
 }
 
-function readUntyped(node: JsonNode | undefined, keepsLargeIntegers: boolean): ConnectValue {
+function readUntyped(node: JsonNode | undefined, readNumeral: (node: Numeral) => ConnectValue): ConnectValue {
   if (node === null || node === undefined) return null
-  if (node instanceof Numeral) {
-    if (!node.isWhole) return float64(node.toNumber())
-    const long = node.toInt64()
-    const exact = keepsLargeIntegers ? node.toDecimal() : undefined
-    return exact === undefined || exact.unscaled === long ? int64(long) : exact
-  }
+  if (node instanceof Numeral) return readNumeral(node)
   if (typeof node !== 'object') return node
-  if (Array.isArray(node)) return node.map((item) => readUntyped(item, keepsLargeIntegers))
+  if (Array.isArray(node)) return node.map((item) => readUntyped(item, readNumeral))
   const object = {}
-  for (const [name, value] of Object.entries(node)) setOwn(object, name, readUntyped(value, keepsLargeIntegers))
+  for (const [name, value] of Object.entries(node)) setOwn(object, name, readUntyped(value, readNumeral))
   return object
 }
 

@@ -10,9 +10,11 @@ export interface Details {
   readonly fieldDefault?: unknown
   /** Of a Date: the microseconds after its millisecond. */
   readonly micros?: number
+  /** Of a TypedNumber: the JSON number that it was rounded from. */
+  readonly digits?: string
 }
 
-/** Attaches details to a new schema or Date. They are not enumerable, so they are never compared, copied or serialized. */
+/** Attaches details to a new schema, Date or TypedNumber. They are not enumerable, so they are never compared, copied or serialized. */
 export function withDetails<Target extends object>(target: Target, details: Details): Target {
   return Object.defineProperty(target, DETAILS, { value: { ...detailsOf(target), ...details }, configurable: true })
 }

@@ -72,6 +72,10 @@ class DetectingConverter implements Converter {
     return translated(() => (this.#isKey ? this.#readKey(topic, bytes, headers) : this.#read(topic, bytes, headers)))
   }
 
+  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean): void {
+    for (const converter of [this.#plain, this.#enveloped]) converter.watchLosses?.(onLoss, keepsDigits)
+  }
+
   isPlainJson(bytes: Uint8Array, headers: readonly RecordHeader[]): boolean {
     return bytes[0] === OPENING_BRACE && !hasEnvelope(bytes) && schemaHeaderIn(headers, 'value') === undefined
   }

@@ -91,8 +91,8 @@ export class Pipeline {
     for (const [name, reason] of Object.entries(withoutEffect)) this.withoutEffect[prefix + name] = reason
   }
 
-  keepLargeIntegers(): void {
-    for (const { instance } of [this.#key, this.#value]) instance.keepLargeIntegers?.()
+  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean): void {
+    for (const { instance } of [this.#key, this.#value]) instance.watchLosses?.(onLoss, keepsDigits)
   }
 
   /** Applies the transform chain. Returns null if a transform drops the record. */

@@ -17,7 +17,7 @@ import type { Cell, Row } from '../format/cells.ts'
 import { childrenOf } from '../format/columns.ts'
 import type { StructField } from '../format/metadata.ts'
 import { SPAN_LIMIT } from '../parquet/row-buffer.ts'
-import { compileScalar } from './scalars.ts'
+import { compileScalar, isNumericCode } from './scalars.ts'
 
 /** Comparing a name with this many others is faster than decoding it. */
 const SEARCHED_FIELDS_MAX = 32
@@ -77,7 +77,9 @@ export class JsonRowParser {
     const first = cursor.peek()
     if (first === Byte.QUOTE) {
       const text = this.#readString(node.kind === 'span')
-      return typeof text === 'string' ? node.convert(text) : text
+      if (typeof text !== 'string') return text
+      const cell = node.convert(text)
+      return cell !== text && isNumericCode(text) ? undefined : cell
     }
     if (first <= Byte.NINE) return this.#readNumber(node)
     if (first === Byte.OPENING_BRACE) return node.kind === 'struct' ? this.#readStruct(node) : undefined

@@ -4,7 +4,7 @@ import type { Cell, Row } from '../format/cells.ts'
 import { childrenOf } from '../format/columns.ts'
 import type { StructField } from '../format/metadata.ts'
 import { type ColumnMatcher, canHold, holdsIntegers, variantNameOf } from './column-match.ts'
-import { compileScalar } from './scalars.ts'
+import { compileScalar, isNumericCode } from './scalars.ts'
 import { findShape, hasFraction, type Shape } from './shape.ts'
 
 export type Fields = Readonly<Record<string, ConnectValue>>
@@ -77,7 +77,7 @@ export class RowConverter {
     }
   }
 
-  compileColumn(column: StructField, source: Source, prefix = ''): ToCell {
+  compileColumn(column: StructField, source: Source, prefix = '', { isLookup = false } = {}): ToCell {
     const { type } = column
     const name = prefix + column.name
     const convert =
@@ -86,12 +86,15 @@ export class RowConverter {
         : this.#compileNested(type, source, `${name}.`)
     // A retyped column's "007" is not the number 7.
     const keepsStrings = this.#splitsTypes && (type === 'long' || type === 'double')
+    // Without schema evolution, the user has chosen the type, so "07" is meant as a number.
+    const rejectsCodes =
+      !isLookup && !this.#ignoresUnknown && typeof type === 'string' && /^(int|long|float|double|decimal)/.test(type)
     return (value) => {
       if (value === null || value === undefined) {
         if (column.required) throw new MissingValueError(column, prefix)
         return null
       }
-      const cell = convert(value)
+      const cell = rejectsCodes && isNumericCode(value) ? undefined : convert(value)
       if (cell !== undefined && !(keepsStrings && typeof value === 'string' && String(cell) !== value)) return cell
       const given = (source?.shape ?? findShape(null, value))?.type ?? 'empty'
       throw new ConversionError(

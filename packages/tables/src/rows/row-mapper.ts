@@ -121,7 +121,8 @@ export class RowMapper {
       const found = column.name.startsWith(prefix)
         ? { schema: null, value: readMetadata(record, data.key)[column.name.slice(prefix.length)] }
         : findField(data, column.name)
-      return this.#converter.compileColumn({ ...column, required: false }, sourceOf(found.schema))(found.value)
+      const optional = { ...column, required: false }
+      return this.#converter.compileColumn(optional, sourceOf(found.schema), '', { isLookup: true })(found.value)
     })
   }
 

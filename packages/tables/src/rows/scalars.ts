@@ -19,6 +19,16 @@ const INFINITIES = new Map<ConnectValue, bigint>([
   [-9223372036832400000n, -9223372036832400000n],
 ])
 
+/** Whether a value is a code such as "007" or "+4930123", which a numeric column would change. */
+export function isNumericCode(value: ConnectValue): boolean {
+  return typeof value === 'string' && /^(\+|-?0)\d+$/.test(value)
+}
+
+/** Returns the original digits of a schemaless number that a double has rounded. */
+function digitsOf(value: ConnectValue): string | undefined {
+  return value instanceof TypedNumber ? detailsOf(value)?.digits : undefined
+}
+
 export function compileScalar(type: string, schema: ConnectSchema | null): ToScalar {
   if (type === 'string' && isTimeOfDay(schema)) return (value) => formatTime(toMicros(value, unitNanosOf(schema)))
   const convert = compilePlain(parsePrimitive(type), unitNanosOf(schema))
@@ -76,7 +86,7 @@ function compilePlain(type: Primitive, unitNanos: number): ToScalar {
 function toLong(value: ConnectValue): Integer | undefined {
   if (typeof value === 'number') return Number.isSafeInteger(value) ? value + 0 : undefined
   if (typeof value === 'bigint') return BigInt.asIntN(64, value) === value ? int64(value) : undefined
-  if (value instanceof TypedNumber) return toLong(Number(value))
+  if (value instanceof TypedNumber) return toLong(digitsOf(value) ?? Number(value))
   return typeof value === 'string' && /^-?\d{1,19}$/.test(value) ? toLong(BigInt(value)) : undefined
 }
 
@@ -104,17 +114,22 @@ function formatTime(micros: Integer | undefined): string | undefined {
 function toDecimal(value: ConnectValue): Decimal | undefined {
   if (value instanceof Decimal) return value
   if (typeof value === 'object' && !(value instanceof TypedNumber)) return undefined
-  return String(value).length > SCALE_MAX ? undefined : Decimal.parse(String(value))
+  const text = toText(value)
+  return text.length > SCALE_MAX ? undefined : Decimal.parse(text)
 }
 
 function compileDecimal({ precision, scale }: Primitive): ToScalar {
   const above = 10n ** BigInt(precision)
   const below = -above
-  return (value) => {
+  const convert: ToScalar = (value) => {
     const decimal = toDecimal(value)
     const unscaled = decimal && Math.abs(decimal.scale) <= SCALE_MAX ? decimal.withScale(scale)?.unscaled : undefined
     return unscaled !== undefined && unscaled < above && unscaled > below ? int64(unscaled) : undefined
   }
+  // Some producers print every double with 17 digits, so 19.989999999999998 means 19.99.
+  const isPrintedDouble = (value: ConnectValue) =>
+    value instanceof TypedNumber && digitsOf(value) === value.toPrecision(17)
+  return (value) => convert(value) ?? (isPrintedDouble(value) ? convert(Number(value)) : undefined)
 }
 
 function toMicros(value: ConnectValue, unitNanos: number): Integer | undefined {
@@ -167,7 +182,7 @@ export function toText(value: ConnectValue): string {
   if (value instanceof Date) return formatDate(value)
   if (ArrayBuffer.isView(value)) return bytesOf(value)!.toString('base64')
   if (Array.isArray(value)) return `[${value.map(toJson).join(',')}]`
-  if (!(value instanceof Map || isPlainObject(value))) return String(value ?? null)
+  if (!(value instanceof Map || isPlainObject(value))) return digitsOf(value) ?? String(value ?? null)
   const entries: [ConnectValue, ConnectValue][] = value instanceof Map ? [...value] : Object.entries(value)
   return `{${entries
     .map(([name, item]) => `${JSON.stringify(toText(name))}:${toJson(item)}`)

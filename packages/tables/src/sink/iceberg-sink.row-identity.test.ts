@@ -66,6 +66,47 @@ describe('routed upserts', { tags: 'slow' }, () => {
     }, COMPACTED),
   )
 
+  it('keep a row if the record with its key has another ID or is rejected', () =>
+    SinkScene.run(async (scene) => {
+      await scene.start({ ...ROUTES, 'iceberg.tables.default-id-columns': 'id', 'tables.on.error': 'table' })
+      await scene.send(...[1, 2, 3].map((id) => ['a', { id, to: 'eu' }]))
+      await scene.send(
+        ['a', { id: 3, to: 'us', n: 1 }],
+        ['a', { id: 2, to: 'us', n: 'x' }],
+        ['a', { id: 'x', to: 'asia' }],
+      )
+      expect(await readRoutes(scene)).toEqual([[1, 2], [3]])
+      expect(readTrace(scene)).toBeUndefined()
+    }, COMPACTED))
+
+  it('keep the rows of different source tables with the same key', () =>
+    SinkScene.run(async (scene) => {
+      await scene.start({ ...ROUTES, 'iceberg.tables.route-field': 'source.table' })
+      await scene.send(
+        ...['eu', 'us'].map((table) => ['1', { op: 'c', source: { connector: 'mysql', table }, after: { id: 1 } }]),
+      )
+      expect(await readRoutes(scene)).toEqual([[1], [1]])
+    }, COMPACTED))
+
+  it.each<Record<string, string>>([
+    DYNAMIC,
+    { ...ROUTES, 'tables.metadata.column': '', 'iceberg.tables.default-id-columns': 'id' },
+    {
+      ...ROUTES,
+      transforms: 'id',
+      'transforms.id.type': 'org.apache.kafka.connect.transforms.ValueToKey',
+      'transforms.id.fields': 'id',
+    },
+  ])('report a second route if rows cannot move (%#)', (settings) =>
+    SinkScene.run(async (scene) => {
+      await scene.start(settings)
+      await scene.send(row(1, 'eu'), row(2, 'eu'))
+      expect(readTrace(scene)).toBeUndefined()
+      await scene.send(row(1, 'us'))
+      expect(readTrace(scene)).toContain('keeps its old row')
+    }, COMPACTED),
+  )
+
   it('report a tombstone that dynamic routing cannot apply, unless it follows a delete event', () =>
     SinkScene.run(async (scene) => {
       await scene.start({ ...DYNAMIC, 'iceberg.tables.route-field': 'source.table' })
@@ -94,6 +135,25 @@ describe('converters', { tags: 'slow' }, () => {
       expect(scene.progress.gaps).toHaveLength(1)
     }, COMPACTED),
   )
+
+  it('store a value exactly or reject its record', () =>
+    SinkScene.run(async (scene) => {
+      await scene.start({
+        'value.converter': 'DetectingConverter',
+        'value.converter.schemas.enable': 'true',
+        'tables.on.error': 'table',
+      })
+      await scene.send({ s: 'x', n: 1, f: 0.5 })
+      const schema = { type: 'struct', fields: [{ field: 'n', type: 'int32' }] }
+      await scene.send({ n: '007' }, { f: '+4930123' }, '{"f":1e400}', { schema, payload: { n: 3e9 } })
+      await scene.send('{"s":12345678901234567.89,"n":"7","f":0.10000000000000001}')
+      expect((await scene.rows()).map(({ s, n, f }) => [s, n, f]).sort()).toEqual([
+        ['12345678901234567.89', 7, 0.1],
+        ['x', 1, 0.5],
+      ])
+      const errors = [...scene.warehouse.tables.keys()].find((label) => label !== 'default.orders')
+      expect(await scene.rows(errors)).toHaveLength(4)
+    }))
 
   it('keep all digits of integers in the keys and values of JsonConverter', () =>
     SinkScene.run(async (scene) => {

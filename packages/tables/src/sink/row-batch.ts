@@ -6,7 +6,7 @@ import { type Column, listColumns } from '../format/columns.ts'
 import { currentSchemaOf, specOf, type TableMetadata, type TableSchema } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
 import { DOCUMENTS_PROPERTY } from '../format/progress.ts'
-import type { RowChange } from '../rows/change-events.ts'
+import { isChangeEvent, type RowChange } from '../rows/change-events.ts'
 import { parseDocument } from '../rows/documents.ts'
 import { type MappingOptions, RowMapper } from '../rows/row-mapper.ts'
 import { compileScalar } from '../rows/scalars.ts'
@@ -99,10 +99,20 @@ export class RowBatch {
     else upserts.truncate()
   }
 
-  /** Deletes the rows that were written with the record's topic and key. */
-  evict(record: SinkRecord): void {
-    if (this.#origin !== undefined)
-      this.upserts?.deleteWhere(this.#origin, this.mapper.mapKey(record, { schema: null, value: null }, this.#origin))
+  /** Deletes the row that a record from its topic would replace. Returns false if rows do not store their origin. */
+  evict(record: SinkRecord): boolean {
+    const { upserts, mapper } = this
+    if (this.#origin === undefined || upserts === undefined) return false
+    // Rows with different IDs can share a key, unless it is the primary key of a change event.
+    const ids = this.isKeyedByRecord || isChangeEvent(record.value) ? [] : upserts.keyColumns
+    const columns = [...new Map([...ids, ...this.#origin].map((column) => [column.id, column])).values()]
+    try {
+      upserts.deleteWhere(columns, mapper.mapKey(record, { schema: record.valueSchema, value: record.value }, columns))
+    } catch (error) {
+      // No row has an ID that its column cannot hold.
+      if (!(error instanceof DataError)) throw error
+    }
+    return true
   }
 
   #delete(upserts: PendingUpserts, record: SinkRecord, change: RowChange): void {

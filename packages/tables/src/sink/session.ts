@@ -40,6 +40,10 @@ export class Session {
   /** With routing: the compacted topics, and the partitions whose last record was a delete event. */
   readonly #compacted = new Set<string>()
   readonly #afterDelete = new Set<Cursor>()
+  /** The tables of each topic's last routed record. */
+  readonly #lastRoutes = new Map<string, readonly string[]>()
+  #lastRejected: SinkRecord['consumed']
+  #hasReportedRoute = false
   #hasReportedTombstone = false
   #topics: readonly SourceTopic[] = []
 
@@ -130,7 +134,9 @@ export class Session {
         }
       if (this.#route !== undefined && record.key !== null && !(tables instanceof Error)) {
         if (this.#host.config.isDynamic) this.#reportSkippedTombstone(record, cursor)
-        else this.#evictFromOthers(record, cursor, tables)
+        // A rejected record replaces nothing, so the earlier row stays.
+        if (record.value !== null && record.consumed !== this.#lastRejected)
+          this.#evictFromOthers(record, cursor, tables)
       }
       cursor.offset += 1
     }
@@ -159,12 +165,22 @@ export class Session {
 
   /** A record replaces its key's row in other tables only if the key is known to identify one thing in the topic. */
   #evictFromOthers(record: SinkRecord, cursor: Cursor, routed: readonly string[]): void {
-    const { routeField, transformsKeys } = this.#host.config
-    const replaces =
-      this.#compacted.has(cursor.topic) || (routeField?.startsWith('after.') && isCapturedChange(record.value))
-    if (!replaces || transformsKeys) return
-    for (const [label, writer] of this.#writers)
-      if (!routed.includes(label) && cursor.offset >= (writer.ledger.offsetOf(cursor) ?? 0)) writer.evict(record)
+    const { routeField, isDynamic, tables, listsOneTopic } = this.#host.config
+    const replaces = isCapturedChange(record.value)
+      ? routeField?.startsWith('after.')
+      : this.#compacted.has(cursor.topic)
+    if (!replaces) return
+    const earlier = this.#lastRoutes.get(cursor.topic) ?? (listsOneTopic ? tables : [])
+    this.#lastRoutes.set(cursor.topic, routed)
+    for (const label of isDynamic ? earlier : tables) {
+      const writer = this.#writers.get(label)!
+      if (routed.includes(label) || cursor.offset < (writer.ledger.offsetOf(cursor) ?? 0)) continue
+      if (writer.evict(record) || this.#hasReportedRoute || !earlier.includes(label)) continue
+      this.#hasReportedRoute = true
+      this.#host.context.reportGap?.(
+        `${cursor.topic} has several routes, and a key whose ${routeField} changes keeps its old row in a table such as ${label}. If that field can change, rebuild the tables with iceberg.tables, tables.metadata.column and no transform of the key`,
+      )
+    }
   }
 
   #reportSkippedTombstone({ value }: SinkRecord, cursor: Cursor): void {
@@ -195,6 +211,7 @@ export class Session {
     const { config, context } = this.#host
     const { originalTopic: topic, originalPartition: partition, originalOffset: offset } = record
     const message = `${topic}-${partition}, offset ${offset}: ${shorten(error.message, CAUSE_LENGTH_MAX)}`
+    this.#lastRejected = record.consumed
     if (config.onError === 'stop') {
       // Other tables may already have buffered this record, although the cursor is still before it.
       await writer?.commit()

@@ -12,6 +12,8 @@ export type TableConfig = ReturnType<SinkConfig['tableOf']>
 
 const ROW_SETTING =
   /^(transforms|tables\.metadata\.column|unavailable\.value\.placeholder|iceberg\.table.*(id-columns|route-field|commit-branch|evolve-schema-enabled))$/
+const KEEPS_KEYS =
+  /(\$Value|\b(RegexRouter|TimestampRouter|Filter|InsertHeader|DropHeaders|ExtractNew(Record|Document)State))$/
 
 export function resolveConfig(settings: SinkSettings, properties: Properties) {
   const isApache = properties['connector.class']?.trim().endsWith('IcebergSinkConnector') ?? false
@@ -25,10 +27,11 @@ export function resolveConfig(settings: SinkSettings, properties: Properties) {
     isDynamic,
     tables: [...new Set(splitList(settings['iceberg.tables']))],
     routeField: settings['iceberg.tables.route-field'] || undefined,
-    /** Whether a transform, such as `ValueToKey` or `ExtractField$Key`, may give unrelated records the same key. */
-    transformsKeys: splitList(properties.transforms).some((alias) =>
-      properties[`transforms.${alias}.type`]?.includes('Key'),
+    /** Whether a transform, such as `ValueToKey` or the outbox router, may give unrelated records the same key. */
+    transformsKeys: splitList(properties.transforms).some(
+      (alias) => !KEEPS_KEYS.test(properties[`transforms.${alias}.type`]?.trim() ?? ''),
     ),
+    listsOneTopic: splitList(properties.topics).length === 1,
     rowSettings: Object.keys(properties).filter((name) => ROW_SETTING.test(name) && properties[name]),
     intervalMs: settings['iceberg.control.commit.interval-ms'] ?? (isApache ? 300_000 : 60_000),
     onError: settings['tables.on.error'] ?? (isTolerant ? 'topic' : 'stop'),

@@ -164,9 +164,11 @@ export class TableWriter {
     }
   }
 
-  /** Deletes the earlier row of a record that is routed elsewhere. */
-  evict(record: SinkRecord): void {
-    if (this.#table !== undefined && this.isUpsert) this.#openBatch(this.#table).evict(record)
+  /** Deletes the earlier row of a record that is routed elsewhere. Returns false if such a row may remain. */
+  evict(record: SinkRecord): boolean {
+    if (this.#table === undefined || !this.isUpsert) return true
+    const { isDynamic, transformsKeys } = this.#host.config
+    return !isDynamic && !transformsKeys && this.#openBatch(this.#table).evict(record)
   }
 
   /** Commits the buffered rows together with the positions of the cursors. */

@@ -86,3 +86,24 @@ test('rejects a Date in milliseconds, as Kafka does', () => {
   const bytes = envelope({ type: 'int32', name: 'org.apache.kafka.connect.data.Date' }, 1_700_000_000_000)
   expect(() => read(new JsonConverter({}), bytes)).toThrow('days since 1970')
 })
+
+test.each([
+  [{ type: 'int8' }, '-128 1.0 1e2 -0 "0"', '128 1.5 true'],
+  [{ type: 'int32' }, '2147483647', '3000000000 "12" {}'],
+  [{ type: 'int64' }, '9223372036854775807 1e18', '18446744073709551615 1e999999999'],
+  [{ type: 'int64', name: 'org.apache.kafka.connect.data.Timestamp' }, '1700000000000', '18446744073709551615'],
+  [{ type: 'float' }, '0.1 -0.0 "NaN"', '1e39 1e-60 "1.5"'],
+  [{ type: 'boolean' }, 'true false "false"', '1 "true"'],
+  [{ type: 'string', optional: true }, '"a" null', '5 []'],
+  [{ type: 'bytes', optional: true }, '"AA=="', '5'],
+  [{ type: 'array', items: { type: 'int8' } }, '[1]', '1 {"a":1} [300]'],
+  [null, '0.10000000000000001 0e-999999999 007', '18446744073709551615 1e400 1e-400'],
+])('reports only the values that the schema %j changes', (schema, kept, changed) => {
+  for (const payload of `${kept} ${changed}`.split(' ')) {
+    const converter = new JsonConverter({})
+    const losses: string[] = []
+    converter.watchLosses((problem) => losses.push(problem), false)
+    for (const _ of [1, 2, 3]) read(converter, Buffer.from(`{"schema":${JSON.stringify(schema)},"payload":${payload}}`))
+    expect(losses, payload).toHaveLength(changed.split(' ').includes(payload) ? 3 : 0)
+  }
+})

@@ -32,6 +32,9 @@ interface KnownSchema {
 export class JsonConverter extends DataAndHeaderConverter {
   readonly #settings: ConfigOf<typeof jsonSettings>
   readonly #writer: JsonWriter
+  readonly #keepsLargeIntegers: boolean
+  /** Stays lenient, because a bad default must not reject records that never use it. */
+  readonly #defaultsReader: JsonValueReader
   #reader: JsonValueReader
   readonly #layouts = new LayoutReader()
   readonly #given: KnownSchema | undefined
@@ -47,7 +50,9 @@ export class JsonConverter extends DataAndHeaderConverter {
     const replacesNull = this.#settings['replace.null.with.default']
     const writesNumericDecimals = /numeric/i.test(this.#settings['decimal.format'])
     this.#writer = new JsonWriter({ writesNumericDecimals, replacesNull })
-    this.#reader = new JsonValueReader({ replacesNull, keepsLargeIntegers })
+    this.#keepsLargeIntegers = keepsLargeIntegers
+    this.#defaultsReader = new JsonValueReader({ replacesNull, keepsLargeIntegers })
+    this.#reader = this.#defaultsReader
     const content = this.#settings['schema.content']
     const schema = content === null || content === '' ? null : this.#readSchema(parseJson(content, 'every digit'))
     this.#given = schema === null ? undefined : known(schema)
@@ -66,9 +71,10 @@ export class JsonConverter extends DataAndHeaderConverter {
     return bytes
   }
 
-  keepLargeIntegers(): void {
+  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean): void {
     const replacesNull = this.#settings['replace.null.with.default']
-    this.#reader = new JsonValueReader({ replacesNull, keepsLargeIntegers: true })
+    const keepsLargeIntegers = keepsDigits || this.#keepsLargeIntegers
+    this.#reader = new JsonValueReader({ replacesNull, keepsLargeIntegers, keepsDigits, onLoss })
   }
 
   isPlainJson(): boolean {
@@ -167,7 +173,7 @@ export class JsonConverter extends DataAndHeaderConverter {
   }
 
   #readSchema(node: JsonNode | undefined): ConnectSchema | null {
-    return schemaFromJson(node, (schema, value) => this.#reader.readerOf(schema)(value))
+    return schemaFromJson(node, (schema, value) => this.#defaultsReader.readerOf(schema)(value))
   }
 }
 

@@ -1,5 +1,5 @@
 import { type ConsumedRecord, isRetriableError } from '@ottla/client'
-import { RetriableError } from '@ottla/connect-data'
+import { DataError, RetriableError } from '@ottla/connect-data'
 import { AssertionError, messageOf } from '@ottla/platform'
 import type { SinkPlugin } from '../../define/connector.ts'
 import type { SinkRecord } from '../../record.ts'
@@ -22,10 +22,16 @@ export class SinkIntake {
   #writeDeadLetter: WriteDeadLetter | undefined
   #lastDeadLetter: Promise<void> | undefined
   #hasUnhandledRecord = false
+  #firstLoss: string | undefined
+  #hasReportedLoss = false
 
   constructor(scope: TaskScope, pipeline: Pipeline, { tracksPositions = false, parsesJson = false }: SinkPlugin) {
     pipeline.defersJson = tracksPositions && parsesJson
-    if (pipeline.defersJson) pipeline.keepLargeIntegers()
+    // Tables reject such a record. Other sinks get the same value as in Kafka, and report a gap.
+    pipeline.watchLosses((problem) => {
+      if (pipeline.defersJson) throw new DataError(problem)
+      this.#firstLoss ??= problem
+    }, pipeline.defersJson)
     this.#tracksPositions = tracksPositions
     this.#scope = scope
     this.#pipeline = pipeline
@@ -49,6 +55,13 @@ export class SinkIntake {
   async convert(consumed: readonly ConsumedRecord[]): Promise<SinkRecord[]> {
     const substitute = this.#tracksPositions ? this.#substitute.bind(this) : undefined
     const records = await this.#tolerance.convertAll(consumed, (raw) => this.#pipeline.decode(raw), substitute)
+    // Inside the converter, `errors.tolerance` would catch the error of `task.on.gap=stop`.
+    if (this.#firstLoss !== undefined && !this.#hasReportedLoss) {
+      this.#scope.reportGap(
+        `${this.#firstLoss}, so the converter changed its value. Correct the producer or the schema, and send the records again`,
+      )
+      this.#hasReportedLoss = true
+    }
     if (this.#tracksPositions) {
       records.forEach((record: { consumed?: ConsumedRecord } | null, index) => {
         if (record !== null) record.consumed = consumed[index]!

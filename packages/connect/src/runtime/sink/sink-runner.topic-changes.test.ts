@@ -287,6 +287,23 @@ test('stops at a gap with task.on.gap=stop, also after a restart, until the gap 
     await eventually(() => expect(seen).toEqual(['c']))
   }))
 
+test.each([
+  ['continue', [-1]],
+  ['stop', []],
+])('reports an integer that JsonConverter wraps, with task.on.gap=%s', (onGap, expected) =>
+  simulateConnect(async (simulated) => {
+    await simulated.client.produce('in', [{ value: '{"schema":null,"payload":18446744073709551615}' }])
+    const seen: unknown[] = []
+    const put: SinkTask['put'] = (records) => {
+      for (const { value } of records) seen.push(value)
+    }
+    const settings = { 'value.converter': 'JsonConverter', 'errors.tolerance': 'all', 'task.on.gap': onGap }
+    const { traces } = await startSink(simulated, { put }, settings)
+    await simulated.eventually(() => expect(traces()).toMatch('outside the range of int64'))
+    expect(seen).toEqual(expected)
+  }),
+)
+
 test("keeps a connector's notes for its next task, and from other connectors", () =>
   simulateConnect(async ({ start, world }) => {
     const found: unknown[] = []

@@ -1,0 +1,25 @@
+import { Decimal } from '../values/decimal.ts'
+import { type ConnectSchema, logicalTypeOf } from '../values/schema.ts'
+import type { ConnectValue } from '../values/value.ts'
+import { type JsonNode, Numeral } from './json-node.ts'
+
+/** Whether lenient reading has kept the meaning of a node. A float may be rounded, but not to zero or infinity. */
+export function isPreserved(node: JsonNode | undefined, value: ConnectValue, schema: ConnectSchema): boolean {
+  const { type } = schema
+  if (type === 'array') return Array.isArray(node)
+  if (type === 'struct' || type === 'map' || type === 'bytes' || type === 'string') return value !== null
+  if (logicalTypeOf(schema) !== undefined) return !(node instanceof Numeral) || isSameNumber(node, node.toInt64())
+  if (!(node instanceof Numeral) && typeof node !== 'number') return node === String(value)
+  if (type === 'boolean') return node === Number(value)
+  if (type.startsWith('float') && value !== 0) return Number.isFinite(value)
+  return node instanceof Numeral ? isSameNumber(node, value as number | bigint) : node === value
+}
+
+export function isSameNumber(node: Numeral, value: number | bigint): boolean {
+  if (node.text === String(value)) return true
+  // These checks come first, because rescaling takes time in proportion to the exponent.
+  if (Number(value) === 0) return !/^[^eE]*[1-9]/.test(node.text)
+  if (node.toNumber() !== Number(value)) return false
+  const exact = node.toDecimal()
+  return exact !== undefined && Decimal.parse(String(value))?.withScale(exact.scale)?.unscaled === exact.unscaled
+}

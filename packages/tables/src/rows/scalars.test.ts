@@ -1,0 +1,16 @@
+import { converters, findPlugin } from '@ottla/connect'
+import { expect, it } from 'vitest'
+import { compileScalar } from './scalars.ts'
+
+it.each([
+  ['12345678901234567.89', 'decimal(38, 2)', 1234567890123456789n],
+  ['12345678901234567.891', 'decimal(38, 2)', undefined],
+  ['19.989999999999998', 'decimal(38, 2)', 1999],
+  ['1.00000000000000000001', 'long', undefined],
+  ['[12345678901234567.89]', 'string', '[12345678901234567.89]'],
+])('converts the JSON %s for a %s column to %s', async (json, type, expected) => {
+  const converter = findPlugin(converters, 'JsonConverter')!.create({ 'schemas.enable': 'false' }, false)
+  converter.watchLosses?.(expect.unreachable, true)
+  const { value } = await converter.toConnectData('', Buffer.from(json))
+  expect(compileScalar(type, null)(value)).toBe(expected)
+})
