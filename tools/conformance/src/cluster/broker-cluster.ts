@@ -191,7 +191,7 @@ export class BrokerCluster {
   #program(make: Make, id: number, role: ClusterNodeOptions['role']) {
     const { kafkaVersion, extraJars } = this.#options
     // Use feature levels that the oldest node supports.
-    const release = kafkaVersion.startsWith('3.9.') ? { release: '3.9' } : {}
+    const release = kafkaVersion.startsWith('4.4.') ? {} : { release: kafkaVersion.replace(/\.\d+$/, '') }
     const controllerPorts = new Map([[CONTROLLER_ID, this.#controllerPort]])
     const options = { id, role, clusterId: CLUSTER_ID, controllerPorts, extraJars, ...release }
     return make === 'ottla' ? ottlaNode(options) : kafkaNode(kafkaVersion, options)
