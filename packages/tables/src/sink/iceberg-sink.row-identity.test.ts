@@ -2,12 +2,13 @@ import { describe, expect, it } from 'vitest'
 import { SinkScene } from '../testing/sink-scene.ts'
 
 const COMPACTED = { configs: { 'cleanup.policy': 'compact' } }
-const ROUTES = {
+const LISTED = {
   'iceberg.tables': 'db.eu,db.us',
   'iceberg.tables.route-field': 'to',
   'iceberg.table.db.eu.route-regex': 'eu',
   'iceberg.table.db.us.route-regex': 'us',
 }
+const ROUTES = { ...LISTED, 'tables.on.route.change': 'move' }
 const DYNAMIC = { 'iceberg.tables.dynamic-enabled': 'true', 'iceberg.tables.route-field': 'to' }
 const JSON_KEYS = { 'key.converter': 'JsonConverter', 'key.converter.schemas.enable': 'false' }
 
@@ -29,6 +30,17 @@ describe('routed upserts', { tags: 'slow' }, () => {
       await scene.start(ROUTES)
       expect(await readRoutes(scene)).toEqual([[3], [1, 4]])
     }, COMPACTED))
+
+  it.each<[Record<string, string>, unknown]>([
+    [{}, expect.stringContaining('tables.on.route.change')],
+    [{ 'tables.on.route.change': 'keep' }, undefined],
+  ])('delete no row unless asked to: %j', (settings, trace) =>
+    SinkScene.run(async (scene) => {
+      await scene.start({ ...LISTED, ...settings })
+      await scene.send(row(1, 'eu'), row(1, 'us'))
+      expect([await readRoutes(scene), readTrace(scene)]).toEqual([[[1], [1]], trace])
+    }, COMPACTED),
+  )
 
   it('move the row of a change event', () =>
     SinkScene.run(async (scene) => {

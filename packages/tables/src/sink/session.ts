@@ -165,7 +165,8 @@ export class Session {
 
   /** A record replaces its key's row in other tables only if the key is known to identify one thing in the topic. */
   #evictFromOthers(record: SinkRecord, cursor: Cursor, routed: readonly string[]): void {
-    const { routeField, isDynamic, tables, listsOneTopic } = this.#host.config
+    const { routeField, isDynamic, tables, listsOneTopic, settings } = this.#host.config
+    if (settings['tables.on.route.change'] === 'keep') return
     const replaces = isCapturedChange(record.value)
       ? routeField?.startsWith('after.')
       : this.#compacted.has(cursor.topic)
@@ -178,7 +179,7 @@ export class Session {
       if (writer.evict(record) || this.#hasReportedRoute || !earlier.includes(label)) continue
       this.#hasReportedRoute = true
       this.#host.context.reportGap?.(
-        `${cursor.topic} has several routes, and a key whose ${routeField} changes keeps its old row in a table such as ${label}. If that field can change, rebuild the tables with iceberg.tables, tables.metadata.column and no transform of the key`,
+        `${cursor.topic} has several routes, and a key whose ${routeField} changes keeps its old row in a table such as ${label}. To accept that, set tables.on.route.change=keep. Otherwise, rebuild the tables with tables.on.route.change=move, iceberg.tables, tables.metadata.column and no transform of the key`,
       )
     }
   }

@@ -75,6 +75,12 @@ export const sinkSettings = {
     .describe(
       'What happens if unread records or tombstones were deleted, an unchanged large value is unknown, or the topic was re-created. `continue` records the gap in the table, and reads a new topic from its start. `keep-offsets` is for a copy of the topic with the same offsets.',
     ),
+  'tables.on.route.change': z
+    .enum(['report', 'keep', 'move'])
+    .default('report')
+    .describe(
+      'What happens to the earlier row if an upserted key is routed to another table. `move` deletes it. `keep` leaves it. `report` leaves it too, and reports a gap once a topic has several routes.',
+    ),
   'tables.buffer.bytes': z
     .int()
     .min(1)

@@ -167,7 +167,9 @@ export class TableWriter {
   /** Deletes the earlier row of a record that is routed elsewhere. Returns false if such a row may remain. */
   evict(record: SinkRecord): boolean {
     if (this.#table === undefined || !this.isUpsert) return true
-    const { isDynamic, transformsKeys } = this.#host.config
+    const { isDynamic, transformsKeys, settings } = this.#host.config
+    // A user may keep a key in several tables on purpose.
+    if (settings['tables.on.route.change'] !== 'move') return false
     return !isDynamic && !transformsKeys && this.#openBatch(this.#table).evict(record)
   }
 
