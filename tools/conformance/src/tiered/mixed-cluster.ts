@@ -70,6 +70,16 @@ export async function judgeMixedTiering(layout: Layout, onStep: OnStep): Promise
       await assign([1])
       await cluster.replace(1, 'kafka', 'same')
       await cluster.settle()
+      // Until then, Kafka fails a remote read with an error that clients do not retry.
+      await until('Kafka has loaded its remote metadata', () =>
+        compareRecords(client, committed).then(
+          () => [],
+          (error: unknown) => {
+            if (error instanceof KafkaError && error.errorName === 'UNKNOWN_SERVER_ERROR') return [String(error)]
+            throw error
+          },
+        ),
+      )
     })
     await step('Kafka tiers more of it', () => writeAndTier(client, committed))
     await client.admin.topics.delete([TOPIC])
