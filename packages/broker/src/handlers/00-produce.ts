@@ -82,6 +82,8 @@ function partitionsOf(request: ProduceRequest, context: RequestContext): Request
         records,
         precheck,
         result: undefined,
+        firstBatchKey: undefined,
+        startsAtZero: false,
       }
     }
   }

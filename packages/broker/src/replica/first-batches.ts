@@ -9,7 +9,7 @@ interface ProducedPartition {
   readonly index: number
   readonly records: Uint8Array | null
   readonly result: { readonly errorName: ErrorName } | undefined
-  firstBatchKey?: string
+  firstBatchKey?: string | undefined
   startsAtZero?: boolean
 }
 

@@ -91,8 +91,8 @@ export class Partition {
   readonly #consumers = new Set<PartitionWatcher>()
   /** Fetches that wait for the log end offset to advance. */
   readonly #followers = new Set<PartitionWatcher>()
-  /** The appends and reads that wait for the disk. */
-  readonly #appends = new Set<(result: ProduceResult) => void>()
+  /** The appends and reads that wait for the disk. Appends mostly end in order, so they need no costly `Set`. */
+  readonly #appends: { resolve: ((result: ProduceResult) => void) | undefined }[] = []
   readonly #reads = new Set<(result: ReadResult) => void>()
   readonly #produceWaits: ProduceWaits
   readonly #deleteWaits: DeleteWaits
@@ -258,7 +258,8 @@ export class Partition {
     const { acks, timeoutMs, memory, guard, startsAtZero, precheck, origin = 'client', raisesEpoch } = options
     const { leaderEpoch: expectedEpoch = -1 } = options
     const rejection =
-      this.requestError(expectedEpoch) ?? (acks === -1 && !this.#hasEnoughReplicas ? 'NOT_ENOUGH_REPLICAS' : undefined)
+      this.requestError(expectedEpoch) ??
+      (acks === -1 && !this.#hasEnoughReplicas() ? 'NOT_ENOUGH_REPLICAS' : undefined)
     if (rejection !== undefined) return Promise.resolve(failedProduce(rejection, this.log.failure?.clientMessage))
     if (this.linked !== undefined) return Promise.resolve(resultOfLinkedWrite(this.topic, this.linked, records, origin))
     const { leaderEpoch } = this.#image
@@ -273,11 +274,13 @@ export class Partition {
       precheck,
     })
     return new Promise((resolve, reject) => {
+      const waiting: { resolve: typeof resolve | undefined } = { resolve }
       // A coordinator must know the outcome of its write before it loads the log again.
-      if (origin === 'client') this.#appends.add(resolve)
+      if (origin === 'client') this.#appends.push(waiting)
       appending
         .then((result) => {
-          this.#appends.delete(resolve)
+          waiting.resolve = undefined
+          while (this.#appends.length > 0 && this.#appends[0]?.resolve === undefined) this.#appends.shift()
           if (result.errorName === 'KAFKA_STORAGE_ERROR') this.#onWriteFailed(result)
           if (result.errorName !== 'NONE') return resolve(result)
           if (!result.isDuplicate) this.#onAppended(result.lastOffset, sizeBytes)
@@ -351,9 +354,8 @@ export class Partition {
    */
   onStalled(): void {
     // The write may still land, so the error must leave its outcome open.
-    for (const resolve of this.#appends) resolve(failedProduce('REQUEST_TIMED_OUT'))
+    for (const { resolve } of this.#appends.splice(0)) resolve?.(failedProduce('REQUEST_TIMED_OUT'))
     for (const resolve of this.#reads) resolve(new ReadResult(this.log, { errorName: 'KAFKA_STORAGE_ERROR' }))
-    this.#appends.clear()
     this.#reads.clear()
     this.#resign(1)
   }
@@ -600,7 +602,7 @@ export class Partition {
     return this.#clock.monotonicMs() - failed.atMs < WRITE_FAILURE_MS ? failed.message : undefined
   }
 
-  get #hasEnoughReplicas(): boolean {
+  #hasEnoughReplicas(): boolean {
     return this.#leading?.hasEnoughReplicas(this.#settings.minInsyncReplicas) === true
   }
 
@@ -612,7 +614,7 @@ export class Partition {
 
   #replicated(result: AppendResult): ProduceResult {
     assert(result.lastOffset < this.log.highWatermark, 'acks=all succeeds only for records below the high watermark')
-    return this.#hasEnoughReplicas ? result : failedProduce('NOT_ENOUGH_REPLICAS_AFTER_APPEND')
+    return this.#hasEnoughReplicas() ? result : failedProduce('NOT_ENOUGH_REPLICAS_AFTER_APPEND')
   }
 
   #notifyChange(): void {

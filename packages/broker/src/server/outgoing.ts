@@ -81,7 +81,7 @@ export class Outgoing {
   }
 
   #flush(): void {
-    while (this.#maySend) {
+    while (this.#maySend()) {
       const first = this.#parts[0]!
       if (first instanceof Uint8Array) {
         this.#sendSlice(this.#takeSlice())
@@ -97,7 +97,7 @@ export class Outgoing {
     if (this.#directBytes > 0) this.#write([], 0)
   }
 
-  get #maySend(): boolean {
+  #maySend(): boolean {
     if (this.#isClosed || this.#isCopying || this.#queuedBytes === this.#directBytes) return false
     return this.#writingBytes < (this.#socket.writeAheadBytes ?? SLICE_BYTES) && this.#directBytes < DIRECT_BYTES_MAX
   }

@@ -32,7 +32,7 @@ export class RequestLog {
   }
 
   get isEnabled(): boolean {
-    return this.config.requestSlowThresholdMs !== undefined || this.#isTracing || this.#logger.isEnabled('debug')
+    return this.config.requestSlowThresholdMs !== undefined || this.#isTracing() || this.#logger.isEnabled('debug')
   }
 
   report(request: Request, apiName: string, totalMs: number): void {
@@ -40,7 +40,7 @@ export class RequestLog {
     if (details === undefined) return
     const { requestSlowThresholdMs: slowMs, otlpTracesSampleRatio: ratio } = this.config
     const isSlow = slowMs !== undefined && totalMs - details.allowedWaitMs >= slowMs
-    const isSampled = this.#isTracing && this.#platform.random.integer(SAMPLING_STEPS) < ratio * SAMPLING_STEPS
+    const isSampled = this.#isTracing() && this.#platform.random.integer(SAMPLING_STEPS) < ratio * SAMPLING_STEPS
     if (!isSlow && !isSampled && !this.#logger.isEnabled('debug')) return
     const summary = { api: apiName, ...factsOf(request), ...timesOf(request, details, totalMs) }
     this.#logger.debug(summary, 'completed a request')
@@ -48,7 +48,7 @@ export class RequestLog {
     if (isSampled) this.#sink?.request?.(summary satisfies RequestSummary)
   }
 
-  get #isTracing(): boolean {
+  #isTracing(): boolean {
     return this.#sink?.request !== undefined && this.config.otlpTracesSampleRatio > 0
   }
 }

@@ -45,11 +45,11 @@ export class SegmentIndexes {
 
   /** The position in the last offset index entry. */
   get lastPosition(): number {
-    return this.#loadedOffsetIndex.lastPosition
+    return this.#loadedOffsetIndex().lastPosition
   }
 
   get lastTimeEntry(): MaxTimestamp {
-    const index = this.#loadedTimeIndex
+    const index = this.#loadedTimeIndex()
     return { high: index.lastHigh, low: index.lastLow, lastOffset: this.#files.baseOffset + index.lastRelativeOffset }
   }
 
@@ -68,16 +68,16 @@ export class SegmentIndexes {
   /** Whether one more batch could make an index exceed `segment.index.bytes`. */
   areFull(sizeBytesMax: number): boolean {
     return (
-      (this.#loadedOffsetIndex.count + 1) * OFFSET_ENTRY_BYTES > sizeBytesMax ||
+      (this.#loadedOffsetIndex().count + 1) * OFFSET_ENTRY_BYTES > sizeBytesMax ||
       // Reserve space for the final time index entry, which is added on roll.
-      (this.#loadedTimeIndex.count + 2) * TIME_ENTRY_BYTES > sizeBytesMax
+      (this.#loadedTimeIndex().count + 2) * TIME_ENTRY_BYTES > sizeBytesMax
     )
   }
 
   /** Adds index entries, if they are due, for the batch that starts at `position`. */
   plan(view: BatchView, position: number): void {
     this.noteTimestamp(view)
-    const offsetIndex = this.#loadedOffsetIndex
+    const offsetIndex = this.#loadedOffsetIndex()
     if (position - offsetIndex.lastPosition > this.#intervalBytes) {
       offsetIndex.append(view.lastOffset - this.#files.baseOffset, position)
       this.#addTimeEntry()
@@ -95,12 +95,12 @@ export class SegmentIndexes {
 
   /** Removes the entries at or after this position and offset. */
   revert(sizeBytes: number, endOffset: number): void {
-    this.#loadedOffsetIndex.truncate(sizeBytes)
-    this.#loadedTimeIndex.truncate(endOffset - this.#files.baseOffset)
+    this.#loadedOffsetIndex().truncate(sizeBytes)
+    this.#loadedTimeIndex().truncate(endOffset - this.#files.baseOffset)
   }
 
   positionFor(offset: number): number {
-    return this.#loadedOffsetIndex.lookup(offset - this.#files.baseOffset)
+    return this.#loadedOffsetIndex().lookup(offset - this.#files.baseOffset)
   }
 
   /** Returns the largest indexed position at or before `position`, or 0 if the index is not loaded. */
@@ -109,11 +109,11 @@ export class SegmentIndexes {
   }
 
   offsetBefore(timestampHigh: number, timestampLow: number): number {
-    return this.#files.baseOffset + this.#loadedTimeIndex.lookup(timestampHigh, timestampLow)
+    return this.#files.baseOffset + this.#loadedTimeIndex().lookup(timestampHigh, timestampLow)
   }
 
   indexedOffsetFrom(offset: number): number | undefined {
-    const relativeOffset = this.#loadedOffsetIndex.firstFrom(offset - this.#files.baseOffset)
+    const relativeOffset = this.#loadedOffsetIndex().firstFrom(offset - this.#files.baseOffset)
     return relativeOffset === undefined ? undefined : this.#files.baseOffset + relativeOffset
   }
 
@@ -150,23 +150,23 @@ export class SegmentIndexes {
   /** Adds the final time index entry and returns the contents of both index files. */
   encode(): { offsetIndex: Uint8Array; timeIndex: Uint8Array } {
     this.#addTimeEntry()
-    return { offsetIndex: this.#loadedOffsetIndex.encode(), timeIndex: this.#loadedTimeIndex.encode() }
+    return { offsetIndex: this.#loadedOffsetIndex().encode(), timeIndex: this.#loadedTimeIndex().encode() }
   }
 
   #addTimeEntry(): void {
     const max = this.plannedMax
     assert(max !== undefined, 'a segment that is written to knows its largest timestamp')
-    const timeIndex = this.#loadedTimeIndex
+    const timeIndex = this.#loadedTimeIndex()
     if (timeIndex.isLater(max.high, max.low))
       timeIndex.append(max.high, max.low, max.lastOffset - this.#files.baseOffset)
   }
 
-  get #loadedOffsetIndex(): OffsetIndex {
+  #loadedOffsetIndex(): OffsetIndex {
     assert(this.#offsetIndex !== undefined, 'the offset index is loaded before it is used')
     return this.#offsetIndex
   }
 
-  get #loadedTimeIndex(): TimeIndex {
+  #loadedTimeIndex(): TimeIndex {
     assert(this.#timeIndex !== undefined, 'the time index is loaded before it is used')
     return this.#timeIndex
   }

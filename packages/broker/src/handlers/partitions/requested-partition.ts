@@ -18,7 +18,7 @@ export interface RequestedPartition {
   /** The error message for the response, if there is one. */
   rejectionText?: string
   /** Set by `FirstBatches`. */
-  firstBatchKey?: string
+  firstBatchKey?: string | undefined
   startsAtZero?: boolean
   precheck?: Precheck | undefined
 }
