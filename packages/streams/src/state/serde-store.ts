@@ -39,6 +39,7 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
   protected topic = ''
   readonly #key: RetainingSerde<K>
   readonly #form: ValueForm<E>
+  readonly #storesHeaders: boolean
   #context: StoreContext | undefined
   /** The last key that was serialized, and its bytes. An aggregate reads and then writes the same key. */
   #lastKey: K | undefined
@@ -51,6 +52,7 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
     this.name = name
     this.isPersistent = isPersistent
     this.rows = rows
+    this.#storesHeaders = form.name === 'headers'
     this.#key = this.bindSerde(key, form)
     this.#form = form.serde.usesHeaders ? { ...form, ...form.withSerde?.(this.bindSerde(form.serde, form)) } : form
     rows.serialize = (entry) => this.#form.toRow(entry as E, this.topic)!
@@ -77,7 +79,7 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
 
   /** The headers that queries get, or undefined if the store's format has none. */
   get headers(): 'stored' | 'empty' | undefined {
-    return this.#form.name === 'headers' ? 'stored' : this.#form.hasEmptyHeaders && 'empty'
+    return this.#storesHeaders ? 'stored' : this.#form.hasEmptyHeaders && 'empty'
   }
 
   /** Reports each write when it leaves the cache. Returns a function that removes the watcher. */
@@ -205,22 +207,25 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
 
   /** Copies an entry that has headers, so that the key serde can add to them. */
   protected withOwnHeaders(entry: E | null): E | null {
-    return this.#form.name === 'headers' && entry !== null ? { ...entry, headers: [...this.keyHeaders(entry)] } : entry
+    return this.#storesHeaders && entry !== null ? { ...entry, headers: [...this.keyHeaders(entry)] } : entry
   }
 
   /** In a store with headers, the key serde gets those of the entry, or else those of the current record. */
   protected keyHeaders(entry?: E | null): RecordHeader[] {
-    if (this.#form.name !== 'headers') return []
+    if (!this.#storesHeaders) return []
     return (entry as { headers: RecordHeader[] } | null)?.headers ?? [...(this.#context?.record.headers ?? [])]
   }
 
   protected rowKeyOf(key: K, entry?: E | null): RowKey {
-    if (this.#form.name === 'headers') {
+    const number = this.#storesHeaders ? undefined : this.numberOf(key)
+    return number === undefined ? this.#serializeKey(key, entry) : this.#numberedRowKeyOf(key, number)
+  }
+
+  #serializeKey(key: K, entry?: E | null): RowKey {
+    if (this.#storesHeaders) {
       this.#lastKeyHeaders = this.keyHeaders(entry)
       return rowKeyOf(this.#key, key, this.topic, this.#lastKeyHeaders)
     }
-    const number = this.numberOf(key)
-    if (number !== undefined) return this.#numberedRowKeyOf(key, number)
     if (this.#lastRowKey !== undefined && Object.is(key, this.#lastKey)) return this.#lastRowKey
     const rowKey = rowKeyOf(this.#key, key, this.topic)
     if (!this.#key.usesHeaders && (typeof key !== 'object' || this.#key.canRetain?.(key))) {
@@ -231,8 +236,9 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
   }
 
   protected keyOf(rowKey: RowKey, row: Uint8Array | undefined): K {
-    const headers =
-      this.#form.name === 'headers' ? withoutSchemaIds(row ? readStoredHeaders(row).headers : this.keyHeaders()) : []
+    const headers = this.#storesHeaders
+      ? withoutSchemaIds(row ? readStoredHeaders(row).headers : this.keyHeaders())
+      : []
     return deserializeNow(this.#key, fromRowKey(rowKey), { topic: this.topic, part: 'key' }, headers)
   }
 }
