@@ -30,9 +30,12 @@ const POLL_MS = 1_000
 /** Writes a checkpoint whenever the translated offset of an assigned group changes. */
 export class CheckpointTask implements SourceTask {
   readonly #flow: Flow<CheckpointConfig>
+  /** Its partitions have the names of the remote topics, as checkpoints do. */
   readonly #translator = new OffsetTranslator()
   /** The latest checkpoints, keyed by group and then by target partition. */
   readonly #checkpoints: ReadonlyMap<string, Map<string, Checkpoint>>
+  /** The groups for which a missing checkpoint was logged. */
+  readonly #untranslated = new Set<string>()
   readonly #measures = new Map<string, GroupMeasures>()
   readonly #unpublish: () => void
   /** The reader of the offset syncs topic. It stops when the flow closes its clients. */
@@ -47,7 +50,8 @@ export class CheckpointTask implements SourceTask {
     this.#unpublish = publish(context, groupMetrics, () => this.#measures.values())
     flow.closeOnStop()
     const intervalMs = intervalMsOf(flow.config, 'sync.group.offsets')
-    void repeat(flow, { name: 'group sync', intervalMs, run: () => syncGroupOffsets(flow, this.#checkpoints) })
+    const run = () => syncGroupOffsets(flow, this.#checkpoints, this.#translator)
+    void repeat(flow, { name: 'group sync', intervalMs, run })
   }
 
   async poll(): Promise<readonly SourceRecordInput[]> {
@@ -84,9 +88,10 @@ export class CheckpointTask implements SourceTask {
     if (!this.#isRestored) await this.#restore()
     const offsets = await sourceOffsets(flow, [...this.#checkpoints.keys()])
     const { side, topic } = offsetSyncsPlace(flow)
-    this.#syncs ??= await followInternalTopic(flow.client(side, 'consumer'), topic, (record) =>
-      this.#translator.add(decodeOffsetSync(record)),
-    )
+    this.#syncs ??= await followInternalTopic(flow.client(side, 'consumer'), topic, (record) => {
+      const sync = decodeOffsetSync(record)
+      this.#translator.add({ ...sync, topic: flow.policy.remoteTopic(sync.topic) })
+    })
     if (this.#syncs !== undefined) await this.#syncs.readToEnd()
     else
       flow.logger.warn({ side, topic }, 'offsets cannot be translated, because the offset syncs topic does not exist')
@@ -113,17 +118,29 @@ export class CheckpointTask implements SourceTask {
 
   #advance(groupId: string, committed: CommittedOffset): Checkpoint | undefined {
     const { partition, offset: upstreamOffset, metadata } = committed
-    const downstreamOffset = this.#translator.translate(committed, upstreamOffset)
-    if (downstreamOffset === undefined) return undefined
-    const topic = this.#flow.policy.remoteTopic(committed.topic)
-    const checkpoint = { groupId, topic, partition, upstreamOffset, downstreamOffset, metadata }
+    const remote = { topic: this.#flow.policy.remoteTopic(committed.topic), partition }
     const known = this.#checkpoints.get(groupId)!
-    const last = known.get(idOf(checkpoint))
-    // A checkpoint moves backwards only if the group's source offset moved backwards.
-    if (last !== undefined && upstreamOffset >= last.upstreamOffset && downstreamOffset <= last.downstreamOffset)
+    const last = known.get(idOf(remote))
+    // A checkpoint moves backwards only if it would skip records. Without a translation, only offset 0 skips none.
+    const wouldSkip = last !== undefined && (upstreamOffset < last.upstreamOffset || this.#translator.contradicts(last))
+    const downstreamOffset = this.#translator.translate(remote, upstreamOffset) ?? (wouldSkip ? 0 : undefined)
+    if (downstreamOffset === undefined) {
+      if (last === undefined && this.#translator.has(remote)) this.#warnUntranslated(groupId, committed)
       return undefined
+    }
+    if (last !== undefined && !wouldSkip && downstreamOffset <= last.downstreamOffset) return undefined
+    const checkpoint = { groupId, ...remote, upstreamOffset, downstreamOffset, metadata }
     known.set(idOf(checkpoint), checkpoint)
     return checkpoint
+  }
+
+  #warnUntranslated(groupId: string, { topic, partition, offset }: CommittedOffset): void {
+    if (this.#untranslated.has(groupId)) return
+    this.#untranslated.add(groupId)
+    this.#flow.logger.warn(
+      { groupId, topic, partition, offset },
+      'a group has no checkpoint until it reaches the oldest offset sync; to fail it over, use auto.offset.reset=earliest',
+    )
   }
 
   #recordOf(checkpoint: Checkpoint): SourceRecordInput {

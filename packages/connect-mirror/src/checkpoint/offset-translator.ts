@@ -42,6 +42,16 @@ export class OffsetTranslator {
     return sync.downstreamOffset + (upstreamOffset === sync.upstreamOffset ? 0 : 1)
   }
 
+  /** Whether a group at this checkpoint would skip a record, because the remote topic was truncated or recreated since. */
+  contradicts({ upstreamOffset, downstreamOffset, ...partition }: OffsetSync): boolean {
+    const unread = this.#histories.get(idOf(partition))?.syncs.find((one) => one.upstreamOffset >= upstreamOffset)
+    return unread !== undefined && unread.downstreamOffset < downstreamOffset
+  }
+
+  has(partition: TopicPartition): boolean {
+    return this.#histories.has(idOf(partition))
+  }
+
   get size(): number {
     return [...this.#histories.values()].reduce((sum, { syncs }) => sum + syncs.length, 0)
   }

@@ -398,6 +398,7 @@ test.each([
     const commit = (offset: number) => a.admin.groups.setOffsets('billing', [{ topic: 'orders', partition: 0, offset }])
     for (const name of ['orders', syncs]) await a.admin.createTopic({ name })
     for (const name of ['a.orders', checkpoints]) await b.admin.createTopic({ name })
+    await write(b, 'a.orders', 0, 1201)
     await a.produce(
       syncs,
       [0, 100, 200].slice(first).map((offset) => encodeOffsetSync(at('orders', offset))),
@@ -421,3 +422,67 @@ test.each([
     ])
   }),
 )
+
+test('a group skips no record after its remote topic is deleted, as at the end of a drill', () =>
+  twoClusters(async ({ world, a, b, start, eventually }) => {
+    const inTarget = async () => (await b.admin.groups.committed('billing'))[0]?.offset
+    await write(a, 't', 0, 50)
+    await a.admin.groups.commit('billing', [{ topic: 't', partition: 0, offset: 50 }])
+    await start('one', { 'sync.group.offsets.enabled': 'true' })
+    await eventually(async () => expect(await inTarget()).toBe(50))
+    await b.admin.deleteTopics(['a.t'])
+    await world.sleep(6_000)
+    expect.soft(await inTarget()).toBeUndefined()
+    await write(a, 't', 50, 120)
+    await eventually(async () => expect(await numbersIn(b, 'a.t')).toEqual(range(50, 120)))
+    await world.sleep(3_000)
+    expect(await inTarget()).toBe(0)
+    expect(await translatedOffsets(b, { sourceAlias: 'a', groupId: 'billing' })).toMatchObject([{ offset: 0 }])
+  }))
+
+test.each([
+  ['DefaultReplicationPolicy', 'hr-pay', 'literal a.hr-pay', 'literal a.hr-pay'],
+  ['IdentityReplicationPolicy', '*', 'prefixed hr-', 'literal *'],
+])('%s: a permission for %s keeps the prefixed and wildcard denials that limit it', (policy, resourceName, ann, bo) =>
+  twoClusters(async ({ a, b, start, eventually }) => {
+    const rule = { resourceType: 'topic', operation: 'all', permission: 'deny' } as const
+    succeeded(
+      await a.admin.acls.create([
+        { ...rule, resourceName, principal: 'User:*', permission: 'allow' },
+        { ...rule, resourceName: 'hr-', patternType: 'prefixed', principal: 'User:ann' },
+        { ...rule, resourceName: 'hr-', patternType: 'prefixed', principal: 'User:*', operation: 'write' },
+        { ...rule, resourceName: '*', principal: 'User:bo' },
+      ]),
+    )
+    await start('one', { 'replication.policy.class': policy })
+    await eventually(async () => expect(await b.admin.acls.list()).not.toEqual([]))
+    const denials = await b.admin.acls.list({ permission: 'deny', operation: 'read' })
+    expect(denials.map((acl) => `${acl.principal} ${acl.patternType} ${acl.resourceName}`).sort()).toEqual([
+      `User:ann ${ann}`,
+      `User:bo ${bo}`,
+    ])
+  }, withAuthorizer),
+)
+
+test('warns of a remote topic that keeps fewer records, and of a group without a checkpoint', () =>
+  twoClusters(
+    async ({ world, a, b }) => {
+      await write(a, 't', 0, 5)
+      await a.admin.groups.commit('billing', [{ topic: 't', partition: 0, offset: 1 }])
+      await a.admin.topics.deleteRecords([{ topic: 't', partition: 0, offset: 2 }])
+      await b.admin.createTopic({ name: 'a.t', configs: { 'retention.ms': '60000' } })
+      const warnings: unknown[] = []
+      const logger = defineLogger({
+        isEnabled: (level) => level === 'warn',
+        write: (_level, fields) => void warnings.push(fields),
+      })
+      await startMirrorMaker({ platform: { ...world.node('one').platform, logger }, properties: file })
+      await world.sleep(10_000)
+      for (const fields of [
+        { config: 'retention.ms', source: '-1', target: '60000' },
+        { groupId: 'billing', offset: 1 },
+      ])
+        expect.soft(warnings).toContainEqual(expect.objectContaining(fields))
+    },
+    { 'log.retention.ms': '-1' },
+  ))

@@ -12,16 +12,17 @@ export async function syncAcls(flow: Flow<SourceConfig>): Promise<void> {
   const { policy, logger } = flow
   const isReplicated = replicatedTopics(flow)
   const copies = await partitionCounts(flow, 'target')
-  const wanted = ((await topicAcls(flow.client('source'))) ?? [])
-    .filter((acl) => isReplicated(acl.resourceName) && !allows(acl, 'write'))
+  const all = (await topicAcls(flow.client('source'))) ?? []
+  const broadDenials = all.filter(
+    (acl) => acl.permission === 'deny' && (acl.patternType === 'prefixed' || acl.resourceName === '*'),
+  )
+  const copiesWildcard = policy.remoteTopic('*') === '*'
+  const wanted = all
+    .filter((acl) => acl.patternType === 'literal' && isReplicated(acl.resourceName) && !allows(acl, 'write'))
     .filter(({ resourceName }) => !policy.hasReturned(resourceName) || copies.has(policy.remoteTopic(resourceName)))
-    .map(
-      (acl): Acl => ({
-        ...acl,
-        resourceName: policy.remoteTopic(acl.resourceName),
-        operation: allows(acl, 'all') ? 'read' : acl.operation,
-      }),
-    )
+    .map((acl): Acl => (allows(acl, 'all') ? { ...acl, operation: 'read' } : acl))
+    .flatMap((acl) => [...broadDenials.flatMap((denial) => narrowDenial(denial, acl, copiesWildcard)), acl])
+    .map((acl): Acl => ({ ...acl, resourceName: policy.remoteTopic(acl.resourceName) }))
   if (wanted.length === 0) return
   const target = flow.client('target')
   const present = await topicAcls(target)
@@ -36,6 +37,22 @@ export async function syncAcls(flow: Flow<SourceConfig>): Promise<void> {
   }
 }
 
+/** Returns the part of a prefixed or wildcard denial that limits a copied permission, and so denies nothing else. */
+function narrowDenial(denial: Acl, acl: Acl, copiesWildcard: boolean): Acl[] {
+  const isWildcard = copiesWildcard && acl.resourceName === '*'
+  const coversTopic = isWildcard || denial.patternType === 'literal' || acl.resourceName.startsWith(denial.resourceName)
+  const coversUse =
+    overlap(denial.principal, acl.principal, 'User:*') && overlap(denial.operation, acl.operation, 'all')
+  if (acl.permission !== 'allow' || !coversTopic || !coversUse) return []
+  const { resourceName, patternType } = isWildcard ? denial : acl
+  const { principal } = denial.principal === 'User:*' ? acl : denial
+  return [{ ...denial, resourceName, patternType, principal, operation: acl.operation }]
+}
+
+function overlap(one: string, other: string, all: string): boolean {
+  return one === other || one === all || other === all
+}
+
 /**
  * Holds back the permissions that the source limits by denying an address range, if the target would reject or ignore
  * that denial. They would allow more on the target than on the source.
@@ -44,7 +61,6 @@ async function withoutUnsafe(flow: Flow<SourceConfig>, missing: Acl[], wanted: r
   const denials = wanted.filter(({ permission, host }) => permission === 'deny' && host.includes('/'))
   const enforces = (side: 'source' | 'target') => flow.client(side).admin.acls.enforcesRanges(denials)
   if ((await enforces('target')) || !(await enforces('source'))) return missing
-  const overlap = (one: string, other: string, all: string) => one === other || one === all || other === all
   const isLimited = ({ resourceName, principal }: Acl) =>
     denials.some(
       (denial) => overlap(denial.resourceName, resourceName, '*') && overlap(denial.principal, principal, 'User:*'),
@@ -56,10 +72,10 @@ async function withoutUnsafe(flow: Flow<SourceConfig>, missing: Acl[], wanted: r
   return missing.filter((acl) => acl.permission === 'deny' || !isLimited(acl))
 }
 
-/** Lists literal topic ACLs. Returns undefined if the cluster has no authorizer. */
+/** Lists topic ACLs. Returns undefined if the cluster has no authorizer. */
 async function topicAcls({ admin }: Client): Promise<Acl[] | undefined> {
   try {
-    return await admin.acls.list({ resourceType: 'topic', patternType: 'literal' })
+    return await admin.acls.list({ resourceType: 'topic' })
   } catch (error) {
     if (error instanceof KafkaError && error.errorName === 'SECURITY_DISABLED') return undefined
     throw error
@@ -70,6 +86,6 @@ function allows(acl: Acl, operation: Acl['operation']): boolean {
   return acl.permission === 'allow' && acl.operation === operation
 }
 
-function idOf({ resourceName, principal, host, operation, permission }: Acl): string {
-  return JSON.stringify([resourceName, principal, host, operation, permission])
+function idOf({ resourceName, patternType, principal, host, operation, permission }: Acl): string {
+  return JSON.stringify([resourceName, patternType, principal, host, operation, permission])
 }

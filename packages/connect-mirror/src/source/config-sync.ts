@@ -16,6 +16,8 @@ export async function wantedConfigs(flow: Flow<SourceConfig>, topics: readonly s
   const isCopied = nameFilter(['.*'], config['config.properties.blacklist'] ?? config['config.properties.exclude'])
   const copiesDefaults = config['use.defaults.from'].toLowerCase() === 'source'
   const found = new Map<string, TopicConfigs>()
+  /** The values from the files of the source's brokers. As in Kafka, they are not copied. */
+  const inherited = new Map<string, readonly ConfigSetting[]>()
   const errors = new Map<string, Error>()
   for (const outcome of await flow.client('source').admin.configs.describe(topics.map(resourceOf))) {
     if (outcome.error !== undefined) {
@@ -33,8 +35,12 @@ export async function wantedConfigs(flow: Flow<SourceConfig>, topics: readonly s
       )
       .map(({ name, value, source }) => [name, source === 'default' && !copiesDefaults ? null : value] as const)
     found.set(outcome.resource.name, new Map(entries))
+    inherited.set(
+      outcome.resource.name,
+      outcome.settings.filter(({ name, source }) => source === 'static-broker' && isCopied(name)),
+    )
   }
-  return { found, errors }
+  return { found, inherited, errors }
 }
 
 /** Updates remote topics whose configs differ from their source topics. */
@@ -47,18 +53,41 @@ export async function syncConfigs(flow: Flow<SourceConfig>): Promise<void> {
   const topics = [...sources.keys()]
     .filter(replicatedTopics(flow))
     .filter((topic) => copies.has(policy.remoteTopic(topic)))
-  const { found, errors } = await wantedConfigs(flow, topics)
+  const { found, inherited, errors } = await wantedConfigs(flow, topics)
   for (const [topic, error] of errors) warn(topic, error)
-  const wanted = new Map([...found].map(([topic, values]) => [policy.remoteTopic(topic), values]))
-  const updates = (await configs.describe([...wanted.keys()].map(resourceOf))).flatMap((outcome) => {
+  const sourceNames = new Map([...found.keys()].map((topic) => [policy.remoteTopic(topic), topic]))
+  const updates = (await configs.describe([...sourceNames.keys()].map(resourceOf))).flatMap((outcome) => {
     const { resource } = outcome
+    const topic = sourceNames.get(resource.name)!
     if (outcome.error !== undefined) warn(resource.name, outcome.error)
-    const changes = outcome.error === undefined ? changesOf(wanted.get(resource.name)!, outcome.settings) : []
+    else warnOfShorterRetention(flow, resource.name, inherited.get(topic)!, outcome.settings)
+    const changes = outcome.error === undefined ? changesOf(found.get(topic)!, outcome.settings) : []
     return changes.length === 0 ? [] : [{ resource, changes }]
   })
   for (const { resource, error } of await configs.alter(updates)) {
     if (error !== undefined) warn(resource.name, error)
     else logger.info({ topic: resource.name }, 'copied the configs of a topic')
+  }
+}
+
+function warnOfShorterRetention(
+  { logger }: Flow<SourceConfig>,
+  topic: string,
+  inherited: readonly ConfigSetting[],
+  present: readonly ConfigSetting[],
+): void {
+  const limitOf = (value: unknown) => (Number(value) < 0 ? Infinity : Number(value))
+  for (const { name, value: source } of inherited) {
+    const target = present.find((setting) => setting.name === name)?.value
+    const keepsLess =
+      name === 'cleanup.policy'
+        ? target?.split(',').some((policy) => !source?.includes(policy.trim()))
+        : name.startsWith('retention.') && limitOf(target) < limitOf(source)
+    if (keepsLess)
+      logger.warn(
+        { topic, config: name, source, target },
+        "a remote topic deletes records that the source keeps by its brokers' settings; set this config on either topic",
+      )
   }
 }
 
