@@ -171,3 +171,25 @@ function listChangelogOwners(topics: readonly string[]): Set<string> {
       .flatMap((topic) => [...topic.matchAll(/-(?!changelog$)/g)].map(({ index }) => topic.slice(0, index))),
   )
 }
+
+const SCHEMA_ID_MARGIN = 10_000
+const SCHEMA_ID_MAX = 2 ** 31 - 1
+
+/**
+ * Returns the id after which a copy of a registry must continue, by context. Records can have ids that the original has
+ * assigned since the copy was made, and would be decoded with another schema if the copy assigned them again.
+ *
+ * @internal
+ */
+export function planLastSchemaIds(
+  known: Iterable<{ readonly subject: string; readonly id: number }>,
+): Map<string, number> {
+  const lastIds = new Map([['.', 2 * SCHEMA_ID_MARGIN]])
+  for (const { subject, id } of known) {
+    const context = /^:(\.[^:]*):/.exec(subject)?.[1] ?? '.'
+    // It is rounded, so that it rarely changes when the original gains schemas.
+    const lastId = (Math.floor(id / SCHEMA_ID_MARGIN) + 2) * SCHEMA_ID_MARGIN
+    lastIds.set(context, Math.max(lastIds.get(context) ?? 0, lastId < SCHEMA_ID_MAX ? lastId : id))
+  }
+  return lastIds
+}

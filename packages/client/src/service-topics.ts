@@ -14,6 +14,7 @@ export {
   findStatelessGroups,
   findStateNamed,
   neverExpires,
+  planLastSchemaIds,
   type ServiceState,
   type ServiceTopic,
   sqlCommandTopicOf,

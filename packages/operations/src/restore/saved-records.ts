@@ -1,5 +1,6 @@
 /** Writes the records of a snapshot back to their topics. */
 import type { Client } from '@ottla/client'
+import { planLastSchemaIds } from '@ottla/client/service-topics'
 import { InputError } from '@ottla/record-io'
 import type { SavedRecord } from '@ottla/tiered-storage/recovery'
 import type { PlannedTopic } from './plan.ts'
@@ -27,7 +28,11 @@ export async function restoreRecords(
       present.push({ key: key && encode(key), value: value && encode(value), isRestored })
     }
     const wanted = part === 'connectors' ? selectConnectors(saved, present, takeOver) : saved
-    const missing = (part === 'connectors' || part === 'source-offsets' ? findOutdated : findMissing)(wanted, present)
+    const isConnect = part === 'connectors' || part === 'source-offsets'
+    const missing =
+      part === 'schemas'
+        ? findMissingSchemas(saved, present, client.clock.now())
+        : (isConnect ? findOutdated : findMissing)(wanted, present)
     if (missing.length === 0) continue
     const bytesOf = (base64: string | null) => (base64 === null ? null : decode(base64))
     await client.produce(
@@ -58,6 +63,37 @@ function findMissing(saved: readonly SavedRecord[], present: readonly PresentRec
   if (missing.length > 0 && present.some((record) => record.value !== null && !wanted.has(idOf(record))))
     throw new InputError('it has other records already. Stop its writers, and delete it')
   return missing
+}
+
+/** Starts with the records that keep the registry from assigning the ids of schemas that are newer than the snapshot. */
+function findMissingSchemas(
+  saved: readonly SavedRecord[],
+  present: readonly PresentRecord[],
+  timestampMs: number,
+): SavedRecord[] {
+  const isOther = (record: PresentRecord | SavedRecord) => !readSchemaId(record)?.isLastId
+  const presentIds = present.flatMap((record) => readSchemaId(record) ?? [])
+  const lastIds = [...planLastSchemaIds(saved.flatMap((record) => readSchemaId(record) ?? []))].flatMap(
+    ([context, lastId]) => {
+      const subject = `:${context}:__LAST_ID`
+      if (presentIds.some((own) => own.subject === subject && own.id >= lastId)) return []
+      const key = encode(JSON.stringify({ keytype: 'NOOP', subject, magic: 0 }))
+      return { key, value: encode(JSON.stringify({ lastId })), timestampMs, headers: [] }
+    },
+  )
+  return [...lastIds, ...findMissing(saved.filter(isOther), present.filter(isOther))]
+}
+
+/** Returns the id in a registry's record of a schema, or of a context's highest id. */
+function readSchemaId({ key, value }: PresentRecord | SavedRecord) {
+  try {
+    const [{ subject }, { id, lastId }] = [key, value].map((part) => JSON.parse(decode(part ?? '').toString()) ?? {})
+    if (typeof subject !== 'string' || !Number.isSafeInteger(lastId ?? id)) return undefined
+    return { subject, id: Number(lastId ?? id), isLastId: lastId !== undefined }
+  } catch {
+    // It is a tombstone, or a record that the registry skips too.
+    return undefined
+  }
 }
 
 function findOutdated(wanted: readonly SavedRecord[], present: readonly PresentRecord[]): SavedRecord[] {

@@ -40,6 +40,7 @@ async function startCluster(folder: string) {
   const paths = [
     ...['', '/orders-value', '/sales-value', '/:.eu:'].flatMap((owner) => [`/config${owner}`, `/mode${owner}`]),
     '/subjects?subjectPrefix=:*:',
+    '/subjects?subjectPrefix=:*:&deleted=true&withSettings=true',
     '/subjects/orders-value/versions',
     `/associations/resources/${clusterId}/orders`,
     `${KEKS}/cards`,
@@ -72,6 +73,11 @@ it("copies a registry's settings, aliases, associations and keys, and follows th
   await source.client.produce('orders', [{ value: 'first' }])
   for (const subject of ['orders-value', ':.eu:rates'])
     await ask('POST', `/subjects/${subject}/versions`, { schema: '"int"' })
+  // The source has skipped ids itself, as the target of an earlier link does.
+  await ask('PUT', '/mode/:.eu:gone', { mode: 'IMPORT' })
+  await ask('POST', '/subjects/:.eu:gone/versions', { id: 20_000, schema: '"null"' })
+  for (const path of ['/mode/:.eu:gone', '/subjects/:.eu:gone', '/subjects/:.eu:gone?permanent=true'])
+    await ask('DELETE', path)
   await ask('PUT', '/config', { compatibility: 'FULL' })
   await ask('PUT', '/config/:.eu:', { compatibility: 'FORWARD' })
   await ask('PUT', '/config/orders-value', { compatibility: 'NONE', normalize: true })
@@ -104,4 +110,8 @@ it("copies a registry's settings, aliases, associations and keys, and follows th
   for (const query of ['', '?permanent=true']) await target.ask('DELETE', `${DEK}/versions/3${query}`)
   expect(await links.promote('old', { stillMs: 0 })).toMatchObject({ topics: [{ name: 'orders' }], notes: [] })
   expect(await target.readAll()).toEqual(await source.readAll())
+
+  // After a failover, records can have ids that the source has assigned since the last sync.
+  for (const [subject, id] of Object.entries({ refunds: 20_001, ':.eu:refunds': 40_001 }))
+    expect(await target.ask('POST', `/subjects/${subject}/versions`, { schema: '"float"' })).toMatchObject({ id })
 })

@@ -10,6 +10,9 @@ export interface Registries {
 
 export type Fields = Readonly<Record<string, unknown>>
 
+/** Stands for the whole registry among the subjects and contexts that have settings. */
+export const GLOBAL = ''
+
 /** How many subjects are read at once. The source's registry may be far away. */
 const CONCURRENCY = 8
 
@@ -72,4 +75,12 @@ export function markForbidden(source: RegistryApi): RegistryApi {
         throw error.status === 403 ? new ForbiddenOnSource(error.message, { cause: error }) : error
       }),
   }
+}
+
+export function versionsPath(subject: string): string {
+  return `/subjects/${encodeURIComponent(subject)}/versions`
+}
+
+export function modePath(owner: string): string {
+  return owner === GLOBAL ? '/mode' : `/mode/${encodeURIComponent(owner)}`
 }

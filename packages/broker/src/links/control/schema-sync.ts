@@ -10,9 +10,13 @@ import {
   ForbiddenOnSource,
   find,
   forEachConcurrently,
+  GLOBAL,
   markForbidden,
+  modePath,
   type Registries,
+  versionsPath,
 } from './registries.ts'
+import { isOrdinary, ReservedIds } from './reserved-ids.ts'
 import { listTopics } from './stored-links.ts'
 
 interface SchemaVersion {
@@ -23,8 +27,6 @@ interface SchemaVersion {
 }
 
 const ALL_SUBJECTS = '/subjects?deleted=true&subjectPrefix=%3A*%3A'
-/** Stands for the whole registry among the subjects and contexts that have settings. */
-const GLOBAL = ''
 /** A source with these global settings does not replace the ones that the operator has chosen here. */
 const GLOBAL_DEFAULTS = JSON.stringify([{ compatibilityLevel: 'BACKWARD' }, 'READWRITE'])
 
@@ -33,13 +35,14 @@ const GLOBAL_DEFAULTS = JSON.stringify([{ compatibilityLevel: 'BACKWARD' }, 'REA
  * included, because old records refer to them.
  */
 export class SchemaSync {
-  /** Describes the parts that the link's user may not read. */
+  /** Describes the parts that the link's user may not read, and the ids that are not reserved. */
   notes: readonly string[] = []
   readonly #context: LinkContext
   /** The versions that are known to be the same in both registries, as `VERSION SUBJECT`. */
   readonly #copied = new Set<string>()
   /** The source's versions, settings and associations of each subject when it was last completed. */
   readonly #completed = new Map([[GLOBAL, GLOBAL_DEFAULTS]])
+  readonly #reservedIds = new ReservedIds()
   /** The aliases and contexts of the last run. */
   #owners: readonly string[] = []
 
@@ -51,7 +54,7 @@ export class SchemaSync {
   async run(registries: Registries, link: LinkImage, isFinal: boolean, isStopped: () => boolean): Promise<string[]> {
     const { source } = registries
     if (isFinal) this.#copied.clear()
-    const subjects = await source.request<string[]>('GET', ALL_SUBJECTS)
+    const subjects = (await source.request<string[]>('GET', ALL_SUBJECTS)).filter(isOrdinary)
     const versions = new Map<string, number[]>()
     const added: SchemaVersion[] = []
     await forEachConcurrently(subjects, async (subject) => {
@@ -63,6 +66,7 @@ export class SchemaSync {
       }
     })
     const problems: string[] = []
+    const notes = isStopped() ? [] : await this.#reservedIds.update(registries, added)
     // A schema's references are older than the schema, so the order of ids copies them first.
     for (const schema of added.sort((one, other) => one.id - other.id)) {
       if (isStopped()) break
@@ -73,7 +77,6 @@ export class SchemaSync {
         ),
       )
     }
-    const notes: string[] = []
     const attempt = async (part: string, copy: () => Promise<unknown>) => {
       if (isStopped()) return
       const step = () =>
@@ -198,18 +201,10 @@ export class SchemaSync {
 
 /** Lists the subjects and contexts that may have settings. Only Ottla's registry lists aliases, which have no schemas. */
 async function listOwners(source: RegistryApi): Promise<string[]> {
-  const names = await source.request<string[]>('GET', `${ALL_SUBJECTS}&withSettings=true`)
+  const names = (await source.request<string[]>('GET', `${ALL_SUBJECTS}&withSettings=true`)).filter(isOrdinary)
   return [...new Set([...names, ...names.flatMap((name) => /^:\.[^:]+:/.exec(name) ?? [])])]
 }
 
 function identifyAssociation({ resourceNamespace, resourceName, associationType }: Fields): string {
   return JSON.stringify([resourceNamespace, resourceName, associationType])
-}
-
-function versionsPath(subject: string): string {
-  return `/subjects/${encodeURIComponent(subject)}/versions`
-}
-
-function modePath(owner: string): string {
-  return owner === GLOBAL ? '/mode' : `/mode/${encodeURIComponent(owner)}`
 }
