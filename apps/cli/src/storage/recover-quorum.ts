@@ -51,7 +51,7 @@ export function requireStopped(directories: readonly string[]): void {
 }
 
 function nextSteps({ isDynamic, clusterId, otherVoterIds }: QuorumRecovery, nodeId: number): string[] {
-  const format = `ottla storage format -t ${clusterId}`
+  const format = `ottla storage format --ignore-formatted -t ${clusterId} -c server.properties`
   if (otherVoterIds.length === 0) return [`Start controller ${nodeId}, and then the brokers.`]
   const count = Math.floor((otherVoterIds.length + 1) / 2)
   return [

@@ -5,6 +5,11 @@ import { expect, it } from 'vitest'
 import { SimulatedCluster } from '../testing/simulated-cluster.ts'
 
 const IDS = [1, 2, 3]
+const TRIMMING = {
+  'metadata.log.max.record.bytes.between.snapshots': '500',
+  'metadata.max.retention.bytes': '1',
+  'metadata.log.segment.ms': '1',
+}
 
 async function withCluster(body: (cluster: SimulatedCluster, world: World) => Promise<void>): Promise<void> {
   const world = new World('controller disks')
@@ -90,15 +95,10 @@ it('starts a broker that has missed the growth of its quorum', { tags: 'slow' },
 
 it('keeps a trimmed metadata log from a second quorum', { tags: 'slow' }, async () => {
   const world = new World('trimmed log')
-  const trimming = {
-    'metadata.log.max.record.bytes.between.snapshots': '500',
-    'metadata.max.retention.bytes': '1',
-    'metadata.log.segment.ms': '1',
-  }
   const cluster = await SimulatedCluster.prepare(world, {
     controllerIds: [1],
     brokerIds: [1, 2],
-    settingsOf: (id) => (id === 2 ? trimming : {}),
+    settingsOf: (id) => (id === 2 ? TRIMMING : {}),
   })
   const broker = cluster.node(2)
   const path = '/data/__cluster_metadata-0'
@@ -127,5 +127,24 @@ it('keeps a trimmed metadata log from a second quorum', { tags: 'slow' }, async 
         .join(),
     ).toContain('a different quorum')
     expect(await readTextFile(broker.node.platform.disk, `${path}/quorum-origin`)).toContain('@')
+  })
+})
+
+it('warns before it takes the snapshot of a quorum that it cannot recognize', { tags: 'slow' }, async () => {
+  const world = new World('trimmed quorum')
+  const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1], brokerIds: [1, 2], settings: TRIMMING })
+  const isWarned = () => world.log.lines().some(({ message }) => message.includes('cannot confirm its quorum'))
+  const startAfterTrimming = async (prefix: string) => {
+    for (let index = 0; index < 10; index += 1) await create(cluster, 1, `${prefix}-${index}`)
+    await world.sleep(70_000)
+    await cluster.start([2])
+  }
+  await world.run(async () => {
+    await cluster.start([1])
+    await startAfterTrimming('old')
+    expect(isWarned()).toBe(false)
+    await cluster.stop([2])
+    await startAfterTrimming('new')
+    expect(isWarned()).toBe(true)
   })
 })

@@ -1,7 +1,7 @@
 import type { MetadataLogParts } from '@ottla/metadata/log'
 import { type Logger, type Platform, rateLimited } from '@ottla/platform'
 import { errorCodes, type UnknownTag } from '@ottla/protocol'
-import { fetchApi, voteApi } from '@ottla/protocol/messages'
+import { fetchApi, fetchSnapshotApi, voteApi } from '@ottla/protocol/messages'
 import { BatchView } from '@ottla/protocol/record'
 import type { QuorumTransport } from '@ottla/raft'
 import { readTextFile, replaceFile, storageErrorOf } from '@ottla/storage'
@@ -14,6 +14,9 @@ const ERROR_INTERVAL_MS = 60_000
 const OTHER_QUORUM =
   'another node belongs to a different quorum. If it has the same cluster id, controllers with empty disks have formed ' +
   'a new quorum: stop them, erase their metadata directories, and start them one at a time'
+const UNCONFIRMED_QUORUM =
+  "replacing this node's metadata with the snapshot of a leader that cannot confirm its quorum. If controllers with " +
+  'empty disks have formed a new quorum, back up the other old nodes before you start them'
 
 /**
  * Identifies a quorum by the checksum of its first committed batch. Empty controllers can form a second quorum with
@@ -83,6 +86,9 @@ export class QuorumOrigin {
   sendingOn(transport: QuorumTransport): QuorumTransport {
     return {
       send: async (to, api, request, timeoutMs) => {
+        // A leader that sends a snapshot has deleted the later batch too, so it has accepted this node unchecked.
+        if (api.key === fetchSnapshotApi.key && this.#origin?.includes('@'))
+          this.#logger.warn({ origin: this.#origin, ...to }, UNCONFIRMED_QUORUM)
         const origin = api.key === fetchApi.key || api.key === voteApi.key ? this.#origin : undefined
         if (origin === undefined) return transport.send(to, api, request, timeoutMs)
         const unknownTags = [{ tag: origin.includes('@') ? LATER_BATCH_TAG : ORIGIN_TAG, bytes: Buffer.from(origin) }]
