@@ -27,6 +27,6 @@ export interface LinkedPartitionStatus {
 export interface LinkControl {
   /** Creates a client of the source with this broker's credentials, without connecting. The caller closes it. */
   openSource(link: LinkImage): Promise<Client>
-  /** Marks a topic as failed. Rejects if the controller has not confirmed it, and may be repeated. */
-  failTopic(topicId: Uuid, cause: string): Promise<void>
+  /** Fails a topic, or stores a warning for it. Rejects if the controller has not confirmed it, and may be repeated. */
+  reportTopic(topicId: Uuid, state: 'failed' | 'copying', cause: string): Promise<void>
 }

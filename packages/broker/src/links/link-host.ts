@@ -47,8 +47,8 @@ export class LinkHost implements LinkControl {
     return (await this.service()).openSource(link)
   }
 
-  async failTopic(topicId: Uuid, cause: string): Promise<void> {
-    return (await this.service()).failTopic(topicId, cause)
+  async reportTopic(topicId: Uuid, state: 'failed' | 'copying', cause: string): Promise<void> {
+    return (await this.service()).reportTopic(topicId, state, cause)
   }
 
   #apply(image: MetadataImage): void {

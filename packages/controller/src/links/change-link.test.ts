@@ -134,3 +134,21 @@ it('deletes a link only without linked topics, and leaves nothing behind', () =>
   state.run((now) => deleteTopics(now, deleteTopicsRequest.create({ topicNames: ['orders'] })))
   expect([change({ action: 'delete' }), state.image.configs.size]).toEqual([null, 0])
 })
+
+it.each([
+  [false, [2]],
+  [true, []],
+])('without linked topics, takes only the denials of an open link (closed: %s)', (closesLink, expected) => {
+  step('promoting', { closesLink })
+  step('promoted')
+  const acl = {
+    resourceType: 2,
+    resourceName: 'pay',
+    resourcePatternType: 3,
+    principal: 'User:bo',
+    host: '*',
+    operation: 3,
+  }
+  change({ action: 'acls', addedAcls: [2, 3].map((permissionType) => ({ ...acl, permissionType })) })
+  expect([...state.image.acls.values()].map(({ permissionType }) => permissionType)).toEqual(expected)
+})

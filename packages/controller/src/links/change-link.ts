@@ -15,6 +15,7 @@ import {
   allocateProducerIdsResponse,
 } from '@ottla/protocol/messages'
 import { type LinkChange, type LinkChangeResult, linkChangeResult } from '@ottla/protocol/records'
+import { permissionTypes } from '@ottla/security/acl'
 import { createAcls } from '../operations/acls.ts'
 import { registeredBroker } from '../operations/brokers.ts'
 import { linkStateRecord } from '../operations/link-guards.ts'
@@ -53,9 +54,10 @@ function apply(
   const { image } = state
   const { action, name } = change
   registeredBroker(image, sender.brokerId, sender.brokerEpoch)
-  // Any leader may report a failure. Everything else is fenced, so that a former coordinator changes nothing.
-  const isFailure = action === 'step' && !change.closesLink && change.steps.every((step) => step.state === 'failed')
-  if (!isFailure && findLinkCoordinator(image) !== sender.brokerId) {
+  // Any leader may report a failure or warning. Everything else is fenced, so that a former coordinator changes nothing.
+  const isReport =
+    action === 'step' && !change.closesLink && change.steps.every((step) => ['failed', 'copying'].includes(step.state))
+  if (!isReport && findLinkCoordinator(image) !== sender.brokerId) {
     throw new KafkaError('NOT_COORDINATOR', `broker ${sender.brokerId} is not the link coordinator`)
   }
   const link = linkStateOf(image).links.get(name)
@@ -70,7 +72,7 @@ function apply(
     case 'step':
       return { records: stepTopics(image, link, change, sender), response: [] }
     case 'acls':
-      return followAcls(state, change)
+      return followAcls(state, link, change)
     default:
       throw new KafkaError('INVALID_REQUEST', 'the controller does not know this change to a link')
   }
@@ -135,16 +137,20 @@ function deleteLink(image: MetadataImage, name: string): MetadataRecord[] {
 }
 
 /** A link remembers the ACLs that it has added, and removes no others. */
-function followAcls(state: ControllerState, { name, addedAcls, removedAclIds }: LinkChange): Outcome<string[]> {
+function followAcls(state: ControllerState, link: LinkImage, change: LinkChange): Outcome<string[]> {
+  const { name } = change
   const { topics, acls } = linkStateOf(state.image)
-  if (![...topics.values()].some((topic) => topic.link === name && topic.state !== 'promoted'))
-    return { records: [], response: [] }
+  const hasTopics = [...topics.values()].some((topic) => topic.link === name && topic.state !== 'promoted')
+  // Without linked topics, this is either a late sync, or it has the denials for the topics that an open link creates next.
+  const addedAcls = change.addedAcls.filter(
+    (acl) => hasTopics || (!link.isClosed && acl.permissionType === permissionTypes.DENY),
+  )
   const created = createAcls(state, { creations: addedAcls })
   const records = [...created.records]
   for (const { kind, value } of created.records) {
     if (kind === 'accessControlEntry') records.push(linkStateRecord(LINK_STATE.aclPrefix + value.id, name))
   }
-  for (const id of new Set(removedAclIds)) {
+  for (const id of new Set(hasTopics ? change.removedAclIds : [])) {
     if (acls.get(id) !== name) continue
     records.push(linkStateRecord(LINK_STATE.aclPrefix + id, null))
     if (state.image.acls.has(id)) records.push(metadataRecord('removeAccessControlEntry', 0, { id }))

@@ -29,7 +29,7 @@ const CAUSE_LENGTH_MAX = 2_000
 /** A source with random producer ids must not use up this cluster's ids, which will never get that high. */
 const SKIPPED_PRODUCER_ID_MAX = 2 ** 48
 
-/** Moves topics to their next states, all in one batch. */
+/** Moves topics to their next states, all in one batch. A step to `copying` only stores its cause as a warning. */
 export function stepTopics(
   image: MetadataImage,
   link: LinkImage,
@@ -44,6 +44,10 @@ export function stepTopics(
     if (topic === undefined || before?.link !== link.name) continue
     if (state === 'promoting' && before.state === 'failed') {
       throw new KafkaError('POLICY_VIOLATION', `topic ${topic.name} has failed: ${before.cause}`)
+    }
+    if (state === 'copying' && cause && before.warning === undefined) {
+      const warning = shorten(cause, CAUSE_LENGTH_MAX)
+      records.push(linkStateRecord(LINK_STATE.topicPrefix + topicId, { ...before, warning }))
     }
     if (!NEXT_STATES[before.state].includes(state)) continue
     // After an unclean election, the new leader may lack records that the sender has counted.

@@ -50,6 +50,8 @@ export interface LinkedTopicImage {
   readonly state: LinkedTopicState
   /** Why the topic has failed, and which records it lacked at promotion. */
   readonly cause: string | null
+  /** The first reason why the copy may differ from the source, although copying has continued. */
+  readonly warning?: string
   readonly createdMs?: number
   /** How many of the source's offsets a promoted topic lacks, or -1 if that is unknown. */
   readonly missingCount?: number

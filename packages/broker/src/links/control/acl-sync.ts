@@ -34,12 +34,18 @@ export async function readSourceAcls(context: LinkContext, source: Client): Prom
 /**
  * Copies the ACLs of a link's unpromoted topics, of its groups and of transactional ids, and removes copies that the
  * source no longer has. ACLs on the cluster are left out, because they would make the source's admins ours.
+ * `newNames` are the topics that the link is about to create.
  */
-export async function syncAcls(context: LinkContext, source: Client, link: LinkImage): Promise<string[]> {
+export async function syncAcls(
+  context: LinkContext,
+  source: Client,
+  link: LinkImage,
+  newNames: readonly string[] = [],
+): Promise<string[]> {
   const listed = await readSourceAcls(context, source)
   const { image } = context.metadata
   const topics = listTopics(context, link.name, 'copying', 'failed')
-  const isCopied = selectAcls(link, topics)
+  const isCopied = selectAcls(link, [...topics.map(({ name }) => name), ...newNames])
   const sourceKeys = new Set(listed.map(aclKey))
   const ownKeys = new Set([...image.acls.values()].map(aclKey))
   const isAllowing = (acl: AclBinding | undefined) => Number(acl?.permissionType === permissionTypes.ALLOW)
@@ -92,8 +98,7 @@ async function selectKeptAcls(source: Client, link: LinkImage, topics: readonly 
   }
 }
 
-function selectAcls(link: LinkImage, linked: readonly LinkedTopic[]): (acl: AclBinding) => boolean {
-  const names = linked.map(({ name }) => name)
+function selectAcls(link: LinkImage, names: readonly string[]): (acl: AclBinding) => boolean {
   const topics = new Set(names)
   const groups = compileLinearRegex(link.groupPattern, 'The group pattern')
   return ({ resourceType, resourceName, patternType }) => {

@@ -39,6 +39,7 @@ export async function describeLink(sync: LinkSync, cutover: Cutover): Promise<Li
       ...(leaders === undefined ? [] : describeStalls(copying, leaders)),
     ]),
     notes: [
+      ...abridge(listTopics(context, link.name).flatMap(describeWarning)),
       ...note('these topic settings are not copied', [...sync.topics.skippedSettings]),
       ...note("the source's own links stay behind", sync.sourceLinks),
       ...note(
@@ -58,6 +59,11 @@ export async function describeLink(sync: LinkSync, cutover: Cutover): Promise<Li
       })),
     groups: [...groups.reports.values()].sort((one, other) => (one.groupId < other.groupId ? -1 : 1)),
   }
+}
+
+function describeWarning({ name, state, warning }: LinkedTopic): string[] {
+  const remedy = state === 'copying' ? '. To copy it again, delete the topic in this cluster' : ''
+  return warning === undefined ? [] : [`topic ${name} may differ from the source in ${warning}${remedy}`]
 }
 
 /** Returns one message for each cause, so that an outage of many partitions does not hide the other problems. */

@@ -812,3 +812,49 @@ it.each([
     expect(offsets).toHaveLength(12)
   }),
 )
+
+it('keeps the offsets of an idle partition from expiring just after the promotion', () =>
+  play(
+    { target: { 'offsets.retention.check.interval.ms': '1000' } },
+    async ({ target, links, link, settle, commit, committed }) => {
+      const skipHours = (hours: number) => target.node(1).node.time.jump(hours * 3_600_000)
+      await commit(4)
+      await link()
+      await settle()
+      skipHours(167)
+      await links.promote('old')
+      skipHours(2)
+      await settle()
+      expect(await committed()).toBe(4)
+    },
+  ))
+
+it("copies no new topic before the source's denials for it", () =>
+  play(
+    { source: { ...AUTHORIZER, ...WITH_LOGIN }, target: AUTHORIZER },
+    async ({ old, client, link, settle, write, writeFile }) => {
+      const all = {
+        resourceType: 'topic',
+        resourceName: '*',
+        principal: 'User:*',
+        operation: 'all',
+        permission: 'allow',
+      } as const
+      const listing = { ...all, resourceType: 'cluster', resourceName: 'kafka-cluster' } as const
+      await old.admin.acls.create([
+        all,
+        listing,
+        { ...all, resourceName: 'pay', principal: 'User:bo', permission: 'deny' },
+      ])
+      await writeFile(LOGIN('link-secret'))
+      await link({ source: 'source:9094', topicPattern: '.*', syncsAcls: true })
+      await old.admin.acls.delete([listing])
+      await write(old, 'pay')
+      const { topics, problems } = await settle()
+      expect(topics).toMatchObject([{ name: 'orders' }])
+      expect(problems.join()).toContain('new topics wait for their ACLs')
+      await old.admin.acls.create([listing])
+      expect((await settle()).topics).toHaveLength(2)
+      expect(await client.admin.acls.list({ permission: 'deny' })).toHaveLength(1)
+    },
+  ))

@@ -67,9 +67,9 @@ export class LinkService implements LinkControl {
     return openSource(this.#context, link)
   }
 
-  async failTopic(topicId: Uuid, cause: string): Promise<void> {
+  async reportTopic(topicId: Uuid, state: 'failed' | 'copying', cause: string): Promise<void> {
     const name = linkStateOf(this.#context.metadata.image).topics.get(topicId)?.link
-    if (name !== undefined) await stepTopics(this.#context, { name, steps: [{ topicId, state: 'failed', cause }] })
+    if (name !== undefined) await stepTopics(this.#context, { name, steps: [{ topicId, state, cause }] })
   }
 
   answerPeer(query: LinkPeerQuery): Promise<LinkPeerReport> {

@@ -14,6 +14,9 @@ export type GroupResult = LinkPeerReport['groups'][number]
 
 const COMMITTER = { apiVersion: 9, clientId: 'cluster-link', clientHost: '', maySee: () => true }
 
+/** An unchanged offset is committed again at this share of its retention, or it could expire just after a cutover. */
+const RENEWAL_SHARE = 0.1
+
 /** Asks a broker to commit the offsets of some groups, or else for the link's partitions that it leads. */
 export async function askPeer(
   context: LinkContext,
@@ -54,9 +57,11 @@ export async function answerPeer(context: LinkContext, query: LinkPeerQuery): Pr
  * Commits the offsets that differ. The topics' states are checked in the same turn as the write, so a delayed request
  * can overwrite neither the final offsets nor a consumer's commit after the promotion.
  */
-function commitCopiedOffsets({ metadata }: LinkContext, group: CopiedGroup): Operation<GroupShard, GroupResult> {
+function commitCopiedOffsets(context: LinkContext, group: CopiedGroup): Operation<GroupShard, GroupResult> {
   return (shard) => {
-    const { image } = metadata
+    const { image } = context.metadata
+    const renewBeforeMs =
+      context.platform.clock.now() - context.config().offsetsRetentionMinutes * 60_000 * RENEWAL_SHARE
     const { groupId } = group
     let isAhead = false
     const topics = group.topics.flatMap(({ topicId, state, partitions }) => {
@@ -70,7 +75,9 @@ function commitCopiedOffsets({ metadata }: LinkContext, group: CopiedGroup): Ope
           isAhead ||= own.offset > committedOffset
           return false
         }
-        return own.offset !== committedOffset || own.metadata !== committedMetadata
+        return (
+          own.offset !== committedOffset || own.metadata !== committedMetadata || own.commitTimestampMs < renewBeforeMs
+        )
       })
       const marked = changed.map((partition) => ({ ...partition, committedLeaderEpoch: COPIED_OFFSET_EPOCH }))
       return marked.length === 0 ? [] : [{ name, topicId, partitions: marked }]

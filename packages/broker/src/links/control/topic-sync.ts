@@ -5,6 +5,7 @@ import { assert, pushAll } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import type { LinkChange } from '@ottla/protocol/records'
 import type { LinkContext } from '../link-context.ts'
+import { syncAcls } from './acl-sync.ts'
 import { collectProblems } from './problems.ts'
 import { findLostTopics, isOriginal, listSourceTopics, type SourceTopic } from './source-topics.ts'
 import { changeLink, type LinkedTopic, listTopics, stepTopics } from './stored-links.ts'
@@ -45,6 +46,15 @@ export class TopicSync {
       const problem = findObstacle(context, name, listed)
       if (problem === undefined) due.push(listed.get(name)!)
       else problems.push(problem)
+    }
+    if (link.syncsAcls && due.length > 0) {
+      // A wildcard or prefix may allow access to a new topic, so its denials must arrive before its records.
+      const names = due.map(({ name }) => name!)
+      const failures = await collectProblems('new topics wait for their ACLs', () =>
+        syncAcls(context, source, link, names).then(() => []),
+      )
+      if (failures.length > 0) due.length = 0
+      pushAll(problems, failures)
     }
     const copying = linked.filter(({ name, state }) => state === 'copying' && isWanted(name))
     const turn = this.#round++ % Math.ceil(copying.length / SETTINGS_PER_ROUND)

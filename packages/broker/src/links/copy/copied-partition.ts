@@ -7,7 +7,7 @@ import { type BatchIdentity, BrokenCopyError, identityOf, inspectLastBatch, prep
 
 /** A leader stops fetching while it is this far ahead of its followers, so that they stay in the ISR. */
 const UNCOMMITTED_BYTES_MAX = 64 * 1024 * 1024
-/** A copy may always lag this long. A topic with a very short `delete.retention.ms` could otherwise never be copied. */
+/** A shorter lag only causes a warning. A topic with a very short `delete.retention.ms` could otherwise never be copied. */
 const COMPACTION_LAG_MS_MIN = 600_000
 /** A throttle is reported for this long after its end, because the next one usually follows. */
 const THROTTLE_REPORT_MS = 10_000
@@ -32,6 +32,7 @@ export class CopiedPartition extends LinkedPartition {
   sourceEpoch = -1
   throttledUntilMs = Number.NEGATIVE_INFINITY
   readonly #clock: Clock
+  #onWarning: ((cause: string) => void) | undefined
   #lastBatch: BatchIdentity | undefined
   #sourceStartOffset = 0
   /** The copy has all records that the source had at this time. */
@@ -39,9 +40,10 @@ export class CopiedPartition extends LinkedPartition {
   /** An earlier end offset of the source. `#completeAtMs` advances to its time when the copy reaches it. */
   #milestone = { offset: 0, atMs: 0 }
 
-  constructor(partition: Partition, clock: Clock) {
+  constructor(partition: Partition, clock: Clock, onWarning: (cause: string) => void) {
     super(partition)
     this.#clock = clock
+    this.#onWarning = onWarning
   }
 
   get endOffset(): number {
@@ -99,6 +101,7 @@ export class CopiedPartition extends LinkedPartition {
     this.problem = null
     if (found) {
       if (found.hasGaps) this.#checkCompactionLag()
+      if (!found.hasLastBatch) this.#warnIfUnverifiable()
       if (sizeBytes > 0) await this.append(found.batches, memory)
       this.sourceEpoch = found.sourceEpoch
       this.fetchOffset = this.endOffset
@@ -121,6 +124,7 @@ export class CopiedPartition extends LinkedPartition {
       const options = { baseOffset: sourceEndOffset - 1, partitionLeaderEpoch: this.leaderEpoch, initialBytes: 0 }
       await this.append(new RecordBatchBuilder(options).buildSync())
     }
+    this.#warnIfUnverifiable()
     this.isVerified = true
   }
 
@@ -155,14 +159,29 @@ export class CopiedPartition extends LinkedPartition {
     this.#milestone = { offset: sourceEndOffset, atMs: nowMs }
   }
 
+  /** Called if the source no longer has the last batch. Only a known leader epoch then lets it detect a truncation. */
+  #warnIfUnverifiable(): void {
+    if (this.isVerified || this.sourceEpoch >= 0 || this.#lastBatch?.isEmpty !== false) return
+    this.#warn(
+      `the source no longer has offset ${this.#lastBatch.lastOffset}, so a truncation by an unclean election there cannot be ruled out`,
+    )
+  }
+
+  #warn(cause: string): void {
+    this.#onWarning?.(cause)
+    this.#onWarning = undefined
+  }
+
   /** A gap may have had a tombstone or a transaction marker for records that are already in the copy. */
   #checkCompactionLag(): void {
     const { isCompacted, deleteRetentionMs } = this.partition.log.config
     noteSituation('link-copies-compacted-records', isCompacted)
     const lagMs = this.#clock.now() - (this.#completeAtMs ?? 0)
-    if (!isCompacted || lagMs <= Math.max(deleteRetentionMs, COMPACTION_LAG_MS_MIN)) return
+    if (!isCompacted || this.endOffset === 0 || lagMs <= deleteRetentionMs) return
     const cause = `the copy lagged for longer than delete.retention.ms (${deleteRetentionMs})`
     const lost = `tombstones or transaction markers after offset ${this.endOffset - 1}`
-    throw new BrokenCopyError(`${cause}, so compaction on the source may have removed ${lost}`)
+    const message = `${cause}, so compaction on the source may have removed ${lost}`
+    if (lagMs > COMPACTION_LAG_MS_MIN) throw new BrokenCopyError(message)
+    this.#warn(message)
   }
 }

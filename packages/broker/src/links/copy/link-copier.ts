@@ -11,6 +11,7 @@ import {
   rateLimited,
 } from '@ottla/platform'
 import { KafkaError, ZERO_UUID } from '@ottla/protocol'
+import type { Partition } from '../../replica/partition.ts'
 import { ReplicationQuota } from '../../replica/replication-quota.ts'
 import { reportBug } from '../link-bugs.ts'
 import type { LinkControl } from '../link-contract.ts'
@@ -85,6 +86,17 @@ export class LinkCopier implements FetcherHost {
   onCopied(sizeBytes: number): void {
     this.copiedBytes += sizeBytes
     this.#quota.record(sizeBytes)
+  }
+
+  /** Reports that a copy may differ from its source. That is not certain enough to stop the copy. */
+  warn({ topic, topicId, partition, linked }: Partition, cause: string): void {
+    if (linked?.warning !== undefined) return
+    const { control, logger } = this.#options
+    const fields = { link: this.link.name, topic, partition, cause }
+    logger.warn(fields, 'a linked topic may differ from its source')
+    control
+      .reportTopic(topicId, 'copying', `partition ${partition}: ${cause}`)
+      .catch((error: unknown) => logger.warn({ ...fields, error }, 'cannot store the warning of a linked topic'))
   }
 
   onInterrupted(source: SourcePartition, error?: unknown): void {
@@ -216,7 +228,11 @@ export class LinkCopier implements FetcherHost {
       await Promise.all([...cluster.metadata.brokers.keys()].map((id) => refreshFrom(cluster, id, [topic])))
       noteSituation('link-reads-deposed-leader', isOutdated(cluster, source))
       if (isOutdated(cluster, source) || !copy.isCurrent) return this.add(copy)
-      await this.#options.control.failTopic(copy.partition.topicId, `partition ${partition}: ${error.message}`)
+      await this.#options.control.reportTopic(
+        copy.partition.topicId,
+        'failed',
+        `partition ${partition}: ${error.message}`,
+      )
     } catch (failure) {
       if (failure instanceof AssertionError) return this.#retry(copy, failure)
       this.#retry(copy, `${error.message} (unconfirmed: ${messageOf(failure)})`)

@@ -427,6 +427,32 @@ describe('a topic fails and keeps its records', { tags: 'slow' }, () => {
     }))
 })
 
+test.for([
+  ['a missed tombstone', '1000', [0, 1, 5], 'removed tombstones'],
+  ['a truncation', '86400000', [0, 4, 5], 'no longer has offset 1'],
+] as const)(
+  'warns if it cannot rule out %s, until the topic is copied again',
+  { tags: 'slow' },
+  ([, retentionMs, left, cause]) =>
+    withScene({ ...COMPACT, 'delete.retention.ms': retentionMs }, async (scene) => {
+      const readNotes = async () => (await scene.client.admin.links.describe('old')).notes.join()
+      const setOffsets = (offsets: readonly number[]) =>
+        scene.setSourceLog(offsets.map((at) => batchAt(at, ['x'.repeat(at + 1)])))
+      await setOffsets([0, 1])
+      await scene.link()
+      await scene.untilCopied(2)
+      await scene.whileCutOff(() => Promise.all([setOffsets(left), scene.changeLeader(), scene.world.sleep(2_000)]))
+      await scene.untilCopied(6)
+      await scene.changeLeader()
+      expect(await readNotes()).toContain(cause)
+      succeeded(await scene.client.admin.topics.delete(['orders']))
+      await scene.untilCopied(6)
+      await scene.changeLeader()
+      await scene.client.admin.links.promote('old')
+      expect(await readNotes()).toBe('')
+    }),
+)
+
 describe('writes', { tags: 'slow' }, () => {
   test('are rejected, and a transaction that tried one can still end', () =>
     withScene({}, async (scene) => {

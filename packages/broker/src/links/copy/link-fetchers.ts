@@ -94,7 +94,7 @@ export class LinkFetchers {
   #start(partition: Partition, { link, state }: LinkedTopicImage, copier: LinkCopier): LinkedPartition {
     const { clock, logger } = this.#options
     if (state === 'copying') {
-      const copy = new CopiedPartition(partition, clock)
+      const copy = new CopiedPartition(partition, clock, (cause) => copier.warn(partition, cause))
       copier.add(copy)
       return copy
     }

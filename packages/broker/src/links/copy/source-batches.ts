@@ -15,13 +15,14 @@ export interface BatchIdentity {
   readonly crc: number | undefined
   readonly lastOffset: number
   readonly maxTimestamp: number
+  readonly isEmpty: boolean
 }
 
 export function identityOf(batch: BatchView): BatchIdentity {
   const { baseOffset, lastOffset, producerId, producerEpoch, baseSequence, isControl, maxTimestamp } = batch
   const isOriginal = isComplete(batch) && batch.deleteHorizonMs === undefined && !batch.hasLinkedBlocks
   const header = [baseOffset, lastOffset, producerId, producerEpoch, baseSequence, isControl].join()
-  return { header, crc: isOriginal ? batch.crc : undefined, lastOffset, maxTimestamp }
+  return { header, crc: isOriginal ? batch.crc : undefined, lastOffset, maxTimestamp, isEmpty: batch.recordCount === 0 }
 }
 
 function isSameBatch(one: BatchIdentity, other: BatchIdentity): boolean {
@@ -60,6 +61,8 @@ export interface SourceBatches {
   readonly sourceEpoch: number
   /** Whether compaction has removed records from these batches, or before one of them. */
   readonly hasGaps: boolean
+  /** Whether the response began with the copy's last batch. */
+  readonly hasLastBatch: boolean
 }
 
 /**
@@ -92,7 +95,9 @@ export function prepareBatches(records: Uint8Array, copy: CopyEnd): SourceBatche
     nextOffset = lastOffset + 1
     end = cursor.position
   }
-  return end === 0 ? undefined : { batches: records.subarray(start, end), sourceEpoch, hasGaps }
+  return end === 0
+    ? undefined
+    : { batches: records.subarray(start, end), sourceEpoch, hasGaps, hasLastBatch: start > 0 }
 }
 
 function checkFormat(batch: BatchView): void {
