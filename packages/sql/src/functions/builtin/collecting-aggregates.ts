@@ -32,7 +32,7 @@ export const COLLECTING_AGGREGATES = [
       parameters: 'value T',
       returns: 'ARRAY<T>',
       supportsTables: true,
-      create: (site) => createList(readLimit(site, 'ksql.functions.collect_list.limit')),
+      create: (site) => createList(readLimit(site, 'ksql.functions.collect_list.limit'), site),
     },
   ),
   aggregate(
@@ -45,12 +45,16 @@ export const COLLECTING_AGGREGATES = [
       create: (site) => createSet(readLimit(site, 'ksql.functions.collect_set.limit')),
     },
   ),
-  aggregate('HISTOGRAM', 'Counts how often each string occurs. It ignores new strings once it has 1,000.', {
-    parameters: 'value STRING',
-    returns: 'MAP<STRING, BIGINT>',
-    supportsTables: true,
-    create: createHistogram,
-  }),
+  aggregate(
+    'HISTOGRAM',
+    'Counts how often each string occurs. It ignores new strings once it has 1,000, which is logged.',
+    {
+      parameters: 'value STRING',
+      returns: 'MAP<STRING, BIGINT>',
+      supportsTables: true,
+      create: createHistogram,
+    },
+  ),
   aggregate('ATTR', 'Returns the value if all rows of the group have the same one, and otherwise null.', {
     parameters: 'value T',
     returns: 'T',
@@ -118,12 +122,16 @@ function appendUpTo(limit: number, list: Values, added: Values): Values {
   return result
 }
 
-function createList(limit: number): Accumulator<Values> {
+function createList(limit: number, { report }: CallSite): Accumulator<Values> {
   return {
     init: () => [],
     add: (list, value: Value) => appendUpTo(limit, list, [value]),
     remove(list, value: Value) {
       const index = list.findLastIndex((element) => isEqualValue(element, value))
+      if (index >= 0 && list.length >= limit)
+        report?.(
+          'a value has left a full list, and ignored values cannot replace it. Rebuild the table with a higher ksql.functions.collect_list.limit.',
+        )
       return index < 0 ? list : list.toSpliced(index, 1)
     },
     merge: (a, b) => appendUpTo(limit, a, b),
@@ -150,13 +158,17 @@ function createSet(limit: number): Accumulator<Values> {
 
 type Counts = ReadonlyMap<Value, number>
 
-function createHistogram(): Accumulator<Counts> {
+function createHistogram({ report }: CallSite): Accumulator<Counts> {
   const change = (counts: Counts, deltas: Iterable<readonly [Value, number]>) => {
     const result = new Map(counts)
     for (const [key, delta] of deltas) {
       const count = (result.get(key) ?? 0) + delta
       if (count <= 0) result.delete(key)
       else if (result.size < MAX_HISTOGRAM_KEYS || result.has(key)) result.set(key, count)
+      else
+        report?.(
+          `a string is not counted, because its group has ${MAX_HISTOGRAM_KEYS} others. GROUP BY the string instead.`,
+        )
     }
     return result
   }

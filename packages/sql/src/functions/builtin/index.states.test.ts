@@ -56,3 +56,44 @@ test.each([
   aggregate.remove(fold(rows), [1])
   expect(own.errors).toEqual([expect.stringContaining('wrapped around')])
 })
+
+test.each(['1767225600000', '1767225600', '1E8'])(
+  'a correlation does not change if %s is added to a column',
+  (shift) => {
+    const { rows, fold, aggregate } = evaluator.prepareAggregate(
+      `CORRELATION(x + ${shift}, x * x)`,
+      'ARRAY[1, 2, 3, 4, 5]',
+    )
+    const states = [
+      fold(rows),
+      aggregate.merge(fold(rows.slice(0, 2)), fold(rows.slice(2))),
+      aggregate.remove(fold([...rows, [9]]), [9]),
+    ]
+    for (const state of states) expect(aggregate.result(state)).toBeCloseTo(60 / Math.sqrt(10 * 374), 6)
+  },
+)
+
+test('the correlation with a constant is undefined', () => {
+  expect(evaluator.aggregate('CORRELATION(x, 0.7E0)', 'GENERATE_SERIES(1, 50)')).toBe('NaN')
+})
+
+test.each(['SUM(x)', 'SUM_LIST(ARRAY[x])', 'AVG(x)', 'STDDEV_SAMPLE(x)', 'CORRELATION(x, -x)'])(
+  '%s logs the removal of a double that it cannot take back',
+  (sql) => {
+    const isLogged = (value: number) => {
+      const own = new Evaluator()
+      const { rows, fold, aggregate } = own.prepareAggregate(sql, 'ARRAY[19.99E0, 0.1E0, 7E0]')
+      rows.reduce(aggregate.remove, aggregate.remove(fold([[value], ...rows]), [value]))
+      return own.errors.join().includes('can stay wrong')
+    }
+    expect([99_999.99, 1e18, Infinity, Number.NaN].map(isLogged)).toEqual([false, true, true, true])
+  },
+)
+
+test('a histogram and the list of a table log the values that their limits lose', () => {
+  const own = new Evaluator(undefined, { 'ksql.functions.collect_list.limit': '2' })
+  own.aggregate('HISTOGRAM(CAST(x AS STRING))', 'GENERATE_SERIES(1, 1001)')
+  const { rows, fold, aggregate } = own.prepareAggregate('COLLECT_LIST(x)', 'ARRAY[1, 2, 3]')
+  for (const value of [3, 1]) aggregate.remove(fold(rows), [value])
+  expect(own.errors).toEqual([expect.stringContaining('is not counted'), expect.stringContaining('full list')])
+})

@@ -49,19 +49,19 @@ export const NUMERIC_AGGREGATES = [
     'AVG',
     'Returns the mean of the values that are not null, or 0.0 if there are none. It adds integers like a SUM of BIGINT.',
     onTables('value BIGINT', 'DOUBLE', ({ report }) => createAverage(BIGINT, report)),
-    onTables('value DOUBLE', 'DOUBLE', ({ resultType }) => createAverage(resultType)),
+    onTables('value DOUBLE', 'DOUBLE', ({ resultType, report }) => createAverage(resultType, report)),
   ),
   aggregate('MIN', 'Returns the smallest value that is not null.', createExtreme(-1)),
   aggregate('MAX', 'Returns the largest value that is not null.', createExtreme(1)),
   aggregate(
     'STDDEV_SAMPLE',
     'Returns the sample standard deviation, or 0.0 for fewer than two values.',
-    onTables('value DOUBLE', 'DOUBLE', () => createVariance(Math.sqrt)),
+    onTables('value DOUBLE', 'DOUBLE', ({ report }) => createVariance(Math.sqrt, report)),
   ),
   aggregate(
     'STDDEV_SAMP',
     'Returns the sample variance, as it does in ksqlDB. Use STDDEV_SAMPLE for the standard deviation.',
-    onTables('value DOUBLE', 'DOUBLE', () => createVariance((variance) => variance)),
+    onTables('value DOUBLE', 'DOUBLE', ({ report }) => createVariance((variance) => variance, report)),
   ),
   aggregate(
     'CORRELATION',
@@ -105,9 +105,19 @@ function createSum(type: SqlType, report: CallSite['report']): Sum {
       return sumWith(
         0,
         (a, b) => a + b,
-        (a, b) => a - b,
+        (a, b) => checkRemoval(a, a - b, report),
       )
   }
+}
+
+/** A sum of doubles cannot take back NaN, an infinity, or a value so large that the others were rounded away. */
+function checkRemoval(before: number, after: number, report: CallSite['report']): number {
+  const roundingError = Math.abs(before) * Number.EPSILON
+  if (Number.isNaN(after) || roundingError > Math.max(1e-3, Math.abs(after) * 1e-6))
+    report?.(
+      'a group has had a value that is not finite, or far larger than its others, so its result can stay wrong. Rebuild the table with a WHERE that excludes such values.',
+    )
+  return after
 }
 
 function sumWith<T extends Value>(zero: T, plus: (a: NoInfer<T>, b: NoInfer<T>) => Value, minus: typeof plus): Sum {
@@ -116,7 +126,7 @@ function sumWith<T extends Value>(zero: T, plus: (a: NoInfer<T>, b: NoInfer<T>) 
   return { init: () => zero, add, remove, merge: add, result: (sum) => sum }
 }
 
-function createAverage(type: SqlType, report?: CallSite['report']): Accumulator<readonly [sum: Value, count: number]> {
+function createAverage(type: SqlType, report: CallSite['report']): Accumulator<readonly [sum: Value, count: number]> {
   const { add, remove } = createSum(type, report)
   return {
     init: () => [0, 0],
@@ -139,7 +149,7 @@ function createExtreme(direction: 1 | -1): AggregateOverload {
 type Spread = readonly [count: number, sum: number, squares: number]
 
 /** Uses the updating formula of Youngs and Cramer, which stays accurate if the mean is far from zero. */
-function createVariance(finish: (variance: number) => number): Accumulator<Spread> {
+function createVariance(finish: (variance: number) => number, report: CallSite['report']): Accumulator<Spread> {
   const contribution = (count: number, sum: number, value: number) =>
     count < 2 ? 0 : (value * count - sum) ** 2 / (count * (count - 1))
   return {
@@ -152,7 +162,8 @@ function createVariance(finish: (variance: number) => number): Accumulator<Sprea
     remove: (state, value: number | null) => {
       if (value === null) return state
       const [count, sum, squares] = state
-      return [count - 1, sum - value, count <= 2 ? 0 : Math.max(0, squares - contribution(count, sum, value))]
+      const rest = count <= 2 ? 0 : checkRemoval(squares, squares - contribution(count, sum, value), report)
+      return [count - 1, checkRemoval(sum, sum - value, report), Math.max(0, rest)]
     },
     merge: (a, b) => {
       if (a[0] === 0 || b[0] === 0) return a[0] === 0 ? b : a
@@ -164,27 +175,54 @@ function createVariance(finish: (variance: number) => number): Accumulator<Sprea
   }
 }
 
+/** The sums of the products of the distances from the means. */
+type Centered = readonly [xx: number, yy: number, xy: number]
+/**
+ * The plain sums cancel out if the values are far from zero, as timestamps are. Only then the state has centered sums
+ * too, which earlier releases ignore and drop.
+ */
 type Moments = readonly [count: number, x: number, y: number, xx: number, yy: number, xy: number]
+type Correlation = Moments | readonly [...Moments, Centered]
 
-function createCorrelation(): Accumulator<Moments> {
-  const merge = (a: Moments, b: Moments): Moments => [
-    a[0] + b[0],
-    a[1] + b[1],
-    a[2] + b[2],
-    a[3] + b[3],
-    a[4] + b[4],
-    a[5] + b[5],
-  ]
-  const step = (sign: number) => (state: Moments, x: number | null, y: number | null) =>
+function center([count, x, y, xx, yy, xy, centered]: Correlation): Centered {
+  return (
+    centered ?? (Math.abs(count) < 2 ? [0, 0, 0] : [xx - (x * x) / count, yy - (y * y) / count, xy - (x * y) / count])
+  )
+}
+
+/** The count of `b` is negative for a removal. */
+function mergeMoments(a: Correlation, b: Correlation): Correlation {
+  if (a[0] === 0 || b[0] === 0) return a[0] === 0 ? b : a
+  const sums: Moments = [a[0] + b[0], a[1] + b[1], a[2] + b[2], a[3] + b[3], a[4] + b[4], a[5] + b[5]]
+  if (sums[0] < 2) return sums
+  const [first, second, plain] = [center(a), center(b), center(sums)]
+  const [dx, dy, weight] = [a[1] / a[0] - b[1] / b[0], a[2] / a[0] - b[2] / b[0], (a[0] * b[0]) / sums[0]]
+  const xx = first[0] + second[0] + dx * dx * weight
+  const yy = first[1] + second[1] + dy * dy * weight
+  const isAccurate = Math.abs(plain[0] - xx) <= xx * 1e-9 && Math.abs(plain[1] - yy) <= yy * 1e-9
+  return isAccurate ? sums : [...sums, [xx, yy, first[2] + second[2] + dx * dy * weight]]
+}
+
+function createCorrelation({ report }: CallSite): Accumulator<Correlation> {
+  const step = (state: Correlation, x: number | null, y: number | null, sign = 1) =>
     x === null || y === null
       ? state
-      : merge(state, [sign, sign * x, sign * y, sign * x * x, sign * y * y, sign * x * y])
+      : mergeMoments(state, [sign, sign * x, sign * y, sign * x * x, sign * y * y, sign * x * y])
   return {
     init: () => [0, 0, 0, 0, 0, 0],
-    add: step(1),
-    remove: step(-1),
-    merge,
-    result: ([count, x, y, xx, yy, xy]) =>
-      (count * xy - x * y) / Math.sqrt((count * xx - x * x) * (count * yy - y * y)),
+    add: step,
+    remove(state, x: number | null, y: number | null) {
+      const rest = step(state, x, y, -1)
+      if (rest[0] > 0) for (const index of [3, 4] as const) checkRemoval(state[index], rest[index], report)
+      return rest
+    },
+    merge: mergeMoments,
+    result([count, x, y, xx, yy, xy, centered]) {
+      if (count < 2) return Number.NaN
+      if (centered === undefined) return (count * xy - x * y) / Math.sqrt((count * xx - x * x) * (count * yy - y * y))
+      // A spread this small is the rounding error of a constant column.
+      if (centered[0] <= xx * 1e-26 || centered[1] <= yy * 1e-26) return Number.NaN
+      return centered[2] / Math.sqrt(centered[0] * centered[1])
+    },
   }
 }
