@@ -86,8 +86,9 @@ export function nameOf(options: Named | string | undefined): string | undefined 
 }
 
 /**
- * Whether a windowed aggregate emits every update, or one final result when the window closes. `onWindowClose` loses the
- * windows that a jump in time expires, as Kafka Streams does. `onWindowCloseOrExpiry` emits those too.
+ * Whether a windowed aggregate emits every update, or one final result when the window closes. With an emit interval of 0,
+ * as in the test driver, `onWindowClose` loses the windows that a jump in time expires, as Kafka Streams does.
+ * `onWindowCloseOrExpiry` always emits them.
  */
 export type EmitStrategy = 'onWindowUpdate' | 'onWindowClose' | 'onWindowCloseOrExpiry'
 

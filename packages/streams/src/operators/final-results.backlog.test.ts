@@ -43,3 +43,31 @@ describe.each([
     expect(new Set(results).size).toBe(results.length)
   })
 })
+
+describe.each(['onWindowClose', 'onWindowCloseOrExpiry'] as const)('%s', (strategy) => {
+  test.each([
+    ['tumbling', TimeWindows.ofSizeAndGrace('1m', 0), null, 'click'],
+    ['session', SessionWindows.ofInactivityGapAndGrace('10s', 0), null, 'click'],
+    ['sliding', SlidingWindows.ofTimeDifferenceAndGrace('20s', 0), 'ann', null],
+  ])('emits a %s window after a quiet night, and not for an ignored record', async (_, windows, key, value) => {
+    const counts: unknown[] = []
+    const builder = new StreamsBuilder()
+    const windowed = builder
+      .stream(clicks)
+      .groupByKey()
+      .windowedBy(windows as TimeWindows)
+    windowed
+      .emitStrategy(strategy)
+      .count()
+      .toStream()
+      .foreach((count) => void counts.push(count))
+    const driver = new TopologyTestDriver(builder.build(), { emitIntervalMs: 1000 })
+    const input = driver.createInputTopic(clicks)
+    const morningMs = START_MS + 8 * 3_600_000
+    await input.pipeInput('ann', 'click', START_MS)
+    await input.pipeInput(key as string, value as string, morningMs)
+    await input.pipeInput('ann', 'click', START_MS)
+    await input.pipeInput('ann', 'click', morningMs)
+    expect(counts).toEqual([2])
+  })
+})

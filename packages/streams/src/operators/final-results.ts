@@ -16,8 +16,9 @@ interface Expiry {
   readonly closeDelayMs: number
   /** How much older than the end of its window the timestamp of a result can be. */
   readonly sizeMs: number
-  /** True if windows that one record both closes and expires must be emitted too. */
+  /** True if windows that one record both closes and expires are emitted even without an emit interval. */
   readonly emitsExpired: boolean
+  readonly ignoresNullValues?: boolean
 }
 
 /** Emits the result of each window once, after the window has closed. */
@@ -71,7 +72,7 @@ export class FinalResults<K, A> {
    */
   attach<V>(
     process: (record: StreamRecord<K, V>) => MaybePromise<void>,
-    { store, clock, closeDelayMs, sizeMs, emitsExpired }: Expiry,
+    { store, clock, closeDelayMs, sizeMs, emitsExpired, ignoresNullValues }: Expiry,
   ): (record: StreamRecord<K, V>) => MaybePromise<void> {
     this.#context.onWatermark({
       emitDue: () => this.#emitUntil(clock.time - closeDelayMs, []),
@@ -79,14 +80,15 @@ export class FinalResults<K, A> {
     })
     if (this.#intervalMs === 0 && !emitsExpired) return process
     return (record) => {
+      // A record that the operator ignores does not advance its time, and so closes no window.
+      if (record.key === null || (ignoresNullValues && record.value === null)) return process(record)
       const next = clock.timeAfter(record.timestamp)
       if (!store.expiresSegment(clock.time, next)) return process(record)
       // `emit` normally scans the store only once per emit interval. Allow another scan right after this record,
       // because the expiring store segment may also hold windows that only this record closes.
       this.#nextScanMs = 0
       // The record cannot belong to a window that it closes, so such a window is final already.
-      const streamTime = emitsExpired ? next : clock.time
-      return whenReady(this.#emitUntil(streamTime - closeDelayMs, record.headers), () => process(record))
+      return whenReady(this.#emitUntil(next - closeDelayMs, record.headers), () => process(record))
     }
   }
 

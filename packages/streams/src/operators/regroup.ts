@@ -9,6 +9,7 @@ import type { Pair } from './stateless.ts'
 import { TableForwarder } from './table-forwarder.ts'
 import type { TableOperator } from './table-operator.ts'
 import { storeView, type TableView } from './table-view.ts'
+import { NEW_WINDOWS } from './window-forwarder.ts'
 
 /**
  * Creates the processor that regroups a table. It sends the old value to its old group, then the new value to its new
@@ -31,6 +32,10 @@ export function regrouping<K, V, K2, V2>(
     const forward = (key: K2, newOne: V2 | null, oldOne: V2 | null) =>
       context.forward(record.withKey(key).withValue({ newValue: newOne, oldValue: oldOne, isLatest }))
     if (removed === undefined) return added && forward(added[0], added[1], null)
+    if (NEW_WINDOWS.has(record.key as object))
+      context.warnOnce(
+        'the initial value of a window is subtracted, although it was never added; turn on the cache of the windowed aggregate',
+      )
     if (added !== undefined && isDeepStrictEqual(added[0], removed[0])) return forward(added[0], added[1], removed[1])
     return whenReady(forward(removed[0], null, removed[1]), () => added && forward(added[0], added[1], null))
   })

@@ -28,6 +28,7 @@ interface Surroundings<A> {
  * and one that starts after the previous record. Null values are ignored.
  */
 export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
+  protected override readonly ignoresNullValues = true
   readonly #windows: SlidingWindows
 
   constructor(windows: SlidingWindows, options: WindowAggregateOptions<K, V, A>) {

@@ -8,6 +8,11 @@ import { TableForwarder } from './table-forwarder.ts'
 import type { TableOperator } from './table-operator.ts'
 import { storeView, type TableReader, type TableView } from './table-view.ts'
 
+const MISSING_DELETE =
+  'both rows of an inner table join were deleted between two commits, so their result can remain; set sendsAllDeletes on the join'
+const WRONG_OLD_VALUE =
+  'both sides of a table join have changed between two commits, so a later groupBy or filter can get a wrong old value; give the join a store'
+
 export type TableJoinKind = 'inner' | 'left' | 'outer'
 
 export interface TableJoinOptions<K, L, R, J> {
@@ -125,7 +130,7 @@ export class TableJoin<K, L, R, J> implements TableOperator<K, J> {
     needsOther: boolean,
     joined: (own: Own | null, other: Other | null, key: K) => J | null,
   ): Processor<K, Change<Own>, K, Change<J>> {
-    const { kind, sendsAllDeletes } = this.#options
+    const { kind, sendsAllDeletes, store } = this.#options
     const isInner = kind === 'inner'
     return operator((context) => {
       const newSide = (): JoinSide<K> => ({ checks: new CommitChecks() })
@@ -137,7 +142,9 @@ export class TableJoin<K, L, R, J> implements TableOperator<K, J> {
       const noteCachedRead = (key: K, id: string, other: Other | null, change: Change<Own>) => {
         const earlier = there.checks.get(id)
         const mayHaveResult = sendsAllDeletes || earlier !== undefined
-        const isUnreported = isInner && mayHaveResult && other === null && change.newValue === null
+        const areBothDeleted = isInner && other === null && change.newValue === null
+        if (areBothDeleted && !mayHaveResult) context.warnOnce(MISSING_DELETE)
+        const isUnreported = areBothDeleted && mayHaveResult
         if (other === null && !isUnreported) return
         const deletion = isUnreported ? (earlier?.deletion ?? change) : undefined
         there.checks.set(id, { key, seen: other ?? earlier?.seen ?? null, deletion })
@@ -148,7 +155,10 @@ export class TableJoin<K, L, R, J> implements TableOperator<K, J> {
         const { newValue, oldValue, isLatest } = record.value
         const found = table.read(key)
         const other = found?.value ?? null
-        if (table.cache?.holdsBack(key)) noteCachedRead(key, table.cache.idOf(key), other, record.value)
+        if (table.cache?.holdsBack(key)) {
+          noteCachedRead(key, table.cache.idOf(key), other, record.value)
+          if (this.#sendsOldValues && store === undefined) context.warnOnce(WRONG_OLD_VALUE)
+        }
         const deletion = found === null ? (read?.deletion as Change<Other> | undefined) : undefined
         if (found === null && deletion === undefined && (needsOther || (newValue === null && oldValue === null))) return
         const change = {

@@ -29,6 +29,7 @@ type AggregateStore<K, A> = SerdeWindowStore<K, ValueAndTimestamp<A>>
 /** The base class of aggregates over fixed and sliding time windows. */
 export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed<K>, A> {
   protected readonly options: WindowAggregateOptions<K, V, A>
+  protected readonly ignoresNullValues: boolean = false
   #sendsOldValues = false
 
   constructor(options: WindowAggregateOptions<K, V, A>) {
@@ -76,7 +77,14 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
         clock,
       )
       return isFinalOnly
-        ? results.attach(process, { store, clock, closeDelayMs: this.graceMs, sizeMs: this.sizeMs, emitsExpired })
+        ? results.attach(process, {
+            store,
+            clock,
+            closeDelayMs: this.graceMs,
+            sizeMs: this.sizeMs,
+            emitsExpired,
+            ignoresNullValues: this.ignoresNullValues,
+          })
         : process
     })
   }
@@ -131,6 +139,7 @@ export class WindowUpdates<K, V, A> {
     const before = found === null ? begin() : found.value
     const timestamp = Math.max(record.timestamp, found?.timestamp ?? -1)
     if (timestamp > record.timestamp) this.options.onOlderRecord?.()
+    if (found === null && !this.store.isCached && !this.options.isFinalOnly) this.#forwarder.noteNewWindow()
     const added = add(record.key, record.value, before)
     if (isPromise(added)) return this.#putLater(record, window, added, timestamp, before)
     if (change !== undefined && added !== null && this.store.putAt(change, { value: added, timestamp })) return

@@ -27,6 +27,7 @@ export class Step implements OperatorContext<unknown, unknown> {
   processedCount = 0
   /** The records since the last sample, if this is a source or has no children. */
   times = new RecordTimes()
+  readonly #warnings = new Set<string>()
   #lateCount = 0
   /** The value of `processedCount` at the last late record. */
   #lastLate = -1
@@ -154,6 +155,12 @@ export class Step implements OperatorContext<unknown, unknown> {
 
   dropLate(timestamp: number, record = this.task.current!): void {
     this.#reportLate(timestamp, record, this.task.sourceRecord)
+  }
+
+  warnOnce(message: string): void {
+    if (this.#warnings.has(message)) return
+    this.#warnings.add(message)
+    this.task.host.warn(`${this.name}: ${message}`)
   }
 
   reportPartlyLate(timestamp: number): void {
