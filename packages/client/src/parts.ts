@@ -4,6 +4,7 @@
  */
 export { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
 export { findCopyEnd, isSameLog, isStandby, readRestoreEpochs, type TopicOrigin } from './admin/moved-topic.ts'
+export { readTombstoneRetention } from './admin/tombstone-retention.ts'
 export { toRetriableIfFenced } from './admin/topic-creation-error.ts'
 export { silentLogger } from './client-logger.ts'
 export { isWithoutEffect } from './config/client-settings.ts'

@@ -8,6 +8,7 @@ import { Task } from '../runtime/task.ts'
 import { subtopologiesOf } from '../topology/subtopologies.ts'
 import type { Instance } from './instance.ts'
 import { logBounds } from './log-bounds.ts'
+import { mayHaveMissedTombstones } from './missed-tombstones.ts'
 import { type ChangelogBounds, canResume } from './tasks/changelog.ts'
 import { FeedCursor } from './tasks/feed-cursor.ts'
 import { instanceHost } from './tasks/instance-host.ts'
@@ -105,7 +106,7 @@ export class GlobalStores {
 
   async #open(partitions: readonly GlobalPartition[]): Promise<void> {
     let { task, state } = await this.#openTask()
-    if (!partitions.every((one) => canResume(state.offsetOf(one.key) ?? { offset: 0 }, one))) {
+    if (!(await this.#instance.client.retrying(() => this.#canResume(state, partitions)))) {
       this.#instance.logger.warn({}, 'the global state does not match its topics; wiping and restoring it')
       task.close()
       await state.wipe()
@@ -118,6 +119,15 @@ export class GlobalStores {
       return { ...one, cursor: new FeedCursor(feed, one.endOffset), restoredCount: 0 }
     })
     for (const reader of this.#readers) this.#reportRestore('start', reader)
+  }
+
+  async #canResume(state: TaskState, partitions: readonly GlobalPartition[]): Promise<boolean> {
+    for (const one of partitions) {
+      const saved = state.offsetOf(one.key) ?? { offset: 0 }
+      if (!canResume(saved, one)) return false
+      if (await mayHaveMissedTombstones(this.#instance.client, { ...one, ...saved }, state.savedMs)) return false
+    }
+    return true
   }
 
   async #openTask() {

@@ -66,7 +66,7 @@ export const settingTable = {
   ),
   'added.partitions.from.start': flag(
     false,
-    'Reads a partition without a committed offset from its start, in spite of a reset to `latest`, if partition 0 of its topic has one. It requires that the offsets of all partitions are committed before the first start.',
+    'A partition without a committed offset is read from its start, in spite of a reset to `latest`, if partition 0 of its topic has one. So is a partition whose next records retention has deleted. It requires that the offsets of all partitions are committed before the first start.',
   ),
   'task.timeout.ms': whole(300_000, { min: 0 }, 'How long writes or commits may keep failing before the thread fails.'),
   'replication.factor': whole(

@@ -55,7 +55,7 @@ export class SourceTopics {
     return topic.startsWith(prefix) && this.#topology.internalTopics.has(topic.slice(prefix.length))
   }
 
-  resetOf(topic: string): OffsetReset {
+  resetOf(topic: string, lostOffset?: number): OffsetReset {
     // A repartition topic is always reset to its earliest offset. Skipping its records would lose input whose offsets
     // are already committed.
     if (this.isRepartition(topic)) return { kind: 'earliest' }
@@ -67,6 +67,9 @@ export class SourceTopics {
         : { kind: 'timestamp', timestampMs: reset.timestamp }
     }
     const { offsetResetOf, autoOffsetReset } = this.#settings.consumer
-    return parseOffsetReset(reset ?? offsetResetOf?.(topic) ?? autoOffsetReset)!
+    const parsed = parseOffsetReset(reset ?? offsetResetOf?.(topic) ?? autoOffsetReset)!
+    // If `latest` means only the first start, a reader that retention has overtaken continues at the nearest record.
+    const continues = parsed.kind === 'latest' && this.#settings.addedPartitionsFromStart && lostOffset !== undefined
+    return continues ? { kind: 'offset', offset: lostOffset } : parsed
   }
 }

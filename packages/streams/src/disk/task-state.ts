@@ -4,7 +4,7 @@ import type { MaybePromise } from '../maybe-promise.ts'
 import type { RowTable } from '../state/rows/rows.ts'
 import type { BlockCache } from './block-cache.ts'
 import { DiskRows } from './disk-rows.ts'
-import { type Checkpoint, type CheckpointedOffset, readManifest, removeTaskFolder } from './manifest.ts'
+import { type Checkpoint, type CheckpointedOffset, MANIFEST_FILE, readManifest, removeTaskFolder } from './manifest.ts'
 import type { SortedFile } from './sorted-file.ts'
 import type { StateFailure } from './state-failure.ts'
 import { TaskFiles } from './task-files.ts'
@@ -23,6 +23,8 @@ export interface TaskStateParts {
  * checkpoint.
  */
 export class TaskState {
+  /** When the checkpoint with which the state opened was written. */
+  savedMs: number | undefined
   readonly #parts: TaskStateParts
   readonly #files: TaskFiles
   /** The open tables by name: `STORE` or `STORE/PART`. */
@@ -118,6 +120,7 @@ export class TaskState {
 
   async #load(): Promise<void> {
     const manifest = await readManifest(this.#parts.disk, this.#parts.path)
+    this.savedMs = (await this.#parts.disk.stat(`${this.#parts.path}/${MANIFEST_FILE}`))?.modifiedMs
     this.#offsets = new Map(manifest.offsets)
     for (const { name, marks, files } of manifest.tables) {
       const loaded: SortedFile[] = []

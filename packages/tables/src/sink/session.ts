@@ -1,3 +1,4 @@
+import { readTombstoneRetention } from '@ottla/client/parts'
 import { DataError, type PartitionOffset, type SinkRecord, type TopicPartition } from '@ottla/connect'
 import { assert, type Logger, minOf, once, rateLimited, shorten } from '@ottla/platform'
 import { PermanentError } from '../format/permanent-error.ts'
@@ -6,14 +7,7 @@ import { DeadLetters } from './dead-letters.ts'
 import { findGap, gapError } from './positions.ts'
 import { compileRouter, listTables } from './router.ts'
 import { defaultTableOf } from './sink-config.ts'
-import {
-  type Cursor,
-  describeTopics,
-  moveCursor,
-  readTombstoneRetention,
-  type SourceTopic,
-  verifyTopics,
-} from './source-topics.ts'
+import { type Cursor, describeTopics, moveCursor, type SourceTopic, verifyTopics } from './source-topics.ts'
 import { TableLedger } from './table-ledger.ts'
 import { describeMissingTable, TableWriter, type WriterHost } from './table-writer.ts'
 

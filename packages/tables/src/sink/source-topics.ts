@@ -1,4 +1,5 @@
-import { type Client, succeeded } from '@ottla/client'
+import type { Client } from '@ottla/client'
+import { readTombstoneRetention } from '@ottla/client/parts'
 import type { TopicPartition } from '@ottla/connect'
 import { readRestoreEpochs, type TopicOrigin } from '@ottla/connect/parts'
 import { assert, noteSituation } from '@ottla/platform'
@@ -55,17 +56,6 @@ export async function verifyTopics({ admin }: Client, topics: readonly SourceTop
     noteSituation('table-outlives-its-topic')
     throw new FencedError(`the topic ${topic} was deleted`)
   }
-}
-
-/** Returns `delete.retention.ms`, Infinity if the topic is not compacted, or undefined without permission to ask. */
-export async function readTombstoneRetention({ admin }: Client, topic: string): Promise<number | undefined> {
-  const names = ['cleanup.policy', 'delete.retention.ms']
-  const outcomes = await admin.configs.describe([{ type: 'topic', name: topic }], { names })
-  if (outcomes[0]?.error?.errorName === 'TOPIC_AUTHORIZATION_FAILED') return undefined
-  const [policy, retentionMs] = names.map(
-    (wanted) => succeeded(outcomes)[0]!.settings.find(({ name }) => name === wanted)?.value,
-  )
-  return policy?.includes('compact') ? Number(retentionMs ?? 0) : Infinity
 }
 
 export async function isCompacted(client: Client, topic: string): Promise<boolean> {

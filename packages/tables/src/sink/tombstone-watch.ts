@@ -1,6 +1,7 @@
+import { readTombstoneRetention } from '@ottla/client/parts'
 import type { SinkContext } from '@ottla/connect'
 import type { Progress } from '../format/progress.ts'
-import { type Cursor, readTombstoneRetention } from './source-topics.ts'
+import type { Cursor } from './source-topics.ts'
 import type { TableLedger } from './table-ledger.ts'
 
 /** Lag is measured only at commits, so a shorter retention would make every transaction marker look like a gap. */

@@ -24,7 +24,7 @@ export interface PartitionFeedsOptions {
    * Returns the offset reset policy of a topic. Without this option, a `PartitionFeed` whose offset is not in the log
    * stops and sets `isOutOfRange`.
    */
-  readonly resetOf?: (topic: string) => OffsetReset
+  readonly resetOf?: (topic: string, lostOffset?: number) => OffsetReset
   /** Called when a `PartitionFeed` has records to read, has refreshed its end offset or has stopped. */
   readonly onData: () => void
   readonly onFailed: (error: unknown) => void

@@ -13,7 +13,8 @@ export interface PositionFinderOptions {
   readonly cluster: Cluster
   /** The group whose committed offsets to start from, if any. */
   readonly group: { readonly link: CoordinatorLink; readonly groupId: string } | undefined
-  readonly resetOf: (topic: string) => OffsetReset
+  /** `lostOffset` is the position that was out of range, if the partition had one. */
+  readonly resetOf: (topic: string, lostOffset?: number) => OffsetReset
   readonly isCommittedOnly: boolean
   readonly timeoutMs: number
   readonly partitions: () => readonly AssignedPartition[]
@@ -29,7 +30,7 @@ export interface PositionFinderOptions {
 export class PositionFinder {
   readonly #options: PositionFinderOptions
   /** Partitions whose position was out of range. They skip the committed offset, which would be out of range too. */
-  readonly #lost = new WeakSet<AssignedPartition>()
+  readonly #lost = new WeakMap<AssignedPartition, number | undefined>()
   readonly #requested = new WeakSet<AssignedPartition>()
   #search: Promise<void> | undefined
   /** Whether `find` was called after the search last listed the partitions. */
@@ -60,7 +61,7 @@ export class PositionFinder {
     const { topic, partition: number, position } = partition
     // The topic may have been deleted with its committed offsets, and created again.
     partition.committedOffset = undefined
-    const reset = resetOf(topic)
+    const reset = resetOf(topic, position)
     const place = { topic, partition: number, offset: position }
     if (reset.kind === 'none') {
       const why = truncatedTo === undefined ? 'is not in the log' : `was truncated: the log diverges at ${truncatedTo}`
@@ -79,7 +80,7 @@ export class PositionFinder {
       return
     }
     cluster.logger?.warn({ ...place, reset: reset.kind }, 'the position is no longer in the log')
-    this.#lost.add(partition)
+    this.#lost.set(partition, position)
     partition.moveTo(undefined)
     void this.find()
   }
@@ -157,9 +158,10 @@ export class PositionFinder {
     without: readonly AssignedPartition[],
     place: (partition: AssignedPartition, offset: number, leaderEpoch: number) => void,
   ): Promise<void> {
-    const { cluster, resetOf, isCommittedOnly, timeoutMs, onFound } = this.#options
+    const { cluster, isCommittedOnly, timeoutMs, onFound } = this.#options
+    const resetOf = (one: AssignedPartition) => this.#options.resetOf(one.topic, this.#lost.get(one))
     if (without.length === 0) return
-    const lost = without.filter(({ topic }) => resetOf(topic).kind === 'none')
+    const lost = without.filter((one) => resetOf(one).kind === 'none')
     if (lost.length > 0) {
       const places = lost.map(String).join(', ')
       throw new ClientError(
@@ -167,8 +169,9 @@ export class PositionFinder {
         `there is no offset to begin at in ${places}, and auto.offset.reset is none: commit an offset, call seek, or set it to earliest or latest`,
       )
     }
-    const wanted = without.map(({ topic, partition }) => {
-      const reset = resetOf(topic)
+    const wanted = without.map((one) => {
+      const { topic, partition } = one
+      const reset = resetOf(one)
       if (reset.kind === 'duration') return { topic, partition, timestamp: cluster.clock.now() - reset.durationMs }
       if (reset.kind === 'timestamp') return { topic, partition, timestamp: reset.timestampMs }
       return { topic, partition, timestamp: reset.kind === 'latest' ? LATEST : EARLIEST }
@@ -176,8 +179,8 @@ export class PositionFinder {
     const isRetriable = (error: unknown) =>
       isRetriableError(error) && !isUnknownTopic(error) && (error as KafkaError).errorName !== 'LEADER_NOT_AVAILABLE'
     const found = await listOffsets(cluster, wanted, { timeoutMs, isCommittedOnly, isRetriable })
-    const wantedOffsetOf = ({ topic }: AssignedPartition) => {
-      const reset = resetOf(topic)
+    const wantedOffsetOf = (one: AssignedPartition) => {
+      const reset = resetOf(one)
       return reset.kind === 'offset' ? reset.offset : -1
     }
     // A partition starts at its end if it has no record that is recent enough, or has not reached the wanted offset.

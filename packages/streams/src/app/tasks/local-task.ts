@@ -10,6 +10,7 @@ import type { Instance } from '../instance.ts'
 import type { TaskPlan } from '../topic-plan.ts'
 import type { Wakeup } from '../wakeup.ts'
 import { Changelog, canResume } from './changelog.ts'
+import { checkOffsets, checkTombstones } from './input-checks.ts'
 import { instanceHost, type TaskOutput } from './instance-host.ts'
 import { PlacementCheck } from './placement-check.ts'
 import { resumeTask, TaskInput } from './task-input.ts'
@@ -65,6 +66,8 @@ export class LocalTask {
   #lookup: AbortController | undefined
   #nextLookupMs = 0
   #start: TaskStart | undefined
+  /** When the task stopped reading. It is undefined once its stores follow their changelogs again. */
+  #stoppedMs: number | undefined
   #isFollowing = false
   #isReleased = false
   #isPreparedForQueries = false
@@ -80,6 +83,7 @@ export class LocalTask {
     this.assigned = assigned
     this.state = state
     this.#parts = parts
+    this.#stoppedMs = state?.savedMs
     this.#checkpointedMs = client.clock.monotonicMs()
     this.sensors = new TaskSensors(client.clock)
     this.task = new Task({
@@ -124,6 +128,14 @@ export class LocalTask {
     this.assigned = assigned
   }
 
+  /** Checks what compaction has removed during a pause. */
+  resume(pausedMs: number): void {
+    if (this.input !== undefined) void checkTombstones(this.#parts.instance, this.input, pausedMs)
+    if (this.role !== 'standby') return
+    this.#stoppedMs ??= pausedMs
+    this.#stop()
+  }
+
   /** Applies fetched changelog records and returns how many were applied. */
   restore(countMax: number): number {
     this.#lookUpIfDue()
@@ -142,12 +154,18 @@ export class LocalTask {
     assert(start !== undefined && this.canActivate && !this.isStale, 'a task would run before its stores are restored')
     for (const changelog of this.changelogs) changelog.stop('end')
     await this.task.prepareStores()
+    // The offset of a changelog also passes aborted records, which leave no state.
+    const hasState =
+      (this.#hasUnsavedState || this.state?.savedMs !== undefined) && this.changelogs.some(({ offset }) => offset > 0)
     // Checkpoint the stores before the processors start. A processor may write to a store in `init`, and then no
     // checkpoint is possible until the next commit.
     if (this.#hasUnsavedState) this.#checkpoint().catch(this.#parts.wakeup.wake)
     this.input = new TaskInput(this.task, { plan: this.assigned.plan, start, feeds: this.#parts.inputFeeds })
     for (const input of this.input.partitions)
       input.placement = PlacementCheck.create(this.#parts.instance, this.task, input.topic)
+    checkOffsets(this.#parts.instance, this.input, hasState)
+    if (this.input.partitions.some(({ lag }) => lag))
+      void checkTombstones(this.#parts.instance, this.input, this.state?.savedMs)
   }
 
   /**
@@ -271,15 +289,21 @@ export class LocalTask {
         instance.logger.warn({ taskId: plan.id, error }, 'could not look up offsets; retrying')
       else wakeup.fail(error)
     }
-    const unread = this.changelogs.filter(({ offset }) => offset === 0).map((one) => one.plan)
-    lookUpTaskStart(plan, { instance, group, isActive, followsCommits, unread, signal }).then(onFound, onFailed)
+    const [local, stoppedMs] = [this.changelogs, this.#stoppedMs]
+    lookUpTaskStart(plan, { instance, group, isActive, followsCommits, local, stoppedMs, signal }).then(
+      onFound,
+      onFailed,
+    )
   }
 
   #follow(start: TaskStart): void {
     const { instance, changelogFeeds } = this.#parts
     const listener = this.assigned.isActive ? instance.listeners.onRestore : instance.listeners.onStandbyUpdate
     this.#isFollowing = true
-    this.isStale = this.changelogs.some((one) => !one.isReading && !canResume(one.checkpoint, start.boundsOf(one.plan)))
+    this.#stoppedMs = undefined
+    this.isStale =
+      start.isOutdated ||
+      this.changelogs.some((one) => !one.isReading && !canResume(one.checkpoint, start.boundsOf(one.plan)))
     if (this.isStale) return
     resumeTask(this.task, this.assigned.plan, start)
     if (!this.assigned.isActive) void this.#prepareForQueries()

@@ -6,8 +6,9 @@ import { checkCompactionLag } from '../compaction-lag.ts'
 import type { TaskGroup } from '../group/task-group.ts'
 import type { Instance } from '../instance.ts'
 import { logBounds, type OffsetOf } from '../log-bounds.ts'
+import { mayHaveMissedTombstones } from '../missed-tombstones.ts'
 import type { ChangelogPlan, TaskPlan } from '../topic-plan.ts'
-import type { ChangelogBounds } from './changelog.ts'
+import type { Changelog, ChangelogBounds } from './changelog.ts'
 import { decodeOffsetMetadata, mergeOffsetMetadata } from './offset-metadata.ts'
 
 /** The committed offsets and log bounds that a task needs before it starts reading. */
@@ -15,6 +16,8 @@ export interface TaskStart {
   committedOf(input: TopicPartition): GroupOffset | undefined
   readonly inputEndOf: OffsetOf
   boundsOf(changelog: ChangelogPlan): ChangelogBounds
+  /** True if the local state may have keys whose tombstones are no longer in the changelogs. */
+  readonly isOutdated: boolean
 }
 
 interface LookupParts {
@@ -23,16 +26,18 @@ interface LookupParts {
   readonly isActive: boolean
   /** True if a standby needs the committed offsets too. */
   readonly followsCommits: boolean
-  /** The changelogs of the stores that have no local state. */
-  readonly unread: readonly ChangelogPlan[]
+  readonly local: readonly Changelog[]
+  /** When the local state stopped following its changelogs, if it has. */
+  readonly stoppedMs: number | undefined
   readonly signal: AbortSignal
 }
 
 export async function lookUpTaskStart(
   plan: TaskPlan,
-  { instance, group, isActive, followsCommits, unread, signal }: LookupParts,
+  { instance, group, isActive, followsCommits, local, stoppedMs, signal }: LookupParts,
 ): Promise<TaskStart> {
   const { changelogs } = plan
+  const unread = local.filter(({ offset }) => offset === 0).map((one) => one.plan)
   // One task acts for all partitions of its changelogs.
   if (isActive && plan.partition === 0) await disableRetention(instance, plan)
   const inputs = isActive || followsCommits ? plan.inputs : []
@@ -76,5 +81,8 @@ export async function lookUpTaskStart(
       unexpiredOffset: unexpired.get(partitionKey(changelog))?.offset,
     }
   }
-  return { committedOf, inputEndOf, boundsOf }
+  let isOutdated = false
+  for (const { plan, offset } of local)
+    isOutdated ||= await mayHaveMissedTombstones(instance.client, { ...plan, ...boundsOf(plan), offset }, stoppedMs)
+  return { committedOf, inputEndOf, boundsOf, isOutdated }
 }

@@ -26,6 +26,7 @@ export class ThreadTasks {
   readonly #watermarks: ThreadWatermarks | undefined
   readonly #backlogs: TableBacklogs | undefined
   #assigned = new Map<TaskId, AssignedTask>()
+  #pausedMs: number | undefined
   /** The running tasks, grouped for processing. Undefined after the tasks have changed. */
   #units: readonly TaskUnit[] | undefined
 
@@ -131,6 +132,11 @@ export class ThreadTasks {
   /** Opens new tasks and applies fetched changelog records. Returns how many records were applied. */
   async restore(): Promise<number> {
     const { instance } = this.#parts
+    if (instance.isPaused()) this.#pausedMs ??= instance.client.clock.now()
+    else if (this.#pausedMs !== undefined) {
+      for (const task of this.open.values()) task.resume(this.#pausedMs)
+      this.#pausedMs = undefined
+    }
     let count = 0
     for (const [id, assigned] of this.#assigned) {
       if (!instance.openTasks.has(id)) await this.#open(assigned)

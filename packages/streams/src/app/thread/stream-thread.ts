@@ -125,7 +125,7 @@ export class StreamThread {
         ...feeds,
         name,
         config: settings.consumer,
-        resetOf: (topic) => planner.sources.resetOf(topic),
+        resetOf: (topic, lostOffset) => planner.sources.resetOf(topic, lostOffset),
       }),
       changelogFeeds: new PartitionFeeds({
         ...feeds,

@@ -1,0 +1,81 @@
+import { describe, expect, test } from 'vitest'
+import { type KafkaStreams, QueryableStoreTypes, StreamsBuilder } from '../index.ts'
+import { concatenation, Scene, text } from '../testing/scene.ts'
+
+const CLEANER = {
+  'log.cleanup.policy': 'compact',
+  'log.cleaner.backoff.ms': '1000',
+  'log.cleaner.delete.retention.ms': '2000',
+  'log.cleaner.min.cleanable.ratio': '0',
+  'log.roll.ms': '1000',
+}
+const run = (body: (scene: Scene) => Promise<void>) => Scene.run(body, 1, CLEANER)
+const lookUp = (app: KafkaStreams) => app.store('rows', QueryableStoreTypes.keyValueStore<string, string>()).get('k')
+
+function build(kind: 'table' | 'globalTable' = 'table') {
+  const builder = new StreamsBuilder({ defaults: text })
+  builder[kind]('table', { store: 'rows' })
+  return builder.build()
+}
+
+async function startWithRow(scene: Scene, topology = build()): Promise<KafkaStreams> {
+  await scene.write('table', 'row')
+  const app = await scene.start('one', topology)
+  await scene.until(() => lookUp(app) === 'row')
+  return app
+}
+
+/** Writes other keys until the cleaner has removed any tombstone. */
+async function age({ client, world }: Scene, { deletesRow = true } = {}): Promise<void> {
+  if (deletesRow) await client.produce('table', [{ key: 'k', value: null }])
+  for (let index = 0; index < 6; index++) {
+    await world.sleep(2000)
+    await client.produce('table', [{ key: `other-${index}`, value: 'row' }])
+  }
+}
+
+describe('after an absence longer than delete.retention.ms', { tags: 'slow' }, () => {
+  test.for(['table', 'globalTable'] as const)('a %s does not bring back a deleted row', (kind) =>
+    run(async (scene) => {
+      await (await startWithRow(scene, build(kind))).close()
+      const other = await scene.start('two', build(kind))
+      await age(scene)
+      await other.close()
+      expect(lookUp(await scene.start('one', build(kind)))).toBeNull()
+    }),
+  )
+
+  test('a store is kept if no record is missing, also between transactions', () =>
+    run(async (scene) => {
+      await (await startWithRow(scene)).close()
+      const other = await scene.start('two', build(), { processingGuarantee: 'exactly_once_v2' })
+      await age(scene, { deletesRow: false })
+      await other.close()
+      expect(lookUp(await scene.start('one', build()))).toBe('row')
+      expect(scene.warnings).toEqual([])
+    }))
+
+  test.for(['pause', 'one', 'two'])('deletes that no instance has read are reported (%s)', (way) =>
+    run(async (scene) => {
+      const app = await startWithRow(scene)
+      if (way === 'pause') app.pause()
+      else await app.close()
+      await age(scene)
+      if (way === 'pause') app.resume()
+      else await scene.start(way, build())
+      await scene.world.sleep(2000)
+      expect(scene.warnings).toEqual([expect.stringContaining('may keep deleted rows')])
+    }),
+  )
+})
+
+test('a task that has state but has lost its offsets is reported', () =>
+  Scene.run(async (scene) => {
+    await scene.write('in', 'a')
+    const app = await scene.start('one', concatenation())
+    await scene.expectRecords('out', ['a'])
+    await app.close()
+    await scene.client.admin.groups.delete('app')
+    await scene.start('one', concatenation())
+    expect(scene.warnings).toEqual([expect.stringContaining('no committed offsets')])
+  }))
