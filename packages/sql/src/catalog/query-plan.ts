@@ -201,3 +201,8 @@ export function repartitions(step: Step): boolean {
 export function isRepartitioned(last: Step): boolean {
   return listSteps(last).some(repartitions)
 }
+
+/** Returns whether the result of a stream's aggregate depends on the order of its rows. A table's rows have no order. */
+export function aggregatesByArrival({ aggregates, input }: StepOf<'aggregate'>): boolean {
+  return !isTableStep(input) && aggregates.some(({ name }) => /_BY_OFFSET$|^COLLECT_(LIST|SET)$/.test(name))
+}

@@ -151,6 +151,9 @@ describe('old events', { tags: 'slow' }, () => {
         [latest('r WINDOW TUMBLING (SIZE 1 HOUR)'), 2],
         [latest('r WINDOW SESSION (1 HOUR)'), 2],
         [latest('s').replaceAll(' k', ' LEN(k)'), 1],
+        [latest('s').replace('LATEST_BY_OFFSET', 'COLLECT_LIST'), undefined],
+        [latest('s').replaceAll(' k', ' LEN(k)').replace('LATEST_BY_OFFSET', 'COLLECT_LIST'), 1],
+        [latest('r').replace('LATEST_BY_OFFSET', 'COLLECT_SET'), 2],
         [`STREAM ${first()}`, 1],
         [`STREAM ${first()} WITHIN 1 HOUR`, 1],
       ]

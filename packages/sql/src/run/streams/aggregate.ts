@@ -8,7 +8,7 @@ import {
   TimeWindows,
   Windowed,
 } from '@ottla/streams'
-import { isRepartitioned, listSteps, type StepOf } from '../../catalog/query-plan.ts'
+import { aggregatesByArrival, isRepartitioned, listSteps, type StepOf } from '../../catalog/query-plan.ts'
 import { compileProjection } from '../../expressions/compile.ts'
 import { readFlag } from '../../plan/context.ts'
 import type { Row } from '../../types/value.ts'
@@ -82,9 +82,9 @@ export function buildAggregate(
   })
 }
 
-/** Reports rows that are out of time order, unless that order is the producer's, which `_BY_OFFSET` asks for. */
+/** Reports rows that are out of time order, unless that order is the producer's. */
 function watchOrder(step: StepOf<'aggregate'>, { onReorderedRow, isWrittenTopic }: RunEnvironment) {
-  if (!step.aggregates.some(({ name }) => name.endsWith('_BY_OFFSET'))) return undefined
+  if (!aggregatesByArrival(step)) return undefined
   if (isRepartitioned(step)) return onReorderedRow
   const topics = listSteps(step).flatMap((one) => (one.kind === 'source' ? one.source.topic : []))
   return () => {

@@ -43,12 +43,12 @@ it('continues a query that was created after the last sync of a link', { tags: '
 })
 
 /** Returns the offsets of a query that was to start at `offset` of `orders` in the old cluster. */
-async function startAt({ client }: MovingTopic, offset: number) {
+async function startAt({ client }: MovingTopic, offset: number, timeMs = client.clock.now()) {
   const start = {
     groupId: `at-${offset}`,
     offsets: [0, 1].map((partition) => ({ topic: 'orders', partition, offset })),
   }
-  await completeMovedQuery(client, start.groupId, { clusterId: 'old', timeMs: client.clock.now(), topics: [], start })
+  await completeMovedQuery(client, start.groupId, { clusterId: 'old', timeMs, topics: [], start })
   return (await client.admin.groups.committed(start.groupId)).flatMap((one) =>
     one.topic === 'orders' ? one.offset : [],
   )
@@ -73,10 +73,14 @@ it('waits for a link, and reads all of an input that was never copied', { tags: 
     await admin.topics.delete(['orders'])
     for (const name of ['orders', 'other']) await admin.createTopic({ name, partitions: 1 })
     await admin.groups.commit('at-1', [{ topic: 'other', partition: 0, offset: 0 }])
+    const createdMs = topic.client.clock.now()
     await topic.write(topic.client, 1, 2)
+    await expect(startAt(topic, 2)).rejects.toThrow('reset-offsets at-2 --topic orders --to-datetime 20')
+    await admin.groups.commit('at-2', [{ topic: 'orders', partition: 0, offset: 2 }])
+    expect(await startAt(topic, 2)).toEqual([2])
     const warn = vi.fn()
     Object.assign(topic.client.cluster, { logger: { warn, debug: vi.fn(), info: vi.fn() } })
-    expect(await startAt(topic, 1)).toEqual([0])
+    expect(await startAt(topic, 1, createdMs)).toEqual([0])
     expect(warn.mock.calls).toMatchObject([[{ topic: 'orders' }, expect.stringContaining('reads a whole partition')]])
   }),
 )

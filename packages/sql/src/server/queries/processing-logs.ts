@@ -163,7 +163,7 @@ export class QueryLog {
     if (this.reorderedRowCount++ > 0) return
     this.#logs.warn(
       this.#queryId,
-      'rows of one key arrived out of time order, so LATEST_BY_OFFSET, EARLIEST_BY_OFFSET or deduplication may have chosen another row than in time order; EXPLAIN counts them as reorderedRows. To choose by time, use QUALIFY ROW_NUMBER() OVER (PARTITION BY ... ORDER BY ROWTIME) = 1, with DESC for the latest row',
+      'rows of one key arrived out of time order, so LATEST_BY_OFFSET, EARLIEST_BY_OFFSET or deduplication may have chosen another row than in time order, and COLLECT_LIST and COLLECT_SET are not in time order; EXPLAIN counts them as reorderedRows. To choose by time, use QUALIFY ROW_NUMBER() OVER (PARTITION BY ... ORDER BY ROWTIME) = 1, with DESC for the latest row. To collect the latest n values, use TOPK(ROWTIME, value, n)',
     )
   }
 

@@ -2,7 +2,7 @@ import { sqlGroupOf } from '@ottla/client/service-topics'
 import type { FailureHandler, KafkaStreamsOptions, KeyPlacement, Topology, UntimelyRecord } from '@ottla/streams'
 import { type PersistentQuery, TABLES_FIRST_SETTING } from '../../catalog/command.ts'
 import { findScatteredTopics, findTrustedSources } from '../../catalog/key-placement.ts'
-import { isRepartitioned, listSteps, type Step } from '../../catalog/query-plan.ts'
+import { aggregatesByArrival, isRepartitioned, listSteps, type Step } from '../../catalog/query-plan.ts'
 import { createKeyLocator } from '../../run/key-partitions.ts'
 import { keyColumnsOf, type RecordKey } from '../../run/record-key.ts'
 import type { Row } from '../../types/value.ts'
@@ -37,7 +37,7 @@ export function inputTopicsOf({ plan }: PersistentQuery): string[] {
 function dependsOnOrder(step: Step): boolean {
   if (step.kind === 'join') return step.historyUntilMs !== undefined && isRepartitioned(step.right)
   if (step.kind !== 'aggregate') return step.kind === 'deduplicate'
-  return isRepartitioned(step) && step.aggregates.some(({ name }) => name.endsWith('_BY_OFFSET'))
+  return isRepartitioned(step) && aggregatesByArrival(step)
 }
 
 interface Application {
@@ -49,12 +49,14 @@ interface Application {
   readonly step?: Step
   /** A push query has no standbys, transactions or dead letters, because nothing of it outlives its connection. */
   readonly isPersistent: boolean
+  /** The ids that the source topics had when the query began. */
+  readonly inputIds?: Readonly<Record<string, string>>
 }
 
 /** Returns the options of the Streams application that runs a query. */
 export function toStreamsOptions(
   { client, host, disk }: ServiceContext,
-  { applicationId, settings, log, step, isPersistent }: Application,
+  { applicationId, settings, log, step, isPersistent, inputIds }: Application,
 ): KafkaStreamsOptions {
   const { kafka } = settings
   const processingGuarantee = isPersistent ? settings.get('ksql.streams.processing.guarantee') : 'at_least_once'
@@ -122,6 +124,13 @@ export function toStreamsOptions(
       'session.timeout.ms': SESSION_TIMEOUT_MS,
       ...kafka.consumer,
       autoOffsetReset: settings.get('ksql.streams.auto.offset.reset'),
+      ...(inputIds && {
+        // All records of a topic that was created again are newer than the query.
+        offsetResetOf: (topic: string) => {
+          const id = client.metadata.topic(topic)?.id
+          return id && id !== inputIds[topic] ? 'earliest' : settings.get('ksql.streams.auto.offset.reset')
+        },
+      }),
       isolationLevel: settings.get('ksql.streams.consumer.isolation.level'),
     },
     producer: { ...kafka.producer, compressionType: settings.get('ksql.streams.producer.compression.type') },

@@ -7,7 +7,7 @@ import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
 import type { TableReader } from '../../run/streams/table-reader.ts'
 import { buildPersistentTopology } from '../../run/streams/topologies.ts'
 import { type QueryFailure, type QueryStatus, slowestWatermark } from '../cluster/peers.ts'
-import { completeMovedQuery } from '../cluster/query-origin.ts'
+import { completeMovedQuery, readTopicIds } from '../cluster/query-origin.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { type QueryLog, toRunEnvironment } from './processing-logs.ts'
 import { applicationIdOf, inputTopicsOf, toStreamsOptions } from './query-application.ts'
@@ -52,6 +52,7 @@ export class QueryRunner {
   readonly #ended: Promise<void>
   #query: PersistentQuery
   #isFailed = false
+  #inputIds: Readonly<Record<string, string>> | undefined
   #placement = { isMisplaced: false, untilMs: 0 }
 
   /** The query starts when `after` has resolved. Two applications with the same id must not run in one process. */
@@ -184,13 +185,16 @@ export class QueryRunner {
     const { client, settings, originOf } = this.#context
     const origin = originOf?.(this.#query.id)
     if (origin !== undefined) await completeMovedQuery(client, applicationIdOf(settings, this.#query.id), origin)
+    if (origin?.clusterId === client.metadata.clusterId) this.#inputIds ??= origin?.inputIds
+    this.#inputIds ??= await readTopicIds(client, inputTopicsOf(this.#query))
     if (this.#stopping.signal.aborted) return
     const { topology, table, application } = buildQuery(this.#context, this.#query, this.log)
     const onStateChange = (state: string) => {
       if (state === 'running') this.#isFailed = false
     }
     const pipeline = toPipeline(this.#context, this.chain)
-    const app = new KafkaStreams(topology, { ...toStreamsOptions(this.#context, application), pipeline, onStateChange })
+    const options = toStreamsOptions(this.#context, { ...application, inputIds: this.#inputIds })
+    const app = new KafkaStreams(topology, { ...options, pipeline, onStateChange })
     this.current = { app, topology, table }
     this.update(this.#query)
     await app.start()

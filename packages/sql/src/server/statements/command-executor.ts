@@ -11,7 +11,7 @@ import { quoteName } from '../../types/sql-type.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
 import { nameLogin, protectsSources } from '../cluster/creators.ts'
 import { describeTopic, KafkaCluster } from '../cluster/kafka-cluster.ts'
-import type { QueryOrigin } from '../cluster/query-origin.ts'
+import { type QueryOrigin, readTopicIds } from '../cluster/query-origin.ts'
 import type { CommandStore, LoggedCommand } from '../commands/command-state.ts'
 import { checkCacheRoom, measureCache } from '../queries/memory-limits.ts'
 import type { PersistentQueries } from '../queries/persistent-queries.ts'
@@ -202,6 +202,7 @@ export class CommandExecutor {
       clusterId: context.client.metadata.clusterId,
       timeMs: context.client.clock.now(),
       topics: topics.map(({ topic }) => topic),
+      inputIds: await readTopicIds(context.client, inputTopicsOf(query!)),
       start: await findStartOffsets(context, built.topology, built.application),
     }
   }

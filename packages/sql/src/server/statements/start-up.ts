@@ -6,6 +6,7 @@ import type { SqlCaller } from '../cluster/caller.ts'
 import { LOG_COLUMNS } from '../queries/processing-logs.ts'
 import { StatementError } from '../service-error.ts'
 import { CommandExecutor } from './command-executor.ts'
+import { reportEditedQueries } from './edited-queries.ts'
 import { Session } from './session.ts'
 import type { StatementParts } from './statement-runner.ts'
 
@@ -60,4 +61,7 @@ export async function runHeadless(parts: StatementParts, text: string, caller: S
     context.logger.warn({ settings: [...session.ignored] }, 'some settings of the queries file have no effect')
   if (commands.state.catalog.queries.size === 0)
     throw new SqlError('unsupported', 'The queries file has no persistent query, so the server would do nothing.')
+  await reportEditedQueries(parts).catch((error: unknown) =>
+    context.logger.warn({ error }, 'could not check whether the queries were edited'),
+  )
 }

@@ -1,0 +1,51 @@
+import { defineLogger } from '@ottla/platform'
+import { describe, expect, test } from 'vitest'
+import { SimulatedService } from '../testing/simulated-service.ts'
+
+const rows = (...values: number[]) => values.map((n) => ({ key: 'a', value: { n } }))
+
+describe('a query that started at the end of its source', { tags: 'slow' }, () => {
+  const run = (change: (sql: SimulatedService) => Promise<void>) =>
+    SimulatedService.run(async (sql) => {
+      await sql.write('s', rows(0))
+      await sql.execute('CREATE STREAM r AS SELECT * FROM s;')
+      await sql.write('s', rows(1))
+      await change(sql)
+      await sql.world.sleep(30_000)
+      expect((await sql.query('SELECT n FROM r;')).slice(0, -1)).toEqual(['1', '3', '4'])
+    })
+
+  test('reads the remaining records after retention has overtaken it', () =>
+    run(async (sql) => {
+      await sql.service.stop()
+      await sql.write('s', rows(2, 3, 4))
+      await sql.client.admin.topics.deleteRecords([{ topic: 's', partition: 0, offset: 3 }])
+      await sql.start('one')
+    }))
+
+  test.each(['running', 'stopped'])('reads all of a topic that is created again while it is %s', (state) =>
+    run(async (sql) => {
+      if (state === 'stopped') await sql.service.stop()
+      await sql.client.admin.topics.delete(['s'])
+      await sql.client.admin.createTopic({ name: 's', partitions: 1 })
+      await sql.write('s', rows(3, 4))
+      if (state === 'stopped') await sql.start('one')
+    }),
+  )
+})
+
+test('a headless server reports an edit that does not fit the state of a query', { tags: 'slow' }, () =>
+  SimulatedService.run(async (sql) => {
+    const errors: string[] = []
+    for (const select of ['COUNT(n) c FROM s', 'COUNT(n) c FROM s WHERE n > 0', 'MAX(n) c FROM s']) {
+      const logger = defineLogger({
+        isEnabled: (level) => level === 'error',
+        write: (_level, _fields, message) => void errors.push(`${select}: ${message}`),
+      })
+      const statements = `CREATE STREAM s (k STRING KEY, n INT) WITH (KAFKA_TOPIC='s', VALUE_FORMAT='JSON');
+        CREATE TABLE t AS SELECT k, ${select} GROUP BY k;`
+      await sql.start('two', { 'ksql.service.id': 'file_' }, { logger }, { statements })
+    }
+    expect(errors).toEqual([expect.stringMatching(/^MAX.*an edited query/)])
+  }),
+)
