@@ -95,7 +95,7 @@ export class JdbcDatabase {
   constructor(
     settings: ConnectionSettings,
     context: ConnectorContext,
-    more: Pick<ConnectionOptions, 'isolation' | 'mayCreate'> = {},
+    more: Pick<ConnectionOptions, 'isolation' | 'mayCreate' | 'keepsZero'> = {},
   ) {
     const { dialect, parameters: inUrl, ...place } = parseJdbcUrl(settings['connection.url'])
     const passedOn = Object.entries(context.properties).flatMap(([name, value]) =>

@@ -105,6 +105,16 @@ export function unwrapType(document: BsonDocument): Bson {
   }
 }
 
+/** Whether a stored document would not be read back from Extended JSON as a document. */
+export function looksLikeWrapper(document: BsonDocument): boolean {
+  try {
+    return unwrapType(document) !== document
+  } catch (error) {
+    if (error instanceof DataError) return true
+    throw error
+  }
+}
+
 function parseLong(text: string): bigint | undefined {
   return /^-?\d{1,19}$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text) ? BigInt(text) : undefined
 }

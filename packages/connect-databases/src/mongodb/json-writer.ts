@@ -2,7 +2,7 @@
 
 import { formatDouble } from '@ottla/java-compat/numbers'
 import { indentJson } from '@ottla/java-compat/raw-json'
-import type { Bson, TaggedBson } from './bson.ts'
+import type { Bson, BsonDocument, TaggedBson } from './bson.ts'
 
 const ISO_DATE_MS_MAX = 253_402_300_799_999n
 const NOT_PLAIN = /[^ !#-[\]-~]/
@@ -18,15 +18,19 @@ class JsonStyle {
     this.#comma = comma
   }
 
-  write(value: Bson): string {
+  /** `onDollar` gets each document that starts with a name like those of Extended JSON's own wrappers. */
+  write(value: Bson, onDollar?: (document: BsonDocument) => void): string {
     if (typeof value === 'string') return quote(value)
     if (typeof value === 'number') return this.#mode === 'canonical' ? `{"$numberInt": "${value}"}` : String(value)
     if (typeof value === 'bigint') return this.#mode === 'relaxed' ? String(value) : `{"$numberLong": "${value}"}`
     if (typeof value === 'boolean' || value === null) return String(value)
-    if (Array.isArray(value)) return `[${value.map((item) => this.write(item)).join(this.#comma)}]`
+    if (Array.isArray(value)) return `[${value.map((item) => this.write(item, onDollar)).join(this.#comma)}]`
     if (!(value instanceof Map)) return this.#tagged(value)
     let text = ''
-    for (const [name, item] of value) text += `${text && this.#comma}${quote(name)}: ${this.write(item)}`
+    for (const [name, item] of value) {
+      if (text === '' && name[0] === '$') onDollar?.(value)
+      text += `${text && this.#comma}${quote(name)}: ${this.write(item, onDollar)}`
+    }
     return `{${text}}`
   }
 

@@ -68,6 +68,7 @@ export class MysqlConnection implements Connection {
     )
     try {
       await connection.#query(SESSION)
+      if (options.keepsZero) await connection.#query(`SET sql_mode = CONCAT(@@sql_mode, ',NO_AUTO_VALUE_ON_ZERO')`)
       if (isolation !== undefined) await connection.#query(`SET SESSION TRANSACTION ISOLATION LEVEL ${isolation}`)
       return connection
     } catch (error) {

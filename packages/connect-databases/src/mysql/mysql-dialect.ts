@@ -1,5 +1,5 @@
 import type { ConnectSchema } from '@ottla/connect'
-import type { ColumnKind, Dialect } from '../sql/database.ts'
+import type { Column, ColumnKind, Dialect } from '../sql/database.ts'
 import { kindOfField } from '../sql/field-kind.ts'
 import { formatTimestamp } from '../sql/sql-time.ts'
 import { MysqlConnection } from './mysql-connection.ts'
@@ -46,6 +46,22 @@ export const mysql: Dialect = {
   typeFor,
   onConflict: (keys, others) =>
     `ON DUPLICATE KEY UPDATE ${(others.length > 0 ? others : keys).map((name) => `${name}=VALUES(${name})`)}`,
+  keyCheck: { clause: keyCheckClause, failure: /out of range in 'exp\(/, denial: /denied .* for column|vindex|shard/i },
+}
+
+/**
+ * ON DUPLICATE KEY matches by any unique index, and most collations ignore trailing spaces. An expression cannot raise an
+ * error of its own, so this one overflows if the keys differ.
+ */
+function keyCheckClause(keys: readonly Column[]): string {
+  // IF() does not return all other types unchanged.
+  const target = keys.find(({ kind, typeName }) => /^(int|string|bytes)/.test(kind) && typeName === undefined)
+  if (target === undefined) return ''
+  const same = keys
+    .map(({ name }) => backQuoted(name))
+    .map((key) => `${key}<=>VALUES(${key}) AND CHAR_LENGTH(${key})<=>CHAR_LENGTH(VALUES(${key}))`)
+  const name = backQuoted(target.name)
+  return `,${name}=IF(EXP(IF(${same.join(' AND ')},0,1000)),${name},${name})`
 }
 
 function typeFor(schema: ConnectSchema, isKey: boolean): string | undefined {

@@ -113,6 +113,8 @@ export interface ConnectionOptions {
   readonly isolation?: string | undefined
   /** Whether SQLite may create a file that is missing. */
   readonly mayCreate?: boolean
+  /** Whether MySQL stores a 0 in an AUTO_INCREMENT column, instead of generating a value. */
+  readonly keepsZero?: boolean
 }
 
 export interface Dialect {
@@ -132,6 +134,15 @@ export interface Dialect {
   typeFor(schema: ConnectSchema, isKey: boolean): string | undefined
   /** Returns the clause that turns an INSERT into an upsert. The given names are already quoted. */
   onConflict(keys: readonly string[], others: readonly string[]): string
+  /** Set if `onConflict` also updates a row with another key. */
+  readonly keyCheck?: {
+    /** Returns the SQL to append to `onConflict`, so that the statement fails in that case. */
+    clause(keys: readonly Column[]): string
+    /** Matches the message of that failure. */
+    readonly failure: RegExp
+    /** Matches the message of a server that does not permit the clause, which assigns to a key column. */
+    readonly denial: RegExp
+  }
 }
 
 export function quoteTable(dialect: Dialect, { schema, name }: TableName): string {

@@ -4,6 +4,7 @@ import {
   type SettingsShape,
   type SinkRecord,
   type SourceContext,
+  type SourcePosition,
   sourceContext,
   sourceRecord,
 } from '@ottla/connect'
@@ -54,4 +55,15 @@ export function testContext(given: Partial<SourceContext> = {}): TestContext {
   }
   const clock = { ...platform.clock, now: () => time.ms, monotonicMs: () => time.ms, sleep }
   return { ...rest, time, warnings, logger: { ...logger, warn, error: warn }, platform: { ...platform, clock } }
+}
+
+/** The parts of a context that a worker keeps from one task to the next, with the gaps that they have reported. */
+export function testWorker(): Required<Pick<SourceContext, 'notes' | 'reportGap'>> & { readonly gaps: string[] } {
+  const gaps: string[] = []
+  const stored = new Map<string, SourcePosition>()
+  return {
+    gaps,
+    reportGap: (gap) => void gaps.push(gap),
+    notes: { read: async (name) => stored.get(name) ?? null, store: async (name, note) => void stored.set(name, note) },
+  }
 }

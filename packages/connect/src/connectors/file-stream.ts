@@ -35,10 +35,10 @@ export const fileStreamSource = defineSource({
     }
     return true
   },
-  start: async ({ file, topic, 'batch.size': batchSize }, { offsetOf, logger }) => {
+  start: async ({ file, topic, 'batch.size': batchSize }, { offsetOf, logger, reportGap }) => {
     const sourcePartition = file ? { filename: file } : null
     const stored = sourcePartition && (await offsetOf(sourcePartition))
-    const lines = new LineReader(file || undefined, Number(stored?.position ?? 0), logger)
+    const lines = new LineReader(file || undefined, Number(stored?.position ?? 0), logger, reportGap)
     return {
       poll: async () =>
         (await lines.read(batchSize)).map(({ text, end }) => ({

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { type FileHandle, open } from 'node:fs/promises'
+import { type FileHandle, open, stat } from 'node:fs/promises'
 import { DataError } from '@ottla/connect-data'
 import type { Logger } from '@ottla/platform'
 
@@ -23,13 +23,16 @@ export class LineReader {
   /** The file's path, or undefined for standard input. */
   readonly #path: string | undefined
   readonly #logger: Logger
+  readonly #reportGap: ((gap: string) => void) | undefined
+  #isRotated = false
   readonly #warnings = new Set<string>()
   #handle: FileHandle | undefined
   #position: number
   /** Bytes that have been read but not yet returned as lines. They end at `#position`. */
   #rest: Buffer = Buffer.alloc(0)
 
-  constructor(path: string | undefined, position: number, logger: Logger) {
+  constructor(path: string | undefined, position: number, logger: Logger, reportGap?: (gap: string) => void) {
+    this.#reportGap = reportGap
     this.#path = path
     this.#position = position
     this.#logger = logger
@@ -63,8 +66,15 @@ export class LineReader {
       return undefined
     })
     if (this.#handle === undefined) return null
-    const leftBytes = (await this.#handle.stat()).size - this.#position
+    const { size, ino } = await this.#handle.stat()
+    const leftBytes = size - this.#position
     if (leftBytes < 0) this.#warnOnce('the file is shorter than the stored offset; reset the offsets to read it again')
+    if (!this.#isRotated && (leftBytes < 0 || (leftBytes === 0 && (await isReplaced(path, ino))))) {
+      this.#isRotated = true
+      this.#reportGap?.(
+        `${path} was truncated or replaced, so its new lines are skipped. Reset the connector's offsets`,
+      )
+    }
     if (leftBytes <= 0) return null
     // While a long line is incomplete, read as many bytes as are already buffered. The buffer then doubles with each
     // read, so the bytes copied add up to at most twice the line's size.
@@ -102,5 +112,14 @@ export class LineReader {
   #warnOnce(message: string): void {
     if (!this.#warnings.has(message)) this.#logger.warn({ file: this.#path }, message)
     this.#warnings.add(message)
+  }
+}
+
+async function isReplaced(path: string, inode: number): Promise<boolean> {
+  try {
+    return (await stat(path)).ino !== inode
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false
+    throw error
   }
 }

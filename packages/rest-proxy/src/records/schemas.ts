@@ -79,7 +79,7 @@ export class Schemas {
   requireRegistry(): RegistryClient {
     const { registry } = this.#options
     if (registry !== undefined) return registry
-    throw rejection('payload', 'formats with a schema need a schema registry; --schema-registry names one')
+    throw rejection('payload', 'formats with a schema need a schema registry; set schema.registry.url or --registry')
   }
 
   writerFor(caller: Caller, wanted: WantedSchema): Promise<SchemaWriter> {

@@ -16,12 +16,12 @@ import { mysql } from '../../mysql/mysql-dialect.ts'
 import { postgres } from '../../postgres/postgres-dialect.ts'
 import type { RowValue } from '../../sql/row-struct.ts'
 import { BINLOG_FLAGS, type DatabaseServer, startMariadb, startPostgres } from '../../testing/database-server.ts'
-import { settingsOf, testContext } from '../../testing/fixtures.ts'
+import { settingsOf, testContext, testWorker } from '../../testing/fixtures.ts'
 import { findMongodb, type MongodbServer, startMongodb } from '../../testing/mongodb-server.ts'
 import { type MysqlSession, openMysqlSession } from '../../testing/mysql-session.ts'
 import { isMissing } from '../../testing/test-database.ts'
 import { mongodbCdc } from '../mongodb/mongodb-cdc.ts'
-import { mariadbCdc } from '../mysql/binlog-cdc.ts'
+import { mariadbCdc, mysqlCdc } from '../mysql/binlog-cdc.ts'
 import { binlogSettings, FILE_HISTORY } from '../mysql/binlog-settings.ts'
 import { ServerConnection } from '../mysql/server/server-connection.ts'
 import { readServerOptions } from '../mysql/server/server-options.ts'
@@ -148,6 +148,13 @@ function commonTests(filters: { valid: () => string; invalid: string }): void {
     const run = await start({ ...NOTIFY, 'snapshot.mode': mode }, { ...offset, signal_topic_offset: 4 })
     expect([await run.take(expected.split(' ').length), run.notified()]).toEqual([expected, notifications])
     if (mode !== 'always') expect([run.offset().signal_topic_offset, run.warned()]).toEqual([4, ''])
+  })
+
+  it('reports a gap if snapshot.mode=always skips changes', async () => {
+    const worker = testWorker()
+    await start({ 'snapshot.mode': 'always' }, await snapshot(), worker)
+    // PostgreSQL's slot still delivers them.
+    expect(worker.gaps).toEqual(subject.plugin === postgresCdc ? [] : [expect.stringContaining('deleted rows')])
   })
 
   it('reads nothing after its snapshot with snapshot.mode=initial_only', async () => {
@@ -350,6 +357,57 @@ describe.skipIf(isMissing('PostgreSQL'))('PostgreSQL', () => {
     expect(gaps).toEqual(['the partition a was truncated or rewritten'])
   })
 
+  it.each([
+    ['filtered', 'CREATE TABLE u (id int)', /lacks s\d+.u,/],
+    ['filtered', 'DROP TABLE t; CREATE TABLE t (id int)', /lacks s\d+.t,/],
+    ['all_tables', 'ALTER TABLE t RENAME TO old; CREATE TABLE t (id int)', /t was dropped, renamed or replaced/],
+    ['all_tables', 'CREATE TABLE u (id int); TRUNCATE t', /^$/],
+  ])('watches the tables of a publication (%s: %s)', async (mode, statement, gap) => {
+    const settings = { 'publication.autocreate.mode': mode }
+    const [running, stopped] = [testWorker(), testWorker()]
+    await start(settings, null, stopped)
+    const run = await start(settings, null, running)
+    await run.take(2)
+    await sql(`INSERT INTO t VALUES (3); ${statement}`)
+    run.context.time.ms += 10_000
+    await run.take(3)
+    for (const worker of [stopped, running]) await start(settings, run.offset(), worker)
+    expect(running.gaps.join()).toMatch(gap)
+    expect(stopped.gaps).toEqual(running.gaps)
+  })
+
+  it("keeps another connector's tables in the default publication", async () => {
+    await sql('CREATE TABLE u (id int PRIMARY KEY)')
+    for (const table of 'tut')
+      await start({
+        'publication.name': 'dbz_publication',
+        'publication.autocreate.mode': 'filtered',
+        'slot.name': name + table,
+        'table.include.list': `${name}.${table}`,
+      })
+    expect(
+      await sql("SELECT tablename FROM pg_publication_tables WHERE pubname = 'dbz_publication' ORDER BY 1"),
+    ).toEqual(['t', 'u'])
+  })
+
+  it('reports row-level security in a snapshot', async () => {
+    await sql(`CREATE ROLE ${name}; GRANT USAGE ON SCHEMA ${name} TO ${name}; GRANT SELECT ON t TO ${name};
+      ALTER TABLE t ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON t USING (id = 2)`)
+    const worker = testWorker()
+    const run = await start(
+      { 'snapshot.mode': 'initial_only', 'database.initial.statements': `SET ROLE ${name}` },
+      null,
+      worker,
+    )
+    expect([await run.take(1), worker.gaps]).toEqual(['r2', [expect.stringContaining('BYPASSRLS')]])
+  })
+
+  it('reports the snapshot that replaces a lost slot', async () => {
+    const worker = testWorker()
+    await start({ 'snapshot.mode': 'when_needed' }, await snapshot({ 'slot.drop.on.stop': 'true' }), worker)
+    expect(worker.gaps).toEqual([expect.stringContaining('deleted rows')])
+  })
+
   it('announces the rename of the last column, but not its replacement', async () => {
     await sql('ALTER TABLE t ADD note text')
     const run = await start()
@@ -464,6 +522,33 @@ describe.skipIf(isMissing('MariaDB'))('MariaDB', () => {
     }
   })
   sqlTests(sql, async () => sql(`KILL ${await connections("command = 'Binlog Dump' ORDER BY id DESC LIMIT 1")}`))
+
+  it.each([
+    ['ON DELETE CASCADE', 'DELETE FROM t', /child through ON DELETE CASCADE/],
+    ['ON DELETE SET NULL ON UPDATE CASCADE', 'UPDATE t SET id = id + 2', /child through ON UPDATE CASCADE/],
+    ['ON DELETE SET NULL', 'DELETE FROM t', /child through ON DELETE SET NULL/],
+    ['ON UPDATE CASCADE', "UPDATE t SET a = 'y'; DELETE FROM t; DROP TABLE IF EXISTS other", /^$/],
+    ['', 'DROP TABLE child', /child was dropped/],
+  ])('reports changes that the binlog lacks (%s: %s)', async (action, statement, gap) => {
+    const worker = testWorker()
+    const run = await start({ 'skipped.operations': 'none' }, await snapshot(), worker)
+    await sql("UPDATE t SET a = 'x'")
+    await run.take(2)
+    await sql(`CREATE TABLE child (id int, FOREIGN KEY (id) REFERENCES t (id) ${action}); ${statement}`)
+    await subject.insert(9)
+    await run.until(() => run.records.some(({ key }) => valueAt(key, 'id') === 9))
+    expect(worker.gaps.join()).toMatch(gap)
+  })
+
+  it('reports another server if its offset has no GTIDs', async () => {
+    subject.plugin = mysqlCdc
+    const [offset, worker] = [await snapshot(), testWorker()]
+    for (const id of [2, 2, 1]) {
+      await sql(`SET GLOBAL server_id = ${id}`)
+      await start({}, offset, worker)
+    }
+    expect(worker.gaps).toEqual([expect.stringContaining('from 2 to 1')])
+  })
 
   it('reads the whole binlog with snapshot.mode=never, and cannot recover without an offset', async () => {
     await expect(start({ 'snapshot.mode': 'recovery' })).rejects.toThrow('needs a stored offset')
@@ -589,4 +674,14 @@ describe.skipIf(findMongodb() === undefined)('MongoDB', () => {
     for (const id of [1, 2]) await subject.insert(id)
   })
   commonTests({ valid: () => '{"_id": 2}', invalid: '{"$wrong": 1}' })
+
+  it('reports a stored document that looks like Extended JSON', async () => {
+    await server.client
+      .db(name)
+      .collection('t')
+      .insertMany([{ body: { $schema: 'x' } }, { body: [{ $numberLong: '1' }] }])
+    const worker = testWorker()
+    await (await start({}, null, worker)).take(4)
+    expect(worker.gaps).toEqual([expect.stringContaining('a field named $numberLong')])
+  })
 })

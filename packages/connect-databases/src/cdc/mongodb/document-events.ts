@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { type ConnectHeader, type ConnectSchema, DataError, int64, schemas, type TaskContext } from '@ottla/connect'
 import { type Bson, type BsonDocument, documentAt } from '../../mongodb/bson.ts'
+import { looksLikeWrapper } from '../../mongodb/json-parser.ts'
 import { documentJson, keyJson, updateJson } from '../../mongodb/json-writer.ts'
 import { type ChangeEvent, ChangeEvents } from '../events/change-events.ts'
 import { sourceSchemaOf, transactionBlockSchema } from '../events/envelope.ts'
@@ -73,6 +74,7 @@ export class DocumentEvents extends ChangeEvents {
   readonly #context: TaskContext
   readonly #headers: readonly ConnectHeader[]
   readonly #collections = new Map<string, CapturedCollection | null>()
+  readonly #ambiguous = new WeakSet<CapturedCollection>()
 
   constructor(settings: MongodbSettings, context: TaskContext) {
     super(settings, context, 'server_id')
@@ -126,10 +128,11 @@ export class DocumentEvents extends ChangeEvents {
     const { topic, keySchema, valueSchema, keyField, rules } = collection
     const { before, after, update, timeMs, txnNumber, transactionId } = change
     const id = keyJson.write(change.id)
+    const check = (part: BsonDocument) => this.#checkAmbiguity(collection, id, part)
     const value = {
       before: before ? documentJson.write(rules.applyToDocument(before)) : null,
-      after: after ? documentJson.write(rules.applyToDocument(after)) : null,
-      updateDescription: update ? describeUpdate(update, rules) : null,
+      after: after ? documentJson.write(rules.applyToDocument(after), check) : null,
+      updateDescription: update ? describeUpdate(update, rules, check) : null,
       source: {
         version: MONGODB_DEBEZIUM_VERSION,
         connector: 'mongodb',
@@ -163,6 +166,14 @@ export class DocumentEvents extends ChangeEvents {
     }
   }
 
+  #checkAmbiguity(collection: CapturedCollection, id: string, part: BsonDocument): void {
+    if (this.#ambiguous.has(collection) || !looksLikeWrapper(part)) return
+    this.#ambiguous.add(collection)
+    this.#context.reportGap?.(
+      `the document ${id} of ${collection.namespace} has a field named ${part.keys().next().value}, which readers of Extended JSON take for a type. Rename such fields, or store their documents as strings`,
+    )
+  }
+
   #describe(namespace: string): CapturedCollection {
     const id = splitNamespace(namespace)
     const { topic, keyField } = nameTopic(this.#settings, id, 'database')
@@ -185,7 +196,7 @@ export class DocumentEvents extends ChangeEvents {
   }
 }
 
-function describeUpdate(update: BsonDocument, rules: FieldRules) {
+function describeUpdate(update: BsonDocument, rules: FieldRules, check: (part: BsonDocument) => void) {
   const updated = documentAt(update, 'updatedFields')
   const removed = ((update.get('removedFields') ?? []) as string[]).flatMap((path) => rules.applyToPath(path) ?? [])
   const truncated = ((update.get('truncatedArrays') ?? []) as BsonDocument[]).flatMap((array) => {
@@ -194,7 +205,7 @@ function describeUpdate(update: BsonDocument, rules: FieldRules) {
   })
   return {
     removedFields: removed.length > 0 ? removed : null,
-    updatedFields: updated ? updateJson.write(rules.applyToUpdate(updated)) : null,
+    updatedFields: updated ? updateJson.write(rules.applyToUpdate(updated), check) : null,
     truncatedArrays: truncated.length > 0 ? truncated : null,
   }
 }

@@ -14,6 +14,7 @@ import { nameFilter } from '../../sql/settings.ts'
 import { isTransient, SqlError } from '../../sql/sql-error.ts'
 import { SKIPPED_TO_SNAPSHOT } from '../events/capture-settings.ts'
 import type { ChangeEvent } from '../events/change-events.ts'
+import { reportLostDeletes } from '../events/lost-deletes.ts'
 import { retryOrFail } from '../events/retry.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
 import { checkOffset, findStartOffset } from './change-stream.ts'
@@ -70,6 +71,7 @@ export class MongodbTask implements SourceTask {
     if (initsync && !position.resume_token) return
     if (!initsync && settings['snapshot.mode'] === 'always') {
       context.logger.warn({}, SKIPPED_TO_SNAPSHOT)
+      reportLostDeletes(context, SKIPPED_TO_SNAPSHOT)
       return
     }
     checkOffset(stored)
@@ -98,6 +100,7 @@ export class MongodbTask implements SourceTask {
         { error },
         'the resume token has left the oplog; taking a new snapshot, but the deletes in between are lost',
       )
+      reportLostDeletes(context, 'the resume token has left the oplog')
       this.#offset = undefined
       return []
     }

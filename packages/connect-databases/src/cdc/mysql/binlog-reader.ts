@@ -11,6 +11,7 @@ import {
   type BinlogEvent,
   EventType,
   isRowsEvent,
+  operationOf,
   parseMariadbGtid,
   parseMysqlGtid,
   parsePreviousGtids,
@@ -24,6 +25,7 @@ import type { BinlogCapture, EventPlace } from './binlog-capture.ts'
 import type { BinlogOffset } from './binlog-offset.ts'
 import { BinlogProgress } from './binlog-progress.ts'
 import { BATCH_BYTES_MAX, type BinlogSession } from './binlog-session.ts'
+import { Cascades } from './cascades.ts'
 import { MappedTables } from './mapped-tables.ts'
 import { applyStatement, type StatementEffect } from './schema/ddl-statements.ts'
 import type { HistoryRecord } from './schema/schema-history.ts'
@@ -56,6 +58,7 @@ export class BinlogReader {
   readonly #offset: BinlogOffset
   readonly #progress: BinlogProgress
   readonly #tables: MappedTables
+  readonly #cascades: Cascades
   readonly #signals: Signals<Cell>
   readonly #countsAnnotations: boolean
   #connection!: ServerConnection
@@ -86,6 +89,7 @@ export class BinlogReader {
     this.#offset = offset
     this.#signals = signals
     this.#tables = new MappedTables(session)
+    this.#cascades = new Cascades(session)
     this.#countsAnnotations = server.isMariadb && (offset.countsAnnotations || capture.settings['include.query'])
     this.#progress = new BinlogProgress(offset, { ...server, countsAnnotations: this.#countsAnnotations })
   }
@@ -120,6 +124,7 @@ export class BinlogReader {
         this.#handle(event)
         this.#session.streamed.file = this.#stream.file
         this.#session.streamed.position = event.end
+        if (this.#cascades.isStale && (operationOf(event) ?? 'c') !== 'c') await this.#cascades.load()
         const signaling = isRowsEvent(event.type) ? this.#handleRows(event) : undefined
         if (signaling !== undefined) await signaling
         if (this.#signals.blocking.length > 0 && !this.isInTransaction) break
@@ -281,7 +286,9 @@ export class BinlogReader {
     const written = this.#progress.writtenRows(this.#stream.file, event)
     // Rows that were written before a restart are converted again only to continue the transaction's counters.
     const isSkipped = written === Infinity && (this.#isSeeking || this.#transactionId === undefined)
-    const mapped = isSkipped || this.#isFilteredOut ? undefined : this.#tables.find(event)
+    if (isSkipped || this.#isFilteredOut) return undefined
+    const mapped = this.#tables.find(event)
+    if (operationOf(event) === 'd') this.#cascades.observeDelete(this.#tables.nameOf(event))
     if (mapped === undefined) return undefined
     const { table, decoders } = mapped
     const { operation: kind, isComplete, cursor } = parseRows(event)
@@ -294,6 +301,7 @@ export class BinlogReader {
       const before = kind === 'c' ? undefined : readRow(cursor, decoders)
       changes.push({ kind, before, after: kind === 'd' ? undefined : readRow(cursor, decoders) })
     }
+    if (kind === 'u') this.#cascades.observeUpdates(table, changes)
     this.#lastRow = changes.length - 1
     const rows = { event, table, place: this.#place(event), written }
     if (this.#signals.isSignalTable(table)) return this.#handleSignals(rows, changes)
@@ -349,6 +357,8 @@ export class BinlogReader {
     const effect = applyStatement(catalog, sql, defaultDatabase, sqlMode)
     if (!isWritten) this.#check(event, effect)
     if (effect.modified === undefined) this.#tables.clear()
+    if (effect.modified === undefined && /\b(REFERENCES|FOREIGN|CONSTRAINT|RENAME|CHANGE|DROP)\b/i.test(sql))
+      this.#cascades.isStale ||= effect.changes.some(({ id }) => id !== undefined && capture.isInHistory(id))
     const place = this.#place(event)
     const position = progress.historyPosition(file, event)
     const { history, events } = capture.describe(effect.changes, catalog, {
@@ -370,7 +380,7 @@ export class BinlogReader {
     if (!isWritten) this.#emit(events, progress.boundaryOffset ?? progress.eventOffset(file, event, true), before)
   }
 
-  #check(event: BinlogEvent, { modified, repartitioned, failure }: StatementEffect): void {
+  #check(event: BinlogEvent, { modified, repartitioned, dropped = [], failure }: StatementEffect): void {
     const { hasTable, settings, context } = this.#capture
     if (modified !== undefined && hasTable(modified) && !this.#isFilteredOut) {
       this.#report(event, `${nameOfTable(modified)} was changed by a session without binlog_format=ROW`)
@@ -382,6 +392,9 @@ export class BinlogReader {
       else
         this.#report(event, `${problem}. Change the copies in the same way, and set skipped.operations=t to continue`)
     }
+    const lost = dropped.filter(hasTable).map(nameOfTable)
+    if (lost.length > 0 && !this.#isFilteredOut && !settings['skipped.operations'].includes('t'))
+      context.reportGap?.(`the table ${lost.join(', ')} was dropped, which deletes no rows from its copies. Empty them`)
     if (failure === undefined) return
     const { id, error } = failure
     const place = `${this.#stream.file}:${event.start}`

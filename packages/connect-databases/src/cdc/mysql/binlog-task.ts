@@ -7,11 +7,13 @@ import {
   type SourceTask,
 } from '@ottla/connect'
 import { assert } from '@ottla/platform'
+import { storeNote } from '../../sql/notes.ts'
 import { pause } from '../../sql/pause.ts'
 import type { RowValue } from '../../sql/row-struct.ts'
 import { explainFailure, isTransient, SqlError } from '../../sql/sql-error.ts'
 import { SKIPPED_TO_SNAPSHOT } from '../events/capture-settings.ts'
 import type { ChangeEvent } from '../events/change-events.ts'
+import { reportLostDeletes } from '../events/lost-deletes.ts'
 import { retryOrFail } from '../events/retry.ts'
 import { isSignalTable, nameOfTable, orderForSnapshot, type TableId } from '../events/table-selection.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
@@ -68,6 +70,7 @@ export class BinlogTask implements SourceTask {
   #closing: AbortController | undefined
   #channels: SignalChannels | undefined
   #failures = 0
+  #serverId: unknown
 
   /** Starts the task. A failure here is not retried, so that a wrong setting appears in the task's status. */
   static async start(connector: ConnectorName, settings: BinlogSettings, context: SourceContext): Promise<BinlogTask> {
@@ -77,7 +80,7 @@ export class BinlogTask implements SourceTask {
       const stored = await context.offsetOf(task.#capture.events.partition)
       const isResuming = stored !== null && !parseBinlogOffset(stored).isInSnapshot
       if (isResuming && settings['snapshot.mode'] !== 'always') task.#offset = task.#reportedOffset = stored
-      else if (isResuming) context.logger.warn({}, SKIPPED_TO_SNAPSHOT)
+      else if (isResuming) reportLostDeletes(context, SKIPPED_TO_SNAPSHOT)
       // Debezium's offsets do not qualify, because it can store one before its schema history is complete.
       if (!isResuming && stored?.history_complete === true) {
         const { snapshot: _snapshot, history_complete: _history, ...position } = stored
@@ -142,6 +145,7 @@ export class BinlogTask implements SourceTask {
     this.#capture.context.signal.throwIfAborted()
     this.#closing = new AbortController()
     const session = await BinlogSession.open(this.#capture, this.#history, this.#closing.signal)
+    await this.#checkServer(session)
     if (this.#mode === 'never') this.#offset ??= formatBinlogOffset(await findEarliestOffset(session), 0)
     try {
       if (this.#offset !== undefined) await checkOffset(session, parseBinlogOffset(this.#offset))
@@ -151,6 +155,21 @@ export class BinlogTask implements SourceTask {
     await this.#recoverSchemas(session)
     this.#work = { session }
     return this.#work
+  }
+
+  /** Without GTIDs, an offset is valid on only one server, although another may have a file with the same name. */
+  async #checkServer({ server, tracksGtids }: BinlogSession): Promise<void> {
+    const { context } = this.#capture
+    const id = server.variables.get('server_id')
+    if (tracksGtids || id === undefined) return
+    this.#serverId ??= (await context.notes?.read('server'))?.id
+    if (this.#serverId === id) return
+    if (this.#serverId !== undefined && this.#offset !== undefined)
+      context.reportGap?.(
+        `the server_id has changed from ${this.#serverId} to ${id}, and an offset without GTIDs is not valid in another server's binlog. Empty the copies, and reset the connector's offsets`,
+      )
+    this.#serverId = id
+    storeNote(context, 'server', { id })
   }
 
   async #recoverSchemas(session: BinlogSession): Promise<void> {
@@ -172,10 +191,7 @@ export class BinlogTask implements SourceTask {
   /** Discards an offset that the binlog no longer has, if the snapshot mode allows that. */
   #startsAgainAfter(error: unknown): boolean {
     if (!(error instanceof PositionLostError) || this.#mode !== 'when_needed') return false
-    this.#capture.context.logger.warn(
-      { reason: error.reason },
-      'the binlog no longer has the offset; taking a new snapshot',
-    )
+    reportLostDeletes(this.#capture.context, `the binlog no longer has the offset: ${error.reason}`)
     this.#offset = undefined
     return true
   }
@@ -250,6 +266,7 @@ export class BinlogTask implements SourceTask {
     }
     const message = 'cannot stream from the interrupted snapshot, so rows that were deleted since then get no event'
     this.#capture.context.logger.warn({ reason }, message)
+    reportLostDeletes(this.#capture.context, `the changes since an interrupted snapshot cannot be read: ${reason}`)
     return undefined
   }
 

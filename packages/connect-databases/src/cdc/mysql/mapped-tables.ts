@@ -20,7 +20,7 @@ const SEQUENCE_TYPES = '8,8,8,8,8,8,1,8'
 /** Matches the table maps, which precede the rows of each statement, with the definitions in the catalog. */
 export class MappedTables {
   readonly #session: BinlogSession
-  readonly #entries = new Map<number, { readonly body: Buffer; mapped?: MappedTable | null }>()
+  readonly #entries = new Map<number, { readonly body: Buffer; name?: string; mapped?: MappedTable | null }>()
 
   constructor(session: BinlogSession) {
     this.#session = session
@@ -39,6 +39,17 @@ export class MappedTables {
     // A map is matched only when its rows are needed, because older rows may have had other columns.
     if (entry.mapped === undefined) entry.mapped = this.#map(entry.body) ?? null
     return entry.mapped ?? undefined
+  }
+
+  /** Returns the name of a rows event's table, even if it is not captured. Call `find` first. */
+  nameOf(event: BinlogEvent): string {
+    const entry = this.#entries.get(tableNumberOf(event))
+    assert(entry !== undefined, 'a rows event has no table map')
+    if (entry.name === undefined) {
+      const { database, table } = parseTableMap(entry.body)
+      entry.name = nameOfTable({ schema: database, name: table })
+    }
+    return entry.name
   }
 
   /** Forgets the table maps after DDL, or if there are too many. Call it only between statements. */

@@ -35,6 +35,17 @@ export async function beginSnapshot(session: BinlogSession, rows: ServerConnecti
   const position = session.server.isMariadb
     ? await readMariadbPosition(session, rows)
     : { ...end, gtids: session.tracksGtids ? end.gtids : undefined }
+  // MySQL writes a transaction to the binlog before it becomes visible, so the position can be after one that the
+  // snapshot lacks. That cannot be ruled out while the server is being written to.
+  if (
+    mode === 'none' &&
+    !session.server.isMariadb &&
+    !session.tracksGtids &&
+    (await readLogEnd(control)).position !== end.position
+  )
+    capture.context.reportGap?.(
+      'a snapshot without a lock and without GTIDs began while transactions were committing, and may miss one. Take it again with snapshot.locking.mode=minimal or gtid_mode=ON',
+    )
   const schemas = await readSchemas(session, isGloballyLocked)
   if (mode === 'minimal') await control.query('UNLOCK TABLES')
   return { ...schemas, position }

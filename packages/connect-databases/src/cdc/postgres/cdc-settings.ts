@@ -5,6 +5,8 @@ import { choice, compiled, list, patterns } from '../../sql/settings.ts'
 import { captureProblems, captureSettings, otherCaptureSettings } from '../events/capture-settings.ts'
 import { reselectProblems } from './reselect.ts'
 
+export const DEFAULT_PUBLICATION = 'dbz_publication'
+
 const IDENTITY_RULE = /^(\S+):(DEFAULT|FULL|NOTHING|INDEX)(?:(?<=INDEX) +(\S+)|(?<!INDEX))$/i
 
 export const cdcSettings = {
@@ -76,7 +78,7 @@ export const cdcSettings = {
   'publication.name': z
     .string()
     .min(1)
-    .default('dbz_publication')
+    .default(DEFAULT_PUBLICATION)
     .describe('The publication that selects the tables whose changes PostgreSQL sends.'),
   'publication.autocreate.mode': choice(['all_tables', 'filtered', 'no_tables', 'disabled'], 'all_tables').describe(
     'Which tables to include when creating a missing publication. With filtered, the table list is also updated at each start.',

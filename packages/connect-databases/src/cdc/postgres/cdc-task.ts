@@ -12,6 +12,7 @@ import { assert } from '@ottla/platform'
 import { pause } from '../../sql/pause.ts'
 import { explainFailure, isTransient, SqlError } from '../../sql/sql-error.ts'
 import { type ChangeEvent, ChangeEvents } from '../events/change-events.ts'
+import { reportLostDeletes } from '../events/lost-deletes.ts'
 import { retryOrFail } from '../events/retry.ts'
 import { isSignalTable, nameOfTable, orderForSnapshot, snapshotQueryOf } from '../events/table-selection.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
@@ -33,6 +34,7 @@ import { dropSlot, ReplicationSlot, type SlotState } from './replication-slot.ts
 import { ReplicationStream, StreamReleased } from './replication-stream.ts'
 import { openSession, type Session, type TaskParts } from './session.ts'
 import { SnapshotReader } from './snapshot-reader.ts'
+import { TableWatch } from './table-watch.ts'
 
 /** A task's database connections and readers. They are all replaced when one connection fails. */
 interface Connections {
@@ -58,6 +60,7 @@ export class CdcTask implements SourceTask {
   readonly #channels: SignalChannels
   readonly #renames = new RenamedColumns()
   readonly #partitions: PartitionWatch
+  readonly #tables: TableWatch
   #published: readonly PublishedTable[] = []
   /** The offset after the records that `poll` has returned. */
   #offset: CdcOffset | undefined
@@ -101,6 +104,7 @@ export class CdcTask implements SourceTask {
     this.#parts = parts
     this.#context = context
     this.#partitions = new PartitionWatch(context, offset !== undefined)
+    this.#tables = new TableWatch(offset !== undefined)
     this.#plan = snapshotPlanOf(settings)
     this.#channels = new SignalChannels(settings, context, typeof signalOffset === 'number' ? signalOffset : undefined)
     this.#offset = offset
@@ -153,6 +157,8 @@ export class CdcTask implements SourceTask {
     if (nowMs < this.#confirmAtMs && !this.#context.signal.aborted) return
     this.#confirmAtMs = nowMs + Math.min(CONFIRM_EVERY_MS, settings['status.update.interval.ms'])
     const stored = await this.#context.offsetOf(events.partition)
+    // A position on another timeline may be after changes of this one that have not been read.
+    if (stored?.timeline && stored.timeline !== this.#connections?.session.timeline) return
     if (stored !== null && !isDeepStrictEqual(stored, this.#abandoned)) stream.confirm(parseCdcOffset(stored).commitLsn)
   }
 
@@ -178,6 +184,7 @@ export class CdcTask implements SourceTask {
     const { changes, session } = connections
     if (changes.isBlocked) return this.#readBlockingSnapshot(connections, changes)
     await this.#partitions.poll(session, this.#published)
+    await this.#tables.poll(session)
     const events = await changes.read()
     const offset = session.events.isHeartbeatDue ? changes.offsetBetweenTransactions : undefined
     if (offset === undefined) return events
@@ -198,12 +205,19 @@ export class CdcTask implements SourceTask {
     const slot = new ReplicationSlot(connections.session)
     await slot.checkWalLevel()
     let state = await slot.find()
+    await this.#followTimeline(connections.session, slot)
     const loss = this.#describeLoss(state, await slot.findLogEnd())
     if (loss !== undefined && !this.#needsSnapshot) {
       if (!this.#plan.snapshotsAfterLoss) throw new ConnectError(loss)
       context.logger.warn({ reason: loss }, 'taking a new snapshot; it cannot show which rows were deleted')
       this.#needsSnapshot = true
     }
+    if (
+      this.#offset !== undefined &&
+      this.#needsSnapshot &&
+      (loss !== undefined || state === undefined || state.isLost)
+    )
+      reportLostDeletes(context, 'the slot no longer has the changes since the stored offset')
     if (state?.isLost) state = await dropSlot(this.#parts).then(() => undefined)
     // Streaming starts at the slot's position if the slot is new or a snapshot is about to be taken.
     if (state === undefined || this.#needsSnapshot) {
@@ -213,9 +227,12 @@ export class CdcTask implements SourceTask {
     await setReplicaIdentities(client, settings)
     const advice =
       'The user needs CREATE on the database and has to own the tables, or be a superuser for all_tables. Alternatively, let an administrator manage the publication, and set publication.autocreate.mode=disabled'
+    // Updating the publication would hide that it has lacked a table.
+    if (this.#offset !== undefined) await this.#tables.check(connections.session)
     await ensurePublication(client, settings).catch(
       explainFailure(`cannot set up the publication ${settings['publication.name']}`, advice),
     )
+    await this.#tables.check(connections.session)
     this.#published = await publishedTables(client, settings)
     await warnOfUnpublishedTables(client, settings, this.#published, context.logger)
     await this.#renames.remember(
@@ -232,6 +249,21 @@ export class CdcTask implements SourceTask {
     if (state === undefined) await slot.create(begin)
     else await slot.enableFailover(state).then(() => begin(state.lsn))
     this.#reliesOnSlot = true
+  }
+
+  /** After a failover to a standby that was behind the connector, goes back to the last position that both logs share. */
+  async #followTimeline(session: Session, slot: ReplicationSlot): Promise<void> {
+    const offset = this.#offset
+    const { timeline, forkLsn } = await slot.findTimeline(Number(offset?.stored.timeline ?? 0))
+    session.timeline = timeline
+    if (offset === undefined || forkLsn === undefined) return
+    // Inside a transaction, `commitLsn` is the start of its commit record instead of the end.
+    if (offset.commitLsn + (offset.partial === undefined ? 0n : 1n) <= forkLsn) return
+    this.#context.reportGap?.(
+      `the server was promoted at ${formatLsn(forkLsn)}, but the connector had read its predecessor up to ${formatLsn(offset.commitLsn)}, so the topics may have changes that the database has lost. Empty the copies and signal a snapshot. Set synchronized_standby_slots to prevent this`,
+    )
+    this.#offset = parseCdcOffset({ ...offset.stored, lsn: int64(forkLsn), lsn_commit: int64(forkLsn), lsn_records: 0 })
+    this.#needsSnapshot ||= this.#plan.snapshotsAfterLoss
   }
 
   /** Returns the reason why streaming from the current offset would miss changes, if it would. */
@@ -278,6 +310,7 @@ export class CdcTask implements SourceTask {
         last_snapshot_record: isLast,
         ...(isLast && { lsn_commit: int64(connections.slotLsn) }),
         record_format: format,
+        timeline: connections.session.timeline,
       }),
     })
   }

@@ -310,12 +310,14 @@ export class ChangeReader {
       txId: id,
       ts_usec: moment.timeUs,
       record_format: this.#session.format,
+      timeline: this.#session.timeline,
     }
   }
 
   #offsetAt(position: bigint): SourcePosition {
     const lsn = int64(position)
-    return { lsn, lsn_commit: lsn, record_format: this.#session.format, ...this.signals.offsetFields }
+    const { format, timeline } = this.#session
+    return { lsn, lsn_commit: lsn, record_format: format, timeline, ...this.signals.offsetFields }
   }
 
   #originOf({ definition }: CapturedTable, lsn: bigint): Origin {

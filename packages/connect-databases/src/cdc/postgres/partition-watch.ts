@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { SourceContext } from '@ottla/connect'
+import { storeNote } from '../../sql/notes.ts'
 import type { PublishedTable } from './publication.ts'
 import type { Session } from './session.ts'
 
@@ -29,7 +30,7 @@ export class PartitionWatch {
   }
 
   async poll({ client, settings }: Session, tables: readonly PublishedTable[]): Promise<void> {
-    const { platform, notes, logger } = this.#context
+    const { platform, notes } = this.#context
     const nowMs = platform.clock.monotonicMs()
     if (nowMs < this.#dueAtMs || settings['skipped.operations'].includes('t')) return
     this.#dueAtMs = nowMs + INTERVAL_MS
@@ -51,10 +52,7 @@ export class PartitionWatch {
     for (const [oid, leaves] of found) {
       if (isDeepStrictEqual(leaves, this.#known.get(oid))) continue
       this.#known.set(oid, leaves)
-      // This is not awaited, because the task's own open transaction can delay the store.
-      notes
-        ?.store(`partitions-${oid}`, leaves)
-        .catch((error: unknown) => logger.warn({ oid, error }, "could not store the list of a table's partitions"))
+      storeNote(this.#context, `partitions-${oid}`, leaves)
     }
   }
 }

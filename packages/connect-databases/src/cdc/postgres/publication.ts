@@ -3,7 +3,7 @@ import type { PostgresClient } from '../../postgres/postgres-client.ts'
 import { nameFilter } from '../../sql/settings.ts'
 import { doubleQuoted } from '../../sql/standard-sql.ts'
 import { isSignalTable, nameOfTable, type TableId, tableFilter } from '../events/table-selection.ts'
-import { type CdcSettings, parseIdentityRule } from './cdc-settings.ts'
+import { type CdcSettings, DEFAULT_PUBLICATION, parseIdentityRule } from './cdc-settings.ts'
 
 interface CatalogTable extends TableId {
   readonly oid: number
@@ -44,6 +44,16 @@ const ALL = `SELECT c.oid, n.nspname, c.relname, c.relkind, ${ANCESTORS} FROM pg
 
 const IDENTITY = `SELECT c.relreplident, (SELECT r.relname FROM pg_index i JOIN pg_class r ON r.oid = i.indexrelid
   WHERE i.indrelid = c.oid AND i.indisreplident) FROM pg_class c WHERE c.oid = $1`
+
+/**
+ * The tables of a publication that another connector may read, as both do with the default `publication.name`. A table
+ * without a replica identity is left out, because publishing it blocks its updates.
+ */
+const SHARED = `SELECT CASE c.relkind WHEN 'r' THEN 'ONLY ' ELSE '' END || c.oid::regclass
+  FROM pg_publication p JOIN pg_publication_rel ON prpubid = p.oid JOIN pg_class c ON c.oid = prrelid
+  WHERE pubname = $1 AND pg_has_role(c.relowner, 'USAGE')
+    AND (relreplident IN ('f', 'i') OR EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary))
+    AND EXISTS (SELECT FROM pg_replication_slots WHERE database = current_database() AND slot_name <> $2)`
 
 export function captureFilter(settings: CdcSettings): (table: TableId) => boolean {
   return tableFilter(settings, nameFilter(settings['schema.include.list'], settings['schema.exclude.list']))
@@ -91,9 +101,9 @@ export async function ensurePublication(client: PostgresClient, settings: CdcSet
     .join(', ')
   if (tables === '')
     throw new ConfigError('no table matches the settings, so the publication would be empty; check table.include.list')
-  await (found === undefined
-    ? create(`FOR TABLE ${tables}`)
-    : client.query(`ALTER PUBLICATION ${doubleQuoted(name)} SET TABLE ${tables}`))
+  if (found === undefined) return void (await create(`FOR TABLE ${tables}`))
+  const shared = name === DEFAULT_PUBLICATION ? await client.rows(SHARED, [name, settings['slot.name']]) : []
+  await client.query(`ALTER PUBLICATION ${doubleQuoted(name)} SET TABLE ${[tables, ...shared.flat()].join(', ')}`)
 }
 
 /** Logs the tables that the settings name but whose changes the server will not send. */

@@ -101,6 +101,21 @@ export class ReplicationSlot {
     return parseLsn(await this.#valueOf(`SELECT ${LOG_END}`))
   }
 
+  /**
+   * Returns the server's timeline, and the position at which its log left the timeline `earlier`, if it did. A standby
+   * gets the timeline 0, because its own can change during a connection.
+   */
+  async findTimeline(earlier: number): Promise<{ timeline: number; forkLsn: bigint | undefined }> {
+    const isStandby = (await this.#valueOf('SELECT pg_is_in_recovery()')) === 't'
+    return withReplication(this.#session, async (replication) => {
+      const current = Number((await replication.rows('IDENTIFY_SYSTEM'))[0]![1])
+      const hasForked = earlier > 0 && earlier < current
+      const history = hasForked ? (await replication.rows(`TIMELINE_HISTORY ${current}`))[0]![1]! : ''
+      const fork = [...history.matchAll(/^(\d+)\t(\S+)/gm)].findLast(([, parent]) => Number(parent) <= earlier)
+      return { timeline: isStandby ? 0 : current, forkLsn: fork && parseLsn(fork[2]!) }
+    })
+  }
+
   async #usesFailover(): Promise<boolean> {
     const { settings, version, context } = this.#session
     if (!settings['slot.failover']) return false
@@ -130,15 +145,15 @@ export async function dropSlot({ options, settings }: TaskParts): Promise<void> 
 }
 
 /** Creating a slot waits for all open transactions, which can take a long time, so stopping the task aborts the work. */
-async function withReplication(
+async function withReplication<T>(
   { options, context }: TaskParts,
-  work: (client: PostgresClient) => Promise<unknown>,
-): Promise<void> {
+  work: (client: PostgresClient) => Promise<T>,
+): Promise<T> {
   const replication = await PostgresClient.open(options, { isReplication: true })
   const close = () => replication.close()
   context.signal.addEventListener('abort', close)
   try {
-    await work(replication)
+    return await work(replication)
   } finally {
     context.signal.removeEventListener('abort', close)
     await close()

@@ -1,4 +1,4 @@
-import type { ConnectorContext } from '@ottla/connect'
+import type { TaskContext } from '@ottla/connect'
 import { PostgresClient } from '../../postgres/postgres-client.ts'
 import type { ConnectionOptions } from '../../sql/database.ts'
 import type { ChangeEvents } from '../events/change-events.ts'
@@ -9,7 +9,7 @@ import { TableBuilder } from './table-builder.ts'
 /** The parts of a task that outlive a connection. */
 export interface TaskParts {
   readonly settings: CdcSettings
-  readonly context: ConnectorContext
+  readonly context: TaskContext
   readonly options: ConnectionOptions
   readonly events: ChangeEvents
   readonly format: RecordFormat
@@ -21,6 +21,8 @@ export interface Session extends TaskParts {
   readonly tables: TableBuilder
   /** The server's major version, such as 17. */
   readonly version: number
+  /** The timeline to which the positions in the log belong, or 0 if it is unknown. */
+  timeline: number
 }
 
 const SERVER = `SELECT current_setting('server_version_num')::int / 10000, scale(1::money::numeric)`
@@ -33,7 +35,7 @@ export async function openSession(parts: TaskParts): Promise<Session> {
       await client.query(statement.replaceAll(';;', ';'))
     const [version, moneyScale] = (await client.rows(SERVER))[0]!.map(Number)
     const tables = new TableBuilder(client, { ...settings, moneyScale: moneyScale! }, context, format)
-    return { ...parts, client, tables, version: version! }
+    return { ...parts, client, tables, version: version!, timeline: 0 }
   } catch (error) {
     await client.close()
     throw error

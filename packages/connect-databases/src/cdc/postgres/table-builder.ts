@@ -1,4 +1,4 @@
-import type { ConnectorContext } from '@ottla/connect'
+import type { TaskContext } from '@ottla/connect'
 import type { PostgresClient } from '../../postgres/postgres-client.ts'
 import { nameFilter } from '../../sql/settings.ts'
 import { doubleQuoted } from '../../sql/standard-sql.ts'
@@ -17,14 +17,17 @@ import { TableCatalog, type TableColumn, type UniqueIndex } from './table-catalo
 
 /** Describes tables for the log and for snapshots. */
 export class TableBuilder {
+  readonly #client: PostgresClient
   readonly #catalog: TableCatalog
   readonly #settings: TypeSettings
-  readonly #context: ConnectorContext
+  readonly #context: TaskContext
   readonly #isLegacy: boolean
   readonly #isIncluded: (column: string) => boolean
   readonly #reportedColumns = new Set<string>()
+  readonly #checkedOids = new Set<number>()
 
-  constructor(client: PostgresClient, settings: TypeSettings, context: ConnectorContext, format: RecordFormat) {
+  constructor(client: PostgresClient, settings: TypeSettings, context: TaskContext, format: RecordFormat) {
+    this.#client = client
     this.#catalog = new TableCatalog(client)
     this.#settings = settings
     this.#context = context
@@ -54,6 +57,7 @@ export class TableBuilder {
    * columns that no record contains, so the user needs no permission to read them.
    */
   async ofTable(published: PublishedTable, { skipsUnused }: { skipsUnused: boolean }): Promise<OpenTable> {
+    if (!this.#checkedOids.has(published.oid)) await this.#checkRowSecurity(published)
     const current = (await this.#catalog.columns(published.oid)).filter(({ name, isGenerated }) =>
       isGenerated ? !this.#isLegacy && published.columns === undefined : (published.columns?.includes(name) ?? true),
     )
@@ -66,6 +70,15 @@ export class TableBuilder {
     const { partitionOids, rowFilter } = published
     const condition = partitionOids === undefined ? rowFilter : `tableoid = ANY ('{${partitionOids}}')`
     return { table, select: `SELECT ${names} FROM ${quotedTable(published)}`, condition }
+  }
+
+  async #checkRowSecurity(table: PublishedTable): Promise<void> {
+    const [[isActive] = []] = await this.#client.rows('SELECT row_security_active($1::oid)', [table.oid])
+    this.#checkedOids.add(table.oid)
+    if (isActive === 't')
+      this.#context.reportGap?.(
+        `row-level security may hide rows of ${nameOfTable(table)} from its snapshot. Give the user BYPASSRLS, and take a new snapshot`,
+      )
   }
 
   async #build(relation: Relation, current: readonly TableColumn[], isSnapshot: boolean): Promise<CapturedTable> {

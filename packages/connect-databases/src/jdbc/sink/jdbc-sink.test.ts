@@ -78,6 +78,37 @@ function sinkTests(kind: DatabaseKind): void {
     expect(await database.sql(`SELECT name, coalesce(home_city, 'none') FROM people_${mode}`)).toEqual([`c|${city}`])
   })
 
+  if (kind === 'MariaDB') {
+    it('keeps the key 0 in an AUTO_INCREMENT column', async () => {
+      await database.sql('CREATE TABLE zeros (id bigint AUTO_INCREMENT PRIMARY KEY, name text)')
+      const task = await start({ ...keyed, 'insert.mode': 'upsert' })
+      await task.put(
+        recordsOf('zeros', item, [
+          { id: 0, name: 'guest' },
+          { id: 1, name: 'admin' },
+        ]),
+      )
+      expect(await database.sql('SELECT * FROM zeros ORDER BY id')).toEqual(['0|guest', '1|admin'])
+    })
+
+    it.each([
+      ['id', 'a'],
+      ['name', 'a '],
+    ])('reports an upsert that overwrites a row with another %s', async (key, name) => {
+      const table = `by_${key}`
+      await database.sql(`CREATE TABLE ${table} (id bigint UNIQUE, name varchar(9) UNIQUE)`)
+      const gaps: string[] = []
+      const task = await start(
+        { 'pk.mode': 'record_value', 'pk.fields': key, 'insert.mode': 'upsert' },
+        { reportGap: (gap) => void gaps.push(gap) },
+      )
+      for (const _ of [1, 2]) await task.put(recordsOf(table, item, [{ id: 1, name: 'a' }]))
+      expect(gaps).toEqual([])
+      await task.put(recordsOf(table, item, [{ id: 2, name }]))
+      expect(gaps).toEqual([expect.stringContaining(`${table} overwrites a row with another key`)])
+    })
+  }
+
   if (kind !== 'SQLite') {
     it('rejects a fraction for a column that an integer has created', async () => {
       const task = await start({ ...keyed, 'insert.mode': 'upsert' })

@@ -10,7 +10,7 @@ import {
   type SinkTask,
   type TopicPartition,
 } from '@ottla/connect'
-import { type Column, qualifiedName, type SqlValue } from '../../sql/database.ts'
+import { type Column, type Dialect, qualifiedName, type SqlValue } from '../../sql/database.ts'
 import { MissingRows } from '../../sql/missing-rows.ts'
 import { SqlError } from '../../sql/sql-error.ts'
 import { JdbcDatabase } from '../jdbc-database.ts'
@@ -51,6 +51,7 @@ export class JdbcSinkTask implements SinkTask {
    */
   readonly #settled = new Set<SinkRecord>()
   #retries = 0
+  #keyCheck: Dialect['keyCheck']
   /** Whether the connection and the cached `RowPlan`s were created during this `put`, and therefore cannot be stale. */
   #isFresh = true
 
@@ -62,7 +63,11 @@ export class JdbcSinkTask implements SinkTask {
     this.#settings = settings
     this.#context = context
     this.#missing = new MissingRows(settings['missing.row.timeout.ms'], context)
-    this.#database = new JdbcDatabase(settings, context, { mayCreate: settings['auto.create'] })
+    this.#database = new JdbcDatabase(settings, context, {
+      mayCreate: settings['auto.create'],
+      keepsZero: this.needsKeyOrder && settings['insert.mode'] === 'upsert',
+    })
+    if (this.needsKeyOrder) this.#keyCheck = this.#database.dialect.keyCheck
     this.#planner = new RowPlanner(settings, this.#database, variant, context.logger)
   }
 
@@ -185,8 +190,12 @@ export class JdbcSinkTask implements SinkTask {
 
   async #write(rows: readonly PlannedRow[], isPart = false): Promise<void> {
     const missing: PlannedRow[] = []
-    const statements = statementsOf(rows, this.#database.dialect, this.#settings['batch.size'], (row) =>
-      missing.push(row),
+    const statements = statementsOf(
+      rows,
+      this.#database.dialect,
+      this.#settings['batch.size'],
+      (row) => missing.push(row),
+      this.#keyCheck,
     )
     if (statements.length === 0) return
     try {
@@ -195,6 +204,7 @@ export class JdbcSinkTask implements SinkTask {
       if (missing.length > 0 || !this.#missing.isEmpty) this.#trackMissingRows(rows, new Set(missing))
       if (isPart) for (const { record } of rows) this.#settled.add(record)
     } catch (error) {
+      if (error instanceof SqlError && this.#endsKeyCheck(error, rows)) return this.#write(rows, isPart)
       if (!(error instanceof SqlError) || !this.#isFaultOfRow(error)) throw error
       const lacksColumn = rows.length === 1 && MISSING_VALUE.test(error.code ?? '')
       if (lacksColumn && (await this.#planner.allowMissingColumns(rows[0]!.plan))) return this.#write(rows, isPart)
@@ -208,6 +218,21 @@ export class JdbcSinkTask implements SinkTask {
       await this.#write(rows.slice(0, half), true)
       await this.#write(rows.slice(half), true)
     }
+  }
+
+  /** Turns the key check off if it has caused the error. */
+  #endsKeyCheck({ message }: SqlError, rows: readonly PlannedRow[]): boolean {
+    if (this.#keyCheck?.failure.test(message)) {
+      // This is no failure, because later records repair the row if the conflict comes from a redelivery.
+      const tables = new Set(rows.map(({ plan }) => qualifiedName(plan.table)))
+      this.#context.reportGap?.(
+        `an upsert into ${[...tables].join(' or ')} overwrites a row with another key. Drop the table's other unique indexes, or give its key a NO PAD collation if keys differ in trailing spaces. Then reset the sink's offsets`,
+      )
+    } else if (this.#keyCheck?.denial.test(message)) {
+      this.#context.logger.warn({ reason: message }, 'cannot check that upserts match rows by their keys')
+    } else return false
+    this.#keyCheck = undefined
+    return true
   }
 
   async #hasRequiredColumns({ table, columns }: RowPlan): Promise<boolean> {

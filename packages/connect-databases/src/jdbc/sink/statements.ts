@@ -31,6 +31,7 @@ export function statementsOf(
   dialect: Dialect,
   batchSize: number,
   onMissingRow: (row: PlannedRow) => void,
+  keyCheck?: Dialect['keyCheck'],
 ): Statement[] {
   const statements: Statement[] = []
   for (let start = 0; start < rows.length; ) {
@@ -40,7 +41,7 @@ export function statementsOf(
     const run = rows.slice(start, end).map(({ values }) => values)
     // Skip an UPDATE that has no column to set.
     if (plan.operation !== 'update' || changedColumns(plan).length > 0) {
-      const statement = statementOf(plan, run, dialect)
+      const statement = statementOf(plan, run, dialect, keyCheck)
       statements.push(plan.kept === undefined ? statement : { ...statement, onNoRows: () => onMissingRow(first) })
     }
     start = end
@@ -91,7 +92,12 @@ export function columnOfValue(plan: RowPlan, valueIndex: number): Column | undef
   return plan.columns[changed[valueIndex] ?? valueIndex - changed.length]
 }
 
-function statementOf(plan: RowPlan, rows: readonly SqlRow[], dialect: Dialect): Statement {
+function statementOf(
+  plan: RowPlan,
+  rows: readonly SqlRow[],
+  dialect: Dialect,
+  keyCheck: Dialect['keyCheck'],
+): Statement {
   const { table, operation, columns, keyCount, casts } = plan
   for (const row of rows) assert(row.length === columns.length, 'a row does not have one value for each column')
   const target = quoteTable(dialect, table)
@@ -119,5 +125,6 @@ function statementOf(plan: RowPlan, rows: readonly SqlRow[], dialect: Dialect): 
   const insert = `INSERT INTO ${target} (${names}) VALUES ${rows.map((row) => `(${row.map(bind)})`)}`
   if (operation === 'insert') return { sql: insert, values }
   const changed = changedColumns(plan).map((index) => names[index]!)
-  return { sql: `${insert} ${dialect.onConflict(names.slice(0, keyCount), changed)}`, values }
+  const check = keyCheck?.clause(columns.slice(0, keyCount)) ?? ''
+  return { sql: `${insert} ${dialect.onConflict(names.slice(0, keyCount), changed)}${check}`, values }
 }

@@ -9,6 +9,7 @@ import {
   sourceContext,
 } from '@ottla/connect'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { testContext, testWorker } from '../../testing/fixtures.ts'
 import { type DatabaseKind, isMissing, openTestDatabase, type TestDatabase } from '../../testing/test-database.ts'
 import { jdbcSource } from './jdbc-source.ts'
 
@@ -47,7 +48,11 @@ function sourceTests(kind: DatabaseKind): void {
   afterAll(() => database.stop())
 
   /** Starts a task. With `after`, the task starts as if that record's offset had been stored. */
-  async function start(settings: Record<string, string>, after?: SourceRecordInput): Promise<SourceTask> {
+  async function start(
+    settings: Record<string, string>,
+    after?: SourceRecordInput,
+    worker = testWorker(),
+  ): Promise<SourceTask> {
     const given = {
       ...database.settings,
       'topic.prefix': 'db-',
@@ -58,7 +63,7 @@ function sourceTests(kind: DatabaseKind): void {
     const [properties] = await jdbcSource.taskConfigs(given, 1)
     const offsetOf = async (partition: SourcePosition) =>
       JSON.stringify(partition) === JSON.stringify(after?.sourcePartition) ? after!.sourceOffset! : null
-    tasks.push(await jdbcSource.startTask(properties!, sourceContext({ properties: properties!, offsetOf })))
+    tasks.push(await jdbcSource.startTask(properties!, sourceContext({ properties: properties!, offsetOf, ...worker })))
     return tasks.at(-1)!
   }
 
@@ -156,6 +161,67 @@ function sourceTests(kind: DatabaseKind): void {
     await database.sql(`UPDATE both_ways SET changed = '2024-01-02 00:00:00' WHERE id = 1`)
     expect(idsOf(await poll(task))).toEqual([1])
     expect(await poll(task)).toEqual([])
+  })
+
+  it.each(['incrementing', 'timestamp', 'timestamp+incrementing'])(
+    'delivers rows that commit late with mode=%s, or reports them after a restart',
+    async (mode) => {
+      const table = `late_${mode.length}`
+      const insert = (...ids: number[]) =>
+        database.sql(`INSERT INTO ${table} VALUES ${ids.map((id) => `(${id}, '2024-01-01 00:00:0${id}.5')`)}`)
+      await database.sql(`CREATE TABLE ${table} (id ${serial} PRIMARY KEY, at ${wallTime} NOT NULL)`)
+      const settings = { mode, 'table.whitelist': table, 'timestamp.column.name': 'at' }
+      const worker = testWorker()
+      await insert(2, 6)
+      const task = await start(settings, undefined, worker)
+      const first = await poll(task)
+      await insert(1, 3, 7)
+      const rest = [...(await poll(task)), ...(await poll(task)), ...(await poll(task))]
+      expect(idsOf([...first, ...rest])).toEqual([2, 6, 1, 3, 7])
+      expect(rest[0]!.sourceOffset).toEqual(first[1]!.sourceOffset)
+      await task.stop!()
+      const next = await start(settings, rest.at(-1), worker)
+      expect(await poll(next)).toEqual([])
+      await insert(4)
+      expect([idsOf(await poll(next)), worker.gaps]).toEqual([[4], []])
+      await next.stop!()
+      await insert(5)
+      await poll(await start(settings, rest.at(-1), worker))
+      expect(worker.gaps).toEqual([expect.stringContaining('has gained 1 row')])
+    },
+  )
+
+  it('reports a late row that is older than the rows that it remembers', async () => {
+    await database.sql(`CREATE TABLE busy (id ${serial} PRIMARY KEY);
+      INSERT INTO busy VALUES ${Array.from({ length: 10_005 }, (_, index) => `(${index + 2})`)}`)
+    const { platform, time } = testContext()
+    const worker = { ...testWorker(), platform }
+    const task = await start(
+      { mode: 'incrementing', 'table.whitelist': 'busy', 'batch.max.rows': '20000' },
+      undefined,
+      worker,
+    )
+    await task.poll()
+    time.ms += 60_000
+    expect([await task.poll(), worker.gaps]).toEqual([[], []])
+    await database.sql('INSERT INTO busy VALUES (1)')
+    time.ms += 3_600_000
+    expect([await task.poll(), worker.gaps]).toEqual([[], [expect.stringContaining('has gained 1 row')]])
+  })
+
+  it('delivers the rows of a timestamp that a LIMIT has cut off', async () => {
+    await database.sql(`CREATE TABLE cut (id int, at ${wallTime} NOT NULL);
+      INSERT INTO cut VALUES ${[1, 2, 2, 2, 3].map((day, id) => `(${id}, '2024-01-0${day} 00:00:00')`)}`)
+    const task = await start({
+      mode: 'timestamp',
+      'table.whitelist': 'cut',
+      'timestamp.column.name': 'at',
+      'query.suffix': 'LIMIT 2',
+      'batch.max.rows': '2',
+    })
+    const ids: unknown[] = []
+    for (let round = 0; round < 12; round += 1) ids.push(...idsOf(await poll(task)))
+    expect([new Set(ids).size, ids.length]).toEqual([5, 6])
   })
 
   it('reads a query with its own WHERE, an outer join and a suffix', async () => {

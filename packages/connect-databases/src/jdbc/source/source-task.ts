@@ -25,7 +25,8 @@ export class JdbcSourceTask implements SourceTask {
   static async start(settings: SourceSettings, context: SourceContext): Promise<JdbcSourceTask> {
     const task = new JdbcSourceTask(settings, context)
     if (settings.mode !== 'bulk')
-      for (const reader of task.#readers) await reader.loadOffset(context, task.#database.options.database)
+      for (const reader of task.#readers)
+        await reader.loadOffset(context, task.#database.options.database, task.#readers.length)
     await task.#database.connection()
     return task
   }
@@ -66,6 +67,7 @@ export class JdbcSourceTask implements SourceTask {
   }
 
   stop(): Promise<void> {
+    for (const reader of this.#readers) reader.saveRecentRows()
     return this.#database.disconnect()
   }
 

@@ -14,6 +14,7 @@ import { optional, RowStruct } from '../../sql/row-struct.ts'
 import { shown } from '../../sql/sql-time.ts'
 import { toTopicPart } from '../../sql/topic-owners.ts'
 import { columnReader, type ReaderOptions } from './column-reader.ts'
+import { type LateRows, type OffsetScan, RecentRows } from './recent-rows.ts'
 import { type Offset, parseOffset, Watermark } from './watermark.ts'
 
 /** The state of one execution of the query. */
@@ -23,7 +24,14 @@ interface Pass {
   /** A row that has been fetched but not returned yet, because its offset depends on the next row. */
   held: SqlRow[]
   rowCount: number
+  /** The number of returned rows that share the timestamp of the next row. */
+  tiedCount: number
+  /** Set if the query reads rows that the offset has already passed. */
+  readonly late: LateRows | undefined
 }
+
+const RECENT_ROWS_PER_TABLE = 10_000
+const RECENT_ROWS_PER_TASK = 200_000
 
 /** PostgreSQL and SQLite report a column as NOT NULL even if an outer join can produce null for it. */
 const OUTER_JOIN = /\b(left|right|full)\s+(outer\s+)?join\b/i
@@ -39,6 +47,9 @@ export class TableReader {
   #offset: Offset | undefined
   #watermark: Watermark | undefined
   #pass: Pass | undefined
+  #recent: RecentRows | undefined
+  #isResuming = false
+  #hasReadLateRows = false
   #shape: { readonly columns: readonly Column[]; readonly struct: RowStruct } | undefined
 
   constructor(table: TableName | undefined, options: ReaderOptions) {
@@ -52,49 +63,67 @@ export class TableReader {
     return this.table === undefined ? 'the query' : qualifiedName(this.table)
   }
 
-  /** Whether a query is open. The connection cannot be used for anything else until it ends. */
+  /** Whether a poll of the table is unfinished. The connection cannot be used for anything else until it ends. */
   get isReading(): boolean {
-    return this.#pass !== undefined
+    return this.#pass !== undefined || this.#hasReadLateRows
   }
 
   /**
    * Loads the stored offset. Also looks under the partition formats used by other releases of Confluent's source and
    * its drivers.
    */
-  async loadOffset({ offsetOf }: SourceContext, database: string): Promise<void> {
+  async loadOffset(context: SourceContext, database: string, tableCount = 1): Promise<void> {
     const { table } = this
+    const recentMax = Math.min(RECENT_ROWS_PER_TABLE, Math.ceil(RECENT_ROWS_PER_TASK / tableCount))
+    this.#recent = new RecentRows(context, this.name, this.#options.settings.mode, recentMax)
     const older =
       table === undefined
         ? []
         : [{ protocol: '1', table: `${database}.${qualifiedName(table)}` }, { table: table.name }]
     for (const partition of [this.#partition, ...older]) {
-      const stored = await offsetOf(partition)
+      const stored = await context.offsetOf(partition)
       if (stored === null) continue
       this.#offset = parseOffset(stored)
+      this.#isResuming = true
       return
     }
+  }
+
+  /** Lets the next task notice rows that commit late while no task runs. */
+  saveRecentRows(): void {
+    if (!this.#isResuming) this.#recent?.save()
   }
 
   /** Discards the open query after the connection is lost. The next read resumes after the last offset returned. */
   abandon(): void {
     this.#pass = undefined
     this.#watermark = undefined
+    this.#hasReadLateRows = false
   }
 
   async read(connection: Connection): Promise<SourceRecordInput[]> {
+    let records = await this.#readBatch(connection)
+    // A query for late rows also returns many delivered ones, and the worker waits after an empty poll.
+    while (records.length === 0 && this.#hasReadLateRows) records = await this.#readBatch(connection)
+    return records
+  }
+
+  async #readBatch(connection: Connection): Promise<SourceRecordInput[]> {
     this.#pass ??= await this.#begin(connection)
     const pass = this.#pass
+    const { late } = pass
     const { 'batch.max.rows': count, mode } = this.#options.settings
     const fetched = await pass.cursor.read(count)
     assert(mode === 'bulk' || this.#watermark !== undefined, 'rows would be returned without offsets')
-    const rows = pass.held.concat(fetched)
+    const rows = pass.held.concat(late ? fetched.filter((row) => late.has(this.#watermark!.offsetOf(row))) : fetched)
     const hasEnded = fetched.length < count
     if (hasEnded) this.#pass = undefined
-    pass.held = mode === 'timestamp' && !hasEnded ? [rows.at(-1)!] : []
+    pass.held = mode === 'timestamp' && !hasEnded ? rows.slice(-1) : []
     const records: SourceRecordInput[] = []
     for (let index = 0; index < rows.length - pass.held.length; index += 1) {
       records.push(this.#recordOf(pass, rows[index]!, rows[index + 1]))
     }
+    if (hasEnded && !late) this.#recent?.saveIfDue()
     return records
   }
 
@@ -106,7 +135,12 @@ export class TableReader {
       const value = pass.struct.read(row)
       // Rows can share a timestamp. Advance the offset only at the last of them, or a restart would skip the rest.
       const isTied = this.#options.settings.mode === 'timestamp' && next?.at(-1) === row.at(-1)
-      if (watermark !== undefined && !isTied) this.#offset = watermark.offsetOf(row)
+      if (watermark !== undefined && !isTied) {
+        const offset = watermark.offsetOf(row)
+        this.#recent?.add(offset, pass.tiedCount + 1)
+        if (pass.late === undefined) this.#offset = offset
+      }
+      pass.tiedCount = isTied ? pass.tiedCount + 1 : 0
       const sourceOffset = watermark === undefined || this.#offset === undefined ? null : this.#offset
       return {
         topic: this.#topic,
@@ -126,11 +160,45 @@ export class TableReader {
   async #begin(connection: Connection): Promise<Pass> {
     const { settings } = this.#options
     const select = settings.mode === 'bulk' ? this.#selectAll() : await this.#selectNew(connection)
-    const cursor = await connection.openCursor(`${select}\n${settings['query.suffix']}`)
+    // New rows always follow late ones, so that a steady flow of late rows cannot hold them up.
+    const late = this.#hasReadLateRows ? undefined : await this.#findLate(connection)
+    this.#hasReadLateRows = late !== undefined
+    const cursor = await connection.openCursor(
+      late === undefined
+        ? `${select}\n${settings['query.suffix']}`
+        : this.#watermark!.selectBetween(this.#from, late.after, late.last, { hasValues: true }),
+    )
     const columns = cursor.columns.slice(0, cursor.columns.length - (this.#watermark?.addedCount ?? 0))
     // Reuse the schema object while the columns are unchanged, because converters cache by schema identity.
     if (!isDeepStrictEqual(this.#shape?.columns, columns)) this.#shape = { columns, struct: this.#structOf(columns) }
-    return { cursor, struct: this.#shape!.struct, held: [], rowCount: 0 }
+    return { cursor, struct: this.#shape!.struct, held: [], rowCount: 0, tiedCount: 0, late }
+  }
+
+  async #findLate(connection: Connection): Promise<LateRows | undefined> {
+    const watermark = this.#watermark
+    if (watermark === undefined || this.#recent === undefined || this.#offset === undefined) return undefined
+    const select = (after: Offset, last: Offset) =>
+      watermark.selectBetween(this.#from, after, last, { hasValues: false })
+    await this.#recent.recount(async (after, last) => {
+      const cursor = await connection.openCursor(`SELECT count(*) FROM (${select(after, last)}) counted`)
+      return Number((await cursor.read(2))[0]![0])
+    })
+    const scan: OffsetScan = async (after, last, visit) => {
+      const cursor = await connection.openCursor(select(after, last))
+      for (let hasMore = true; hasMore; ) {
+        const rows = await cursor.read(RECENT_ROWS_PER_TABLE)
+        for (const row of rows) visit(watermark.offsetOf(row))
+        hasMore = rows.length === RECENT_ROWS_PER_TABLE
+      }
+    }
+    if (!this.#isResuming) return this.#recent.findLate(scan)
+    await this.#recent.resume(this.#offset, scan)
+    this.#isResuming = false
+    return undefined
+  }
+
+  get #from(): string {
+    return this.table === undefined ? `(${this.#selectAll()}\n)` : quoteTable(this.#options.dialect, this.table)
   }
 
   #selectAll(): string {
@@ -141,8 +209,8 @@ export class TableReader {
   }
 
   async #selectNew(connection: Connection): Promise<string> {
-    const { dialect, settings } = this.#options
-    const from = this.table === undefined ? `(${this.#selectAll()}\n)` : quoteTable(dialect, this.table)
+    const { settings } = this.#options
+    const from = this.#from
     if (this.#watermark === undefined) {
       const probe = await connection.openCursor(`SELECT * FROM ${from} source WHERE 1 = 0`)
       await probe.read(1)
@@ -151,7 +219,10 @@ export class TableReader {
     if (settings.mode === 'incrementing') return this.#watermark.select(from, this.#offset ?? {}, 0)
     const nowMs = await connection.nowMs()
     const initial = settings['timestamp.initial']
-    if (initial !== undefined) this.#offset ??= { timestamp: initial === -1 ? nowMs : initial }
+    if (initial !== undefined && this.#offset === undefined) {
+      this.#offset = { timestamp: initial === -1 ? nowMs : initial }
+      this.#recent?.begin(this.#offset)
+    }
     // More rows can still get the current second. Even a column with fractions may be filled with whole seconds.
     const untilMs = Math.floor((nowMs - settings['timestamp.delay.interval.ms']) / 1000) * 1000
     return this.#watermark.select(from, this.#offset ?? {}, untilMs)

@@ -25,6 +25,17 @@ export function parseOffset(stored: SourcePosition): Offset {
   return stored as Offset
 }
 
+/** Orders offsets as the query orders their rows. */
+export function compareOffsets(one: Offset, other: Offset): number {
+  const compare = (left: number | bigint = -Infinity, right: number | bigint = -Infinity) =>
+    left < right ? -1 : Number(left > right)
+  return (
+    compare(one.timestamp, other.timestamp) ||
+    compare(one.timestamp_nanos, other.timestamp_nanos) ||
+    compare(one.incrementing, other.incrementing)
+  )
+}
+
 /**
  * Holds the incrementing and timestamp columns that identify new rows, and builds the SQL that selects rows after an
  * offset.
@@ -49,20 +60,17 @@ export class Watermark {
   }
 
   select(from: string, after: Offset, untilMs: number): string {
-    const number = this.#number && this.#quoted(this.#number)
-    const time = this.#times.length === 0 ? undefined : this.#time()
-    const isHigher = after.incrementing === undefined ? `${number} IS NOT NULL` : `${number} > ${after.incrementing}`
-    const conditions = time === undefined ? [isHigher] : [`${time} < ${this.#upperBound(untilMs)}`]
-    if (time !== undefined && after.timestamp !== undefined) {
-      const last = this.#literal({ ms: after.timestamp, nanos: (after.timestamp_nanos ?? 0) % 1e6 })
-      // The `>=` condition lets the database use an index on the timestamp column.
-      conditions.push(
-        number === undefined ? `${time} > ${last}` : `${time} >= ${last} AND (${time} > ${last} OR ${isHigher})`,
-      )
-    }
-    const order = [time, number].filter((part) => part !== undefined)
-    const added = order.map((part, index) => `${part} AS ottla_order_${index}`)
-    return `SELECT source.*, ${added.join(', ')} FROM ${from} source WHERE ${conditions.join(' AND ')} ORDER BY ${order.join(', ')}`
+    const until = this.#times.length === 0 ? [] : [`${this.#time()} < ${this.#upperBound(untilMs)}`]
+    return this.#select(['source.*'], from, [...until, ...this.#conditionsAfter(after)])
+  }
+
+  /** Selects the rows after one offset, up to and including another. */
+  selectBetween(from: string, after: Offset, last: Offset, { hasValues }: { hasValues: boolean }): string {
+    const until =
+      this.#times.length === 0
+        ? `${this.#quoted(this.#number!)} <= ${last.incrementing}`
+        : `${this.#time()} <= ${this.#timeOf(last)} AND NOT (${this.#conditionsAfter(last)})`
+    return this.#select(hasValues ? ['source.*'] : [], from, [until, ...this.#conditionsAfter(after)])
   }
 
   offsetOf(row: SqlRow): Offset {
@@ -77,6 +85,26 @@ export class Watermark {
   describe(row: SqlRow): string {
     const column = this.#number ?? this.#times[0]!
     return `the row with ${column.name} = ${row.at(-1)}`
+  }
+
+  #select(values: readonly string[], from: string, conditions: readonly string[]): string {
+    const order = [this.#times.length > 0 && this.#time(), this.#number && this.#quoted(this.#number)].filter(Boolean)
+    const added = order.map((part, index) => `${part} AS ottla_order_${index}`)
+    return `SELECT ${[...values, ...added].join(', ')} FROM ${from} source WHERE ${conditions.join(' AND ')} ORDER BY ${order.join(', ')}`
+  }
+
+  #conditionsAfter(after: Offset): [] | [string] {
+    const number = this.#number && this.#quoted(this.#number)
+    const isHigher = after.incrementing === undefined ? `${number} IS NOT NULL` : `${number} > ${after.incrementing}`
+    if (this.#times.length === 0) return [isHigher]
+    if (after.timestamp === undefined) return []
+    const [time, last] = [this.#time(), this.#timeOf(after)]
+    // The `>=` condition lets the database use an index on the timestamp column.
+    return [number === undefined ? `${time} > ${last}` : `${time} >= ${last} AND (${time} > ${last} OR ${isHigher})`]
+  }
+
+  #timeOf({ timestamp = 0, timestamp_nanos = 0 }: Offset): string {
+    return this.#literal({ ms: timestamp, nanos: timestamp_nanos % 1e6 })
   }
 
   get #zone(): TimeZone {

@@ -65,6 +65,10 @@ export function isRowsEvent(type: number): boolean {
   return rowsFormats.has(type)
 }
 
+export function operationOf({ type }: BinlogEvent): RowOperation | undefined {
+  return rowsFormats.get(type)?.operation
+}
+
 /** Returns the number by which a table map and the rows events after it refer to a table. */
 export function tableNumberOf({ body }: BinlogEvent): number {
   return body.readUIntLE(0, 6)

@@ -43,6 +43,10 @@ export class Catalog {
     this.#tables.get(this.#key(schema))?.delete(this.#key(name))
   }
 
+  listTables(database: string): Table[] {
+    return [...(this.#tables.get(this.#key(database))?.values() ?? [])].filter((entry) => typeof entry !== 'string')
+  }
+
   hasDatabase(database: string): boolean {
     return this.#charsets.has(this.#key(database))
   }

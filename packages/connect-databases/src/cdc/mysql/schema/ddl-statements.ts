@@ -28,6 +28,8 @@ export interface StatementEffect {
   readonly modified?: TableId
   /** The tables that lose or gain the rows of a partition, for which the binlog has no row events. */
   readonly repartitioned?: readonly TableId[]
+  /** The known tables that the statement drops. */
+  readonly dropped?: readonly TableId[]
   /** Set if the statement cannot be applied. The table's definition is then unknown. */
   readonly failure?: { readonly id: TableId | undefined; readonly error: DdlError }
 }
@@ -60,6 +62,7 @@ class Statement {
   /** The first table that the statement names. */
   #subject: TableId | undefined
   #repartitioned: TableId[] | undefined
+  #dropped: TableId[] = []
 
   constructor(catalog: Catalog, tokens: Tokens, database: string) {
     this.#catalog = catalog
@@ -72,7 +75,11 @@ class Statement {
     try {
       if (tokens.accept('SET', 'STATEMENT')) while (!tokens.accept('FOR')) tokens.skip()
       if (!tokens.acceptAny('INSERT', 'REPLACE', 'UPDATE', 'DELETE', 'LOAD'))
-        return { changes: this.#applyDdl(), ...(this.#repartitioned && { repartitioned: this.#repartitioned }) }
+        return {
+          changes: this.#applyDdl(),
+          ...(this.#repartitioned && { repartitioned: this.#repartitioned }),
+          ...(this.#dropped.length > 0 && { dropped: this.#dropped }),
+        }
       if (tokens.acceptAny('DATA', 'XML')) while (!tokens.accept('TABLE')) tokens.next()
       while (tokens.isAt(...DML_MODIFIERS)) tokens.next()
       return { changes: [], modified: this.#tableId() }
@@ -98,7 +105,7 @@ class Statement {
     if (!['CREATE', 'ALTER', 'DROP', 'RENAME'].includes(verb)) return this.#ofDatabase(this.#database)
     if (tokens.acceptAny('DATABASE', 'SCHEMA')) return this.#changeDatabase(verb, replaces)
     if (tokens.acceptAny('TABLE', 'TABLES')) {
-      if (verb === 'CREATE') return this.#createTable()
+      if (verb === 'CREATE') return this.#createTable(replaces)
       if (verb === 'ALTER') return this.#alterTable()
       return verb === 'DROP' ? this.#dropTables() : this.#renameTables()
     }
@@ -130,17 +137,21 @@ class Statement {
         tokens.skip()
       }
     }
-    if (verb === 'DROP' || replaces) catalog.removeDatabase(database)
+    if (verb === 'DROP' || replaces) {
+      this.#dropped = catalog.listTables(database)
+      catalog.removeDatabase(database)
+    }
     if (verb !== 'DROP' && !(isConditional && catalog.hasDatabase(database)))
       catalog.putDatabase(database, charset ?? catalog.charsetOf(database))
     return this.#ofDatabase(database)
   }
 
-  #createTable(): SchemaChange[] {
+  #createTable(replaces: boolean): SchemaChange[] {
     const tokens = this.#tokens
     const isConditional = tokens.accept('IF', 'NOT', 'EXISTS')
     const id = this.#tableId()
     if (isConditional && this.#catalog.find(id) !== undefined) return this.#ofDatabase(id.schema)
+    if (replaces && this.#catalog.find(id) !== undefined) this.#dropped = [id]
     if (tokens.accept('LIKE') || tokens.accept('(', 'LIKE')) {
       const model = this.#catalog.find(this.#tableId())
       if (model === undefined) throw new DdlError('the table after LIKE is not in the schema history')
@@ -199,6 +210,7 @@ class Statement {
     const prefix = tokens.accept('IF', 'EXISTS') ? 'DROP TABLE IF EXISTS' : 'DROP TABLE'
     const ids = [this.#tableId()]
     while (tokens.accept(',')) ids.push(this.#tableId())
+    this.#dropped = ids.filter((id) => this.#catalog.find(id) !== undefined)
     return ids.map((id) => {
       this.#catalog.remove(id)
       return { ddl: `${prefix} ${quoteTable(id)}`, database: id.schema, id, type: 'DROP' }

@@ -21,7 +21,14 @@ export interface LogPosition {
 }
 
 const REQUIRED_VARIABLES = { log_bin: 'ON', binlog_format: 'ROW', binlog_row_image: 'FULL' }
-const OTHER_VARIABLES = ['version', 'gtid_mode', 'lower_case_table_names', 'character_set_server', 'collation_server']
+const OTHER_VARIABLES = [
+  'version',
+  'server_id',
+  'gtid_mode',
+  'lower_case_table_names',
+  'character_set_server',
+  'collation_server',
+]
 const SYNTAX_ERROR = '1064'
 
 export async function readServerState(connection: ServerConnection): Promise<ServerState> {

@@ -1,0 +1,99 @@
+import { isDeepStrictEqual } from 'node:util'
+import { SqlError } from '../../sql/sql-error.ts'
+import type { CapturedTable } from '../events/captured-table.ts'
+import type { RowChange } from '../events/change-events.ts'
+import { nameOfTable, type TableId } from '../events/table-selection.ts'
+import type { BinlogSession } from './binlog-session.ts'
+import { quoteTable } from './schema/ddl-statements.ts'
+import { Tokens } from './schema/ddl-tokens.ts'
+import type { Cell } from './values/cell.ts'
+
+const CHILDREN = `SELECT DISTINCT table_schema, table_name FROM information_schema.key_column_usage
+  WHERE referenced_table_name IS NOT NULL`
+/** The errors for a table that has just been dropped, or that the user may not see. */
+const NOT_VISIBLE = /^(1049|1142|1146)$/
+
+/** An ON DELETE or ON UPDATE clause that changes the rows of `child`. */
+interface Action {
+  readonly child: TableId
+  readonly on: string
+  readonly isCascade: boolean
+  readonly parentColumns: readonly string[]
+}
+
+/** Reports the changes that a foreign key passes on to a captured table. InnoDB does that without the binlog. */
+export class Cascades {
+  readonly #session: BinlogSession
+  /** The actions by the name of their parent table. */
+  readonly #actions = new Map<string, Action[]>()
+  readonly #checkedDeletes = new Set<string>()
+  readonly #reported = new Set<string>()
+  isStale = true
+
+  constructor(session: BinlogSession) {
+    this.#session = session
+  }
+
+  /** Reads the DDL, because MariaDB hides `referential_constraints` from a user who may only select. */
+  async load(): Promise<void> {
+    const { control } = this.#session
+    this.#actions.clear()
+    this.#checkedDeletes.clear()
+    for (const [schema, name] of await control.query(CHILDREN)) {
+      const child = { schema: schema!, name: name! }
+      if (!this.#session.capture.isInHistory(child)) continue
+      const rows = await control.query(`SHOW CREATE TABLE ${quoteTable(child)}`).catch((error: unknown) => {
+        if (error instanceof SqlError && NOT_VISIBLE.test(error.code ?? '')) return []
+        throw error
+      })
+      for (const [line] of (rows[0]?.[1] ?? '').matchAll(/^ {2}CONSTRAINT `(?:[^`]|``)+` FOREIGN KEY .*/gm))
+        this.#add(child, new Tokens(line))
+    }
+    this.isStale = false
+  }
+
+  observeDelete(parent: string): void {
+    if (this.#checkedDeletes.has(parent)) return
+    this.#checkedDeletes.add(parent)
+    for (const action of this.#actions.get(parent) ?? []) {
+      if (action.on !== 'DELETE') continue
+      if (action.isCascade) this.observeDelete(nameOfTable(action.child))
+      this.#report(parent, action)
+    }
+  }
+
+  observeUpdates({ name, definition }: CapturedTable<Cell>, changes: readonly RowChange<Cell>[]): void {
+    for (const action of this.#actions.get(name) ?? []) {
+      for (const column of action.on === 'UPDATE' ? action.parentColumns : []) {
+        const index = definition.columns.findIndex((one) => one.name.toLowerCase() === column)
+        if (changes.some(({ before, after }) => !isDeepStrictEqual(before?.[index], after?.[index])))
+          this.#report(name, action)
+      }
+    }
+  }
+
+  #add(child: TableId, tokens: Tokens): void {
+    while (!tokens.accept('REFERENCES')) tokens.skip()
+    const first = tokens.name()
+    const parent = nameOfTable(tokens.accept('.') ? { schema: first, name: tokens.name() } : { ...child, name: first })
+    const parentColumns: string[] = []
+    while (tokens.acceptAny('(', ',')) parentColumns.push(tokens.name().toLowerCase())
+    const actions = this.#actions.get(parent) ?? []
+    this.#actions.set(parent, actions)
+    while (!tokens.isAtEnd) {
+      const on = tokens.next().key
+      if (tokens.isAt('CASCADE', 'SET')) actions.push({ child, on, isCascade: tokens.isAt('CASCADE'), parentColumns })
+    }
+  }
+
+  #report(parent: string, { child, on, isCascade }: Action): void {
+    const { hasTable, settings, context } = this.#session.capture
+    const name = nameOfTable(child)
+    const isSkipped = settings['skipped.operations'].includes(on === 'DELETE' && isCascade ? 'd' : 'u')
+    if (isSkipped || !hasTable(child) || this.#reported.has(name)) return
+    this.#reported.add(name)
+    context.reportGap?.(
+      `a change of ${parent} may have changed ${name} through ON ${on} ${isCascade ? 'CASCADE' : 'SET NULL'}, which the binlog does not show. Give the copies the same foreign key, or let the application change the child rows itself`,
+    )
+  }
+}

@@ -1,0 +1,91 @@
+import { isDeepStrictEqual } from 'node:util'
+import { storeNote } from '../../sql/notes.ts'
+import { isSignalTable, nameOfTable } from '../events/table-selection.ts'
+import { capturedTables } from './publication.ts'
+import type { Session } from './session.ts'
+
+const INTERVAL_MS = 10_000
+const NAMED_MAX = 10
+const NOTE = 'tables'
+
+/** Selects the tables among `$2` that the publication `$1` lacks. Unlike `pg_publication_tables`, this takes no locks. */
+const unpublishedQuery = (version: number) => `WITH RECURSIVE tree (oid) AS (
+    SELECT c.oid FROM pg_class c, pg_publication p WHERE pubname = $1 AND (puballtables
+      OR (p.oid, c.oid) IN (SELECT prpubid, prrelid FROM pg_publication_rel)
+      ${version < 15 ? '' : 'OR (p.oid, relnamespace) IN (SELECT pnpubid, pnnspid FROM pg_publication_namespace)'})
+    UNION SELECT inhrelid FROM tree JOIN pg_inherits ON inhparent = tree.oid JOIN pg_class c ON c.oid = inhrelid AND relispartition)
+  SELECT oid FROM pg_class WHERE oid = ANY ($2::oid[]) EXCEPT SELECT oid FROM tree`
+
+type State = {
+  /** The include and exclude lists. A table that the user adds to them or removes from them is not a gap. */
+  readonly lists: string
+  /** The OID of each captured table by its name, or 0 if the publication lacks the table. */
+  readonly oids: Readonly<Record<string, number>>
+}
+
+/**
+ * Reports the captured tables that were dropped or replaced, or whose changes the server does not send. The log shows
+ * none of that, so this polls the catalog, and stores the last result for the next task.
+ */
+export class TableWatch {
+  readonly #isResuming: boolean
+  #known: State | null | undefined
+  #dueAtMs = 0
+
+  constructor(isResuming: boolean) {
+    this.#isResuming = isResuming
+  }
+
+  async poll(session: Session): Promise<void> {
+    if (session.context.platform.clock.monotonicMs() >= this.#dueAtMs) await this.check(session)
+  }
+
+  async check(session: Session): Promise<void> {
+    const { context } = session
+    this.#dueAtMs = context.platform.clock.monotonicMs() + INTERVAL_MS
+    if (this.#isResuming) this.#known ??= (await context.notes?.read(NOTE)) as State | null | undefined
+    const state = await readState(session)
+    if (isDeepStrictEqual(state, this.#known)) return
+    const gaps = this.#known?.lists === state.lists ? describeGaps(session, this.#known, state) : []
+    if (gaps.length > 0) context.reportGap?.(gaps.join('. Also, '))
+    this.#known = state
+    storeNote(context, NOTE, state)
+  }
+}
+
+async function readState({ client, settings, version }: Session): Promise<State> {
+  const tables = (await capturedTables(client, settings))
+    .filter((table) => !isSignalTable(settings, table) && table.partitionOids?.length !== 0)
+    .map((table) => ({ name: nameOfTable(table), oid: table.oid, parts: table.partitionOids ?? [table.oid] }))
+  const values = [settings['publication.name'], `{${tables.flatMap(({ parts }) => parts)}}`]
+  const unpublished = new Set((await client.rows(unpublishedQuery(version), values)).map(([oid]) => Number(oid)))
+  const lists = ['schema.include.list', 'schema.exclude.list', 'table.include.list', 'table.exclude.list'] as const
+  return {
+    lists: JSON.stringify([settings['publication.name'], ...lists.map((name) => settings[name])]),
+    oids: Object.fromEntries(
+      tables.map(({ name, oid, parts }) => [name, parts.some((part) => unpublished.has(part)) ? 0 : oid]),
+    ),
+  }
+}
+
+function describeGaps({ settings }: Session, { oids: before }: State, { oids: now }: State): string[] {
+  const isFiltered = settings['publication.autocreate.mode'] === 'filtered'
+  // Without an include list, a publication that the user manages is the way to select the tables.
+  const wantsNewTables = isFiltered || settings['table.include.list'].length > 0
+  const wantsRemovals = !settings['skipped.operations'].includes('t')
+  const unpublished = Object.keys(now).filter((name) => now[name] === 0 && (before[name] ?? wantsNewTables))
+  const replaced = Object.keys(before).filter(
+    (name) => before[name] && (name in now ? now[name] && now[name] !== before[name] : wantsRemovals),
+  )
+  const list = (names: string[]) => names.slice(0, NAMED_MAX).join(', ') + (names.length > NAMED_MAX ? ' and more' : '')
+  const gaps: string[] = []
+  if (unpublished.length > 0)
+    gaps.push(
+      `the publication ${settings['publication.name']} lacks ${list(unpublished)}, whose changes are lost. ${isFiltered ? 'Restart the task' : 'Run ALTER PUBLICATION'} to add them, empty their copies, and signal a snapshot`,
+    )
+  if (replaced.length > 0)
+    gaps.push(
+      `the table ${list(replaced)} was dropped, renamed or replaced, which has no event. Empty its copies, and signal a snapshot if it has a successor`,
+    )
+  return gaps
+}
