@@ -32,6 +32,13 @@ describe('createPartitions', () => {
     for (const { replicas, isr, leader } of partitions) expect([isr, leader]).toEqual([replicas, replicas[0]])
   })
 
+  it.each(['__consumer_offsets', '__transaction_state', '__share_group_state'])('does not add any to %s', (name) => {
+    const state = setUp()
+    const topics = [{ name, numPartitions: 2, replicationFactor: 1 }]
+    state.run((current) => createTopics(current, createTopicsRequest.create({ topics })))
+    expect(add(state, [{ name, count: 4 }])).toEqual([[name, 'INVALID_PARTITIONS']])
+  })
+
   it('uses a manual assignment', () => {
     const state = setUp()
     add(state, [{ name: 'a', count: 3, assignments: [{ brokerIds: [2] }] }])

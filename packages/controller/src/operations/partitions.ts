@@ -1,4 +1,4 @@
-import type { MetadataRecord } from '@ottla/metadata'
+import { isInternalTopic, type MetadataRecord } from '@ottla/metadata'
 import { NO_MUTATION_QUOTA } from '@ottla/metadata/quota'
 import { pushAll } from '@ottla/platform'
 import { errorCodes, KafkaError } from '@ottla/protocol'
@@ -57,6 +57,12 @@ function addPartitions(state: ControllerState, wanted: WantedPartitions): Metada
     throw new KafkaError(
       'INVALID_PARTITIONS',
       `topic ${wanted.name} has ${before} partitions, so the new count must be higher, but it is ${wanted.count}`,
+    )
+  }
+  if (isInternalTopic(topic.name)) {
+    throw new KafkaError(
+      'INVALID_PARTITIONS',
+      `${topic.name} must keep its ${before} partitions: with another count, the coordinators would not find their stored state`,
     )
   }
   const added = wanted.count - before

@@ -512,6 +512,7 @@ export class GroupShard implements Shard {
       group = new ConsumerGroup(groupId)
       this.#add(group)
     }
+    group.changedMs = record.timestampMs
     const isGone = consumerReplayOf(recordType)!(group, record)
     if (isGone) this.#groups.delete(groupId)
   }
@@ -521,6 +522,7 @@ export class GroupShard implements Shard {
     const known = this.#groups.get(groupId)
     if (!(known instanceof StreamsGroup) && record.value === null) return
     const group = known instanceof StreamsGroup ? known : new StreamsGroup(groupId)
+    group.changedMs = record.timestampMs
     if (replayStreams(group, recordType, record)) this.#groups.delete(groupId)
     else this.#add(group)
   }

@@ -1,11 +1,9 @@
 import type { ErrorName } from '@ottla/protocol'
-import type { CommittedOffset } from '../offsets/committed-offset.ts'
+import { type CommittedOffset, commitTime, commitTimeOrLater } from '../offsets/committed-offset.ts'
 import type { CommitAttempt, OffsetRules } from '../offsets/offset-rules.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { validateMember } from './member-check.ts'
 import { UNKNOWN_MEMBER_ID } from './responses.ts'
-
-const commitTime = (offset: CommittedOffset) => offset.commitTimestampMs
 
 export class ClassicOffsetRules implements OffsetRules {
   readonly #group: ClassicGroup
@@ -51,14 +49,14 @@ export class ClassicOffsetRules implements OffsetRules {
 
   /**
    * Returns the function that gives the start of an offset's retention time, or `undefined` if no offset may expire. In
-   * an empty group, retention starts when the group became empty. In a simple group, which only stores offsets, it
+   * an empty group, it starts no earlier than the group became empty. In a simple group, which only stores offsets, it
    * starts at each commit. A stable group loses only the offsets of topics that no member subscribes to. Nothing
    * expires during a rebalance, because the subscriptions are unknown.
    */
   retentionBase(): ((offset: CommittedOffset) => number) | undefined {
     const { protocolType, state, stateSinceMs, usesConsumerProtocol } = this.#group
     if (protocolType === null) return state === 'Empty' ? commitTime : undefined
-    if (state === 'Empty') return stateSinceMs === undefined ? commitTime : () => stateSinceMs
+    if (state === 'Empty') return stateSinceMs === undefined ? commitTime : commitTimeOrLater(stateSinceMs)
     return usesConsumerProtocol && state === 'Stable' ? commitTime : undefined
   }
 }

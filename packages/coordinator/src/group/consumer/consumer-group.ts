@@ -36,6 +36,8 @@ const NO_EPOCH = -1
  */
 export class ConsumerGroup {
   readonly groupId: string
+  /** The timestamp of the group's last record. An empty group has been empty since then. */
+  changedMs = 0
   epoch = FIRST_EPOCH
   /** The hash of the subscribed topics' metadata when the group epoch was last bumped. */
   metadataHash = 0n

@@ -1,13 +1,11 @@
 import type { ErrorName } from '@ottla/protocol'
-import type { CommittedOffset } from '../offsets/committed-offset.ts'
+import { type CommittedOffset, commitTime, commitTimeOrLater } from '../offsets/committed-offset.ts'
 import type { CommitAttempt, OffsetRules } from '../offsets/offset-rules.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 
 /** The first OffsetCommit version that supports member epochs. */
 const MEMBER_EPOCH_VERSION = 9
-
-const commitTime = (offset: CommittedOffset) => offset.commitTimestampMs
 
 /** The rules for committing, fetching and expiring the offsets of a consumer group. */
 export class ConsumerOffsetRules implements OffsetRules {
@@ -55,7 +53,7 @@ export class ConsumerOffsetRules implements OffsetRules {
   }
 
   retentionBase(): (offset: CommittedOffset) => number {
-    return commitTime
+    return this.#group.isEmpty ? commitTimeOrLater(this.#group.changedMs) : commitTime
   }
 }
 

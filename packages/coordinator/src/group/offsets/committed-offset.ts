@@ -26,3 +26,10 @@ export interface CommittedOffset {
   /** The offset of the commit's record in the log. Of two commits, the one with the higher offset wins. */
   readonly recordOffset: number
 }
+
+export const commitTime = (offset: CommittedOffset) => offset.commitTimestampMs
+
+/** Starts the retention in an empty group, to which tools and consumers with manual assignment can still commit. */
+export function commitTimeOrLater(emptySinceMs: number): (offset: CommittedOffset) => number {
+  return (offset) => Math.max(offset.commitTimestampMs, emptySinceMs)
+}

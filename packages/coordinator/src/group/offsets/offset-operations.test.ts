@@ -407,3 +407,16 @@ it.each([
     { config: { writesKafka3Offsets } },
   ),
 )
+
+it('keeps a commit to a group that has long been empty for the whole retention', () =>
+  scene(async (scene) => {
+    const { memberId, generationId } = await scene.joinInTwoSteps()
+    await scene.sync({ memberId: memberId!, generationId: generationId! })
+    await commit(scene, { committedOffset: 1 }, { memberId, generationIdOrMemberEpoch: generationId })
+    await scene.world.sleep(6 * DAY_MS)
+    expect(await commit(scene, { committedOffset: 2 })).toBe('NONE')
+    await scene.world.sleep(2 * DAY_MS)
+    expect(await offsets(scene)).toEqual({ t: 2 })
+    await scene.world.sleep(6 * DAY_MS)
+    expect(await offsets(scene)).toEqual({ t: -1 })
+  }))

@@ -19,6 +19,8 @@ const FIRST_EPOCH = 1
 export class StreamsGroup {
   readonly type = 'streams'
   readonly groupId: string
+  /** The timestamp of the group's last record. An empty group has been empty since then. */
+  changedMs = 0
   basis: GroupEpoch = { epoch: FIRST_EPOCH, metadataHash: 0n, validatedTopologyEpoch: -1, standbyReplicas: undefined }
   topology: Topology | undefined
   assignmentEpoch = FIRST_EPOCH

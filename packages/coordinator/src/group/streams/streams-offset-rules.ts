@@ -1,5 +1,5 @@
 import type { ErrorName } from '@ottla/protocol'
-import type { CommittedOffset } from '../offsets/committed-offset.ts'
+import { type CommittedOffset, commitTime, commitTimeOrLater } from '../offsets/committed-offset.ts'
 import type { CommitAttempt, OffsetRules } from '../offsets/offset-rules.ts'
 import type { TopicView } from '../topic-view.ts'
 import type { StreamsGroup } from './streams-group.ts'
@@ -48,7 +48,7 @@ export class StreamsOffsetRules implements OffsetRules {
   }
 
   retentionBase(): (offset: CommittedOffset) => number {
-    return ({ commitTimestampMs }) => commitTimestampMs
+    return this.#group.isEmpty ? commitTimeOrLater(this.#group.changedMs) : commitTime
   }
 
   /**
