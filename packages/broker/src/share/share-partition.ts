@@ -9,6 +9,7 @@ import { Deliveries } from './deliveries.ts'
 import { type DispenseOptions, Dispenser, type Portion } from './dispenser.ts'
 import { firstOffsetOf } from './first-offset.ts'
 import { PartitionReader } from './partition-reader.ts'
+import { readState } from './read-state.ts'
 import { retryWhile } from './retry-while.ts'
 import type { ShareContext } from './share-context.ts'
 import { StateWriter } from './state-writer.ts'
@@ -176,7 +177,7 @@ export class SharePartition implements PartitionWatcher {
     const { states, parts, meter } = this.#options.context
     const startedMs = parts.clock.monotonicMs()
     const isOpen = () => this.#failure === undefined
-    let stored = await states.read(this.id, this.#leaderEpoch, isOpen)
+    let stored = await readState(this.#options.context, this.id, this.partition, isOpen)
     if (stored.startOffset < 0) {
       // Persist the initial start offset before delivering any record. Otherwise the next leader would compute a
       // different one, because the log end will have moved.
