@@ -91,3 +91,9 @@ it('applies a dynamic default under its former name to an existing topic', async
   batch.append(RECORD_MS - 86_400_000, null, null)
   expect(errorNameOf((await served.produce('orders', batch.buildSync())).errorCode)).toBe('INVALID_TIMESTAMP')
 })
+
+it('keeps a topic tiered, and does not compact it, if the default policy becomes compact', () => {
+  const broker = configure({}, { 'log.cleanup.policy': 'compact' })
+  expect(effectOf(broker)).toMatchObject({ isCompacted: false, tiering: { isCopying: true } })
+  expect(effectOf(broker, { 'remote.storage.enable': 'false' }).isCompacted).toBe(true)
+})

@@ -14,9 +14,11 @@ export function topicConfigIn(image: MetadataImage, broker: BrokerConfig, topic:
 
 /** Converts a topic config to the storage layer's log config. */
 export function logConfigOf(topic: TopicConfig, name: string, broker: BrokerConfig): LogConfig {
-  const isCompacted = topic.cleanupPolicy.includes('compact')
   // The broker needs its own topics before it can read remote storage, so they are never tiered.
   const isTiered = topic.remoteStorageEnable && !isInternalTopic(name) && name !== REMOTE_LOG_METADATA
+  const usesStore = isTiered && broker.remoteLogStorageSystemEnable
+  // A tiered topic cannot be set to `compact`, but inherits it if the broker's default changes.
+  const isCompacted = topic.cleanupPolicy.includes('compact') && !usesStore
   return Object.freeze({
     segmentSizeBytes: topic.segmentBytes,
     // The active segment is never compacted, so it must roll within `max.compaction.lag.ms`.
@@ -48,7 +50,7 @@ export function logConfigOf(topic: TopicConfig, name: string, broker: BrokerConf
     fileDeleteDelayMs: topic.fileDeleteDelayMs,
     isPreallocated: topic.preallocate,
     isTiered,
-    tiering: isTiered && broker.remoteLogStorageSystemEnable && !isCompacted ? tieringConfigOf(topic) : undefined,
+    tiering: usesStore ? tieringConfigOf(topic) : undefined,
   })
 }
 

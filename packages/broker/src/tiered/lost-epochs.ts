@@ -34,6 +34,7 @@ export async function restoreLostEpochs({ storage, logger }: TieringContext, rem
   if (log.logStartOffset > log.firstSegmentOffset && !hasSegmentsBefore) log.incrementLogStartOffset(log.logStartOffset)
   if (best !== undefined && log.retainedStartOffset < log.logStartOffset) {
     const fields = { ...id, segmentId: best.segment.id, logStartOffset: log.retainedStartOffset }
-    logger.warn(fields, 'leader epochs restored from remote storage')
+    const remedy = 'if DeleteRecords had moved the log start offset further, repeat it'
+    logger.warn({ ...fields, remedy }, 'leader epochs restored from remote storage')
   }
 }

@@ -154,3 +154,14 @@ it('does not count failed copies towards the retained size (KAFKA-17062)', () =>
     log.config.retentionBytes = 501
     expect(findRetainedStart(remote, 100)).toBe(0)
   }))
+
+it.each([
+  [501, 0],
+  [500, 10],
+])('counts the overlapping copies of several leaders once (retention.bytes=%i)', (retentionBytes, startOffset) =>
+  playTiering(async ({ remote, log, add }) => {
+    for (const offset of [0, 5, 10, 20, 20, 30]) add(offset)
+    log.config.retentionBytes = retentionBytes
+    expect(findRetainedStart(remote, 100)).toBe(startOffset)
+  }),
+)

@@ -1,5 +1,5 @@
 import type { RemoteSegment } from '@ottla/tiered-storage'
-import type { RemoteLog } from './remote-log.ts'
+import type { MatchingSegment, RemoteLog } from './remote-log.ts'
 
 /** The most segments of one partition that a round deletes, which bounds its memory. */
 export const DELETIONS_PER_ROUND = 10_000
@@ -22,6 +22,24 @@ export function measureUncopiedBytes(remote: RemoteLog): number {
 }
 
 /**
+ * Yields the log's remote segments with the bytes that each adds to its size. The copies of different leaders overlap,
+ * and the size of an overlap is estimated from its share of the offsets.
+ */
+function* measureCopies(remote: RemoteLog): Generator<MatchingSegment & { readonly ownBytes: number }> {
+  let countedOffset = 0
+  for (const { segment, endOffset } of remote.matching({ fromOffset: remote.log.servedStartOffset })) {
+    const { startOffset, sizeBytes } = segment
+    let ownBytes = 0
+    if (endOffset > segment.endOffset && endOffset > countedOffset) {
+      const share = (endOffset - Math.max(startOffset, countedOffset)) / (endOffset - startOffset)
+      ownBytes = Math.floor(sizeBytes * share)
+      countedOffset = endOffset
+    }
+    yield { segment, endOffset, ownBytes }
+  }
+}
+
+/**
  * Returns the log start offset that `retention.ms` and `retention.bytes` call for. The size is that of the log's own
  * finished segments plus the uncopied local ones, and a segment expires only if the rest is still at the limit.
  */
@@ -33,14 +51,12 @@ export function findRetainedStart(remote: RemoteLog, nowMs: number): number {
   // Add up the segments only if one could expire, because a partition may have a million of them.
   const oldestBytes = oldest !== undefined && oldest.endOffset > oldest.segment.endOffset ? oldest.segment.sizeBytes : 0
   if (excessBytes + (remote.segments?.finishedBytes ?? 0) >= oldestBytes) {
-    for (const { segment, endOffset } of remote.matching({ fromOffset })) {
-      if (endOffset > segment.endOffset) excessBytes += segment.sizeBytes
-    }
+    for (const { ownBytes } of measureCopies(remote)) excessBytes += ownBytes
   }
   let startOffset = fromOffset
-  for (const { segment, endOffset } of remote.matching({ fromOffset })) {
+  for (const { segment, endOffset, ownBytes } of measureCopies(remote)) {
     const isWhole = endOffset > segment.endOffset
-    if (isWhole) excessBytes -= segment.sizeBytes
+    excessBytes -= ownBytes
     const isExpired = nowMs - segment.maxTimestampMs > config.retentionMs || (isWhole && excessBytes >= 0)
     if (isExpired) startOffset = Math.max(startOffset, endOffset)
     else if (isWhole && endOffset > startOffset) break

@@ -212,3 +212,26 @@ it('notices a raised quota within a second', () =>
     const samples = scene.context.metrics.samplesOf('kafka_server_remote_copy_throttle_time_ms')
     expect(samples.find(({ name }) => name.endsWith('_count'))?.value).toBe(1)
   }))
+
+it.each(['mounted', 'given up'])(
+  'copies nothing to a directory that lacks the earlier copies until they are %s',
+  (fix) =>
+    playTiering(async (scene) => {
+      const { remote, log, storage, add, logged } = scene
+      const { copier } = setUp(scene)
+      const present = new Set()
+      const get = async (key) => present.has(key) || Promise.reject(new RemoteStorageError('not-found', 'missing'))
+      Object.assign(storage, { objects: { isFileSystem: true, get }, layout: { keysOf: (one) => [one.startOffset] } })
+      for (const offset of [0, 10, 20]) add(offset)
+      await copier.copy(remote)
+      expect(storage.copySegment).not.toHaveBeenCalled()
+      expect(logged).toMatchObject([
+        { level: 'error', error: { message: expect.stringContaining('before offset 30') } },
+      ])
+      storage.copySegment.mockImplementation(async ({ startOffset }) => present.add(startOffset) && null)
+      if (fix === 'mounted') present.add(10)
+      else log.incrementLogStartOffset(30)
+      await copier.copy(remote)
+      expect(remote.copiedEndOffset).toBe(50)
+    }),
+)

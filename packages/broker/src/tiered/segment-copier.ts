@@ -3,6 +3,7 @@ import { assert, backoffAfter, type Histogram, noteSituation } from '@ottla/plat
 import { KafkaError, newUuid } from '@ottla/protocol'
 import type { ClosedSegment } from '@ottla/storage'
 import { changeState, type RemoteSegment, RemoteStorageError } from '@ottla/tiered-storage'
+import { requireEarlierCopies } from './earlier-copies.ts'
 import type { RemoteLog } from './remote-log.ts'
 import type { SegmentDeleter } from './segment-deleter.ts'
 import { TaskPool } from './task-pool.ts'
@@ -97,6 +98,7 @@ export class SegmentCopier {
     if (this.#quota.throttleMs > 0) this.#throttleMs.record(this.#quota.throttleMs)
     while (this.#quota.throttleMs > 0) await clock.sleep(Math.min(this.#quota.throttleMs, QUOTA_CHECK_MS), signal)
     if (this.#failures.has(remote)) await this.#probeStore()
+    if (this.#context.storage.objects.isFileSystem === true) await requireEarlierCopies(this.#context, remote)
     signal.throwIfAborted()
     const closed = this.#nextOf(remote)
     if (closed === undefined) return

@@ -840,3 +840,19 @@ describe('past faults of Kafka and Redpanda', { tags: 'slow' }, () => {
     },
   )
 })
+
+describe('a topic whose copying is turned off', { tags: 'slow' }, () => {
+  story('keeps young remote records when older local ones follow them', {}, async (stage) => {
+    await stage.write(10, { timestampMs: stage.nowMs })
+    await stage.write(1)
+    await stage.settle()
+    const noLocalLimit = { 'local.retention.bytes': '-2', 'remote.log.copy.disable': 'true' }
+    await stage.alter({ ...noLocalLimit, 'retention.ms': '3600000' })
+    await stage.write(6)
+    await stage.settle()
+    expect(await stage.readAll()).toEqual(range(0, 17))
+    await stage.alter({ 'retention.ms': '1000' })
+    await stage.settle()
+    expect([await stage.readAll(), stage.stored]).toEqual([[], []])
+  })
+})

@@ -24,6 +24,8 @@ interface CheckedSegment extends RetainedSegment {
 export async function deleteOldSegments(state: LogState, actions: RetentionActions): Promise<number> {
   if (state.leavingSegment !== undefined) await state.fileWork.runExclusive(() => finishRemoval(state))
   const { config, logStartOffset, highWatermark, environment } = state
+  // Without copying, deleting a local segment moves the log start offset, so the remote records must expire first.
+  if (config.tiering?.isCopying === false && state.remoteStartOffset !== undefined) return 0
   const list = [...state.segments].filter((segment) => segment.isCreated)
   const segments = list.map((segment, index) => retained(state, segment, list[index + 1]))
   const nowMs = environment.clock.now()
