@@ -1,6 +1,6 @@
-import { type Clock, type MemoryPool, SharedMemory, SLICE_BYTES_MAX } from '@ottla/platform'
+import { type Clock, endsWithin, type MemoryPool, SharedMemory, SLICE_BYTES_MAX } from '@ottla/platform'
 import { type ErrorName, KafkaError, type Uuid } from '@ottla/protocol'
-import { type LogManager, NO_GUARD, type TimestampedOffset, type VerifiedProducer } from '@ottla/storage'
+import { type LogManager, NO_GUARD, StorageError, type TimestampedOffset, type VerifiedProducer } from '@ottla/storage'
 import { failedProduce } from './failed-produce.ts'
 import { FetchWait, type WaitedPartition } from './fetch-wait.ts'
 import type { Partition } from './partition.ts'
@@ -275,12 +275,16 @@ export class LocalReplicas implements Replicas {
 
   deleteRecords(requests: readonly DeleteRecords[], timeoutMs: number): Promise<DeleteRecordsResult[]> {
     return Promise.all(
-      requests.map(({ topicId, partition: number, offset }) => {
+      requests.map(async ({ topicId, partition: number, offset }): Promise<DeleteRecordsResult> => {
         const partition = this.get(topicId, number)
         if (partition === undefined)
           return { errorName: this.#missingPartitionError(topicId, number), lowWatermark: -1 }
         const wanted = offset === DELETE_TO_HIGH_WATERMARK ? partition.log.highWatermark : offset
-        return partition.deleteRecords(wanted, timeoutMs)
+        const result = await partition.deleteRecords(wanted, timeoutMs)
+        if (result.errorName !== 'NONE' || timeoutMs <= 0) return result
+        // Until the new start is checkpointed, a crash would bring the records back.
+        const isStored = await endsWithin(this.#clock, timeoutMs, partition.log.checkpointLogStart())
+        return isStored ? result : { ...result, errorName: 'REQUEST_TIMED_OUT' }
       }),
     )
   }
@@ -430,7 +434,7 @@ export class LocalReplicas implements Replicas {
         return { errorName: 'NONE', offset, timestampMs: -1, leaderEpoch: log.epochAt(offset) }
       }
       default: {
-        const found = await this.#findOffset(partition, request)
+        const found = await this.#findOffset(partition, request).catch(lookupErrorOf)
         if (typeof found === 'string') return noOffset(found)
         if (found === undefined || found.offset >= endOffset) {
           return noOffset(isEndUnknown ? 'OFFSET_NOT_AVAILABLE' : 'NONE')
@@ -443,14 +447,7 @@ export class LocalReplicas implements Replicas {
   async #findOffset(partition: Partition, request: ListOffset): Promise<TimestampedOffset | ErrorName | undefined> {
     const { log } = partition
     const { timestampMs } = request
-    if (this.remote !== undefined && log.config.tiering !== undefined) {
-      try {
-        return await this.remote.findOffset(partition, request)
-      } catch (error) {
-        if (error instanceof KafkaError) return error.errorName
-        throw error
-      }
-    }
+    if (this.remote !== undefined && log.config.tiering !== undefined) return this.remote.findOffset(partition, request)
     if (timestampMs === ListOffsetsTimestamp.MAX_TIMESTAMP) return log.offsetForMaxTimestamp()
     // The other special timestamps ask about remote storage, which holds no part of this log.
     return timestampMs < 0 ? 'NONE' : log.offsetForTimestamp(timestampMs)
@@ -485,6 +482,13 @@ export const ListOffsetsTimestamp = {
 const UNOPENED = "the broker cannot open the partition's log; see the broker's error log"
 
 const DELETE_TO_HIGH_WATERMARK = -1
+
+/** A damaged log, which reports its damage itself, must not fail the other partitions of a request. */
+function lookupErrorOf(error: unknown): ErrorName {
+  if (error instanceof KafkaError) return error.errorName
+  if (error instanceof StorageError && error.kind === 'corrupt') return 'KAFKA_STORAGE_ERROR'
+  throw error
+}
 
 function listOf(result: ProduceResult): ProduceResult[] {
   return [result]

@@ -28,6 +28,7 @@ import {
   writeMetaProperties,
 } from '../files/identity-files.ts'
 import type { OpenLogOptions, PartitionLog } from '../partition/partition-log.ts'
+import { partitionKey } from '../partition-key.ts'
 
 export interface ClaimOptions {
   readonly disk: Disk
@@ -194,6 +195,8 @@ export class LogDirectoryState {
   readonly copies = new Set<PartitionLog>()
   /** Logs that are about to move into this directory. Its checkpoint must include their log start offsets. */
   readonly arriving = new Set<PartitionLog>()
+  /** The logs that failed to open, by partition key. They keep their checkpoint entries until they are repaired. */
+  readonly unopened = new Map<string, { readonly topic: string; readonly partition: number }>()
   logsBeingMade = 0
   readonly recoveryPoints: CheckpointFile
   readonly logStartOffsets: CheckpointFile
@@ -328,6 +331,7 @@ export class LogDirectoryState {
 
   /** Removes a partition from all checkpoints, before a new log reuses its name. */
   async forgetInCheckpoints(topic: string, partition: number): Promise<void> {
+    this.unopened.delete(partitionKey(topic, partition))
     await Promise.all([
       this.recoveryPoints.forget(topic, partition),
       this.logStartOffsets.forget(topic, partition),
@@ -366,6 +370,10 @@ export class LogDirectoryState {
         for (const log of [...this.logs, ...others()]) {
           const offset = log.topic === METADATA_TOPIC ? undefined : offsetOf(log)
           if (offset !== undefined) entries.push({ topic: log.topic, partition: log.partition, offset })
+        }
+        for (const [key, name] of this.unopened) {
+          const offset = found.get(key)
+          if (offset !== undefined) entries.push({ ...name, offset })
         }
         return entries
       },

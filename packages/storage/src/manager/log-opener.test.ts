@@ -129,3 +129,34 @@ test.each([0, 1])(
       expect((await log.append(testBatch(2), fromClient)).baseOffset).toBe(0)
     }),
 )
+
+test('keeps the checkpointed offsets of a log that cannot be opened until it is repaired', () =>
+  withLog(async (node) => {
+    const manager = await started(node)
+    manager.get(testTopicId, 0)!.advanceHighWatermark(4)
+    manager.get(testTopicId, 0)!.incrementLogStartOffset(2)
+    await manager.shutdown({ brokerEpoch: 1 })
+    await node.platform.disk.remove(metadata)
+    await (await started(node)).shutdown({ brokerEpoch: 2 })
+    const { logStartOffset, recoveryPoint, highWatermark } = (await started(node, () => testTopicId)).get(
+      testTopicId,
+      0,
+    )!
+    expect([logStartOffset, recoveryPoint, highWatermark]).toEqual([2, 4, 4])
+  }))
+
+test.each([4, undefined])('reports a lost log start offset that the leader epochs do not prove (%s)', (likely) =>
+  withLog(async (node, _, world) => {
+    const manager = await started(node)
+    const log = manager.get(testTopicId, 0)!
+    await log.append(testBatch(2), { ...fromClient, leaderEpoch: 1 })
+    log.advanceHighWatermark(6)
+    log.incrementLogStartOffset(4)
+    await manager.shutdown({ brokerEpoch: 1 })
+    await node.platform.disk.remove('/a/log-start-offset-checkpoint')
+    if (likely === undefined) await node.platform.disk.remove(`${folder}/leader-epoch-checkpoint`)
+    await started(node)
+    const reports = linesOf(world).filter(({ message }) => message.includes('repeat the last DeleteRecords'))
+    expect(reports.map(({ fields }) => fields.likelyStartOffset)).toEqual([likely])
+  }),
+)

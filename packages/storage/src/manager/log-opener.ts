@@ -16,6 +16,7 @@ import {
 } from '../files/disk-layout.ts'
 import { readPartitionMetadata, syncPartitionMetadata, writePartitionMetadata } from '../files/identity-files.ts'
 import { PartitionLog } from '../partition/partition-log.ts'
+import { partitionKey } from '../partition-key.ts'
 import type { BackgroundWork } from './background-work.ts'
 import { type CheckpointedLog, type LogDirectoryState, NEW_LOG } from './log-directory.ts'
 import type { NodeLogs } from './node-logs.ts'
@@ -111,6 +112,7 @@ export class LogOpener {
   async open(directory: LogDirectoryState, identity: LogIdentity): Promise<PartitionLog> {
     const { topic, topicId, partition } = identity
     const log = await this.#openIn(directory, identity, directory.checkpointed(topic, partition))
+    directory.unopened.delete(partitionKey(topic, partition))
     const other = this.#logs.get(topicId, partition)
     if (other !== undefined) return this.#settleDuplicate(directory, log, other)
     this.#logs.remember(directory, log)
@@ -272,6 +274,7 @@ export class LogOpener {
         if (topicId === undefined) await this.#removeFolder(directory, path)
         else await this.open(directory, { topic, topicId, partition, config: known.configFor(topic, topicId) })
       } catch (error) {
+        directory.unopened.set(partitionKey(topic, partition), { topic, partition })
         this.#reject(directory, path, error)
       }
       progress.opened += 1

@@ -1,4 +1,4 @@
-import { DiskError, noteIfInterrupted, noteSituation, SharedMemory } from '@ottla/platform'
+import { DiskError, type Logger, noteIfInterrupted, noteSituation, rateLimited, SharedMemory } from '@ottla/platform'
 import type { ErrorName } from '@ottla/protocol'
 import { BatchCursor, BatchView, batchSizeAt, CorruptBatchError } from '@ottla/protocol/record'
 import { withoutLinkedBlocks } from '../batches/lz4-linked-blocks.ts'
@@ -19,6 +19,8 @@ const SLACK_BYTES = 8 * 1024
 /** The size limit of one read, whatever the caller requests. A single larger batch is still returned in full. */
 const READ_BYTES_MAX = 8 * 1024 * 1024
 
+/** Consumers and followers repeat a failed read for as long as its cause lasts. */
+const FAILURE_LOG_INTERVAL_MS = 60_000
 const NO_CHUNKS: readonly Uint8Array[] = Object.freeze([])
 const NO_MEMORY: readonly SharedMemory[] = Object.freeze([])
 
@@ -40,6 +42,7 @@ interface ResumePoint {
 export class LogReader {
   readonly #state: LogState
   #resumePoints: ResumePoint[] | undefined
+  #failureLogger: Logger | undefined
   #nextResumePoint = 0
   /** The version of the segment list for which the readers' cached file positions are valid. */
   #resumeVersion = 0
@@ -64,7 +67,8 @@ export class LogReader {
         error instanceof CorruptBatchError
           ? new StorageError('corrupt', `read ${path}: ${error.message}`, { cause: error })
           : storageErrorOf(error, `read ${path}`)
-      environment.logger.warn({ path, kind: failure.kind, offset: options.offset, error }, 'read failed')
+      this.#failureLogger ??= rateLimited(environment.logger, environment.clock, FAILURE_LOG_INTERVAL_MS)
+      this.#failureLogger.warn({ path, kind: failure.kind, offset: options.offset, error }, 'read failed')
       if (failure.kind === 'io') this.#state.fail(failure)
       return this.#failed(storageErrorNames[failure.kind])
     }

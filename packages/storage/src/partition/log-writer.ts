@@ -13,6 +13,7 @@ import { preallocatedBytes } from '../files/preallocation.ts'
 import { markerOf, type NotedBatch, noteProducer } from '../producers/producer-batch.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import type { ProducerBatch, ProducerVerdict } from '../producers/producer-state.ts'
+import { isLateWrite } from '../producers/producer-state.ts'
 import { promotionMarkerOf } from '../producers/promotion-marker.ts'
 import { OFFSET_SPAN_MAX, randomJitterMs, Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
@@ -268,7 +269,8 @@ export class LogWriter {
     const { segments, config, environment, producers, epochs } = this.#state
     const { lastOffset } = result
     let segment = segments.active
-    if (segment.isFullFor(bytes.length, lastOffset, maxTimestampMs, environment.clock.now(), config)) {
+    const nowMs = environment.clock.now()
+    if (segment.isFullFor(bytes.length, lastOffset, maxTimestampMs, nowMs, config)) {
       segment = this.#planRoll(rollOffset)
     }
     let undo: NotedBatch[] | undefined
@@ -281,6 +283,9 @@ export class LogWriter {
         if (undo === undefined) undo = [noted]
         else undo.push(noted)
         if (noted.aborted !== undefined) segment.planAborted(noted.aborted)
+        if (isLateWrite(view.maxTimestamp, nowMs, environment.config.producerIdExpirationMs) && !view.isControl) {
+          producers.noteLateWrite(noted.producerId, nowMs)
+        }
       }
     }
     view.bytes = NO_BYTES

@@ -85,6 +85,8 @@ export class ProducerState {
   #highWatermark = 0
   #firstUnstableOffset = Number.POSITIVE_INFINITY
   #guards = new VerificationGuards()
+  /** The time of the last write of each producer whose records have old timestamps. It outlasts a truncation. */
+  #lateWrites: Map<number, number> | undefined
 
   constructor(producersMax = PRODUCERS_MAX) {
     this.#producersMax = producersMax
@@ -314,14 +316,29 @@ export class ProducerState {
     this.#highWatermark = other.#highWatermark
     this.#firstUnstableOffset = other.#firstUnstableOffset
     this.#guards = other.#guards
+    this.#lateWrites = other.#lateWrites
+  }
+
+  /** Notes a write for which `isLateWrite` holds. */
+  noteLateWrite(producerId: number, writtenMs: number): void {
+    this.#lateWrites ??= new Map()
+    this.#lateWrites.set(producerId, writtenMs)
   }
 
   /** Removes producers that have been idle for `expirationMs` and have no open transaction. */
   removeExpired(nowMs: number, expirationMs: number): void {
     this.#guards.removeExpired(nowMs, expirationMs)
     for (const entry of this.#producers.values()) {
-      if (isExpired(entry, nowMs, expirationMs)) this.#producers.delete(entry.producerId)
+      if (entry.currentTxnFirstOffset >= 0 || nowMs - this.#idleSinceMs(entry) < expirationMs) continue
+      this.#producers.delete(entry.producerId)
     }
+    for (const [producerId, writtenMs] of this.#lateWrites ?? []) {
+      if (nowMs - writtenMs >= expirationMs) this.#lateWrites?.delete(producerId)
+    }
+  }
+
+  #idleSinceMs({ producerId, lastTimestamp }: ProducerEntry): number {
+    return Math.max(lastTimestamp, this.#lateWrites?.get(producerId) ?? lastTimestamp)
   }
 
   #set(entry: ProducerEntry, replaced = this.#producers.get(entry.producerId)): void {
@@ -362,21 +379,24 @@ export class ProducerState {
 
   #evictIdle(): void {
     const times: number[] = []
-    for (const entry of this.#producers.values()) if (entry.currentTxnFirstOffset < 0) times.push(entry.lastTimestamp)
+    for (const entry of this.#producers.values())
+      if (entry.currentTxnFirstOffset < 0) times.push(this.#idleSinceMs(entry))
     times.sort((left, right) => left - right)
     let left = Math.max(1, Math.min(times.length, PRODUCERS_FORGOTTEN, this.#producersMax / 10))
     const latest = times[left - 1] ?? Number.NEGATIVE_INFINITY
     for (const entry of this.#producers.values()) {
       if (left <= 0) return
-      if (entry.currentTxnFirstOffset >= 0 || entry.lastTimestamp > latest) continue
+      if (entry.currentTxnFirstOffset >= 0 || this.#idleSinceMs(entry) > latest) continue
+      this.#lateWrites?.delete(entry.producerId)
       this.#producers.delete(entry.producerId)
       left -= 1
     }
   }
 }
 
-export function isExpired(entry: ProducerEntry, nowMs: number, expirationMs: number): boolean {
-  return entry.currentTxnFirstOffset < 0 && nowMs - entry.lastTimestamp >= expirationMs
+/** Whether a batch's timestamp is so old that its producer could expire while it still retries the batch. */
+export function isLateWrite(timestampMs: number, writtenMs: number, expirationMs: number): boolean {
+  return writtenMs - timestampMs > expirationMs / 2
 }
 
 /**

@@ -26,7 +26,7 @@ import { findDamage } from '../segment/segment-check.ts'
 import { corruptionError } from './corruption-error.ts'
 import { epochsInBatches, RecoveredEpochs, startInEpochs } from './epoch-recovery.ts'
 import { type BatchesAfterDamage, findNextValidBatch, hasUnwrittenSector } from './next-valid-batch.ts'
-import { abortedInSegment, loadProducers, type ProducerSource } from './producer-recovery.ts'
+import { abortedInSegment, expireLoadedProducers, loadProducers, type ProducerSource } from './producer-recovery.ts'
 import { TruncatedRecords } from './truncated-records.ts'
 
 export interface LoadOptions {
@@ -177,7 +177,7 @@ class LogLoader {
     if (areNamesUnsynced && syncFolder === undefined) await this.#environment.disk.syncDirectory(path)
     // Most logs stay idle after a start: they need no open file until a client reads or writes.
     for (const segment of this.#segments) if (segment !== this.#created) await segment.log.close()
-    this.#producers.removeExpired(this.#environment.clock.now(), this.#environment.config.producerIdExpirationMs)
+    expireLoadedProducers(this.#source, this.#producers)
     return {
       segments: this.#segments,
       producers: this.#producers,
@@ -284,7 +284,22 @@ class LogLoader {
     const found = await startInEpochs(this.#epochs, this.#segments)
     if (found > 0)
       this.#logger.warn({ path, logStartOffset: found }, 'log start offset is missing; taken from the leader epochs')
+    else this.#reportUnknownStart()
     return found
+  }
+
+  /** Records before the first leader epoch may have been deleted, but Kafka also leaves them after a lost epoch file. */
+  #reportUnknownStart(): void {
+    const { path, wasCleanShutdown, isRotRefused } = this.#options
+    const [first] = this.#segments
+    if (first === undefined || first.sizeBytes === 0 || isRotRefused === true) return
+    const likelyStartOffset = this.#epochs.entries[0]?.startOffset
+    // A new log that crashed has not written either checkpoint yet.
+    if (this.#areEpochsLost ? !wasCleanShutdown : (likelyStartOffset ?? 0) <= first.baseOffset) return
+    this.#logger.warn(
+      { path, likelyStartOffset },
+      'log start offset is lost, so deleted records may be visible again; repeat the last DeleteRecords',
+    )
   }
 
   /**

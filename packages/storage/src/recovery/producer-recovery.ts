@@ -7,7 +7,7 @@ import { joinPath, segmentFileName } from '../files/disk-layout.ts'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import { noteProducer } from '../producers/producer-batch.ts'
 import { decodeProducersInTurns } from '../producers/producer-snapshot.ts'
-import { isExpired, type ProducerEntry, ProducerState } from '../producers/producer-state.ts'
+import { isLateWrite, type ProducerEntry, ProducerState } from '../producers/producer-state.ts'
 import type { Segment } from '../segment/segment.ts'
 
 /** The files from which a log's producer state can be rebuilt. */
@@ -28,6 +28,28 @@ export interface ProducerSource {
 export async function loadProducers(source: ProducerSource, producers: ProducerState, offset: number): Promise<void> {
   const from = await loadSnapshot(source, producers, offset)
   await replay(source, producers, from, offset)
+}
+
+/** Recovery also finds producers that had already expired, and those must not fill the memory. */
+const LATE_PRODUCERS_MAX = 100
+
+/**
+ * Removes the expired producers of a log that was just opened. No file has the time at which a batch was written, so
+ * the last producers with old timestamps get the modification time of their segment.
+ */
+export function expireLoadedProducers({ environment, segments }: ProducerSource, producers: ProducerState): void {
+  const nowMs = environment.clock.now()
+  const expirationMs = environment.config.producerIdExpirationMs
+  const lastOffsetOf = ({ batches }: ProducerEntry) => batches.at(-1)?.lastOffset ?? -1
+  const old = [...producers.entries()].filter(({ lastTimestamp }) => isLateWrite(lastTimestamp, nowMs, expirationMs))
+  for (const entry of old.sort((left, right) => lastOffsetOf(left) - lastOffsetOf(right)).slice(-LATE_PRODUCERS_MAX)) {
+    if (entry.batches.length === 0) continue
+    // Retention deletes old records at once. The segment after them was created later than they were written.
+    const segment = segments.findLast(({ baseOffset }) => baseOffset <= lastOffsetOf(entry)) ?? segments[0]
+    const writtenMs = Math.min(segment?.createdMs ?? nowMs, nowMs)
+    if (isLateWrite(entry.lastTimestamp, writtenMs, expirationMs)) producers.noteLateWrite(entry.producerId, writtenMs)
+  }
+  producers.removeExpired(nowMs, expirationMs)
 }
 
 /** Rebuilds a segment's transaction index entries from its batches. */
@@ -51,7 +73,7 @@ export async function abortedInSegment(source: ProducerSource, segment: Segment)
 /** Loads the newest usable snapshot, and returns the offset from which batches must be replayed. */
 async function loadSnapshot(source: ProducerSource, producers: ProducerState, offset: number): Promise<number> {
   const { environment, path: folder, snapshots, segments } = source
-  const { disk, clock, config, logger } = environment
+  const { disk, clock, logger } = environment
   const [first] = segments
   assert(first !== undefined, 'a log has at least one segment')
   for (let index = snapshots.length - 1; index >= 0; index -= 1) {
@@ -65,11 +87,10 @@ async function loadSnapshot(source: ProducerSource, producers: ProducerState, of
     const bytes = await disk.readFile(path)
     const entries = await decodeProducersInTurns(clock, bytes)
     if (entries !== undefined) {
-      const nowMs = clock.now()
       const ended = await findCompactedTransactions(source, entries, { snapshotOffset, offset })
       await paced(clock, () => {
         const current = entries.map((entry) => (ended.has(entry) ? { ...entry, currentTxnFirstOffset: -1 } : entry))
-        producers.load(current.filter((entry) => !isExpired(entry, nowMs, config.producerIdExpirationMs)))
+        producers.load(current)
       })
       return snapshotOffset
     }
