@@ -24,12 +24,10 @@ interface CheckedSegment extends RetainedSegment {
 export async function deleteOldSegments(state: LogState, actions: RetentionActions): Promise<number> {
   if (state.leavingSegment !== undefined) await state.fileWork.runExclusive(() => finishRemoval(state))
   const { config, logStartOffset, highWatermark, environment } = state
-  // Without copying, deleting a local segment moves the log start offset, so the remote records must expire first.
-  if (config.tiering?.isCopying === false && state.remoteStartOffset !== undefined) return 0
   const list = [...state.segments].filter((segment) => segment.isCreated)
   const segments = list.map((segment, index) => retained(state, segment, list[index + 1]))
   const nowMs = environment.clock.now()
-  const limits = { config: localLimits(config), logStartOffset, highWatermark, nowMs }
+  const limits = { config: localLimits(state), logStartOffset, highWatermark, nowMs }
   const { version } = state.segments
   let breach: Awaited<ReturnType<typeof findBreach>>
   try {
@@ -67,9 +65,11 @@ export async function deleteOldSegments(state: LogState, actions: RetentionActio
 }
 
 /** Returns the settings with the limits that apply to the local segments. */
-function localLimits(config: LogConfig): LogConfig {
+function localLimits({ config, remoteStartOffset }: LogState): LogConfig {
   const { tiering } = config
-  if (!tiering?.isCopying) return config
+  if (tiering === undefined) return config
+  // Without copying, deleting a local segment moves the log start offset, so the remote records must expire first.
+  if (!tiering.isCopying) return remoteStartOffset === undefined ? config : { ...config, isDeleted: false }
   return {
     ...config,
     isDeleted: true,
