@@ -381,7 +381,7 @@ export class LogWriter {
     this.#queue.push(pending)
     if (pending.kind === 'append') this.#queuedBytes += pending.sizeBytes
     if (this.#isWorking) return
-    if (this.#shouldWriteNow) void this.#work()
+    if (this.#shouldWriteNow()) void this.#work()
     else this.#workAfterTurn()
   }
 
@@ -391,7 +391,7 @@ export class LogWriter {
    * group is validated while the other is written. Always false if `flush.messages` is set, because two groups would
    * double the number of fsyncs.
    */
-  get #shouldWriteNow(): boolean {
+  #shouldWriteNow(): boolean {
     if (this.#state.config.flushMessages < Number.POSITIVE_INFINITY) return false
     return this.#queuedBytes >= Math.max(this.#state.environment.config.writeAtOnceBytes, this.#lastWriteBytes / 2)
   }
@@ -415,7 +415,7 @@ export class LogWriter {
     let step = this.#step()
     while (this.#isWorking) {
       const written = await step
-      if (this.#queue[0]?.kind === 'roll' || this.#shouldWriteNow) step = this.#step()
+      if (this.#queue[0]?.kind === 'roll' || this.#shouldWriteNow()) step = this.#step()
       else this.#isWorking = false
       if (written.length > 0) this.#complete(written)
     }
