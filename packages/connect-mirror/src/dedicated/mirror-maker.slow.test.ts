@@ -486,3 +486,29 @@ test('warns of a remote topic that keeps fewer records, and of a group without a
     },
     { 'log.retention.ms': '-1' },
   ))
+
+test('warns once of a copied permission that the source has revoked', () =>
+  twoClusters(async ({ world, a, b, eventually }) => {
+    const acl = {
+      resourceType: 'topic',
+      resourceName: 't',
+      principal: 'User:*',
+      operation: 'read',
+      permission: 'allow',
+    } as const
+    await a.admin.createTopic({ name: 't' })
+    succeeded(await a.admin.acls.create([acl]))
+    const warnings: unknown[] = []
+    const logger = defineLogger({
+      isEnabled: (level) => level === 'warn',
+      write: (_level, fields) => void ('principal' in fields && warnings.push(fields)),
+    })
+    const properties = { ...file, 'sync.topic.acls.interval.seconds': '1' }
+    await startMirrorMaker({ platform: { ...world.node('one').platform, logger }, properties })
+    await eventually(async () => expect(await b.admin.acls.list()).toHaveLength(1))
+    await world.sleep(3_000)
+    expect(warnings).toEqual([])
+    await a.admin.acls.delete([acl])
+    await world.sleep(4_000)
+    expect(warnings).toMatchObject([{ ...acl, resourceName: 'a.t' }])
+  }, withAuthorizer))

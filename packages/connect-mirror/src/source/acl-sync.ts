@@ -6,13 +6,14 @@ import { partitionCounts, replicatedTopics } from './replicated-topics.ts'
 
 /**
  * Copies the literal ACLs of source topics to their remote topics. As in Kafka, it never removes ACLs and never grants
- * write access.
+ * write access. `reported` collects the ACLs of which it has warned.
  */
-export async function syncAcls(flow: Flow<SourceConfig>): Promise<void> {
+export async function syncAcls(flow: Flow<SourceConfig>, reported: Set<string>): Promise<void> {
   const { policy, logger } = flow
   const isReplicated = replicatedTopics(flow)
   const copies = await partitionCounts(flow, 'target')
-  const all = (await topicAcls(flow.client('source'))) ?? []
+  const all = await topicAcls(flow.client('source'))
+  if (all === undefined) return
   const broadDenials = all.filter(
     (acl) => acl.permission === 'deny' && (acl.patternType === 'prefixed' || acl.resourceName === '*'),
   )
@@ -23,9 +24,15 @@ export async function syncAcls(flow: Flow<SourceConfig>): Promise<void> {
     .map((acl): Acl => (allows(acl, 'all') ? { ...acl, operation: 'read' } : acl))
     .flatMap((acl) => [...broadDenials.flatMap((denial) => narrowDenial(denial, acl, copiesWildcard)), acl])
     .map((acl): Acl => ({ ...acl, resourceName: policy.remoteTopic(acl.resourceName) }))
-  if (wanted.length === 0) return
   const target = flow.client('target')
-  const present = await topicAcls(target)
+  const present = await topicAcls(target).catch((error: unknown) => {
+    // A flow with nothing to copy needs no permission for the target's ACLs.
+    if (wanted.length === 0 && error instanceof KafkaError && error.errorName === 'CLUSTER_AUTHORIZATION_FAILED')
+      return []
+    throw error
+  })
+  await warnOfExtraPermissions(flow, present ?? [], wanted, reported)
+  if (wanted.length === 0) return
   if (present === undefined) return logger.warn({}, 'ACLs are not copied, because the target has no authorizer')
   const known = new Set(present.map(idOf))
   const missing = new Map(wanted.filter((acl) => !known.has(idOf(acl))).map((acl) => [idOf(acl), acl]))
@@ -34,6 +41,31 @@ export async function syncAcls(flow: Flow<SourceConfig>): Promise<void> {
   )) {
     if (error !== undefined) logger.warn({ ...acl, reason: error.message }, 'could not copy an ACL')
     else logger.info({ ...acl }, 'copied an ACL')
+  }
+}
+
+/** The copy of a revoked permission cannot be told from one that an operator has granted here, so it is not removed. */
+async function warnOfExtraPermissions(
+  flow: Flow<SourceConfig>,
+  present: readonly Acl[],
+  wanted: readonly Acl[],
+  reported: Set<string>,
+): Promise<void> {
+  const sources = ['*', ...(await partitionCounts(flow, 'source')).keys()].filter(replicatedTopics(flow))
+  const copies = new Set(sources.map((topic) => flow.policy.remoteTopic(topic)))
+  const wantedIds = new Set(wanted.map(idOf))
+  for (const acl of present) {
+    const id = idOf(acl)
+    const mayBeCopy =
+      acl.permission === 'allow' && acl.patternType === 'literal' && !['write', 'all'].includes(acl.operation)
+    if (wantedIds.has(id)) reported.delete(id)
+    else if (mayBeCopy && copies.has(acl.resourceName) && !reported.has(id)) {
+      reported.add(id)
+      flow.logger.warn(
+        { ...acl },
+        'a remote topic has a permission that its source lacks; if it was revoked there, delete it in the target',
+      )
+    }
   }
 }
 

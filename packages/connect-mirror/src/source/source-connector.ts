@@ -19,11 +19,22 @@ const connector = mirrorConnector(sourceConfig, {
     const names = partitions.map(({ topic, partition }) => `${topic}-${partition}`)
     return distribute(names, tasksMax).map((list) => ({ [ASSIGNED_PARTITIONS]: list }))
   },
-  periodicJobs: (flow, replan) => [
-    { name: 'topic refresh', intervalMs: intervalMsOf(flow.config, 'refresh.topics'), isDelayed: true, run: replan },
-    { name: 'config sync', intervalMs: intervalMsOf(flow.config, 'sync.topic.configs'), run: () => syncConfigs(flow) },
-    { name: 'ACL sync', intervalMs: intervalMsOf(flow.config, 'sync.topic.acls'), run: () => syncAcls(flow) },
-  ],
+  periodicJobs(flow, replan) {
+    const reported = new Set<string>()
+    return [
+      { name: 'topic refresh', intervalMs: intervalMsOf(flow.config, 'refresh.topics'), isDelayed: true, run: replan },
+      {
+        name: 'config sync',
+        intervalMs: intervalMsOf(flow.config, 'sync.topic.configs'),
+        run: () => syncConfigs(flow),
+      },
+      {
+        name: 'ACL sync',
+        intervalMs: intervalMsOf(flow.config, 'sync.topic.acls'),
+        run: () => syncAcls(flow, reported),
+      },
+    ]
+  },
   start: (flow, context) => ReplicationTask.start(flow, context),
 })
 
