@@ -172,7 +172,15 @@ function listChangelogOwners(topics: readonly string[]): Set<string> {
   )
 }
 
-const SCHEMA_ID_MARGIN = 10_000
+/**
+ * The subject that briefly holds a schema with the last id that a link reserves. The context of this name has no
+ * schemas: its last id is the one after which Ottla's registry starts a new context.
+ *
+ * @internal
+ */
+export const RESERVED_IDS = '__ottla_reserved_ids'
+/** @internal */
+export const SCHEMA_ID_MARGIN = 10_000
 const SCHEMA_ID_MAX = 2 ** 31 - 1
 
 /**

@@ -15,6 +15,8 @@ export {
   findStateNamed,
   neverExpires,
   planLastSchemaIds,
+  RESERVED_IDS,
+  SCHEMA_ID_MARGIN,
   type ServiceState,
   type ServiceTopic,
   sqlCommandTopicOf,

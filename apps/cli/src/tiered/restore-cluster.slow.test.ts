@@ -176,7 +176,8 @@ it.each(['encrypted', 'unencrypted', 'none'] as const)(
     expect(await offsetsOf('billing')).toEqual({ orders: 4, accounts: 0 })
     await eventually(async () => expect(await next.askRegistry('/schemas/ids/2')).toMatchObject({ schema: SCHEMAS[1] }))
     // The old registry may have assigned id 3 after the snapshot.
-    expect(await next.askRegistry('/subjects/new/versions', { schema: '"int"' })).toMatchObject({ id: 20_001 })
+    for (const subject of ['new', ':.eu:new'])
+      expect(await next.askRegistry(`/subjects/${subject}/versions`, { schema: '"int"' })).toMatchObject({ id: 20_001 })
     if (secrets === 'none') expect(err).toContain('not in the snapshot: the password of the user ann')
     else await next.logIn(ANN.password)
     await expect(next.logIn('new')).rejects.toThrow(/authentication/i)

@@ -1,6 +1,6 @@
 /** Writes the records of a snapshot back to their topics. */
 import type { Client } from '@ottla/client'
-import { planLastSchemaIds } from '@ottla/client/service-topics'
+import { planLastSchemaIds, RESERVED_IDS } from '@ottla/client/service-topics'
 import { InputError } from '@ottla/record-io'
 import type { SavedRecord } from '@ottla/tiered-storage/recovery'
 import type { PlannedTopic } from './plan.ts'
@@ -73,14 +73,14 @@ function findMissingSchemas(
 ): SavedRecord[] {
   const isOther = (record: PresentRecord | SavedRecord) => !readSchemaId(record)?.isLastId
   const presentIds = present.flatMap((record) => readSchemaId(record) ?? [])
-  const lastIds = [...planLastSchemaIds(saved.flatMap((record) => readSchemaId(record) ?? []))].flatMap(
-    ([context, lastId]) => {
-      const subject = `:${context}:__LAST_ID`
-      if (presentIds.some((own) => own.subject === subject && own.id >= lastId)) return []
-      const key = encode(JSON.stringify({ keytype: 'NOOP', subject, magic: 0 }))
-      return { key, value: encode(JSON.stringify({ lastId })), timestampMs, headers: [] }
-    },
-  )
+  const planned = planLastSchemaIds(saved.flatMap((record) => readSchemaId(record) ?? []))
+  planned.set(`.${RESERVED_IDS}`, planned.get('.')!)
+  const lastIds = [...planned].flatMap(([context, lastId]) => {
+    const subject = `:${context}:__LAST_ID`
+    if (presentIds.some((own) => own.subject === subject && own.id >= lastId)) return []
+    const key = encode(JSON.stringify({ keytype: 'NOOP', subject, magic: 0 }))
+    return { key, value: encode(JSON.stringify({ lastId })), timestampMs, headers: [] }
+  })
   return [...lastIds, ...findMissing(saved.filter(isOther), present.filter(isOther))]
 }
 

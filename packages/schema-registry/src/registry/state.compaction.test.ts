@@ -95,3 +95,13 @@ it('keeps an ID that two leaders gave out with its first schema', () => {
   const compacted = compact([...log, ...state.findSafeguards(records), ...records])
   expect(replay(compacted).byId('.', 1)).toMatchObject([{ subject: 'orders' }])
 })
+
+it('starts a new context after the IDs that a link has reserved, also after compaction', () => {
+  const subject = '__ottla_reserved_ids'
+  const { answer } = register(replay([]), subject, { schema: schemaOf(0) })
+  const log = [schemaRecord({ ...answer, id: 20_000, isDeleted: true })]
+  const { records } = deleteSubject(replay(log), subject, { permanent: true })
+  const state = replay(compact([...log, ...replay(log).findSafeguards(records), ...records]))
+  expect(register(state, ':.west:orders', { schema: schemaOf(1) }).answer.id).toBe(20_001)
+  expect(state.contexts()).toEqual(['.'])
+})

@@ -1,3 +1,4 @@
+import { RESERVED_IDS } from '@ottla/client/service-topics'
 import type { SchemaExtras } from '@ottla/serdes/schemas'
 import { guidFromBase64, guidOf, type SchemaReference } from '@ottla/serdes/schemas'
 import { Associations } from './association.ts'
@@ -12,6 +13,9 @@ import {
   type TopicRecord,
 } from './records.ts'
 import { contextOf, inContextOf } from './subject.ts'
+
+/** In a copy of a registry, a new context starts after the last ID of this one, because the original may have had it too. */
+const NEW_CONTEXTS = `.${RESERVED_IDS}`
 
 /** The schema IDs of one context, indexed by ID and by content GUID. */
 interface Context {
@@ -162,7 +166,7 @@ export class RegistryState {
 
   /** Returns the existing ID of a schema in this context, or else the next free ID. */
   idFor(context: string, guid: string): number {
-    return this.#findId(context, guid) ?? this.lastId(context) + 1
+    return this.#findId(context, guid) ?? (this.#lastIds.get(context) ?? this.lastId(NEW_CONTEXTS)) + 1
   }
 
   /**
@@ -253,6 +257,7 @@ export class RegistryState {
     else same.add(version)
     context.idsByGuid.set(version.guid, (context.idsByGuid.get(version.guid) ?? new Set<number>()).add(version.id))
     this.#raiseLastId(contextOf(version.subject), version.id)
+    if (version.subject === RESERVED_IDS) this.#raiseLastId(NEW_CONTEXTS, version.id)
   }
 
   #remove(version: SchemaVersion): void {

@@ -112,6 +112,6 @@ it("copies a registry's settings, aliases, associations and keys, and follows th
   expect(await target.readAll()).toEqual(await source.readAll())
 
   // After a failover, records can have ids that the source has assigned since the last sync.
-  for (const [subject, id] of Object.entries({ refunds: 20_001, ':.eu:refunds': 40_001 }))
+  for (const [subject, id] of Object.entries({ refunds: 20_001, ':.eu:refunds': 40_001, ':.us:refunds': 20_001 }))
     expect(await target.ask('POST', `/subjects/${subject}/versions`, { schema: '"float"' })).toMatchObject({ id })
 })

@@ -1,10 +1,7 @@
-import { planLastSchemaIds } from '@ottla/client/service-topics'
+import { planLastSchemaIds, RESERVED_IDS, SCHEMA_ID_MARGIN } from '@ottla/client/service-topics'
 import type { RegistryApi } from '../../schemas/link-registries.ts'
 import { collectProblems } from './problems.ts'
 import { find, modePath, type Registries, versionsPath } from './registries.ts'
-
-/** The subject that briefly holds a schema with the last reserved id. */
-const PLACEHOLDER = '__ottla_reserved_ids'
 
 interface SchemaId {
   readonly subject: string
@@ -16,26 +13,27 @@ interface SchemaId {
  * does so ahead of time, since a failover cannot wait for a registry.
  */
 export class ReservedIds {
-  /** The source's schema with the highest id, by the prefix of its context. */
+  /** The source's schema with the highest id, by context. */
   readonly #newest = new Map<string, SchemaId>()
-  /** The ids that the source has itself skipped or deleted. They are read once, or two opposite links would outbid each other. */
-  readonly #skipped = new Map<string, SchemaId>()
   readonly #lastIds = new Map<string, number>()
 
   /** Returns a note if it fails. */
   update({ source, target }: Registries, added: readonly SchemaId[]): Promise<string[]> {
     for (const { subject, id } of added) {
-      const prefix = /^:\.[^:]+:/.exec(subject)?.[0] ?? ''
-      if (id > (this.#newest.get(prefix)?.id ?? 0)) this.#newest.set(prefix, { subject, id })
+      const context = /^:(\.[^:]+):/.exec(subject)?.[1] ?? '.'
+      if (id > (this.#newest.get(context)?.id ?? 0)) this.#newest.set(context, { subject, id })
     }
     return collectProblems("after a failover, the registry may reuse the source's newest ids", async () => {
-      for (const [prefix, { subject, id }] of this.#newest) {
-        if (this.#skipped.has(prefix)) continue
+      for (const context of new Set(['.', ...this.#newest.keys()])) {
+        const { subject, id } = this.#newest.get(context) ?? { subject: '', id: 0 }
+        // The source may have skipped ids itself, as the target of another link.
         const path = `/schemas/ids/${id}?fetchMaxId=true&subject=${encodeURIComponent(subject)}`
-        this.#skipped.set(prefix, { subject, id: (await find<{ maxId?: number }>(source, path))?.maxId ?? id })
-      }
-      for (const [context, lastId] of planLastSchemaIds([...this.#newest.values(), ...this.#skipped.values()])) {
-        if (this.#lastIds.get(context) !== lastId) await skipIds(target, context, lastId)
+        const sourceId = id === 0 ? 0 : ((await find<{ maxId?: number }>(source, path))?.maxId ?? id)
+        const reserved = this.#lastIds.get(context)
+        // Far below the source is as safe as far above it. Otherwise two opposite links would outbid each other.
+        if (reserved !== undefined && Math.abs(Math.max(reserved, id) - sourceId) >= SCHEMA_ID_MARGIN) continue
+        const lastId = planLastSchemaIds([{ subject, id: sourceId }]).get(context)!
+        if (lastId !== reserved) await skipIds(target, context, lastId)
         this.#lastIds.set(context, lastId)
       }
       return []
@@ -45,7 +43,7 @@ export class ReservedIds {
 
 /** A registry continues after its highest id, even if that schema is deleted. A repeat completes an interrupted call. */
 async function skipIds(target: RegistryApi, context: string, id: number): Promise<void> {
-  const subject = context === '.' ? PLACEHOLDER : `:${context}:${PLACEHOLDER}`
+  const subject = context === '.' ? RESERVED_IDS : `:${context}:${RESERVED_IDS}`
   await target.request('PUT', `${modePath(subject)}?force=true`, { mode: 'IMPORT' })
   try {
     await target.request('POST', versionsPath(subject), {
@@ -63,5 +61,5 @@ async function skipIds(target: RegistryApi, context: string, id: number): Promis
 
 /** The source can be the target of another link. */
 export function isOrdinary(subject: string): boolean {
-  return !subject.endsWith(PLACEHOLDER)
+  return !subject.endsWith(RESERVED_IDS)
 }
