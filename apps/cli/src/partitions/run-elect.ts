@@ -10,6 +10,10 @@ import { type ConfirmOptions, isConfirmed } from '../prompts/confirm.ts'
 import { CANDIDATE_COLUMNS, ELECTED, electBroker, previewElection } from './election-preview.ts'
 import { listIn, partitionIn, readJsonFile, rejectDuplicates } from './json-file.ts'
 
+const AFTER_UNCLEAN_ELECTION =
+  "warning: a group whose offset is past a new leader's log end may skip new records, and a transaction may have lost " +
+  'its end. Before producers resume, check "ottla groups describe" and "ottla transactions find-hanging --max-transaction-timeout 0"\n'
+
 /** The flags of kafka-leader-election. */
 export interface ElectOptions extends ClusterAccess {
   readonly electionType?: 'preferred' | 'unclean'
@@ -48,6 +52,7 @@ export async function electUnclean(
     const outcomes = await (leader === undefined
       ? client.admin.partitions.electLeaders('unclean', partitions)
       : electBroker(client, partitions, leader))
+    if (outcomes.some(({ error }) => error === undefined)) process.stderr.write(AFTER_UNCLEAN_ELECTION)
     report(outcomes, 'unclean', output)
   })
 }

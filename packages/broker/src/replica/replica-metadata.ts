@@ -19,6 +19,11 @@ import { type InSyncReplicas, Partition } from './partition.ts'
 
 const STALL_CHECK_MS = 1_000
 const RETRY_LOG_INTERVAL_MS = 60_000
+const ONLY_REPLICA_LOST =
+  'the only replica of a partition was lost with its disk, and starts empty; reset the offsets of its groups, or they may skip new records'
+const OLD_METADATA =
+  'a log is newer than the metadata, so new records may be dropped as duplicates; if the metadata was restored from ' +
+  'a backup, stop the controller and run "ottla quorum recover"'
 
 export interface ReplicaMetadataOptions {
   readonly replicas: LocalReplicas
@@ -188,6 +193,7 @@ export class ReplicaMetadata {
     }
     const directoryId = image.directories[replicaIndex] ?? ZERO_UUID
     const hasDirectory = isRealDirectory(directoryId) && logs.directories.some(({ id }) => id === directoryId)
+    const isOnLostDisk = isRealDirectory(directoryId) && !hasDirectory && logs.get(topic.id, number) === undefined
     try {
       const log = await logs.createLog({
         topic: topic.name,
@@ -197,6 +203,9 @@ export class ReplicaMetadata {
         ...(hasDirectory ? { directoryId } : {}),
         isKnown: this.#known.has(partitionKey(topic.id, number)),
       })
+      const fields = { topic: topic.name, partition: number, leaderEpoch: image.leaderEpoch }
+      if (isOnLostDisk && image.replicas.length === 1) logger.error(fields, ONLY_REPLICA_LOST)
+      if (log.leaderEpoch > image.leaderEpoch) logger.error({ ...fields, logEpoch: log.leaderEpoch }, OLD_METADATA)
       replicas.removeOffline(topic.id, number)
       this.#resignedEpochs.delete(partitionKey(topic.id, number))
       // A log from before this start may be left from an earlier assignment, for which no tombstones were kept.

@@ -19,6 +19,9 @@ export interface QuorumRecovery {
 
 /** Added to the epoch, because the lost controllers may have held later elections and brokers ignore lower epochs. */
 const EPOCH_MARGIN = 1_000
+const OUTRANKED =
+  "after an earlier recovery, this controller's log counts as newer than this one, even if it lacks its records; " +
+  `to use this one, move the controller's ${METADATA_FOLDER} away and repeat the command`
 const CONNECT_TIMEOUT_MS = 2_000
 
 /**
@@ -72,6 +75,10 @@ export async function recoverQuorum(
     copiedFrom,
     isDynamic,
     otherVoterIds: others.map(({ id }) => id),
+  }
+  for (const { directory, epoch } of logs) {
+    if (isDryRun && copiedFrom === null && epoch + EPOCH_MARGIN <= newest.image.epoch)
+      platform.logger.warn({ directory }, OUTRANKED)
   }
   if (isDryRun) return recovery
 

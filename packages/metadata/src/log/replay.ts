@@ -64,7 +64,9 @@ export async function replayLog(log: ReadableMetadataLog): Promise<Replayed> {
   return { ...replay.result(), snapshot, damaged }
 }
 
-const REMEDY = 'Restore the metadata directory from a backup, or copy it from another controller'
+const REMEDY =
+  'Restore the metadata directory from a backup, or copy it from another controller. ' +
+  'If this is the only controller, then run "ottla quorum recover"'
 
 /** Describes a corruption for the operator: the file, and how to inspect and repair it. */
 function describeDamage(file: string, { detail }: MetadataError): string {
