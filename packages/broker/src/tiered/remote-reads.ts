@@ -5,6 +5,7 @@ import {
   type AbortedTransaction,
   type Codecs,
   decodeProducerSnapshot,
+  findUnlistedAbort,
   type ReadOptions,
   ReadResult,
   TransactionIndex,
@@ -54,6 +55,7 @@ export async function readRemote(parts: ReadParts, remote: RemoteLog, options: R
     if (bytes.length > 0) {
       const range = { fromOffset: baseOffset, nextOffset }
       const abortedTransactions = upTo === 'last-stable' ? await findAborted(parts.storage, remote, found, range) : []
+      if (upTo === 'last-stable') requireListedAborts(found.segment, bytes, abortedTransactions)
       const chunk = hasLinkedBlocks ? await withoutLinkedBlocks(bytes, parts.codecs) : bytes
       const result = new ReadResult(log, { chunks: [chunk], sizeBytes: chunk.length, abortedTransactions })
       return Object.assign(result, { buffer: read.memory })
@@ -71,6 +73,16 @@ export async function readRemote(parts: ReadParts, remote: RemoteLog, options: R
   const chunks = [new Uint8Array(joinBytes(local.chunks))]
   local.release()
   return new ReadResult(log, { chunks, sizeBytes: local.sizeBytes, abortedTransactions: local.abortedTransactions })
+}
+
+function requireListedAborts(segment: RemoteSegment, bytes: Uint8Array, listed: readonly AbortedTransaction[]): void {
+  const offset = findUnlistedAbort([bytes], listed)
+  if (offset === undefined) return
+  throw new RemoteStorageError(
+    'corrupt',
+    `the transaction index of the remote segment ${segment.id} lacks the abort at offset ${offset}. ` +
+      `Put its .txnindex back and restart the broker, or move the group to offset ${segment.endOffset + 1}`,
+  )
 }
 
 /** Keeps the batches that end below an offset. */

@@ -1,7 +1,7 @@
 // @ts-nocheck
 
 import { KafkaError } from '@ottla/protocol'
-import { batches, RecordBatchBuilder } from '@ottla/protocol/record'
+import { batches, endTransactionBatch, RecordBatchBuilder } from '@ottla/protocol/record'
 import { encodeProducerSnapshot, ReadResult } from '@ottla/storage'
 import { RemoteStorageError } from '@ottla/tiered-storage'
 import { expect, it, vi } from 'vitest'
@@ -417,6 +417,29 @@ it('collects the aborts of later segments, but not those after a divergence, and
     expect((await read()).abortedTransactions).toMatchObject([{ producerId: 12 }, { producerId: 9 }])
     indexes.transaction = Buffer.alloc(34, 1)
     await expect(read()).rejects.toMatchObject({ kind: 'corrupt' })
+  }))
+
+it('does not serve aborted records as committed if their transaction index is lost', () =>
+  playTiering(async (scene) => {
+    const { storage, remote } = scene
+    setUp(scene)
+    const producer = { producerId: 7, producerEpoch: 0, partitionLeaderEpoch: 1 }
+    const builder = new RecordBatchBuilder({ ...producer, baseOffset: 8, baseSequence: 0, isTransactional: true })
+    builder.append(1, null, new Uint8Array(32))
+    const marker = endTransactionBatch({
+      ...producer,
+      baseOffset: 9,
+      result: 'ABORT',
+      coordinatorEpoch: 0,
+      timestampMs: 1,
+    })
+    const stored = [builder.buildSync(), marker]
+    storage.readBatches = async (_, { offset }) => ({ bytes: Buffer.concat(stored.slice(offset - 8)) })
+    storage.fetchIndex = async () => encodeProducerSnapshot([], 0)
+    const read = (offset, upTo) => readRemote({ storage }, remote, { offset, maxBytes: 999, minOneBatch: true, upTo })
+    await expect(read(8, 'last-stable')).rejects.toThrow('lacks the abort at offset 9')
+    expect((await read(8, 'high-watermark')).sizeBytes).toBeGreaterThan(marker.length)
+    expect((await read(9, 'last-stable')).sizeBytes).toBe(marker.length)
   }))
 
 it('does not use a late read that exceeds the limit of its partition, or a shared one that is empty', () =>

@@ -1,6 +1,7 @@
 import { pushAll } from '@ottla/platform'
 import { type BatchView, CorruptBatchError, controlRecordType } from '@ottla/protocol/record'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
+import { unlistedAbortError } from '../producers/seen-aborts.ts'
 
 /**
  * The cleaner's transaction tracking state. It is plain data, so that it can be sent to a worker thread with each chunk
@@ -80,6 +81,8 @@ export class TransactionWalk {
     switch (typeOf(batch)) {
       case 'ABORT': {
         const abort = aborted.get(batch.producerId)
+        // Otherwise the aborted records would replace the committed values of their keys.
+        if (abort === undefined && committed.has(batch.producerId)) throw unlistedAbortError(batch.baseOffset)
         aborted.delete(batch.producerId)
         if (abort?.isSeen !== true) return true
         kept.push(abort.transaction)

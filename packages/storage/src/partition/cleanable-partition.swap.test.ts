@@ -1,5 +1,6 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
-import { expect, it, vi } from 'vitest'
+import { loadSyncCodecs } from '@ottla/protocol/compression'
+import { beforeAll, expect, it, vi } from 'vitest'
 import { workInTurns } from '../cleaner/chunk-work.ts'
 import { cleanLog } from '../cleaner/clean-log.ts'
 import { cleanableRange } from '../cleaner/cleanable-range.ts'
@@ -14,6 +15,9 @@ import type { PartitionLog } from './partition-log.ts'
 const config = { isCompacted: true, indexIntervalBytes: 100 }
 const COMMITTED = ['-1/1', '-1/4', '-1/7']
 const pathOf = (kind: 'index' | 'txnindex') => `/logs/t-0/${segmentFileName(0, kind)}`
+
+// The simulated world cannot wait for a real import.
+beforeAll(() => loadSyncCodecs())
 
 async function open(node: SimulatedNode, options = {}): Promise<PartitionLog> {
   const log = await openTestLog(testEnvironment(node.platform, { recentBytesMax: 0 }), { ...options, config })
@@ -169,3 +173,28 @@ it('keeps an emptied last batch only until a later one is stable and synced (KAF
     await clean(node, log)
     expect([await recordCounts(), log.recoveryPoint]).toEqual([[1], 2])
   }))
+
+it.each<[string, (log: PartitionLog, node: SimulatedNode) => Promise<unknown>]>([
+  ['compaction', (log, node) => clean(node, log)],
+  ['an upload', (log) => log.readSegmentContents(log.closedSegmentsFrom(0)[0]!)],
+  [
+    'a read_committed consumer',
+    async (log) => {
+      const read = await log.read({ offset: 0, maxBytes: 10_000, minOneBatch: true, upTo: 'last-stable' })
+      if (read.errorName !== 'NONE') throw new Error(read.errorName)
+    },
+  ],
+])('stops %s until a transaction index that was lost without a checksum is rebuilt', (_user, use) =>
+  new World(1).runOn('a', async (node) => {
+    const { disk } = node.platform
+    await (await fill(node)).close()
+    for (const path of [pathOf('txnindex'), '/logs/t-0/transaction-index-checksums']) await disk.remove(path)
+    const damaged = await open(node, { recoveryPoint: 9 })
+    await expect(use(damaged, node)).rejects.toThrow(/lacks the abort at offset 2|KAFKA_STORAGE_ERROR/)
+    await damaged.close()
+    await disk.remove(pathOf('index'))
+    const repaired = await open(node, { recoveryPoint: 9 })
+    await use(repaired, node)
+    expect(await readCommitted(repaired, 0, 10_000)).toEqual(COMMITTED)
+  }),
+)

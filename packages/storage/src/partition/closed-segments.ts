@@ -6,6 +6,7 @@ import { IndexFiles } from '../indexes/index-files.ts'
 import { type AbortedTransaction, encodeTransactionsInTurns } from '../indexes/transaction-index.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { ProducerState } from '../producers/producer-state.ts'
+import { SeenAborts, unlistedAbortError } from '../producers/seen-aborts.ts'
 import { loadProducers } from '../recovery/producer-recovery.ts'
 import type { Segment } from '../segment/segment.ts'
 import { findDamage } from '../segment/segment-check.ts'
@@ -78,13 +79,17 @@ export async function readContents(state: LogState, closed: ClosedSegment): Prom
   )
   indexes.startEmpty()
   let maxTimestampMs = -1
+  const seen = new SeenAborts()
   const damage = await findDamage(segment, { sizeBytes, endOffset, verifyCrc: true }, (batch, position) => {
     indexes.plan(batch, position)
+    seen.add(batch)
     maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp)
   })
   if (damage !== undefined) throw state.damage.suspect(segment, damage.detail)
   if (maxTimestampMs < 0) maxTimestampMs = (await disk.stat(segment.log.path))?.modifiedMs ?? segment.createdMs
   const aborted = await abortedIn(segment)
+  const unlisted = seen.findUnlisted(aborted)
+  if (unlisted !== undefined) throw unlistedAbortError(unlisted)
   const producerSnapshot = await readProducerSnapshot(state, endOffset)
   const lineage = state.epochs.entries.filter(({ startOffset }) => startOffset < endOffset)
   const first = lineage.findLastIndex(({ startOffset }) => startOffset <= baseOffset)

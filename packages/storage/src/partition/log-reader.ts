@@ -5,6 +5,7 @@ import { withoutLinkedBlocks } from '../batches/lz4-linked-blocks.ts'
 import { batchesWithin, type RecentRead } from '../batches/recent-batches.ts'
 import { StorageError, storageErrorNames, storageErrorOf } from '../errors.ts'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
+import { findUnlistedAbort, unlistedAbortError } from '../producers/seen-aborts.ts'
 import type { Segment } from '../segment/segment.ts'
 import { findDamagedHeader, HEADER_START_BYTES } from '../segment/segment-check.ts'
 import { AbortedSearch, NONE_ABORTED } from './aborted-transactions.ts'
@@ -237,7 +238,7 @@ export class LogReader {
    * the new transaction indexes may no longer list them.
    */
   async #abortedOf(
-    { nextOffset }: RecentRead,
+    { chunks, nextOffset }: RecentRead,
     offset: number,
     version: number,
   ): Promise<readonly AbortedTransaction[] | undefined> {
@@ -248,6 +249,8 @@ export class LogReader {
       await loading
       if (state.segments.version !== version) return undefined
     }
+    const unlisted = findUnlistedAbort(chunks, search.found)
+    if (unlisted !== undefined) throw unlistedAbortError(unlisted)
     return search.found
   }
 
