@@ -96,6 +96,12 @@ describe('alterPartitionReassignments', () => {
     expect(after(current)).toMatchObject({ replicas: [1, 2], addingReplicas: [], removingReplicas: [], leaderEpoch: 6 })
   })
 
+  it('restores the original replicas after a request was repeated in the middle of a move', () => {
+    const current = state({ replicas: [1, 3, 2], isr: [1, 2], addingReplicas: [1, 3], removingReplicas: [2] })
+    expect([alter(current, [1, 3]), alter(current, null)]).toEqual(['NONE', 'NONE'])
+    expect(after(current).replicas).toEqual([2])
+  })
+
   it('cancels a reassignment that is already in the metadata', () => {
     const current = state({ replicas: [1, 2, 3], isr: [1], addingReplicas: [2], removingReplicas: [3] })
     expect(alter(current, null)).toBe('NONE')

@@ -169,8 +169,9 @@ function moveTo(
   }
   if (factor === replicas.length && wanted.length === factor && wanted.every((id, index) => id === replicas[index]))
     return undefined
-  const missing = wanted.filter((id) => !isr.includes(id) && (!replicas.includes(id) || addingReplicas.includes(id)))
-  if (missing.length > 0) return moveRecord(place, wanted, missing, image)
+  // A new replica that is already in sync stays listed, so that a cancellation still removes it.
+  const adding = wanted.filter((id) => !replicas.includes(id) || addingReplicas.includes(id))
+  if (adding.some((id) => !isr.includes(id))) return moveRecord(place, wanted, adding, image)
   const canLead = (id: number) =>
     isr.includes(id) && canBrokerLead(image.brokers.get(id), place.partition.directories[replicas.indexOf(id)]!)
   if (!wanted.some(canLead)) {
@@ -179,7 +180,6 @@ function moveTo(
       `none of [${wanted.join(', ')}] is up and in sync: the last records of ${place.topic.name}-${place.index} would be lost`,
     )
   }
-  const adding = addingReplicas.filter((id) => wanted.includes(id))
   return mustKeepOldReplicas(place, wanted, isr, change)
     ? moveRecord(place, wanted, adding, image)
     : reassignment(place, wanted, change)

@@ -107,9 +107,17 @@ export class VoterChanges {
       this.#end(node, 'INVALID_REQUEST', `${text} does not support kraft.version ${kraftVersion}`)
       return
     }
-    const lastCaughtUpMs = this.#progress.find(voter)?.lastCaughtUpMs ?? Number.NEGATIVE_INFINITY
-    if (node.nowMs - lastCaughtUpMs > CAUGHT_UP_MS) {
+    const replica = this.#progress.find(voter)
+    if (replica === undefined || node.nowMs - replica.lastCaughtUpMs > CAUGHT_UP_MS) {
       this.#end(node, 'REQUEST_TIMED_OUT', `${text} has not caught up with the log`)
+      return
+    }
+    // The node that responded may have been formatted again. Its old directory could never vote, so a quorum that
+    // needs that vote would be lost for good.
+    const sinceMs = node.nowMs - node.config.fetchTimeoutMs
+    const liveCount = node.voters.length - this.#progress.silentSince(node.voters, sinceMs).length
+    if (replica.lastFetchMs < sinceMs && liveCount < majorityOf(node.voters.length + 1)) {
+      this.#end(node, 'REQUEST_TIMED_OUT', `${text} is not fetching; check that the node still has this directory ID`)
       return
     }
     pending.endOffset = this.#write(node, [...node.voters, { ...voter, endpoints, kraftVersions }])

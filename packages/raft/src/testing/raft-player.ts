@@ -13,10 +13,10 @@ export class RaftPlayer {
     nodes: (...words) => this.#scene.begin(...groupsIn(words)),
     /** Like `nodes`, but with a dynamic voter set. */
     'dynamic-nodes': (...words) => this.#scene.beginDynamic(...groupsIn(words)),
-    /** Asks a leader to add a voter: `add 4 at 1`. */
-    add: (id, _at, leaderId) => {
+    /** Asks a leader to add a voter: `add 4 at 1`, or `add 4 at 1 disk1` with a given directory. */
+    add: (id, _at, leaderId, directoryId) => {
       const node = this.#node(id)
-      const voter = { id: node.id, directoryId: node.directoryId }
+      const voter = { id: node.id, directoryId: directoryId ?? node.directoryId }
       const endpoints = [endpointOf(node.id)]
       const more = { isAnsweredWhenCommitted: true, timeoutMs: 2000 }
       this.#scene.ask(Number(leaderId), `add ${id}`, { kind: 'add-voter', voter, endpoints, ...more })
