@@ -146,7 +146,7 @@ export class GroupShard implements Shard {
       },
       create: (groupId: string, decision: Decision) => this.#create(groupId, decision),
     }
-    const parts = { groups, rebalancing: this.#rebalancing, waiters: this.#waiters, random, logger, config }
+    const parts = { groups, rebalancing: this.#rebalancing, waiters: this.#waiters, random, logger, config, topics }
     this.#classic = new ClassicProtocol(parts)
     const consumerGroups = {
       find: (groupId: string) => this.#consumerGroup(groupId),

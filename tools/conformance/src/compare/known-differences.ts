@@ -139,6 +139,7 @@ export const knownDifferences: readonly KnownDifference[] = [
     cases: /^alter client quotas/,
     steps: /^(an entity twice: then|an address by name)/,
   },
+  { title: 'A static member repeats its join', cases: /^consumer groups: static members/, steps: /^the same again$/ },
   {
     title: 'Groups that become classic',
     cases: /group migration: /,

@@ -12,6 +12,7 @@ import { Decision } from '../decision.ts'
 import type { GroupConfig } from '../group-config.ts'
 import { groupMetadataRecord } from '../group-records.ts'
 import type { GroupRequestContext } from '../group-request-context.ts'
+import type { TopicView } from '../topic-view.ts'
 import type { Waiters } from '../waiters.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { ClassicMember, type MemberProtocol, NO_ASSIGNMENT } from './classic-member.ts'
@@ -28,6 +29,7 @@ import {
   syncError,
   UNKNOWN_MEMBER_ID,
 } from './responses.ts'
+import { findRebalanceReason } from './stale-assignment.ts'
 import type { ClassicGroupState } from './state.ts'
 
 /** Looks up and creates classic groups. */
@@ -47,6 +49,7 @@ export interface ClassicProtocolOptions {
   readonly random: Random
   readonly logger: Logger
   readonly config: () => GroupConfig
+  readonly topics: () => TopicView
 }
 
 /** The first JoinGroup version in which a new member gets its id before it joins (KIP-394). */
@@ -74,14 +77,16 @@ export class ClassicProtocol {
   readonly #random: Random
   readonly #logger: Logger
   readonly #config: () => GroupConfig
+  readonly #topics: () => TopicView
 
-  constructor({ groups, rebalancing, waiters, random, logger, config }: ClassicProtocolOptions) {
+  constructor({ groups, rebalancing, waiters, random, logger, config, topics }: ClassicProtocolOptions) {
     this.#groups = groups
     this.#rebalancing = rebalancing
     this.#waiters = waiters
     this.#random = random
     this.#logger = logger
     this.#config = config
+    this.#topics = topics
   }
 
   // ---- JoinGroup ----
@@ -234,9 +239,10 @@ export class ClassicProtocol {
       this.#rebalancing.prepareOrComplete(group, `static member ${by.memberId} has rejoined`, decision)
       return response
     }
-    if (group.selectProtocol() !== group.protocolName) {
+    const reason = findRebalanceReason(group, old, by, this.#topics())
+    if (reason !== undefined) {
       const response = this.#wait(group, by, joining)
-      this.#rebalancing.prepare(group, `static member ${by.memberId} changes the protocol`, decision)
+      this.#rebalancing.prepare(group, `static member ${by.memberId} ${reason}`, decision)
       return response
     }
     // Only the member id changes, so no rebalance is needed.

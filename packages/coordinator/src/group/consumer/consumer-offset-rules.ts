@@ -52,7 +52,10 @@ export class ConsumerOffsetRules implements OffsetRules {
     return (topic) => this.#group.subscription.has(topic)
   }
 
-  retentionBase(): (offset: CommittedOffset) => number {
+  retentionBase(): ((offset: CommittedOffset) => number) | undefined {
+    const { regexes, resolved } = this.#group.subscription
+    // Until a regular expression is resolved, its topics look as if no member subscribed to them.
+    for (const regex of regexes.keys()) if (!resolved.has(regex)) return undefined
     return this.#group.isEmpty ? commitTimeOrLater(this.#group.changedMs) : commitTime
   }
 }

@@ -243,6 +243,8 @@ export class ConsumerProtocol {
     this.#logger.info({ groupId, memberId, instanceId, before: known?.memberId ?? null }, 'static member joins')
     if (known === undefined) return group.members.get(memberId) ?? newMember(memberId)
     if (known.classic === undefined && known.memberEpoch !== STATIC_LEAVE_EPOCH) {
+      // The owner itself joins again if it was fenced, or if it missed the response to its first join.
+      if (known.memberId === memberId) return known
       throw new KafkaError(
         'UNRELEASED_INSTANCE_ID',
         `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is ` +

@@ -17,6 +17,7 @@ import {
   reasonForLog,
   TWO_STEP_VERSION,
 } from '../classic/classic-protocol.ts'
+import { readSubscription, writeAssignment } from '../classic/embedded-protocol.ts'
 import {
   fitJoin,
   type JoinResponse,
@@ -40,7 +41,6 @@ import type { GroupConfig } from '../group-config.ts'
 import type { GroupRequestContext } from '../group-request-context.ts'
 import type { TopicView } from '../topic-view.ts'
 import { namedTopics } from './downgrade.ts'
-import { readSubscription, writeAssignment } from './embedded-protocol.ts'
 import type { GroupMigration } from './group-migration.ts'
 
 export interface ClassicMembersOptions {
@@ -206,7 +206,7 @@ export class ClassicMembers {
     if (generationId !== member.memberEpoch) return 'ILLEGAL_GENERATION'
     const { sessions } = this.#options.consumer
     sessions.resetSession(group.groupId, memberId)
-    if (!this.#isBehind(group, member) && !mayMove(group, member)) return 'NONE'
+    if (!this.#isBehind(group, member) && !mayMove(group, member) && !this.#hasMissedTopics(group)) return 'NONE'
     sessions.awaitJoin(group.groupId, member)
     return 'REBALANCE_IN_PROGRESS'
   }
@@ -217,6 +217,16 @@ export class ClassicMembers {
    */
   #isBehind(group: ConsumerGroup, { memberEpoch }: ConsumerMember): boolean {
     return memberEpoch < group.assignmentEpoch || this.#options.consumer.isAssignmentDue(group)
+  }
+
+  /**
+   * Whether the subscribed topics have changed in a group with only classic members. None of them is a leader that
+   * watches the topics, and only a JoinGroup request updates the group epoch.
+   */
+  #hasMissedTopics(group: ConsumerGroup): boolean {
+    if (group.topicsDue.atMs !== Number.NEGATIVE_INFINITY) return false
+    for (const { classic } of group.members.values()) if (classic === undefined) return false
+    return this.#options.consumer.hashOf(group.subscription.topics()) !== group.metadataHash
   }
 
   // ---- LeaveGroup ----

@@ -1,12 +1,12 @@
 import { ClassicGroup, CONSUMER_PROTOCOL_TYPE } from '../classic/classic-group.ts'
 import { ClassicMember } from '../classic/classic-member.ts'
+import { writeAssignment } from '../classic/embedded-protocol.ts'
 import type { ConsumerGroup } from '../consumer/consumer-group.ts'
 import { ownedPartitions } from '../consumer/consumer-member.ts'
 import type { Departure } from '../consumer/departure.ts'
 import { listed, type PartitionEpochs, type TopicPartitions } from '../consumer/partitions.ts'
 import type { GroupConfig } from '../group-config.ts'
 import type { TopicView } from '../topic-view.ts'
-import { writeAssignment } from './embedded-protocol.ts'
 
 /** Whether the departing members are the last that use the consumer protocol, and the settings allow a downgrade. */
 export function mayDowngrade(group: ConsumerGroup, { leaving, joining }: Departure, config: GroupConfig): boolean {

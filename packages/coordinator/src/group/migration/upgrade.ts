@@ -2,6 +2,7 @@ import { coordinatorRecordType, KafkaError, type Uuid } from '@ottla/protocol'
 import type { CoordinatorRecord } from '../../shard.ts'
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { ClassicMember } from '../classic/classic-member.ts'
+import { readAssignment, readSubscription } from '../classic/embedded-protocol.ts'
 import { ConsumerGroup } from '../consumer/consumer-group.ts'
 import { type ConsumerMember, newMember } from '../consumer/consumer-member.ts'
 import {
@@ -15,7 +16,6 @@ import { consumerReplayOf } from '../consumer/consumer-replay.ts'
 import { NO_PARTITION_EPOCHS, type PartitionEpochs } from '../consumer/partitions.ts'
 import type { GroupConfig } from '../group-config.ts'
 import type { TopicView } from '../topic-view.ts'
-import { readAssignment, readSubscription } from './embedded-protocol.ts'
 
 export interface UpgradedGroup {
   /** The consumer group as it will be once the records are replayed. */

@@ -1,7 +1,7 @@
 import { type ErrorName, errorNameOf, type MessageCodec, type MessageInput, Writer } from '@ottla/protocol'
 import type { JoinGroupResponse } from '@ottla/protocol/messages'
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '@ottla/protocol/records'
-import { readAssignment, readSubscription } from '../migration/embedded-protocol.ts'
+import { readAssignment, readSubscription } from '../classic/embedded-protocol.ts'
 import type { GroupScene } from './group-scene.ts'
 import type { ScenarioCommand } from './scenario-command.ts'
 

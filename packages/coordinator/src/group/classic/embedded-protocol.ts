@@ -1,6 +1,6 @@
 /**
  * Decodes and encodes the consumer protocol that classic members embed in JoinGroup and SyncGroup. The coordinator
- * normally treats it as opaque, but needs it for groups that migrate between protocols.
+ * normally treats it as opaque, but needs it for static members and for groups that migrate between protocols.
  */
 import { DecodeError, Reader, Writer } from '@ottla/protocol'
 import {
@@ -9,7 +9,7 @@ import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,
 } from '@ottla/protocol/records'
-import { embeddedReader } from '../classic/subscription.ts'
+import { embeddedReader } from './subscription.ts'
 
 /** Decodes a subscription, ignoring fields of newer versions. Returns `undefined` if the bytes are malformed. */
 export function readSubscription(metadata: Uint8Array): ConsumerProtocolSubscription | undefined {

@@ -1,8 +1,8 @@
 import { type MessageCodec, type MessageInput, Writer } from '@ottla/protocol'
 import { consumerProtocolSubscription } from '@ottla/protocol/records'
 import { describe, expect, it } from 'vitest'
-import { subscribedTopics } from '../classic/subscription.ts'
 import { readAssignment, readSubscription, writeAssignment } from './embedded-protocol.ts'
+import { subscribedTopics } from './subscription.ts'
 
 function versioned<Value>(codec: MessageCodec<Value>, value: MessageInput<Value>, version: number, as = version) {
   const writer = new Writer()
