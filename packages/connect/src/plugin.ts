@@ -49,6 +49,8 @@ export interface HeaderConverter {
 export interface Transformation {
   /** Returns the transformed record, or null to drop it. */
   apply<R extends ConnectRecord>(record: R): R | null
+  /** Makes `apply` call `onLoss` for each value that it seems to change by mistake. The message must not quote data. */
+  watchLosses?(onLoss: (problem: string) => void): void
   /** Releases resources when the task stops. */
   close?(): void
 }

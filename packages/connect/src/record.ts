@@ -6,6 +6,8 @@ export interface ConnectHeader {
   readonly key: string
   readonly schema: ConnectSchema | null
   readonly value: ConnectValue
+  /** The bytes from which the default converter guessed the value. A guess can lose data: `007` and `7:30` become 7. */
+  readonly inferredFrom?: Uint8Array | null
 }
 
 /** The fields that source and sink records have in common. */

@@ -1,7 +1,7 @@
 import { type AvroOutput, type AvroType, defaultBytes, fullName, type RecordType } from '@ottla/serdes/formats'
 import { DataError } from '../errors.ts'
 import { scrubbedForAvro } from '../scrubbed-name.ts'
-import { bytesOfDecimal, decimalOf, numberOfDate } from '../values/logical-value.ts'
+import { numberOfDate } from '../values/logical-value.ts'
 import { numberCheck } from '../values/number-check.ts'
 import { StructCompiler } from '../values/recursion.ts'
 import { type ConnectSchema, fieldOf, logicalTypeOf } from '../values/schema.ts'
@@ -12,6 +12,7 @@ import { described } from '../values/value-kind.ts'
 import { writeAnything } from './anything.ts'
 import { DEFAULT_NAME, UNION } from './avro-names.ts'
 import { branchName, isAnything, isMapEntry } from './avro-schema.ts'
+import { decimalEncoder, timeScaler } from './avro-units.ts'
 
 export type WriteAvro = (value: ConnectValue, output: AvroOutput) => void
 
@@ -107,7 +108,13 @@ function requiredWriter(type: AvroType, schema: ConnectSchema, keepsNull: boolea
   }
   const logical = logicalTypeOf(schema)
   if (logical === 'decimal') {
-    return (value, output) => writeBytes(type, signExtended(bytesOfDecimal(decimalOf(value), schema), type), output)
+    const encode = decimalEncoder(type, schema)
+    return (value, output) => writeBytes(type, signExtended(encode(value), type), output)
+  }
+  const scale = timeScaler(type, schema)
+  if (scale !== undefined) {
+    const count = logical === undefined ? numberCheck('int64')! : (value: ConnectValue) => numberOfDate(logical, value)
+    return (value, output) => output.long(scale(count(value) ?? reject(value, schema)))
   }
   if (logical !== undefined) return (value, output) => output.long(numberOfDate(logical, value))
   switch (type.kind) {

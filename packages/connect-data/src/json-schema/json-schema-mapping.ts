@@ -24,12 +24,14 @@ interface MappingConfig {
 export class JsonSchemaMapping implements SchemaMapping {
   readonly schemaType = 'JSON'
   readonly #writer: JsonWriter
-  readonly #reader: JsonValueReader
+  readonly #replacesNull: true | 'required'
+  #reader: JsonValueReader
   readonly #hasOptionalProperties: boolean
   readonly #closesObjects: boolean
 
   constructor(config: MappingConfig) {
     const replacesNull = config['ignore.default.for.nullables'] ? 'required' : true
+    this.#replacesNull = replacesNull
     this.#reader = new JsonValueReader({ ...options, replacesNull })
     this.#writer = new JsonWriter({
       ...options,
@@ -38,6 +40,10 @@ export class JsonSchemaMapping implements SchemaMapping {
     })
     this.#hasOptionalProperties = config['use.optional.for.nonrequired']
     this.#closesObjects = config['object.additional.properties'] === false
+  }
+
+  watchLosses(onLoss: (problem: string) => void): void {
+    this.#reader = new JsonValueReader({ ...options, replacesNull: this.#replacesNull, onLoss })
   }
 
   textOf(schema: ConnectSchema | null): string {

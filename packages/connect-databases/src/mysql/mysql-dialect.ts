@@ -46,7 +46,11 @@ export const mysql: Dialect = {
   typeFor,
   onConflict: (keys, others) =>
     `ON DUPLICATE KEY UPDATE ${(others.length > 0 ? others : keys).map((name) => `${name}=VALUES(${name})`)}`,
-  keyCheck: { clause: keyCheckClause, failure: /out of range in 'exp\(/, denial: /denied .* for column|vindex|shard/i },
+  keyCheck: {
+    clause: keyCheckClause,
+    failure: /out of range in 'exp\(/,
+    denial: /denied .* for column|\bvindex\b|\bshard(ing)? (key|column)/i,
+  },
 }
 
 /**

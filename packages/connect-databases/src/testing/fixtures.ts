@@ -58,12 +58,18 @@ export function testContext(given: Partial<SourceContext> = {}): TestContext {
 }
 
 /** The parts of a context that a worker keeps from one task to the next, with the gaps that they have reported. */
-export function testWorker(): Required<Pick<SourceContext, 'notes' | 'reportGap'>> & { readonly gaps: string[] } {
+export function testWorker(): Required<Pick<SourceContext, 'notes' | 'reportGap'>> &
+  Record<'gaps' | 'certainGaps', string[]> {
   const gaps: string[] = []
+  const certainGaps: string[] = []
   const stored = new Map<string, SourcePosition>()
   return {
     gaps,
-    reportGap: (gap) => void gaps.push(gap),
+    certainGaps,
+    reportGap: (gap, options) => {
+      gaps.push(gap)
+      if (options?.isCertain !== false) certainGaps.push(gap)
+    },
     notes: { read: async (name) => stored.get(name) ?? null, store: async (name, note) => void stored.set(name, note) },
   }
 }

@@ -38,7 +38,9 @@ export const fileStreamSource = defineSource({
   start: async ({ file, topic, 'batch.size': batchSize }, { offsetOf, logger, reportGap }) => {
     const sourcePartition = file ? { filename: file } : null
     const stored = sourcePartition && (await offsetOf(sourcePartition))
-    const lines = new LineReader(file || undefined, Number(stored?.position ?? 0), logger, reportGap)
+    // A file can be written again with the same lines.
+    const onRotation = (gap: string) => reportGap?.(gap, { isCertain: false })
+    const lines = new LineReader(file || undefined, Number(stored?.position ?? 0), logger, onRotation)
     return {
       poll: async () =>
         (await lines.read(batchSize)).map(({ text, end }) => ({

@@ -54,6 +54,7 @@ class DetectingConverter implements Converter {
   readonly #byPlugin = new Map<ConverterPlugin, Converter>()
   readonly #bySchema = new Map<number | string, Converter>()
   readonly #hasKeySubject = new Map<string, boolean>()
+  #watch: ((converter: Converter) => void) | undefined
 
   constructor(properties: Properties, isKey: boolean) {
     this.#properties = { ...KEEP_NULLS, ...properties }
@@ -73,7 +74,8 @@ class DetectingConverter implements Converter {
   }
 
   watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean): void {
-    for (const converter of [this.#plain, this.#enveloped]) converter.watchLosses?.(onLoss, keepsDigits)
+    this.#watch = (converter) => converter.watchLosses?.(onLoss, keepsDigits)
+    for (const converter of [this.#plain, this.#enveloped]) this.#watch(converter)
   }
 
   isPlainJson(bytes: Uint8Array, headers: readonly RecordHeader[]): boolean {
@@ -126,6 +128,7 @@ class DetectingConverter implements Converter {
     const plugin =
       schemaType === 'PROTOBUF' ? protobufConverter : schemaType === 'JSON' ? jsonSchemaConverter : avroConverter
     const converter = this.#byPlugin.get(plugin) ?? plugin.create(this.#properties, this.#isKey)
+    this.#watch?.(converter)
     this.#byPlugin.set(plugin, converter)
     this.#bySchema.set(id, converter)
     return converter

@@ -24,8 +24,11 @@ export interface ConnectorContext {
 export interface TaskContext extends ConnectorContext {
   /** The zero-based index of the task. */
   readonly taskId: number
-  /** Logs that the copy may be wrong, and shows the reason in the task's status. With `task.on.gap=stop`, it throws. */
-  reportGap?(gap: string): void
+  /**
+   * Logs that the copy may be wrong, and shows the reason in the task's status. With `task.on.gap=stop`, it throws, unless
+   * `isCertain` is false. Set that for an event that also occurs while the copy is right.
+   */
+  reportGap?(gap: string, options?: { readonly isCertain: boolean }): void
   /** Small JSON objects that outlast the task. They are kept by connector name, and are not part of its offsets. */
   readonly notes?: {
     read(name: string): Promise<SourcePosition | null>

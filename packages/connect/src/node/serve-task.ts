@@ -70,6 +70,7 @@ function remoteHost(port: MessagePort): TaskHost {
     reportProblem: notify('reportProblem'),
     committedOffsets: notify('committedOffsets'),
     reportGap: notify('reportGap'),
+    reportPossibleGap: notify('reportPossibleGap'),
     readNote: request('readNote'),
     storeNote: request('storeNote'),
     readOffset: request('readOffset'),

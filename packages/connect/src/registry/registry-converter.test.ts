@@ -1,5 +1,5 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
-import { type Client, connect } from '@ottla/client'
+import { type Client, connect, isTransientFailure } from '@ottla/client'
 import type { ConnectValue } from '@ottla/connect-data'
 import { type ConnectSchema, Decimal, float64, isSameSchema, schemas, TypedNumber } from '@ottla/connect-data'
 import { connectSchemaOf } from '@ottla/connect-data/avro'
@@ -8,6 +8,7 @@ import { avro, jsonSchema, RegistryClient } from '@ottla/serdes'
 import { AvroParser } from '@ottla/serdes/formats'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { fileStreamSource } from '../connectors/file-stream.ts'
+import { detectingConverter } from '../converters/detecting-converter.ts'
 import { converters } from '../converters/index.ts'
 import type { ConverterPlugin } from '../plugin.ts'
 import { findPlugin } from '../plugin-name.ts'
@@ -570,3 +571,51 @@ it.each([avroConverter, protobufConverter])(
     expect(found).toEqual({ unit_price: 1, x1st: 2, gr_C3_B6_C3_9Fe: 3 })
   },
 )
+
+describe('with the latest Avro schema of a subject', () => {
+  let count = 0
+  async function roundTrip(type: object, schema: ConnectSchema, item: ConnectValue) {
+    const topic = `units-${++count}`
+    await registry.register(`${topic}-value`, { schema: JSON.stringify(type) })
+    const converter = converterWith({
+      'auto.register.schemas': 'false',
+      'use.latest.version': 'true',
+      'latest.compatibility.strict': 'false',
+    })
+    return (await converter.toConnectData(topic, await converter.fromConnectData(topic, schema, item))).value
+  }
+  const decimal = (scale: number) => ({ type: 'bytes', logicalType: 'decimal', precision: 12, scale })
+  const time = (unit: string) => ({ type: 'long', logicalType: `timestamp-${unit}` })
+
+  it.each<[object, ConnectSchema, ConnectValue, ConnectValue]>([
+    [decimal(4), schemas.decimal(2), value.total, Decimal.parse('12.3400')],
+    [['null', decimal(1)], schemas.decimal(2), Decimal.parse('12.30'), Decimal.parse('12.3')],
+    [time('micros'), schemas.timestamp(), value.created, 1_700_000_000_123_000],
+    [time('millis'), schemas.int64({ name: 'io.debezium.time.MicroTimestamp' }), -1500, new Date(-2)],
+  ])('converts to the unit of %j', async (type, schema, item, expected) => {
+    expect(await roundTrip(type, schema, item)).toEqual(expected)
+  })
+
+  it('does not round a decimal', async () => {
+    await expect(roundTrip(decimal(1), schemas.decimal(2), value.total)).rejects.toThrow('scale 1')
+  })
+})
+
+it('does not blame a record for a read-only registry', async () => {
+  await registry.request('PUT', '/mode/frozen-value', { mode: 'READONLY' })
+  await expect(converterWith().fromConnectData('frozen', order, value)).rejects.toSatisfy(isTransientFailure)
+})
+
+it.each([jsonSchemaConverter, detectingConverter])('$className reports a value that it replaces', async (plugin) => {
+  const schema = '{"type":"object","properties":{"price":{"type":"number"}}}'
+  const { id } = await registry.register('prices-value', { schemaType: 'JSON', schema })
+  const converter = converterWith({}, plugin)
+  const losses: string[] = []
+  converter.watchLosses?.((loss) => void losses.push(loss), false)
+  for (const price of ['12.50', '0.0', '"12.50"']) {
+    const bytes = Buffer.from(`\0\0\0\0\0{"price":${price}}`)
+    bytes.writeInt32BE(id, 1)
+    await converter.toConnectData('prices', bytes)
+  }
+  expect(losses).toEqual([expect.stringContaining('does not fit')])
+})

@@ -41,11 +41,13 @@ export function registryConverterPlugin<Def extends ConfigDef & typeof registryS
  */
 class RegistryConverter implements Converter {
   readonly #serde: SchemaSerde<SchemaAndValue>
+  readonly #mapping: SchemaMapping
   readonly #options: SerdeOptions
   readonly #part: 'key' | 'value'
 
   constructor(mapping: SchemaMapping, options: SerdeOptions, isKey: boolean) {
     this.#serde = new SchemaSerde(new ConnectFormat(mapping, options.registry), options)
+    this.#mapping = mapping
     this.#options = options
     this.#part = isKey ? 'key' : 'value'
   }
@@ -70,6 +72,10 @@ class RegistryConverter implements Converter {
   ): SchemaAndValue | Promise<SchemaAndValue> {
     if (bytes === null) return { schema: null, value: null }
     return translated(() => this.#serde.deserialize(bytes, { topic, part: this.#part }, headers))
+  }
+
+  watchLosses(onLoss: (problem: string) => void): void {
+    this.#mapping.watchLosses?.(onLoss)
   }
 
   close(): void {

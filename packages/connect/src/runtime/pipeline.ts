@@ -6,6 +6,8 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import { checkOriginalSettings } from '../config/original-settings.ts'
 import { withPrefix } from '../config/properties.ts'
+import { InferredHeader } from '../converters/header/inferred-header.ts'
+import { SimpleHeaderConverter } from '../converters/header/simple-header-converter.ts'
 import type { Converter, HeaderConverter, Plugin, Predicate, Transformation, TransformationPlugin } from '../plugin.ts'
 import type { ConnectRecord, SinkRecord } from '../record.ts'
 import { conditionSettings } from '../settings/connector-settings.ts'
@@ -95,6 +97,10 @@ export class Pipeline {
     for (const { instance } of [this.#key, this.#value]) instance.watchLosses?.(onLoss, keepsDigits)
   }
 
+  watchTransforms(onLoss: (problem: string) => void): void {
+    for (const { instance } of this.#chain) instance.watchLosses?.(onLoss)
+  }
+
   /** Applies the transform chain. Returns null if a transform drops the record. */
   transform<R extends ConnectRecord>(record: R): R | null {
     let changed: R | null = record
@@ -177,10 +183,12 @@ export class Pipeline {
       key: key.value,
       valueSchema: value.schema,
       value: value.value,
-      headers: raw.headers.map((header) => ({
-        key: header.key,
-        ...converter.toConnectHeader(topic, header.key, header.value),
-      })),
+      headers: raw.headers.map((header) => {
+        const converted = converter.toConnectHeader(topic, header.key, header.value)
+        return converter instanceof SimpleHeaderConverter
+          ? new InferredHeader(header, converted)
+          : { key: header.key, ...converted }
+      }),
       timestamp: raw.timestampMs < 0 ? null : raw.timestampMs,
       timestampType: raw.timestampType === 'append' ? 'LogAppendTime' : 'CreateTime',
       originalTopic: topic,

@@ -20,6 +20,7 @@ export interface TaskEnvironment {
 
 /** A warning is logged for synchronous work longer than this, because it delays all heartbeats in the same thread. */
 const BLOCKING_WARN_MS = 2_000
+const REPEAT_GAPS_MS = 60 * 60 * 1000
 
 /** The state of one run of a task: its settings, its pause and stop signals, and the resources to close afterwards. */
 export class TaskScope {
@@ -38,6 +39,8 @@ export class TaskScope {
   isClosed = false
   failure: { readonly error: unknown } | undefined
   readonly #stopping = new AbortController()
+  readonly #possibleGaps = new Set<string>()
+  #repeatGapsAtMs = 0
   readonly #closers: (() => unknown)[] = []
 
   constructor({ spec, host, counters, logger }: TaskLaunch, { clients, platform }: TaskEnvironment) {
@@ -57,7 +60,7 @@ export class TaskScope {
       logger,
       platform: { ...platform, logger },
       signal: this.signal,
-      reportGap: (gap) => this.reportGap(gap),
+      reportGap: (gap, options) => (options?.isCertain === false ? this.reportPossibleGap(gap) : this.reportGap(gap)),
       notes: {
         read: (name) => host.readNote({ note_of: connectorName, name }),
         store: (name, offset) => host.storeNote({ partition: { note_of: connectorName, name }, offset }),
@@ -78,6 +81,18 @@ export class TaskScope {
     // The task fails even if its connector catches the error.
     this.fail(error)
     throw error
+  }
+
+  /** Never fails the task. A message that is repeated for many records is reported about once an hour. */
+  reportPossibleGap(gap: string): void {
+    const nowMs = this.clock.monotonicMs()
+    if (nowMs >= this.#repeatGapsAtMs) {
+      this.#possibleGaps.clear()
+      this.#repeatGapsAtMs = nowMs + REPEAT_GAPS_MS
+    }
+    if (this.#possibleGaps.has(gap)) return
+    this.#possibleGaps.add(gap)
+    this.host.reportPossibleGap(gap)
   }
 
   setPaused(isPaused: boolean): void {

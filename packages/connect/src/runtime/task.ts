@@ -26,6 +26,7 @@ export interface TaskHost {
   usedTopic(topic: string): void
   reportProblem(problem: string | null): void
   reportGap(gap: string): void
+  reportPossibleGap(gap: string): void
   /** Notes are in the worker's offset store, and belong to no connector. */
   readNote(key: SourcePosition): Promise<SourcePosition | null>
   storeNote(note: PlaceOffset): Promise<void>

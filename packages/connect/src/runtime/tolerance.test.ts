@@ -1,6 +1,7 @@
 import { TransientError } from '@ottla/client'
-import { RetriableError } from '@ottla/connect-data'
+import { DataError, RetriableError } from '@ottla/connect-data'
 import { AssertionError, assert } from '@ottla/platform'
+import { RegistryClientError } from '@ottla/serdes'
 import { expect, test } from 'vitest'
 import { defineSink, defineTransform } from '../define/define.ts'
 import { simulateConnect } from '../testing/simulated-connect.ts'
@@ -122,3 +123,27 @@ test.each(['transform', 'put', 'reportError', 'flush'])(
       expect([await client.admin.groups.committed('connect-s'), await values('dead')]).toEqual([[], []])
     }),
 )
+
+test('shows that a tolerant task skips the records of a schema', () =>
+  simulateConnect(async ({ client, start, eventually }) => {
+    await client.produce('in', [{ value: 'a' }])
+    const sink = defineSink({ name: 'Discard', version: '1', settings: {}, start: () => ({ put: () => {} }) })
+    const lookUp = defineTransform({
+      name: 'LookUp',
+      settings: {},
+      create: () => () => {
+        throw new DataError('no schema', { cause: new RegistryClientError('not found', { status: 404, code: 40403 }) })
+      },
+    })
+    const { herder } = await start('worker', [sink, lookUp])
+    await herder.putConnector('s', {
+      'connector.class': 'Discard',
+      topics: 'in',
+      transforms: 'lookUp',
+      'transforms.lookUp.type': 'LookUp',
+      'errors.tolerance': 'all',
+    })
+    await eventually(() =>
+      expect(herder.status('s')?.tasks).toMatchObject([{ state: 'RUNNING', trace: expect.stringContaining('40403') }]),
+    )
+  }))

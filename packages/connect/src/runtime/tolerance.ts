@@ -1,6 +1,7 @@
 import { isTransientFailure } from '@ottla/client'
 import { ConnectError, RetriableError } from '@ottla/connect-data'
 import { AssertionError, backoffAfter, type LogFields, messageOf } from '@ottla/platform'
+import { RegistryClientError } from '@ottla/serdes'
 import { parseConfig } from '../config/config-def.ts'
 import { type CommonConfig, commonSettings } from '../settings/connector-settings.ts'
 import type { Pipeline, Stage } from './pipeline.ts'
@@ -83,6 +84,11 @@ export class Tolerance<Item> {
       throw new ConnectError(`Tolerance exceeded in error handler at ${place}: ${messageOf(error)}`, { cause: error })
     }
     counters.add('skipped')
+    // This affects every record with that schema, as after an ALTER TABLE or the loss of the registry's data.
+    if (error instanceof Error && error.cause instanceof RegistryClientError)
+      this.#scope.reportPossibleGap(
+        `the task skips all records whose schema the registry rejects or lacks (error ${error.cause.code}). Register the schema or change the subject's compatibility, and reset the connector's offsets`,
+      )
   }
 
   async #retry<Result>(

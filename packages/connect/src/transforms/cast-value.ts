@@ -16,13 +16,19 @@ import {
   TypedNumber,
 } from '@ottla/connect-data'
 import { floatToInteger, narrowed, parseFloatLikeJava, parseInteger } from './java-cast.ts'
+import type { OnLoss } from './side.ts'
 
 /** The types that a value can be cast to. */
 export const castTypes = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'boolean', 'string'] as const
 export type CastType = (typeof castTypes)[number]
 
 /** Casts a value by Java's rules: numbers are narrowed to fit, and every string except "true" is false. */
-export function castValue(value: ConnectValue, schema: ConnectSchema | null, type: CastType): ConnectValue {
+export function castValue(
+  value: ConnectValue,
+  schema: ConnectSchema | null,
+  type: CastType,
+  onLoss?: OnLoss,
+): ConnectValue {
   if (value === null || value === undefined) return null
   const source = schema?.type ?? kindOfValue(value)
   if (!isCastable(source)) throw new DataError(`${described(value)} cannot be cast to ${type}`)
@@ -31,6 +37,15 @@ export function castValue(value: ConnectValue, schema: ConnectSchema | null, typ
   const plain = logical === undefined || logical === 'decimal' ? value : numberOfDate(logical, value)
   const cast = type === 'boolean' ? booleanOf(plain) : numberOf(plain, source, type)
   if (cast === undefined) throw new DataError(`${described(value)} cannot be cast to ${type}`)
+  if (cast === false && typeof plain === 'string' && /^(1|t|y|yes|on)$/i.test(plain))
+    onLoss?.('Cast turns every string except "true" into false, even "1" or "yes". Keep such a field as a string')
+  if (
+    cast !== plain &&
+    type[0] === 'i' &&
+    typeof plain !== 'string' &&
+    !(Math.abs(floatOf(plain)! - Number(cast)) <= 1)
+  )
+    onLoss?.(`Cast has changed a number that is outside the range of ${type}. Cast it to a wider type or to a string`)
   if (typeof cast === 'boolean' || schema !== null) return cast
   if (type === 'int64') return cast
   return type === 'float64' ? float64(Number(cast)) : new TypedNumber(type as 'int8', Number(cast))

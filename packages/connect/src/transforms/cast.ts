@@ -44,10 +44,10 @@ export const cast = keyAndValueTransforms('Cast', settings, ({ spec, 'replace.nu
     })
     return withFields(schema, fields, true)
   })
-  return (schema, value) => {
+  return (schema, value, _record, onLoss) => {
     if (value === null) return undefined
     if (whole !== undefined) {
-      const result = castValue(value, schema, whole)
+      const result = castValue(value, schema, whole, onLoss)
       // As in Java, the schema keeps its name after the cast. If the name is that of a date or decimal logical type,
       // wrap the result in a TypedNumber, so that it is treated as a plain number.
       const isMisnamed = schema !== null && logicalTypeOf(schema) !== undefined && typeof result === 'number'
@@ -58,7 +58,9 @@ export const cast = keyAndValueTransforms('Cast', settings, ({ spec, 'replace.nu
     }
     if (schema === null) {
       const map = requireMap(value)
-      const entries = [...types].map(([name, type]) => [name, castValue(entryOf(map, name), null, type)] as const)
+      const entries = [...types].map(
+        ([name, type]) => [name, castValue(entryOf(map, name), null, type, onLoss)] as const,
+      )
       return { schema, value: withEntries(map, entries) }
     }
     const struct = requireStruct(value)
@@ -66,7 +68,10 @@ export const cast = keyAndValueTransforms('Cast', settings, ({ spec, 'replace.nu
     const fields = fieldsOf(schema).map((field, index) => {
       const before = fieldValue(struct, field, takesDefault)
       const type = types.get(field.name)
-      return [newSchema.fields![index]!, type === undefined ? before : castValue(before, field.schema, type)] as const
+      return [
+        newSchema.fields![index]!,
+        type === undefined ? before : castValue(before, field.schema, type, onLoss),
+      ] as const
     })
     return { schema: newSchema, value: newStruct(fields) }
   }

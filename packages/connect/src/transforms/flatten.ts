@@ -27,9 +27,15 @@ const settings = {
 /** Flattens nested structs or maps into top-level fields such as `address.city`. */
 export const flatten = keyAndValueTransforms('Flatten', settings, ({ delimiter }) => {
   const schemaOf = memoizeBySchema((schema) => withFields(schema, flatFields(schema, '', delimiter, false), false))
-  return (schema, value) => {
+  return (schema, value, _record, onLoss) => {
     if (value === null) return undefined
-    if (schema === null) return { schema, value: mapOf(flatEntries(requireMap(value), '', delimiter)) }
+    if (schema === null) {
+      const entries = flatEntries(requireMap(value), '', delimiter)
+      const map = mapOf(entries)
+      if (Object.keys(map).length < entries.length)
+        onLoss?.('Flatten gives two fields the same name, and keeps only one. Set another delimiter')
+      return { schema, value: map }
+    }
     const flat = schemaOf(schema)
     const values = flatValues(schema, requireStruct(value))
     return { schema: flat, value: newStruct(flat.fields!.map((field, index) => [field, values[index]!])) }

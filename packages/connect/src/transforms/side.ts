@@ -3,11 +3,14 @@ import { type ConfigDef, type ConfigOf, parseConfig } from '../config/config-def
 import type { Plugin, Transformation } from '../plugin.ts'
 import type { ConnectRecord } from '../record.ts'
 
+export type OnLoss = (problem: string) => void
+
 /** Transforms a record's key or value. Returning undefined leaves the record unchanged. */
 export type Change = (
   schema: ConnectSchema | null,
   value: ConnectValue,
   record: ConnectRecord,
+  onLoss: OnLoss | undefined,
 ) => SchemaAndValue | undefined
 
 /** Creates the key and value variants of a transform, such as `HoistField$Key` and `HoistField$Value`. */
@@ -31,18 +34,26 @@ export function keyAndValueTransforms<Def extends ConfigDef>(
 }
 
 function onKey(change: Change): Transformation {
+  let onLoss: OnLoss | undefined
   return {
+    watchLosses: (given) => {
+      onLoss = given
+    },
     apply: (record) => {
-      const changed = change(record.keySchema, record.key, record)
+      const changed = change(record.keySchema, record.key, record, onLoss)
       return changed === undefined ? record : { ...record, keySchema: changed.schema, key: changed.value }
     },
   }
 }
 
 function onValue(change: Change): Transformation {
+  let onLoss: OnLoss | undefined
   return {
+    watchLosses: (given) => {
+      onLoss = given
+    },
     apply: (record) => {
-      const changed = change(record.valueSchema, record.value, record)
+      const changed = change(record.valueSchema, record.value, record, onLoss)
       return changed === undefined ? record : { ...record, valueSchema: changed.schema, value: changed.value }
     },
   }

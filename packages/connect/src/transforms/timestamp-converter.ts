@@ -15,6 +15,7 @@ import {
 import { DAY_MS, SimpleDateFormat } from '@ottla/java-compat/dates'
 import { NodeClock } from '@ottla/platform/node'
 import type { ConfigDef } from '../config/config-def.ts'
+import { guessOtherEpochUnit } from '../epoch-unit.ts'
 import {
   entryOf,
   fieldsOf,
@@ -27,7 +28,7 @@ import {
   withEntries,
   withFields,
 } from './fields.ts'
-import { keyAndValueTransforms } from './side.ts'
+import { keyAndValueTransforms, type OnLoss } from './side.ts'
 
 const targets = ['string', 'unix', 'Date', 'Time', 'Timestamp'] as const
 const precisions = ['nanoseconds', 'microseconds', 'milliseconds', 'seconds'] as const
@@ -76,29 +77,45 @@ export const timestampConverter = keyAndValueTransforms('TimestampConverter', se
   const precision = config['unix.precision'] as (typeof precisions)[number]
   const typeFor = ({ optional }: ConnectSchema) =>
     targetSchemas[target as (typeof targets)[number]](optional ? { optional } : {})
-  const convert = (value: ConnectValue, schema: ConnectSchema | null) => {
+  const fractionDigits = /:ss[.,](S+)/.exec(config.format)?.[1]?.length
+  const findLoss = (value: ConnectValue): string | undefined => {
+    if (typeof value === 'string')
+      return fractionDigits !== undefined && isMisread(value, fractionDigits)
+        ? 'TimestampConverter reads a fraction as a count of milliseconds, so .123456 adds two minutes. Send three digits, or end the format at ss'
+        : undefined
+    const isCount = precision === 'milliseconds' && target !== 'unix' && !(value instanceof Date)
+    const unit = isCount ? guessOtherEpochUnit(Number(value)) : undefined
+    return (
+      unit && `TimestampConverter reads a time as milliseconds that seems to count ${unit}. Set unix.precision=${unit}`
+    )
+  }
+  const convert = (value: ConnectValue, schema: ConnectSchema | null, onLoss: OnLoss | undefined) => {
     if (schema !== null) checkSchema(schema)
     if (value === null || value === undefined) return null
-    return written(readMilliseconds(value, format, precision), target, format, precision)
+    const milliseconds = readMilliseconds(value, format, precision)
+    const loss = findLoss(value)
+    if (loss !== undefined) onLoss?.(loss)
+    return written(milliseconds, target, format, precision)
   }
   const schemaWith = memoizeBySchema((schema) => {
     if (name === '') return typeFor(schema)
     const fields = fieldsOf(schema).map((each) => (each.name === name ? { name, schema: typeFor(each.schema) } : each))
     return withFields(schema, fields, true)
   })
-  return (schema, value) => {
-    if (name === '') return { schema: schema === null ? null : schemaWith(schema), value: convert(value, schema) }
+  return (schema, value, _record, onLoss) => {
+    if (name === '')
+      return { schema: schema === null ? null : schemaWith(schema), value: convert(value, schema, onLoss) }
     if (schema === null) {
       if (value === null) return undefined
       const map = requireMap(value)
-      return { schema, value: withEntries(map, [[name, convert(entryOf(map, name), null)]]) }
+      return { schema, value: withEntries(map, [[name, convert(entryOf(map, name), null, onLoss)]]) }
     }
     const newSchema = schemaWith(schema)
     if (value === null) return { schema: newSchema, value }
     const struct = requireStruct(value)
     const fields = fieldsOf(schema).map((field, index) => {
       const before = fieldValue(struct, field, takesDefault)
-      return [newSchema.fields![index]!, field.name === name ? convert(before, field.schema) : before] as const
+      return [newSchema.fields![index]!, field.name === name ? convert(before, field.schema, onLoss) : before] as const
     })
     return { schema: newSchema, value: newStruct(fields) }
   }
@@ -118,6 +135,12 @@ function formatOf(pattern: string): SimpleDateFormat {
   } catch (cause) {
     throw new ConfigError(`format is not valid: ${(cause as Error).message}`, { cause })
   }
+}
+
+/** Whether the digits after the seconds are a decimal fraction, which a pattern with `count` times `S` does not write. */
+function isMisread(text: string, count: number): boolean {
+  const digits = /:\d\d[.,](\d+)/.exec(text)?.[1] ?? ''
+  return digits.length !== 3 && Number(digits) > (digits.length === count ? 999 : 0)
 }
 
 function checkSchema(schema: ConnectSchema): void {

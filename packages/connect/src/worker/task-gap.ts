@@ -7,11 +7,11 @@ const KEPT_MS = 24 * 60 * 60 * 1000
 export class TaskGap {
   message: string | undefined
   readonly #parts: WorkerParts
-  readonly #key: { readonly gap_of: string }
+  readonly #key: { readonly gap_of: string; readonly possible?: true }
 
-  constructor(parts: WorkerParts, task: string) {
+  constructor(parts: WorkerParts, task: string, { isCertain = true } = {}) {
     this.#parts = parts
-    this.#key = { gap_of: task }
+    this.#key = { gap_of: task, ...(!isCertain && { possible: true }) }
   }
 
   /** The task does not wait for this, because a source's open transaction can delay the store. */
@@ -26,7 +26,10 @@ export class TaskGap {
   report(gap: string): void {
     const { offsets, platform } = this.#parts
     const nowMs = platform.clock.now()
-    platform.logger.error({ task: this.#key.gap_of, gap }, 'the copy may differ from its source')
+    platform.logger[this.#key.possible ? 'warn' : 'error'](
+      { task: this.#key.gap_of, gap },
+      'the copy may differ from its source',
+    )
     this.message = `the copy may differ from its source since ${new Date(nowMs).toISOString()}, because ${gap}`
     offsets
       .put(WORKER_NOTES, [{ partition: this.#key, offset: { message: this.message, time_ms: nowMs } }])

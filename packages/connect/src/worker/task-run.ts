@@ -24,6 +24,8 @@ export class TaskRun extends JobRun {
   publishedLagMs = 0
   readonly #properties = this.options.parts.configs.state.configOf(this.options.job)!
   readonly #gap = new TaskGap(this.options.parts, `${this.name}-${this.taskId}`)
+  /** It is kept apart, so that it cannot replace the message of a certain gap. */
+  readonly #possibleGap = new TaskGap(this.options.parts, `${this.name}-${this.taskId}`, { isCertain: false })
   #handle: TaskHandle | undefined
   #offsets: ConnectorOffsets | undefined
   #hasStarted = false
@@ -64,7 +66,7 @@ export class TaskRun extends JobRun {
     const isBlocked = sinceMs > 0 && platform.clock.now() - sinceMs >= config['task.blocked.warn.ms']
     const trace = isBlocked
       ? `The task has been in ${this.#call} since ${new Date(sinceMs).toISOString()}.`
-      : [this.#problem, this.#gap.message].filter(Boolean).join('; ') || null
+      : [this.#problem, this.#gap.message, this.#possibleGap.message].filter(Boolean).join('; ') || null
     if (trace === this.trace) return
     if (isBlocked) platform.logger.warn(this.fields, 'a task is blocked')
     this.report(this.state ?? 'UNASSIGNED', trace)
@@ -86,6 +88,7 @@ export class TaskRun extends JobRun {
     const offsets = await openOffsets(parts, spec.connector)
     this.#offsets = offsets
     this.#gap.load()
+    this.#possibleGap.load()
     try {
       signal.throwIfAborted()
       const { logger } = contextOf(parts, { properties: spec.connector, secrets: spec.secrets }, signal)
@@ -177,6 +180,7 @@ export class TaskRun extends JobRun {
         this.#problem = problem && traceOf(problem, this.secrets)
       },
       reportGap: (gap) => this.#gap.report(traceOf(gap, this.secrets)),
+      reportPossibleGap: (gap) => this.#possibleGap.report(traceOf(gap, this.secrets)),
       readNote: (key) => parts.offsets.get(WORKER_NOTES, key),
       storeNote: (note) => parts.offsets.put(WORKER_NOTES, [note]),
       readOffset: (partition) => offsets.get(partition),

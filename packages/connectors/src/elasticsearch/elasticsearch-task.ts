@@ -8,6 +8,7 @@ import {
 } from '@ottla/connect'
 import { isSameSchema } from '@ottla/connect/formats'
 import { recordError, reportBadRecord } from '../records/bad-record.ts'
+import { checkKey } from '../records/check-key.ts'
 import { type Action, formatAction, indexOf, planAction } from './document.ts'
 import { findMissingMapping, findTruncatedField } from './mapping.ts'
 import { findMovedKeys } from './moved-keys.ts'
@@ -46,6 +47,7 @@ class ElasticsearchTask implements SinkTask {
     for (const record of records) {
       if (this.#settled.has(record)) continue
       if (record.value !== null && !this.#isPrepared(record)) await this.#prepareIndex(record)
+      if (this.needsKeyOrder) checkKey(this.#context, record)
       let action: Action | undefined
       try {
         action = planAction(record, this.#settings, this.#indexes.get(record.topic)?.isStream)

@@ -1,5 +1,13 @@
-import { ConnectError, DataError, type SinkContext, type SinkRecord, type SinkTask } from '@ottla/connect'
+import {
+  ConnectError,
+  DataError,
+  type PartitionOffset,
+  type SinkContext,
+  type SinkRecord,
+  type SinkTask,
+} from '@ottla/connect'
 import { recordError, reportBadRecord } from '../records/bad-record.ts'
+import { checkKey } from '../records/check-key.ts'
 import { ApiClient } from './api-client.ts'
 import { isSuccess } from './http-client.ts'
 import type { Reporter } from './reporter.ts'
@@ -12,6 +20,7 @@ const REPORT_BYTES_MAX = 256 * 1024
 
 /** Sends one request at a time. When `put` returns, the API has accepted all of its records. */
 export class HttpSinkTask implements SinkTask {
+  readonly needsKeyOrder = true
   readonly #settings: HttpSinkSettings
   readonly #context: SinkContext
   readonly #requests: SinkRequests
@@ -20,6 +29,8 @@ export class HttpSinkTask implements SinkTask {
   readonly #settled = new Set<SinkRecord>()
   #reporter: Reporter | undefined
   #hasSucceeded = false
+  /** Whether a delete has found nothing since the last success. A repeated delete does that, but so does a wrong URL. */
+  #isUnconfirmed = false
 
   static async start(settings: HttpSinkSettings, context: SinkContext): Promise<HttpSinkTask> {
     const task = new HttpSinkTask(settings, context, await ApiClient.open(settings, context))
@@ -39,6 +50,7 @@ export class HttpSinkTask implements SinkTask {
     const batch: Entry[] = []
     for (const record of records) {
       if (this.#settled.has(record)) continue
+      if (this.#settings['http.api.url'].includes('{key}')) checkKey(this.#context, record)
       let entry: Entry | undefined
       try {
         entry = this.#entryOf(record)
@@ -53,6 +65,10 @@ export class HttpSinkTask implements SinkTask {
     }
     await this.#send(batch)
     this.#settled.clear()
+  }
+
+  preCommit(offsets: readonly PartitionOffset[]): readonly PartitionOffset[] {
+    return this.#isUnconfirmed ? [] : offsets
   }
 
   async stop(): Promise<void> {
@@ -77,6 +93,7 @@ export class HttpSinkTask implements SinkTask {
       const response = await this.#api.send(this.#requests.requestOf(batch), isSplit)
       if (isSuccess(response)) {
         this.#hasSucceeded = true
+        this.#isUnconfirmed = false
         await this.#reporter?.report('result', records, response.body.toString('utf8', 0, REPORT_BYTES_MAX))
       } else await this.#sendHalves(batch)
     } catch (error) {
@@ -114,6 +131,11 @@ export class HttpSinkTask implements SinkTask {
     const details = response && { status_code: response.status, reason_phrase: response.reason }
     await this.#reporter?.report('error', records, error.message, details)
     const placed = recordError(records[0]!, error)
+    const isSkipped = this.#maySkip(error) && (behavior !== 'fail' || this.#context.canReportErrors)
+    if (!isSkipped && records[0]!.value === null && [404, 410].includes(response?.status ?? 0)) {
+      this.#isUnconfirmed = true
+      return
+    }
     // Otherwise an outage or rejected credentials would discard the whole topic.
     if (!this.#maySkip(error))
       throw new ConnectError(`${placed.message}. Check the API, http.api.url and the credentials, and restart the task`)

@@ -21,6 +21,8 @@ interface Entity {
   position: Position
   dueAtMs: number
   hasFoundData: boolean
+  /** The `id` fields of the items that the cursor's current page had at the last request. */
+  pageIds?: ReadonlySet<ConnectValue> | undefined
 }
 
 export async function startHttpSource(settings: HttpSourceSettings, context: SourceContext): Promise<SourceTask> {
@@ -116,9 +118,17 @@ function recordsOf(settings: HttpSourceSettings, entity: Entity, response: Conne
   }
   const topic = fillTemplate(settings['topic.name.pattern'], () => entity.name)
   const sourcePartition = { entityName: entity.name }
-  const records = items
-    .slice(skip)
-    .map((value, index) => ({ topic, value, sourcePartition, sourceOffset: positionAfter(skip + index) }))
+  // When an item is removed from the last page, a new one moves to a position that was already counted.
+  const ids = items.map((item) => (isPlainObject(item) && typeof item.id !== 'object' ? item.id : undefined))
+  const fresh = [...items.keys()].filter((index) => index >= skip || entity.pageIds?.has(ids[index]) === false)
+  if (next !== offset) entity.pageIds = undefined
+  else if (items.length > 0) entity.pageIds = new Set(ids)
+  const records = fresh.map((index, at) => ({
+    topic,
+    value: items[index],
+    sourcePartition,
+    sourceOffset: positionAfter((fresh[at + 1] ?? items.length) - 1),
+  }))
   entity.position = next === offset ? (records.at(-1)?.sourceOffset ?? entity.position) : { offset: next }
   return records
 }

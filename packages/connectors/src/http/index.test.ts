@@ -143,6 +143,26 @@ describe('the sink', () => {
     expect(seen()).toEqual([])
   })
 
+  test('passes a repeated delete, and commits it once another request shows that the URL is right', async () => {
+    const { url } = await api(({ method }) => ({ status: method === 'DELETE' ? 404 : 200 }))
+    const task = await start(`${url}/${slot('key')}`, { 'behavior.on.null.values': 'delete', 'max.retries': '0' })
+    const offsets = [{ topic: 'orders', partition: 0, offset: 1 }]
+    await task.put([sinkRecord(0, { key: 'a' })])
+    expect(await task.preCommit!(offsets)).toEqual([])
+    await task.put([sinkRecord(1, { key: 'b', value: 'x' })])
+    expect(await task.preCommit!(offsets)).toEqual(offsets)
+  })
+
+  test('keeps binary keys apart, and reports those that a converter has decoded', async () => {
+    const { url, seen } = await api(() => ({}))
+    const gaps: string[] = []
+    const task = await start(`${url}/${slot('key')}`, {}, { reportGap: (gap) => void gaps.push(gap) })
+    const keys = [Buffer.of(0, 200), Buffer.of(0, 201), '\ufffd']
+    await task.put(keys.map((key, offset) => sinkRecord(offset, { key, value: 'x' })))
+    expect(seen()).toEqual(['POST /%00%c8 x', 'POST /%00%c9 x', 'POST /%EF%BF%BD x'])
+    expect(gaps).toEqual([expect.stringContaining('not UTF-8')])
+  })
+
   test('times out if the API never responds, and keeps the records when the task stops', async () => {
     const stopping = new AbortController()
     const { url } = await api(({ body }) => new Promise(() => String(body) === 'stop' && stopping.abort()))
@@ -340,4 +360,22 @@ test.each([
   [{ 'retry-after': '-5' }, 0],
 ])('reads the wait from %j', (headers, waitMs) => {
   expect(retryAfterMs(headers, Date.parse('2024-11-03T08:49:00Z'))).toBe(waitMs)
+})
+
+test('the source emits a new item of the last page after another one was removed', async () => {
+  const pages = [[1, 2], [2], [], [2, 3], [4, 3], [4, 3]]
+  const { url } = await api(() => ({ body: JSON.stringify({ items: pages.shift()!.map((id) => ({ id })) }) }))
+  const properties = {
+    url: `${url}/?cursor=${slot('offset')}`,
+    'topic.name.pattern': 'tickets',
+    'http.offset.mode': 'CURSOR_PAGINATION',
+    'http.next.page.json.pointer': '/next',
+    'http.response.data.json.pointer': '/items',
+    'request.interval.ms': '1',
+  }
+  const task = await httpSource.startTask(properties, sourceContext({ properties }))
+  onTestFinished(() => task.stop?.())
+  const values: unknown[] = []
+  while (pages.length > 0) for (const { value } of await task.poll()) values.push(value)
+  expect(values).toEqual([1, 2, 3, 4].map((id) => ({ id })))
 })

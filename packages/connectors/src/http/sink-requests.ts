@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { type ConnectSchema, type ConnectValue, DataError, type SinkRecord } from '@ottla/connect'
 import { bytesOf, JsonWriter, javaText } from '@ottla/connect/formats'
 import { fieldAt } from '../records/field-at.ts'
@@ -41,7 +42,9 @@ export class SinkRequests {
       // Without its last part, the URL of one item is that of the whole collection.
       if (text === '' && (record.value === null || template.split('?')[0]!.includes(`{${name}}`)))
         throw new DataError(`the record's ${name} is empty, so the URL would name another resource`)
-      return urlPart(text)
+      // Decoding would give different binary keys the same URL.
+      const bytes = bytesOf(name === 'key' ? record.key : name === 'topic' ? null : fieldAt(record.value, name))
+      return bytes === undefined || isUtf8(bytes) ? urlPart(text) : bytes.toString('hex').replace(/../g, '%$&')
     })
     if (!URL.canParse(url)) throw new DataError('the record does not give a valid URL')
     const group = `${url} ${fillTemplate(groupTemplate, (name) => placeholder(record, name))}`

@@ -13,6 +13,7 @@ import { messageOf } from '@ottla/platform'
 import { Cluster, Redis } from 'ioredis'
 import { tlsOptions } from '../http/tls-options.ts'
 import { reportBadRecord } from '../records/bad-record.ts'
+import { checkKey } from '../records/check-key.ts'
 import type { RedisSettings } from './settings.ts'
 
 type Change = readonly [key: Buffer, value: Buffer | null]
@@ -31,6 +32,7 @@ export async function startRedisSink(settings: RedisSettings, context: SinkConte
       // Keep only the last change of each key, so that the commands of a batch can arrive in any order.
       const changes = new Map<string, Change>()
       for (const record of records) {
+        checkKey(context, record)
         try {
           const key = bytesFrom(record.key, 'key')
           changes.set(key.toString('latin1'), [key, record.value === null ? null : bytesFrom(record.value, 'value')])

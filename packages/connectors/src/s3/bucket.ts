@@ -5,6 +5,7 @@ import {
   CreateMultipartUploadCommand,
   HeadBucketCommand,
   HeadObjectCommand,
+  type HeadObjectOutput,
   PutObjectCommand,
   PutObjectTaggingCommand,
   S3Client,
@@ -25,7 +26,7 @@ const FIRST_RECORD = 'first-record-ms'
 const CLOCK_SKEW_MS = 15 * 60_000
 const ABORT_TIMEOUT_MS = 3000
 
-/** Thrown if the store no longer has a multipart upload, which was either completed or aborted. */
+/** Thrown if an upload cannot be completed, because the store no longer has it or another task has replaced it. */
 export class UploadGoneError extends ConnectError {}
 
 /**
@@ -81,21 +82,19 @@ export class S3Bucket {
     }
   }
 
-  /** Whether the key has an object that starts with another record. A write-only role cannot tell. */
-  holdsOtherRecords(key: string, firstRecordMs: number): Promise<boolean> {
-    const input = { ...this.#object(key), ...this.#customerKey() }
-    return this.#retried(key, async () => {
-      try {
-        const { Metadata, LastModified } = await this.#client.send(new HeadObjectCommand(input), this.#options)
-        const stored = Metadata?.[FIRST_RECORD]
-        if (stored !== undefined) return stored !== String(firstRecordMs)
-        // An object of another program or an earlier release cannot have a record that is newer than itself.
-        return Number(LastModified) + CLOCK_SKEW_MS < Math.min(firstRecordMs, this.#context.platform.clock.now())
-      } catch (error) {
-        if (statusOf(error) === undefined || isRetriable(error)) throw error
-        return false
-      }
-    })
+  /** Whether the key has an object that starts with another record. */
+  async holdsOtherRecords(key: string, firstRecordMs: number): Promise<boolean> {
+    const { Metadata, LastModified } = await this.#head(key)
+    const stored = Metadata?.[FIRST_RECORD]
+    if (stored !== undefined) return stored !== String(firstRecordMs)
+    // An object of another program or an earlier release cannot have a record that is newer than itself.
+    return Number(LastModified) + CLOCK_SKEW_MS < Math.min(firstRecordMs, this.#context.platform.clock.now())
+  }
+
+  /** Whether the key has a larger object that was written after `sinceMs`. */
+  async holdsMore(key: string, sizeBytes: number, sinceMs: number): Promise<boolean> {
+    const { ContentLength = 0, LastModified } = await this.#head(key)
+    return ContentLength > sizeBytes && Number(LastModified) > sinceMs
   }
 
   async put(key: string, body: Buffer, firstRecordMs: number): Promise<void> {
@@ -157,6 +156,17 @@ export class S3Bucket {
 
   close(): void {
     this.#client.destroy()
+  }
+
+  /** Returns no attributes if the object is missing, or if the role may only write. */
+  #head(key: string): Promise<HeadObjectOutput> {
+    const input = { ...this.#object(key), ...this.#customerKey() }
+    return this.#retried(key, () =>
+      this.#client.send(new HeadObjectCommand(input), this.#options).catch((error: unknown) => {
+        if (statusOf(error) === undefined || isRetriable(error)) throw error
+        return {}
+      }),
+    )
   }
 
   #object(Key: string) {

@@ -408,3 +408,33 @@ test('reports once that the time of a directory seems to be in seconds', async (
   await task.put([0, 1].map((offset) => sinkRecord(offset, { value: { timestamp: 1_700_000_000 } })))
   expect(gaps).toEqual([expect.stringContaining('unix.precision=seconds')])
 })
+
+test("does not overwrite its successor's object with fewer records after a stall", async () => {
+  const bucket = await newBucket({ 'rotate.schedule.interval.ms': '60000', timezone: 'UTC' })
+  const { platform: real } = sinkContext()
+  let nowMs = 0
+  const platform = { ...real, clock: { ...real.clock, now: () => nowMs } }
+  const seeks: unknown[] = []
+  const stalled = await bucket.start({}, { platform, seek: (offsets) => void seeks.push(offsets) })
+  await stalled.put(numbered(1))
+  nowMs = 60_000
+  await (await bucket.start({}, { platform })).put(numbered(2))
+  await stalled.put([])
+  expect([Object.values(await bucket.texts()), seeks]).toEqual([['{"id":0}\n{"id":1}\n'], [taken(0)]])
+})
+
+test('stores headers as they were sent', async () => {
+  const bucket = await newBucket({
+    'flush.size': '1',
+    'store.kafka.headers': 'true',
+    'headers.format.class': JSON_LINES,
+  })
+  const headers = [
+    { key: 'ip', schema: schemas.int16(), value: 2001, inferredFrom: Buffer.from('2001:db8::1') },
+    { key: 'id', schema: schemas.string(), value: '\ufffd', inferredFrom: Buffer.of(255) },
+  ]
+  await (await bucket.start()).put([sinkRecord(0, { value: 1, headers })])
+  expect(Object.values(await bucket.texts())[0]).toBe(
+    '[{"key":"ip","value":"2001:db8::1"},{"key":"id","value":"/w=="}]\n',
+  )
+})

@@ -29,6 +29,7 @@ interface Span {
   readonly schemas: readonly (ConnectSchema | null)[]
   readonly firstOffset: number
   readonly firstTimeMs: number
+  readonly openedAtMs: number
   readonly dueAtMs: number
   count: number
   nextOffset: number
@@ -110,7 +111,7 @@ export class PartitionWriter {
     for (let span = this.#ended[0]; span !== undefined; span = this.#ended[0]) {
       const folders = [...span.folders.values()]
       for (let index = 0; index < folders.length; index += UPLOADS_AT_ONCE)
-        await allSettled(folders.slice(index, index + UPLOADS_AT_ONCE).map((folder) => this.#complete(folder)))
+        await allSettled(folders.slice(index, index + UPLOADS_AT_ONCE).map((folder) => this.#complete(folder, span)))
       this.storedOffset = span.nextOffset
       this.#ended.shift()
     }
@@ -123,9 +124,12 @@ export class PartitionWriter {
     await Promise.all([...this.#ended, this.#span].flatMap(uploadsOf).map((upload) => upload.abort()))
   }
 
-  async #complete({ objects, tags }: Folder): Promise<void> {
-    const { bucket, settings } = this.#parts
+  async #complete({ objects, tags }: Folder, span: Span): Promise<void> {
+    const { bucket, settings, clock } = this.#parts
     for (const { upload } of objects) {
+      // A task that was stalled may have lost the partition. If the clock has ended its span, the new owner's object can
+      // have the same name and more records.
+      if (clock.now() >= span.dueAtMs) await upload.checkCurrent(span.openedAtMs)
       await upload.complete()
       if (settings['s3.object.tagging']) await bucket.tag(upload.key, tags)
     }
@@ -151,6 +155,7 @@ export class PartitionWriter {
       schemas: parts.map((part) => part.schemaOf(record)),
       firstOffset: record.originalOffset,
       firstTimeMs: timeMs,
+      openedAtMs: this.#parts.clock.now(),
       dueAtMs: Math.min(intervalMs > 0 ? timeMs + intervalMs : Infinity, this.#nextScheduledMs()),
       count: 0,
       nextOffset: record.originalOffset,

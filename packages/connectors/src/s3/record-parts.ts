@@ -1,4 +1,12 @@
-import { type ConnectSchema, type ConnectValue, DataError, type SinkRecord, schemas } from '@ottla/connect'
+import { isUtf8 } from 'node:buffer'
+import {
+  type ConnectHeader,
+  type ConnectSchema,
+  type ConnectValue,
+  DataError,
+  type SinkRecord,
+  schemas,
+} from '@ottla/connect'
 import { javaText } from '@ottla/connect/formats'
 import { byteArrayFormat, jsonLinesFormat } from './line-formats.ts'
 import type { ObjectFormat } from './object-format.ts'
@@ -40,13 +48,14 @@ export async function recordParts(settings: S3Settings): Promise<RecordPart[]> {
       suffix: '.headers',
       format: await formatOf(settings['headers.format.class'], settings),
       schemaOf: () => headersSchema,
-      dataOf: ({ headers }) => headers.map(({ key, schema, value }) => ({ key, value: headerText(value, schema) })),
+      dataOf: ({ headers }) => headers.map((header) => ({ key: header.key, value: headerText(header) })),
     })
   }
   return parts
 }
 
-function headerText(value: ConnectValue, schema: ConnectSchema | null): string | null {
+function headerText({ value, schema, inferredFrom }: ConnectHeader): string | null {
+  if (inferredFrom) return Buffer.from(inferredFrom).toString(isUtf8(inferredFrom) ? 'utf8' : 'base64')
   if (value === null || value === undefined) return null
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
   return value instanceof Date ? value.toJSON() : javaText(value, schema)

@@ -101,7 +101,7 @@ export class S3Task implements SinkTask {
   async #rewind(writer: PartitionWriter, error: unknown): Promise<void> {
     if (!(error instanceof UploadGoneError)) throw error
     const position = { ...writer.source, offset: writer.firstOpenOffset }
-    this.#context.logger.warn({ error, ...position }, 'an upload no longer exists; writing its records again')
+    this.#context.logger.warn({ error, ...position }, 'an upload cannot be completed; writing its records again')
     this.#rewound.add(idOf(position))
     this.#context.seek([position])
     await this.close([position])

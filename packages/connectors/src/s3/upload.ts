@@ -54,6 +54,12 @@ export class Upload {
     this.#chunks = []
   }
 
+  /** Throws if `complete` would overwrite more records, which another task has stored since `openedAtMs`. */
+  async checkCurrent(openedAtMs: number): Promise<void> {
+    if (await this.#bucket.holdsMore(await this.#chooseKey(), this.#sentBytes + this.#size, openedAtMs))
+      throw new UploadGoneError(`another task has written ${this.key}`)
+  }
+
   async abort(): Promise<void> {
     if (this.#id !== undefined && !this.#isComplete) await this.#bucket.abort(this.key, this.#id)
   }

@@ -120,3 +120,8 @@ it('describes topics, partitions and brokers', async () => {
   expect((await proxy.ask('GET /topics/described/partitions/1')).json.error_code).toBe(40402)
   expect((await proxy.ask('GET /topics/missing')).json.error_code).toBe(40401)
 })
+
+it('names the setting and the flag for a missing registry', async () => {
+  const { json } = await produce('numbers', 'avro', { value_schema: '"int"', records: [{ value: 1 }] })
+  expect(json.message).toContain('schema.registry.url or --registry')
+})

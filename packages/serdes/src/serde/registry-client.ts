@@ -107,6 +107,8 @@ export class RegistryClientError extends Error {
 const rejectionStatuses: ReadonlySet<number | undefined> = new Set([400, 404, 405, 409, 413, 422])
 /** The statuses after which a request is retried, on another node or later. */
 const retriable: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504])
+/** The error code of a registry that is read-only or importing. It says nothing about the schema. */
+const NOT_PERMITTED = 42205
 const SCHEMAS_MAX = 1000
 const mediaType = 'application/vnd.schemaregistry.v1+json'
 
@@ -304,7 +306,7 @@ export class RegistryClient {
       }
       // A proxy without a registry behind it may also respond with 404, but without the registry's error code.
       const isFromProxy = status === 404 && (answer as { error_code?: number } | undefined)?.error_code === undefined
-      const details = { code, status, ...(isFromProxy && { isTransient: true }) }
+      const details = { code, status, ...((isFromProxy || code === NOT_PERMITTED) && { isTransient: true }) }
       const error = new RegistryClientError(`${method} ${node.origin}${url}: ${message} (${code})`, details)
       if (retriable.has(status)) return error
       throw error

@@ -155,6 +155,7 @@ function commonTests(filters: { valid: () => string; invalid: string }): void {
     await start({ 'snapshot.mode': 'always' }, await snapshot(), worker)
     // PostgreSQL's slot still delivers them.
     expect(worker.gaps).toEqual(subject.plugin === postgresCdc ? [] : [expect.stringContaining('deleted rows')])
+    expect(worker.certainGaps).toEqual([])
   })
 
   it('reads nothing after its snapshot with snapshot.mode=initial_only', async () => {
@@ -374,6 +375,7 @@ describe.skipIf(isMissing('PostgreSQL'))('PostgreSQL', () => {
     for (const worker of [stopped, running]) await start(settings, run.offset(), worker)
     expect(running.gaps.join()).toMatch(gap)
     expect(stopped.gaps).toEqual(running.gaps)
+    expect(running.certainGaps).toEqual([])
   })
 
   it("keeps another connector's tables in the default publication", async () => {
@@ -400,6 +402,10 @@ describe.skipIf(isMissing('PostgreSQL'))('PostgreSQL', () => {
       worker,
     )
     expect([await run.take(1), worker.gaps]).toEqual(['r2', [expect.stringContaining('BYPASSRLS')]])
+    await stop()
+    await sql(`CREATE POLICY capture ON t FOR SELECT TO ${name} USING (true)`)
+    const next = await start(run.context.properties, null, worker)
+    expect([await next.take(2), worker.gaps.length, worker.certainGaps]).toEqual(['r1 r2', 1, []])
   })
 
   it('reports the snapshot that replaces a lost slot', async () => {
@@ -538,6 +544,18 @@ describe.skipIf(isMissing('MariaDB'))('MariaDB', () => {
     await subject.insert(9)
     await run.until(() => run.records.some(({ key }) => valueAt(key, 'id') === 9))
     expect(worker.gaps.join()).toMatch(gap)
+    expect(worker.certainGaps).toEqual([])
+  })
+
+  it('reports the snapshot that replaces a purged binlog', async () => {
+    subject.plugin = mysqlCdc
+    const worker = testWorker()
+    const run = await start(
+      { 'snapshot.mode': 'when_needed' },
+      { ...(await snapshot()), file: 'purged.000001' },
+      worker,
+    )
+    expect([await run.take(2), worker.gaps]).toEqual(['r1 r2', [expect.stringContaining('deleted rows')]])
   })
 
   it('reports another server if its offset has no GTIDs', async () => {
@@ -548,6 +566,7 @@ describe.skipIf(isMissing('MariaDB'))('MariaDB', () => {
       await start({}, offset, worker)
     }
     expect(worker.gaps).toEqual([expect.stringContaining('from 2 to 1')])
+    expect(worker.certainGaps).toEqual([])
   })
 
   it('reads the whole binlog with snapshot.mode=never, and cannot recover without an offset', async () => {
@@ -683,5 +702,6 @@ describe.skipIf(findMongodb() === undefined)('MongoDB', () => {
     const worker = testWorker()
     await (await start({}, null, worker)).take(4)
     expect(worker.gaps).toEqual([expect.stringContaining('a field named $numberLong')])
+    expect(worker.certainGaps).toEqual([])
   })
 })

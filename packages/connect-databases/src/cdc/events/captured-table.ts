@@ -171,12 +171,19 @@ export class CapturedTable<Cell = string> {
     const field = this.#field(column, index)
     const { schema } = field
     const comment = settings['include.schema.comments'] ? column.comment : undefined
-    const rule = findColumnRule(context.properties, { ...column, table: this.name, schema, comment })
+    const rule = findColumnRule(context.properties, {
+      ...column,
+      table: this.name,
+      schema,
+      comment,
+      zero: column.type!.zero ?? zeroOf(schema),
+      isKey: this.key.indexes.includes(index),
+    })
     if (rule === undefined) return field
     if ('masked' in rule.parameters && rule.apply === undefined) {
       context.logger.warn(
         { table: this.name, column: column.name },
-        'a mask has no effect on a column that is not a string',
+        'a mask has no effect on a column that is not a string, unless it names the column and the key does not have it',
       )
     }
     const parameters = { ...schema.parameters, ...rule.parameters }

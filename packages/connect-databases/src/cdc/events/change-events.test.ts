@@ -97,8 +97,8 @@ it.each([
   ],
   ['mask.hash.SHA-1.with.salt.s', 'a'.repeat(0xffff), sha1(`aced0005 74 ffff ${'61'.repeat(0xffff)}`)],
   ['mask.hash.SHA-1.with.salt.s', 'a'.repeat(0x10000), sha1(`aced0005 7c 0000000000010000 ${'61'.repeat(0x10000)}`)],
-])('applies column.%s only to strings: %#', (rule, cell, name) => {
-  const { table, context } = testCapture({}, { [`column.${rule}`]: 's.t.name, s.t.count' })
+])('applies column.%s with a wildcard only to strings: %#', (rule, cell, name) => {
+  const { table, context } = testCapture({}, { [`column.${rule}`]: 's.t.name, s.t.co.*' })
   expect(table.rowAfter(['1', cell, '5'])).toEqual({ id: 1, name, count: 5 })
   expect(context.warnings).toMatchObject(rule.startsWith('mask') ? [{ column: 'count' }] : [])
 })
@@ -226,4 +226,13 @@ it('fails only its own task at a row with too few cells, whatever the error sett
     ])
     expect(world.log.errors()).toMatchObject([{ fields: { connector: 'broken' } }])
   })
+})
+
+it.each([
+  ['with.2.chars', 's.t.count'],
+  ['hash.v2.SHA-1.with.salt.s', '.*\\.(id|COUNT)'],
+])('hides a number that column.mask.%s names, unless it is in the key', (rule, columns) => {
+  const { table } = testCapture({}, { [`column.mask.${rule}`]: columns })
+  for (const row of [table.rowBefore(['1', 'a', '5']), table.rowAfter(['1', 'a', '5'])])
+    expect(row).toEqual({ id: 1, name: 'a', count: 0 })
 })

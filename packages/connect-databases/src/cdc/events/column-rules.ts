@@ -26,6 +26,8 @@ interface RuleTarget {
   readonly name: string
   readonly schema: ConnectSchema
   readonly sqlType: SqlType
+  readonly zero: ConnectValue
+  readonly isKey: boolean
   readonly comment: string | undefined
 }
 
@@ -60,7 +62,15 @@ export function findColumnRule(properties: Properties, column: RuleTarget): Colu
   const settings = Object.keys(properties).sort()
   const find = (rule: RegExp) => rule.exec(settings.find((setting) => rule.test(setting) && selects(setting)) ?? '')
   const [mask, hash, truncation] = [find(MASK), find(HASH), find(TRUNCATE)]
-  if ((mask ?? hash) && schema.type !== 'string') return { parameters: MASKED }
+  if ((mask ?? hash) && schema.type !== 'string') {
+    // A wildcard may be meant only for strings. The key has its columns anyway, and sinks can identify rows by them.
+    const isNamed = settings
+      .filter((setting) => MASK.test(setting) || HASH.test(setting))
+      .flatMap((setting) => splitList(properties[setting] ?? ''))
+      .some((pattern) => namesColumn(pattern, column))
+    const blank = schema.optional ? null : column.zero
+    return { parameters: MASKED, ...(isNamed && !column.isKey && { apply: () => blank }) }
+  }
   if (mask) {
     const asterisks = '*'.repeat(Number(mask[1]))
     return { parameters: MASKED, apply: () => asterisks, constant: asterisks }
@@ -78,6 +88,15 @@ export function findColumnRule(properties: Properties, column: RuleTarget): Colu
   const isDescribed =
     selects('column.propagate.source.type') || selects('datatype.propagate.source.type', `${table}.${sqlType.name}`)
   return isDescribed ? { parameters: describeSource(column) } : undefined
+}
+
+/** Whether a pattern spells out the column's name, as `hr.staff.salary` and `.*\.(salary|born)` do. */
+function namesColumn(pattern: string, { table, name }: RuleTarget): boolean {
+  const words = pattern
+    .slice(pattern.lastIndexOf('.') + 1)
+    .toLowerCase()
+    .split(/[()|*+:$]/)
+  return words.includes(name.toLowerCase()) && nameFilter([pattern], [])(`${table}.${name}`)
 }
 
 function describeSource({ name, sqlType, comment }: RuleTarget): Record<string, string> {

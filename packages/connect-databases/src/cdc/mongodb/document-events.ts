@@ -171,6 +171,7 @@ export class DocumentEvents extends ChangeEvents {
     this.#ambiguous.add(collection)
     this.#context.reportGap?.(
       `the document ${id} of ${collection.namespace} has a field named ${part.keys().next().value}, which readers of Extended JSON take for a type. Rename such fields, or store their documents as strings`,
+      { isCertain: false },
     )
   }
 

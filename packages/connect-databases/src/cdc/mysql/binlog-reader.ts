@@ -394,7 +394,10 @@ export class BinlogReader {
     }
     const lost = dropped.filter(hasTable).map(nameOfTable)
     if (lost.length > 0 && !this.#isFilteredOut && !settings['skipped.operations'].includes('t'))
-      context.reportGap?.(`the table ${lost.join(', ')} was dropped, which deletes no rows from its copies. Empty them`)
+      context.reportGap?.(
+        `the table ${lost.join(', ')} was dropped, which deletes no rows from its copies. Empty them`,
+        { isCertain: false },
+      )
     if (failure === undefined) return
     const { id, error } = failure
     const place = `${this.#stream.file}:${event.start}`

@@ -167,6 +167,7 @@ export class BinlogTask implements SourceTask {
     if (this.#serverId !== undefined && this.#offset !== undefined)
       context.reportGap?.(
         `the server_id has changed from ${this.#serverId} to ${id}, and an offset without GTIDs is not valid in another server's binlog. Empty the copies, and reset the connector's offsets`,
+        { isCertain: false },
       )
     this.#serverId = id
     storeNote(context, 'server', { id })

@@ -93,7 +93,8 @@ export class Cascades {
     if (isSkipped || !hasTable(child) || this.#reported.has(name)) return
     this.#reported.add(name)
     context.reportGap?.(
-      `a change of ${parent} may have changed ${name} through ON ${on} ${isCascade ? 'CASCADE' : 'SET NULL'}, which the binlog does not show. Give the copies the same foreign key, or let the application change the child rows itself`,
+      `a change of ${parent} may have changed ${name} through ON ${on} ${isCascade ? 'CASCADE' : 'SET NULL'}, which the binlog does not show. Correct those rows in the copies, and let the application change the child rows itself`,
+      { isCertain: false },
     )
   }
 }

@@ -45,6 +45,7 @@ export async function beginSnapshot(session: BinlogSession, rows: ServerConnecti
   )
     capture.context.reportGap?.(
       'a snapshot without a lock and without GTIDs began while transactions were committing, and may miss one. Take it again with snapshot.locking.mode=minimal or gtid_mode=ON',
+      { isCertain: false },
     )
   const schemas = await readSchemas(session, isGloballyLocked)
   if (mode === 'minimal') await control.query('UNLOCK TABLES')

@@ -15,6 +15,12 @@ import { type PublishedTable, quotedTable } from './publication.ts'
 import { sourceSchema } from './source-info.ts'
 import { TableCatalog, type TableColumn, type UniqueIndex } from './table-catalog.ts'
 
+/** Row-level security hides nothing if a policy lets the user see all rows, and no other one restricts that. */
+const HIDES_ROWS = `SELECT row_security_active($1::oid)
+    AND (bool_and(polpermissive) AND bool_or(pg_get_expr(polqual, polrelid) = 'true')) IS NOT TRUE
+  FROM pg_policy WHERE polrelid = $1::oid AND polcmd IN ('r', '*')
+    AND EXISTS (SELECT FROM unnest(polroles) id WHERE CASE id WHEN 0 THEN true ELSE pg_has_role(id, 'USAGE') END)`
+
 /** Describes tables for the log and for snapshots. */
 export class TableBuilder {
   readonly #client: PostgresClient
@@ -73,11 +79,12 @@ export class TableBuilder {
   }
 
   async #checkRowSecurity(table: PublishedTable): Promise<void> {
-    const [[isActive] = []] = await this.#client.rows('SELECT row_security_active($1::oid)', [table.oid])
+    const [[isActive] = []] = await this.#client.rows(HIDES_ROWS, [table.oid])
     this.#checkedOids.add(table.oid)
     if (isActive === 't')
       this.#context.reportGap?.(
         `row-level security may hide rows of ${nameOfTable(table)} from its snapshot. Give the user BYPASSRLS, and take a new snapshot`,
+        { isCertain: false },
       )
   }
 

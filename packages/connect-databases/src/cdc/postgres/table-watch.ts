@@ -47,7 +47,7 @@ export class TableWatch {
     const state = await readState(session)
     if (isDeepStrictEqual(state, this.#known)) return
     const gaps = this.#known?.lists === state.lists ? describeGaps(session, this.#known, state) : []
-    if (gaps.length > 0) context.reportGap?.(gaps.join('. Also, '))
+    if (gaps.length > 0) context.reportGap?.(gaps.join('. Also, '), { isCertain: false })
     this.#known = state
     storeNote(context, NOTE, state)
   }

@@ -10,8 +10,10 @@ import {
   sinkContext,
   validateConfig,
 } from '@ottla/connect'
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { extractNewDocumentState } from '../../cdc/transforms/extract-new-document-state.ts'
+import { MysqlConnection } from '../../mysql/mysql-connection.ts'
+import { SqlError } from '../../sql/sql-error.ts'
 import { type DatabaseKind, isMissing, openTestDatabase, type TestDatabase } from '../../testing/test-database.ts'
 import { debeziumSink } from '../debezium-sink/debezium-sink.ts'
 import { jdbcSink } from './jdbc-sink.ts'
@@ -89,6 +91,32 @@ function sinkTests(kind: DatabaseKind): void {
         ]),
       )
       expect(await database.sql('SELECT * FROM zeros ORDER BY id')).toEqual(['0|guest', '1|admin'])
+    })
+
+    it.each([
+      ['record_key', 'name'],
+      ['record_value', 'name'],
+      ['record_value', 'id'],
+    ])('generates an ID for a 0 in the value (%s, %s)', async (mode, key) => {
+      const table = `${mode}_${key}`
+      await database.sql(`CREATE TABLE ${table} (id bigint AUTO_INCREMENT PRIMARY KEY, name varchar(9) UNIQUE)`)
+      const task = await start({ 'pk.mode': mode, 'pk.fields': key, 'insert.mode': 'upsert' })
+      for (const name of ['a', 'b'])
+        await task.put([{ ...recordsOf(table, item, [{ id: 0, name }])[0]!, keySchema: schemas.string(), key: name }])
+      expect(await database.sql(`SELECT * FROM ${table} ORDER BY id`)).toEqual(['1|a', '2|b'])
+    })
+
+    it('upserts as a user who may not update the key', async () => {
+      await database.sql('CREATE TABLE granted (id bigint PRIMARY KEY, name text)')
+      // Only MySQL permits such an upsert, so the test injects its error for the key check.
+      const denial = "UPDATE command denied to user 'writer'@'%' for column 'id' in table 'granted'"
+      const write = vi.spyOn(MysqlConnection.prototype, 'write')
+      onTestFinished(() => write.mockRestore())
+      write.mockRejectedValueOnce(new SqlError(denial, { kind: 'other' }))
+      const task = await start({ ...keyed, 'insert.mode': 'upsert' })
+      for (const name of ['a', 'b']) await task.put(recordsOf('granted', item, [{ id: 1, name }]))
+      expect(await database.sql('SELECT * FROM granted')).toEqual(['1|b'])
+      expect(write.mock.calls.map(([[first]]) => first!.sql.includes('EXP('))).toEqual([true, false, false])
     })
 
     it.each([

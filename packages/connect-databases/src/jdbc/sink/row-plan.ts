@@ -180,11 +180,17 @@ export class RowPlanner {
     const fallback = this.#settings['replace.null.with.default'] ? (field.schema.default ?? null) : null
     // An upsert or delete with a null key would match no row, or make the database generate a key.
     const needsValue = field.isKey && this.#settings['insert.mode'] !== 'insert'
+    // `keepsZero` is meant only for keys, but applies to the whole session. A null still gets a generated value.
+    const zeroIsUnset =
+      column.isAutoIncrement &&
+      !field.isKey &&
+      this.#database.dialect.name === 'MySQL' &&
+      this.#settings['insert.mode'] === 'upsert'
     return (record) => {
       const value: ConnectValue = field.read(record) ?? fallback
       if (value === null && needsValue) throw new DataError(`column ${column.name}: a key must not be null`)
       try {
-        return value === null ? null : write(value)
+        return value === null || (zeroIsUnset && Number(value) === 0) ? null : write(value)
       } catch (error) {
         throw named(column.name, error)
       }

@@ -65,7 +65,8 @@ export class JdbcSinkTask implements SinkTask {
     this.#missing = new MissingRows(settings['missing.row.timeout.ms'], context)
     this.#database = new JdbcDatabase(settings, context, {
       mayCreate: settings['auto.create'],
-      keepsZero: this.needsKeyOrder && settings['insert.mode'] === 'upsert',
+      // A 0 in a record's key identifies a row. In its value, it can also mean that the row has no ID yet.
+      keepsZero: settings['pk.mode'] === 'record_key' && settings['insert.mode'] === 'upsert',
     })
     if (this.needsKeyOrder) this.#keyCheck = this.#database.dialect.keyCheck
     this.#planner = new RowPlanner(settings, this.#database, variant, context.logger)
@@ -227,6 +228,7 @@ export class JdbcSinkTask implements SinkTask {
       const tables = new Set(rows.map(({ plan }) => qualifiedName(plan.table)))
       this.#context.reportGap?.(
         `an upsert into ${[...tables].join(' or ')} overwrites a row with another key. Drop the table's other unique indexes, or give its key a NO PAD collation if keys differ in trailing spaces. Then reset the sink's offsets`,
+        { isCertain: false },
       )
     } else if (this.#keyCheck?.denial.test(message)) {
       this.#context.logger.warn({ reason: message }, 'cannot check that upserts match rows by their keys')

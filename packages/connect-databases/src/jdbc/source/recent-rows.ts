@@ -4,6 +4,8 @@ import { compareOffsets, type Offset } from './watermark.ts'
 
 /** A table without new rows is no longer checked after this time. */
 const IDLE_MS_MAX = 60 * 60 * 1000
+/** Late rows become unlikely while a table is idle, so its checks then become less frequent. */
+const BACKOFF_AFTER_MS = 60_000
 /** Limits the work of the checks if polls are frequent. */
 const CHECKED_ROWS_PER_MS = 10
 /** Rows that are no longer recent are only counted, once after each of these delays. */
@@ -67,7 +69,8 @@ export class RecentRows {
       if (compareOffsets(offset, note.last) <= 0) count += 1
       if (compareOffsets(offset, start) <= 0) this.add(offset, 1)
     })
-    this.#reportMissed(count - note.count)
+    // A crash can have left a note that is older than the delivery of a late row.
+    this.#reportMissed(count - note.count, { isCertain: false })
   }
 
   add(offset: Offset, count: number): void {
@@ -108,7 +111,7 @@ export class RecentRows {
     for (const older of this.#older) {
       if (this.#nowMs < older.sinceMs + RECOUNT_DELAYS_MS[older.checkCount]!) continue
       const count = await countRows(older.range.after, older.range.last)
-      this.#reportMissed(count - older.range.count)
+      this.#reportMissed(count - older.range.count, { isCertain: true })
       older.range = { ...older.range, count: Math.max(count, older.range.count) }
       older.checkCount += 1
       this.#older = this.#older.filter(({ checkCount }) => checkCount < RECOUNT_DELAYS_MS.length)
@@ -136,6 +139,8 @@ export class RecentRows {
     const size = this.#entries.length
     if (size === 0 || (this.#isSaved && this.#checkedAtMs > this.#savedAtMs + IDLE_MS_MAX)) return false
     const elapsedMs = this.#nowMs - this.#checkedAtMs
+    const idleMs = this.#isSaved ? this.#checkedAtMs - this.#savedAtMs : 0
+    if (idleMs > BACKOFF_AFTER_MS) return elapsedMs >= idleMs / 10
     return elapsedMs >= Math.floor(size / CHECKED_ROWS_PER_MS) || this.#uncheckedCount >= size / 4
   }
 
@@ -155,10 +160,11 @@ export class RecentRows {
     this.#after = last
   }
 
-  #reportMissed(count: number): void {
+  #reportMissed(count: number, options: { readonly isCertain: boolean }): void {
     if (count > 0)
       this.#context.reportGap?.(
         `${this.#table} has gained ${count} row(s) at positions that the connector had passed. To read them, reset its offsets. Poll by timestamp with a timestamp.delay.interval.ms above the longest transaction, or use change data capture`,
+        options,
       )
   }
 }

@@ -1,9 +1,7 @@
 import type { ConnectValue } from '@ottla/connect-data'
 import {
   bytesOf,
-  bytesOfDecimal,
   type ConnectSchema,
-  decimalOf,
   decimalOfBytes,
   keepName,
   logicalTypeOf,
@@ -19,6 +17,7 @@ import {
   avroWriter,
   connectSchemaOf,
   DEFAULT_NAME,
+  decimalEncoder,
 } from '@ottla/connect-data/avro'
 import type { RegistryClient, SchemaText } from '@ottla/serdes'
 import { AvroOutput, type AvroType, loadAvroType } from '@ottla/serdes/formats'
@@ -91,11 +90,11 @@ class AvroMapping implements SchemaMapping {
 
   async writer(text: SchemaText, schema: ConnectSchema | null, registry: RegistryClient) {
     const type = await loadAvroType(text, registry)
+    const raw = rawEncoder(type, schema)
     const write = avroWriter(type, schema, this.#options.keepsNull)
     return {
       path: new Uint8Array(0),
-      write: (value: ConnectValue) =>
-        rawBytes(type, schema, value) ?? this.#output.collect((output) => write(value, output)),
+      write: (value: ConnectValue) => raw?.(value) ?? this.#output.collect((output) => write(value, output)),
     }
   }
 
@@ -114,10 +113,10 @@ class AvroMapping implements SchemaMapping {
 }
 
 /**
- * For a top-level Avro `bytes` value, returns the bytes without Avro's length prefix, as Confluent's converter writes
+ * For a top-level Avro `bytes` value, encodes the bytes without Avro's length prefix, as Confluent's converter writes
  * them. Returns undefined for other types.
  */
-function rawBytes(type: AvroType, schema: ConnectSchema | null, value: ConnectValue): Uint8Array | undefined {
+function rawEncoder(type: AvroType, schema: ConnectSchema | null) {
   if (type.kind !== 'bytes' || schema === null) return undefined
-  return logicalTypeOf(schema) === 'decimal' ? bytesOfDecimal(decimalOf(value), schema) : bytesOf(value)
+  return logicalTypeOf(schema) === 'decimal' ? decimalEncoder(type, schema) : bytesOf
 }

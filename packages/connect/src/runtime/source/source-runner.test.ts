@@ -195,3 +195,21 @@ test.each([{}, { 'producer.override.max.request.size': '9000000' }])(
       )
     }),
 )
+
+test.each(['stop', 'continue'])('a possible gap neither fails a task nor hides a gap with task.on.gap=%s', (mode) =>
+  simulateConnect(async (simulated) => {
+    const poll: Poll = (count, context) => {
+      if (count === 1 && mode === 'continue') context.reportGap!('rows were lost')
+      context.reportGap!('a delete may cascade', { isCertain: false })
+      return count === 1 ? [record(1, { value: 300 })] : []
+    }
+    const cast = {
+      transforms: 'c',
+      'transforms.c.type': 'org.apache.kafka.connect.transforms.Cast$Value',
+      'transforms.c.spec': 'int8',
+    }
+    const { task } = await run(simulated, poll, { 'task.on.gap': mode, ...cast })
+    const trace = expect.stringMatching(mode === 'stop' ? /range of int8/ : /rows were lost.*range of int8/)
+    expect(task()).toMatchObject({ state: 'RUNNING', trace })
+  }),
+)

@@ -1,0 +1,25 @@
+import type { ConnectValue } from '@ottla/connect-data'
+import { expect, it } from 'vitest'
+import type { Properties } from '../config/config-def.ts'
+import { sourceRecord } from '../record.ts'
+import { transformations } from './index.ts'
+
+const time = { 'target.type': 'Timestamp', format: 'HH:mm:ss.SSS' }
+
+it.each<[string, Properties, ConnectValue, ConnectValue]>([
+  ['Cast', { spec: 'id:int32' }, { id: 2 ** 31 - 1 }, { id: 2 ** 31 }],
+  ['Cast', { spec: 'int8' }, -128.9, Number.NaN],
+  ['Cast', { spec: 'boolean' }, '0', '1'],
+  ['Flatten', { delimiter: '_' }, { id: 1, user: { id: 2 } }, { user_id: 1, user: { id: 2 } }],
+  ['TimestampConverter', time, '10:00:00.500', '10:00:00.5'],
+  ['TimestampConverter', { ...time, format: 'HH:mm:ss.SSSSSS' }, '10:00:00.000123', '10:00:00.123456'],
+  ['TimestampConverter', time, 1_700_000_000_000, 1_700_000_000_000_000],
+])('%s with %j accepts %j, and reports %j', (name, settings, kept, changed) => {
+  const transform = transformations.get(`org.apache.kafka.connect.transforms.${name}$Value`)!.create(settings)
+  const losses: ConnectValue[] = []
+  for (const value of [kept, changed]) {
+    transform.watchLosses?.(() => void losses.push(value))
+    transform.apply(sourceRecord({ topic: 'orders', value }))
+  }
+  expect(losses).toEqual([changed])
+})
