@@ -1,4 +1,5 @@
 import type { Serde, SerdeContext } from '@ottla/client'
+import { bufferOf } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { StreamsError } from './errors.ts'
 import { inOrder, isPromise, type MaybePromise, whenReady } from './maybe-promise.ts'
@@ -74,4 +75,9 @@ export function asyncSerdeError(promise: Promise<unknown>, { topic, part }: Serd
     'serde',
     `the serde for the ${part}s of ${topic} returned a promise, which a store cannot wait for`,
   )
+}
+
+/** Returns the schema id that a registry serde has put in front of its data. */
+export function prefixedSchemaIdOf(bytes: Uint8Array): number | undefined {
+  return bytes[0] === 0 && bytes.length >= 5 ? bufferOf(bytes).readInt32BE(1) : undefined
 }

@@ -55,6 +55,31 @@ describe('after an absence longer than delete.retention.ms', { tags: 'slow' }, (
       expect(scene.warnings).toEqual([])
     }))
 
+  test('a handover during the first read of an old topic is not reported', () =>
+    Scene.run(
+      async (scene) => {
+        const keys = ['a', 'b', 'c', 'd', 'e', 'f', 'k', 'k']
+        await scene.client.produce(
+          'table',
+          keys.map((key) => ({ key, value: 'row', timestampMs: 1 })),
+        )
+        await age(scene)
+        const builder = new StreamsBuilder({ defaults: text })
+        builder
+          .stream('table')
+          .peek(() => scene.world.sleep(1000))
+          .toTable()
+        for (const machine of ['one', 'two']) {
+          const app = await scene.start(machine, builder.build())
+          await scene.world.sleep(1500)
+          await app.close()
+        }
+        expect(scene.warnings).toEqual([])
+      },
+      1,
+      { ...CLEANER, 'log.cleaner.delete.retention.ms': '60000' },
+    ))
+
   test.for(['pause', 'one', 'two'])('deletes that no instance has read are reported (%s)', (way) =>
     run(async (scene) => {
       const app = await startWithRow(scene)

@@ -169,8 +169,8 @@ export class ForeignKeyJoin<K, V, F, R, J> {
       // Keys for which a response that would delete the join result was dropped, because the left table's row had
       // changed since it subscribed. There may be no later response: an inner join gets none if the right table has no
       // match, and a record cache may never emit the change. These keys are therefore checked again at the next commit.
-      const droppedDeletions = new CommitChecks<K>()
-      droppedDeletions.checkWith(processing, (key) => {
+      const droppedResponses = new CommitChecks<K>()
+      droppedResponses.checkWith(processing, (key) => {
         const row = table.read(key)
         const foreignKey = row === null ? null : foreignKeyOf(row.value, key)
         if (row !== null && (foreignKey !== null || isLeft)) {
@@ -181,14 +181,20 @@ export class ForeignKeyJoin<K, V, F, R, J> {
         const { timestamp, headers } = processing.recordContext
         return processing.forward(new StreamRecord(key, null, timestamp, headers))
       })
+      // A row from before this start may have subscribed with another schema or mapper. No response would ever match
+      // its hash again, so it is checked too. If the serde's bytes vary, that would repeat without end.
+      const startTime = processing.largestTimestamp
       return (record): MaybePromise<void> => {
         const { key, value: response } = record
         const row = table.read(key)
-        if (!isEqual(codec.hashOf(row?.value ?? null), response.hash)) {
-          if (isLeft ? response.hash === null : response.value === null) droppedDeletions.set(idOf(key), key)
+        const hash = codec.hashOf(row?.value ?? null)
+        if (!isEqual(hash, response.hash)) {
+          const isOldRow = row !== null && row.timestamp <= startTime && isEqual(hash, codec.hashOf(row.value))
+          if (isOldRow || (isLeft ? response.hash === null : response.value === null))
+            droppedResponses.set(idOf(key), key)
           return
         }
-        if (!droppedDeletions.isEmpty) droppedDeletions.take(idOf(key))
+        if (!droppedResponses.isEmpty) droppedResponses.take(idOf(key))
         const read =
           response.value === null ? null : processing.retryDuringOutage(() => codec.readOther(response.value))
         return whenReady(read, (other) => {

@@ -38,6 +38,8 @@ export interface OperatorContext<K, V> extends ProcessorContext<K, V> {
   readonly recordContext: RecordContext
   /** The timestamp that the input record has in its topic, whatever the timestamp extractor has returned. */
   readonly sourceTimestamp: number | undefined
+  /** The largest timestamp that the task has processed. Unlike the stream time, no watermark limits it. */
+  readonly largestTimestamp: number
   /** Numbers that are committed with the offsets of the task. */
   readonly processorMetadata: Map<string, number>
   /**

@@ -119,6 +119,10 @@ export class Step implements OperatorContext<unknown, unknown> {
     return this.task.recordWithoutSource.timestamp
   }
 
+  get largestTimestamp(): number {
+    return this.task.time.streamTime
+  }
+
   get currentStreamTimeMs(): number {
     return this.task.time.limit
   }

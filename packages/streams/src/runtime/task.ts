@@ -327,6 +327,10 @@ export class Task implements StoreContext, TaskWork {
     if (topic !== undefined) this.host.send({ topic, partition: this.#partition, key, value, timestamp: time, headers })
   }
 
+  warn(message: string): void {
+    this.host.warn(message)
+  }
+
   reportExpired(store: string, timestamp: number, isVersioned = false): void {
     // The built-in windows and joins decide themselves which records are late.
     const writer = [...this.steps].find(

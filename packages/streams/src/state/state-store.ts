@@ -25,6 +25,7 @@ export interface StoreContext {
   log(store: string, record: ChangelogRecord): void
   /** Reports the current record as late, because a store has ignored a write for a time that has expired. */
   reportExpired?(store: string, timestamp: number, isVersioned?: boolean): void
+  warn?(message: string): void
   /** Runs `act` in the context of another record than the current one. */
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void>
   /** Makes the task wait for this promise before it processes the next record. */

@@ -3,6 +3,9 @@ import type { Instance } from '../instance.ts'
 import { mayHaveMissedTombstones } from '../missed-tombstones.ts'
 import type { TaskInput } from './task-input.ts'
 
+/** The processor metadata entry with the wall-clock time at which a task began with a backlog. */
+const BEGAN_KEY = 'began:'
+
 /** Reports a task that has run before, but has no committed offsets. */
 export function checkOffsets({ logger, settings, planner }: Instance, input: TaskInput, hasState: boolean): void {
   if (input.partitions.some(({ committedOffset }) => committedOffset !== undefined)) return
@@ -23,6 +26,9 @@ export async function checkTombstones(
   input: TaskInput,
   stoppedMs: number | undefined,
 ): Promise<void> {
+  // A task has not read the rows that were deleted before it began, however old its records are.
+  const { processorMetadata, streamTime } = input.task
+  if (streamTime < 0) processorMetadata.set(BEGAN_KEY, Math.floor(client.clock.now()))
   // The task moves on during the check. Without local state, only its last record shows when it stopped.
   const ranges = input.partitions
     .filter(({ topic }) => !planner.sources.isRepartition(topic))
@@ -30,7 +36,7 @@ export async function checkTombstones(
       topic,
       partition,
       offset,
-      sinceMs: stoppedMs ?? partitionTime,
+      sinceMs: Math.max(stoppedMs ?? partitionTime, processorMetadata.get(BEGAN_KEY) ?? -1),
     }))
   for (const range of ranges) {
     try {

@@ -164,7 +164,7 @@ export class LocalTask {
     for (const input of this.input.partitions)
       input.placement = PlacementCheck.create(this.#parts.instance, this.task, input.topic)
     checkOffsets(this.#parts.instance, this.input, hasState)
-    if (this.input.partitions.some(({ lag }) => lag))
+    if (this.input.partitions.some(({ lag, cursor }) => lag ?? cursor.endOffset))
       void checkTombstones(this.#parts.instance, this.input, this.state?.savedMs)
   }
 

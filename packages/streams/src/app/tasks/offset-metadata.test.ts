@@ -30,3 +30,8 @@ test('a task resumes with the largest value of its inputs', () => {
   )
   expect(mergeOffsetMetadata([])).toEqual(metadata(-1))
 })
+
+test('drops the key schemas of many topics before the stream times', () => {
+  const large = metadata(1, { 'time:node': 2, [`key-schema:${'x'.repeat(3100)}`]: 3 })
+  expect(decodeOffsetMetadata(encodeOffsetMetadata(large))).toEqual(metadata(1, { 'time:node': 2 }))
+})

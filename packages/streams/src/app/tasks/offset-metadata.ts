@@ -8,6 +8,8 @@ import { readList, writeList } from '../../assignment/wire-lists.ts'
 import { CLOCK_PREFIX, DROPPED_PREFIX } from '../../operators/operator.ts'
 
 const VERSION = 2
+/** The prefix of the entries with the schema id of a topic's first key. */
+export const KEY_SCHEMA_PREFIX = 'key-schema:'
 
 export interface OffsetMetadata {
   /** The largest timestamp that was processed, or -1. */
@@ -22,11 +24,12 @@ const LENGTH_MAX = 4096
 
 export function encodeOffsetMetadata({ partitionTime, processorMetadata }: OffsetMetadata): string {
   let text = encode({ partitionTime, processorMetadata })
-  // The broker would reject a longer commit. The first kind of entry only saves time, and operators can estimate their
-  // stream times from their stores.
-  for (const prefix of [DROPPED_PREFIX, CLOCK_PREFIX]) {
+  // The broker would reject a longer commit. The first kind of entry only serves a check, the second saves time, and
+  // operators can estimate their stream times from their stores.
+  let kept: readonly [string, number][] | undefined
+  for (const prefix of [KEY_SCHEMA_PREFIX, DROPPED_PREFIX, CLOCK_PREFIX]) {
     if (text.length <= LENGTH_MAX) break
-    const kept = [...processorMetadata].filter(([name]) => !name.startsWith(prefix))
+    kept = [...(kept ?? processorMetadata)].filter(([name]) => !name.startsWith(prefix))
     text = encode({ partitionTime, processorMetadata: new Map(kept) })
   }
   return text

@@ -1,8 +1,10 @@
 import { partitionForKey } from '@ottla/protocol'
 import type { Task } from '../../runtime/task.ts'
 import type { RecordToProcess } from '../../runtime/task-host.ts'
+import { prefixedSchemaIdOf } from '../../serde-calls.ts'
 import type { Instance } from '../instance.ts'
 import type { KeyPlacement } from '../settings.ts'
+import { KEY_SCHEMA_PREFIX } from './offset-metadata.ts'
 
 /** The prefix of the processor metadata entries with the offset of a topic's first misplaced key. */
 const MISPLACED_PREFIX = 'misplaced:'
@@ -20,18 +22,22 @@ export function misplacedOffsetOf(task: Task, topic: string): number | undefined
 export class PlacementCheck {
   readonly #instance: Instance
   readonly #task: Task
+  readonly #hasSchemas: boolean
   #count = 0
 
   /** Returns undefined if the task does not depend on how producers place the keys of the topic. */
   static create(instance: Instance, task: Task, topic: string): PlacementCheck | undefined {
     const { planner, settings } = instance
     if (task.stores.size === 0 || planner.sources.isRepartition(topic)) return undefined
+    const { key } = planner.sources.nodeOf(topic)!
     // A windowed key is placed by only a part of its bytes.
-    const isWindowed = 'inner' in planner.sources.nodeOf(topic)!.key
-    return isWindowed && settings.keyPlacement === undefined ? undefined : new PlacementCheck(instance, task)
+    const isWindowed = 'inner' in key
+    if (isWindowed && settings.keyPlacement === undefined) return undefined
+    return new PlacementCheck(instance, task, !isWindowed && key.prepare !== undefined)
   }
 
-  private constructor(instance: Instance, task: Task) {
+  private constructor(instance: Instance, task: Task, hasSchemas: boolean) {
+    this.#hasSchemas = hasSchemas
     this.#instance = instance
     this.#task = task
   }
@@ -44,10 +50,11 @@ export class PlacementCheck {
     this.#count = 0
   }
 
-  #check({ topic, partition, offset, key: keyBytes }: RecordToProcess, key: unknown): void {
+  #check({ topic, partition, offset, key: bytes }: RecordToProcess, key: unknown): void {
     const { client, settings, logger } = this.#instance
     const partitionCount = client.metadata.topic(topic)?.partitions.length ?? 1
-    if (keyBytes === null || partitionCount === 1 || misplacedOffsetOf(this.#task, topic) !== undefined) return
+    if (bytes === null || partitionCount === 1 || misplacedOffsetOf(this.#task, topic) !== undefined) return
+    const keyBytes = this.#hasSchemas ? this.#withFirstSchemaId(topic, bytes) : bytes
     const expected = (settings.keyPlacement ?? byJavaPartitioner)({ topic, key, keyBytes }, partitionCount)
     if (expected === undefined || expected === partition) return
     this.#task.processorMetadata.set(MISPLACED_PREFIX + topic, offset)
@@ -55,5 +62,17 @@ export class PlacementCheck {
       { applicationId: settings.applicationId, topic, partition, offset, expected },
       'a key is in an unexpected partition, so joins, aggregates and lookups can miss it; repartition the topic first',
     )
+  }
+
+  /** A new schema id moves a key to another partition, away from its state. */
+  #withFirstSchemaId(topic: string, bytes: Uint8Array): Uint8Array {
+    const id = prefixedSchemaIdOf(bytes)
+    if (id === undefined) return bytes
+    const firstId = this.#task.processorMetadata.get(KEY_SCHEMA_PREFIX + topic) ?? id
+    this.#task.processorMetadata.set(KEY_SCHEMA_PREFIX + topic, firstId)
+    if (id === firstId) return bytes
+    const copy = Buffer.from(bytes)
+    copy.writeInt32BE(firstId, 1)
+    return copy
   }
 }
