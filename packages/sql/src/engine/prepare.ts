@@ -23,6 +23,7 @@ import { Properties, SINK_PROPERTIES, SOURCE_PROPERTIES } from '../plan/properti
 import { type PushPlan, planPushQuery } from '../plan/push-query.ts'
 import { checkQueryReplacement, checkSourceReplacement, continuePlan } from '../plan/replace.ts'
 import { defineSource, type PartDefinition, readDeclaredFormat, readTopic } from '../plan/source-definition.ts'
+import { keepPositions } from '../plan/stored-rows.ts'
 import { formatName } from '../syntax/format-expression.ts'
 import type { Query } from '../syntax/query.ts'
 import type { Statement, StatementOf } from '../syntax/statement.ts'
@@ -188,7 +189,12 @@ async function prepareSource(
       keepsWrappers,
       declared: old && recordPartOf(old, part).columns,
     })
-    if (found !== undefined) return { format: found.format, inferred: found.columns }
+    const stored =
+      part === 'value' && format.schemaId === undefined ? context.storedSources?.get(statement.name) : undefined
+    const earlier = (stored?.topic === topic ? recordPartOf(stored, part).columns : []).filter(
+      ({ name }) => !statement.columns.some((column) => column.name === name),
+    )
+    if (found !== undefined) return { format: found.format, inferred: keepPositions(earlier, found.columns) }
     if (part === 'key' && statement.type === 'STREAM') return { format, inferred: [] }
     throw new SqlError(
       'schema-not-found',
@@ -270,6 +276,8 @@ async function prepareCreateAs(
   ]
   if (oldQuery === undefined)
     for (const warning of await warnOfBacklog(plan.step, context, cluster)) warnings.push(warning)
+  else if (plan.target.type === 'TABLE' && plan.target.columns.length > oldQuery.plan.target.columns.length)
+    warnings.push('Existing rows can lack the new columns until their next update. To fill them, rebuild the table.')
   const query = oldQuery === undefined ? planned.query : continueQuery(oldQuery, planned.query)
   return {
     change: { kind: 'putSource', source: plan.target, query },

@@ -242,7 +242,8 @@ export class Emitter {
         return `row[${code.index(node.index)}]`
       case 'field': {
         const base = this.#emitBase(node.operands[0])
-        return `${base} === null ? null : ${base}[${code.index(node.index)}]`
+        // A stored struct can be older than its last fields.
+        return `${base} === null ? null : (${base}[${code.index(node.index)}] ?? null)`
       }
       case 'subscript': {
         const [container, key] = node.operands

@@ -22,4 +22,6 @@ export interface RecordPart {
   readonly part: 'key' | 'value'
   readonly format: Format
   readonly columns: readonly Field[]
+  /** Called if a record is read although the columns cannot hold all of its meaning. */
+  readonly warn?: ((message: string) => void) | undefined
 }

@@ -19,7 +19,7 @@ export function createRestRowWriter(columns: readonly Field[]): (row: Row) => st
  * Throws an error that describes the problem if the value does not fit.
  */
 export function readRestValue(json: Json, type: SqlType): Value {
-  return convertJson(json, type, parseString)
+  return convertJson(json, type, { parseString })
 }
 
 function parseString(text: string, type: SqlType): Value {

@@ -313,3 +313,30 @@ test.each<[string, string, string[], number, boolean]>([
     ids.push((await registry.register('t-value', { schemaType: 'PROTOBUF', schema: `syntax = "proto3"; message ${name} { ${fields} }` })).id)
   expect((await read(partOf({ name: 'PROTOBUF' }, 'INT'), [0, 0, 0, 0, ids[written], 0, 8, 7], registry)) === '7').toBe(isFound)
 })
+
+const logical = (logicalType: string) => ({ type: 'long', logicalType })
+
+// biome-ignore format: one case on each line
+test.each<[object, number | bigint, string, string]>([
+  [logical('timestamp-micros'), 1_790_000_000_123_999, 'TIMESTAMP', '2026-09-21T14:13:20.123'],
+  [logical('local-timestamp-nanos'), 1_790_000_000_123_999_999n, 'TIMESTAMP', '2026-09-21T14:13:20.123'],
+  [logical('timestamp-nanos'), -31_536_000_000_000_001n, 'TIMESTAMP', '1968-12-31T23:59:59.999'],
+  [{ type: 'long', 'connect.name': 'io.debezium.time.MicroTimestamp' }, -999, 'TIMESTAMP', '1969-12-31T23:59:59.999'],
+  [logical('time-micros'), 61_000_000, 'TIME', '00:01:01'],
+  [{ type: 'int', logicalType: 'date' }, 1, 'TIMESTAMP', '1970-01-02T00:00:00.000'],
+  [logical('timestamp-micros'), 7, 'BIGINT', '7'],
+])('a column reads the AVRO type %j in its unit', async (type, value, column, expected) => {
+  const registry = createMemoryRegistry()
+  const { id } = await registry.register('t-value', { schema: JSON.stringify({ type: 'record', name: 'R', fields: [{ name: 'A', type }] }) })
+  const bytes = await write(partOf({ name: 'AVRO', schemaId: id }, 'BIGINT'), [value], registry)
+  expect(await read(partOf({ name: 'AVRO' }, column), bytes, registry)).toBe(expected)
+})
+
+test('a JSON_SR column reads a timestamp in microseconds', async () => {
+  const registry = createMemoryRegistry()
+  const properties = { a: { type: 'integer', title: 'io.debezium.time.MicroTimestamp' } }
+  const schema = JSON.stringify({ type: 'object', properties })
+  const { id } = await registry.register('t-value', { schemaType: 'JSON', schema })
+  const bytes = [0, 0, 0, 0, id, ...Buffer.from('{"a":1790000000123999}')]
+  expect(await read(partOf({ name: 'JSON_SR' }, 'TIMESTAMP'), bytes, registry)).toBe('2026-09-21T14:13:20.123')
+})

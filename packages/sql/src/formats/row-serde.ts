@@ -34,7 +34,7 @@ export function createRowSerde(
     case 'DELIMITED':
       return toSerde(createDelimitedCodec(columns, format.delimiter))
     case 'JSON':
-      return toSerde(new JsonCodec(columns, isUnwrapped(part), unused))
+      return toSerde(new JsonCodec(columns, isUnwrapped(part), unused, part.warn))
     case 'PROTOBUF_NOSR':
       return loadLazily(async () => toSerde((await import('./schemas/protobuf.ts')).createProtobufCodec(part)))
     default: {

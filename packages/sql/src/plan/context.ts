@@ -1,4 +1,5 @@
 import type { Catalog } from '../catalog/catalog.ts'
+import type { Source } from '../catalog/source.ts'
 import { SqlError } from '../errors.ts'
 import type { FunctionCatalog } from '../functions/catalog.ts'
 import type { Override } from '../syntax/statement.ts'
@@ -21,6 +22,8 @@ export interface PlanContext {
   readonly sequence?: number | undefined
   /** The current time, for expressions such as UNIX_TIMESTAMP() in STARTING AT. */
   readonly nowMs?: number | undefined
+  /** The sources by name, as they were when the queries of a headless server last stored their rows. */
+  readonly storedSources?: ReadonlyMap<string, Source> | undefined
   /** Set if the query may exist already. It receives the errors that earlier releases lacked, and planning continues. */
   readonly tolerate?: ((error: SqlError) => void) | undefined
 }

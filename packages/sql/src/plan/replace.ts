@@ -82,6 +82,18 @@ export function continuePlan(old: QueryPlan, next: QueryPlan): QueryPlan {
   return { ...next, step: old.step.kind === 'materialize' ? { ...old.step, input, width } : input }
 }
 
+/** Returns whether the edited query of a headless server fits the old state. Unlike a replacement, it may keep a window. */
+export function isSafeEdit(old: QueryPlan, next: QueryPlan): boolean {
+  if (isSameQuery(old, next)) return true
+  if ([old, next].some(({ step }) => listSteps(step).some((one) => one.kind === 'join' || hasSubquery(one))))
+    return false
+  const describeWindows = (last: Step) =>
+    JSON.stringify(listSteps(last).flatMap((step) => (step.kind === 'aggregate' ? [step.window] : [])))
+  return [describeState, describeRetractions, describeWindows].every(
+    (describe) => describe(old.step) === describe(next.step),
+  )
+}
+
 /** Returns whether two plans are the same query, so that a replacement changes only settings. */
 function isSameQuery(old: QueryPlan, next: QueryPlan): boolean {
   // A source that was swapped, or declared again with the same columns, is still the same.

@@ -25,10 +25,18 @@ export function createTopicSerdes(
   source: Source,
   registry: RunEnvironment['registry'],
   unusedValues?: readonly number[],
+  onWarning?: RunEnvironment['onWarning'],
 ): { key: Serde<RecordKey>; value: Serde<Row> } {
+  const warned = new Set<string>()
+  const warn = (message: string) => {
+    if (!warned.has(message)) onWarning?.(`${source.name}: ${message}`)
+    warned.add(message)
+  }
+  // A stream may declare only a part of its key.
+  const key = { ...recordPartOf(source, 'key'), warn: source.type === 'TABLE' ? warn : undefined }
   return {
-    key: markKeyErrors(withWindow(createRowSerde(recordPartOf(source, 'key'), source.topic, registry), source.window)),
-    value: createRowSerde(recordPartOf(source, 'value'), source.topic, registry, unusedValues),
+    key: markKeyErrors(withWindow(createRowSerde(key, source.topic, registry), source.window)),
+    value: createRowSerde({ ...recordPartOf(source, 'value'), warn }, source.topic, registry, unusedValues),
   }
 }
 

@@ -275,7 +275,7 @@ it('runs a file without a command topic in headless mode', async () => {
     break
   }
   await service.stop()
-  expect(await topicNames('headless_')).toEqual([])
+  expect(await topicNames('headless_')).toEqual(['_confluent-ksql-headless__plans'])
 })
 
 it("lets a user read and write through SQL only what the broker's ACLs allow", {

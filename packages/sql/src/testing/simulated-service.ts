@@ -68,7 +68,11 @@ export class SimulatedService {
       readTable: ({ host }, read, caller) => this.servers.get(host)!.readLocalTable(read, caller),
       fetchStatus: async ({ host }, caller) => this.servers.get(host)!.reportQueries(caller),
     }
-    const client = new Client({ bootstrapServers: 'broker:9092', platform })
+    const client = new Client({
+      bootstrapServers: 'broker:9092',
+      platform,
+      ...(options.logger && { logger: options.logger }),
+    })
     const { disk, logger } = platform
     this.servers.set(
       host,

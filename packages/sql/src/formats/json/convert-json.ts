@@ -5,26 +5,30 @@ import type { Value } from '../../types/value.ts'
 import { ColumnError, mismatchError } from '../column-error.ts'
 import { checkTime, fitDecimal, parseNumber, parseScalar, truncateToBigint } from '../scalar-text.ts'
 
-/** Converts a JSON string to a type other than STRING. */
-export type StringParser = (text: string, type: SqlType) => Value
+interface Options {
+  /** Converts a JSON string to a type other than STRING. */
+  readonly parseString?: (text: string, type: SqlType) => Value
+  /** Called if an integer column changes a number. */
+  readonly warn?: ((message: string) => void) | undefined
+}
 
 /** Converts a JSON value to a SQL type with ksqlDB's coercions, or throws a `ColumnError`. */
-export function convertJson(json: Json, type: SqlType, parseString: StringParser = parseScalar): Value {
+export function convertJson(json: Json, type: SqlType, options: Options = {}): Value {
   if (json === null) return null
   if (type.kind === 'STRING') return convertToString(json)
-  if (typeof json === 'string') return parseString(json, type)
-  if (json instanceof JsonNumber) return convertNumber(json.text, type)
+  if (typeof json === 'string') return (options.parseString ?? parseScalar)(json, type)
+  if (json instanceof JsonNumber) return convertNumber(json.text, type, options)
   if (typeof json === 'boolean') {
     if (type.kind === 'BOOLEAN') return json
     throw mismatchError('a boolean', type)
   }
   if (isJsonObject(json)) {
-    if (type.kind === 'STRUCT') return convertFields(json, type.fields, parseString)
+    if (type.kind === 'STRUCT') return convertFields(json, type.fields, options)
     if (type.kind !== 'MAP') throw mismatchError('a JSON object', type)
     const map = new Map<Value, Value>()
     for (const [key, value] of json) {
       try {
-        map.set(convertJson(key, type.key, parseString), convertJson(value, type.value, parseString))
+        map.set(convertJson(key, type.key, options), convertJson(value, type.value, options))
       } catch (error) {
         throw ColumnError.within(error, { key })
       }
@@ -34,7 +38,7 @@ export function convertJson(json: Json, type: SqlType, parseString: StringParser
   if (type.kind !== 'ARRAY') throw mismatchError('a JSON array', type)
   return json.map((element, index) => {
     try {
-      return convertJson(element, type.element, parseString)
+      return convertJson(element, type.element, options)
     } catch (error) {
       throw ColumnError.within(error, { index })
     }
@@ -42,7 +46,7 @@ export function convertJson(json: Json, type: SqlType, parseString: StringParser
 }
 
 /** A field takes the property with exactly its name, or else a property whose name in upper case is the field's. */
-function convertFields(object: JsonObject, fields: readonly Field[], parseString: StringParser): Value[] {
+function convertFields(object: JsonObject, fields: readonly Field[], options: Options): Value[] {
   let byUpperCase: Map<string, Json> | undefined
   return fields.map(({ name, type }) => {
     let json = object.get(name)
@@ -51,14 +55,14 @@ function convertFields(object: JsonObject, fields: readonly Field[], parseString
       json = byUpperCase.get(name) ?? null
     }
     try {
-      return convertJson(json, type, parseString)
+      return convertJson(json, type, options)
     } catch (error) {
       throw ColumnError.within(error, { field: name })
     }
   })
 }
 
-function convertNumber(text: string, type: SqlType): Value {
+function convertNumber(text: string, type: SqlType, { warn }: Options): Value {
   switch (type.kind) {
     case 'DOUBLE':
       // ksqlDB reads JSON numbers as decimals, which have no negative zero.
@@ -67,9 +71,15 @@ function convertNumber(text: string, type: SqlType): Value {
       return fitDecimal(parseNumber(text, type), type)
     case 'INTEGER':
     case 'DATE':
-      return Number(BigInt.asIntN(32, BigInt(truncateToBigint(parseNumber(text, type)))))
-    case 'BIGINT':
-      return truncateToBigint(parseNumber(text, type))
+    case 'BIGINT': {
+      const wide = truncateToBigint(parseNumber(text, type))
+      const integer = type.kind === 'BIGINT' ? wide : Number(BigInt.asIntN(32, BigInt(wide)))
+      if (warn !== undefined && Number(integer) !== Number(text))
+        warn(
+          'a JSON number does not fit in its integer column, and has lost its fraction or wrapped around; declare a wider type, such as BIGINT or DECIMAL, and rebuild the query',
+        )
+      return integer
+    }
     case 'TIME':
     case 'TIMESTAMP':
       return checkTime(truncateToBigint(parseNumber(text, type)), type)

@@ -3,6 +3,7 @@ import { bufferOf } from '@ottla/platform'
 import { type Field, structType } from '../../types/sql-type.ts'
 import type { Row, Value } from '../../types/value.ts'
 import { ColumnError } from '../column-error.ts'
+import type { RecordPart } from '../record-part.ts'
 import type { RowCodec } from '../row-codec.ts'
 import { convertJson } from './convert-json.ts'
 import { JsonScanner } from './json-scanner.ts'
@@ -18,9 +19,14 @@ export class JsonCodec implements RowCodec {
   readonly #shape: JsonShape
   readonly #bareColumn: Field | undefined
 
-  constructor(columns: readonly Field[], isUnwrapped: boolean, unused: readonly number[] = []) {
+  constructor(
+    columns: readonly Field[],
+    isUnwrapped: boolean,
+    unused: readonly number[] = [],
+    warn?: RecordPart['warn'],
+  ) {
     this.#bareColumn = isUnwrapped ? columns[0] : undefined
-    this.#shape = new JsonShape(this.#bareColumn?.type ?? structType(columns))
+    this.#shape = new JsonShape(this.#bareColumn?.type ?? structType(columns), warn)
     if (!isUnwrapped) for (const index of unused) this.#shape.children[index]!.isUnused = true
   }
 
@@ -50,7 +56,7 @@ export class JsonCodec implements RowCodec {
       throw new ColumnError('The record is not a JSON object. To read a bare value, set WRAP_SINGLE_VALUE=false.')
     }
     try {
-      return convertJson(json, this.#shape.type)
+      return convertJson(json, this.#shape.type, this.#shape)
     } catch (error) {
       throw this.#bareColumn === undefined ? error : ColumnError.within(error, { field: this.#bareColumn.name })
     }

@@ -210,11 +210,15 @@ function readArray(cursor: JsonCursor, elementShape: JsonShape): Value {
   return elements
 }
 
+function coerceNumber(text: string, shape: JsonShape): Value {
+  return convertJson(new JsonNumber(text), shape.type, shape.isUnused ? undefined : shape)
+}
+
 function readNumber(cursor: JsonCursor, shape: JsonShape): Value {
   const start = cursor.position
   check(cursor.readNumber())
   const { position, digitCount, scale } = cursor
-  if (cursor.hasExponent) return convertJson(new JsonNumber(cursor.sliceAscii(start, position)), shape.type)
+  if (cursor.hasExponent) return coerceNumber(cursor.sliceAscii(start, position), shape)
   const { kind } = shape
   const integerDigits = digitCount - scale
   const digits = cursor.unscaled + 0
@@ -232,7 +236,7 @@ function readNumber(cursor: JsonCursor, shape: JsonShape): Value {
     if (shape.isUnused && Math.abs(digits) < 9e18) return null
     return Number.isSafeInteger(digits) ? digits : toBigintValue(BigInt(cursor.sliceAscii(start, position)))
   }
-  return convertJson(new JsonNumber(cursor.sliceAscii(start, position)), shape.type)
+  return coerceNumber(cursor.sliceAscii(start, position), shape)
 }
 
 function readString(cursor: JsonCursor): string {

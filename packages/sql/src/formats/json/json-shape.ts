@@ -3,6 +3,7 @@ import { quoteJsonUtf8 } from '@ottla/java-compat/json'
 import { type JsonToken, toJsonToken } from '@ottla/java-compat/json-core'
 import type { SqlType } from '../../types/sql-type.ts'
 import type { Value } from '../../types/value.ts'
+import type { RecordPart } from '../record-part.ts'
 import * as Kind from './json-kind.ts'
 
 const KINDS: Readonly<Record<SqlType['kind'], number>> = {
@@ -41,6 +42,7 @@ const FIRST_LAYOUT_AFTER = 500
  */
 export class JsonShape {
   readonly type: SqlType
+  readonly warn: RecordPart['warn']
   readonly kind: number
   /** The range of an integer or a time, or of the unscaled value of a decimal. */
   readonly min: number
@@ -66,15 +68,16 @@ export class JsonShape {
   /** Whether nobody reads the value. It is still checked, but the scanner may return null in its place. */
   isUnused = false
 
-  constructor(type: SqlType) {
+  constructor(type: SqlType, warn?: RecordPart['warn']) {
+    this.warn = warn
     const fields = type.kind === 'STRUCT' ? type.fields : []
     this.type = type
     this.kind = type.kind === 'MAP' && type.key.kind !== 'STRING' ? Kind.OTHER_MAP : KINDS[type.kind]
     ;[this.min, this.max] = findRange(type)
     this.scale = type.kind === 'DECIMAL' ? type.scale : 0
-    if (type.kind === 'ARRAY') this.children = [new JsonShape(type.element)]
-    else if (type.kind === 'MAP') this.children = [new JsonShape(type.value)]
-    else this.children = fields.map((field) => new JsonShape(field.type))
+    if (type.kind === 'ARRAY') this.children = [new JsonShape(type.element, warn)]
+    else if (type.kind === 'MAP') this.children = [new JsonShape(type.value, warn)]
+    else this.children = fields.map((field) => new JsonShape(field.type, warn))
     this.labels = fields.map(({ name }, index) => toJsonToken(`${index > 0 ? ',' : ''}${quoteJsonUtf8(name)}:`))
     this.indexes = new Map(fields.map(({ name }, index) => [name, index]))
     this.blank = fields.map(() => undefined)

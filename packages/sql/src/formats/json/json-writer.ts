@@ -17,7 +17,7 @@ const POWERS_OF_TEN = Array.from({ length: 10 }, (_, exponent) => Number(`1e${ex
 export class JsonWriter {
   readonly #slab = new SlabWriter()
 
-  /** Returns the JSON of a value. A struct may have more values than its type has fields. */
+  /** Returns the JSON of a value. A struct may have more or fewer values than its type has fields. */
   write(value: Value, shape: JsonShape): Uint8Array {
     this.#slab.begin()
     this.#value(value, shape)
@@ -53,7 +53,7 @@ export class JsonWriter {
       if (typeof value === 'number' && shape.kind <= Kind.TIME) slab.position = writeInteger(view, at, value)
       else {
         slab.position = at
-        this.#value(value, shape)
+        this.#value(value ?? null, shape)
       }
     }
     this.#byte(Byte.CLOSING_BRACE)

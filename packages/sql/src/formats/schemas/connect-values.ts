@@ -21,6 +21,7 @@ import type { RecordPart } from '../record-part.ts'
 import { checkTime, fitDecimal } from '../scalar-text.ts'
 import { findWrappedSchema, toScalarType, typeOfPart } from './connect-types.ts'
 import { defaultOf, findField, traceField, type Versions } from './field-matching.ts'
+import { findTimeConversion } from './time-units.ts'
 
 type Read = (value: ConnectValue) => Value
 type Write = (value: Value) => ConnectValue
@@ -34,6 +35,7 @@ export function createRowReader(
   schema: ConnectSchema | null,
   versions: Versions = [],
 ): (value: ConnectValue) => Value[] | null {
+  checkKeyFields(part, schema, versions)
   const read = createReader(typeOfPart(part), schema, versions)
   if (!isUnwrapped(part)) return read as (value: ConnectValue) => Value[] | null
   return (value) => {
@@ -43,6 +45,18 @@ export function createRowReader(
       throw ColumnError.within(error, { field: part.columns[0]!.name })
     }
   }
+}
+
+/** Reports the fields of a key that no column reads. */
+export function checkKeyFields(part: RecordPart, schema: ConnectSchema | null, versions: Versions = []): void {
+  const type = typeOfPart(part)
+  if (part.warn === undefined || part.part !== 'key' || type.kind !== 'STRUCT') return
+  const read = new Set(type.fields.map((column) => traceField([schema, ...versions], column)[0]))
+  const names = schema?.fields?.filter((field) => !read.has(field)).map(({ name }) => name) ?? []
+  if (names.length > 0)
+    part.warn(
+      `keys have fields without a column (${names.join(', ')}), so rows that differ only in those replace each other; declare the table with its whole key, and rebuild the query`,
+    )
 }
 
 /** Creates the conversion from a row to a value of this schema. A field without a column gets its default, or null. */
@@ -115,6 +129,8 @@ function createScalarReader(type: SqlType, schema: ConnectSchema): Read | undefi
     if (logical === 'date') read = (value) => Number(millisecondsOf(value as Date)) / DAY_MS
     else if (logical !== undefined) read = (value) => checkTime(millisecondsOf(value as Date), { kind: 'TIMESTAMP' })
     if (type.kind === 'STRING') return (value) => String(read(value))
+    const toMs = findTimeConversion(type, schema)
+    if (toMs !== undefined) return (value) => checkTime(toMs(read(value)), type)
     if (type.kind === 'TIME' || type.kind === 'TIMESTAMP') return (value) => checkTime(read(value), type)
     // A compatible schema may widen an `int` to a `long`, and either to a `double`.
     if (logical === undefined && type.kind === 'DOUBLE') return Number
@@ -183,7 +199,7 @@ function createContainerWriter(type: SqlType, schema: ConnectSchema): Write | un
     try {
       for (; index < fields.length; index++) {
         const field = fields[index]
-        const item = (value as Row)[index] as Value
+        const item = (value as Row)[index] ?? null
         if (field !== undefined) setOwn(struct, field.name, field.write(item))
         else if (item !== null) throw new ColumnError('the schema has no field with this name.')
       }

@@ -55,11 +55,22 @@ export function defaultOf({ schema }: ConnectField): ConnectValue {
 
 /** Returns whether a type has a field, at any depth, that the schema lacks under that name. */
 export function lacksField(type: SqlType, schema: ConnectSchema | null | undefined): boolean {
+  return hasMatch(
+    type,
+    schema,
+    (inner, struct) => inner.kind === 'STRUCT' && inner.fields.some((column) => !findField(struct, column)),
+  )
+}
+
+/** Returns whether a type or one inside it passes a test together with its schema. */
+export function hasMatch(
+  type: SqlType,
+  schema: ConnectSchema | null | undefined,
+  test: (type: SqlType, schema: ConnectSchema) => unknown,
+): boolean {
+  if (!schema) return false
+  if (test(type, schema)) return true
   if (type.kind === 'ARRAY' || type.kind === 'MAP')
-    return lacksField(type.kind === 'MAP' ? type.value : type.element, schema?.valueSchema)
-  if (type.kind !== 'STRUCT' || !schema) return false
-  return type.fields.some((column) => {
-    const field = findField(schema, column)
-    return field === undefined || lacksField(column.type, field.schema)
-  })
+    return hasMatch(type.kind === 'MAP' ? type.value : type.element, schema.valueSchema, test)
+  return type.kind === 'STRUCT' && type.fields.some((one) => hasMatch(one.type, findField(schema, one)?.schema, test))
 }

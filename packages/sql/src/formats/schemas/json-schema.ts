@@ -7,8 +7,10 @@ import { isUnwrapped } from '../formats.ts'
 import { JsonCodec } from '../json/json-codec.ts'
 import type { RecordPart } from '../record-part.ts'
 import { inferConnectColumns, toConnectSchema, typeOfPart } from './connect-types.ts'
-import { createRowReader, createRowWriter } from './connect-values.ts'
+import { checkKeyFields, createRowReader, createRowWriter } from './connect-values.ts'
+import { hasMatch } from './field-matching.ts'
 import type { SchemaLanguage } from './schema-language.ts'
+import { findTimeConversion } from './time-units.ts'
 
 const createMapping = () => new JsonSchemaMapping({ 'decimal.format': 'NUMERIC', 'use.optional.for.nonrequired': true })
 
@@ -40,8 +42,12 @@ export const jsonSchemaLanguage: SchemaLanguage = {
       path: new Uint8Array(0),
       inferColumns: (part, format) => inferConnectColumns(requireSchema(), part, format),
       createReader(part) {
-        if (reader instanceof SqlError || !needsSchemaToRead(reader.schema, new Set())) {
-          const codec = new JsonCodec(part.columns, isUnwrapped(part))
+        const schema = reader instanceof SqlError ? null : reader.schema
+        const needsSchema =
+          needsSchemaToRead(schema, new Set()) || hasMatch(typeOfPart(part), schema, findTimeConversion)
+        if (reader instanceof SqlError || !needsSchema) {
+          checkKeyFields(part, schema)
+          const codec = new JsonCodec(part.columns, isUnwrapped(part), [], part.warn)
           return (payload) => codec.deserialize(payload)
         }
         const toRow = createRowReader(part, reader.schema)

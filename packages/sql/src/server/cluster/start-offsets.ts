@@ -7,10 +7,12 @@ export interface StartOffsets {
   readonly offsets: readonly (TopicPartition & { readonly offset: number })[]
 }
 
-/** Commits the start offsets of a query that has no command topic, unless its group has offsets already. */
+/** Commits the start offsets of a query that has no command topic, for the topics of which its group has no offsets. */
 export async function commitStartOffsets(client: Client, start: StartOffsets | undefined): Promise<void> {
-  if (start === undefined || (await client.admin.groups.committed(start.groupId)).length > 0) return
-  await commitUnlessRunning(client, start)
+  if (start === undefined) return
+  const known = new Set((await client.admin.groups.committed(start.groupId)).map(({ topic }) => topic))
+  const offsets = start.offsets.filter(({ topic }) => !known.has(topic))
+  if (offsets.length > 0) await commitUnlessRunning(client, { ...start, offsets })
 }
 
 export async function commitUnlessRunning({ admin }: Client, start: StartOffsets): Promise<void> {

@@ -8,7 +8,7 @@ const start = { groupId: 'g', offsets: [{ topic: 't', partition: 0, offset: 4 }]
 
 test.each([
   [[], [['g', start.offsets]]],
-  [[{ offset: 1 }], []],
+  [[{ topic: 't', offset: 1 }], []],
 ])('a headless server commits start offsets only for a new group (%j)', async (committed, calls) => {
   const commit = vi.fn()
   const commands = new LocalCommands({ admin: { groups: { commit, committed: async () => committed } } })

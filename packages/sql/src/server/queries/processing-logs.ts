@@ -151,18 +151,20 @@ export class QueryLog {
     }))
   }
 
+  warn(message: string): void {
+    this.#logs.warn(this.#queryId, message)
+  }
+
   newerRow(): void {
     if (this.newerRowCount++ > 0) return
-    this.#logs.warn(
-      this.#queryId,
+    this.warn(
       'a joined table has no version of a row for the time of a record, only a newer one; EXPLAIN counts these records as newerTableRows',
     )
   }
 
   reorderedRow(): void {
     if (this.reorderedRowCount++ > 0) return
-    this.#logs.warn(
-      this.#queryId,
+    this.warn(
       'rows of one key arrived out of time order, so LATEST_BY_OFFSET, EARLIEST_BY_OFFSET or deduplication may have chosen another row than in time order, and COLLECT_LIST and COLLECT_SET are not in time order; EXPLAIN counts them as reorderedRows. To choose by time, use QUALIFY ROW_NUMBER() OVER (PARTITION BY ... ORDER BY ROWTIME) = 1, with DESC for the latest row. To collect the latest n values, use TOPK(ROWTIME, value, n)',
     )
   }
@@ -205,6 +207,7 @@ export function toRunEnvironment(
     onNewerRow: settings.get(TABLES_FIRST_SETTING) ? undefined : () => log.newerRow(),
     isWrittenTopic,
     onReorderedRow: () => log.reorderedRow(),
+    onWarning: (message) => log.warn(message),
     onError: (error, row) => log.processingError(error, row),
   }
 }

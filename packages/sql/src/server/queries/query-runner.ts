@@ -149,7 +149,7 @@ export class QueryRunner {
       ({ topic, partition, misplacedOffset }) => ({
         type: 'USER',
         timestamp: this.#context.client.clock.now(),
-        errorMessage: `The key at offset ${misplacedOffset} of ${topic}-${partition} belongs in another partition, so joins can miss rows and a key can have several rows. Its producer uses another partitioner or spelling, or the topic has gained partitions. ${REPARTITION} ${REBUILD}`,
+        errorMessage: `The key at offset ${misplacedOffset} of ${topic}-${partition} belongs in another partition, so joins can miss rows and a key can have several rows. Its producer uses another partitioner, spelling or key schema, or the topic has gained partitions. ${REPARTITION} ${REBUILD}`,
       }),
     )
   }

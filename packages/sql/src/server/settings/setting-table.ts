@@ -34,7 +34,7 @@ export const serverSettings = {
   'ksql.internal.topic.replicas': whole(
     -1,
     { min: 1, or: -1 },
-    "The replication factor of the command topic. -1 uses the brokers' default.",
+    "The replication factor of the command topic, or of a headless server's topic of plans. -1 uses the brokers' default.",
   ),
   'ksql.internal.topic.min.insync.replicas': optionalWhole(
     { min: 1 },

@@ -88,7 +88,8 @@ export class CommandExecutor {
         knowsCreators: lastOffset < 0 || undefined,
         deletion: await deletions.announce(prepared.effects),
       }
-      return { ...prepared, entry, start: origin?.start, before: catalog }
+      const start = (origin && session.saved?.findStart(entry!.queryId!, origin)) ?? origin?.start
+      return { ...prepared, entry, start, before: catalog }
     })
     // A query that still wrote to a deleted topic would create it again.
     const endedIds = [...before.queries.keys()].filter((id) => !commands.state.catalog.queries.has(id))

@@ -8,6 +8,7 @@ import type { Override, Statement } from '../../syntax/statement.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
 import type { ServiceContext } from '../service-context.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
+import type { SavedQueries } from './saved-queries.ts'
 
 /** The statements of a request, and the settings and variables that apply to them. */
 export interface SqlRequest {
@@ -30,6 +31,8 @@ export class Session {
   /** The overrides that were accepted although they have no effect. */
   readonly ignored = new Set<string>()
   tolerate: PlanContext['tolerate']
+  /** Set on a headless server. */
+  saved: SavedQueries | undefined
   readonly #serverSettings: SqlSettings
 
   constructor(
@@ -64,6 +67,7 @@ export class Session {
       sequence,
       nowMs: client.clock.now(),
       tolerate: this.tolerate,
+      storedSources: this.saved?.storedSources,
       checkOverride: (written) => this.#checkOverride(written),
     }
   }

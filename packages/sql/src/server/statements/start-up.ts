@@ -1,3 +1,4 @@
+import { isRetriableError } from '@ottla/client'
 import { isCommandStatement } from '../../engine/prepare.ts'
 import { SqlError } from '../../errors.ts'
 import { splitStatements } from '../../syntax/split.ts'
@@ -6,7 +7,7 @@ import type { SqlCaller } from '../cluster/caller.ts'
 import { LOG_COLUMNS } from '../queries/processing-logs.ts'
 import { StatementError } from '../service-error.ts'
 import { CommandExecutor } from './command-executor.ts'
-import { reportEditedQueries } from './edited-queries.ts'
+import { SavedQueries } from './saved-queries.ts'
 import { Session } from './session.ts'
 import type { StatementParts } from './statement-runner.ts'
 
@@ -35,6 +36,15 @@ export async function runHeadless(parts: StatementParts, text: string, caller: S
   const settings = context.settings.withStored(context.settings.isGiven(wrappers) ? {} : { [wrappers]: 'true' })
   const session = new Session(settings, caller, {})
   session.tolerate = ({ message }) => context.logger.warn({ problem: message }, 'a query can have wrong results')
+  const withoutSaved = (error: unknown) => {
+    if (isRetriableError(error)) throw error
+    context.logger.warn(
+      { error },
+      'the plans cannot be kept, so a change of a query or a schema can cause wrong results',
+    )
+    return undefined
+  }
+  session.saved = await SavedQueries.load(context).catch(withoutSaved)
   const executor = new CommandExecutor(parts)
   let insertCount = 0
   for (const source of splitStatements(text)) {
@@ -61,7 +71,5 @@ export async function runHeadless(parts: StatementParts, text: string, caller: S
     context.logger.warn({ settings: [...session.ignored] }, 'some settings of the queries file have no effect')
   if (commands.state.catalog.queries.size === 0)
     throw new SqlError('unsupported', 'The queries file has no persistent query, so the server would do nothing.')
-  await reportEditedQueries(parts).catch((error: unknown) =>
-    context.logger.warn({ error }, 'could not check whether the queries were edited'),
-  )
+  await session.saved?.update(commands.state).catch(withoutSaved)
 }
