@@ -5,8 +5,6 @@ import {
   linkStateOf,
   type MetadataImage,
   type MetadataRecord,
-  metadataRecord,
-  producerIdFloorOf,
   sumLeaderEpochs,
 } from '@ottla/metadata'
 import { shorten } from '@ottla/platform'
@@ -14,6 +12,7 @@ import { KafkaError } from '@ottla/protocol'
 import type { AllocateProducerIdsRequest } from '@ottla/protocol/messages'
 import type { LinkChange } from '@ottla/protocol/records'
 import { linkStateRecord } from '../operations/link-guards.ts'
+import { skipProducerIds } from '../operations/producer-ids.ts'
 
 /** The states that can follow each state. There is no cycle, so a repeated or late step changes nothing. */
 const NEXT_STATES: Readonly<Record<LinkedTopicState, readonly string[]>> = {
@@ -26,9 +25,6 @@ const NEXT_STATES: Readonly<Record<LinkedTopicState, readonly string[]>> = {
 
 const CAUSE_LENGTH_MAX = 2_000
 
-/** A source with random producer ids must not use up this cluster's ids, which will never get that high. */
-const SKIPPED_PRODUCER_ID_MAX = 2 ** 48
-
 /** Moves topics to their next states, all in one batch. A step to `copying` only stores its cause as a warning. */
 export function stepTopics(
   image: MetadataImage,
@@ -37,6 +33,7 @@ export function stepTopics(
   sender: AllocateProducerIdsRequest,
 ): MetadataRecord[] {
   const { topics } = linkStateOf(image)
+  // Ottla forgets the source's producers at promotion, but Apache Kafka would restore them if it recovered the log.
   const records = skipProducerIds(image, change.producerIdMax, sender)
   for (const { topicId, state, cause, missingCount, leaderEpochSum } of change.steps) {
     const before = topics.get(topicId)
@@ -67,20 +64,4 @@ export function stepTopics(
     records.push(linkStateRecord(LINK_STATE.linkPrefix + link.name, { ...link, isClosed: true }))
   }
   return records
-}
-
-/**
- * Keeps new producers from getting an id of the source's producers. Ottla forgets those at promotion, but Apache Kafka
- * would restore them if it recovered the log.
- */
-function skipProducerIds(
-  image: MetadataImage,
-  idMax: number,
-  { brokerId, brokerEpoch }: AllocateProducerIdsRequest,
-): MetadataRecord[] {
-  if (idMax < producerIdFloorOf(image) || idMax > SKIPPED_PRODUCER_ID_MAX) return []
-  const nextProducerId = idMax + 1
-  const floor = linkStateRecord(LINK_STATE.producerIdFloor, nextProducerId)
-  if (nextProducerId <= image.nextProducerId) return [floor]
-  return [floor, metadataRecord('producerIds', 0, { brokerId, brokerEpoch, nextProducerId })]
 }

@@ -1,8 +1,11 @@
-import { metadataRecord } from '@ottla/metadata'
-import { allocateProducerIdsRequest } from '@ottla/protocol/messages'
+import { metadataRecord, producerIdFloorOf } from '@ottla/metadata'
+import { asExtension } from '@ottla/protocol'
+import { allocateProducerIdsRequest, createTopicsRequest } from '@ottla/protocol/messages'
+import { restoredTopics } from '@ottla/protocol/records'
 import { describe, expect, it } from 'vitest'
 import { brokerRecord, featureRecords, TestState } from '../testing/test-state.ts'
 import { allocateProducerIds } from './producer-ids.ts'
+import { createTopics } from './topics.ts'
 
 const allocate = (state: TestState, brokerId: number, brokerEpoch: number) =>
   state.run((current) => allocateProducerIds(current, allocateProducerIdsRequest.create({ brokerId, brokerEpoch })))
@@ -13,6 +16,20 @@ describe('allocateProducerIds', () => {
     expect(allocate(state, 1, 5)).toMatchObject({ producerIdStart: 0, producerIdLen: 1000 })
     expect(allocate(state, 1, 5)).toMatchObject({ producerIdStart: 1000, producerIdLen: 1000 })
     expect(state.image.nextProducerId).toBe(2000)
+  })
+
+  it('leaves the ids of the lost cluster behind at the first restored topic', () => {
+    const state = new TestState([...featureRecords(), brokerRecord({ id: 1, epoch: 5 })])
+    const restore = (name: string) => {
+      const topics = [{ name, numPartitions: 1, replicationFactor: 1 }]
+      const request = createTopicsRequest.create({ topics, unknownTags: asExtension(restoredTopics, {}) })
+      expect(state.run((current) => createTopics(current, request)).topics).toMatchObject([{ errorCode: 0 }])
+      return producerIdFloorOf(state.image)
+    }
+    const floor = restore('orders')
+    expect(floor).toBeGreaterThan(2 ** 46)
+    expect(['a', 'b', 'c'].map(restore)).toEqual([floor, floor, floor])
+    expect(allocate(state, 1, 5).producerIdStart).toBe(floor)
   })
 
   it.each([

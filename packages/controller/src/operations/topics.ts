@@ -30,6 +30,7 @@ import { type ControllerState, type Outcome, RECORDS_PER_REQUEST_MAX, requestOut
 import { PartitionBudget } from './partition-budget.ts'
 import { LeaderRecoveryState } from './partition-change.ts'
 import { isCordoned, placeableBrokers, placeReplicas } from './placement.ts'
+import { skipLostProducerIds } from './producer-ids.ts'
 import { CLUSTER_METADATA_TOPIC, collidingNames, collisionKey, mayCollide, topicNameProblem } from './topic-name.ts'
 import { checkNewTopicPolicy, withoutTopicRules } from './topic-policy.ts'
 
@@ -44,9 +45,8 @@ export function createTopics(
   request: CreateTopicsRequest,
   quota = NO_MUTATION_QUOTA,
 ): Outcome<CreateTopicsResponse> {
-  const state = hasExtension(restoredTopics, request)
-    ? withoutTopicRules(current, { maxTopics: undefined, maxPartitions: undefined })
-    : current
+  const isRestore = hasExtension(restoredTopics, request)
+  const state = isRestore ? withoutTopicRules(current, { maxTopics: undefined, maxPartitions: undefined }) : current
   const { unique, duplicates } = splitDuplicates(request.topics)
   rejectTooMany(unique, state)
   const names = new NewNames(state.image)
@@ -69,6 +69,7 @@ export function createTopics(
       results.push(failedTopic(topic.name, error))
     }
   }
+  if (isRestore && records.length > 0) pushAll(records, skipLostProducerIds(state))
   for (const name of duplicates) {
     results.push(failedTopic(name, new KafkaError('INVALID_REQUEST', `topic ${name} is in the request twice`)))
   }
