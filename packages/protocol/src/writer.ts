@@ -120,6 +120,7 @@ export class Writer {
   }
 
   string(value: string): void {
+    if (typeof value !== 'string') rejectNonString(value)
     const { length } = value
     if (length <= ONE_BYTE_PREFIX_MAX) {
       this.#reserve(2 + length)
@@ -145,6 +146,7 @@ export class Writer {
   }
 
   compactString(value: string): void {
+    if (typeof value !== 'string') rejectNonString(value)
     const { length } = value
     if (length <= ONE_BYTE_PREFIX_MAX) {
       this.#reserve(1 + length)
@@ -341,4 +343,10 @@ export function rejectOverlongString(value: string): never {
   throw new RangeError(
     `a string of ${Buffer.byteLength(value)} bytes exceeds the limit of ${STRING_BYTES_MAX}: ${start}...`,
   )
+}
+
+/** The arguments of JavaScript callers reach the encoder unchecked. The value is not shown, because it may be a secret. */
+function rejectNonString(value: unknown): never {
+  const kind = Array.isArray(value) ? 'an array' : value === null ? 'null' : `a value of type ${typeof value}`
+  throw new TypeError(`expected a string for a name, an id or a setting, but got ${kind}`)
 }

@@ -60,8 +60,7 @@ export async function askEach<Item, Value>(
   items: readonly Item[],
   { place, ask, asksLeaders }: Asking<Item, Value>,
 ): Promise<(Value | KafkaError)[]> {
-  if (!Array.isArray(items))
-    throw new ClientError('invalid-argument', 'this admin call takes an array, even for one item')
+  checkArray(items)
   const results = new Map<number, Value | KafkaError>()
   let open = items.map((_item, index) => index)
   let attempt = 0
@@ -190,4 +189,9 @@ export function atCoordinators<Item>(
     const byKey = new Map(keys.map((key, index) => [key, checkCoordinator(found[index]!)]))
     return items.map((item) => byKey.get(keyOf(item))!)
   }
+}
+
+export function checkArray(items: unknown): void {
+  if (!Array.isArray(items))
+    throw new ClientError('invalid-argument', 'this admin call takes an array, even for one item')
 }

@@ -11,7 +11,7 @@ import { byTopic, partitionKey, type TopicPartition } from '../consumer/offsets/
 import { ClientError, describeCode } from '../errors.ts'
 import type { TopicMetadata } from '../metadata.ts'
 import type { Router } from '../routing.ts'
-import { askEach, atController, atLeaders } from './ask-each.ts'
+import { askEach, atController, atLeaders, checkArray } from './ask-each.ts'
 import { indexBy } from './index-by.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 import { retryOutage } from './retry-outage.ts'
@@ -91,6 +91,7 @@ export class TopicAdmin {
 
   /** Fetches current metadata for the given topics. Throws the error of the first topic that fails. */
   async metadata(names: readonly string[]): Promise<TopicMetadata[]> {
+    checkArray(names ?? [])
     return this.#refresh(names)
   }
 

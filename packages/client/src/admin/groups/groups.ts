@@ -1,11 +1,12 @@
 import type { KafkaError } from '@ottla/protocol'
 import { deleteGroupsApi, leaveGroupApi, listGroupsApi } from '@ottla/protocol/messages'
 import type { Connection } from '../../connection/connection.ts'
+import { checkOffsets } from '../../consumer/offsets/check-offsets.ts'
 import type { TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import { coordinatorOf } from '../../coordinator.ts'
 import { describeCode } from '../../errors.ts'
 import type { Router } from '../../routing.ts'
-import { askEach, atCoordinators } from '../ask-each.ts'
+import { askEach, atCoordinators, checkArray } from '../ask-each.ts'
 import { type Outcome, outcomesOf } from '../outcome.ts'
 import { nameOf } from '../partition-results.ts'
 import { PartitionAdmin } from '../partitions.ts'
@@ -212,7 +213,9 @@ export class GroupAdmin {
   }
 
   /** Commits offsets for an empty group and returns an outcome for each partition. */
-  setOffsets(groupId: string, offsets: readonly OffsetToSet[]): Promise<PartitionOutcome[]> {
+  async setOffsets(groupId: string, offsets: readonly OffsetToSet[]): Promise<PartitionOutcome[]> {
+    checkArray(offsets)
+    checkOffsets(offsets)
     return this.#onCoordinator(groupId, async (connection) => {
       const errors = await setOffsets(connection, groupId, offsets)
       return offsets.map((one, index) => ({ ...nameOf(one), error: throwIfMoved(errors[index]) }))
@@ -220,7 +223,8 @@ export class GroupAdmin {
   }
 
   /** Deletes the offsets of partitions that no member consumes. Throws on a group-level error. */
-  deleteOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<PartitionOutcome[]> {
+  async deleteOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<PartitionOutcome[]> {
+    checkArray(partitions)
     return this.#onCoordinator(groupId, async (connection) => {
       const errors = await deleteOffsets(connection, groupId, partitions)
       return partitions.map((one, index) => ({ ...nameOf(one), error: errors[index] }))

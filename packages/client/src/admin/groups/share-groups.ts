@@ -5,10 +5,11 @@ import {
   describeShareGroupOffsetsApi,
   shareGroupDescribeApi,
 } from '@ottla/protocol/messages'
+import { checkOffsets } from '../../consumer/offsets/check-offsets.ts'
 import { byTopic, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import { describeCode } from '../../errors.ts'
 import type { Router } from '../../routing.ts'
-import { askEach, atCoordinators } from '../ask-each.ts'
+import { askEach, atCoordinators, checkArray } from '../ask-each.ts'
 import { type Operation, operationsIn } from '../authorized-operations.ts'
 import { indexBy } from '../index-by.ts'
 import { type Outcome, outcomesOf } from '../outcome.ts'
@@ -149,6 +150,8 @@ export class ShareGroupAdmin {
     groupId: string,
     offsets: readonly (TopicPartition & { readonly startOffset: number })[],
   ): Promise<Outcome<TopicPartition>[]> {
+    checkArray(offsets)
+    checkOffsets(offsets, 'startOffset')
     const [set] = await askEach<string, { errors: (KafkaError | undefined)[] }>(this.#router, [groupId], {
       place: atCoordinators(this.#router, 'group', () => groupId),
       ask: async (connection) => {
@@ -173,6 +176,7 @@ export class ShareGroupAdmin {
 
   /** Deletes an empty share group's offsets for the given topics. */
   async deleteOffsets(groupId: string, topics: readonly string[]): Promise<Outcome<{ topic: string }>[]> {
+    checkArray(topics)
     const [deleted] = await askEach<string, { errors: (KafkaError | undefined)[] }>(this.#router, [groupId], {
       place: atCoordinators(this.#router, 'group', () => groupId),
       ask: async (connection) => {
