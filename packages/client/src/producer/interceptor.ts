@@ -5,7 +5,7 @@ import type { RecordToSend } from './queued-send.ts'
 export interface ProducerInterceptor {
   /** Called before serialization. Returns the record, or a replacement for it. */
   onSend?(record: RecordToSend<unknown, unknown>, topic: string): RecordToSend<unknown, unknown>
-  /** Called once per record, in order, with its partition and offset or its error. */
+  /** Called once per record, in order, with its partition and offset or its error. An error that it throws is logged. */
   onSettled?(
     record: RecordToSend<unknown, unknown>,
     topic: string,

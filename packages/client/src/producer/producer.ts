@@ -4,6 +4,7 @@ import { abortable } from '../abortable.ts'
 import type { Cluster } from '../cluster.ts'
 import { producerSettings } from '../config/producer-settings.ts'
 import { warnOfCloseOptions, warnOfUnknownOptions } from '../config/unknown-options.ts'
+import { checkOffsets } from '../consumer/offsets/check-offsets.ts'
 import { ClientError } from '../errors.ts'
 import type { Topic } from '../serde/topic.ts'
 import { Accumulator } from './batching/accumulator.ts'
@@ -262,6 +263,7 @@ export class Producer {
     const transactions = this.#transactional
     transactions.assertOpen('send offsets')
     const send = async () => {
+      checkOffsets(offsets)
       if (typeof group === 'string') return transactions.sendOffsets(offsets, { groupId: group })
       if (!('groupMember' in group)) return transactions.sendOffsets(offsets, group)
       const { groupMember } = group
@@ -442,7 +444,14 @@ export class Producer {
     )
     const notify = (outcomeOf: (index: number) => ProducedRecord | { readonly error: unknown }) => {
       for (const [index, record] of records.entries()) {
-        for (const interceptor of this.#interceptors) interceptor.onSettled?.(record, name, outcomeOf(index))
+        for (const interceptor of this.#interceptors) {
+          try {
+            interceptor.onSettled?.(record, name, outcomeOf(index))
+          } catch (error) {
+            // If the send rejected, the application would write the records again.
+            this.#cluster.logger?.warn({ error, topic: name }, 'the onSettled of an interceptor failed')
+          }
+        }
       }
     }
     try {

@@ -43,7 +43,7 @@ const encoder = new TextEncoder()
 
 /** A `send` call whose records are not all in batches yet. */
 export class QueuedSend {
-  readonly records: readonly RecordToSend<unknown, unknown>[]
+  records: readonly RecordToSend<unknown, unknown>[]
   readonly send: PendingSend
   readonly compression: CompressionType
   /** The size up to which batches may grow while their partition has a backlog, or 0. */
@@ -61,6 +61,8 @@ export class QueuedSend {
    * before the next one is serialized.
    */
   readonly #serialized: SerializedRecord = { key: null, value: null, headers: null }
+  /** The records that `detach` has serialized, by index. */
+  #early: Map<number, SerializedRecord | Promise<SerializedRecord>> | undefined
   /** Cancels the `max.block.ms` timer and the abort listener. */
   stopWaiting: (() => void) | undefined
   readonly #topic: Topic<unknown, unknown>
@@ -81,8 +83,52 @@ export class QueuedSend {
     this.#valueContext = { topic: topic.name, part: 'value' }
   }
 
+  /**
+   * Keeps the remaining records as they are now, because the application may reuse its objects while the send waits.
+   * Serializers that may be asynchronous still run one at a time, in their turn.
+   */
+  detach(): void {
+    const { index } = this
+    this.records = this.records.map((record, at) => (at < index ? record : copyRecord(record)))
+    if (!this.#topic.key?.isImmediate || !this.#topic.value?.isImmediate || this.isSuspended) return
+    const early = new Map<number, SerializedRecord | Promise<SerializedRecord>>()
+    if (this.ready !== undefined) {
+      this.ready = this.#keep(this.ready)
+      this.index += 1
+    }
+    for (; this.index < this.records.length; this.index += 1) {
+      let serialized: SerializedRecord | Promise<SerializedRecord>
+      try {
+        serialized = this.serialize()
+      } catch (error) {
+        serialized = Promise.reject(error)
+      }
+      if (serialized instanceof Promise) {
+        // The send reports a failure when it reaches this record.
+        void Promise.allSettled([serialized])
+        early.set(this.index, serialized)
+        break
+      }
+      early.set(this.index, this.#keep(serialized))
+    }
+    this.index = index
+    this.#early = early
+  }
+
+  /** Copies the bytes that a serializer has made, because it may reuse its buffer. */
+  #keep({ key, value, headers }: SerializedRecord): SerializedRecord {
+    const record = this.records[this.index]!
+    return {
+      key: isBytes(key) && key !== record.key ? Buffer.from(key) : key,
+      value: isBytes(value) && value !== record.value ? Buffer.from(value) : value,
+      headers,
+    }
+  }
+
   /** Serializes the next record. Returns a promise only if a serializer does. */
   serialize(): SerializedRecord | Promise<SerializedRecord> {
+    const early = this.#early?.get(this.index)
+    if (early !== undefined) return early
     const record = this.records[this.index]
     if (record === undefined || record === null || record.value === undefined) {
       throw new ClientError('invalid-argument', `${this.#name} ${describeMissingValue(record)}`)
@@ -90,8 +136,15 @@ export class QueuedSend {
     const given = hasHeaders(record.headers) ? headersOf(record.headers) : spare
     const key = record.key ?? null
     const keyBytes = key === null ? null : this.#serialize(this.#topic.key, key, this.#keyContext, given)
-    const valueBytes =
-      record.value === null ? null : this.#serialize(this.#topic.value, record.value, this.#valueContext, given)
+    let valueBytes: Serialized | Promise<Serialized> = null
+    try {
+      if (record.value !== null)
+        valueBytes = this.#serialize(this.#topic.value, record.value, this.#valueContext, given)
+    } catch (error) {
+      // The key's serializer may still reject, which would end the process.
+      void Promise.allSettled([keyBytes])
+      throw error
+    }
     // Records without headers share one empty array. If a serializer adds a header to that array, this record keeps it,
     // and later records share a new array.
     const headers = given.length === 0 ? null : given
@@ -146,6 +199,8 @@ export class QueuedSend {
     try {
       return serializer.serialize(value, context, headers)
     } catch (error) {
+      // The headers that this record's serializers have added must not end up in the next record.
+      spare = []
       throw this.#failed(error)
     }
   }
@@ -190,6 +245,15 @@ export function listHeaders(headers: HeadersToSend): readonly { readonly key: st
   }
   const entries = Symbol.iterator in headers ? [...(headers as Map<string, HeaderValue>)] : Object.entries(headers)
   return entries.map(([key, value]) => ({ key, value }))
+}
+
+/** Copies a record and its headers, but not its key or value. Invalid parts are kept, so that the send reports them. */
+export function copyRecord<K, V>(record: RecordToSend<K, V>): RecordToSend<K, V> {
+  if (record?.value === undefined) return record
+  const { key, value, headers: given, timestampMs, partition } = record
+  const headers =
+    given && typeof given === 'object' ? listHeaders(given).map((one) => ({ key: one?.key, value: one?.value })) : given
+  return { key, value, headers, timestampMs, partition }
 }
 
 /** Also accepts a `Date`, a bigint and a numeric string, which JavaScript callers pass. */

@@ -5,6 +5,7 @@ import { ClientError, describeError } from '../errors.ts'
 import { checkArguments, checkOptions, type ProduceOptions, type RecordToProduce } from './produce.ts'
 import type { ProducedRecord } from './produced-record.ts'
 import { Producer } from './producer.ts'
+import { copyRecord, type RecordToSend } from './queued-send.ts'
 
 /** A size limit above any record that a broker can be configured to accept. */
 const RECORD_BYTES_MAX = 256 * 1024 * 1024
@@ -27,12 +28,9 @@ export class SimpleProducers {
    * Returns each record's partition and offset, in order. Rejects with the `KafkaError` or `ConnectionError` of the
    * first failed record. An invalid record causes a `RangeError` or `TypeError` before anything is sent.
    */
-  async produce(
-    topic: string,
-    records: readonly RecordToProduce[],
-    options: ProduceOptions,
-  ): Promise<ProducedRecord[]> {
-    checkArguments(topic, records)
+  async produce(topic: string, given: readonly RecordToProduce[], options: ProduceOptions): Promise<ProducedRecord[]> {
+    checkArguments(topic, given)
+    let records: readonly RecordToSend[] = given
     if (records.length === 0) return []
     if (this.#isClosed) throw new ClientError('closed', 'cannot produce: the client was closed')
     const producer = this.#producerFor(options)
@@ -41,6 +39,7 @@ export class SimpleProducers {
       let partitions = this.#cluster.metadata.topic(topic)?.partitions ?? []
       const earlier = this.#lastTurns.get(topic)
       if (earlier !== undefined || partitions.length === 0 || named >= partitions.length) {
+        records = records.map(copyRecord)
         const turn = Promise.allSettled([this.#lookUp(topic, named), earlier]).then(([lookup]) => lookup)
         this.#lastTurns.set(topic, turn)
         const lookup = await turn

@@ -17,7 +17,7 @@ import type {
   TopicMessages,
 } from '../types/messages.ts'
 import { metadataOf } from './record-metadata.ts'
-import { recordToSend } from './record-to-send.ts'
+import { copyMessage, recordToSend } from './record-to-send.ts'
 
 export interface MessageSenderOptions {
   /** Returns the connected client, or throws if messages cannot be sent now. */
@@ -79,8 +79,9 @@ export class MessageSender {
     const client = this.#options.client()
     const producer = this.#options.producerFor(acks, Number(timeout))
     try {
-      const sent = [...byTopic].map(async ([topic, messages]) => {
+      const sent = [...byTopic].map(async ([topic, given]) => {
         const found = this.#lookUp(client, topic)
+        const messages = 'partitions' in found ? given : given.map(copyMessage)
         // No further `await` may come before the send, because `waitForLookups` resolves right after this one.
         const partitionMetadata = partitionMetadataOf('partitions' in found ? found : await found)
         const { partitioner } = this.#options

@@ -14,6 +14,12 @@ export function recordToSend({ key, value, headers, timestamp }: Message, partit
   }
 }
 
+/** Copies a message that has to wait, because the application may reuse it. A partitioner may need a class instance itself. */
+export function copyMessage(message: Message): Message {
+  if (message.constructor?.name !== 'Object') return message
+  return { ...message, ...(message.headers && { headers: { ...message.headers } }) }
+}
+
 /** Converts headers. An array becomes repeated headers, and an `undefined` value is omitted. */
 function headersToSend(headers: IHeaders): { key: string; value: HeaderValue }[] {
   return Object.entries(headers).flatMap(([key, value]) => {

@@ -275,6 +275,7 @@ export class Accumulator {
     const queued = new QueuedSend(topic, records, { send, compression, backlogBatchBytes })
     const queues = this.#queuesOf(topic.name)
     if (queues.blocked.length === 0 && this.#advance(queues, queued)) return
+    queued.detach()
     this.#block(queues, queued, signal)
   }
 
@@ -438,7 +439,9 @@ export class Accumulator {
         : Math.min(Math.max(1 / Math.max(topic.compressionRatio, 0.01), 1), COMPRESSED_FILL_MAX)
     const wanted = Math.max(this.#pieceBytes * fill, config.batchSize === 0 ? 0 : needed * leftCount, grownBytes)
     const sizeBytes = Math.max(Math.min(Math.ceil(wanted), limit, Math.max(config.batchSize, FILLED_BYTES_MAX)), needed)
-    const memory = this.#memory.take(sizeBytes) ?? this.#memory.take(needed)
+    // A smaller batch would free only enough memory for another such batch, until every request held a single record.
+    const leastBytes = Math.max(Math.min(config.batchSize, sizeBytes), needed)
+    const memory = this.#memory.take(sizeBytes) ?? this.#memory.take(leastBytes)
     if (memory === undefined) return undefined
     const open = queue.openBatch
     if (open !== undefined) this.#close(open)
