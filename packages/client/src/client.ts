@@ -354,7 +354,12 @@ export class Client implements Router {
   ): Consumer<RecordOf<Selection, K, V>> {
     const consumer = new Consumer<RecordOf<Selection, K, V>>(this.cluster, options, {
       send: (topic, record) => {
-        const forward = () => this.produce(topic, [record])
+        const forward = () =>
+          this.produce(topic, [record]).catch((error: unknown) => {
+            if (!(error instanceof KafkaError) || error.errorName !== 'MESSAGE_TOO_LARGE') throw error
+            // The record may have fitted into its own topic only because its producer had compressed it.
+            return this.produce(topic, [record], { compression: 'gzip' })
+          })
         // A failed record must not get the trace of the request that has started the consumer.
         return this.cluster.tracing?.runIn(undefined, forward) ?? forward()
       },

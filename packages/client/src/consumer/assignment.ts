@@ -12,6 +12,7 @@ import type { OffsetCommitter } from './offsets/offset-committer.ts'
 import type { PositionFinder } from './offsets/position-finder.ts'
 import { partitionKey, type TopicPartition } from './offsets/topic-partition.ts'
 import { type PauseOptions, Pauses } from './pauses.ts'
+import { RunningCallbacks } from './running-callbacks.ts'
 
 /** Callbacks for changes to a consumer's assignment. The rebalance waits for each returned promise. */
 export interface RebalanceHandlers {
@@ -47,11 +48,13 @@ export interface AssignmentOptions {
 
 /** How long a revocation waits for the `onRevoked` of an earlier one, which may itself be awaiting `close` or `assign`. */
 const EARLIER_CALLBACK_MS = 10_000
+const FORMER_PARTITIONS_MAX = 10_000
 
 /** A consumer's current partitions, and the steps of assigning, revoking and losing them. */
 export class Assignment implements AssignmentOwner {
   /** Whether the consumer is about to leave its group, and therefore ignores partitions that the group assigns. */
   isLeavingGroup = false
+  readonly callbacks: RunningCallbacks
   readonly #options: AssignmentOptions
   readonly #partitions = new Map<string, AssignedPartition>()
   /** Callbacks to run when the application has finished the records that it is processing. */
@@ -60,11 +63,14 @@ export class Assignment implements AssignmentOwner {
   /** Partitions that deliver nothing, because `onAssigned` or `onRevoked` has thrown. */
   readonly #interrupted = new WeakSet<AssignedPartition>()
   /** The `onRevoked` call of each partition. A rebalance, `close` and `assign` can revoke it at the same time. */
-  readonly #revocations = new WeakMap<AssignedPartition, Promise<void>>()
+  readonly #revocations = new WeakMap<AssignedPartition, Promise<unknown>>()
+  /** How far partitions had been read when they were removed. The application may commit those offsets later. */
+  readonly #former = new Map<string, AssignedPartition['replaced']>()
   #commits: Timer | undefined
 
   constructor(options: AssignmentOptions) {
     this.#options = options
+    this.callbacks = new RunningCallbacks(options.cluster.clock)
   }
 
   get partitions(): readonly AssignedPartition[] {
@@ -80,6 +86,13 @@ export class Assignment implements AssignmentOwner {
 
   has(partition: TopicPartition): boolean {
     return this.#partitions.has(partitionKey(partition))
+  }
+
+  /** Returns the id of the topic from which an offset to commit was read, if it is known. */
+  topicIdAt(partition: TopicPartition, offset: number): string | undefined {
+    if (this.has(partition)) return this.get(partition).topicIdAt(offset)
+    const former = this.#former.get(partitionKey(partition))
+    return former !== undefined && offset > 0 && offset <= former.endOffset ? former.topicId : undefined
   }
 
   /**
@@ -116,6 +129,7 @@ export class Assignment implements AssignmentOwner {
     const taken = partitions.map(({ topic, partition }) => new AssignedPartition(topic, partition))
     for (const partition of taken) {
       partition.isArriving = true
+      partition.replaced = this.#former.get(partitionKey(partition))
       this.#partitions.set(partitionKey(partition), partition)
     }
     this.#pauses.apply(this.#partitions)
@@ -157,7 +171,7 @@ export class Assignment implements AssignmentOwner {
     // `onRevoked` promises that no other member has the partitions yet, which may have changed during the commit.
     const held = left.filter((partition) => this.#isCurrent(partition))
     if (held.every(({ isLost }) => isLost)) return this.#lose(held)
-    await this.#notifyRevoked(held)
+    await this.#notifyRevoked(held, skipsProcessing)
     // The application may have assigned them again meanwhile.
     this.#remove(held.filter((partition) => this.#isCurrent(partition)))
   }
@@ -174,7 +188,7 @@ export class Assignment implements AssignmentOwner {
       partition.isLost = true
       // The records that are still being processed no longer belong to this consumer. Reset the partition's position,
       // so that no caller keeps waiting for those records to finish.
-      partition.moveTo(undefined)
+      this.#dropPosition(partition)
     }
     this.#options.handlers.onLeaving?.(this.partitions.map(toTopicPartition))
     this.#wake()
@@ -228,18 +242,21 @@ export class Assignment implements AssignmentOwner {
   }
 
   /** Calls `onRevoked` once for each partition, and again only if it has thrown. */
-  async #notifyRevoked(partitions: readonly AssignedPartition[]): Promise<void> {
+  async #notifyRevoked(partitions: readonly AssignedPartition[], isClosing: boolean): Promise<void> {
     const { handlers, cluster } = this.#options
     const earlier = partitions.flatMap((one) => this.#revocations.get(one) ?? [])
     if (earlier.length > 0) await endsWithin(cluster.clock, EARLIER_CALLBACK_MS, Promise.allSettled(earlier))
     const rest = partitions.filter((one) => this.#isCurrent(one) && !this.#revocations.has(one))
     if (rest.length === 0) return
     // The callback starts after it is registered, because it may revoke the partitions itself.
-    const call = Promise.resolve().then(() =>
+    const { ended, blocked } = this.callbacks.start(() =>
       this.#notify(rest, () => handlers.onRevoked?.(rest.map(toTopicPartition))),
     )
+    const call = Promise.race([Promise.allSettled([ended]), blocked])
     for (const partition of rest) this.#revocations.set(partition, call)
-    await call
+    if (!isClosing) return ended
+    await Promise.race([ended, blocked])
+    ended.catch((error: unknown) => cluster.logger?.warn({ error }, 'onRevoked failed after the consumer was closed'))
   }
 
   async #notify(partitions: readonly AssignedPartition[], callback: () => unknown): Promise<void> {
@@ -267,11 +284,19 @@ export class Assignment implements AssignmentOwner {
     const { fetcher, source } = this.#options
     for (const partition of partitions) {
       partition.isLost = true
-      partition.moveTo(undefined)
+      this.#dropPosition(partition)
       this.#partitions.delete(partitionKey(partition))
       fetcher.delete(partition)
       source.delete(partition)
     }
+  }
+
+  #dropPosition(partition: AssignedPartition): void {
+    const { fetchedTopicId: topicId, position: endOffset, replaced } = partition
+    partition.moveTo(undefined)
+    if (endOffset === undefined && this.#former.get(partitionKey(partition))) return
+    this.#former.set(partitionKey(partition), topicId !== undefined && endOffset ? { topicId, endOffset } : replaced)
+    if (this.#former.size > FORMER_PARTITIONS_MAX) this.#former.delete(this.#former.keys().next().value!)
   }
 
   #commitLater(): void {

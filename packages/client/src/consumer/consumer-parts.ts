@@ -80,6 +80,7 @@ export class ConsumerParts {
           : (options.offsetResetOf?.(topic) ?? config.autoOffsetReset)
         return parseOffsetReset(reset) as OffsetReset
       },
+      isSubscribed: (topic) => this.#membership !== undefined && this.#subscription!.mayInclude(topic),
       partitions: () => this.assignment.partitions,
       onFound: () => fetcher.pump(),
     })

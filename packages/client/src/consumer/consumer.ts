@@ -17,6 +17,7 @@ import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import type { MaybeTaken, Taken } from './fetch/record-source.ts'
 import { LagWatch } from './lag-watch.ts'
 import { measuredConsumer } from './measured-consumer.ts'
+import { checkOffsets } from './offsets/check-offsets.ts'
 import { type Committer, fetchGroupOffsets } from './offsets/group-offsets.ts'
 import { listOffsets, timestampOfPosition } from './offsets/list-offsets.ts'
 import { findNextOffset, findOffsetByKey } from './offsets/next-offset.ts'
@@ -281,7 +282,11 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    * Assigns these partitions manually, replacing any subscription or earlier assignment. Delivered records count as
    * processed, unless a loop has exited at them.
    */
-  async assign(partitions: readonly TopicPartition[]): Promise<void> {
+  assign(partitions: readonly TopicPartition[]): Promise<void> {
+    return this.#parts.assignment.callbacks.join(this.#assign(partitions))
+  }
+
+  async #assign(partitions: readonly TopicPartition[]): Promise<void> {
     const { assignment } = this.#parts
     this.#passAbandoned()
     this.#finishDelivered()
@@ -461,8 +466,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
 
   /** @internal Returns the id of the topic from which a record or offset was read. `offset` is the one to commit. */
   findTopicId(given: TopicPartition, offset: number): string | undefined {
-    const { assignment } = this.#parts
-    return TopicIdStamp.read(given) ?? (assignment.has(given) ? assignment.get(given).topicIdAt(offset) : undefined)
+    return TopicIdStamp.read(given) ?? this.#parts.assignment.topicIdAt(given, offset)
   }
 
   /** During a `run` by key, adds the record to `finished`, and does not pass any other unfinished record. */
@@ -482,7 +486,8 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   }
 
   /**
-   * Commits the given offsets, or by default everything delivered so far, including the current record. Rejects with
+   * Commits the given offsets, or by default everything delivered so far, including the current record of a loop. A
+   * handler of `run` must pass its record, which otherwise counts only after the handler has returned. Rejects with
    * the `KafkaError` of the first partition that fails, or with a `ClientError` if the consumer is closed. The commits of
    * a stream do not fail because of a rebalance: the partition's next owner receives those records again.
    */
@@ -498,6 +503,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       committing = committer.commitHandled(assignment.partitions)
     } else {
       let list = (Array.isArray(offsets) ? offsets : [offsets]) as readonly OffsetToCommit[]
+      checkOffsets(list)
       if (isStreamed) list = list.filter((given) => !this.#unconfirmed.hasMoved(given))
       if (isStreamed && list.length === 0) return
       const resolved = list.map((given) => {
@@ -528,7 +534,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     const { timeoutMs, waitMsMax = Number.POSITIVE_INFINITY } = options
     const isHandling = this.#reader !== undefined
     this.#closing ??= this.#close(Math.min(timeoutMs ?? (isHandling ? STEP_CLOSE_MS : SHORT_CLOSE_MS), waitMsMax))
-    return isHandling ? this.#closeWait.join(this.#closing) : this.#closing
+    return this.#parts.assignment.callbacks.join(isHandling ? this.#closeWait.join(this.#closing) : this.#closing)
   }
 
   [Symbol.asyncDispose](): Promise<void> {

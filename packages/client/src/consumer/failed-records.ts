@@ -50,6 +50,9 @@ export const failureHeaders = {
   due: 'x-due-ms',
 } as const
 
+/** The topic whose serdes read a retry record. It is only set if the record came with the origin of an earlier failure. */
+const RETRIED_TOPIC_HEADER = 'x-retried-topic'
+
 /**
  * The tolerated clock skew: how far the clock of the member that wrote a retry record may be ahead of this member's.
  */
@@ -133,7 +136,7 @@ export class FailedRecords {
     const retry = this.#policy.retryTopics?.find((each) => each.topic === topic)
     if (retry === undefined) return 0
     const delayMs = Number(headerAsString({ headers }, failureHeaders.due)) - this.#clock.now()
-    return delayMs > 0 && delayMs <= retry.delayMs + CLOCK_SKEW_MS ? delayMs : 0
+    return delayMs > 0 && delayMs <= Number(retry.delayMs) + CLOCK_SKEW_MS ? delayMs : 0
   }
 
   /**
@@ -224,9 +227,12 @@ export class FailedRecords {
       [failureHeaders.offset]: headerAsString({ headers }, failureHeaders.offset) ?? String(record.offset),
       [failureHeaders.error]: String(error).slice(0, ERROR_CHARACTERS_MAX),
       [failureHeaders.failures]: String(countFailures(record) + 1),
-      ...(next !== undefined && { [failureHeaders.due]: String(this.#clock.now() + next.delayMs) }),
+      ...(next !== undefined && { [failureHeaders.due]: String(this.#clock.now() + Number(next.delayMs)) }),
     }
-    const ours: readonly string[] = Object.values(failureHeaders)
+    const isOwnTopic = here >= 0 || record.topic === deadLetterTopic
+    const retried = (isOwnTopic ? originalTopicOf(headers) : undefined) ?? record.topic
+    if (next !== undefined && retried !== added[failureHeaders.topic]) added[RETRIED_TOPIC_HEADER] = retried
+    const ours: readonly string[] = [...Object.values(failureHeaders), RETRIED_TOPIC_HEADER]
     await this.#send(next?.topic ?? deadLetterTopic, {
       ...bytes,
       headers: [
@@ -243,7 +249,9 @@ function countFailures(record: Pick<ConsumedRecord, 'headers'>): number {
   return Number.isInteger(count) && count > 0 ? count : 0
 }
 
-/** Returns the topic from which a failed record was first consumed. */
+/** Returns the topic from which a failed record has entered the retry topics. */
 export function originalTopicOf(headers: readonly RecordHeader[]): string | undefined {
-  return headerAsString({ headers }, failureHeaders.topic) ?? undefined
+  return (
+    headerAsString({ headers }, RETRIED_TOPIC_HEADER) ?? headerAsString({ headers }, failureHeaders.topic) ?? undefined
+  )
 }

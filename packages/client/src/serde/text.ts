@@ -25,7 +25,7 @@ function decodeAscii(bytes: Uint8Array): string | undefined {
   return bits < 0x80 ? text : undefined
 }
 
-/** A serde for UTF-8 strings, compatible with Kafka's StringSerializer. */
+/** A serde for UTF-8 strings, compatible with Kafka's StringSerializer. Reading drops a leading byte order mark. */
 export function string(): Serde<string> {
   return {
     serialize: (value) => value,

@@ -21,7 +21,7 @@ export class AssignedPartition {
   fetchOffset: number | undefined
   /** The leader epoch of the last batch before `fetchOffset`. The broker uses it to detect truncation (KIP-320). */
   fetchedEpoch = -1
-  /** The deleted topic of the same name that was read before. The application may still hold its records. */
+  /** The topic of this name that was read before a reset or a rebalance. The application may still hold its records. */
   replaced: { readonly topicId: string | undefined; readonly endOffset: number } | undefined
   /** The leader epoch of the record before `position`. */
   positionEpoch = -1

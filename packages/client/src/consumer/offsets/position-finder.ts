@@ -15,6 +15,8 @@ export interface PositionFinderOptions {
   readonly group: { readonly link: CoordinatorLink; readonly groupId: string } | undefined
   /** `lostOffset` is the position that was out of range, if the partition had one. */
   readonly resetOf: (topic: string, lostOffset?: number) => OffsetReset
+  /** Whether the consumer subscribes to a topic, rather than having its partitions assigned manually. */
+  readonly isSubscribed?: (topic: string) => boolean
   readonly isCommittedOnly: boolean
   readonly timeoutMs: number
   readonly partitions: () => readonly AssignedPartition[]
@@ -32,6 +34,8 @@ export class PositionFinder {
   /** Partitions whose position was out of range. They skip the committed offset, which would be out of range too. */
   readonly #lost = new WeakMap<AssignedPartition, number | undefined>()
   readonly #requested = new WeakSet<AssignedPartition>()
+  /** The number of partitions that each subscribed topic had when the consumer began to read it. */
+  #firstCounts = new Map<string, number>()
   #search: Promise<void> | undefined
   /** Whether `find` was called after the search last listed the partitions. */
   #isDue = false
@@ -47,6 +51,7 @@ export class PositionFinder {
    */
   find(requested?: AssignedPartition): Promise<void> {
     if (requested !== undefined) this.#requested.add(requested)
+    this.#countPartitions()
     this.#isDue = true
     this.#search ??= this.#run().finally(() => {
       this.#search = undefined
@@ -87,6 +92,33 @@ export class PositionFinder {
 
   close(): void {
     this.#isClosed = true
+  }
+
+  #countPartitions(): void {
+    const { cluster, isSubscribed } = this.#options
+    if (isSubscribed === undefined) return
+    const topics = [...cluster.metadata.topics.values()].filter(({ name }) => isSubscribed(name))
+    this.#firstCounts = new Map(
+      topics.map(({ name, partitions }) => [name, this.#firstCounts.get(name) || partitions.length]),
+    )
+  }
+
+  /**
+   * Returns the partitions that were added while the consumer was running. `latest` would skip the records that they
+   * received before the consumer noticed them. A group that commits nothing is left out, because it would read them from
+   * the start after every rebalance.
+   */
+  async #findAdded(partitions: readonly AssignedPartition[]): Promise<ReadonlySet<AssignedPartition>> {
+    const { group, resetOf } = this.#options
+    const countOf = (topic: string) => this.#firstCounts.get(topic) || Number.POSITIVE_INFINITY
+    const added = partitions.filter(
+      (one) => one.partition >= countOf(one.topic) && !this.#lost.has(one) && resetOf(one.topic).kind === 'latest',
+    )
+    if (group === undefined || added.length === 0) return new Set(added)
+    const older = [...new Set(added.map(({ topic }) => topic))].flatMap((topic) =>
+      Array.from({ length: countOf(topic) }, (_, partition) => ({ topic, partition })),
+    )
+    return new Set((await fetchGroupOffsets(group.link, group.groupId, older)).size > 0 ? added : [])
   }
 
   #needsPosition(partition: AssignedPartition): boolean {
@@ -169,12 +201,13 @@ export class PositionFinder {
         `there is no offset to begin at in ${places}, and auto.offset.reset is none: commit an offset, call seek, or set it to earliest or latest`,
       )
     }
+    const added = await this.#findAdded(without)
     const wanted = without.map((one) => {
       const { topic, partition } = one
       const reset = resetOf(one)
       if (reset.kind === 'duration') return { topic, partition, timestamp: cluster.clock.now() - reset.durationMs }
       if (reset.kind === 'timestamp') return { topic, partition, timestamp: reset.timestampMs }
-      return { topic, partition, timestamp: reset.kind === 'latest' ? LATEST : EARLIEST }
+      return { topic, partition, timestamp: reset.kind === 'latest' && !added.has(one) ? LATEST : EARLIEST }
     })
     const isRetriable = (error: unknown) =>
       isRetriableError(error) && !isUnknownTopic(error) && (error as KafkaError).errorName !== 'LEADER_NOT_AVAILABLE'

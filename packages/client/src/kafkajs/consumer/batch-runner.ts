@@ -178,6 +178,7 @@ export class BatchRunner {
   async #eachBatch(handling: Handling, eachBatch: EachBatchHandler): Promise<void> {
     const { tracker, commits, settings } = this.#options
     const { topic, partition, nextOffset } = handling
+    if (this.#options.controls.paused.has(topic, partition)) return
     const batch = batchOf(handling.consumed, nextOffset)
     const lastOffset = batch.messages.at(-1)?.offset
     let wasToldToStop = false

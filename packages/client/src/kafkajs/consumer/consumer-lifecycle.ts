@@ -8,7 +8,8 @@ import { ConsumerRun, type ConsumerRunOptions } from './consumer-run.ts'
 import { RunControls } from './run-controls.ts'
 import type { Topics } from './topics.ts'
 
-export interface ConsumerLifecycleOptions extends Omit<ConsumerRunOptions, 'settings' | 'controls' | 'topics'> {
+export interface ConsumerLifecycleOptions
+  extends Omit<ConsumerRunOptions, 'settings' | 'controls' | 'topics' | 'crashedAt'> {
   readonly topics: Topics
   readonly restartOnFailure: ((error: Error) => Promise<boolean>) | undefined
 }
@@ -17,6 +18,7 @@ export interface ConsumerLifecycleOptions extends Omit<ConsumerRunOptions, 'sett
 export class ConsumerLifecycle {
   readonly #options: ConsumerLifecycleOptions
   #current: RunControls<ConsumerRun> | undefined
+  readonly #crashedAt: ConsumerRunOptions['crashedAt'] = new Map()
   #restart: Timer | undefined
   #stopping: Promise<void> | undefined
   /** Whether the application has stopped the consumer, which a crash at the same time must not undo. */
@@ -40,6 +42,7 @@ export class ConsumerLifecycle {
   async run(settings: ConsumerRunConfig): Promise<void> {
     if (this.#current === undefined) {
       this.#isStopRequested = false
+      this.#crashedAt.clear()
       await this.#start(settings)
       return
     }
@@ -107,7 +110,13 @@ export class ConsumerLifecycle {
       emitter.emit(events.CONNECT)
       await topics.settled()
       if (controls !== this.#current) return
-      run = new ConsumerRun({ ...this.#options, settings, controls, topics: topics.fromBeginning })
+      run = new ConsumerRun({
+        ...this.#options,
+        settings,
+        controls,
+        crashedAt: this.#crashedAt,
+        topics: topics.fromBeginning,
+      })
     } catch (error) {
       if (controls === this.#current) await this.#onCrash(kafkaJSErrorOf(error), settings)
       else logger.debug(`Could not connect while stopping: ${(error as Error).message}`)
@@ -126,6 +135,7 @@ export class ConsumerLifecycle {
     const { groupId } = config
     const { retryCount, retryTime: wantedMs } = error as Partial<KafkaJSNumberOfRetriesExceeded>
     this.#logCrash(error)
+    this.#current?.run?.noteCrash()
     await this.#disconnectAfterCrash()
     const restart = mayRestart(error) && (await this.#allowsRestart(error)) && !this.#isStopRequested
     emitter.emit(events.CRASH, { error, groupId, restart })

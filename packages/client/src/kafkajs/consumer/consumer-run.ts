@@ -1,7 +1,8 @@
 import type { Timer } from '@ottla/platform'
 import type { Consumer as CoreConsumer } from '../../consumer/consumer.ts'
 import { listOffsets } from '../../consumer/offsets/list-offsets.ts'
-import { partitionKey, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { isOfReplacedTopic, partitionKey, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import type { OffsetToSend } from '../../producer/transaction-requests.ts'
 import { clusterView } from '../cluster/cluster-view.ts'
 import type { CoreLink } from '../core-link.ts'
 import { TIMER_MS_MAX } from '../retry.ts'
@@ -26,6 +27,8 @@ export interface ConsumerRunOptions
   readonly settings: ConsumerRunConfig
   /** The subscribed topics, each with its `fromBeginning` flag. */
   readonly topics: ReadonlyMap<string, boolean>
+  /** The positions at which the previous run has crashed, by `partitionKey`. */
+  readonly crashedAt: Map<string, OffsetToSend>
 }
 
 /** How long a handler may make no progress before the consumer leaves its group. KafkaJS has no such setting. */
@@ -93,6 +96,25 @@ export class ConsumerRun {
     })
   }
 
+  /** Remembers the positions that a restart could skip: without a committed offset, it would start at the end. */
+  noteCrash(): void {
+    const { settings, tracker, topics, crashedAt } = this.#options
+    for (const { topic, partition, resolved: offset } of tracker.entries) {
+      if (settings.autoCommit !== false || topics.get(topic) === true) continue
+      const fetchedTopicId = this.#core.findTopicId({ topic, partition }, offset)
+      crashedAt.set(partitionKey({ topic, partition }), { topic, partition, offset, fetchedTopicId })
+    }
+  }
+
+  async #resumeAfterCrash(partitions: readonly TopicPartition[]): Promise<void> {
+    const { crashedAt, controls, link } = this.#options
+    for (const one of await this.#core.committed(partitions)) crashedAt.delete(partitionKey(one))
+    for (const one of partitions.flatMap((partition) => crashedAt.get(partitionKey(partition)) ?? [])) {
+      if (!controls.seeks.get(one) && !isOfReplacedTopic(link.client.cluster, one)) controls.seeks.set(one, one.offset)
+    }
+    crashedAt.clear()
+  }
+
   /** Resolves `joined` without an assignment, after a crash has been reported. */
   waitNoLonger(): void {
     this.#onJoined()
@@ -115,6 +137,7 @@ export class ConsumerRun {
     const { controls, tracker, logger } = this.#options
     const seek = controls.seeks.get(partition)
     if (seek === undefined || !this.#has(partition)) return
+    this.#options.crashedAt.delete(partitionKey(partition))
     const warn = (error: Error) => logger.warn(`Could not seek: ${error.message}`, { ...partition, ...seek })
     for (const handling of this.#handlingsOf([partition])) {
       // Rewind the underlying `Consumer`, whose position is already after this batch. Otherwise, if it stops or
@@ -224,7 +247,8 @@ export class ConsumerRun {
       allowAutoCreateTopics: config.allowAutoTopicCreation ?? true,
       enableAutoCommit: settings.autoCommit ?? true,
       autoCommitIntervalMs: clampSetting(autoCommitInterval ?? IDLE_COMMIT_MS, INTERVAL_MS_MIN),
-      onAssigned: (partitions) => {
+      onAssigned: async (partitions) => {
+        if (this.#options.crashedAt.size > 0) await this.#resumeAfterCrash(partitions)
         this.applyPauses(partitions)
         for (const partition of partitions) this.applySeek(partition)
         if (this.#idleTimer === undefined) this.#reportIdleFetches()
@@ -236,7 +260,14 @@ export class ConsumerRun {
       onPositionLost: (lost) => {
         if (lost.truncatedTo === undefined) tracker.forget([lost])
       },
-      onRevoked: (partitions) => tracker.forget(partitions),
+      onRevoked: async (partitions) => {
+        // A handler that awaits `disconnect` leaves its batch unfinished, so the core consumer has committed none of it.
+        const resolved = [...this.#handlingsOf(partitions)]
+          .filter(({ entry }) => tracker.isCurrent(entry) && entry.resolved > entry.committed)
+          .map(({ topic, partition, nextOffset: offset }) => ({ topic, partition, offset }))
+        tracker.forget(partitions)
+        if (settings.autoCommit !== false && resolved.length > 0) await this.#core.commit(resolved)
+      },
       onLost: (partitions) => {
         for (const handling of this.#handlingsOf(partitions)) handling.isLost = true
         tracker.forget(partitions)

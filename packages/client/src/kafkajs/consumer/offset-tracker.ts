@@ -37,8 +37,12 @@ export class OffsetTracker {
     for (const partition of partitions) this.#entries.delete(partitionKey(partition))
   }
 
+  get entries(): OffsetEntry[] {
+    return [...this.#entries.values()]
+  }
+
   get uncommitted(): OffsetEntry[] {
-    return [...this.#entries.values()].filter(({ resolved, committed }) => resolved !== committed)
+    return this.entries.filter(({ resolved, committed }) => resolved !== committed)
   }
 
   get uncommittedCount(): number {
