@@ -12,8 +12,8 @@ export interface SchemaMapping {
   /** Creates a writer that encodes values of a Connect schema with a registered schema. */
   writer(text: SchemaText, schema: ConnectSchema | null, registry: RegistryClient): Promise<ValueWriter>
   reader(text: StoredSchema, path: MessagePath, registry: RegistryClient): Promise<ValueReader>
-  /** Makes later readers call `onLoss` for each value that they wrap or replace. */
-  watchLosses?(onLoss: (problem: string) => void): void
+  /** Applies a converter's `watchLosses` to later readers. */
+  watchLosses?(onLoss: (problem: string) => void, keepsDigits?: boolean, onUndeclared?: () => void): void
 }
 
 export interface ValueWriter {

@@ -28,9 +28,10 @@ export interface Converter {
   isPlainJson?(bytes: Uint8Array, headers: readonly RecordHeader[]): boolean
   /**
    * Makes `toConnectData` call `onLoss` for each value that it wraps or replaces. With `keepsDigits`, schemaless numbers
-   * keep all their digits, so an integer outside int64 becomes a Decimal.
+   * keep all their digits, so an integer outside int64 becomes a Decimal. `onUndeclared` is called for each JSON property
+   * that is dropped because its schema lacks it.
    */
-  watchLosses?(onLoss: (problem: string) => void, keepsDigits: boolean): void
+  watchLosses?(onLoss: (problem: string) => void, keepsDigits: boolean, onUndeclared?: () => void): void
   /** Releases resources when the task stops. */
   close?(): void
 }

@@ -42,8 +42,15 @@ export class JsonSchemaMapping implements SchemaMapping {
     this.#closesObjects = config['object.additional.properties'] === false
   }
 
-  watchLosses(onLoss: (problem: string) => void): void {
-    this.#reader = new JsonValueReader({ ...options, replacesNull: this.#replacesNull, onLoss })
+  watchLosses(onLoss: (problem: string) => void, keepsDigits = false, onUndeclared?: () => void): void {
+    this.#reader = new JsonValueReader({
+      ...options,
+      replacesNull: this.#replacesNull,
+      keepsDigits,
+      keepsLargeIntegers: keepsDigits,
+      onLoss,
+      onUndeclared,
+    })
   }
 
   textOf(schema: ConnectSchema | null): string {

@@ -8,6 +8,7 @@ export function isPreserved(node: JsonNode | undefined, value: ConnectValue, sch
   const { type } = schema
   if (type === 'array') return Array.isArray(node)
   if (type === 'struct' || type === 'map' || type === 'bytes' || type === 'string') return value !== null
+  if (value instanceof Decimal) return true
   if (logicalTypeOf(schema) !== undefined) return !(node instanceof Numeral) || isSameNumber(node, node.toInt64())
   if (!(node instanceof Numeral) && typeof node !== 'number') return node === String(value)
   if (type === 'boolean') return node === Number(value)

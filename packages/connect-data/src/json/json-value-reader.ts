@@ -20,6 +20,8 @@ interface ReaderOptions extends Omit<JsonWriterOptions, 'writesNumericDecimals'>
   readonly keepsDigits?: boolean
   /** Called for each value that is wrapped or replaced. It may throw to reject the value. */
   readonly onLoss?: (problem: string) => void
+  /** Called for each property that is dropped because its struct has no such field. */
+  readonly onUndeclared?: (() => void) | undefined
   /** Whether `1.0` counts as an integer, as it does in JSON Schema. */
   readonly ignoresZeroFraction?: boolean
 }
@@ -35,6 +37,7 @@ export class JsonValueReader {
   readonly #keepsLargeIntegers: boolean
   readonly #keepsDigits: boolean
   readonly #onLoss: ReaderOptions['onLoss']
+  readonly #onUndeclared: ReaderOptions['onUndeclared']
   readonly #normalize: (node: JsonNode | undefined) => JsonNode | undefined
   readonly #readers = new WeakMap<ConnectSchema, ReadValue>()
   readonly #structs = new StructCompiler<ReadValue>()
@@ -46,6 +49,7 @@ export class JsonValueReader {
     keepsLargeIntegers = false,
     keepsDigits = false,
     onLoss,
+    onUndeclared,
     ignoresZeroFraction,
   }: ReaderOptions) {
     this.#normalize = ignoresZeroFraction ? dropZeroFraction : (node) => node
@@ -53,6 +57,7 @@ export class JsonValueReader {
     this.#replacesNull = replacesNull
     this.#keepsDigits = keepsDigits
     this.#onLoss = onLoss
+    this.#onUndeclared = onUndeclared
     this.#oneOf = oneOf
     this.#hasNamedEntries = hasNamedEntries
   }
@@ -179,15 +184,37 @@ export class JsonValueReader {
     }
   }
 
-  /** Reads a union value as the first member type that matches. */
+  /** Reads a union value as the first member that keeps all of it, or else as the first member of its kind. */
   #oneOfReader(schema: ConnectSchema): ReadValue {
     const fields = (schema.fields ?? []).map(({ name, schema: field }) => ({ name, field, read: this.readerOf(field) }))
     return (node) => {
-      const found = fields.find(({ field }) => fits(this.#normalize(node), field))
+      const similar = fields.filter(({ field }) => fits(this.#normalize(node), field))
+      const found = (similar.length > 1 && similar.find(({ field }) => this.#keeps(node, field))) || similar[0]
       if (found === undefined)
         throw new DataError(`${kindOf(node)} does not match any of the types that the schema allows`)
       return Object.fromEntries(fields.map((each) => [each.name, each === found ? found.read(node) : null]))
     }
+  }
+
+  /** Whether a schema can hold everything in a node. It does not descend into unions, which would take exponential time. */
+  #keeps(node: JsonNode | undefined, schema: ConnectSchema | null | undefined): boolean {
+    if (!schema) return true
+    if (node === null || node === undefined) return schema.optional === true || (schema.default ?? null) !== null
+    const { type, fields = [], valueSchema } = schema
+    const isSimilar = (part: ConnectSchema) => fits(this.#normalize(node), part)
+    if (schema.name === this.#oneOf) return fields.some((field) => isSimilar(field.schema))
+    if (type === 'struct')
+      return (
+        isSimilar(schema) &&
+        fields.every((field) => this.#keeps(getOwn(node as never, field.name) as JsonNode | undefined, field.schema))
+      )
+    if (type === 'map' && schema.keySchema?.type !== 'string') return Array.isArray(node)
+    if (type === 'map') return isObject(node) && Object.values(node).every((item) => this.#keeps(item, valueSchema))
+    if (type === 'array') return Array.isArray(node) && node.every((item) => this.#keeps(item, valueSchema))
+    if (type === 'bytes' && typeof node === 'string') return true
+    if (logicalTypeOf(schema) !== undefined) return isSimilar(schema)
+    const value = this.#typedReader(schema)(node)
+    return value === node || isPreserved(node, value, schema)
   }
 
   #structReader(schema: ConnectSchema): ReadValue {
@@ -197,8 +224,12 @@ export class JsonValueReader {
       isRequired: field.optional !== true,
       read: this.readerOf(field),
     }))
+    const names = new Set(fields.map(({ name }) => name))
+    const onUndeclared = this.#onUndeclared
     return (node) => {
       if (!isObject(node)) throw new DataError(`a struct has to be an object, not ${kindOf(node)}`)
+      if (onUndeclared !== undefined)
+        for (const name in node) if (!names.has(name) && node[name] !== null) onUndeclared()
       const struct: Record<string, ConnectValue> = {}
       for (const { name, isInherited, isRequired, read } of fields) {
         const value = read(isInherited ? (getOwn(node as never, name) as JsonNode | undefined) : node[name])

@@ -73,8 +73,8 @@ class DetectingConverter implements Converter {
     return translated(() => (this.#isKey ? this.#readKey(topic, bytes, headers) : this.#read(topic, bytes, headers)))
   }
 
-  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean): void {
-    this.#watch = (converter) => converter.watchLosses?.(onLoss, keepsDigits)
+  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean, onUndeclared?: () => void): void {
+    this.#watch = (converter) => converter.watchLosses?.(onLoss, keepsDigits, onUndeclared)
     for (const converter of [this.#plain, this.#enveloped]) this.#watch(converter)
   }
 

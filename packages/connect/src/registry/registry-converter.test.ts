@@ -619,3 +619,21 @@ it.each([jsonSchemaConverter, detectingConverter])('$className reports a value t
   }
   expect(losses).toEqual([expect.stringContaining('does not fit')])
 })
+
+it.each([jsonSchemaConverter, detectingConverter])('$className reports a property that it drops', async (plugin) => {
+  const schema = '{"type":"object","properties":{"id":{"type":"integer"}}}'
+  const { id } = await registry.register('open-value', { schemaType: 'JSON', schema })
+  const converter = converterWith({}, plugin)
+  let count = 0
+  converter.watchLosses?.(
+    (loss) => expect.fail(loss),
+    true,
+    () => void count++,
+  )
+  for (const json of ['{"id":1}', '{"id":1,"note":null}', '{"id":1,"note":"gift"}']) {
+    const bytes = Buffer.from(`\0\0\0\0\0${json}`)
+    bytes.writeInt32BE(id, 1)
+    await converter.toConnectData('open', bytes)
+  }
+  expect(count).toBe(1)
+})

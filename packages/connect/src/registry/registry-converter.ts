@@ -74,8 +74,9 @@ class RegistryConverter implements Converter {
     return translated(() => this.#serde.deserialize(bytes, { topic, part: this.#part }, headers))
   }
 
-  watchLosses(onLoss: (problem: string) => void): void {
-    this.#mapping.watchLosses?.(onLoss)
+  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean, onUndeclared?: () => void): void {
+    // With more digits, a key would no longer match the one in a table's stored row.
+    this.#mapping.watchLosses?.(onLoss, keepsDigits && this.#part === 'value', onUndeclared)
   }
 
   close(): void {

@@ -93,8 +93,8 @@ export class Pipeline {
     for (const [name, reason] of Object.entries(withoutEffect)) this.withoutEffect[prefix + name] = reason
   }
 
-  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean): void {
-    for (const { instance } of [this.#key, this.#value]) instance.watchLosses?.(onLoss, keepsDigits)
+  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean, onUndeclared?: () => void): void {
+    for (const { instance } of [this.#key, this.#value]) instance.watchLosses?.(onLoss, keepsDigits, onUndeclared)
   }
 
   watchTransforms(onLoss: (problem: string) => void): void {

@@ -71,10 +71,10 @@ export class JsonConverter extends DataAndHeaderConverter {
     return bytes
   }
 
-  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean): void {
+  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean, onUndeclared?: () => void): void {
     const replacesNull = this.#settings['replace.null.with.default']
     const keepsLargeIntegers = keepsDigits || this.#keepsLargeIntegers
-    this.#reader = new JsonValueReader({ replacesNull, keepsLargeIntegers, keepsDigits, onLoss })
+    this.#reader = new JsonValueReader({ replacesNull, keepsLargeIntegers, keepsDigits, onLoss, onUndeclared })
   }
 
   isPlainJson(): boolean {

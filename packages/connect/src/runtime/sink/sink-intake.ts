@@ -9,6 +9,8 @@ import { type Failure, Tolerance } from '../tolerance.ts'
 import { openDeadLetters, type WriteDeadLetter } from './dead-letters.ts'
 
 const PUT: Stage = { name: 'TASK_PUT', className: 'org.apache.kafka.connect.sink.SinkTask' }
+const UNDECLARED =
+  "the table omits JSON properties that a record's schema does not declare. To store them, add them to the producer's schema, and send the records again"
 
 /** Converts a sink's records and handles those that fail in a converter, a transform or the task (KIP-610). */
 export class SinkIntake {
@@ -28,10 +30,12 @@ export class SinkIntake {
   constructor(scope: TaskScope, pipeline: Pipeline, { tracksPositions = false, parsesJson = false }: SinkPlugin) {
     pipeline.defersJson = tracksPositions && parsesJson
     // Tables reject such a record. Other sinks get the same value as in Kafka, and report a gap.
-    pipeline.watchLosses((problem) => {
+    const onLoss = (problem: string) => {
       if (pipeline.defersJson) throw new DataError(problem)
       this.#firstLoss ??= problem
-    }, pipeline.defersJson)
+    }
+    const onUndeclared = () => scope.reportPossibleGap(UNDECLARED)
+    pipeline.watchLosses(onLoss, pipeline.defersJson, pipeline.defersJson ? onUndeclared : undefined)
     this.#tracksPositions = tracksPositions
     this.#scope = scope
     this.#pipeline = pipeline
