@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { connectorContext } from '@ottla/connect'
 import { MemoryObjectStore } from '@ottla/tiered-storage'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { FileNames } from '../format/file-names.ts'
 import type { SnapshotId } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
 import { BuiltInCatalog } from './built-in-catalog.ts'
@@ -26,8 +27,8 @@ async function setUp() {
   return { files, catalog, create: files.create.bind(files) }
 }
 
-async function append(catalog: Catalog, id: SnapshotId) {
-  const { metadata } = (await catalog.loadTable(orders))!
+async function append(catalog: Catalog, id: SnapshotId, name = orders) {
+  const { metadata } = (await catalog.loadTable(name))!
   const snapshot = {
     'snapshot-id': id,
     'sequence-number': metadata['last-sequence-number'] + 1,
@@ -35,7 +36,7 @@ async function append(catalog: Catalog, id: SnapshotId) {
     'manifest-list': 'list',
     summary: {},
   }
-  return catalog.commitTable(orders, {
+  return catalog.commitTable(name, {
     requirements: [
       { type: 'assert-ref-snapshot-id', ref: 'main', 'snapshot-id': metadata.refs?.main?.['snapshot-id'] ?? null },
     ],
@@ -164,4 +165,20 @@ test("keeps the newest metadata in the table's directory, also after a writer th
   await files.delete(copy)
   expect(await catalog.publish(loaded)).toBe(copy)
   expect(await files.get(copy)).toEqual(await files.get(loaded.metadataLocation))
+})
+
+test('purges only its own files from a shared write.data.path', async () => {
+  const { files, catalog } = await setUp()
+  const paths: string[] = []
+  for (const name of ['purged', 'kept']) {
+    const properties = { 'write.data.path': 's3://shared/data' }
+    const { metadata } = await catalog.createTable({ ...orders, name }, { ...table, properties })
+    await append(catalog, 1, { ...orders, name })
+    paths.push(new FileNames(metadata, 'main', platform).create(metadata, 'parquet'))
+  }
+  for (const path of paths) await files.create(path, Buffer.from('rows'))
+  await catalog.purgeTable({ ...orders, name: 'purged' })
+  const left: string[] = []
+  for await (const { key } of files.list('s3://shared/')) left.push(key)
+  expect(left).toEqual([paths[1]])
 })

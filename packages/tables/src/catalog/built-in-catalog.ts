@@ -3,6 +3,7 @@ import { bufferOf, maxOf, messageOf, type Platform } from '@ottla/platform'
 import { formatUuid } from '@ottla/serdes/formats'
 import { type ObjectStore, RemoteStorageError } from '@ottla/tiered-storage'
 import type { TableFiles } from '../files/table-files.ts'
+import { FileNames } from '../format/file-names.ts'
 import type { TableMetadata } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
 import { applyCommit, createMetadata } from './apply-commit.ts'
@@ -103,7 +104,14 @@ export class BuiltInCatalog implements Catalog {
     const { files, signal } = this.#options
     const { number, table } = await this.#read(name)
     if (table === undefined) return
-    for await (const { key } of files.list(`${table.metadata.location}/`, signal)) await files.delete(key, signal)
+    const { metadata } = table
+    // `write.data.path` and `write.metadata.path` can name other directories, which tables may share.
+    const prefixes = Object.keys(metadata.refs ?? {}).flatMap((branch) => {
+      const names = new FileNames(metadata, branch, this.#options.platform)
+      return [names.prefixOf(metadata, 'data'), names.prefixOf(metadata, 'metadata')]
+    })
+    for (const prefix of [...prefixes, `${metadata.location}/`])
+      for await (const { key } of files.list(prefix, signal)) await files.delete(key, signal)
     // The numbers continue, so that a slow writer cannot commit to a new table with the same name.
     await this.#write(name, number + 1, null)
   }

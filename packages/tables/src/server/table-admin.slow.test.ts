@@ -42,6 +42,34 @@ it.each([
   }),
 )
 
+it("does not take a topic's name for the table of a similar topic", () =>
+  SinkScene.run(async (scene) => {
+    await scene.start()
+    const tables = manage(scene)
+    await tables.create({ topic: 'shop-sales' })
+    for (const name of ['shop-sales', 'shop_sales'])
+      expect(await tables.describe(name)).toMatchObject({ name: 'default.shop_sales' })
+    await expect(tables.describe('shop.sales')).rejects.toThrow('there is no table')
+  }))
+
+it('shows that records have fields outside their schema, and continues', () =>
+  SinkScene.run(async (scene) => {
+    const schema = { type: 'struct', fields: [{ field: 'id', type: 'int32' }] }
+    await scene.send({ schema, payload: { id: 1 } }, { schema, payload: { id: 2, note: 'gift' } })
+    await scene.start({
+      'task.on.gap': 'stop',
+      'value.converter': 'DetectingConverter',
+      'value.converter.schemas.enable': 'true',
+    })
+    const tables = manage(scene)
+    await tables.create({})
+    expect(await tables.describe('orders')).toMatchObject({
+      state: 'RUNNING',
+      rows: 2,
+      errors: [expect.stringContaining('does not declare')],
+    })
+  }))
+
 it('resumes a table only with its mode and partitioning', () =>
   SinkScene.run(async (scene) => {
     await scene.send({ id: 1 })

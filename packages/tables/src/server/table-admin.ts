@@ -44,8 +44,11 @@ export class TableAdmin {
   /** Accepts a full name, a name in the default namespace, or the topic after which a table was named. */
   async find(user: Viewer, given: string): Promise<FoundTable> {
     const connectors = await this.#listConnectors(user)
-    for (const name of new Set([given.includes('.') ? given : `default.${given}`, defaultTableOf(given)])) {
+    const fullName = given.includes('.') ? given : `default.${given}`
+    for (const name of new Set([fullName, defaultTableOf(given)])) {
       const table = await this.#load(name, connectors)
+      // The topics a.b, a-b and a_b have the same default table, and a purge must not delete that of another topic.
+      if (name !== fullName && !table?.topics.some((topic) => given === topic || given === `${topic}_dlq`)) continue
       if (table !== undefined && (await user.mayRead(table.topics))) return table
     }
     throw new HttpError(404, `there is no table ${given}, or you may not read its topics`)

@@ -16,7 +16,7 @@ export function findExpired(
   nowMs: number,
 ): SnapshotId[] {
   const { properties = {}, refs = {}, snapshots = [] } = metadata
-  if (properties['gc.enabled'] === 'false') return []
+  if (properties['gc.enabled']?.toLowerCase() === 'false') return []
   const countMin = Number(
     refs[branch]?.['min-snapshots-to-keep'] ?? properties['history.expire.min-snapshots-to-keep'] ?? 1,
   )

@@ -168,6 +168,7 @@ it('rejects the commit of a frozen writer whose files were removed as orphans', 
 it.each<[StringMap, number]>([
   [{}, 2],
   [{ 'gc.enabled': 'false' }, 6],
+  [{ 'gc.enabled': 'False' }, 6],
   [{ 'history.expire.min-snapshots-to-keep': '4' }, 5],
   [{ 'history.expire.max-snapshot-age-ms': '1000' }, 6],
 ])('keeps, with the properties %o, %i of 6 snapshots', (properties, count) =>

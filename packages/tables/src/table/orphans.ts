@@ -1,6 +1,6 @@
 import { bufferOf, noteSituation } from '@ottla/platform'
+import { baseNameOf } from '../format/file-names.ts'
 import type { TableMetadata } from '../format/metadata.ts'
-import { baseNameOf } from './file-names.ts'
 import { readIfPresent } from './retrying-files.ts'
 import type { Table } from './table.ts'
 
@@ -17,7 +17,7 @@ export async function sweepOrphans(table: Table, ageMs: number): Promise<number>
   const { files, names } = table
   const { clock } = table.platform
   let metadata = await table.refresh()
-  if (metadata.properties?.['gc.enabled'] === 'false') return clock.now() + ageMs
+  if (metadata.properties?.['gc.enabled']?.toLowerCase() === 'false') return clock.now() + ageMs
   // The first line is the time of the last sweep, and the others are the files that it found unreferenced.
   const listPath = `${names.prefixOf(metadata, 'metadata')}orphans.txt`
   const [time, ...lines] = bufferOf((await readIfPresent(files, listPath)) ?? new Uint8Array())

@@ -1,6 +1,7 @@
 import { int64 } from '@ottla/connect'
 import { assert, bufferOf, noteSituation, type Platform, pushAll } from '@ottla/platform'
 import type { TableFiles } from '../files/table-files.ts'
+import type { FileNames } from '../format/file-names.ts'
 import {
   Content,
   type DataFile,
@@ -12,7 +13,6 @@ import {
   Status,
 } from '../format/manifests.ts'
 import { headOf, type Snapshot, type StringMap, type TableMetadata } from '../format/metadata.ts'
-import type { FileNames } from './file-names.ts'
 import { groupBy, type LiveFile, type ManifestReader } from './live-files.ts'
 import { Uploads } from './uploads.ts'
 

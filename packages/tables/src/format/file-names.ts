@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import type { Platform } from '@ottla/platform'
-import type { TableMetadata } from '../format/metadata.ts'
+import type { TableMetadata } from './metadata.ts'
 
 /**
  * Names the files that the sink writes to one branch of a table. A name has a tag of the table and the branch, so that
