@@ -76,7 +76,8 @@ export class ClientQuotas {
     const throttleMs = used.throttleMs(quota.limit, nowMs, sizeBytes)
     // If the client has no recent usage, allow the response even if it is larger than the quota permits over all sample
     // windows together. Otherwise a batch of that size would block its consumer forever.
-    const isAllowed = throttleMs === 0 || used.perSecond(nowMs) === 0
+    const isAllowed = throttleMs === 0 || used.perSecond(nowMs) === 0 || this.#isStarved(account, nowMs)
+    if (throttleMs > 0) account.deniedSinceMs = isAllowed ? undefined : (account.deniedSinceMs ?? nowMs)
     if (isAllowed) used.record(sizeBytes, nowMs)
     return { isAllowed, throttleMs: account.throttle(throttleMs, nowMs) }
   }
@@ -84,6 +85,15 @@ export class ClientQuotas {
   /** Charges the fetch quota for records that are sent even if they exceed it. */
   chargeSent(caller: QuotaCaller, sizeBytes: number): number {
     return this.#charge(this.#accountOf('Fetch', caller), sizeBytes, Number.POSITIVE_INFINITY)
+  }
+
+  /**
+   * Whether a large fetch has waited for all windows, and the usage is within the quota. The windows never become empty
+   * while other consumers of the same quota make small fetches.
+   */
+  #isStarved({ deniedSinceMs, used, quota }: QuotaAccount, nowMs: number): boolean {
+    const { count, sizeMs } = this.#options.windows
+    return nowMs - (deniedSinceMs ?? nowMs) >= count * sizeMs && used.throttleMs(quota.limit, nowMs) === 0
   }
 
   #accountOf(kind: BrokerQuotaKind, caller: QuotaCaller): QuotaAccount | undefined {
