@@ -85,6 +85,12 @@ describe('the leader of a partition', () => {
     expect([leader.hasFollower(2), leader.committedOffset(7)]).toEqual([true, -1])
   })
 
+  it('does not redirect a consumer to a follower that has deleted its offset', () => {
+    const { leader } = new Scene([1, 2], [1, 2])
+    leader.noteFetch(2, { fetchOffset: 7, brokerEpoch: -1, logEndOffset: 7, logStartOffset: 4 })
+    expect([leader.nearest('r0', 3), leader.nearest('r0', 4)]).toEqual([undefined, 2])
+  })
+
   it('redirects consumers in another rack to the most advanced in-sync follower there', () => {
     const scene = new Scene([1, 2, 4, 6], [1, 2, 4])
     scene.fetch(2, 5)

@@ -181,7 +181,8 @@ export class LeaderState {
     for (const id of this.#isr) {
       const follower = this.#followers.get(id)
       if (follower === undefined || follower.endOffset < farthest || brokers.rackOf(id) !== rack) continue
-      if (!this.#isEligible(id, follower)) continue
+      // Each replica applies retention on its own, so a follower may have deleted records that the leader still has.
+      if (follower.startOffset > fetchOffset || !this.#isEligible(id, follower)) continue
       nearest = id
       farthest = follower.endOffset
     }
