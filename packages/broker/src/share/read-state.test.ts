@@ -1,4 +1,10 @@
-import { findCoordinatorApi, shareFetchApi, shareGroupHeartbeatApi } from '@ottla/protocol/messages'
+import {
+  alterShareGroupOffsetsApi,
+  findCoordinatorApi,
+  initializeShareGroupStateApi,
+  shareFetchApi,
+  shareGroupHeartbeatApi,
+} from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
 import { range, TieredStage, TOPIC } from '../testing/tiered-stage.ts'
 
@@ -49,5 +55,43 @@ describe('after an unclean election, a share group', { tags: 'slow' }, () => {
       const reports = stage.world.log.lines().filter(({ message }) => message.includes('a share group'))
       expect(reports).toMatchObject([{ level: 'warn', fields: { fromOffset: 2, toOffset: 6 } }])
     }),
+  )
+})
+
+describe('after a leader change, a share group starts at a reset offset', { tags: 'slow' }, () => {
+  it.each([
+    ['within the log', 4, 0],
+    ['beyond the end of the log', 8, 0],
+    ['although leaders have raised the state epoch', 1, 5],
+  ])('%s', (_, startOffset, stateEpoch) =>
+    TieredStage.play(
+      {
+        topic,
+        settings: {
+          'offsets.topic.replication.factor': '1',
+          'share.coordinator.state.topic.replication.factor': '1',
+          'share.coordinator.state.topic.min.isr': '1',
+        },
+      },
+      async (stage) => {
+        const { groupId } = member
+        const { topicId } = await stage.describe()
+        await stage.write(2)
+        await stage.restart()
+        await stage.ask(1, findCoordinatorApi, { keyType: 0, coordinatorKeys: [groupId] })
+        await stage.ask(1, findCoordinatorApi, { keyType: 2, coordinatorKeys: [`${groupId}:${topicId}:0`] })
+        await stage.settle()
+        await stage.write(4)
+        const stored = [{ topicId, partitions: [{ partition: 0, stateEpoch, startOffset: 0 }] }]
+        await stage.ask(1, initializeShareGroupStateApi, { groupId, topics: stored })
+        const topics = [{ topicName: TOPIC, partitions: [{ partitionIndex: 0, startOffset }] }]
+        const { responses } = await stage.ask(1, alterShareGroupOffsetsApi, { groupId, topics })
+        expect(responses[0]!.partitions[0]!.errorCode).toBe(0)
+        const first = await work(stage, 1)
+        await stage.write(4)
+        expect([...first, ...(await work(stage, 1))]).toEqual(range(startOffset, 10))
+        expect(stage.world.log.lines().filter(({ message }) => message.includes('a share group'))).toEqual([])
+      },
+    ),
   )
 })

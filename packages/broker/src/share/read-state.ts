@@ -22,7 +22,7 @@ export async function readState(
   if (stateEndOffset <= epochEndOffset) return stored
   const fields = { ...id, fromOffset: epochEndOffset, toOffset: stateEndOffset }
   if (stateEndOffset <= logEndOffset) {
-    // A reset of the group's offsets keeps the old leader epoch, and so looks the same.
+    // A reset by Kafka or an earlier release keeps the old leader epoch, and so looks the same.
     logger.warn(fields, 'a share group skips records; unless its offsets were set on purpose, reset it to fromOffset')
     return stored
   }

@@ -59,13 +59,20 @@ export class ShareGroupAdmin {
     const shouldRetry = this.#retryUntilDeadline()
     const others = await this.#restOfNewTopics(groupId, byTopic(offsets))
     const all = byTopic([...offsets, ...others])
-    const stateEpoch = await this.#run(groupId, (shard) => shard.share.states.beginAltering(groupId, all))
+    // A new leader raises the state epoch when it moves a group back, so that epoch can be ahead of the group's.
+    const elected = idsOf(groupId, byTopic(offsets)).filter((id) => this.#leaderEpochOf(id) > 0)
+    const summaries = await forEach(elected, (id) => states.summary(id, shouldRetry))
+    const storedEpoch = summaries.reduce(
+      (max, one) => (one instanceof KafkaError ? max : Math.max(max, one.stateEpoch)),
+      0,
+    )
+    const stateEpoch = await this.#run(groupId, (shard) => shard.share.states.beginAltering(groupId, all, storedEpoch))
     const outcomes = await forEach(offsets, async ({ topicId, partition, startOffset }) => {
       const id = { groupId, topicId, partition }
       // Delete first, because initializing without an offset would keep the existing state.
       if (startOffset === -1) await states.delete(id, shouldRetry)
       await states.initialize(id, stateEpoch, startOffset, shouldRetry)
-      return undefined
+      return this.#storeLeaderEpoch(id, shouldRetry)
     })
     const ofOthers = await forEach(others, (id) => states.initialize({ groupId, ...id }, stateEpoch, -1, shouldRetry))
     const initialized = byTopic([
@@ -74,6 +81,21 @@ export class ShareGroupAdmin {
     ])
     await this.#run(groupId, (shard) => shard.share.states.endChange(groupId, { initialized }))
     return outcomes
+  }
+
+  /**
+   * Stores the current leader epoch with a reset, which only a read can do. With an older epoch, the leader would take
+   * the new start offset for a sign that the log has lost records.
+   */
+  async #storeLeaderEpoch(id: SharePartitionId, shouldRetry: ShouldRetry): Promise<KafkaError | undefined> {
+    const leaderEpoch = this.#leaderEpochOf(id)
+    if (leaderEpoch === 0) return undefined
+    const outcome = await outcomeOf(this.#context.states.read(id, leaderEpoch, shouldRetry))
+    return outcome instanceof KafkaError && outcome.errorName !== 'FENCED_LEADER_EPOCH' ? outcome : undefined
+  }
+
+  #leaderEpochOf({ topicId, partition }: PartitionId): number {
+    return this.#context.parts.image().topicsById.get(topicId)?.partitions[partition]?.leaderEpoch ?? 0
   }
 
   /**

@@ -101,12 +101,12 @@ export class ShareGroupStates {
 
   /**
    * Starts altering a group's offsets, and creates the group if needed. Responds with the new state epoch, which fences
-   * pending writes of partition leaders.
+   * pending writes of partition leaders. It is above `storedEpoch`, the highest state epoch of the partitions.
    */
-  beginAltering(groupId: string, partitions: TopicPartitions): Outcome<number> {
+  beginAltering(groupId: string, partitions: TopicPartitions, storedEpoch = 0): Outcome<number> {
     const group = this.#options.find(groupId) ?? new ShareGroup(groupId)
     checkEmpty(group)
-    const epoch = group.epoch + 1
+    const epoch = Math.max(group.epoch, storedEpoch) + 1
     const missing = without(partitions, group.statePartitions.initialized)
     const records = [shareEpochRecord(groupId, epoch, group.metadataHash), this.#initializingRecord(group, missing)]
     return { records, response: epoch, committed: () => this.#countChange(groupId, 1) }
