@@ -73,6 +73,7 @@ export class PartitionRuntime<State extends Shard> {
   #appending: Promise<unknown> = Promise.resolve()
   /** Incremented on each load and close, so that callbacks of an earlier incarnation of the shard are ignored. */
   #incarnation = 0
+  readonly #afterLoad: (() => void)[] = []
 
   constructor(options: PartitionRuntimeOptions<State>) {
     this.#options = options
@@ -113,6 +114,7 @@ export class PartitionRuntime<State extends Shard> {
       this.#timers = timers
       this.#status = 'active'
       shard.loaded()
+      for (const run of this.#afterLoad.splice(0)) run()
       const durationMs = Math.round(clock.monotonicMs() - startedMs)
       this.#meter.loadTimeMs.record(durationMs)
       // Many partitions load for the first time together, so the caller logs one line for all of them.
@@ -140,6 +142,13 @@ export class PartitionRuntime<State extends Shard> {
     this.#incarnation += 1
     this.#status = 'closed'
     this.#dropShard('NOT_COORDINATOR')
+    for (const run of this.#afterLoad.splice(0)) run()
+  }
+
+  /** Like `run`, but waits while the shard loads. The operation then runs before any request sees the shard. */
+  runWhenLoaded<Response>(operation: Operation<State, Response>): Promise<Response> {
+    if (this.isActive || this.#status === 'closed') return this.run(operation)
+    return new Promise((resolve) => this.#afterLoad.push(() => resolve(this.run(operation))))
   }
 
   /**

@@ -168,8 +168,13 @@ export class CoordinatorHost<State extends Shard> {
   }
 
   /** Runs an operation on all partitions that this broker leads. Rejects if any of them fails. */
-  runOnAll<Response>(operation: Operation<State, Response>): Promise<Response[]> {
-    return Promise.all([...this.runtimes()].map((runtime) => paced(this.#options.clock, () => runtime.run(operation))))
+  runOnAll<Response>(
+    operation: Operation<State, Response>,
+    method: 'run' | 'runWhenLoaded' = 'run',
+  ): Promise<Response[]> {
+    return Promise.all(
+      [...this.runtimes()].map((runtime) => paced(this.#options.clock, () => runtime[method](operation))),
+    )
   }
 
   /** The runtimes of all partitions that this broker leads. */

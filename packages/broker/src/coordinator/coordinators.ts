@@ -169,10 +169,13 @@ export class Coordinators {
     this.#notifyTopicChanges(image, delta)
     if (delta.removedTopics.size === 0) return
     const names = [...delta.removedTopics.values()].map(({ name }) => name)
+    // Offsets without a topic id would apply to a new topic of that name, so a loading partition must delete them too.
+    // If that topic exists already, they may be its own, committed at the previous coordinator.
+    const isRecreated = names.some((name) => image.topicsByName.has(name))
     // Delete the committed offsets of the removed topics in the background, so that metadata publishing does not wait.
     // Any offsets that this misses are removed when they expire.
     this.groups
-      .runOnAll((shard) => shard.deleteTopics(names, delta.removedTopics))
+      .runOnAll((shard) => shard.deleteTopics(names, delta.removedTopics), isRecreated ? 'run' : 'runWhenLoaded')
       .catch((error: unknown) => {
         this.#logger.warn(
           { topics: names, error },
