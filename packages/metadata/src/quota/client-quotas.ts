@@ -77,7 +77,8 @@ export class ClientQuotas {
     // If the client has no recent usage, allow the response even if it is larger than the quota permits over all sample
     // windows together. Otherwise a batch of that size would block its consumer forever.
     const isAllowed = throttleMs === 0 || used.perSecond(nowMs) === 0 || this.#isStarved(account, nowMs)
-    if (throttleMs > 0) account.deniedSinceMs = isAllowed ? undefined : (account.deniedSinceMs ?? nowMs)
+    if (!isAllowed) account.denied ??= { atMs: nowMs, sizeBytes }
+    else if (throttleMs > 0 || sizeBytes >= (account.denied?.sizeBytes ?? 0)) account.denied = undefined
     if (isAllowed) used.record(sizeBytes, nowMs)
     return { isAllowed, throttleMs: account.throttle(throttleMs, nowMs) }
   }
@@ -91,9 +92,9 @@ export class ClientQuotas {
    * Whether a large fetch has waited for all windows, and the usage is within the quota. The windows never become empty
    * while other consumers of the same quota make small fetches.
    */
-  #isStarved({ deniedSinceMs, used, quota }: QuotaAccount, nowMs: number): boolean {
+  #isStarved({ denied, used, quota }: QuotaAccount, nowMs: number): boolean {
     const { count, sizeMs } = this.#options.windows
-    return nowMs - (deniedSinceMs ?? nowMs) >= count * sizeMs && used.throttleMs(quota.limit, nowMs) === 0
+    return nowMs - (denied?.atMs ?? nowMs) >= count * sizeMs && used.throttleMs(quota.limit, nowMs) === 0
   }
 
   #accountOf(kind: BrokerQuotaKind, caller: QuotaCaller): QuotaAccount | undefined {

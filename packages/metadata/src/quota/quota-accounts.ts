@@ -50,8 +50,8 @@ export class QuotaAccount {
   readonly used: WindowedRate
   throttleMsTotal = 0
   throttledUntilMs = 0
-  /** When the first fetch was denied since one was last allowed to exceed the quota. */
-  deniedSinceMs: number | undefined
+  /** The oldest denied fetch that has not been served since. */
+  denied: { readonly atMs: number; readonly sizeBytes: number } | undefined
   readonly #throttleMs: WindowedRate
   readonly #throttles: WindowedRate
 
