@@ -133,6 +133,11 @@ export class HttpSinkTask implements SinkTask {
     const placed = recordError(records[0]!, error)
     const isSkipped = this.#maySkip(error) && (behavior !== 'fail' || this.#context.canReportErrors)
     if (!isSkipped && records[0]!.value === null && [404, 410].includes(response?.status ?? 0)) {
+      if (!this.#isUnconfirmed)
+        this.#context.logger.warn(
+          { status: response?.status },
+          'a delete found nothing, so commits wait for a successful request; if none follows, check http.api.url',
+        )
       this.#isUnconfirmed = true
       return
     }
