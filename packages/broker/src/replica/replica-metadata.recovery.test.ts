@@ -49,7 +49,7 @@ it.each([false, true])(
       await served.world.advance(1_000)
       await whileStopped(served, async (platform) => {
         await restore(platform)
-        const own = { directories: ['/data'], nodeId: 1, config: DEFAULT_STORAGE_CONFIG }
+        const own = { directories: ['/data'], nodeId: 1, clusterId: undefined, config: DEFAULT_STORAGE_CONFIG }
         const logs = await LogManager.open({ ...platform, ...own, unformatted: 'refuse' })
         const log = await logs.openMetadataLog(DEFAULT_LOG_CONFIG)
         const nowMs = platform.clock.now()

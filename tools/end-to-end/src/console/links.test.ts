@@ -91,7 +91,7 @@ describe.skipIf(!hasBrowser)('a cluster link with schemas', () => {
       '/config/orders-value',
     ]
     for (const path of paths) expect(await ask(target, path), path).toEqual(await ask(source, path))
-    expect(await register(target, 'orders-value', { schema: record('Order', 'double') })).toMatchObject({ id: 4 })
+    expect(await register(target, 'orders-value', { schema: record('Order', 'double') })).toMatchObject({ id: 20_001 })
   })
 
   test('offers only a failover for a failed topic', async () => {

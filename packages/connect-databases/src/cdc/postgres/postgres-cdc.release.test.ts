@@ -31,10 +31,10 @@ it.skipIf(isMissing('PostgreSQL')).each([true, false])(
         sourceContext({ properties, offsetOf: async () => stored, ...worker }),
       )
       const records: SourceRecordInput[] = []
-      while (valueAt(records.at(-1)?.key, 'id') !== lastId) records.push(...(await task.poll()))
+      while (valueAt(records.at(-1)?.key as never, 'id') !== lastId) records.push(...(await task.poll()))
       await task.stop?.()
       stored = records.at(-1)!.sourceOffset!
-      return records.map(({ key }) => valueAt(key, 'id'))
+      return records.map(({ key }) => valueAt(key as never, 'id'))
     }
     const [data] = await primary.sql(
       'postgres',

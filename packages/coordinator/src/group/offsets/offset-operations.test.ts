@@ -410,7 +410,7 @@ it.each([
 
 it('keeps a commit to a group that has long been empty for the whole retention', () =>
   scene(async (scene) => {
-    const { memberId, generationId } = await scene.joinInTwoSteps()
+    const { memberId, generationId } = await scene.joinInTwoSteps({})
     await scene.sync({ memberId: memberId!, generationId: generationId! })
     await commit(scene, { committedOffset: 1 }, { memberId, generationIdOrMemberEpoch: generationId })
     await scene.world.sleep(6 * DAY_MS)
