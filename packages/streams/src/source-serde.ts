@@ -2,11 +2,6 @@ import type { Serde, SerdeContext } from '@ottla/client'
 import { isPromise, type MaybePromise } from './maybe-promise.ts'
 import { traitsOf } from './serde-calls.ts'
 
-/** A serde context that marks repartition topics and the topics of foreign-key joins as internal. */
-export interface InternalSerdeContext extends SerdeContext {
-  readonly isInternal?: boolean
-}
-
 /**
  * Wraps the serde of an input topic for the stores and internal topics that inherit it.
  *
@@ -16,14 +11,14 @@ export interface InternalSerdeContext extends SerdeContext {
 export function sourceSerde<T>(serde: Serde<T>, sourceTopic: string): Serde<T> {
   if (serde.prepare === undefined) return serde
   const withoutSubject = { key: new Set<string>(), value: new Set<string>() }
-  const call = <R>(context: InternalSerdeContext, act: (context: SerdeContext) => MaybePromise<R>): MaybePromise<R> => {
+  const call = <R>(context: SerdeContext, act: (context: SerdeContext) => MaybePromise<R>): MaybePromise<R> => {
     const { topic, part, isInternal } = context
-    if (withoutSubject[part].has(topic)) return act({ topic: sourceTopic, part })
+    if (withoutSubject[part].has(topic)) return act({ topic: sourceTopic, part, isInternal: true })
     const result = act(context)
     if (!isInternal || !isPromise(result)) return result
     return result.catch(async (error: unknown) => {
       if (!isMissingSubject(error)) throw error
-      const fromSource = await act({ topic: sourceTopic, part })
+      const fromSource = await act({ topic: sourceTopic, part, isInternal: true })
       withoutSubject[part].add(topic)
       return fromSource
     })

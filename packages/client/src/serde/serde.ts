@@ -4,6 +4,8 @@ import type { RecordHeader } from '@ottla/protocol/record'
 export interface SerdeContext {
   readonly topic: string
   readonly part: 'key' | 'value'
+  /** Set by Streams if only the application itself reads the data, as in a repartition topic. */
+  readonly isInternal?: boolean
 }
 
 /**

@@ -111,6 +111,7 @@ class AvroFormat implements Format {
       recordName: recordNameOf(written),
       decode: payloadDecoder(written, migrated === undefined ? wanted : written, form),
       fields: (metadata) => avroFields(wanted, { form: this.#ruleForm, metadata, tagged: [written, wanted] }),
+      ...(wanted === written && { encoder: () => this.#encoder(written, form) }),
       ...(migrated !== undefined && { settle: settler(migrated, wanted, form) }),
     }
     if (!form.logicalTypes) return decoder

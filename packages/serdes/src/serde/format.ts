@@ -69,6 +69,8 @@ export interface Decoder extends Values {
   readonly recordName: string | undefined
   /** Decodes the payload that begins at `start`. */
   decode(bytes: Uint8Array, start: number): unknown
+  /** Returns the encoder of the same schema. Present if values are read as they were written, and others can lose fields. */
+  encoder?(): Encoder
   /** Converts a migrated value to the type that the application receives. */
   settle?(value: unknown): unknown
   /**

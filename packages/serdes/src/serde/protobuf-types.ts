@@ -104,7 +104,11 @@ export function decoderOf(written: DescMessage, wanted: DescMessage, isMigrated 
     fields: (tags: MetadataTags) => protobufFields(wanted, tags),
   }
   if (!isMigrated) {
-    return { ...common, decode: (bytes, start) => idiomaticReader.read(wanted, bytes.subarray(start)) }
+    return {
+      ...common,
+      ...(wanted === written && { encoder: () => encoderOf(written, written) }),
+      decode: (bytes, start) => idiomaticReader.read(wanted, bytes.subarray(start)),
+    }
   }
   return {
     ...common,

@@ -15,6 +15,7 @@ import {
   schemaHeaderIn,
   schemaIdOf,
 } from './prefix.ts'
+import { ReadVersions } from './read-versions.ts'
 import { RegistryClientError, type StoredSchema } from './registry-client.ts'
 import type { ReadRules, WriteRules } from './rules/schema-rules.ts'
 import type { SerdeOptions } from './schema-options.ts'
@@ -30,6 +31,8 @@ interface Writer {
   readonly header: RecordHeader | undefined
   readonly part: SerdeContext['part']
   readonly rules: WriteRules | undefined
+  /** Set if a value that this schema would not preserve may be written with one of the `versions`. */
+  readonly decoder?: Decoder | undefined
 }
 
 interface Reader {
@@ -49,6 +52,7 @@ interface TopicCodecs {
    * record holds the first message type of the schema.
    */
   readonly readers: Lookups<number | string, Reader>
+  readonly versions: ReadVersions
 }
 
 const TYPES_MAX = 1000
@@ -81,9 +85,9 @@ export class SchemaSerde<T> implements Serde<T> {
     const codecs = this.#codecsOf(context)
     const typeName = this.#format.typeNameOf(value)
     const writer = codecs.writers.known(typeName)
-    if (writer !== undefined) return this.#write(value, writer, headers)
-    const found = codecs.writers.find(typeName, () => this.#findWriter(codecs, typeName))
-    return found.then((one) => this.#write(value, one, headers))
+    if (writer !== undefined) return this.#write(value, codecs, writer, headers)
+    const found = codecs.writers.find(typeName, () => this.#findWriter({ ...codecs, context }, typeName))
+    return found.then((one) => this.#write(value, codecs, one, headers))
   }
 
   /** Decodes a value with the schema that its prefix or header identifies. */
@@ -100,12 +104,14 @@ export class SchemaSerde<T> implements Serde<T> {
     }
     const key = readerKeyOf(id, path)
     const reader = codecs.readers.known(key)
-    if (reader !== undefined && reader.rules === undefined) return reader.decoder.decode(bytes, start) as T
+    if (reader !== undefined && reader.rules === undefined) return decode(codecs, id, reader.decoder, bytes, start) as T
     return codecs.readers
       .find(key, () => this.#findReader(codecs, id, path))
       .then(({ decoder, rules }) => {
         return (
-          rules === undefined ? decoder.decode(bytes, start) : readByRules({ bytes, start, headers, decoder, rules })
+          rules === undefined
+            ? decode(codecs, id, decoder, bytes, start)
+            : readByRules({ bytes, start, headers, decoder, rules })
         ) as T
       })
   }
@@ -115,12 +121,16 @@ export class SchemaSerde<T> implements Serde<T> {
    * They stay cached until the next call, regardless of `latestTtlMs`.
    */
   async prepare(context: SerdeContext): Promise<void> {
-    const codecs = { ...this.#createCodecs(context, undefined), isStore: true }
-    for (const typeName of (await this.#format.typeNames?.()) ?? ['']) {
+    const { versions } = this.#codecsOf(context)
+    const codecs = { ...this.#createCodecs(context, undefined), isStore: true, versions }
+    const typeNames = new Set((await this.#format.typeNames?.()) ?? [''])
+    for (const typeName of typeNames) {
       const writer = await codecs.writers.find(typeName, () => this.#findWriter(codecs, typeName))
       if (writer.rules !== undefined)
         throw new TypeError(`${writer.subject}: a state store cannot use a schema with rules`)
       await this.#loadReaders(codecs, writer)
+      // Decoded Protobuf values name their message, which a serde without a schema knows only now.
+      if (writer.encoder.message !== undefined) typeNames.add(writer.encoder.message.typeName)
     }
     this.#codecs[context.part].set(context.topic, codecs)
     this.#last = undefined
@@ -143,10 +153,16 @@ export class SchemaSerde<T> implements Serde<T> {
     }
   }
 
-  #write(value: T, writer: Writer, headers: RecordHeader[]): Uint8Array | Promise<Uint8Array> {
-    const { encoder, prefix, rules } = writer
+  #write(
+    value: T,
+    { versions }: TopicCodecs,
+    writer: Writer,
+    headers: RecordHeader[],
+  ): Uint8Array | Promise<Uint8Array> {
+    const { encoder, decoder, prefix, rules } = writer
     if (rules !== undefined) return this.#writeByRules({ value, rules, writer, headers })
-    return this.#finish(encoder.encode(value, this.#output, prefix), writer, headers)
+    const whole = decoder && versions.encode(value, writer, decoder, this.#output)
+    return this.#finish(whole ?? encoder.encode(value, this.#output, prefix), writer, headers)
   }
 
   async #writeByRules({ value, rules, writer, headers }: RuledRecord<T>): Promise<Uint8Array> {
@@ -185,7 +201,7 @@ export class SchemaSerde<T> implements Serde<T> {
   #createCodecs(context: SerdeContext, ttlMs: number | undefined): TopicCodecs {
     const { clock, failureTtlMs } = this.#options.registry
     const options = { clock, failureTtlMs, countMax: TYPES_MAX, ...(ttlMs !== undefined && { ttlMs }) }
-    return { context, writers: new Lookups(options), readers: new Lookups(options) }
+    return { context, writers: new Lookups(options), readers: new Lookups(options), versions: new ReadVersions() }
   }
 
   async #findWriter({ context, isStore }: TopicCodecs, typeName: string): Promise<Writer> {
@@ -202,7 +218,11 @@ export class SchemaSerde<T> implements Serde<T> {
     const rules = await this.#writeRules(schema, { ...context, subject }, encoder)
     const common = { subject, id: schema.id, encoder, part, rules }
     if (isStore || choiceFor(schemaIdIn, part) !== 'header') {
-      return { ...common, prefix: prefixOf(schema.id, encoder.path), header: undefined }
+      // Equal keys must have equal bytes, and other readers of a topic expect its latest version.
+      const mayChoose = part === 'value' && (isStore || context.isInternal) && !given && writesGiven(this.#options)
+      const path = this.#format.hasPath ? readMessagePath(encoder.path, 0).path : FIRST_MESSAGE
+      const decoder = mayChoose ? await this.#format.decoder(schema, path) : undefined
+      return { ...common, decoder, prefix: prefixOf(schema.id, encoder.path), header: undefined }
     }
     if (schema.guid === undefined) {
       throw new TypeError('the registry does not report GUIDs, which headers need; use prefixes')
@@ -262,6 +282,11 @@ interface RuledBytes {
   readonly headers: readonly RecordHeader[]
   readonly decoder: Decoder
   readonly rules: ReadRules
+}
+
+function decode({ versions }: TopicCodecs, id: number | string, decoder: Decoder, bytes: Uint8Array, start: number) {
+  if (decoder.encoder !== undefined && typeof id === 'number') versions.add(id, decoder)
+  return decoder.decode(bytes, start)
 }
 
 function readerKeyOf(id: number | string, path: MessagePath): number | string {

@@ -1,8 +1,9 @@
-import { type Serde, string } from '@ottla/client'
+import { json, type Serde, string, topic } from '@ottla/client'
 import { createMemoryRegistry } from '@ottla/schema-registry/memory'
-import { avro } from '@ottla/serdes'
+import { avro, protobuf } from '@ottla/serdes'
 import { describe, expect, test } from 'vitest'
-import { StreamsBuilder, TimeWindows } from '../index.ts'
+import { QueryableStoreTypes, StreamsBuilder, TimeWindows } from '../index.ts'
+import { TopologyTestDriver } from '../testing/index.ts'
 import { Scene, text } from '../testing/scene.ts'
 
 type Item = { id: string }
@@ -55,10 +56,11 @@ describe('after a restart with a new schema', { tags: 'slow' }, () => {
   )
 
   test.for([
-    ['the keys of a store', 'app', false, 'another schema'],
-    ['the keys of a window store', 'app', true, 'another schema'],
-    ['the keys of the input', 'producer', false, 'unexpected partition'],
-  ] as const)('a change in %s is reported', async ([, changed, hasWindows, warning]) => {
+    ['the keys of a store', 'app', 'count', 'another schema'],
+    ['the keys of a window store', 'app', 'windows', 'another schema'],
+    ['the keys of a versioned store', 'app', 'versions', 'another schema'],
+    ['the keys of the input', 'producer', 'count', 'unexpected partition'],
+  ] as const)('a change in %s is reported', async ([, changed, kind, warning]) => {
     const { older, newer, encode } = await createVersions('key')
     await Scene.run(async (scene) => {
       const run = async (serdes: Record<typeof changed, Serde<Item>>) => {
@@ -66,8 +68,8 @@ describe('after a restart with a new schema', { tags: 'slow' }, () => {
           await scene.client.produce('in', [{ key: await encode(serdes.producer, id), value: '' }])
         const builder = new StreamsBuilder()
         const groups = builder.stream('in', { key: serdes.app, value: string() }).groupByKey()
-        if (hasWindows) groups.windowedBy(TimeWindows.ofSizeWithNoGrace('1d')).count()
-        else groups.count()
+        if (kind === 'windows') groups.windowedBy(TimeWindows.ofSizeWithNoGrace('1d')).count()
+        else groups.count(kind === 'versions' ? { store: 'counts', history: '1d' } : {})
         const app = await scene.start('one', builder.build())
         await scene.world.sleep(1000)
         await app.close()
@@ -78,5 +80,95 @@ describe('after a restart with a new schema', { tags: 'slow' }, () => {
       expect(await run(same)).toBe('')
       expect(await run({ ...same, [changed]: newer })).toContain(warning)
     }, 2)
+  })
+})
+
+const record = (name: string, ...fields: object[]) => ({ type: 'record', name, fields })
+const id = { name: 'id', type: 'string' }
+const unit = { name: 'unit', type: 'string', default: 'kg' }
+
+test('keys of several types in one topic are not reported as misplaced', { tags: 'slow' }, async () => {
+  const registry = createMemoryRegistry()
+  const types = ['order', 'invoice'].map((name) => record(name, { name, type: 'int' }))
+  const key = avro({ registry, subjects: 'RecordName' })
+  const context = { topic: 'in', part: 'key' } as const
+  const records: { key: Uint8Array; value: string }[] = []
+  for (const schema of types) {
+    const serde = avro({ registry, schema, subjects: 'RecordName' })
+    for (let n = 0; n < 8; n++)
+      records.push({ key: (await serde.serialize({ [schema.name]: n }, context, [])) as Uint8Array, value: '' })
+  }
+  for (const one of records) await key.deserialize(one.key, context, [])
+  await Scene.run(async (scene) => {
+    await scene.client.produce('in', records)
+    const builder = new StreamsBuilder()
+    builder.table('in', { key, value: string() }).mapValues(String, { store: 'rows', key: json(), value: string() })
+    const app = await scene.start('one', builder.build())
+    await scene.until(() => [...app.store('rows', QueryableStoreTypes.keyValueStore()).all()].length === 16)
+    expect(scene.warnings).toEqual([])
+  }, 2)
+})
+
+describe('a serde without a schema', () => {
+  const avroOf = (...fields: object[]) =>
+    JSON.stringify(record('Change', { name: 'after', type: record('Item', ...fields) }))
+  const protoOf = (more: string) =>
+    `syntax = "proto3"; message Change { Item after = 1; } message Item { string id = 1; ${more} }`
+  const [short, long] = [{ after: { id: 'k' } }, { after: { id: 'k', unit: 'g' } }]
+
+  describe.for([
+    ['an Avro field is added', avro, [avroOf(id), avroOf(id, unit)], [short, long]],
+    ['a required Avro field is removed', avro, [avroOf(id, { ...id, name: 'unit' }), avroOf(id)], [long, short]],
+    ['a Protobuf field is added', protobuf, [protoOf(''), protoOf('string unit = 2;')], [short, long]],
+  ] as const)('if %s', ([, format, schemas, values]) => {
+    test.for(['table', 'globalTable', 'repartition'] as const)('keeps all fields in a %s', async (kind) => {
+      const registry = createMemoryRegistry()
+      const typed = (schema?: string) =>
+        topic('in', { key: string(), value: (format as typeof avro)<object>({ registry, ...(schema && { schema }) }) })
+      await typed(schemas[0]).value.prepare?.({ topic: 'in', part: 'value' })
+      const builder = new StreamsBuilder()
+      const seen = new Map<string, unknown>()
+      if (kind === 'repartition')
+        builder
+          .stream(typed())
+          .repartition()
+          .foreach((value, key) => void seen.set(key, value))
+      else builder[kind](typed(), { store: 'rows' })
+      const driver = new TopologyTestDriver(builder.build())
+      for (const run of ['first', 'restarted']) {
+        const rows = kind === 'repartition' ? seen : driver.store('rows', QueryableStoreTypes.keyValueStore())
+        for (const version of [0, 1] as const) {
+          await driver.createInputTopic(typed(schemas[version])).pipeInput(run + version, values[version])
+          expect(rows.get(run + version)).toMatchObject(values[version])
+        }
+        await driver.restart()
+      }
+    })
+  })
+
+  test("keeps a foreign-key join right if another task's start finds a new version", async () => {
+    const registry = createMemoryRegistry()
+    const register = (...fields: object[]) =>
+      registry.register('in-value', { schema: JSON.stringify(record('Item', ...fields)) })
+    await register(id)
+    const [items, prices] = [topic('in', { key: string(), value: avro<Item>({ registry }) }), topic('table', text)]
+    const builder = new StreamsBuilder()
+    const results: unknown[] = []
+    builder
+      .table(items)
+      .joinByForeignKey(
+        builder.table(prices),
+        (item) => item.id,
+        (_, price) => price,
+      )
+      .toStream()
+      .foreach((price) => void results.push(price))
+    const driver = new TopologyTestDriver(builder.build())
+    await driver.createInputTopic(prices).pipeInput('k', '1')
+    await driver.createInputTopic(items).pipeInput('order', { id: 'k' })
+    await register(id, unit)
+    await items.value.prepare?.({ topic: 'in', part: 'value' })
+    await driver.createInputTopic(prices).pipeInput('k', '2')
+    expect(results).toEqual(['1', '2'])
   })
 })

@@ -189,7 +189,10 @@ export class ForeignKeyJoin<K, V, F, R, J> {
         const row = table.read(key)
         const hash = codec.hashOf(row?.value ?? null)
         if (!isEqual(hash, response.hash)) {
-          const isOldRow = row !== null && row.timestamp <= startTime && isEqual(hash, codec.hashOf(row.value))
+          const isOldRow =
+            row !== null &&
+            (row.timestamp <= startTime || codec.hasSwitchedSchema) &&
+            isEqual(hash, codec.hashOf(row.value))
           if (isOldRow || (isLeft ? response.hash === null : response.value === null))
             droppedResponses.set(idOf(key), key)
           return

@@ -1,3 +1,4 @@
+import type { SerdeContext } from '@ottla/client'
 import { isTransientFailure, spliceAll } from '@ottla/platform'
 import { partitionForKey } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
@@ -7,7 +8,6 @@ import type { Processor } from '../processor.ts'
 import type { StreamRecord } from '../record.ts'
 import type { WindowedSerde } from '../serde/windowed-serde.ts'
 import { serialize, toBytes } from '../serde-calls.ts'
-import type { InternalSerdeContext } from '../source-serde.ts'
 import type { SinkNode } from '../topology/topology-node.ts'
 import type { Windowed } from '../windowed.ts'
 import { retryAfter } from './outages.ts'
@@ -17,8 +17,8 @@ import type { TaskWork } from './task-work.ts'
 type AnyRecord = StreamRecord<unknown, unknown>
 
 interface Target extends SinkTopic {
-  readonly keyContext: InternalSerdeContext
-  readonly valueContext: InternalSerdeContext
+  readonly keyContext: SerdeContext
+  readonly valueContext: SerdeContext
 }
 
 /** Serializes records and hands them to the producer. */

@@ -1,6 +1,6 @@
 import type { Serde, SerdeContext } from '@ottla/client'
 import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
-import { serializeNow } from '../serde-calls.ts'
+import { prefixedSchemaIdOf, serializeNow } from '../serde-calls.ts'
 import { withCurrentHeaders, withoutSchemaIds } from '../state/record-context.ts'
 import type { RecordContext } from '../state/state-store.ts'
 import { murmur3 } from './murmur3.ts'
@@ -39,6 +39,9 @@ const roles = ['key', 'value', 'foreignKey', 'other'] as const
 /** Serializes the parts of a foreign-key join's messages. Each part has its own topic name, and so its own subject. */
 export class JoinCodec<K, V, F, R> {
   isPrepared = false
+  /** True once rows were hashed with two schemas. A serde that follows the registry can switch when any task starts. */
+  hasSwitchedSchema = false
+  #schemaId: number | undefined
   readonly #serdes: JoinSerdes<K, V, F, R>
   readonly #contexts: Record<(typeof roles)[number], SerdeContext>
 
@@ -75,7 +78,12 @@ export class JoinCodec<K, V, F, R> {
   }
 
   hashOf(value: V | null): Uint8Array | null {
-    return value === null ? null : murmur3(serializeNow(this.#serdes.value, value, this.#contexts.value)!)
+    if (value === null) return null
+    const bytes = serializeNow(this.#serdes.value, value, this.#contexts.value)!
+    const id = this.#serdes.value.prepare && prefixedSchemaIdOf(bytes)
+    this.#schemaId ??= id
+    this.hasSwitchedSchema ||= id !== this.#schemaId
+    return murmur3(bytes)
   }
 
   foreignKeyBytes(key: F): Uint8Array {

@@ -2,7 +2,8 @@ import type { Serde } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
-import { asyncSerdeError, deserializeNow, prefixedSchemaIdOf, prepareSerdes, toBytes } from '../serde-calls.ts'
+import { asyncSerdeError, deserializeNow, prepareSerdes, toBytes } from '../serde-calls.ts'
+import { checkKeySchema } from './key-schema-check.ts'
 import { recentRowKey, rememberNumberedKeys } from './recent-keys.ts'
 import { withCurrentHeaders, withoutSchemaIds } from './record-context.ts'
 import type { RetainingSerde } from './retaining-serde.ts'
@@ -70,31 +71,13 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
 
   prepare(): MaybePromise<void> {
     const prepared = prepareSerdes(this.topic, this.#key, this.#form.serde)
-    return isPromise(prepared) ? prepared.then(() => this.#checkKeySchema()) : prepared
-  }
-
-  /** The schema id is part of a key's bytes, so the first and the last key have the oldest and the newest schema. */
-  #checkKeySchema(): void {
-    if (this.#key.prepare === undefined) return
-    for (const isReverse of [false, true]) {
-      const [entry] = this.rows.rows.range({ isReverse })
-      const id = entry && prefixedSchemaIdOf(fromRowKey(entry[0]))
-      if (entry === undefined || id === undefined || this.#canFind(...entry)) continue
-      this.#context?.warn?.(
-        `${this.name}: stored keys have another schema (id ${id}) than the key serde writes, so their entries are not found; go back to that schema, or reset the application`,
-      )
-      return
-    }
-  }
-
-  #canFind(rowKey: RowKey, row: Uint8Array): boolean {
-    try {
-      const key = this.lookupKeyOf(rowKey, row)
-      return rowKey.startsWith(this.rowKeyOf((this.kind === 'keyValue' ? key : (key as { key: unknown }).key) as K))
-    } catch {
-      // The key does not fit the serde's current schema, which the caller reports.
-      return false
-    }
+    if (!isPromise(prepared) || this.#key.prepare === undefined) return prepared
+    return prepared.then(() =>
+      checkKeySchema(this.name, this.rows.rows, this.#context, (rowKey, row) => {
+        const key = this.lookupKeyOf(rowKey, row)
+        return this.rowKeyOf((this.kind === 'keyValue' ? key : (key as { key: unknown }).key) as K)
+      }),
+    )
   }
 
   /** Whether an entry is a value with its timestamp. */

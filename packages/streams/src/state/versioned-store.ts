@@ -1,11 +1,12 @@
 import type { Serde } from '@ottla/client'
 import { type Duration, toMs } from '../duration.ts'
-import type { MaybePromise } from '../maybe-promise.ts'
+import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import { deserializeNow, prepareSerdes, serializeNow } from '../serde-calls.ts'
+import { checkKeySchema } from './key-schema-check.ts'
 import { changelogOf, checkStoreOptions, type StoreOptions } from './key-value-stores.ts'
 import { withCurrentHeaders } from './record-context.ts'
 import { MemoryRows } from './rows/memory-rows.ts'
-import { type RowKey, toRowKey } from './rows/rows.ts'
+import { fromRowKey, type RowKey, toRowKey } from './rows/rows.ts'
 import { rowKeyOf } from './serde-store.ts'
 import type { ChangelogRecord, StateStore, StoreContext, StoreWatcher } from './state-store.ts'
 import type { StoreBuilder } from './store-builder.ts'
@@ -90,7 +91,14 @@ export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, Table
   }
 
   prepare(): MaybePromise<void> {
-    return prepareSerdes(this.#topic, this.#key, this.#value)
+    const [topic, serde] = [this.#topic, this.#key]
+    const prepared = prepareSerdes(topic, serde, this.#value)
+    if (!isPromise(prepared) || serde.prepare === undefined) return prepared
+    return prepared.then(() =>
+      checkKeySchema(this.name, this.#versions.newestRows, this.#context, (rowKey) =>
+        rowKeyOf(serde, deserializeNow(serde, fromRowKey(rowKey), { topic, part: 'key' }), topic),
+      ),
+    )
   }
 
   /** Reports each write that changes the latest value of a key. Returns a function that removes the watcher. */

@@ -34,6 +34,10 @@ export class Versions {
     this.#older = new ExpiringRows({ retentionMs: historyMs, timeOf: endOf, open, expiry })
   }
 
+  get newestRows(): Pick<RowTable, 'range'> {
+    return this.#newest
+  }
+
   newest(key: RowKey): Version | undefined {
     const row = this.#newest.get(key)
     return row === undefined ? undefined : decode(row, undefined)

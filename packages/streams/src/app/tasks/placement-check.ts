@@ -54,7 +54,7 @@ export class PlacementCheck {
     const { client, settings, logger } = this.#instance
     const partitionCount = client.metadata.topic(topic)?.partitions.length ?? 1
     if (bytes === null || partitionCount === 1 || misplacedOffsetOf(this.#task, topic) !== undefined) return
-    const keyBytes = this.#hasSchemas ? this.#withFirstSchemaId(topic, bytes) : bytes
+    const keyBytes = this.#hasSchemas ? this.#withFirstSchemaId(topic, bytes, key) : bytes
     const expected = (settings.keyPlacement ?? byJavaPartitioner)({ topic, key, keyBytes }, partitionCount)
     if (expected === undefined || expected === partition) return
     this.#task.processorMetadata.set(MISPLACED_PREFIX + topic, offset)
@@ -64,15 +64,25 @@ export class PlacementCheck {
     )
   }
 
-  /** A new schema id moves a key to another partition, away from its state. */
-  #withFirstSchemaId(topic: string, bytes: Uint8Array): Uint8Array {
+  /** A new schema id moves a key to another partition, away from its state. Keys of another type have their own ids. */
+  #withFirstSchemaId(topic: string, bytes: Uint8Array, key: unknown): Uint8Array {
     const id = prefixedSchemaIdOf(bytes)
     if (id === undefined) return bytes
-    const firstId = this.#task.processorMetadata.get(KEY_SCHEMA_PREFIX + topic) ?? id
-    this.#task.processorMetadata.set(KEY_SCHEMA_PREFIX + topic, firstId)
-    if (id === firstId) return bytes
+    const saved = this.#task.processorMetadata
+    const name = KEY_SCHEMA_PREFIX + topic
+    const firstId = saved.get(name) ?? id
+    const firstType = saved.get(`${name}:type`)
+    if (id === firstId && firstType === undefined) saved.set(name, id).set(`${name}:type`, hashType(key))
+    if (id === firstId || (firstType !== undefined && firstType !== hashType(key))) return bytes
     const copy = Buffer.from(bytes)
     copy.writeInt32BE(firstId, 1)
     return copy
   }
+}
+
+/** A key does not name its subject, so its type is recognized by its Protobuf message, or else by its first field. */
+function hashType(key: unknown): number {
+  const name =
+    typeof key === 'object' && key !== null ? ('$typeName' in key ? key.$typeName : Object.keys(key)[0]) : typeof key
+  return partitionForKey(Buffer.from(String(name)), 2 ** 30)
 }
