@@ -92,3 +92,14 @@ test('a join without a history counts the records that meet a newer row', { tags
     expect((await sql.describeLastQuery()).newerTableRows).toBe(3)
   }),
 )
+
+test("a join goes on after the topic of another query's table was created again", { tags: 'slow' }, () =>
+  replay(`CREATE TABLE t AS SELECT * FROM prices; ${join('orders', 't')}`, async (sql) => {
+    await sql.client.admin.topics.delete(['T'])
+    await sql.client.admin.createTopic({ name: 'T', partitions: 2 })
+    await sql.world.sleep(5000)
+    await sql.write('orders', [{ key: 'tea', value: { m: 9 } }])
+    await sql.world.sleep(5000)
+    expect((await sql.query('SELECT o_k FROM r WHERE m = 9;')).slice(0, -1)).toEqual(['tea'])
+  }),
+)

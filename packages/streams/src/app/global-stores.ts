@@ -1,4 +1,4 @@
-import { type TopicPartition, TransientError } from '@ottla/client'
+import { isRetriableError, type TopicPartition, TransientError } from '@ottla/client'
 import { PartitionFeeds } from '@ottla/client/parts'
 import { assert, backoffAfter, noteSituation, OUTAGE_BACKOFF } from '@ottla/platform'
 import { StateFailure } from '../disk/state-failure.ts'
@@ -15,7 +15,7 @@ import { instanceHost } from './tasks/instance-host.ts'
 import { Wakeup } from './wakeup.ts'
 
 export const GLOBAL_TASK_ID = 'global_0'
-/** The maximum number of records processed from one partition per loop iteration. */
+/** The maximum number of records processed for one store per loop iteration. */
 const TURN_RECORDS_MAX = 4096
 
 interface GlobalPartition extends TopicPartition, ChangelogBounds {
@@ -32,7 +32,7 @@ interface Reader extends GlobalPartition {
   outage?: { readonly failureCount: number; readonly retryAtMs: number } | undefined
 }
 
-/** Retention or truncation has removed the offset that a store has reached. */
+/** Retention, compaction or truncation has removed records that a store needs. */
 class LostPosition extends StreamsError {}
 
 /** Maintains the global stores, which every instance fills from all partitions of their topics. */
@@ -41,9 +41,10 @@ export class GlobalStores {
   readonly #wakeup: Wakeup
   readonly #feeds: PartitionFeeds
   #opened: { readonly task: Task; readonly state: TaskState } | undefined
-  #readers: readonly Reader[] = []
+  #readers: Reader[] = []
   #isStopping = false
   #unsavedSinceMs: number | undefined
+  #pausedMs: number | undefined
 
   constructor(instance: Instance) {
     const { client, processId, settings } = instance
@@ -69,6 +70,9 @@ export class GlobalStores {
    * Returns an error if the stores are corrupt and must be rebuilt.
    */
   async run(onFilled: () => void): Promise<StreamsError | undefined> {
+    const stopRefreshing = this.#instance.client.cluster.keepFresh(() => [
+      ...new Set(this.#readers.map(({ topic }) => topic)),
+    ])
     try {
       await this.#open(await this.#instance.client.retrying(() => this.#lookUpPartitions()))
       while (!this.#isStopping && this.#readers.some((one) => one.restoredCount !== undefined))
@@ -85,6 +89,7 @@ export class GlobalStores {
       if (error instanceof LostPosition || isCorrupt) return error
       throw error
     } finally {
+      stopRefreshing()
       this.#feeds.close()
     }
   }
@@ -179,47 +184,93 @@ export class GlobalStores {
     const { client, settings } = this.#instance
     const { task, state } = this.#opened!
     let count = 0
-    if (mayRead) {
-      for (const reader of this.#readers) count += await this.#read(reader)
+    if (mayRead && (this.#pausedMs === undefined || (await this.#endPause()))) {
+      this.#openAddedPartitions()
+      for (const store of task.stores.keys())
+        count += await this.#read(this.#readers.filter((one) => one.store === store))
       await task.punctuateByWallClock()
-    }
+    } else this.#pausedMs ??= client.clock.now()
     await state.spill()
     const nowMs = client.clock.monotonicMs()
     if (count > 0) this.#unsavedSinceMs ??= nowMs
-    if (this.#unsavedSinceMs !== undefined && nowMs - this.#unsavedSinceMs >= settings.stateCheckpointIntervalMs) {
+    // The time of a checkpoint counts as the time when the stores stopped reading, so a pause begins with one.
+    const intervalMs = mayRead ? settings.stateCheckpointIntervalMs : 0
+    if (this.#unsavedSinceMs !== undefined && nowMs - this.#unsavedSinceMs >= intervalMs) {
       await this.#checkpoint()
     }
     await this.#wakeup.rest(count > 0 ? 0 : settings.pollMs)
   }
 
-  async #read(reader: Reader): Promise<number> {
-    const { cursor, topic, partition } = reader
-    if (cursor.feed.isOutOfRange) {
-      throw new LostPosition('state', `${topic}-${partition} no longer has offset ${cursor.offset}`)
-    }
+  /** Returns false if the brokers are unavailable. */
+  async #endPause(): Promise<boolean> {
     const { client, logger } = this.#instance
-    if (reader.outage !== undefined && client.clock.monotonicMs() < reader.outage.retryAtMs) return 0
-    let count = 0
+    const check = async ({ topic, partition, cursor }: Reader) => {
+      if (await mayHaveMissedTombstones(client, { topic, partition, offset: cursor.offset! }, this.#pausedMs))
+        throw new LostPosition('state', `tombstones of ${topic}-${partition} may have expired during the pause`)
+    }
     try {
-      for (; count < TURN_RECORDS_MAX && cursor.peek() !== undefined; count++) {
+      // Fetching stops only while records are waiting.
+      if (this.#readers.some(({ cursor }) => cursor.offset! < cursor.endOffset))
+        await Promise.all(this.#readers.map(check))
+      this.#pausedMs = undefined
+    } catch (error) {
+      if (!isRetriableError(error)) throw error
+      logger.warn({ error }, 'could not check for missed tombstones; retrying')
+    }
+    return this.#pausedMs === undefined
+  }
+
+  #openAddedPartitions(): void {
+    for (const last of new Map(this.#readers.map((one) => [one.store, one])).values()) {
+      const { store, topic, topicId } = last
+      const count = this.#instance.client.metadata.topic(topic)?.partitions.length ?? 0
+      for (let partition = last.partition + 1; partition < count; partition++) {
+        const added = { store, topic, topicId, partition, key: `${store}/${partition}`, startOffset: 0, endOffset: 0 }
+        this.#readers.push({
+          ...added,
+          cursor: new FeedCursor(this.#feeds.open(added, 0), 0),
+          restoredCount: undefined,
+        })
+      }
+    }
+  }
+
+  /**
+   * Processes the oldest fetched records first. A key moves when its topic gains partitions, and its old records must
+   * not replace the new ones.
+   */
+  async #read(readers: readonly Reader[]): Promise<number> {
+    const { client, logger } = this.#instance
+    for (const { cursor, topic, partition } of readers)
+      if (cursor.feed.isOutOfRange)
+        throw new LostPosition('state', `${topic}-${partition} no longer has offset ${cursor.offset}`)
+    const countsBefore = readers.map(({ restoredCount }) => restoredCount)
+    const nowMs = client.clock.monotonicMs()
+    const ready = readers.filter((one) => isBehind(one) || (one.cursor.peek() && !isWaiting(one, nowMs)))
+    let count = 0
+    for (let reader = findOldest(ready); reader && !isWaiting(reader, nowMs) && count < TURN_RECORDS_MAX; count++) {
+      const { cursor, topic, partition } = reader
+      try {
         const processing = this.#opened!.task.process(cursor.peek()!)
         if (processing !== undefined) await processing
-        cursor.pass()
-        reader.outage = undefined
+      } catch (error) {
+        if (!(error instanceof TransientError)) throw error
+        logger.warn({ topic, partition, error }, 'a deserializer is unavailable; retrying the record')
+        const failureCount = (reader.outage?.failureCount ?? 0) + 1
+        reader.outage = {
+          failureCount,
+          retryAtMs: client.clock.monotonicMs() + backoffAfter(failureCount, OUTAGE_BACKOFF),
+        }
+        break
       }
-    } catch (error) {
-      if (!(error instanceof TransientError)) throw error
-      logger.warn({ topic, partition, error }, 'a deserializer is unavailable; retrying the record')
-      const failureCount = (reader.outage?.failureCount ?? 0) + 1
-      reader.outage = {
-        failureCount,
-        retryAtMs: client.clock.monotonicMs() + backoffAfter(failureCount, OUTAGE_BACKOFF),
-      }
+      cursor.pass()
+      reader.outage = undefined
+      if (reader.restoredCount !== undefined) reader.restoredCount++
+      reader = findOldest(ready)
     }
-    if (reader.restoredCount === undefined) return count
-    reader.restoredCount += count
-    if (count > 0) this.#reportRestore('batch', reader)
-    if (cursor.offset! >= reader.endOffset) {
+    for (const [index, reader] of readers.entries()) {
+      if (reader.restoredCount !== countsBefore[index]) this.#reportRestore('batch', reader)
+      if (reader.restoredCount === undefined || isBehind(reader)) continue
       this.#reportRestore('end', reader)
       reader.restoredCount = undefined
     }
@@ -244,4 +295,29 @@ export class GlobalStores {
     const progress = { offset: cursor.offset!, endOffset, restoredCount }
     this.#instance.listeners.onRestore?.({ kind, taskId: GLOBAL_TASK_ID, store, topic, partition, ...progress })
   }
+}
+
+function isBehind({ cursor, endOffset }: Reader): boolean {
+  return cursor.offset! < endOffset
+}
+
+function isWaiting({ outage }: Reader, nowMs: number): boolean {
+  return outage !== undefined && nowMs < outage.retryAtMs
+}
+
+/** Returns the reader with the oldest record, or undefined if one that is being restored has to fetch first. */
+function findOldest(readers: readonly Reader[]): Reader | undefined {
+  let oldest: Reader | undefined
+  let oldestMs = Number.POSITIVE_INFINITY
+  for (const reader of readers) {
+    const record = reader.cursor.peek()
+    if (record === undefined && isBehind(reader)) {
+      reader.cursor.feed.demand()
+      return undefined
+    }
+    if (record === undefined || record.timestamp >= oldestMs) continue
+    oldest = reader
+    oldestMs = record.timestamp
+  }
+  return oldest
 }

@@ -80,6 +80,42 @@ describe('after an absence longer than delete.retention.ms', { tags: 'slow' }, (
       { ...CLEANER, 'log.cleaner.delete.retention.ms': '60000' },
     ))
 
+  test('a paused global table is restored', () =>
+    run(async (scene) => {
+      await scene.write('table', 'row')
+      const app = await scene.start('one', build('globalTable'))
+      app.pause()
+      await scene.world.sleep(1000)
+      // A paused store fetches only a few batches ahead.
+      await age(scene, { deletesRow: false })
+      await age(scene)
+      app.resume()
+      await scene.world.sleep(10_000)
+      expect(lookUp(app)).toBeNull()
+    }))
+
+  test.for([true, false])('a long lag is reported only if records were removed (%s)', (deletesRow) =>
+    Scene.run(
+      async (scene) => {
+        const builder = new StreamsBuilder({ defaults: text })
+        builder
+          .stream('table')
+          .peek(() => scene.world.sleep(10_000))
+          .toTable()
+        await scene.start('one', builder.build())
+        await scene.client.produce(
+          'table',
+          [...'kabcdefghij'].map((key) => ({ key, value: 'row' })),
+        )
+        await age(scene, { deletesRow })
+        await scene.world.sleep(90_000)
+        expect(scene.warnings).toEqual(deletesRow ? [expect.stringContaining('may keep deleted rows')] : [])
+      },
+      1,
+      CLEANER,
+    ),
+  )
+
   test.for(['pause', 'one', 'two'])('deletes that no instance has read are reported (%s)', (way) =>
     run(async (scene) => {
       const app = await startWithRow(scene)

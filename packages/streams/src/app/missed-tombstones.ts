@@ -21,11 +21,7 @@ export async function mayHaveMissedTombstones(
   stoppedMs: number | undefined,
 ): Promise<boolean> {
   if (stoppedMs === undefined || offset === 0 || offset >= (endOffset ?? Infinity)) return false
-  const retentionMs = await readTombstoneRetention(client, topic).catch((error: unknown) => {
-    if (isRetriableError(error)) throw error
-    return undefined
-  })
-  if (client.clock.now() - stoppedMs <= (retentionMs ?? DELETE_RETENTION_MS)) return false
+  if (client.clock.now() - stoppedMs <= (await findTombstoneRetention(client, topic))) return false
   const { latest } = await client.admin.partitions.bounds({ topic, partition })
   let next = offset
   try {
@@ -37,4 +33,12 @@ export async function mayHaveMissedTombstones(
     if (!(error instanceof KafkaError && error.errorName === 'OFFSET_OUT_OF_RANGE')) throw error
   }
   return next < latest
+}
+
+export async function findTombstoneRetention(client: Client, topic: string): Promise<number> {
+  const retentionMs = await readTombstoneRetention(client, topic).catch((error: unknown) => {
+    if (isRetriableError(error)) throw error
+    return undefined
+  })
+  return retentionMs ?? DELETE_RETENTION_MS
 }

@@ -3,6 +3,7 @@ import type { Processor } from '../processor.ts'
 import type { StreamRecord } from '../record.ts'
 import type { JoinBuffer } from '../state/join-buffer.ts'
 import { operator } from './operator.ts'
+import { RecentLookups } from './recent-lookups.ts'
 import type { TableView } from './table-view.ts'
 
 /** Joins a stream's value with a global table's. It also gets the stream's key, and the key that was looked up. */
@@ -28,12 +29,14 @@ export function lookingUp<K, V, KT, VT, J>(options: TableLookupOptions<K, V, KT,
   const { view, keyOf, join, isLeft, buffer: waiting, onNewerRow } = options
   return operator((context) => {
     const table = view.open(context)
+    const recent = view.stores.map((store) => RecentLookups.of(context, store))
     const forward = (record: StreamRecord<K, V>, result: J) => context.forward(record.withValue(result))
     const lookUp = (record: StreamRecord<K, V>, chosen: KT | null) => {
       const { key, value, timestamp } = record
       const tableKey = chosen ?? null
       const found =
         tableKey === null ? null : table.isVersioned ? table.readAt(tableKey, timestamp) : table.read(tableKey)
+      for (const lookups of recent) lookups.add(tableKey, timestamp)
       if (found !== null && found.timestamp > timestamp) onNewerRow?.()
       if (found !== null || isLeft)
         return continueWith(join(value, found?.value ?? null, key, tableKey), record, forward)

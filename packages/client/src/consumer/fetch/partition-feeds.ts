@@ -25,6 +25,8 @@ export interface PartitionFeedsOptions {
    * stops and sets `isOutOfRange`.
    */
   readonly resetOf?: (topic: string, lostOffset?: number) => OffsetReset
+  /** If it returns true, `latest` does not skip the first records of partitions that the topic gains from now on. */
+  readonly isSubscribed?: (topic: string) => boolean
   /** Called when a `PartitionFeed` has records to read, has refreshed its end offset or has stopped. */
   readonly onData: () => void
   readonly onFailed: (error: unknown) => void
@@ -53,6 +55,7 @@ export class PartitionFeeds {
       cluster,
       onFailed,
       group: undefined,
+      ...(options.isSubscribed && { isSubscribed: options.isSubscribed }),
       isCommittedOnly: settings.isCommittedOnly,
       timeoutMs: config.defaultApiTimeoutMs,
       resetOf: resetOf ?? (() => ({ kind: 'none' })),
@@ -71,6 +74,8 @@ export class PartitionFeeds {
     })
     const { isCommittedOnly } = settings
     this.#ends = new EndRefresher({ cluster, isCommittedOnly, fetcher: this.#fetcher, onRefreshed: onData })
+    // This makes the finder count the partitions.
+    if (options.isSubscribed) void this.#finder.find()
   }
 
   /**
@@ -99,11 +104,12 @@ export class PartitionFeeds {
   }
 
   #losePosition(partition: AssignedPartition, truncatedTo: number | undefined): void {
+    const feed = this.#feeds.get(partition)!
     if (this.#options.resetOf !== undefined) {
+      feed.wasReset = true
       this.#finder.reset(partition, truncatedTo)
       return
     }
-    const feed = this.#feeds.get(partition)!
     feed.isOutOfRange = true
     feed.close()
     this.#options.onData()
@@ -119,6 +125,8 @@ interface FeedOwner extends PartitionFeedsOptions {
 /** The fetched batches of one partition. Fetching pauses while the caller does not take the buffered batches. */
 export class PartitionFeed {
   isOutOfRange = false
+  /** True once the position was lost. The log may have been truncated or replaced, and may not reach its earlier end. */
+  wasReset = false
   /** The number of a Fetch response by which the last taken batch had arrived. See `confirmEnd`. */
   arrival = 0
   readonly #partition: AssignedPartition

@@ -43,7 +43,8 @@ export class FeedCursor {
   }
 
   get endOffset(): number {
-    return Math.max(this.#listedEnd, this.feed.endOffset)
+    const { endOffset, wasReset } = this.feed
+    return wasReset && endOffset >= 0 ? endOffset : Math.max(this.#listedEnd, endOffset)
   }
 
   /** Returns the next fetched record, if any, without consuming it. `pass` consumes it. */

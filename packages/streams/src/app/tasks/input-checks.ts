@@ -1,10 +1,13 @@
-/** Reports what the brokers have removed while a task was not running. The task cannot repair either loss. */
+/** Reports what the brokers have removed before a task could read it. The task cannot repair either loss. */
 import type { Instance } from '../instance.ts'
-import { mayHaveMissedTombstones } from '../missed-tombstones.ts'
+import { findTombstoneRetention, mayHaveMissedTombstones } from '../missed-tombstones.ts'
+import type { InputPartition } from './input-partition.ts'
 import type { TaskInput } from './task-input.ts'
 
 /** The processor metadata entry with the wall-clock time at which a task began with a backlog. */
 const BEGAN_KEY = 'began:'
+/** A shorter lag causes no request. */
+const LAG_MS_MIN = 60_000
 
 /** Reports a task that has run before, but has no committed offsets. */
 export function checkOffsets({ logger, settings, planner }: Instance, input: TaskInput, hasState: boolean): void {
@@ -20,34 +23,66 @@ export function checkOffsets({ logger, settings, planner }: Instance, input: Tas
   )
 }
 
-/** Reports compacted inputs whose deletes the task may have missed. It never rejects. */
-export async function checkTombstones(
-  { client, logger, settings: { applicationId }, planner }: Instance,
-  input: TaskInput,
-  stoppedMs: number | undefined,
-): Promise<void> {
-  // A task has not read the rows that were deleted before it began, however old its records are.
-  const { processorMetadata, streamTime } = input.task
-  if (streamTime < 0) processorMetadata.set(BEGAN_KEY, Math.floor(client.clock.now()))
-  // The task moves on during the check. Without local state, only its last record shows when it stopped.
-  const ranges = input.partitions
-    .filter(({ topic }) => !planner.sources.isRepartition(topic))
-    .map(({ topic, partition, cursor: { offset = 0 }, partitionTime }) => ({
-      topic,
-      partition,
-      offset,
-      sinceMs: Math.max(stoppedMs ?? partitionTime, processorMetadata.get(BEGAN_KEY) ?? -1),
-    }))
-  for (const range of ranges) {
+/** Reports each compacted input once if the task may have missed its deletes. */
+export class TombstoneCheck {
+  readonly #instance: Instance
+  readonly #input: TaskInput
+  /** For each input that is not reported yet, an end offset that it had at `sinceMs`, and the time of its next check. */
+  readonly #marks = new Map<InputPartition, { readonly endOffset: number; readonly sinceMs: number; dueMs: number }>()
+
+  constructor(instance: Instance, input: TaskInput) {
+    this.#instance = instance
+    this.#input = input
+    for (const one of input.partitions) if (!instance.planner.sources.isRepartition(one.topic)) this.#mark(one)
+  }
+
+  afterStop(stoppedMs: number | undefined): void {
+    // A task has not read the rows that were deleted before it began, however old its records are.
+    const { processorMetadata, streamTime } = this.#input.task
+    if (streamTime < 0) processorMetadata.set(BEGAN_KEY, Math.floor(this.#instance.client.clock.now()))
+    // Without local state, only the task's last record shows when it stopped.
+    for (const one of this.#marks.keys())
+      void this.#check(one, Math.max(stoppedMs ?? one.partitionTime, processorMetadata.get(BEGAN_KEY) ?? -1))
+  }
+
+  /** Measures how long records wait. Their timestamps do not show that, because they may be old when they are written. */
+  checkLag(): void {
+    const { client } = this.#instance
+    for (const [one, mark] of this.#marks) {
+      if ((one.cursor.offset ?? Infinity) >= Math.min(mark.endOffset, one.cursor.endOffset)) this.#mark(one)
+      else if (client.clock.now() > mark.dueMs) {
+        mark.dueMs = Infinity
+        void this.#check(one, mark.sinceMs, (retentionMs) => {
+          // A check after the retention reads the backlog, so the next one waits as long again.
+          const nowMs = client.clock.now()
+          const expiryMs = mark.sinceMs + retentionMs
+          mark.dueMs = nowMs > expiryMs ? nowMs + Math.max(retentionMs, LAG_MS_MIN) : expiryMs
+        })
+      }
+    }
+  }
+
+  #mark(input: InputPartition): void {
+    const sinceMs = this.#instance.client.clock.now()
+    this.#marks.set(input, { endOffset: input.cursor.endOffset, sinceMs, dueMs: sinceMs + LAG_MS_MIN })
+  }
+
+  /** It never rejects. */
+  async #check(input: InputPartition, sinceMs: number, scheduleNext?: (retentionMs: number) => void): Promise<void> {
+    const { client, logger, settings } = this.#instance
+    const { topic, partition, cursor } = input
+    const range = { applicationId: settings.applicationId, topic, partition, offset: cursor.offset ?? 0, sinceMs }
     try {
-      if (!(await mayHaveMissedTombstones(client, range, range.sinceMs))) continue
-      logger.warn(
-        { applicationId, ...range },
-        'an input was not read for longer than its delete.retention.ms, so a table may keep deleted rows: reset the application, or rebuild the SQL query',
-      )
+      if (!(await mayHaveMissedTombstones(client, range, sinceMs)))
+        scheduleNext?.(await findTombstoneRetention(client, topic))
+      else if (this.#marks.delete(input))
+        logger.warn(
+          range,
+          'records of an input were not read within its delete.retention.ms, so a table may keep deleted rows: raise that setting, and reset the application or rebuild the SQL query',
+        )
     } catch (error) {
-      if (!client.cluster.isClosed)
-        logger.warn({ applicationId, ...range, error }, 'could not check for missed tombstones')
+      scheduleNext?.(0)
+      if (!client.cluster.isClosed) logger.warn({ ...range, error }, 'could not check for missed tombstones')
     }
   }
 }

@@ -50,7 +50,9 @@ export class InputPartition implements TopicPartition {
   }
 
   get isAwaited(): boolean {
-    return (this.cursor.offset ?? 0) < this.awaitedOffset
+    const { offset = 0, endOffset, feed } = this.cursor
+    const mayBeGone = feed.wasReset && Number.isFinite(this.awaitedOffset)
+    return offset < (mayBeGone ? Math.min(this.awaitedOffset, endOffset) : this.awaitedOffset)
   }
 
   /** The time by which `head` is ordered among the records of other partitions. */

@@ -10,7 +10,7 @@ import type { Instance } from '../instance.ts'
 import type { TaskPlan } from '../topic-plan.ts'
 import type { Wakeup } from '../wakeup.ts'
 import { Changelog, canResume } from './changelog.ts'
-import { checkOffsets, checkTombstones } from './input-checks.ts'
+import { checkOffsets, TombstoneCheck } from './input-checks.ts'
 import { instanceHost, type TaskOutput } from './instance-host.ts'
 import { PlacementCheck } from './placement-check.ts'
 import { resumeTask, TaskInput } from './task-input.ts'
@@ -58,6 +58,7 @@ export class LocalTask {
   assigned: AssignedTask
   /** The input of the task. Set only while the task processes records. */
   input: TaskInput | undefined
+  tombstones: TombstoneCheck | undefined
   /** True if the local state does not match the changelogs and has to be wiped. */
   isStale = false
   /** The partition for which the task's watermark waits. */
@@ -130,7 +131,7 @@ export class LocalTask {
 
   /** Checks what compaction has removed during a pause. */
   resume(pausedMs: number): void {
-    if (this.input !== undefined) void checkTombstones(this.#parts.instance, this.input, pausedMs)
+    this.tombstones?.afterStop(pausedMs)
     if (this.role !== 'standby') return
     this.#stoppedMs ??= pausedMs
     this.#stop()
@@ -164,8 +165,9 @@ export class LocalTask {
     for (const input of this.input.partitions)
       input.placement = PlacementCheck.create(this.#parts.instance, this.task, input.topic)
     checkOffsets(this.#parts.instance, this.input, hasState)
+    this.tombstones = new TombstoneCheck(this.#parts.instance, this.input)
     if (this.input.partitions.some(({ lag, cursor }) => lag ?? cursor.endOffset))
-      void checkTombstones(this.#parts.instance, this.input, this.state?.savedMs)
+      this.tombstones.afterStop(this.state?.savedMs)
   }
 
   /**
@@ -333,6 +335,7 @@ export class LocalTask {
     this.#isFollowing = false
     this.input?.close()
     this.input = undefined
+    this.tombstones = undefined
     for (const changelog of this.changelogs) changelog.stop('suspended')
     this.task.stop()
   }

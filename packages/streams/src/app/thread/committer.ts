@@ -60,6 +60,7 @@ export class Committer {
     for (const task of tasks) {
       task.settleWrites(true)
       task.checkpointIfDue()
+      task.tombstones?.checkLag()
     }
     this.dueMs = client.clock.monotonicMs() + settings.commitIntervalMs
     for (const { task } of changed) this.#advanced.add(task.id)

@@ -126,6 +126,7 @@ export class StreamThread {
         name,
         config: settings.consumer,
         resetOf: (topic, lostOffset) => planner.sources.resetOf(topic, lostOffset),
+        isSubscribed: (topic) => planner.sources.nodeOf(topic) !== undefined,
       }),
       changelogFeeds: new PartitionFeeds({
         ...feeds,

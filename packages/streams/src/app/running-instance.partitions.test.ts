@@ -1,0 +1,56 @@
+import { describe, expect, test } from 'vitest'
+import { QueryableStoreTypes, StreamsBuilder } from '../index.ts'
+import { Scene, text } from '../testing/scene.ts'
+
+describe('after a topic has gained partitions', { tags: 'slow' }, () => {
+  test.for(['running', 'restored'])('a %s global table has the latest row of each key', (state) =>
+    Scene.run(async (scene) => {
+      const builder = new StreamsBuilder({ defaults: text })
+      builder.globalTable('table', { store: 'rows' })
+      const start = () => scene.start('one', builder.build())
+      const write = (key: string, value: string, partition: number) =>
+        scene.client.produce('table', [{ key, value, partition }])
+      for (const key of 'ab') await write(key, 'old', 1)
+      const running = state === 'running' ? await start() : undefined
+      await scene.client.admin.topics.createPartitions([{ topic: 'table', count: 3 }])
+      await write('a', 'new', 2)
+      await write('b', 'new', 0)
+      await scene.world.sleep(12_000)
+      const rows = (running ?? (await start())).store('rows', QueryableStoreTypes.keyValueStore())
+      expect([rows.get('a'), rows.get('b')]).toEqual(['new', 'new'])
+    }, 2),
+  )
+
+  test('an idle thread reads their first records in spite of a reset to latest', () =>
+    Scene.run(async (scene) => {
+      const builder = new StreamsBuilder({ defaults: text })
+      builder.stream('in', { reset: 'latest' }).to('out')
+      await scene.write('in', 'old')
+      await scene.start('one', builder.build(), { numStreamThreads: 2 })
+      await scene.client.admin.topics.createPartitions([{ topic: 'in', count: 2 }])
+      await scene.client.produce('in', [{ value: 'new', partition: 1 }])
+      await scene.expectRecords('out', ['new'])
+    }))
+})
+
+test.for([[['new']], [[]]])(
+  'a join goes on after the topic of its table was created again with %j',
+  { tags: 'slow' },
+  ([rows]) =>
+    Scene.run(async (scene) => {
+      const builder = new StreamsBuilder({ defaults: text })
+      builder
+        .stream('in')
+        .leftJoin(builder.table('table'), (order) => order)
+        .to('out')
+      await scene.write('table', 'a', 'b', 'c')
+      await scene.start('one', builder.build())
+      await scene.world.sleep(1000)
+      await scene.client.admin.topics.delete(['table'])
+      await scene.client.admin.createTopic({ name: 'table', partitions: 1 })
+      for (const row of rows!) await scene.write('table', row)
+      await scene.world.sleep(5000)
+      await scene.write('in', 'order')
+      await scene.expectRecords('out', ['order'])
+    }),
+)
