@@ -47,7 +47,7 @@ export function instanceHost(
     now: () => client.clock.now(),
     monotonicMs: () => client.clock.monotonicMs(),
     partitionCount: (topic) => client.metadata.topic(topic)?.partitions.length ?? loadPartitionCount(topic),
-    warn: (message, error) => logger.warn({ error }, message),
+    warn: (message, error) => logger.warn({ applicationId: settings.applicationId, error }, message),
     reportAhead: (reason) =>
       limited.warn(
         { applicationId: settings.applicationId, reason },
