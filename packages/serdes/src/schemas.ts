@@ -29,4 +29,5 @@ export {
 } from './schema.ts'
 export type { Retag, SchemaEntity } from './schema-tags.ts'
 export { isSchemaType, type SchemaTypeName, schemaTypes } from './schema-types.ts'
+export { HIDDEN_SCHEMA } from './serde/registry-client.ts'
 export { TypeScriptTypes, type TypeSource } from './typescript/typescript-types.ts'

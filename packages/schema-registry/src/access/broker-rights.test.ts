@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { startDiskBroker } from '@ottla/broker/testing'
 import { connect, succeeded } from '@ottla/client'
 import type { Clock } from '@ottla/platform'
+import { RegistryClient } from '@ottla/serdes'
 import { expect, it, onTestFinished } from 'vitest'
 import { SchemaRegistryServer } from '../server.ts'
 import { BrokerRights } from './broker-rights.ts'
@@ -116,6 +117,17 @@ it('grants users the permissions that they have on the corresponding topics', as
   const referring = { schema: '["null","Order"]', references: [{ name: 'Order', subject: 'orders-value', version: 1 }] }
   expect(await ask('bob', '/clicks-value/versions', referring)).toMatchObject([422, { error_code: 42201 }])
   expect(await ask('ann', '/orders-key/versions', referring)).toMatchObject([200, { id: 2 }])
+
+  // A consumer skips a record only if its schema does not exist, and waits if it lacks the permission.
+  const bob = new RegistryClient({ urls: [`http://127.0.0.1:${registry.listeners[0]!.port}`], token: 'bob' })
+  onTestFinished(() => bob.close())
+  const { guid } = (await ask('ann', '/orders-value/versions/1'))[1] as { guid: string }
+  const hidden = { status: 404, isTransient: true, message: expect.stringContaining('may not read') }
+  await expect(bob.schemaOf(1)).rejects.toMatchObject({ ...hidden, code: 40403 })
+  await expect(bob.schemaOfGuid(guid)).rejects.toMatchObject(hidden)
+  for (const subject of ['orders-value', 'absent'])
+    await expect(bob.referenced({ name: 'Order', subject, version: 1 })).rejects.toMatchObject(hidden)
+  await expect(bob.schemaOf(99)).rejects.toMatchObject({ code: 40403, isTransient: false })
 })
 
 it('does not start if the brokers have no authorizer', async () => {

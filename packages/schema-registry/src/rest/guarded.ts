@@ -1,4 +1,5 @@
 import { HttpError } from '@ottla/http-server'
+import { HIDDEN_SCHEMA } from '@ottla/serdes/schemas'
 import type { Rights } from '../access/access.ts'
 import { describeNeeded } from '../access/broker-rights.ts'
 import type { Operation } from '../access/users-file.ts'
@@ -36,7 +37,9 @@ function check(name: string, { params, body, rights }: Call): void {
     const resource = context === undefined ? subject : `:${context}:`
     checkMayWrite({ params, body, query: {}, rights }, resource)
   } else if (/\/(subjects|deks)\/:/.test(name) && !rights('Read', `Subject:${subject}`)) {
-    throw new RegistryError('subjectNotFound', `Subject '${subject}' not found.`)
+    // Deserializers fetch references by version number. The response is the same whether or not the subject exists.
+    const reason = /^\d+$/.test(params.version ?? '') ? ` ${HIDDEN_SCHEMA}` : ''
+    throw new RegistryError('subjectNotFound', `Subject '${subject}' not found.${reason}`)
   }
   checkReferences({ rights }, subject, body.references)
 }

@@ -1,4 +1,4 @@
-import { schemaTypes } from '@ottla/serdes/schemas'
+import { HIDDEN_SCHEMA, schemaTypes } from '@ottla/serdes/schemas'
 import { inFormat } from '../registry/candidate.ts'
 import type { SchemaVersion } from '../registry/records.ts'
 import { RegistryError } from '../registry/registry-error.ts'
@@ -13,20 +13,25 @@ import type { Responses } from './responses.ts'
 /** The default page size, as in Confluent's registry. */
 const SCHEMAS_MAX = 1000
 
+/** A consumer may skip a record with an unknown schema, so it must learn if it only lacks a permission. */
+function notFound(id: string, isHidden: boolean): RegistryError {
+  return new RegistryError('schemaNotFound', `Schema ${id} not found${isHidden ? `. ${HIDDEN_SCHEMA}` : ''}`)
+}
+
 export function schemaRoutes(registry: SchemaStore, answers: Responses): Routes {
   const { state } = registry
-  const versionsOf = (call: Call): readonly [SchemaVersion, ...SchemaVersion[]] => {
+  const versionsOf = (call: Call, reportsHidden = false): readonly [SchemaVersion, ...SchemaVersion[]] => {
     const { id = '' } = call.params
     const { subject } = call.query
     const context = contextOf(typeof subject === 'string' ? subject : '')
     const all = /^\d{1,10}$/.test(id) ? state.byId(context, Number(id)) : []
     const [first, ...others] = all.filter((version) => mayRead(call, version.subject))
-    if (first === undefined) throw new RegistryError('schemaNotFound', `Schema ${id} not found`)
+    if (first === undefined) throw notFound(id, reportsHidden && all.length > 0)
     return [first, ...others]
   }
   // Stored versions of different schema types can share an ID, so prefer the version of the subject in the request.
   const schemaOf = (call: Call) => {
-    const versions = versionsOf(call)
+    const versions = versionsOf(call, true)
     return versions.find(({ subject }) => subject === call.query.subject) ?? versions[0]
   }
   const usesOf = (call: Call) => {
@@ -42,7 +47,7 @@ export function schemaRoutes(registry: SchemaStore, answers: Responses): Routes 
     const places = state
       .byGuid(guid)
       .filter(({ context, id }) => state.byId(context, id).some(({ subject }) => mayRead(call, subject)))
-    if (places.length === 0) throw new RegistryError('schemaNotFound', `Schema ${guid} not found`)
+    if (places.length === 0) throw notFound(guid, state.byGuid(guid).length > 0)
     return places
   }
   return {

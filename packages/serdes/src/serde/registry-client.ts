@@ -109,6 +109,12 @@ const rejectionStatuses: ReadonlySet<number | undefined> = new Set([400, 404, 40
 const retriable: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504])
 /** The error code of a registry that is read-only or importing. It says nothing about the schema. */
 const NOT_PERMITTED = 42205
+/**
+ * Ends the message of a 404 that Ottla's registry sends for lack of a permission. The record that needs the schema may be valid.
+ *
+ * @internal
+ */
+export const HIDDEN_SCHEMA = 'This user may not read the subject'
 const SCHEMAS_MAX = 1000
 const mediaType = 'application/vnd.schemaregistry.v1+json'
 
@@ -306,7 +312,12 @@ export class RegistryClient {
       }
       // A proxy without a registry behind it may also respond with 404, but without the registry's error code.
       const isFromProxy = status === 404 && (answer as { error_code?: number } | undefined)?.error_code === undefined
-      const details = { code, status, ...((isFromProxy || code === NOT_PERMITTED) && { isTransient: true }) }
+      const isHidden = status === 404 && String(message).endsWith(HIDDEN_SCHEMA)
+      const details = {
+        code,
+        status,
+        ...((isFromProxy || isHidden || code === NOT_PERMITTED) && { isTransient: true }),
+      }
       const error = new RegistryClientError(`${method} ${node.origin}${url}: ${message} (${code})`, details)
       if (retriable.has(status)) return error
       throw error

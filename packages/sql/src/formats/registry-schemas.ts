@@ -124,7 +124,10 @@ export async function findWriterSchemaId(registry: RegistryClient, topic: string
 export async function fetchVersions(registry: RegistryClient, subject: string): Promise<SchemaText[]> {
   const path = `/subjects/${encodeURIComponent(subject)}/versions`
   // A login that may read schemas only by their ids must still be able to read records.
-  const versions = (await unlessMissing(registry.request<number[]>('GET', path), [403, 404])) ?? []
+  const listing = registry
+    .request<number[]>('GET', path)
+    .catch((error: RegistryClientError) => (error.status === 403 ? [] : Promise.reject(error)))
+  const versions = (await unlessMissing(listing)) ?? []
   const texts: SchemaText[] = []
   for (const version of versions.slice(-VERSIONS_MAX).reverse()) {
     const text = await unlessMissing(registry.referenced({ name: subject, subject, version }))
@@ -275,11 +278,11 @@ function findRegistered(
   return unlessMissing(registry.lookUp(subject, text))
 }
 
-async function unlessMissing<T>(response: Promise<T>, statuses = [404]): Promise<T | undefined> {
+async function unlessMissing<T>(response: Promise<T>): Promise<T | undefined> {
   try {
     return await response
   } catch (error) {
-    if (statuses.includes(statusOf(error) ?? 0)) return undefined
+    if (statusOf(error) === 404) return undefined
     throw error
   }
 }
