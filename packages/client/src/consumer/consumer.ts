@@ -792,8 +792,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     this.#blocks.start()
     this.#parts.lookUpTopics()
     const membership = this.#parts.membership()
-    if (membership === undefined) void this.#parts.finder.find()
-    else membership.start()
+    membership?.start()
+    // A failure may have ended the search for start offsets, and no new assignment need follow it.
+    if (membership === undefined || this.#hasFailed) void this.#parts.finder.find()
     this.#enforcePollInterval()
   }
 

@@ -1,5 +1,6 @@
 import { type Client, coordinatorLink, type Generation, GroupMembership } from '@ottla/client'
 import type { Logger, Timer } from '@ottla/platform'
+import { KafkaError } from '@ottla/protocol'
 import { Changes } from '../runtime/waiting.ts'
 import type { DistributedConfig } from '../settings/distributed-settings.ts'
 import type { ConfigStore } from '../storage/config-store.ts'
@@ -48,7 +49,7 @@ export class WorkerGroup implements Membership {
   #timer: Timer | undefined
 
   constructor(options: WorkerGroupOptions) {
-    const { client, config, configs, url, logger, onFailed } = options
+    const { client, config, configs, url, logger } = options
     const { clock } = client
     this.#options = options
     const delayMaxMs = config['scheduled.rebalance.max.delay.ms']
@@ -62,7 +63,7 @@ export class WorkerGroup implements Membership {
       link: coordinatorLink(client.cluster, config['group.id'], 'connect'),
       clock,
       logger,
-      onFailed,
+      onFailed: (error) => this.#onFailed(error),
       protocol: {
         type: 'connect',
         prepareJoin: () => this.#prepareJoin(),
@@ -121,6 +122,20 @@ export class WorkerGroup implements Membership {
     this.#timer?.cancel()
     this.#changes.notify()
     await this.#member.leave('the worker stops')
+  }
+
+  /** A running worker waits for a revoked ACL to return, because nothing restarts one that runs inside a broker. */
+  #onFailed(error: unknown): void {
+    const { logger, onFailed } = this.#options
+    const hasJoined = this.generation >= 0
+    if (hasJoined && error instanceof KafkaError && error.errorName === 'GROUP_AUTHORIZATION_FAILED') {
+      logger.error({ error }, 'the worker needs Read on its group; retrying')
+      if (this.assignment !== undefined) void this.#stopAllJobs()
+      this.#joinLater()
+      return
+    }
+    if (hasJoined) logger.error({ error }, 'the worker stops, because it cannot stay in its group')
+    onFailed(error)
   }
 
   async #prepareJoin(): Promise<void> {
@@ -201,12 +216,17 @@ export class WorkerGroup implements Membership {
    * would run stale configs.
    */
   async #backOff(): Promise<void> {
-    const { client, configs, config, logger } = this.#options
+    const { configs, config, logger } = this.#options
     await this.#stopAllJobs()
     await this.#member.leave('the worker is behind in the config topic')
     await configs.refresh(config['worker.unsync.backoff.ms']).catch((error: unknown) => {
       logger.warn({ error }, 'the config topic still cannot be read')
     })
+    this.#joinLater()
+  }
+
+  #joinLater(): void {
+    const { client, config } = this.#options
     client.clock.setTimer(config['worker.sync.timeout.ms'], () => {
       if (!this.#isStopped) this.#member.start()
     })

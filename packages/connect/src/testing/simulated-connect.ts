@@ -43,9 +43,10 @@ const LOOK_EVERY_MS = 100
 export async function simulateConnect(
   scenario: (simulated: SimulatedConnect) => Promise<void>,
   seed = 1,
+  settings: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   const world = new World(seed)
-  const broker = await SimulatedBroker.prepare(world, { settings: smallBroker })
+  const broker = await SimulatedBroker.prepare(world, { settings: { ...smallBroker, ...settings } })
   const common = { 'bootstrap.servers': 'broker:9092', 'offset.flush.interval.ms': '1000', ...textConverters }
   const start: SimulatedConnect['start'] = (name, plugins, properties) => {
     const node = world.node(name)

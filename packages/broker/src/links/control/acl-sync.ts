@@ -65,7 +65,7 @@ export async function syncAcls(
   const problems: string[] = []
   if (removed.length < gone.length) {
     problems.push(
-      `${gone.length - removed.length} ACLs that the source no longer has still apply here, because it has also lost linked topics. Fail those topics over, or delete them`,
+      `${gone.length - removed.length} ACLs that the source no longer has still apply here, because it has also lost linked topics, or hides them. Let the link's user read those topics, fail them over, or delete them`,
     )
   }
   while (added.length + removed.length > 0) {
