@@ -20,6 +20,7 @@ interface Entry {
 }
 
 export const SESSION_MS = 12 * 3600_000
+const PASSWORD_CHECK_MS = 60_000
 const SESSIONS_MAX = 100
 const SESSIONS_OF_USER_MAX = 5
 const SIGN_INS_AT_ONCE_MAX = 8
@@ -103,7 +104,7 @@ export class Sessions {
   async #open(user: string, credentials: Credentials, logins: readonly SaslOptions[]): Promise<string> {
     if (this.#signingIn >= SIGN_INS_AT_ONCE_MAX) throw new HttpError(429, 'Too many sign-ins at once; try again')
     this.#signingIn += 1
-    const client = await this.#logIn(credentials, logins).finally(() => {
+    const { client, sasl } = await this.#logIn(credentials, logins).finally(() => {
       this.#signingIn -= 1
     })
     const ofUser = [...this.#entries].filter(([, { session }]) => session.user === user)
@@ -116,16 +117,32 @@ export class Sessions {
     const id = newSecret(random)
     const expiry = clock.setTimer(SESSION_MS, () => void this.signOut(id))
     this.#entries.set(id, this.#entryOf(client, { user, credentials, expiry }))
+    if (!('token' in credentials)) void this.#signOutWhenRejected(id, sasl)
     return id
   }
 
-  async #logIn(credentials: Credentials, logins: readonly SaslOptions[]): Promise<Client> {
+  /** Brokers keep the connections of a deleted user open, so only a new login shows whether a password is still valid. */
+  async #signOutWhenRejected(id: string, sasl: SaslOptions): Promise<void> {
+    const { kafka, platform } = this.#options
+    const { user, ended } = this.#entries.get(id)!.session
+    while (!ended.aborted) {
+      try {
+        await platform.clock.sleep(PASSWORD_CHECK_MS, ended)
+        await (await connectQuietly({ ...kafka, sasl })).close()
+      } catch (error) {
+        if (isRejectedLogin(error)) await this.signOut(id)
+        else if (!ended.aborted) platform.logger.warn({ user, error }, "could not check a console user's password")
+      }
+    }
+  }
+
+  async #logIn(credentials: Credentials, logins: readonly SaslOptions[]) {
     const { kafka } = this.#options
     for (const sasl of logins) {
       try {
-        return await connectQuietly({ ...kafka, sasl })
+        return { client: await connectQuietly({ ...kafka, sasl }), sasl }
       } catch (error) {
-        if (!(error instanceof KafkaError && /SASL/.test(error.errorName))) throw error
+        if (!isRejectedLogin(error)) throw error
       }
     }
     await this.#options.platform.clock.sleep(FAILED_SIGN_IN_DELAY_MS)
@@ -142,6 +159,10 @@ export class Sessions {
     const [token, registry] = [newSecret(platform.random), openRegistry?.(credentials)]
     return { session: { user, credentials, token, client, watch, registry, ended: end.signal }, end, expiry }
   }
+}
+
+function isRejectedLogin(error: unknown): boolean {
+  return error instanceof KafkaError && /SASL/.test(error.errorName)
 }
 
 async function close(entry: Entry | undefined): Promise<void> {

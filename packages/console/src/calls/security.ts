@@ -110,10 +110,16 @@ export const securityChanges = {
     succeeded(succeeded(await client.admin.acls.delete([rule])).flatMap(({ deleted }) => deleted))
   }),
 
+  /** Also changes the password of the user's other mechanism, with which the old one would stay valid. */
   'set-password': call(
     { user: name, mechanism, password: name },
     async ({ client }, credential) => {
-      succeeded(await client.admin.scramUsers.set([credential]))
+      const users = succeeded(await client.admin.scramUsers.describe())
+      const present = users.find(({ user }) => user === credential.user)?.credentials ?? []
+      const others = present.flatMap(({ mechanism: other, iterations }) =>
+        other === 'unknown' || other === credential.mechanism ? [] : { ...credential, mechanism: other, iterations },
+      )
+      succeeded(await client.admin.scramUsers.set([credential, ...others]))
     },
     ({ user, mechanism }) => ({ user, mechanism }),
   ),
