@@ -1,3 +1,4 @@
+import type { Client } from '@ottla/client'
 import type { ResetResult } from '@ottla/streams'
 import { Command } from 'commander'
 import { accessOptions, withClient } from '../connection/cluster-access.ts'
@@ -43,6 +44,7 @@ async function resetStreams(applicationId: string, flags: ResetFlags): Promise<v
     }
     for (const topic of plan.keptTopics)
       process.stderr.write(`keeping ${topic}, which belongs to another application\n`)
+    await warnOfHiddenNames(client, `${applicationId}-`)
     const action = `reset ${applicationId} and delete ${plan.deletedTopics.join(', ') || 'no topic'}`
     const result = (await isConfirmed(flags, action, 'refuse')) ? await run(false) : plan
     printOutcome(
@@ -51,6 +53,22 @@ async function resetStreams(applicationId: string, flags: ResetFlags): Promise<v
       flags.output,
     )
   })
+}
+
+/** The plan comes from the lists of topics and groups, in which the brokers omit those that the user may not describe. */
+async function warnOfHiddenNames({ admin }: Client, prefix: string): Promise<void> {
+  const warn = (kind: string, effect: string) =>
+    process.stderr.write(
+      `warning: without Describe on all ${kind} that start with ${prefix}, the reset can ${effect}\n`,
+    )
+  const [[topic], [group], cluster] = await Promise.all([
+    admin.topics.describe([prefix]),
+    admin.groups.describeAll([prefix]),
+    admin.cluster.describe({ includeAuthorizedOperations: true }),
+  ])
+  if (topic?.error?.errorName === 'TOPIC_AUTHORIZATION_FAILED') warn('topics', 'leave old state behind')
+  if (group?.error?.errorName === 'GROUP_AUTHORIZATION_FAILED' && !cluster.authorizedOperations?.includes('describe'))
+    warn('groups', 'delete the topics of another application')
 }
 
 function parsePosition(text: string): 'earliest' | 'latest' | 'none' | Date {

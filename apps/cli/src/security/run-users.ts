@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import { readTextFile } from '@ottla/app-kit/text-file'
-import { type NewScramCredential, succeeded } from '@ottla/client'
-import { decodeText } from '@ottla/platform'
+import { type Admin, type NewScramCredential, succeeded } from '@ottla/client'
+import { decodeText, messageOf } from '@ottla/platform'
+import { KafkaError } from '@ottla/protocol'
 import { type QuorumAccess, withAnyAdmin } from '../connection/controller-access.ts'
 import { InputError, UsageError } from '../errors/report.ts'
 import { type OutputFormat, printData, printRows } from '../output/format.ts'
@@ -63,6 +64,7 @@ export function deleteUsers(names: readonly string[], options: UsersOptions): Pr
         throw new InputError(`${printable(user)} has no credential for ${wanted.join(' or ')}`)
       return mechanisms.map((mechanism) => ({ user, mechanism }))
     })
+    await warnOfTokens(admin, names)
     const describe = () => `delete ${deletions.map(({ user, mechanism }) => `${mechanism} of ${user}`).join(', ')}`
     await withConfirmation(describe, async () => {
       succeeded(await admin.scramUsers.delete(deletions))
@@ -70,6 +72,23 @@ export function deleteUsers(names: readonly string[], options: UsersOptions): Pr
       printData(deletions, options.output)
     })(deletions, options)
   })
+}
+
+/** As in Kafka, a token outlives its owner's password, and not even a super user can expire it. */
+async function warnOfTokens(admin: Admin, users: readonly string[]): Promise<void> {
+  const warn = (text: string) => process.stderr.write(`warning: ${printable(text)}\n`)
+  const owners = users.map((user): `${string}:${string}` => `User:${user}`)
+  try {
+    for (const { id, owner, expiresMs } of await admin.delegationTokens.list(owners))
+      if (owners.includes(owner) && expiresMs > Date.now())
+        warn(`the delegation token ${id} can still log in as ${owner}; end its access with: ottla acls remove ${owner}`)
+  } catch (error) {
+    // These errors mean that the cluster or the listener has no tokens.
+    if (
+      !(error instanceof KafkaError && /^DELEGATION_TOKEN_(AUTH_DISABLED|REQUEST_NOT_ALLOWED)$/.test(error.errorName))
+    )
+      warn(`could not check for delegation tokens, which stay valid: ${messageOf(error)}`)
+  }
 }
 
 /**

@@ -17,7 +17,7 @@ const effects = {
   producer: 'Allows write and describe on the topics and on the transactional id.',
   consumer: 'Allows read and describe on the topics, and read on the group.',
   streams:
-    'Allows reading the input, writing the output, and using the group. The application may also create, read, write and delete the topics, and use the transactional ids, that start with its id and a dash.',
+    'Allows reading the input, writing the output, and using and deleting the group. The application may also create, configure, read, write and delete the topics, see the groups, and use the transactional ids, that start with its id and a dash.',
 }
 
 async function grant({ topics = '', outputTopics = '', id = '', ...values }: Values): Promise<string> {

@@ -146,7 +146,17 @@ it('stores the host of an ACL in the form that brokers compare, and rejects a na
 it.each([
   ['producer', ['describe topic orders', 'write topic orders', 'write transactional-id shop'], 4],
   ['consumer', ['describe topic orders', 'read topic orders', 'read group shop'], 3],
-  ['streams', ['read topic orders', 'read group shop', 'create topic shop-', 'write transactional-id shop-'], 12],
+  [
+    'streams',
+    [
+      'read topic orders',
+      'read group shop',
+      'create topic shop-',
+      'alter-configs topic shop-',
+      'write transactional-id shop-',
+    ],
+    15,
+  ],
 ])('grants a %s its access', async (preset, expected, count) => {
   const principal = `User:${preset}` as const
   const input = { preset, principal, topics: ['orders'], outputTopics: [], id: 'shop', patternType: 'literal' }

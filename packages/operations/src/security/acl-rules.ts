@@ -92,7 +92,8 @@ export type Needs = readonly (readonly [resources: readonly RuleResource[], oper
 
 /**
  * Lists the permissions of a Streams application. Its internal topics and transactional ids start with the application
- * id and a dash. Purging repartition topics needs Delete.
+ * id and a dash. Purging repartition topics needs Delete, and keeping the state of old data needs AlterConfigs. A reset
+ * deletes the group, and must see the groups with longer ids to keep their topics.
  */
 export function listStreamsNeeds(
   names: {
@@ -107,8 +108,12 @@ export function listStreamsNeeds(
   return [
     [aclResources({ topic: inputTopic }, topicPattern), ['read', 'describe']],
     [aclResources({ topic: outputTopic }, topicPattern), ['write', 'describe']],
-    [aclResources({ group: [applicationId] }, 'literal'), ['read', 'describe']],
-    [aclResources({ topic: own }, 'prefixed'), ['read', 'write', 'create', 'delete', 'describe', 'describe-configs']],
+    [aclResources({ group: [applicationId] }, 'literal'), ['read', 'describe', 'delete']],
+    [aclResources({ group: own }, 'prefixed'), ['describe']],
+    [
+      aclResources({ topic: own }, 'prefixed'),
+      ['read', 'write', 'create', 'delete', 'describe', 'describe-configs', 'alter-configs'],
+    ],
     [aclResources({ transactionalId: own }, 'prefixed'), ['write', 'describe']],
   ]
 }

@@ -80,6 +80,7 @@ export async function resetApplication(client: Client, options: ApplicationReset
     const advice = group.type === 'Streams' ? 'wait for their sessions to end' : 'use force if they have crashed'
     throw new StreamsError('state', `${applicationId} is still running: stop all its instances, and ${advice}`)
   }
+  if (group !== undefined && !dryRun) await requireGroupDeletion(client, applicationId)
   const partitionsOf = new Map((await client.admin.topics.list()).map(({ name, partitions }) => [name, partitions]))
   const missing = options.inputTopics?.find((name) => !partitionsOf.has(name))
   if (missing !== undefined) throw new StreamsError('config', `the input topic ${missing} does not exist`)
@@ -98,6 +99,18 @@ export async function resetApplication(client: Client, options: ApplicationReset
     if (offsets.length > 0) await groups.commit(applicationId, offsets)
   }
   return { ...internal, offsets, hadGroup: group !== undefined }
+}
+
+/** An application that lost its changelogs but kept its offsets would continue with empty state. */
+async function requireGroupDeletion({ admin }: Client, groupId: string): Promise<void> {
+  const [group] = succeeded(await admin.groups.describeAll([groupId], { includeAuthorizedOperations: true }))
+  const allowed = group?.authorizedOperations ?? []
+  // The list is empty only if the broker does not report permissions.
+  if (allowed.length === 0 || allowed.includes('delete')) return
+  throw new KafkaError(
+    'GROUP_AUTHORIZATION_FAILED',
+    `a reset needs Delete on the group ${groupId}, so nothing was changed; ottla acls streams grants it`,
+  )
 }
 
 function topicsOf(

@@ -52,6 +52,11 @@ async function run(line: string, where = ['--bootstrap-server', disk.bootstrap])
   return code === 0 ? out : `${code} ${out}${err}`
 }
 
+function runAs(user: string, line: string) {
+  const file = fileWith('user.properties', readFileSync(adminFile, 'utf8').replaceAll('admin', user))
+  return captured(() => main([...line.split(' '), '-b', disk.bootstrap, '--command-config', file]))
+}
+
 async function logIn(username: string, password = `${username}-secret`, more = {}) {
   const sasl = { mechanism: 'PLAIN', username, password, ...more } as const
   const client = await connect({ bootstrapServers: disk.bootstrap, securityProtocol: 'SASL_PLAINTEXT', sasl })
@@ -105,6 +110,25 @@ describe('a topic that the user may not describe', () => {
     await run(`acls allow bo --operation read --topic ${topic}`)
     expect(await vi.waitFor(poll, 120_000)).toMatchObject([{ offset: 0 }])
   })
+
+  it.each([{}, { groupId: 'hidden-a' }, { groupId: 'hidden-b', groupProtocol: 'consumer' }] as const)(
+    'finds the start offsets again if they were denied after the assignment: %o',
+    async (group) => {
+      await (await logIn('admin')).produce('revoked', [{ value: 'v' }])
+      const grant = 'acls allow bo --operation read --topic revoked'
+      await run(grant)
+      let revoking: Promise<string> | undefined
+      const onAssigned = async (partitions: readonly unknown[]) => {
+        if (partitions.length > 0) revoking ??= run(`${grant} --remove`)
+        await revoking
+      }
+      const consumer = (await logIn('bo')).consumer({ ...reading, ...group, topics: 'revoked', onAssigned })
+      const poll = () => consumer.poll({ timeoutMs: 20_000 })
+      await expect(poll()).rejects.toMatchObject({ errorName: 'TOPIC_AUTHORIZATION_FAILED' })
+      await run(grant)
+      expect((await vi.waitFor(poll, 120_000))[0]).toMatchObject({ offset: 0 })
+    },
+  )
 
   it('lets a group member continue with other topics', async () => {
     const admin = await logIn('admin')
@@ -195,6 +219,35 @@ it('creates a token that authenticates, lists it without its HMAC, and expires i
   )
   await run(`tokens expire -- ${id}`)
   await expect(byToken()).rejects.toThrow('invalid credentials')
+})
+
+it('warns that the token of a deleted user stays valid', async () => {
+  await run('users set gus --generate')
+  const { id } = JSON.parse(await run('tokens create --owner gus -o json'))
+  expect(await runAs('admin', 'users delete gus')).toMatchObject({
+    code: 0,
+    err: expect.stringContaining(`token ${id} can still log in as User:gus`),
+  })
+})
+
+it('resets a Streams application completely with its preset, and not at all without Delete on its group', async () => {
+  const { admin } = await logIn('admin')
+  const changelogs = ['shop-eu-sums-changelog', 'shop-sums-changelog']
+  const list = async () => (await admin.topics.list()).map(({ name }) => name).filter((name) => /^shop-/.test(name))
+  await admin.topics.create(changelogs.map((name) => ({ name })))
+  for (const id of ['shop', 'shop-eu']) await admin.groups.commit(id, [{ topic: 'orders', partition: 0, offset: 1 }])
+  await run('acls consumer bo --topic orders --group shop')
+  expect((await runAs('bo', 'streams reset shop --dry-run')).err).toMatch(/leave old state.*another application/s)
+
+  await run('acls allow bo --operation delete --topic shop- --prefixed')
+  expect((await runAs('bo', 'streams reset shop --yes')).err).toContain('needs Delete on the group shop')
+  expect((await list()).sort()).toEqual(changelogs)
+
+  await run('acls streams bo --application-id shop --input-topic orders')
+  const reset = await runAs('bo', 'streams reset shop --yes')
+  expect(reset).toMatchObject({ code: 0, err: expect.not.stringContaining('warning') })
+  await expect.poll(list, { timeout: 30_000 }).toEqual(['shop-eu-sums-changelog'])
+  expect(await admin.groups.committed('shop')).toMatchObject([{ offset: 0 }])
 })
 
 it.each([
