@@ -61,6 +61,7 @@ export {
   partitionView,
   type ViewOptions,
 } from './image/partition-view.ts'
+export { findUnusedProducerId } from './image/producer-ids.ts'
 export type { MetadataPublisher } from './image/publisher.ts'
 export { bootstrapRecords } from './records/bootstrap-records.ts'
 export { MetadataError, type MetadataErrorKind } from './records/errors.ts'

@@ -165,8 +165,12 @@ it.each(['encrypted', 'unencrypted', 'none'] as const)(
     expect((await next.restore('--dry-run')).out).toMatch(/orders +2 +segments +4/)
     expect(await next.admin.acls.list()).toEqual([])
 
+    // The broker already has a block of the ids that the lost cluster's producers use.
+    const newProducerId = async (name: string) => succeeded(await next.admin.transactions.fence([name]))[0]!.producerId
+    expect(await newProducerId('before')).toBeLessThan(1_000)
     const { code, err } = await next.restore()
     expect(code, err).toBe(0)
+    expect(await newProducerId('after')).toBeGreaterThan(2 ** 46)
     expect(err).toContain('not in the snapshot: the setting log.cleaner.threads of broker 1')
     expect(await describeState(next.client)).toEqual(old.state)
     expect(await next.admin.offsets('orders', 0)).toEqual({ earliest: 0, latest: 4 })

@@ -69,6 +69,14 @@ it.each([false, true])(
   },
 )
 
+it('reuses no producer id after a backup is restored without a recovery', async () => {
+  const served = await startWithBackup()
+  for (const offset of [1, 2]) {
+    await whileStopped(served, restore)
+    expect(await produceFirst(served)).toBe(offset)
+  }
+})
+
 it('reports metadata that was restored without a recovery', async () => {
   const served = await startWithBackup()
   expect(served.world.log.errors()).toEqual([])

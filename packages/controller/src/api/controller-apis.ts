@@ -139,7 +139,9 @@ export const controllerApis = {
   describeQuorum: row(describeQuorumApi, handledByQuorum),
   allocateProducerIds: row(allocateProducerIdsApi, (state, request, { clock }) => {
     const change = extensionIn(linkChange, request)
-    return change === undefined ? allocateProducerIds(state, request) : changeLink(state, request, change, clock.now())
+    return change === undefined
+      ? allocateProducerIds(state, request, clock.now())
+      : changeLink(state, request, change, clock.now())
   }),
   alterPartition: { ...row(alterPartitionApi, alterPartition), inVersion: alterPartitionIn },
   assignReplicasToDirs: row(assignReplicasToDirsApi, assignReplicasToDirs),

@@ -1,4 +1,11 @@
-import { LINK_STATE, type MetadataImage, type MetadataRecord, metadataRecord, producerIdFloorOf } from '@ottla/metadata'
+import {
+  findUnusedProducerId,
+  LINK_STATE,
+  type MetadataImage,
+  type MetadataRecord,
+  metadataRecord,
+  producerIdFloorOf,
+} from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
 import type { AllocateProducerIdsRequest, AllocateProducerIdsResponse } from '@ottla/protocol/messages'
 import { registeredBroker } from './brokers.ts'
@@ -14,9 +21,11 @@ const RESTORED_ID_MIN = 2 ** 46
 export function allocateProducerIds(
   state: ControllerState,
   request: AllocateProducerIdsRequest,
+  nowMs = 0,
 ): Outcome<AllocateProducerIdsResponse> {
   registeredBroker(state.image, request.brokerId, request.brokerEpoch)
-  const start = state.image.nextProducerId
+  // A new cluster counts from 0, as in Kafka. After its first controller epoch, it may be running on a backup.
+  const start = state.image.epoch > 1 ? findUnusedProducerId(state.image, nowMs) : state.image.nextProducerId
   const next = start + BLOCK_SIZE
   if (!Number.isSafeInteger(next)) throw new KafkaError('UNKNOWN_SERVER_ERROR', 'all producer ids are used up')
   return {

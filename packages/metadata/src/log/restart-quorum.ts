@@ -6,6 +6,7 @@ import { decodeQuorumState, encodeQuorumState, QuorumStateError } from '@ottla/r
 import { readTextFile } from '@ottla/storage'
 import type { MetadataImage } from '../image/image.ts'
 import { imageRecords } from '../image/image-records.ts'
+import { findUnusedProducerId } from '../image/producer-ids.ts'
 import { ControlType } from '../records/control-type.ts'
 import { type MetadataRecord, metadataRecord } from '../records/record.ts'
 import { type InitialVoter, memberOf } from './format-cluster.ts'
@@ -15,7 +16,7 @@ import { encodeBatches } from './record-batch.ts'
 import { replayLog } from './replay.ts'
 
 const PARTITION_EPOCH_MARGIN = 1_000
-const PRODUCER_ID_MARGIN = 1_000_000_000
+const PRODUCER_ID_MARGIN = 10_000_000
 const BATCH_BYTES = 512 * 1024
 
 /** Returns the voters that a metadata log names, or undefined if they are static. */
@@ -66,8 +67,8 @@ export async function restartQuorum(
  * has its batches dropped as duplicates, and a reused leader epoch hides a divergence from followers and consumers.
  */
 function* advanceCounters(image: MetadataImage, nowMs: number): Iterable<MetadataRecord> {
-  // The time keeps two recoveries from the same backup apart.
-  const nextProducerId = Math.max(image.nextProducerId, Math.floor(nowMs) * 10) + PRODUCER_ID_MARGIN
+  // The next active controller may be Apache Kafka's, which only counts up.
+  const nextProducerId = findUnusedProducerId(image, nowMs) + PRODUCER_ID_MARGIN
   yield metadataRecord('producerIds', 0, { brokerId: -1, brokerEpoch: -1, nextProducerId })
   for (const record of imageRecords(image)) {
     if (record.kind !== 'partition') continue
