@@ -131,7 +131,7 @@ export function describeLosses(plans: readonly RestorePlan[]): string[] {
 export function reportLosses(losses: readonly string[], { allowGaps, onNotice }: RestoreOptions): void {
   for (const loss of losses) onNotice(loss)
   if (losses.length > 0 && !allowGaps)
-    throw new InputError('the store lacks some offsets; add --allow-gaps to restore the others')
+    throw new InputError('the store lacks some offsets, or has them twice; add --allow-gaps to restore the others')
 }
 
 /** The count decides which partition a key goes to, and a partition that had no closed segment has no objects. */

@@ -58,6 +58,21 @@ describe.each([
     })
   })
 
+  it('a restore reports the segments of a history that a file backup has replaced', async () => {
+    const reported = [expect.stringContaining('two histories')]
+    const first = testSegment(0, 19)
+    const repeated = { ...first, segment: { ...first.segment, id: orders.topicId } }
+    expect((await (await stored(first, repeated, testSegment(20, 29))).plan()).damage).toEqual([])
+    expect((await (await stored(first, testSegment(20, 69), testSegment(20, 29))).plan()).damage).toEqual(reported)
+
+    const { plan, save } = await stored(testSegment(0, 39), testSegment(30, 49, { epochs: unclean }))
+    await save(0)
+    expect((await plan()).damage).toEqual([])
+    // The last leader never had epoch 2.
+    await save(0, unclean.slice(0, 1))
+    expect((await plan()).damage).toEqual(reported)
+  })
+
   it('a restore does not bring back deleted records', async () => {
     const { plan, save } = await stored(testSegment(0, 19), testSegment(20, 69))
     await save(25)

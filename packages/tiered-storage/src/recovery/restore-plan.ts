@@ -7,6 +7,9 @@ import { RESTORED_BROKER_ID, type RemoteSegment, type TopicIdPartition } from '.
 import type { RemoteStorage } from '../remote-storage.ts'
 
 const CONCURRENT_READS = 16
+const TWO_HISTORIES =
+  'contradict each other, so a restore would mix two histories. If the cluster was once restored from a file ' +
+  'backup, remove the segments that were stored between that backup and its restore; --allow-gaps accepts the mix'
 
 /** The segments and offsets that a partition will have after a restore. */
 export interface RestorePlan {
@@ -23,7 +26,7 @@ export interface RestorePlan {
   readonly segments: readonly RemoteSegment[]
   /** The offsets that no segment has. The segment before each gap is extended over it, so that consumers skip it. */
   readonly gaps: readonly { readonly first: number; readonly last: number }[]
-  /** The errors of the segments that are left out because their manifest or their indexes are corrupt. */
+  /** The errors of the segments that are left out as corrupt, and the first contradiction between segments. */
   readonly damage: readonly string[]
 }
 
@@ -45,6 +48,13 @@ export async function planRestore(
     })
     .sort((a, b) => a.first - b.first || a.last - b.last || (a.segment.id < b.segment.id ? -1 : 1))
 
+  // A cluster that is restored from a file backup uses offsets and leader epochs again.
+  const lastIn = (segment: RemoteSegment, epochs: readonly EpochEntry[]) => rangeInLineage(segment, epochs)?.last ?? -1
+  const isOutranked = (segment: RemoteSegment) =>
+    lastIn(segment, info?.leaderEpochs ?? []) > Math.max(lastIn(segment, lineage), logStartOffset - 1)
+  const contradicted = stored.find(isOutranked) ?? (await findContradicted(storage, useful))
+  if (contradicted !== undefined) damage.push(`the segments near offset ${contradicted.startOffset} ${TWO_HISTORIES}`)
+
   const startOffset = Math.max(logStartOffset, useful[0]?.first ?? 0)
   const segments: RemoteSegment[] = []
   const gaps: { first: number; last: number }[] = []
@@ -63,6 +73,29 @@ export async function planRestore(
   }
   const epochs = segments.length === 0 ? [] : cutEpochs(lineage, startOffset, endOffset - 1)
   return { partition, info, startOffset, endOffset, epochs, highestEpoch, segments, gaps, damage }
+}
+
+/** Compares overlapping segments at their last common offset. `ranges` is sorted by first offset. */
+async function findContradicted(
+  storage: RemoteStorage,
+  ranges: readonly { segment: RemoteSegment; first: number; last: number }[],
+): Promise<RemoteSegment | undefined> {
+  let furthest: (typeof ranges)[number] | undefined
+  for (const range of ranges) {
+    if (furthest !== undefined && range.first <= furthest.last) {
+      const options = { offset: Math.min(range.last, furthest.last), maxBytes: 1, minOneBatch: true }
+      try {
+        const one = await storage.readBatches(furthest.segment, options)
+        const other = await storage.readBatches(range.segment, options)
+        if (Buffer.compare(one.bytes, other.bytes) !== 0) return range.segment
+      } catch (error) {
+        // A damaged or half-deleted copy proves nothing. Readers report it if the restore uses it.
+        if (!hasKind(error, 'corrupt') && !hasKind(error, 'not-found')) throw error
+      }
+    }
+    if (range.last > (furthest?.last ?? -1)) furthest = range
+  }
+  return undefined
 }
 
 /** Reads the description that a partition's leader has saved, if there is one. */
