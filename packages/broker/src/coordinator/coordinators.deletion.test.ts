@@ -37,3 +37,35 @@ it('removes offsets without a topic id if their topic is recreated during a load
     await client.close()
   })
 })
+
+it('handles the topics that are deleted while the coordinator is dead', { tags: 'slow' }, async () => {
+  const world = new World('deleted while dead')
+  const features = new Map([['metadata.version', MetadataVersion.V3_9]])
+  const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1], brokerIds: [1, 2], features })
+  await world.run(async () => {
+    await cluster.start()
+    const client = new Client({ bootstrapServers: 'node-1:9092', platform: world.node('client').platform })
+    const { admin } = client
+    const create = (name: string) => admin.createTopic({ name, assignment: [[1]] })
+    const names = ['audit', 'orders', 'payments']
+    await admin.createTopic({ name: '__consumer_offsets', assignment: [[2, 1]] })
+    for (const name of names) await create(name)
+    // This deletion is not missed, so the new offset must stay without a warning.
+    await admin.deleteTopics(['payments'])
+    await create('payments')
+    await world.sleep(500)
+    await admin.groups.commit(
+      'billing',
+      names.map((topic) => ({ topic, partition: 0, offset: 7 })),
+    )
+    cluster.node(2).node.kill()
+    await admin.deleteTopics(['audit', 'orders'])
+    await create('audit')
+    await world.sleep(15_000)
+    await create('orders')
+    expect.soft((await admin.groups.committed('billing')).map(({ topic }) => topic)).toEqual(['audit', 'payments'])
+    const warnings = world.log.lines().filter(({ message }) => message.includes('older than their recreated topic'))
+    expect(warnings).toMatchObject([{ fields: { groupId: 'billing', topic: 'audit' } }])
+    await client.close()
+  })
+})

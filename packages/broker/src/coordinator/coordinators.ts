@@ -11,7 +11,7 @@ import {
   type MetadataPublisher,
   TRANSACTION_STATE,
 } from '@ottla/metadata'
-import type { Clock, Logger, Metrics, Network, Random } from '@ottla/platform'
+import { type Clock, type Logger, type Metrics, type Network, type Random, RecentMap } from '@ottla/platform'
 import { type Codecs, threadedCodecs } from '@ottla/storage'
 import { AdmissionRoutes } from './admission-routes.ts'
 import { CoordinatorHost } from './coordinator-host.ts'
@@ -46,6 +46,7 @@ export interface CoordinatorsOptions extends Pick<ShareParts, 'quotas' | 'schema
 
 /** The maximum decompressed size of one batch in a coordinator's log. */
 const BATCH_BYTES_MAX = 64 * 1024 * 1024
+const STALE_OFFSETS = "a group's offsets are older than their recreated topic, so it may skip records; reset them"
 
 /** The group, transaction and share coordinators of one broker. They load no partitions until `start` is called. */
 export class Coordinators {
@@ -62,6 +63,10 @@ export class Coordinators {
   readonly #config: () => BrokerConfig
   /** The image whose changes the groups were last notified of. `metadata.image` follows only after all listeners. */
   #notifiedImage: MetadataImage | undefined
+  readonly #clock: Clock
+  /** The time at which this broker learned of each recent deletion of a topic. */
+  readonly #deletedAtMs = new RecentMap<number>({ sizeMax: 10_000, idleMsMax: 86_400_000 })
+  readonly #checkedRuntimes = new WeakSet<object>()
   #unsubscribe: (() => void) | undefined
 
   constructor(options: CoordinatorsOptions) {
@@ -69,6 +74,7 @@ export class Coordinators {
     const meter = groupMeter(metrics)
     this.#metadata = metadata
     this.#logger = logger
+    this.#clock = clock
     this.#config = config
     this.topics = new InternalTopics(options)
     const image = () => metadata.image
@@ -146,6 +152,7 @@ export class Coordinators {
     this.groups.apply(this.#metadata.image)
     this.#transactionHost.apply(this.#metadata.image)
     this.shares.states.apply(this.#metadata.image)
+    this.#checkNewGroupPartitions()
     this.#unsubscribe = this.#metadata.subscribe((image, delta) => this.#onMetadata(image, delta))
   }
 
@@ -167,8 +174,10 @@ export class Coordinators {
     this.shares.onMetadata(image, delta)
     this.#warnOfGroupLimits(image, delta)
     this.#notifyTopicChanges(image, delta)
+    this.#checkNewGroupPartitions()
     if (delta.removedTopics.size === 0) return
     const names = [...delta.removedTopics.values()].map(({ name }) => name)
+    for (const name of names) this.#deletedAtMs.set(name, this.#clock.now(), this.#clock.monotonicMs())
     // Offsets without a topic id would apply to a new topic of that name, so a loading partition must delete them too.
     // If that topic exists already, they may be its own, committed at the previous coordinator.
     const isRecreated = names.some((name) => image.topicsByName.has(name))
@@ -182,6 +191,26 @@ export class Coordinators {
           'failed to remove the offsets of deleted topics; they remain until they expire',
         )
       })
+  }
+
+  /** Handles the deletions of topics that the previous coordinator has missed, because it was dead. */
+  #checkNewGroupPartitions(): void {
+    for (const runtime of this.groups.runtimes()) {
+      if (this.#checkedRuntimes.has(runtime)) continue
+      this.#checkedRuntimes.add(runtime)
+      const takenMs = this.#clock.now()
+      const deletedAtMs = (topic: string) => {
+        const atMs = this.#deletedAtMs.get(topic, this.#clock.monotonicMs())
+        // `#onMetadata` handles the deletions during the load.
+        return atMs !== undefined && atMs < takenMs ? atMs : undefined
+      }
+      runtime
+        .runWhenLoaded((shard) => shard.deleteMissedTopics(deletedAtMs))
+        .then((stale) => {
+          for (const fields of stale) this.#logger.warn(fields, STALE_OFFSETS)
+        })
+        .catch((error: unknown) => this.#logger.debug({ error }, 'the offsets of deleted topics were not checked'))
+    }
   }
 
   /**

@@ -330,6 +330,19 @@ export class GroupShard implements Shard {
     return { records, isDivisible: true, response: undefined }
   }
 
+  /**
+   * Deletes the offsets without a topic id whose topic was deleted while this partition had no coordinator. If the topic
+   * exists again, only the clocks of two brokers tell its offsets from the old ones, so those are returned instead.
+   */
+  deleteMissedTopics(
+    deletedAtMs: (topic: string) => number | undefined,
+  ): Outcome<{ groupId: string; topic: string }[]> {
+    const found = this.#offsets.listOlderThanDeletion(deletedAtMs)
+    const gone = new Set(found.map(({ topic }) => topic).filter((topic) => this.#topics().byName(topic) === undefined))
+    const records = gone.size === 0 ? [] : this.deleteTopics([...gone], new Set()).records
+    return { records, isDivisible: true, response: found.filter(({ topic }) => !gone.has(topic)) }
+  }
+
   // ---- groups ----
 
   /** Handles DeleteGroups. The caller passes only the groups that belong to this partition. */

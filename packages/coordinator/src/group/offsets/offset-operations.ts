@@ -260,6 +260,21 @@ export class OffsetOperations {
     return { records, isLast }
   }
 
+  /** Lists the groups and topics that have an offset without a topic id from before the topic's deletion. */
+  listOlderThanDeletion(deletedAtMs: (topic: string) => number | undefined): { groupId: string; topic: string }[] {
+    const found: { groupId: string; topic: string }[] = []
+    const topics = this.#topics()
+    for (const groupId of this.#store.groupIds()) {
+      for (const [topic, partitions] of this.#store.ofGroup(groupId) ?? []) {
+        const endMs = topics.byName(topic) === undefined ? Number.POSITIVE_INFINITY : deletedAtMs(topic)
+        if (endMs === undefined) continue
+        const isOlder = (each: CommittedOffset) => each.topicId === ZERO_UUID && each.commitTimestampMs < endMs
+        if ([...partitions.values()].some(isOlder)) found.push({ groupId, topic })
+      }
+    }
+    return found
+  }
+
   /** Returns tombstones for all groups' offsets of the given deleted topics. */
   ofTopics(
     topicNames: readonly string[],
