@@ -22,8 +22,11 @@ const RETRY_LOG_INTERVAL_MS = 60_000
 const ONLY_REPLICA_LOST =
   'the only replica of a partition was lost with its disk, and starts empty; reset the offsets of its groups, or they may skip new records'
 const OLD_METADATA =
-  'a log is newer than the metadata, so new records may be dropped as duplicates; if the metadata was restored from ' +
+  'a log is newer than the metadata, so leader epochs are used twice; if the metadata was restored from ' +
   'a backup, stop the controller and run "ottla quorum recover"'
+const UNCLEAN_LEADER =
+  'this replica leads after an unclean election; a group past its log end may skip new records, and an open ' +
+  'transaction may have lost its marker. Check "ottla groups describe" and "ottla transactions find-hanging --max-transaction-timeout 0"'
 
 export interface ReplicaMetadataOptions {
   readonly replicas: LocalReplicas
@@ -188,6 +191,7 @@ export class ReplicaMetadata {
       const ended = followers.leave(existing)
       if (ended !== undefined) await ended
       existing.update(image)
+      this.#reportUncleanLeader(existing)
       followers.follow(existing)
       return
     }
@@ -215,6 +219,7 @@ export class ReplicaMetadata {
       const partition = new Partition({ log, brokerId, clock, image, settings: config, inSync })
       partition.linked = this.#image && linkedTopicOf(this.#image, topic.id)
       replicas.add(partition)
+      this.#reportUncleanLeader(partition)
       followers.follow(partition)
     } catch (error) {
       if (!(error instanceof StorageError)) throw error
@@ -227,6 +232,17 @@ export class ReplicaMetadata {
       if (error.isTransient) this.#retryLogger.error(fields, 'log cannot be opened')
       else logger.error(fields, 'log cannot be opened')
     }
+  }
+
+  #reportUncleanLeader({ topic, partition, image, isLeader, log }: Partition): void {
+    if (!isLeader || image.leaderRecoveryState === 0) return
+    const transactionOffsets = log
+      .producers()
+      .map((each) => each.currentTxnFirstOffset)
+      .filter((offset) => offset >= 0)
+    // An only replica is elected in this way after every crash.
+    if (image.replicas.length === 1 && transactionOffsets.length === 0) return
+    this.#options.logger.warn({ topic, partition, logEndOffset: log.logEndOffset, transactionOffsets }, UNCLEAN_LEADER)
   }
 
   /** Gives up leadership of a partition whose log cannot be created, if enough in-sync replicas remain for acks=all. */

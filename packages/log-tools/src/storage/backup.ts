@@ -23,7 +23,7 @@ import {
   readTextFile,
   replaceFile,
 } from '@ottla/storage/format'
-import { parseSegmentFileName } from '@ottla/storage/inspect'
+import { parseSegmentFileName, SeenAborts, TRANSACTION_CHECKSUMS } from '@ottla/storage/inspect'
 import { readSegmentBatches } from './segment-batches.ts'
 import { findNewestMetadata, readStoredDirectories, type StoredDirectory } from './stored-directory.ts'
 import { findServices } from './stored-services.ts'
@@ -102,17 +102,28 @@ export async function verifyBackup(disk: Disk, { image, partitions }: Backup) {
         const log = name.replace(/\.index$/, '.log')
         if (!names.has(log)) problems.push(`${joinPath(folder, log)} is missing`)
       }
+      const synced = recoveryPoints.get(folder) ?? 0
       let nextOffset: number | undefined
+      let seen = new SeenAborts()
       for (const [index, name] of segments.entries()) {
         const { baseOffset } = parseSegmentFileName(name)!
         if (!isCompacted && nextOffset !== undefined && nextOffset < baseOffset) {
           problems.push(`${folder} lacks the offsets ${nextOffset} to ${baseOffset - 1}, unless they were compacted`)
         }
         nextOffset = baseOffset
+        seen = new SeenAborts(seen)
         const end = await readSegmentBatches(disk, joinPath(folder, name), (batch) => {
           nextOffset = batch.lastOffset + 1
+          seen.add(batch)
           if (directory === directories[0] && !batch.isControl) row.records += batch.recordCount
         })
+        const skipsRecovery =
+          cleanlyStopped.has(directory.path) || (index < segments.length - 1 && nextOffset <= synced)
+        if (skipsRecovery && seen.findUnlisted([]) !== undefined && (await lacksAborts(disk, folder, name, names))) {
+          problems.push(
+            `${joinPath(folder, name)} has lost its .txnindex, so aborted records look committed; remove its .index to have both rebuilt`,
+          )
+        }
         if (end === undefined) continue
         if (end.isTorn && index === segments.length - 1) notes.push(`${end.detail}, as after a power loss`)
         else {
@@ -120,7 +131,6 @@ export async function verifyBackup(disk: Disk, { image, partitions }: Backup) {
           nextOffset = undefined
         }
       }
-      const synced = recoveryPoints.get(folder) ?? 0
       if (nextOffset !== undefined && nextOffset < synced) {
         problems.push(`${folder} ends at offset ${nextOffset}, but was synced up to ${synced}`)
       }
@@ -134,6 +144,14 @@ export async function verifyBackup(disk: Disk, { image, partitions }: Backup) {
     else if (hasSecrets) notes.push(`${topic} has ${holds}, so keep this backup encrypted`)
   }
   return { topics: [...topics.values()], problems, notes }
+}
+
+/** Whether a segment has no transaction index, and neither a missing `.index` nor a checksum makes a broker rebuild it. */
+async function lacksAborts(disk: Disk, folder: string, segment: string, names: ReadonlySet<string>): Promise<boolean> {
+  const base = segment.replace('.log', '')
+  if (names.has(`${base}.txnindex`) || !names.has(`${base}.index`)) return false
+  const checksums = (await readTextFile(disk, joinPath(folder, TRANSACTION_CHECKSUMS))) ?? ''
+  return !checksums.split('\n').some((line) => line.startsWith(`${Number(base)} `))
 }
 
 /** Settings that preserve a backup's records: no retention, no tiering, and only one required replica. */

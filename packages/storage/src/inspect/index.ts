@@ -1,6 +1,8 @@
 export { joinPath, METADATA_TOPIC, parseSegmentFileName } from '../files/disk-layout.ts'
 export { parseSnapshotFileName } from '../files/snapshot-files.ts'
 export { parseTruncatedFileName } from '../files/truncated-files.ts'
+export { TRANSACTION_CHECKSUMS } from '../indexes/transaction-checksums.ts'
+export { SeenAborts } from '../producers/seen-aborts.ts'
 export type { BatchFrame, BatchSummary, ByteSource, Damage, FramesEnd } from './batch-frames.ts'
 export { batchFrames, batchSummaryAt, int64At, maxTimestampOf } from './batch-frames.ts'
 export type { CheckpointLines } from './checkpoint-lines.ts'

@@ -184,6 +184,15 @@ it.each<[string, (log: PartitionLog, node: SimulatedNode) => Promise<unknown>]>(
       if (read.errorName !== 'NONE') throw new Error(read.errorName)
     },
   ],
+  [
+    'a consumer that fetches a record and its marker separately',
+    async (log) => {
+      for (const offset of [0, 1, 2]) {
+        const read = await log.read({ offset, maxBytes: 1, minOneBatch: true, upTo: 'last-stable' })
+        if (read.errorName !== 'NONE') throw new Error(read.errorName)
+      }
+    },
+  ],
 ])('stops %s until a transaction index that was lost without a checksum is rebuilt', (_user, use) =>
   new World(1).runOn('a', async (node) => {
     const { disk } = node.platform

@@ -5,7 +5,7 @@ import { withoutLinkedBlocks } from '../batches/lz4-linked-blocks.ts'
 import { batchesWithin, type RecentRead } from '../batches/recent-batches.ts'
 import { StorageError, storageErrorNames, storageErrorOf } from '../errors.ts'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
-import { findUnlistedAbort, unlistedAbortError } from '../producers/seen-aborts.ts'
+import { findUnlistedAbort, SeenAborts, unlistedAbortError } from '../producers/seen-aborts.ts'
 import type { Segment } from '../segment/segment.ts'
 import { findDamagedHeader, HEADER_START_BYTES } from '../segment/segment-check.ts'
 import { AbortedSearch, NONE_ABORTED } from './aborted-transactions.ts'
@@ -36,6 +36,8 @@ interface ResumePoint {
   readonly position: number
 }
 
+const OPEN_READS_MAX = 8
+
 /**
  * Reads batches by offset, from the cache of recently written batches or from segment files. A file read goes into one
  * buffer that is not copied again.
@@ -49,6 +51,8 @@ export class LogReader {
   #resumeVersion = 0
   /** The last batch whose size was looked up, and the version of the segment list at that time. */
   #measured: { readonly offset: number; readonly sizeBytes: number; readonly version: number } | undefined
+  /** The last reads that ended inside a transaction, so that the read with its marker can check the index. */
+  #openReads: readonly { readonly nextOffset: number; readonly version: number; readonly seen: SeenAborts }[] = []
 
   constructor(state: LogState) {
     this.#state = state
@@ -249,8 +253,14 @@ export class LogReader {
       await loading
       if (state.segments.version !== version) return undefined
     }
-    const unlisted = findUnlistedAbort(chunks, search.found)
+    const before = this.#openReads.find((read) => read.nextOffset === offset && read.version === version)
+    const seen = new SeenAborts(before?.seen)
+    const unlisted = findUnlistedAbort(chunks, search.found, seen)
     if (unlisted !== undefined) throw unlistedAbortError(unlisted)
+    if (seen.hasOpenTransaction) {
+      const others = this.#openReads.filter((read) => read !== before)
+      this.#openReads = [...others, { nextOffset, version, seen }].slice(-OPEN_READS_MAX)
+    }
     return search.found
   }
 

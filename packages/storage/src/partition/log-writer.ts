@@ -167,6 +167,7 @@ export class LogWriter {
     if (origin === 'client') {
       if (view.producerId < 0) return undefined
       const verdict = producers.check(view, guard, startsAtZero)
+      if (verdict.kind === 'accepted' && view.isTransactional) this.#reportLostMarker(view)
       return verdict.kind === 'accepted' && this.#mayOvertakeFirst(view) ? RETRY_IN_ORDER : verdict
     }
     const { length } = view.bytes
@@ -180,10 +181,25 @@ export class LogWriter {
           ? producers.checkEpoch(view)
           : producers.checkMarker({ producerId, producerEpoch, ...marker }, raisesEpoch === true)
       if (verdict.kind === 'rejected') return verdict
-      if (marker !== undefined && raisesEpoch === false) producers.noteUnraisedMarker(producerId, producerEpoch)
+      if (marker === undefined) this.#reportLostMarker(view)
+      else if (raisesEpoch === false) producers.noteUnraisedMarker(producerId, producerEpoch)
     }
     view.position = 0
     return undefined
+  }
+
+  /**
+   * A producer gets a new epoch only after its transaction has ended. The batch is still accepted, because rejecting it
+   * would abort the old records, and most lost markers are commits.
+   */
+  #reportLostMarker({ producerId, producerEpoch }: BatchView): void {
+    const { producers, environment, path, nextOffset } = this.#state
+    const entry = producers.get(producerId)
+    if (entry === undefined || entry.currentTxnFirstOffset < 0 || entry.producerEpoch === producerEpoch) return
+    environment.logger.warn(
+      { path, producerId, firstOffset: entry.currentTxnFirstOffset, nextOffset },
+      "a transaction has lost its marker, and now shares the outcome of its producer's next one; check its records",
+    )
   }
 
   /**

@@ -8,8 +8,17 @@ import { markerOf } from './producer-batch.ts'
  * the batches show that one was lost. A marker alone proves nothing, because a transaction without records has no entry.
  */
 export class SeenAborts {
-  readonly #openProducerIds = new Set<number>()
+  readonly #openProducerIds: Set<number>
   readonly #markerOffsets: number[] = []
+
+  /** `before` has seen the batches up to the first one that will be added here. */
+  constructor(before?: SeenAborts) {
+    this.#openProducerIds = new Set(before === undefined ? [] : before.#openProducerIds)
+  }
+
+  get hasOpenTransaction(): boolean {
+    return this.#openProducerIds.size > 0
+  }
 
   add(batch: BatchView): void {
     if (!batch.isTransactional) return
@@ -34,8 +43,8 @@ export class SeenAborts {
 export function findUnlistedAbort(
   chunks: readonly Uint8Array[],
   listed: readonly AbortedTransaction[],
+  seen = new SeenAborts(),
 ): number | undefined {
-  const seen = new SeenAborts()
   for (const chunk of chunks) {
     for (const cursor = new BatchCursor(chunk); cursor.moveNext(); ) seen.add(cursor.view)
   }

@@ -1,4 +1,5 @@
 import {
+  appendFileSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -12,6 +13,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { endTransactionBatch, RecordBatchBuilder } from '@ottla/protocol/record'
 import { BrokerProcess, ottla } from '@ottla/rig'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { documented, runOttla } from './documented.ts'
@@ -98,6 +100,20 @@ test('verify reports a missing first segment', async () => {
   rmSync(join(copy, 'orders-0', FIRST_SEGMENT))
   writeFileSync(join(copy, 'orders-0', `${'500'.padStart(20, '0')}.log`), '')
   await expect(runOttla(['backup', 'verify', copy])).rejects.toThrow(`${FIRST_SEGMENT} is missing`)
+})
+
+test('verify reports a lost transaction index, unless a broker would rebuild it', async () => {
+  const copy = join(folder, 'aborted')
+  cpSync(data, copy, { recursive: true })
+  const producer = { producerId: 7, producerEpoch: 0, partitionLeaderEpoch: 0 }
+  const batch = new RecordBatchBuilder({ ...producer, baseOffset: 500, baseSequence: 0, isTransactional: true })
+  batch.append(1, null, Buffer.from('cancelled'))
+  const end = { baseOffset: 501, result: 'ABORT', coordinatorEpoch: 0, timestampMs: 1 } as const
+  const segment = join(copy, 'orders-0', FIRST_SEGMENT)
+  appendFileSync(segment, Buffer.concat([batch.buildSync(), endTransactionBatch({ ...producer, ...end })]))
+  await expect(runOttla(['backup', 'verify', copy])).rejects.toThrow('has lost its .txnindex')
+  rmSync(segment.replace(/log$/, 'index'))
+  expect(await runOttla(['backup', 'verify', copy])).toMatch(/^orders +1 +0 +501$/m)
 })
 
 test('open removes its copy when its terminal is closed', async () => {
