@@ -100,13 +100,23 @@ async function copyTopic(job: Job, select: Select): Promise<void> {
 
 /** Copies the planned ranges. Returns `false` if it was interrupted. */
 function copyPlan(
-  { source, options }: Job,
+  { source, from, options }: Job,
   plan: PlannedRead[],
   copier: TopicCopier,
   isBounded: boolean,
 ): Promise<boolean> {
+  let knownCount = from.partitions.length
+  // New partitions are only reported, because the target usually lacks them.
+  const discover = async () => {
+    if (options.partition !== undefined) return []
+    const { length } = (await source.topic(from.name, { fresh: true, allowAutoTopicCreation: false })).partitions
+    if (length > knownCount)
+      printNotice(`warning: ${from.name} has new partitions, which are not copied until you run this command again`)
+    knownCount = length
+    return []
+  }
   return untilStopped(async (stop) => {
-    const reader = new PlannedReader(source, plan, { isolation: options.isolation, isBounded, stop })
+    const reader = new PlannedReader(source, plan, { isolation: options.isolation, isBounded, stop, discover })
     await withStatus(options.progress ? () => reader.status() : undefined, () =>
       reader.run((records, read) => copier.copy(records, read)),
     )

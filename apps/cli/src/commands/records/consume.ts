@@ -98,7 +98,7 @@ Examples:
   ottla consume --regex 'orders.*' --group audit
   ottla consume jobs --share-group workers --max 1
   ottla consume orders --registry http://127.0.0.1:8081
-  ottla consume orders --from :end -o ndjson | ottla produce copy --format ndjson`,
+  ottla consume orders --from :end --isolation read-committed -o ndjson | ottla produce copy --format ndjson`,
     )
     .action(withTopicArguments('consume', runConsume))
 }

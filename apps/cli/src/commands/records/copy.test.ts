@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { Checkpoints } from '../../copy/checkpoints.ts'
 import { awkwardRecords, type CommandFixture, startCommandFixture } from '../../testing/command-fixture.ts'
 
@@ -68,4 +68,21 @@ it('rejects a target that has too few partitions or would get duplicates', async
   expect((await kafka.ottla('copy', 'wide', 'narrow')).err).toContain('narrow has 1 partition, and the copy needs 2')
   expect((await kafka.ottla('copy', 'wide', 'used')).err).toContain('--append adds to them')
   expect((await kafka.ottla('copy', 'wide', 'used', '--append', '--grep', 'b')).err).toBe('1 record copied to used\n')
+})
+
+it('warns of partitions that are added while it follows', { tags: 'slow' }, async () => {
+  const { client } = kafka
+  await kafka.topic('growing', 1, [{ key: 'a', value: '1' }])
+  await client.admin.createTopic({ name: 'grown', configs: { 'cleanup.policy': 'compact' } })
+  const copy = kafka.ottla('copy', 'growing', 'grown', '--follow')
+  const eventually = (holds: () => unknown) => vi.waitUntil(holds, { timeout: 30_000, interval: 100 })
+  try {
+    await eventually(async () => (await client.admin.offsets('grown', 0)).latest === 1)
+    await client.admin.createPartitions('growing', 2)
+    await eventually(() => String(vi.mocked(process.stderr).write.mock.calls).includes('new partitions'))
+  } finally {
+    // The target rejects a record without a key, which ends the command.
+    await client.produce('growing', [{ partition: 0, value: '2' }])
+    expect((await copy).err).toContain('growing has new partitions')
+  }
 })
