@@ -39,6 +39,7 @@ export { ensureTopic } from './storage/ensure-topic.ts'
 export {
   DEFAULT_PLACEHOLDER,
   hstorePlaceholder,
+  PLACEHOLDER_GAP,
   placeholderBytes,
   placeholderOf,
   placeholderTest,

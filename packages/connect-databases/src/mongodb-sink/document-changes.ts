@@ -1,9 +1,10 @@
 /** Decides what each record does to a collection. */
 import { type ConnectValue, DataError, type SinkRecord, uniqueTopicOf } from '@ottla/connect'
-import { placeholderBytes, placeholderTest } from '@ottla/connect/formats'
-import { fieldSchemaOf, isEnvelope, valueAt } from '../cdc/transforms/change-record.ts'
+import { PLACEHOLDER_GAP, placeholderBytes, placeholderTest } from '@ottla/connect/formats'
+import { fieldSchemaOf, isEnvelope, type OnLoss, valueAt } from '../cdc/transforms/change-record.ts'
 import type { Bson, BsonDocument } from '../mongodb/bson.ts'
 import { parseDocument, parseExtendedJson } from '../mongodb/json-parser.ts'
+import { keyJson } from '../mongodb/json-writer.ts'
 import { toDocument } from './connect-bson.ts'
 import type { MongoSinkSettings } from './sink-settings.ts'
 
@@ -12,16 +13,26 @@ export type Change =
   | { readonly kind: 'insert' | 'replace' | 'merge' | 'patch'; readonly id: Bson; readonly document: BsonDocument }
   | { readonly kind: 'delete' | 'truncate'; readonly id: Bson }
 
-export function planChanges(record: SinkRecord, settings: MongoSinkSettings, createId: () => Bson): Change[] {
+export function planChanges(
+  record: SinkRecord,
+  settings: MongoSinkSettings,
+  createId: () => Bson,
+  onLoss?: OnLoss,
+): Change[] {
   const handler = settings['change.data.capture.handler']
-  if (handler === '') return planDocument(record, settings, createId)
+  if (handler === '') return planDocument(record, settings, createId, onLoss)
   // The delete event before a tombstone may have been compacted away.
   const op = (record.value ?? null) === null ? 'd' : valueAt(record.value, 'op')
   if (op !== 'd' && !isEnvelope(record)) throw new DataError("the value is not one of Debezium's change events")
   return handler.includes('.rdbms.') ? [planRowEvent(record, op, settings)] : planDocumentEvent(record, op)
 }
 
-function planDocument(record: SinkRecord, settings: MongoSinkSettings, createId: () => Bson): Change[] {
+function planDocument(
+  record: SinkRecord,
+  settings: MongoSinkSettings,
+  createId: () => Bson,
+  onLoss?: OnLoss,
+): Change[] {
   const strategy = settings['document.id.strategy'].split('.').at(-1)
   const findId = (document?: BsonDocument): Bson => {
     if (strategy === 'BsonOidStrategy') return createId()
@@ -38,6 +49,12 @@ function planDocument(record: SinkRecord, settings: MongoSinkSettings, createId:
   }
   const document = toDocument(record.valueSchema, record.value, 'value')
   if (!document.has('_id') || settings['document.id.strategy.overwrite.existing']) document.set('_id', findId(document))
+  else if (settings['delete.on.null.values'] && record.key !== null && differsFromKey(document, findId))
+    onLoss?.(
+      `the documents of ${record.topic} keep an _id that differs from their key, so tombstones do not delete them. Set document.id.strategy.overwrite.existing=true, and rebuild the copy`,
+    )
+  const placeholder = settings['unavailable.value.placeholder']
+  if (placeholder !== '' && [...document.values()].includes(placeholder)) onLoss?.(PLACEHOLDER_GAP)
   const model = settings['writemodel.strategy']
   return [
     {
@@ -46,6 +63,16 @@ function planDocument(record: SinkRecord, settings: MongoSinkSettings, createId:
       document,
     },
   ]
+}
+
+function differsFromKey(document: BsonDocument, findId: () => Bson): boolean {
+  try {
+    return keyJson.write(findId()) !== keyJson.write(document.get('_id') ?? null)
+  } catch (error) {
+    // The document does not need its key, and a tombstone with such a key is rejected.
+    if (error instanceof DataError) return false
+    throw error
+  }
 }
 
 function planDocumentEvent({ key, value }: SinkRecord, op: ConnectValue): Change[] {

@@ -1,8 +1,8 @@
-import { RetriableError, type SinkContext, sinkContext } from '@ottla/connect'
+import { RetriableError, type SinkContext, type SinkRecord, schemas, sinkContext } from '@ottla/connect'
 import type { Document, MongoClient } from 'mongodb'
 import { expect, it } from 'vitest'
 import { loadDriver } from '../mongodb/driver.ts'
-import { settingsOf, sinkRecord } from '../testing/fixtures.ts'
+import { settingsOf, sinkRecord, testWorker } from '../testing/fixtures.ts'
 import { mongoSinkSettings } from './sink-settings.ts'
 import { MongoSinkTask } from './sink-task.ts'
 
@@ -119,4 +119,23 @@ it('repeats a change that a unique index has rejected, before the later updates 
   expect([sent(), task.preCommit(end)[0]!.offset]).toEqual([['1', '2'], 0])
   await task.put([])
   expect([sent(), task.preCommit(end)]).toEqual([['1', '1'], end])
+})
+
+const byKey = { 'document.id.strategy': 'ProvidedInKeyStrategy', 'delete.on.null.values': true }
+const truncation = (table: string) => ({
+  valueSchema: schemas.struct({}, { name: 'orders.Envelope' }),
+  value: { op: 't', source: { table } },
+})
+
+it.each<[string, object, Partial<SinkRecord>, Partial<SinkRecord>]>([
+  ['tombstones', byKey, { key: '{"_id": 7}', value: { _id: 7 } }, { key: { _id: '7' }, value: { _id: 7 } }],
+  ['TOAST', byKey, { key: 'order-7', value: { _id: 7 } }, { value: { _id: 7, body: '__debezium_unavailable_value' } }],
+  ['truncation', { 'change.data.capture.handler': 'debezium.rdbms.RdbmsHandler' }, truncation('eu'), truncation('us')],
+])('reports a write that can make the copy wrong: %s', async (problem, settings, right, wrong) => {
+  const worker = testWorker()
+  const { task, commands } = start(settings, [], worker)
+  await task.put([sinkRecord(right)])
+  expect(worker.gaps).toEqual([])
+  await task.put([sinkRecord(wrong)])
+  expect([worker.gaps, worker.certainGaps, commands.length]).toEqual([[expect.stringContaining(problem)], [], 2])
 })

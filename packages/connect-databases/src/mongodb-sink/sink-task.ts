@@ -12,6 +12,7 @@ import { assert, pushAll } from '@ottla/platform'
 import type { ClientSession, Document, MongoClient } from 'mongodb'
 import { classifyError, type Driver, toDriverDocument, toDriverValue } from '../mongodb/driver.ts'
 import { keyJson } from '../mongodb/json-writer.ts'
+import { MergedTables } from '../sql/merged-tables.ts'
 import { MissingRows } from '../sql/missing-rows.ts'
 import { isTransient } from '../sql/sql-error.ts'
 import { BlockedWrites } from './blocked-writes.ts'
@@ -76,6 +77,7 @@ export class MongoSinkTask implements SinkTask {
   readonly #settings: MongoSinkSettings
   readonly #context: SinkContext
   readonly #missing: MissingRows
+  readonly #merged: MergedTables | undefined
   readonly #blocked: BlockedWrites
   /** The records that are already written or reported. They are skipped when the worker retries their batch. */
   readonly #settled = new Set<SinkRecord>()
@@ -83,6 +85,7 @@ export class MongoSinkTask implements SinkTask {
   constructor(driver: Driver, client: MongoClient, settings: MongoSinkSettings, context: SinkContext) {
     this.identifiesByOffset = settings['document.id.strategy'].endsWith('KafkaMetaDataStrategy')
     this.#blocked = new BlockedWrites(settings['missing.row.timeout.ms'], context.platform.clock)
+    if (settings['change.data.capture.handler'].includes('.rdbms.')) this.#merged = new MergedTables(context)
     this.#driver = driver
     this.#client = client
     this.#settings = settings
@@ -119,16 +122,18 @@ export class MongoSinkTask implements SinkTask {
   async #plan(records: readonly SinkRecord[]): Promise<Map<string, Target>> {
     const targets = new Map<string, Target>()
     const createId = () => ({ type: 'oid', value: new this.#driver.ObjectId().toHexString() }) as const
+    const onLoss = (gap: string) => this.#context.reportGap?.(gap, { isCertain: false })
     for (const record of new Set(records.filter((one) => !this.#settled.has(one)))) {
       const nameOf = (part: 'database' | 'collection') =>
         this.#context.properties[`topic.override.${record.topic}.${part}`] || this.#settings[part] || record.topic
       const [database, collection] = [nameOf('database'), nameOf('collection')]
       const target = targets.get(`${database}.${collection}`) ?? { database, collection, writes: [] }
       targets.set(`${database}.${collection}`, target)
+      this.#merged?.observe(`${database}.${collection}`, record.value)
       try {
         pushAll(
           target.writes,
-          planChanges(record, this.#settings, createId).map((change) => this.#toWrite(record, change)),
+          planChanges(record, this.#settings, createId, onLoss).map((change) => this.#toWrite(record, change)),
         )
       } catch (cause) {
         const error = classifyError(this.#driver, cause)

@@ -130,6 +130,19 @@ export class MysqlConnection implements Connection {
     return statements
   }
 
+  async lacksUniqueIndex(table: TableName, columns: readonly Column[]): Promise<boolean> {
+    try {
+      const { rows } = await this.#query(`SHOW INDEX FROM ${quoteName(table)}`)
+      return !rows.some(
+        ([, nonUnique, , , column]) => String(nonUnique) === '0' && columns.some(({ name }) => name === String(column)),
+      )
+    } catch (error) {
+      // A user who may write to the table may not be allowed to see its indexes.
+      if ((error as SqlError).kind === 'other') return false
+      throw error
+    }
+  }
+
   /** Opens a cursor. The server streams the whole result, so the socket is paused while enough rows are buffered. */
   async openCursor(sql: string): Promise<Cursor> {
     if (this.#failure !== undefined) throw this.#failure

@@ -93,6 +93,8 @@ export interface Connection {
    * keyed by column name.
    */
   planNullableColumns(table: TableName): Promise<Map<string, string>>
+  /** Whether no unique index can match rows with these columns. Only a database that accepts such an upsert implements this. */
+  lacksUniqueIndex?(table: TableName, columns: readonly Column[]): Promise<boolean>
   openCursor(sql: string): Promise<Cursor>
   /** Returns the current time according to the database's clock. */
   nowMs(): Promise<number>

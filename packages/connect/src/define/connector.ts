@@ -219,6 +219,8 @@ export interface SinkReader {
 export interface SinkContext extends TaskContext {
   /** Present only for a sink with `tracksPositions`. */
   readonly reader?: SinkReader
+  /** Whether tasks may get no more records until this one commits. A `preCommit` that waits for a record must then give up. */
+  isAwaited?(): boolean
   /**
    * Whether errors passed to `reportError` go anywhere: to a dead letter queue, or to the log with `errors.log.enable`.
    */

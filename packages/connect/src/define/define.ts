@@ -213,8 +213,15 @@ export interface TransformDefinition<Shape extends SettingsShape> {
   readonly settings: Shape
   /** The Java transform that this one replaces, with those of its settings that `settings` does not declare. */
   readonly original?: Original
-  /** Returns the function that transforms one record. That function returns null to drop the record. */
-  create(settings: SettingsOf<Shape>, logger?: Logger): <R extends ConnectRecord>(record: R) => R | null
+  /**
+   * Returns the function that transforms one record. That function returns null to drop the record. `onLoss` shows a
+   * possible gap in the task's status, with a message that must not quote data.
+   */
+  create(
+    settings: SettingsOf<Shape>,
+    logger?: Logger,
+    onLoss?: (problem: string) => void,
+  ): <R extends ConnectRecord>(record: R) => R | null
 }
 
 /**
@@ -246,7 +253,13 @@ export function defineTransform<Shape extends SettingsShape>(
     ...(original !== undefined && { original }),
     create: (properties, logger = silentLogger) => {
       if (original !== undefined) rejectUnsupportedSettings(checkOriginalSettings(original, config, properties))
-      return { apply: create(parseSettings(settings, config, properties), logger) }
+      let onLoss: ((problem: string) => void) | undefined
+      return {
+        apply: create(parseSettings(settings, config, properties), logger, (problem) => onLoss?.(problem)),
+        watchLosses: (given) => {
+          onLoss = given
+        },
+      }
     },
   }
 }

@@ -13,7 +13,7 @@ import {
   type StructValue,
   withFields,
 } from './fields.ts'
-import { keyAndValueTransforms } from './side.ts'
+import { keyAndValueTransforms, type OnLoss } from './side.ts'
 
 const settings = {
   delimiter: {
@@ -37,7 +37,7 @@ export const flatten = keyAndValueTransforms('Flatten', settings, ({ delimiter }
       return { schema, value: map }
     }
     const flat = schemaOf(schema)
-    const values = flatValues(schema, requireStruct(value))
+    const values = flatValues(schema, requireStruct(value), onLoss)
     return { schema: flat, value: newStruct(flat.fields!.map((field, index) => [field, values[index]!])) }
   }
 })
@@ -66,11 +66,25 @@ function nestsItself(struct: ConnectSchema, around: readonly unknown[] = []): bo
   )
 }
 
-function flatValues(schema: ConnectSchema, struct: StructValue | null): readonly ConnectValue[] {
+function flatValues(
+  schema: ConnectSchema,
+  struct: StructValue | null,
+  onLoss: OnLoss | undefined,
+): readonly ConnectValue[] {
   return fieldsOf(schema).flatMap((field): readonly ConnectValue[] => {
     const value = struct === null ? null : fieldValue(struct, field, true)
+    // In the `source` of a change event, a null does mean the default.
+    if (
+      value !== null &&
+      field.schema.optional &&
+      struct?.[field.name] === null &&
+      !schema.name?.startsWith('io.debezium.connector.')
+    )
+      onLoss?.(
+        `Flatten replaces a null in ${field.name} with its default. To keep nulls, remove the default or Flatten`,
+      )
     return field.schema.type === 'struct'
-      ? flatValues(field.schema, value === null ? null : requireStruct(value))
+      ? flatValues(field.schema, value === null ? null : requireStruct(value), onLoss)
       : [value]
   })
 }

@@ -1,4 +1,4 @@
-import type { ConnectValue } from '@ottla/connect-data'
+import { type ConnectValue, schemas } from '@ottla/connect-data'
 import { expect, it } from 'vitest'
 import type { Properties } from '../config/config-def.ts'
 import { sourceRecord } from '../record.ts'
@@ -22,4 +22,16 @@ it.each<[string, Properties, ConnectValue, ConnectValue]>([
     transform.apply(sourceRecord({ topic: 'orders', value }))
   }
   expect(losses).toEqual([changed])
+})
+
+it('Flatten reports a null that becomes its default, except in the metadata of a change event', () => {
+  const text = schemas.string({ optional: true, default: 'false' })
+  const source = schemas.struct({ snapshot: text }, { name: 'io.debezium.connector.mysql.Source' })
+  const valueSchema = schemas.struct({ source, after: schemas.struct({ paid: text, sent: text }) })
+  const flatten = transformations.get('org.apache.kafka.connect.transforms.Flatten$Value')!.create({})
+  const losses: string[] = []
+  flatten.watchLosses?.((problem) => void losses.push(problem))
+  const value = { source: { snapshot: null }, after: { paid: null, sent: 'true' } }
+  flatten.apply(sourceRecord({ topic: 'orders', valueSchema, value }))
+  expect(losses).toEqual([expect.stringContaining('null in paid')])
 })

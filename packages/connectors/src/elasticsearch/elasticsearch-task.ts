@@ -6,7 +6,7 @@ import {
   type SinkRecord,
   type SinkTask,
 } from '@ottla/connect'
-import { isSameSchema } from '@ottla/connect/formats'
+import { DEFAULT_PLACEHOLDER, isSameSchema, PLACEHOLDER_GAP } from '@ottla/connect/formats'
 import { recordError, reportBadRecord } from '../records/bad-record.ts'
 import { checkKey } from '../records/check-key.ts'
 import { type Action, formatAction, indexOf, planAction } from './document.ts'
@@ -56,6 +56,8 @@ class ElasticsearchTask implements SinkTask {
         this.#settled.add(record)
       }
       if (action === undefined) continue
+      if (this.needsKeyOrder && action.source.includes(DEFAULT_PLACEHOLDER))
+        this.#context.reportGap?.(PLACEHOLDER_GAP, { isCertain: false })
       actions.push(action)
       size += Buffer.byteLength(formatAction(action))
       if (actions.length < countMax && (sizeMax < 0 || size < sizeMax)) continue

@@ -53,6 +53,16 @@ describe('with scripted responses', () => {
     }
   }
 
+  test('reports a placeholder that overwrites a large value', async () => {
+    const { url } = await scripted([201, 200])
+    const gaps: string[] = []
+    const task = await start(url, {}, { reportGap: (gap) => void gaps.push(gap) })
+    await task.put(
+      ['text', '__debezium_unavailable_value'].map((body, offset) => sinkRecord(offset, { key: 'a', value: { body } })),
+    )
+    expect(gaps).toEqual([expect.stringContaining('TOAST')])
+  })
+
   test('versions a document by its offset, and treats a conflict as a duplicate', async () => {
     const { url, bulks } = await scripted([409, 404])
     const task = await start(url, { 'behavior.on.null.values': 'delete' })

@@ -68,6 +68,14 @@ export class HttpSinkTask implements SinkTask {
   }
 
   preCommit(offsets: readonly PartitionOffset[]): readonly PartitionOffset[] {
+    // No task gets the record that could confirm the URL while all of them wait for this commit.
+    if (this.#isUnconfirmed && this.#context.isAwaited?.()) {
+      this.#isUnconfirmed = false
+      this.#context.reportGap?.(
+        "a delete found nothing. If http.api.url is wrong, correct it and reset the sink's offsets",
+        { isCertain: false },
+      )
+    }
     return this.#isUnconfirmed ? [] : offsets
   }
 

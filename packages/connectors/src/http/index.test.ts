@@ -12,7 +12,7 @@ import {
   sourceContext,
 } from '@ottla/connect'
 import { TestAuthority, temporaryDirectory } from '@ottla/platform/testing'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { httpEndpoint } from '../testing/http-endpoint.ts'
 import { sinkRecord } from '../testing/sink-record.ts'
 import { httpSink, httpSource } from './index.ts'
@@ -151,6 +151,23 @@ describe('the sink', () => {
     expect(await task.preCommit!(offsets)).toEqual([])
     await task.put([sinkRecord(1, { key: 'b', value: 'x' })])
     expect(await task.preCommit!(offsets)).toEqual(offsets)
+  })
+
+  test('warns once of deletes that find nothing, and commits them if other tasks wait for that', async () => {
+    const { url } = await api(() => ({ status: 404 }))
+    const [warn, reportGap, isAwaited] = [vi.fn(), vi.fn(), vi.fn(() => false)]
+    const task = await start(
+      `${url}/${slot('key')}`,
+      { 'behavior.on.null.values': 'delete', 'max.retries': '0' },
+      { logger: { ...sinkContext().logger, warn }, reportGap, isAwaited },
+    )
+    await task.put([sinkRecord(0, { key: 'a' }), sinkRecord(1, { key: 'b' })])
+    expect(warn.mock.calls).toEqual([[{ status: 404 }, expect.stringContaining('check http.api.url')]])
+    const offsets = [{ topic: 'orders', partition: 0, offset: 2 }]
+    expect(await task.preCommit!(offsets)).toEqual([])
+    isAwaited.mockReturnValue(true)
+    expect(await task.preCommit!(offsets)).toEqual(offsets)
+    expect(reportGap.mock.calls).toEqual([[expect.stringContaining('found nothing'), { isCertain: false }]])
   })
 
   test('keeps binary keys apart, and reports those that a converter has decoded', async () => {

@@ -535,6 +535,9 @@ describe.skipIf(isMissing('MariaDB'))('MariaDB', () => {
     ['ON DELETE SET NULL', 'DELETE FROM t', /child through ON DELETE SET NULL/],
     ['ON UPDATE CASCADE', "UPDATE t SET a = 'y'; DELETE FROM t; DROP TABLE IF EXISTS other", /^$/],
     ['', 'DROP TABLE child', /child was dropped/],
+    ['', 'CREATE TABLE next LIKE t; RENAME TABLE t TO old, next TO t', /rename has changed the rows of .*\.t,/],
+    ['', 'ALTER TABLE child RENAME TO kid', /rename has changed the rows of \w+\.kid/],
+    ['', 'CREATE TABLE _t_gho LIKE t; RENAME TABLE t TO _t_del, _t_gho TO t; ALTER TABLE t ADD z int', /^$/],
   ])('reports changes that the binlog lacks (%s: %s)', async (action, statement, gap) => {
     const worker = testWorker()
     const run = await start({ 'skipped.operations': 'none' }, await snapshot(), worker)

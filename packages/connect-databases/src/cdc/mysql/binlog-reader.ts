@@ -27,7 +27,7 @@ import { BinlogProgress } from './binlog-progress.ts'
 import { BATCH_BYTES_MAX, type BinlogSession } from './binlog-session.ts'
 import { Cascades } from './cascades.ts'
 import { MappedTables } from './mapped-tables.ts'
-import { applyStatement, type StatementEffect } from './schema/ddl-statements.ts'
+import { applyStatement, movesRows, type StatementEffect } from './schema/ddl-statements.ts'
 import type { HistoryRecord } from './schema/schema-history.ts'
 import { parseSqlMode, type SqlMode } from './schema/sql-mode.ts'
 import type { ServerConnection } from './server/server-connection.ts'
@@ -380,7 +380,7 @@ export class BinlogReader {
     if (!isWritten) this.#emit(events, progress.boundaryOffset ?? progress.eventOffset(file, event, true), before)
   }
 
-  #check(event: BinlogEvent, { modified, repartitioned, dropped = [], failure }: StatementEffect): void {
+  #check(event: BinlogEvent, { changes, modified, repartitioned, dropped = [], failure }: StatementEffect): void {
     const { hasTable, settings, context } = this.#capture
     if (modified !== undefined && hasTable(modified) && !this.#isFilteredOut) {
       this.#report(event, `${nameOfTable(modified)} was changed by a session without binlog_format=ROW`)
@@ -396,6 +396,15 @@ export class BinlogReader {
     if (lost.length > 0 && !this.#isFilteredOut && !settings['skipped.operations'].includes('t'))
       context.reportGap?.(
         `the table ${lost.join(', ')} was dropped, which deletes no rows from its copies. Empty them`,
+        { isCertain: false },
+      )
+    const renamed = changes
+      .filter(movesRows)
+      .flatMap(({ id, previousId }) => (settings['skipped.operations'].includes('t') ? [id] : [id, previousId]))
+    const moved = new Set(renamed.filter(hasTable).map(nameOfTable))
+    if (moved.size > 0 && !this.#isFilteredOut)
+      context.reportGap?.(
+        `a rename has changed the rows of ${[...moved].join(', ')} without events. Empty the copies, and signal a snapshot`,
         { isCertain: false },
       )
     if (failure === undefined) return

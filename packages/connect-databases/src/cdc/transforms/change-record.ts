@@ -3,6 +3,9 @@ import type { ConnectRecord, ConnectSchema, ConnectValue } from '@ottla/connect'
 
 export type Struct = Readonly<Record<string, ConnectValue>>
 
+/** Reports a possible gap. */
+export type OnLoss = (problem: string) => void
+
 /**
  * Whether a record is a change event. A schemaless value, as from JsonConverter with schemas.enable=false, is
  * recognized by its fields.

@@ -11,7 +11,7 @@ import type { Bson, BsonDocument } from '../../mongodb/bson.ts'
 import { parseDocument, parseExtendedJson } from '../../mongodb/json-parser.ts'
 import { choice } from '../../sql/settings.ts'
 import { MONGODB_DEBEZIUM_VERSION } from '../mongodb/mongodb-settings.ts'
-import { isEnvelope, valueAt } from './change-record.ts'
+import { isEnvelope, type OnLoss, valueAt } from './change-record.ts'
 import { type ConvertedField, DocumentConverter } from './document-struct.ts'
 import {
   type Addition,
@@ -49,9 +49,9 @@ export const extractNewDocumentState = defineTransform({
     name: 'Debezium 3.6',
     settings: { 'sanitize.field.names': originalSetting.fixed('false', 'Use field.name.adjustment.mode.') },
   },
-  create: (given) => {
+  create: (given, _logger, onLoss) => {
     const unwrapper = new DocumentUnwrapper(given)
-    return (record) => unwrapper.apply(record)
+    return (record) => unwrapper.apply(record, onLoss)
   },
 })
 
@@ -70,7 +70,7 @@ class DocumentUnwrapper {
     this.#headers = given['add.headers'].map((entry) => additionOf(entry, given['add.headers.prefix']))
   }
 
-  apply<R extends ConnectRecord>(record: R): R | null {
+  apply<R extends ConnectRecord>(record: R, onLoss?: OnLoss): R | null {
     const { deletes, keepsTombstones } = this.#handling
     const isTombstone = record.value === null || record.value === undefined
     if (!isTombstone && !isEnvelope(record)) return record
@@ -90,6 +90,10 @@ class DocumentUnwrapper {
     const headers = [...record.headers, ...added.map(({ name, schema, value }) => ({ key: name, schema, value }))]
     const keyed = { ...record, keySchema: key.schema, key: key.value, headers }
     if (isTombstone || (isDelete && deletes !== 'rewrite')) return { ...keyed, valueSchema: null, value: null }
+    if (valueAt(record.value, 'after') === null && removesValues(record))
+      onLoss?.(
+        'ExtractNewDocumentState cannot show what a partial update removes. Set capture.mode=change_streams_update_full, and take a snapshot',
+      )
     const name = record.valueSchema?.name?.replace(/\.Envelope$/, '') ?? record.topic
     const own = this.#converter.convertFields(this.#documentOf(record, id, isDelete), name)
     const fields = [...own, ...readAdditions(this.#fields, record)]
@@ -130,6 +134,12 @@ class DocumentUnwrapper {
       )
     })
   }
+}
+
+function removesValues({ value: event }: ConnectRecord): boolean {
+  return ['removedFields', 'truncatedArrays']
+    .map((name) => valueAt(event, 'updateDescription', name))
+    .some((list) => Array.isArray(list) && list.length > 0)
 }
 
 function readAdditions(additions: readonly Addition[], { value: event, valueSchema }: ConnectRecord): ConvertedField[] {

@@ -11,7 +11,7 @@ import {
 import { z } from 'zod'
 import { choice, list } from '../../sql/settings.ts'
 import { DEBEZIUM_VERSION } from '../events/capture-settings.ts'
-import { fieldSchemaOf, isEnvelope, type Struct, valueAt } from './change-record.ts'
+import { fieldSchemaOf, isEnvelope, type OnLoss, type Struct, valueAt } from './change-record.ts'
 import { SchemaCache } from './schema-cache.ts'
 
 /** The settings that ExtractNewDocumentState has too. */
@@ -61,9 +61,9 @@ export const extractNewRecordState = defineTransform({
   version: DEBEZIUM_VERSION,
   settings,
   original: { name: 'Debezium 2.7 to 3.3', settings: {} },
-  create: (given) => {
+  create: (given, _logger, onLoss) => {
     const unwrapper = new Unwrapper(given)
-    return (record) => unwrapper.apply(record)
+    return (record) => unwrapper.apply(record, onLoss)
   },
 })
 
@@ -90,7 +90,7 @@ class Unwrapper {
     this.#headers = given['add.headers'].map((entry) => additionOf(entry, given['add.headers.prefix']))
   }
 
-  apply<R extends ConnectRecord>(record: R): R | null {
+  apply<R extends ConnectRecord>(record: R, onLoss?: OnLoss): R | null {
     const { value, valueSchema: schema } = record
     const inherited = this.#deleteHeaders
     this.#deleteHeaders = []
@@ -102,10 +102,16 @@ class Unwrapper {
     const added = this.#headersOf(event, schema)
     const followsDebezium = isDelete && hasDebeziumFormat(record)
     if (followsDebezium) this.#deleteHeaders = added
-    // A truncate event has no row.
+    if (event.op === 't' && this.#deletes !== 'drop')
+      onLoss?.(`ExtractNewRecordState drops a truncation of ${record.topic}. Delete the earlier rows from its copies`)
     if (isDelete ? this.#deletes === 'drop' : !row) return null
     const headers = added.length === 0 ? record.headers : [...record.headers, ...added]
-    const routed = { ...record, headers, topic: this.#topicOf(row) || record.topic }
+    const topic = this.#topicOf(row)
+    if (isDelete && !topic && this.#settings['route.by.field'] !== '')
+      onLoss?.(
+        `a delete of ${record.topic} has no value for route.by.field, so the routed copy keeps its row. Set REPLICA IDENTITY FULL, and rebuild the copy`,
+      )
+    const routed = { ...record, headers, topic: topic || record.topic }
     if (isDelete && (this.#deletes !== 'rewrite' || !row)) {
       const valueSchema = this.#deletes === 'null' && followsDebezium ? (fieldSchemaOf(schema, 'after') ?? null) : null
       return { ...routed, valueSchema, value: null }

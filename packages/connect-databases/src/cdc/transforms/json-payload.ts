@@ -1,6 +1,8 @@
 /** Turns the JSON payload of an outbox event into a Connect value, with a schema that is inferred from the JSON. */
-import { type ConnectSchema, type ConnectValue, int64, schemas } from '@ottla/connect'
+import { type ConnectSchema, type ConnectValue, Decimal, int64, schemas } from '@ottla/connect'
+import { fitsFloat } from '@ottla/connect/formats'
 import { InvalidJsonError, isJsonObject, type Json, JsonNumber, parseJson } from '@ottla/java-compat/json'
+import type { OnLoss } from './change-record.ts'
 
 export interface ExpansionOptions {
   /** The name of the outermost struct. The names of inner structs add their paths to it. */
@@ -8,8 +10,11 @@ export interface ExpansionOptions {
   /** Whether a null becomes an optional bytes field. Otherwise it is left out, because it has no type. */
   readonly keepsNulls: boolean
   readonly nameField: (key: string) => string
+  readonly onLoss: OnLoss | undefined
 }
 
+/** A double keeps every number with this many digits. */
+const EXACT_DIGITS = 15
 const optional = { optional: true }
 
 /** The items of an array have different types, which no Connect schema can describe. */
@@ -70,7 +75,7 @@ function merge(one: ConnectSchema | undefined, other: ConnectSchema | undefined)
 
 function convert(json: Json, schema: ConnectSchema, options: ExpansionOptions): ConnectValue {
   if (json === null || typeof json !== 'object') return json
-  if (json instanceof JsonNumber) return schema.type === 'int64' ? int64(BigInt(json.text)) : Number(json.text)
+  if (json instanceof JsonNumber) return schema.type === 'int64' ? int64(BigInt(json.text)) : toNumber(json, options)
   // An empty array has no type of its own, so another item may have given its field any type.
   if (!isJsonObject(json))
     return schema.type === 'array' ? json.map((item) => convert(item, schema.valueSchema!, options)) : null
@@ -78,4 +83,13 @@ function convert(json: Json, schema: ConnectSchema, options: ExpansionOptions): 
   return Object.fromEntries(
     schema.fields!.map((field) => [field.name, convert(values.get(field.name) ?? null, field.schema, options)]),
   )
+}
+
+function toNumber({ text }: JsonNumber, { onLoss }: ExpansionOptions): number {
+  const exact = text.length > EXACT_DIGITS ? Decimal.parse(text) : undefined
+  if (exact !== undefined && !fitsFloat(exact, 64))
+    onLoss?.(
+      'EventRouter rounds a number of a payload to a double. Write it as a string, or set table.expand.json.payload=false',
+    )
+  return Number(text)
 }

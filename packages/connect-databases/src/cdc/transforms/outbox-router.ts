@@ -14,7 +14,7 @@ import { z } from 'zod'
 import { choice, compiled, list } from '../../sql/settings.ts'
 import { DEBEZIUM_VERSION } from '../events/capture-settings.ts'
 import { adjustFieldName } from '../events/names.ts'
-import { fieldSchemaOf, isEnvelope, type Struct, valueAt } from './change-record.ts'
+import { fieldSchemaOf, isEnvelope, type OnLoss, type Struct, valueAt } from './change-record.ts'
 import { expandJson } from './json-payload.ts'
 import { SchemaCache } from './schema-cache.ts'
 
@@ -92,8 +92,8 @@ export const outboxEventRouter = defineTransform({
       ),
     },
   },
-  create: (given, logger) => {
-    const router = new OutboxRouter(given, logger)
+  create: (given, logger, onLoss) => {
+    const router = new OutboxRouter(given, logger, onLoss)
     return (record) => router.apply(record)
   },
 })
@@ -115,9 +115,15 @@ export class OutboxRouter {
   readonly #pattern: JavaPattern
   readonly #schemas = new SchemaCache()
   readonly #logger: ConnectorContext['logger'] | undefined
+  readonly #onLoss: OnLoss | undefined
   readonly #topicsWithUpdates = new Set<string>()
 
-  constructor(given: SettingsOf<typeof outboxSettings>, logger: ConnectorContext['logger'] | undefined) {
+  constructor(
+    given: SettingsOf<typeof outboxSettings>,
+    logger: ConnectorContext['logger'] | undefined,
+    onLoss?: OnLoss,
+  ) {
+    this.#onLoss = onLoss
     this.#settings = given
     this.#logger = logger
     this.#pattern = new JavaPattern(given['route.topic.regex'])
@@ -200,6 +206,7 @@ export class OutboxRouter {
     const expanded = expandJson(payload.value, {
       name: given['table.field.event.payload'],
       keepsNulls: given['table.json.payload.null.behavior'] === 'optional_bytes',
+      onLoss: this.#onLoss,
       nameField: (key) => adjustFieldName(key, given['field.name.adjustment.mode']),
     })
     if (expanded === undefined) return payload

@@ -1,4 +1,5 @@
 import { defineSink } from '@ottla/connect'
+import { MergedTables } from '../../sql/merged-tables.ts'
 import { throwIfProblems } from '../../sql/settings.ts'
 import { reportUnusedParameters } from '../jdbc-database.ts'
 import { JdbcSinkTask } from '../sink/sink-task.ts'
@@ -23,7 +24,7 @@ export const debeziumSink = defineSink({
     const sinkSettings = toSinkSettings(settings)
     reportUnusedParameters(sinkSettings, context)
     return new JdbcSinkTask(sinkSettings, context, {
-      unwrap: eventUnwrapper(settings),
+      unwrap: eventUnwrapper(settings, new MergedTables(context)),
       columnFor: (schema, isKey, dialect) =>
         debeziumColumn(schema, { isKey, dialect, postgisSchema: settings['dialect.postgres.postgis.schema'] }),
     })

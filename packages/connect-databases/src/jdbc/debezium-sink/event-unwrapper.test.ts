@@ -1,6 +1,7 @@
 import { type ConnectValue, type SinkRecord, schemas } from '@ottla/connect'
 import { expect, it } from 'vitest'
-import { expectOutcome, settingsOf, sinkRecord } from '../../testing/fixtures.ts'
+import { MergedTables } from '../../sql/merged-tables.ts'
+import { expectOutcome, settingsOf, sinkRecord, testContext, testWorker } from '../../testing/fixtures.ts'
 import { TRUNCATION } from '../sink/sink-variant.ts'
 import { eventUnwrapper } from './event-unwrapper.ts'
 import { debeziumSinkSettings, toSinkSettings } from './settings.ts'
@@ -90,4 +91,20 @@ it.each([
   [{ 'primary.key.mode': 'kafka', 'primary.key.fields': ['a'] }, { 'pk.fields': [] }],
 ])('translates the settings %j', (settings, expected) => {
   expect(toSinkSettings(settingsOf(debeziumSinkSettings, settings))).toMatchObject(expected)
+})
+
+it.each([
+  ['c1 t1 c1', 0],
+  ['c1 c2', 0],
+  ['c1 c2 t1 c2', 1],
+  ['t1 c2', 1],
+])('reports the truncation of one shard of a merged table: %s', (events, count) => {
+  const worker = testWorker()
+  const unwrap = eventUnwrapper(
+    settingsOf(debeziumSinkSettings, { 'truncate.enabled': true }),
+    new MergedTables(testContext(worker)),
+  )
+  for (const [op, shard] of events.split(' '))
+    unwrap(sinkRecord({ valueSchema: envelope, value: { op, after, source: { table: `orders_${shard}` } } }))
+  expect(worker.gaps).toHaveLength(count)
 })

@@ -1,5 +1,6 @@
 import { type ConnectSchema, type ConnectValue, DataError, type SinkRecord, schemas } from '@ottla/connect'
 import { getOwn } from '@ottla/connect/formats'
+import type { MergedTables } from '../../sql/merged-tables.ts'
 import { TRUNCATION } from '../sink/sink-variant.ts'
 import { type DebeziumSinkSettings, tableFormatOf } from './settings.ts'
 
@@ -9,7 +10,10 @@ type Struct = Readonly<Record<string, ConnectValue>>
 const NOT_A_ROW = /^io\.debezium\..*\.(SchemaChangeValue|Heartbeat|TransactionMetadataValue|MessageValue)$/
 
 /** Creates the function that turns a change event or a plain row into the record that the sink task writes. */
-export function eventUnwrapper(settings: DebeziumSinkSettings): (record: SinkRecord) => SinkRecord | undefined {
+export function eventUnwrapper(
+  settings: DebeziumSinkSettings,
+  merged?: MergedTables,
+): (record: SinkRecord) => SinkRecord | undefined {
   const tableOf = tableNamer(tableFormatOf(settings))
   const selectFields = fieldSelector(settings)
   return (record) => {
@@ -24,6 +28,7 @@ export function eventUnwrapper(settings: DebeziumSinkSettings): (record: SinkRec
       return undefined
     const table = tableOf(record, (value?.source ?? null) as Struct | null)
     if (table === undefined) return undefined
+    if (settings['truncate.enabled']) merged?.observe(table, event)
     const change = { ...record, ...keyOf(record, settings), topic: table }
     if (isDelete) return { ...change, valueSchema: null, value: null }
     if (event?.op === 't') return { ...change, valueSchema: TRUNCATION, value: {} }

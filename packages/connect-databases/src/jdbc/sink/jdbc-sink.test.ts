@@ -14,6 +14,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, v
 import { extractNewDocumentState } from '../../cdc/transforms/extract-new-document-state.ts'
 import { MysqlConnection } from '../../mysql/mysql-connection.ts'
 import { SqlError } from '../../sql/sql-error.ts'
+import { testContext, testWorker } from '../../testing/fixtures.ts'
 import { type DatabaseKind, isMissing, openTestDatabase, type TestDatabase } from '../../testing/test-database.ts'
 import { debeziumSink } from '../debezium-sink/debezium-sink.ts'
 import { jdbcSink } from './jdbc-sink.ts'
@@ -104,6 +105,33 @@ function sinkTests(kind: DatabaseKind): void {
       for (const name of ['a', 'b'])
         await task.put([{ ...recordsOf(table, item, [{ id: 0, name }])[0]!, keySchema: schemas.string(), key: name }])
       expect(await database.sql(`SELECT * FROM ${table} ORDER BY id`)).toEqual(['1|a', '2|b'])
+    })
+
+    it('keeps checking the keys of other tables after a report, and those of that table an hour later', async () => {
+      for (const table of ['staff', 'guests'])
+        await database.sql(`CREATE TABLE ${table} (id bigint PRIMARY KEY, name varchar(9) UNIQUE)`)
+      const { platform, time } = testContext()
+      const worker = { ...testWorker(), platform }
+      const task = await start({ ...keyed, 'insert.mode': 'upsert' }, worker)
+      const rows = (table: string, ...ids: number[]) =>
+        recordsOf(
+          table,
+          item,
+          ids.map((id) => ({ id, name: 'a' })),
+        )
+      await task.put([...rows('guests', 1), ...rows('staff', 1, 2)])
+      await task.put([...rows('staff', 3), ...rows('guests', 2)])
+      time.ms += 3_600_000
+      await task.put(rows('staff', 4))
+      expect(worker.gaps.map((gap) => /into (.*) overwrites/.exec(gap)?.[1])).toEqual(['staff', 'guests', 'staff'])
+    })
+
+    it('reports upserts into a table without a unique index for the key', async () => {
+      await database.sql('CREATE TABLE loose (line serial PRIMARY KEY, id bigint, name text, INDEX (id))')
+      const worker = testWorker()
+      const task = await start({ ...keyed, 'insert.mode': 'upsert' }, worker)
+      await task.put(recordsOf('loose', item, [{ id: 1, name: 'a' }]))
+      expect(worker.gaps).toEqual([expect.stringContaining('loose has no unique index')])
     })
 
     it('upserts as a user who may not update the key', async () => {

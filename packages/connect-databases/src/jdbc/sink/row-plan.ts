@@ -68,10 +68,10 @@ export class RowPlanner {
   readonly #settings: SinkSettings
   readonly #database: JdbcDatabase
   readonly #variant: SinkVariant
-  readonly #logger: SinkContext['logger']
+  readonly #context: SinkContext
 
-  constructor(settings: SinkSettings, database: JdbcDatabase, variant: SinkVariant, logger: SinkContext['logger']) {
-    this.#logger = logger
+  constructor(settings: SinkSettings, database: JdbcDatabase, variant: SinkVariant, context: SinkContext) {
+    this.#context = context
     this.#variant = variant
     this.#settings = settings
     this.#database = database
@@ -109,6 +109,11 @@ export class RowPlanner {
       planFor: () => plan,
       rowOf: (one) => cells.map((cell) => cell(one)),
     }
+    if (plan.operation === 'upsert' && (await connection.lacksUniqueIndex?.(table, columns)))
+      this.#context.reportGap?.(
+        `${qualifiedName(table)} has no unique index for the key, so each upsert adds a row. Empty the table, add the index, and reset the sink's offsets`,
+        { isCertain: false },
+      )
     return isRemoval ? plan : this.#withPlaceholders(plan, fields, cells)
   }
 
@@ -152,7 +157,7 @@ export class RowPlanner {
     const rowOf = (record: SinkRecord) => cells.map((cell, index) => (isWritten[index] ? cell(record) : null))
     if (!isInsert) return { ...plan, operation: 'update', kept, rowOf }
     const fields = { table: qualifiedName(plan.table), columns: kept.map((index) => plan.columns[index]!.name) }
-    this.#logger.warn(
+    this.#context.logger.warn(
       fields,
       'inserting rows without their unchanged large values; set REPLICA IDENTITY FULL in the source',
     )
@@ -170,7 +175,10 @@ export class RowPlanner {
     for (const { name } of columns) statements.delete(name)
     for (const [column, sql] of statements) {
       await connection.write([{ sql }])
-      this.#logger.warn({ table: qualifiedName(table), column }, 'removed NOT NULL from a column that records lack')
+      this.#context.logger.warn(
+        { table: qualifiedName(table), column },
+        'removed NOT NULL from a column that records lack',
+      )
     }
     return statements.size > 0
   }

@@ -10,10 +10,11 @@ import {
   type SinkTask,
   type TopicPartition,
 } from '@ottla/connect'
-import { type Column, type Dialect, qualifiedName, type SqlValue } from '../../sql/database.ts'
+import { type Column, qualifiedName, type SqlValue } from '../../sql/database.ts'
 import { MissingRows } from '../../sql/missing-rows.ts'
 import { SqlError } from '../../sql/sql-error.ts'
 import { JdbcDatabase } from '../jdbc-database.ts'
+import { KeyCheck } from './key-check.ts'
 import { type RowPlan, RowPlanner, TableMismatchError } from './row-plan.ts'
 import type { SinkSettings } from './sink-settings.ts'
 import type { SinkVariant } from './sink-variant.ts'
@@ -51,7 +52,7 @@ export class JdbcSinkTask implements SinkTask {
    */
   readonly #settled = new Set<SinkRecord>()
   #retries = 0
-  #keyCheck: Dialect['keyCheck']
+  readonly #keyCheck: KeyCheck
   /** Whether the connection and the cached `RowPlan`s were created during this `put`, and therefore cannot be stale. */
   #isFresh = true
 
@@ -68,8 +69,8 @@ export class JdbcSinkTask implements SinkTask {
       // A 0 in a record's key identifies a row. In its value, it can also mean that the row has no ID yet.
       keepsZero: settings['pk.mode'] === 'record_key' && settings['insert.mode'] === 'upsert',
     })
-    if (this.needsKeyOrder) this.#keyCheck = this.#database.dialect.keyCheck
-    this.#planner = new RowPlanner(settings, this.#database, variant, context.logger)
+    this.#keyCheck = new KeyCheck(this.needsKeyOrder ? this.#database.dialect.keyCheck : undefined, context)
+    this.#planner = new RowPlanner(settings, this.#database, variant, context)
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -196,7 +197,7 @@ export class JdbcSinkTask implements SinkTask {
       this.#database.dialect,
       this.#settings['batch.size'],
       (row) => missing.push(row),
-      this.#keyCheck,
+      (plan) => this.#keyCheck.covers(plan),
     )
     if (statements.length === 0) return
     try {
@@ -205,7 +206,7 @@ export class JdbcSinkTask implements SinkTask {
       if (missing.length > 0 || !this.#missing.isEmpty) this.#trackMissingRows(rows, new Set(missing))
       if (isPart) for (const { record } of rows) this.#settled.add(record)
     } catch (error) {
-      if (error instanceof SqlError && this.#endsKeyCheck(error, rows)) return this.#write(rows, isPart)
+      if (error instanceof SqlError && this.#keyCheck.suspendAfter(error, rows)) return this.#write(rows, isPart)
       if (!(error instanceof SqlError) || !this.#isFaultOfRow(error)) throw error
       const lacksColumn = rows.length === 1 && MISSING_VALUE.test(error.code ?? '')
       if (lacksColumn && (await this.#planner.allowMissingColumns(rows[0]!.plan))) return this.#write(rows, isPart)
@@ -219,22 +220,6 @@ export class JdbcSinkTask implements SinkTask {
       await this.#write(rows.slice(0, half), true)
       await this.#write(rows.slice(half), true)
     }
-  }
-
-  /** Turns the key check off if it has caused the error. */
-  #endsKeyCheck({ message }: SqlError, rows: readonly PlannedRow[]): boolean {
-    if (this.#keyCheck?.failure.test(message)) {
-      // This is no failure, because later records repair the row if the conflict comes from a redelivery.
-      const tables = new Set(rows.map(({ plan }) => qualifiedName(plan.table)))
-      this.#context.reportGap?.(
-        `an upsert into ${[...tables].join(' or ')} overwrites a row with another key. Drop the table's other unique indexes, or give its key a NO PAD collation if keys differ in trailing spaces. Then reset the sink's offsets`,
-        { isCertain: false },
-      )
-    } else if (this.#keyCheck?.denial.test(message)) {
-      this.#context.logger.warn({ reason: message }, 'cannot check that upserts match rows by their keys')
-    } else return false
-    this.#keyCheck = undefined
-    return true
   }
 
   async #hasRequiredColumns({ table, columns }: RowPlan): Promise<boolean> {

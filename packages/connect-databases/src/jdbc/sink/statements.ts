@@ -31,7 +31,7 @@ export function statementsOf(
   dialect: Dialect,
   batchSize: number,
   onMissingRow: (row: PlannedRow) => void,
-  keyCheck?: Dialect['keyCheck'],
+  checksKey?: (plan: RowPlan) => boolean,
 ): Statement[] {
   const statements: Statement[] = []
   for (let start = 0; start < rows.length; ) {
@@ -41,7 +41,7 @@ export function statementsOf(
     const run = rows.slice(start, end).map(({ values }) => values)
     // Skip an UPDATE that has no column to set.
     if (plan.operation !== 'update' || changedColumns(plan).length > 0) {
-      const statement = statementOf(plan, run, dialect, keyCheck)
+      const statement = statementOf(plan, run, dialect, checksKey?.(plan) ? dialect.keyCheck : undefined)
       statements.push(plan.kept === undefined ? statement : { ...statement, onNoRows: () => onMissingRow(first) })
     }
     start = end

@@ -212,16 +212,38 @@ function sourceTests(kind: DatabaseKind): void {
   it('delivers the rows of a timestamp that a LIMIT has cut off', async () => {
     await database.sql(`CREATE TABLE cut (id int, at ${wallTime} NOT NULL);
       INSERT INTO cut VALUES ${[1, 2, 2, 2, 3].map((day, id) => `(${id}, '2024-01-0${day} 00:00:00')`)}`)
-    const task = await start({
-      mode: 'timestamp',
-      'table.whitelist': 'cut',
-      'timestamp.column.name': 'at',
-      'query.suffix': 'LIMIT 2',
-      'batch.max.rows': '2',
-    })
+    const worker = testWorker()
+    const task = await start(
+      {
+        mode: 'timestamp',
+        'table.whitelist': 'cut',
+        'timestamp.column.name': 'at',
+        'query.suffix': 'LIMIT 2',
+        'batch.max.rows': '2',
+      },
+      undefined,
+      worker,
+    )
     const ids: unknown[] = []
     for (let round = 0; round < 12; round += 1) ids.push(...idsOf(await poll(task)))
     expect([new Set(ids).size, ids.length]).toEqual([5, 6])
+    expect(worker.gaps).toEqual([expect.stringContaining('delivered again')])
+  })
+
+  it('reports IDs that are used again, but not rows that are deleted after their delivery', async () => {
+    await database.sql(`CREATE TABLE queue (id ${serial} PRIMARY KEY)`)
+    const { platform, time } = testContext()
+    const worker = { ...testWorker(), platform }
+    const task = await start({ mode: 'incrementing', 'table.whitelist': 'queue' }, undefined, worker)
+    for (const ids of ['(1), (2)', '(3)', '(1)']) {
+      expect(worker.gaps).toEqual([])
+      for (const statement of [`INSERT INTO queue VALUES ${ids}`, 'DELETE FROM queue']) {
+        await database.sql(statement)
+        time.ms += 10_000
+        await task.poll()
+      }
+    }
+    expect([worker.gaps, worker.certainGaps]).toEqual([[expect.stringContaining('uses IDs again')], []])
   })
 
   it('reads a query with its own WHERE, an outer join and a suffix', async () => {

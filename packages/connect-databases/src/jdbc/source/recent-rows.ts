@@ -84,8 +84,11 @@ export class RecentRows {
   async findLate(scan: OffsetScan): Promise<LateRows | undefined> {
     if (!this.#isDue) return undefined
     this.#trim()
-    const unseen = new Map<string, number>()
-    for (const { offset, count } of this.#entries) unseen.set(keyOf(offset), (unseen.get(keyOf(offset)) ?? 0) + count)
+    const unseen = new Map<unknown, number>()
+    for (const { offset, count } of this.#entries) {
+      const key = keyOf(offset)
+      unseen.set(key, (unseen.get(key) ?? 0) + count)
+    }
     const after = this.#after
     let last: Offset | undefined
     await scan(after, this.#entries.at(-1)!.offset, (offset) => {
@@ -93,7 +96,11 @@ export class RecentRows {
       const count = unseen.get(key)
       if (count) return void unseen.set(key, count - 1)
       // Rows that share an offset cannot be told apart, so all of them are delivered again.
-      unseen.delete(key)
+      if (unseen.delete(key))
+        this.#context.reportGap?.(
+          `rows of ${this.#table} are delivered again, because a late row has their offset. Remove the duplicates, and use mode=timestamp+incrementing with a unique ID`,
+          { isCertain: false },
+        )
       last = offset
     })
     if (last !== undefined) {
@@ -173,6 +180,6 @@ function countOf(entries: readonly { readonly count: number }[]): number {
   return entries.reduce((sum, { count }) => sum + count, 0)
 }
 
-function keyOf({ timestamp, timestamp_nanos, incrementing }: Offset): string {
-  return `${timestamp} ${timestamp_nanos} ${incrementing}`
+function keyOf({ timestamp, timestamp_nanos, incrementing }: Offset): unknown {
+  return timestamp === undefined ? incrementing : `${timestamp} ${timestamp_nanos} ${incrementing}`
 }

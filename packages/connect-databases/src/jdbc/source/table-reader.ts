@@ -15,6 +15,7 @@ import { shown } from '../../sql/sql-time.ts'
 import { toTopicPart } from '../../sql/topic-owners.ts'
 import { columnReader, type ReaderOptions } from './column-reader.ts'
 import { type LateRows, type OffsetScan, RecentRows } from './recent-rows.ts'
+import { ReusedIds } from './reused-ids.ts'
 import { type Offset, parseOffset, Watermark } from './watermark.ts'
 
 /** The state of one execution of the query. */
@@ -48,6 +49,7 @@ export class TableReader {
   #watermark: Watermark | undefined
   #pass: Pass | undefined
   #recent: RecentRows | undefined
+  #reused: ReusedIds | undefined
   #isResuming = false
   #hasReadLateRows = false
   #shape: { readonly columns: readonly Column[]; readonly struct: RowStruct } | undefined
@@ -76,6 +78,8 @@ export class TableReader {
     const { table } = this
     const recentMax = Math.min(RECENT_ROWS_PER_TABLE, Math.ceil(RECENT_ROWS_PER_TASK / tableCount))
     this.#recent = new RecentRows(context, this.name, this.#options.settings.mode, recentMax)
+    if (table !== undefined && this.#options.settings.mode === 'incrementing')
+      this.#reused = new ReusedIds(context, this.name)
     const older =
       table === undefined
         ? []
@@ -183,6 +187,11 @@ export class TableReader {
       const cursor = await connection.openCursor(`SELECT count(*) FROM (${select(after, last)}) counted`)
       return Number((await cursor.read(2))[0]![0])
     })
+    if (this.#offset.incrementing !== undefined)
+      await this.#reused?.check(this.#offset.incrementing, async (limit) => {
+        const [row = [null]] = await (await connection.openCursor(watermark.selectHighestId(this.#from, limit))).read(2)
+        return watermark.offsetOf(row).incrementing ?? -Infinity
+      })
     const scan: OffsetScan = async (after, last, visit) => {
       const cursor = await connection.openCursor(select(after, last))
       for (let hasMore = true; hasMore; ) {

@@ -73,6 +73,11 @@ export class Watermark {
     return this.#select(hasValues ? ['source.*'] : [], from, [until, ...this.#conditionsAfter(after)])
   }
 
+  selectHighestId(from: string, limit: number | bigint): string {
+    const id = this.#quoted(this.#number!)
+    return `SELECT max(${id}) FROM ${from} source WHERE ${id} <= ${limit}`
+  }
+
   offsetOf(row: SqlRow): Offset {
     const number = this.#number === undefined ? null : row.at(-1)!
     const offset = number === null ? {} : { incrementing: readInt64(number) }

@@ -325,3 +325,31 @@ test("keeps a connector's notes for its next task, and from other connectors", (
     }
     expect(found).toEqual([null, null, note])
   }))
+
+test('tells a sink that holds its commits when all tasks wait for them', { tags: 'slow' }, () =>
+  simulateConnect(async ({ client, world, start, eventually }) => {
+    succeeded(await client.admin.topics.create([{ name: 'in', partitions: 2 }]))
+    const seen: unknown[] = []
+    const { herder } = await start('worker', [
+      defineSink({
+        name: 'Holding',
+        version: '1',
+        settings: {},
+        tasks: () => [{}, {}],
+        start: (_settings, context): SinkTask => ({
+          needsKeyOrder: true,
+          put: (records) => {
+            for (const { partition } of records) seen.push(partition)
+          },
+          preCommit: (offsets) => (context.isAwaited?.() ? offsets : []),
+        }),
+      }),
+    ])
+    await herder.putConnector('s', { 'connector.class': 'Holding', topics: 'in', 'tasks.max': '2' })
+    for (const partition of [0, 1]) {
+      await world.sleep(10_000)
+      await client.produce('in', [{ partition, key: `k${partition}`, value: 'a' }])
+    }
+    await eventually(() => expect(seen).toEqual([0, 1]))
+  }),
+)

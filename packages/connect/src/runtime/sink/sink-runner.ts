@@ -239,6 +239,7 @@ export class SinkRunner {
     return {
       ...this.#scope.context,
       ...(this.#plugin.tracksPositions && { reader: this.#reader() }),
+      isAwaited: () => this.#isAwaited,
       canReportErrors: this.#intake.canReportErrors,
       reportError: (record, error) => this.#intake.report(record, error),
       readAt: (partition, offsets) => this.#intake.preview(this.#log.readAt(partition, offsets)),

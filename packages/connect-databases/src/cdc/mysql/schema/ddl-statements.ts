@@ -39,6 +39,15 @@ const DML_MODIFIERS = ['LOW_PRIORITY', 'HIGH_PRIORITY', 'DELAYED', 'QUICK', 'IGN
 const ACCOUNT_VERBS = ['GRANT', 'REVOKE']
 const ACCOUNT_OBJECTS = ['USER', 'ROLE', 'PASSWORD', 'SERVER']
 const PROGRAM_OBJECTS = ['TRIGGER', 'PROCEDURE', 'FUNCTION', 'EVENT', 'PACKAGE']
+/** The tables with which gh-ost and pt-online-schema-change replace a table by an altered copy of its rows. */
+const MIGRATION_TABLE = /^_.+_(gho|del|new|old)$/
+
+/** Whether a change renames a table, other than for an online migration. */
+export function movesRows(change: SchemaChange): change is SchemaChange & Record<'id' | 'previousId', TableId> {
+  const { id, previousId } = change
+  if (id === undefined || previousId === undefined || quoteTable(id) === quoteTable(previousId)) return false
+  return !MIGRATION_TABLE.test(id.name) && !MIGRATION_TABLE.test(previousId.name)
+}
 
 /** Applies one statement, which ran with `database` as its default database. */
 export function applyStatement(catalog: Catalog, sql: string, database: string, mode: SqlMode = []): StatementEffect {

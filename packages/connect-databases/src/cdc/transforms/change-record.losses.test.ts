@@ -1,0 +1,34 @@
+import { type Properties, sourceRecord } from '@ottla/connect'
+import { expect, it } from 'vitest'
+import type { Struct } from './change-record.ts'
+import { extractNewDocumentState } from './extract-new-document-state.ts'
+import { extractNewRecordState } from './extract-new-record-state.ts'
+import { outboxEventRouter } from './outbox-router.ts'
+
+const deletion = (region: string | null) => ({ op: 'd', before: { id: 1, region } })
+const update = (...removedFields: string[]) => ({ op: 'u', updateDescription: { removedFields } })
+const order = (total: string) => ({
+  op: 'c',
+  after: { id: 1, aggregatetype: 'order', aggregateid: 7, payload: `{"total": ${total}}` },
+})
+
+it.each<[string, typeof outboxEventRouter, Properties, Struct, Struct]>([
+  ['drops a truncation', extractNewRecordState, {}, deletion(null), { op: 't' }],
+  ['route.by.field', extractNewRecordState, { 'route.by.field': 'region' }, deletion('eu'), deletion(null)],
+  ['partial update', extractNewDocumentState, {}, update(), update('phone')],
+  [
+    'rounds a number',
+    outboxEventRouter,
+    { 'table.expand.json.payload': 'true' },
+    order('1.100000000000000000'),
+    order('1.123456789012345678'),
+  ],
+])('a transform reports the change that it loses: %s', (problem, plugin, settings, kept, lost) => {
+  const transform = plugin.create(settings)
+  const losses: unknown[] = []
+  for (const event of [kept, lost]) {
+    transform.watchLosses?.((message) => void losses.push(event, message))
+    transform.apply(sourceRecord({ topic: 'orders', key: { id: '1' }, value: { source: {}, after: null, ...event } }))
+  }
+  expect(losses).toEqual([lost, expect.stringContaining(problem)])
+})
