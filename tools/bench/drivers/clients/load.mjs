@@ -107,18 +107,21 @@ async function both() {
   let sampling
   let writing
   let count = 0
-  await client.consume((readCount) => {
-    // Some clients return no records during the initial rebalance.
-    if (readCount === 0 && writing === undefined) return false
-    if (writing === undefined) {
-      begin()
-      sampling = setInterval(() => samples.push(process.memoryUsage.rss() / 2 ** 20), 100)
-      writing = produce(() => elapsedSeconds() < seconds, 2)
+  // The consumer can read the last record just before the time is up, and is then not called again.
+  await new Promise((resolve, reject) => {
+    const isEnough = (readCount) => {
+      // Some clients return no records during the initial rebalance.
+      if (readCount === 0 && writing === undefined) return false
+      if (writing === undefined) {
+        begin()
+        sampling = setInterval(() => samples.push(process.memoryUsage.rss() / 2 ** 20), 100)
+        writing = produce(() => elapsedSeconds() < seconds, 2).then(resolve, reject)
+      }
+      count += readCount
+      return elapsedSeconds() >= seconds
     }
-    count += readCount
-    return elapsedSeconds() >= seconds
+    client.consume(isEnough).catch(reject)
   })
-  await writing
   clearInterval(sampling)
   const third = Math.floor(samples.length / 3)
   const grownMb = average(samples.slice(-third)) - average(samples.slice(third, 2 * third))
