@@ -87,6 +87,18 @@ test('joins a global table by any key', async () => {
   expect(results()).toEqual(['x+found'])
 })
 
+test('a global table uses its own timestamp extractor instead of the default one', async () => {
+  const builder = new StreamsBuilder()
+  builder
+    .stream(left)
+    .join(builder.globalTable(right, { timestamps: ({ timestamp }) => timestamp }), (key) => key, join)
+    .to(joined)
+  const driver = new TopologyTestDriver(builder.build(), { defaultTimestampExtractor: ({ value }) => Number(value) })
+  await driver.createInputTopic(right).pipeInput('x', 'found')
+  await driver.createInputTopic(left).pipeInput('x', '1000')
+  expect(driver.createOutputTopic(joined).readValuesToList()).toEqual(['1000+found'])
+})
+
 test('a table-table join follows updates and deletes on both sides', async () => {
   const {
     left: l,

@@ -169,7 +169,7 @@ export class StreamsBuilder {
       topology.addGlobalStore(
         tableStore(topology, store, { ...options, logging: false, isCached: false }, serdes),
         () => table.make() as unknown as Processor<K, V>,
-        { topics: topicName, source, processor: name, key, value },
+        { topics: topicName, source, processor: name, key, value, timestamps: options.timestamps },
       ),
     )
     graph.add([graph.root], node)
@@ -195,7 +195,7 @@ export class StreamsBuilder {
     const processor = this.#graph.nameStep('KTABLE-SOURCE-', options.name)
     const topics = (names as readonly string[])[0]!
     const node = new GraphNode(processor, (topology) =>
-      topology.addGlobalStore(builder, make, { topics, source, processor, key, value }),
+      topology.addGlobalStore(builder, make, { topics, source, processor, key, value, timestamps: options.timestamps }),
     )
     this.#graph.add([this.#graph.root], node)
     return this
