@@ -37,3 +37,4 @@ export {
 } from './consumer/offsets/topic-partition.ts'
 export { formatPrometheus } from './metrics/prometheus.ts'
 export { parseProducerOptions } from './producer/producer-config.ts'
+export { copyData } from './serde/copy-data.ts'

@@ -2,6 +2,7 @@ import { isTransientFailure, messageOf } from '@ottla/platform'
 import type { CompressionType } from '@ottla/protocol/compression'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { ClientError } from '../errors.ts'
+import { copyBytes, copyFor } from '../serde/copy-data.ts'
 import type { SerdeContext, Serializer } from '../serde/serde.ts'
 import type { Topic } from '../serde/topic.ts'
 import type { FieldBytes } from './batching/batch-writer.ts'
@@ -89,11 +90,18 @@ export class QueuedSend {
    */
   detach(): void {
     const { index } = this
-    this.records = this.records.map((record, at) => (at < index ? record : copyRecord(record)))
-    if (!this.#topic.key?.isImmediate || !this.#topic.value?.isImmediate || this.isSuspended) return
+    const serializesNow = this.#topic.key?.isImmediate && this.#topic.value?.isImmediate && !this.isSuspended
+    const serdes = serializesNow ? undefined : this.#topic
+    this.records = this.records.map((record, at) => (at < index ? record : copyRecord(record, serdes)))
+    // The next record may already be serialized, and wait for memory or for its partition.
+    const next = this.#serialized
+    next.key = copyBytes(next.key)
+    next.value = copyBytes(next.value)
+    next.headers &&= next.headers.map(copyHeader)
+    if (!serializesNow) return
     const early = new Map<number, SerializedRecord | Promise<SerializedRecord>>()
     if (this.ready !== undefined) {
-      this.ready = this.#keep(this.ready)
+      this.ready = { ...this.ready }
       this.index += 1
     }
     for (; this.index < this.records.length; this.index += 1) {
@@ -174,7 +182,8 @@ export class QueuedSend {
 
   /** This is a separate method because a closure in `serialize` would allocate its scope for every record. */
   #finishLater(key: unknown, value: unknown, headers: RecordHeader[]): Promise<SerializedRecord> {
-    return Promise.all([key, value]).then(
+    for (const [at, header] of headers.entries()) headers[at] = copyHeader(header)
+    return Promise.all([copyBytes(key), copyBytes(value)]).then(
       ([resolvedKey, resolvedValue]) => ({
         key: this.#checked(resolvedKey, 'key'),
         value: this.#checked(resolvedValue, 'value'),
@@ -247,13 +256,22 @@ export function listHeaders(headers: HeadersToSend): readonly { readonly key: st
   return entries.map(([key, value]) => ({ key, value }))
 }
 
-/** Copies a record and its headers, but not its key or value. Invalid parts are kept, so that the send reports them. */
-export function copyRecord<K, V>(record: RecordToSend<K, V>): RecordToSend<K, V> {
+/** Copies a record with its headers and bytes. Invalid parts are kept, so that the send reports them. */
+export function copyRecord<K, V>(record: RecordToSend<K, V>, serdes?: Topic<K, V>): RecordToSend<K, V> {
   if (record?.value === undefined) return record
   const { key, value, headers: given, timestampMs, partition } = record
-  const headers =
-    given && typeof given === 'object' ? listHeaders(given).map((one) => ({ key: one?.key, value: one?.value })) : given
-  return { key, value, headers, timestampMs, partition }
+  const headers = given && typeof given === 'object' ? listHeaders(given).map(copyHeader) : given
+  return {
+    key: copyFor(serdes?.key, key) as K,
+    value: copyFor(serdes?.value, value) as V,
+    headers,
+    timestampMs,
+    partition,
+  }
+}
+
+function copyHeader<Value>(header: { readonly key: string; readonly value: Value }) {
+  return { key: header?.key, value: copyBytes(header?.value) }
 }
 
 /** Also accepts a `Date`, a bigint and a numeric string, which JavaScript callers pass. */

@@ -39,7 +39,7 @@ export class SimpleProducers {
       let partitions = this.#cluster.metadata.topic(topic)?.partitions ?? []
       const earlier = this.#lastTurns.get(topic)
       if (earlier !== undefined || partitions.length === 0 || named >= partitions.length) {
-        records = records.map(copyRecord)
+        records = records.map((record) => copyRecord(record))
         const turn = Promise.allSettled([this.#lookUp(topic, named), earlier]).then(([lookup]) => lookup)
         this.#lastTurns.set(topic, turn)
         const lookup = await turn

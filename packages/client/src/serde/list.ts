@@ -1,3 +1,4 @@
+import { copyFor } from './copy-data.ts'
 import type { Serde, SerdeContext } from './serde.ts'
 
 const encoder = new TextEncoder()
@@ -15,6 +16,7 @@ export function list<T>(inner: Serde<T>, sizeBytes?: number): Serde<(T | null)[]
   return {
     isImmediate: true,
     prepare: (context) => inner.prepare?.(context),
+    copyValue: (values) => (Array.isArray(values) ? values.map((value) => copyFor(inner, value)) : values),
     serialize: (values, context, headers) => {
       const entries = values.map((value) =>
         value === null ? null : bytesOf(inner.serialize(value, context, headers), context),

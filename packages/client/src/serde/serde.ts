@@ -19,6 +19,8 @@ export interface Serializer<T> {
     context: SerdeContext,
     headers: RecordHeader[],
   ): Uint8Array | string | null | Promise<Uint8Array | string | null>
+  /** Copies a key or value whose send has to wait, so that the application may change the original meanwhile. */
+  copyValue?(value: unknown): unknown
 }
 
 /**

@@ -1,3 +1,4 @@
+import { copyData } from './copy-data.ts'
 import type { Serde } from './serde.ts'
 
 const decoder = new TextDecoder()
@@ -43,6 +44,7 @@ export function json<T>(): Serde<T> {
       return text
     },
     deserialize: (bytes) => JSON.parse(decoder.decode(bytes)) as T,
+    copyValue: copyData,
     isImmediate: true,
   }
 }

@@ -59,6 +59,38 @@ describe('a send', () => {
       expect(await read(client)).toEqual(expected)
     }))
 
+  it.each(['send', 'produce', 'KafkaJS', 'an asynchronous serde'])('by %s keeps the bytes of a reused buffer', (kind) =>
+    play(async (stage, client) => {
+      const own = stage.client()
+      const producer = own.producer({ bufferMemory: 1_024, batchSize: 512 })
+      const compatible = kafkaOn(stage).producer()
+      await compatible.connect()
+      const value = Buffer.alloc(300)
+      const slow = topic('a', { key: { serialize: async () => 'k', deserialize: () => 'k' } })
+      const record = { key: 'k', value, headers: [{ key: 'h', value }] }
+      const send = (letter: string) => {
+        value.fill(letter)
+        if (kind === 'KafkaJS') return compatible.send({ topic: 'a', messages: [{ value, headers: { h: [value] } }] })
+        if (kind === 'produce') return own.produce('a', [record])
+        return kind === 'send' ? producer.send('a', record) : producer.send(slow, record)
+      }
+      for (const letters of ['uvw', 'xyz']) await Promise.all([...letters].map(send))
+      const found = (await readAll(client, 'a')).map((one) =>
+        String.fromCharCode(one.value![0]!, one.headers[0]!.value![0]!),
+      )
+      expect(found.join('')).toBe('uuvvwwxxyyzz')
+    }),
+  )
+
+  it('keeps a reused object if the other serde is asynchronous', () =>
+    play(async (_, client) => {
+      const orders = topic('a', { key: { serialize: async () => 'k', deserialize: () => 'k' }, value: json() })
+      const producer = client.producer()
+      const value = [0]
+      await Promise.all([1, 2, 3].map((step) => producer.send(orders, { key: 'k', value: value.fill(step) })))
+      expect(await read(client)).toEqual(['[1]', '[2]', '[3]'])
+    }))
+
   it('keeps batching while the buffer is full', () =>
     play(async (stage, client) => {
       const producer = client.producer({ bufferMemory: 10_000, batchSize: 4_096 })
@@ -86,12 +118,15 @@ describe('a send', () => {
     }))
 })
 
-it('names an argument of the wrong type, and commits nothing', () =>
+it.each([
+  [a0, 'of a-0 is undefined'],
+  [{ topic: 'a', offset: 1, startOffset: 1 }, 'the partition of a is undefined'],
+])('names an argument of the wrong type, and commits nothing for %j', (given, message) =>
   play(async (_, client) => {
     const { groups, topics } = client.admin
     await expect(groups.delete(['app'] as never)).rejects.toThrow(/expected a string.*an array/)
     await expect(topics.metadata('a' as never)).rejects.toThrow('takes an array')
-    const offsets = [a0] as never
+    const offsets = [given] as never
     const producer = client.producer({ transactionalId: 'billing-1' })
     for (const commit of [
       () => client.consumer({ groupId: 'billing' }).commit(offsets),
@@ -99,9 +134,10 @@ it('names an argument of the wrong type, and commits nothing', () =>
       () => groups.setOffsets('billing', offsets),
       () => groups.share.setOffsets('queue', offsets),
     ])
-      await expect(commit()).rejects.toThrow('of a-0 is undefined')
+      await expect(commit()).rejects.toThrow(message)
     expect(await committed(client)).toBeUndefined()
-  }))
+  }),
+)
 
 describe('a consumer', () => {
   it("retries a record that has another service's origin with the serdes of its own topic", () =>

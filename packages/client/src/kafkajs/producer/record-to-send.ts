@@ -1,4 +1,5 @@
 import type { HeaderValue, RecordToSend } from '../../producer/queued-send.ts'
+import { copyBytes, copyData } from '../../serde/copy-data.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
 import type { IHeaders, Message } from '../types/messages.ts'
 
@@ -17,7 +18,13 @@ export function recordToSend({ key, value, headers, timestamp }: Message, partit
 /** Copies a message that has to wait, because the application may reuse it. A partitioner may need a class instance itself. */
 export function copyMessage(message: Message): Message {
   if (message.constructor?.name !== 'Object') return message
-  return { ...message, ...(message.headers && { headers: { ...message.headers } }) }
+  const { key, value, headers } = message
+  return {
+    ...message,
+    ...(key && { key: copyBytes(key) }),
+    value: copyBytes(value),
+    ...(headers && { headers: copyData({ ...headers }) as IHeaders }),
+  }
 }
 
 /** Converts headers. An array becomes repeated headers, and an `undefined` value is omitted. */
