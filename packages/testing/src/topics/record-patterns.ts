@@ -1,6 +1,6 @@
 import { types } from 'node:util'
 import { checkNames } from '../options.ts'
-import type { TestRecord } from './test-record.ts'
+import { contentOf, type TestRecord } from './test-record.ts'
 
 /**
  * The expected form of a record. A string is short for `{ value: string }`. Omitted fields and headers are not
@@ -37,13 +37,18 @@ export function matches(record: AnyRecord, pattern: RecordPattern): boolean {
     Object.entries(place).every(([name, wanted]) => wanted === undefined || equals(record[name as 'offset'], wanted)) &&
     (key === undefined || contentMatches(record.key, key)) &&
     (value === undefined || contentMatches(record.value, value)) &&
-    (isMatcher(headers) ? equals(record.headers, headers) : Object.entries(headers).every(hasHeader))
+    (isMatcher(headers)
+      ? equals(record.headers, headers)
+      : [...(types.isMap(headers) ? (headers as Map<string, unknown>) : Object.entries(headers))].every(hasHeader))
   )
 }
 
 /** Compares a key, value or header. A string also matches its UTF-8 bytes, and the value that it encodes as JSON. */
 function contentMatches(actual: unknown, wanted: unknown): boolean {
   if (equals(actual, wanted)) return true
+  // A typed topic returns bytes for a key or value without a serde.
+  if (types.isUint8Array(actual) && (typeof wanted === 'string' || types.isRegExp(wanted)))
+    return equals(contentOf(actual), wanted)
   if (typeof actual !== 'string' || typeof wanted === 'string' || typeof wanted === 'function') return false
   if (ArrayBuffer.isView(wanted)) return equals(Buffer.from(actual), wanted)
   // Do not compare the string as parsed JSON if the expected value is null, a regular expression or a negated matcher.
@@ -68,7 +73,12 @@ function isMatcher(value: unknown): value is { asymmetricMatch(actual: unknown):
  */
 function equals(actual: unknown, wanted: unknown): boolean {
   if (isMatcher(wanted)) return wanted.asymmetricMatch(actual)
-  if (typeof wanted === 'function') return Boolean(wanted(actual))
+  if (typeof wanted === 'function') {
+    const result: unknown = wanted(actual)
+    if (types.isPromise(result))
+      throw new TypeError('a function in an expected record must not be async: it would match everything')
+    return Boolean(result)
+  }
   if (types.isRegExp(wanted)) return typeof actual === 'string' && actual.search(wanted) >= 0
   if (types.isDate(wanted)) return types.isDate(actual) ? +actual === +wanted : actual === wanted.toJSON()
   if (!isObject(actual) || !isObject(wanted)) return actual === wanted || Object.is(actual, wanted)
@@ -78,6 +88,8 @@ function equals(actual: unknown, wanted: unknown): boolean {
   if (Object.prototype.toString.call(actual) !== Object.prototype.toString.call(wanted)) return false
   if (types.isMap(actual) || types.isSet(actual)) return equals([...actual], [...(wanted as Iterable<unknown>)])
   const names = new Set([...Object.keys(actual), ...Object.keys(wanted)])
+  // Protobuf adds the name of the message, which a test need not repeat.
+  if (!('$typeName' in wanted)) names.delete('$typeName')
   return [...names].every((name) => equals(Reflect.get(actual, name), Reflect.get(wanted, name)))
 }
 
