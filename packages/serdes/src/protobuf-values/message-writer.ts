@@ -1,6 +1,7 @@
 import { type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf'
 import { WireType } from '@bufbuild/protobuf/wire'
 import { FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt'
+import { hasHiddenContent } from '../hidden-content.ts'
 import { cached, DEPTH_MAX, isGroup, isImplicit, isZero, scalarOf, wireTypeOf } from './field.ts'
 import { isPlainStruct, isUnwrapped, type Members, reachesInheritedNames } from './message-shape.ts'
 import { scalarWriters, UNSUPPORTED, type WriteScalar, writeLength, writeVarint } from './scalar-writers.ts'
@@ -70,8 +71,12 @@ function isMembers(value: unknown): value is Members {
 }
 
 function hasOnly(value: Members, names: ReadonlySet<string>): boolean {
-  for (const name in value) if (!names.has(name)) return false
-  return !('$typeName' in value)
+  let isEmpty = true
+  for (const name in value) {
+    if (!names.has(name)) return false
+    isEmpty = false
+  }
+  return !('$typeName' in value || (isEmpty && hasHiddenContent(value)))
 }
 
 function fieldWriter(field: DescField): Write {
@@ -81,9 +86,14 @@ function fieldWriter(field: DescField): Write {
   const write = valueWriter(field)
   if (field.oneof !== undefined) {
     const { localName } = field
+    // Only the first field of a oneof checks the case.
+    const cases =
+      field === field.oneof.fields[0] ? new Set<unknown>(field.oneof.fields.map((one) => one.localName)) : undefined
     return (bytes, position, oneof, parent) => {
       if (!isMembers(oneof)) return UNSUPPORTED
-      return oneof.case === localName ? write(bytes, writeVarint(bytes, position, tag), oneof.value, parent) : position
+      if (oneof.case === localName) return write(bytes, writeVarint(bytes, position, tag), oneof.value, parent)
+      if (cases === undefined) return position
+      return (oneof.case === undefined ? 'case' in oneof : cases.has(oneof.case)) ? position : UNSUPPORTED
     }
   }
   const omitsZero = isImplicit(field)
@@ -115,7 +125,7 @@ function mapWriter(field: DescField & { fieldKind: 'map' }): Write {
   const [tag, keyTag, valueTag] = [delimitedTagOf(field.number), (1 << 3) | wireTypeOf(mapKey), tagOf(2, field)]
   const [writeKey, write] = [scalarWriters[mapKey], valueWriter(field)]
   return (bytes, start, map, parent) => {
-    if (!isMembers(map)) return UNSUPPORTED
+    if (!isMembers(map) || hasHiddenContent(map)) return UNSUPPORTED
     let position = start
     for (const name of Object.keys(map)) {
       const entry = writeVarint(bytes, position, tag)

@@ -40,6 +40,7 @@ const NO_PATH = new Uint8Array(0)
 
 class AvroFormat implements Format {
   readonly hasPath = false
+  readonly needsCopies = true
   readonly #registry: RegistryClient
   readonly #form: ValueForm
   /**

@@ -8,6 +8,8 @@ import type { FieldMap, MetadataTags } from './rules/field.ts'
 export interface Format {
   /** Whether records carry a Protobuf message index path. */
   readonly hasPath: boolean
+  /** True if the values belong to an application, which may change them while the serde waits. */
+  readonly needsCopies?: boolean
   /** Returns the message name of a value if the serde writes several types, and otherwise an empty string. */
   typeNameOf(value: unknown): string
   /**

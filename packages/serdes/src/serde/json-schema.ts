@@ -62,6 +62,7 @@ export function jsonSchema(options: JsonSchemaOptions): Serde<unknown> {
 
 class JsonFormat implements Format {
   readonly hasPath = false
+  readonly needsCopies = true
   readonly #given: GivenSchema | undefined
   readonly #givenType: (() => Promise<JsonType>) | undefined
   readonly #compile: (schema: SchemaText) => Promise<JsonType>

@@ -1,13 +1,13 @@
-import { type DescFile, type DescMessage, type Message, toBinary } from '@bufbuild/protobuf'
+import { type DescFile, type DescMessage, toBinary } from '@bufbuild/protobuf'
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
 import { type Json, JsonNumber } from '@ottla/java-compat/json'
 import { ProtobufSchema } from '../protobuf/protobuf-schema.ts'
 import { wellKnownFile } from '../protobuf/well-known.ts'
+import { toCheckedMessage } from '../protobuf-values/checked-message.ts'
 import { protobufFromJson } from '../protobuf-values/json-encoder.ts'
 import { protobufToJson } from '../protobuf-values/json-printer.ts'
 import { pathOf } from '../protobuf-values/message-index.ts'
 import { idiomaticReader } from '../protobuf-values/message-reader.ts'
-import { createMessage } from '../protobuf-values/message-shape.ts'
 import { directWriter } from '../protobuf-values/message-writer.ts'
 import type { ReferencedSchema } from '../schema.ts'
 import type { Decoder, Encoder } from './format.ts'
@@ -84,7 +84,7 @@ export function encoderOf(message: DescMessage, registered: DescMessage): Encode
     message,
     fields: (tags) => {
       const map = protobufFields(message, tags)
-      return (value, visit) => map(asMessage(message, value), visit)
+      return (value, visit) => map(toCheckedMessage(message, value), visit)
     },
     encode: (value, output, prefix) =>
       output.write(prefix, value, write) ?? output.copy(prefix, encodeWithLibrary(message, value)),
@@ -93,7 +93,7 @@ export function encoderOf(message: DescMessage, registered: DescMessage): Encode
 
 /** Encodes the values that `directWriter` does not support, and reports all errors. */
 export function encodeWithLibrary(message: DescMessage, value: unknown): Uint8Array {
-  return toBinary(message, asMessage(message, value))
+  return toBinary(message, toCheckedMessage(message, value))
 }
 
 /** Creates a decoder that reads `written` data as the `wanted` message. Migration rules work on the JSON form. */
@@ -125,33 +125,4 @@ function asJson(value: unknown): Json {
   if (typeof value !== 'object' || value === null) return null
   if (Array.isArray(value)) return value.map(asJson)
   return new Map(Object.entries(value).map(([key, one]) => [key, asJson(one)]))
-}
-
-function asMessage(message: DescMessage, value: unknown): Message {
-  if (typeof value !== 'object' || value === null) {
-    throw new TypeError(`a ${message.typeName} must be an object, not ${value === null ? 'null' : `a ${typeof value}`}`)
-  }
-  if ('$typeName' in value) return value as Message
-  rejectUnknownFields(message, value)
-  return createMessage(message, value)
-}
-
-/**
- * Rejects unknown properties, which Protobuf-ES would silently drop: a typo, or a name spelled as in the .proto file.
- */
-function rejectUnknownFields(message: DescMessage, value: object): void {
-  for (const [name, one] of Object.entries(value)) {
-    const member = message.members.find(({ localName }) => localName === name)
-    if (member === undefined) {
-      const names = message.members.map(({ localName }) => localName)
-      throw new TypeError(`${message.typeName} has no field ${name}; it has ${names.join(', ')}`)
-    }
-    if (member.kind === 'oneof') continue
-    const type = member.message
-    if (type === undefined || type.typeName.startsWith('google.protobuf.')) continue
-    const isMany = member.fieldKind === 'list' || member.fieldKind === 'map'
-    for (const inner of isMany ? Object.values(Object(one)) : [one]) {
-      if (typeof inner === 'object' && inner !== null && !('$typeName' in inner)) rejectUnknownFields(type, inner)
-    }
-  }
 }

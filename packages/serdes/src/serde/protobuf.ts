@@ -50,6 +50,7 @@ const types = () => import('./protobuf-types.ts')
 
 class ProtobufFormat implements Format {
   readonly hasPath = true
+  readonly needsCopies = true
   readonly #options: ProtobufOptions
   readonly #generated: ReadonlyMap<string, DescMessage>
   readonly #text: SchemaText | undefined

@@ -14,42 +14,54 @@ const VERSIONS_MAX = 100
  * that was the latest at its start. That version may lack their fields, or require others.
  */
 export class ReadVersions {
-  readonly #read = new Map<number, { readonly decoder: Decoder; version?: Version }>()
+  /** By schema id and record name, because a Protobuf schema can have several messages. */
+  readonly #read = new Map<number, Map<string | undefined, { readonly decoder: Decoder; version?: Version }>>()
 
   add(id: number, decoder: Decoder): void {
-    if (!this.#read.has(id) && this.#read.size < VERSIONS_MAX) this.#read.set(id, { decoder })
+    if (!this.#read.has(id) && this.#read.size < VERSIONS_MAX) this.#read.set(id, new Map())
+    const types = this.#read.get(id)
+    if (types?.has(decoder.recordName) === false) types.set(decoder.recordName, { decoder })
   }
 
-  /** Encodes a value with the first version that preserves it. Returns undefined if there is no such version, or no choice. */
+  /** Encodes a value with the version that loses least. Returns undefined if none accepts it, or there is no choice. */
   encode(value: unknown, preferred: Version, decoder: Decoder, output: PrefixedWriter): Uint8Array | undefined {
     if (this.#read.size === Number(this.#read.has(preferred.id))) return undefined
-    let bytes = encodeWhole(value, preferred, decoder, output)
-    for (const [id, read] of this.#read) {
-      if (bytes !== undefined) break
+    let best = tryVersion(value, preferred, decoder, output)
+    for (const [id, types] of this.#read) {
+      if (best.lossCount === 0) break
       if (id === preferred.id) continue
+      // An Avro record may have been renamed.
+      const read = decoder.message === undefined ? types.values().next().value : types.get(decoder.recordName)
+      if (read === undefined) continue
       const encoder = read.version?.encoder ?? read.decoder.encoder!()
       read.version ??= { id, encoder, prefix: prefixOf(id, encoder.path) }
-      bytes = encodeWhole(value, read.version, read.decoder, output)
+      const other = tryVersion(value, read.version, read.decoder, output)
+      if (other.lossCount < best.lossCount) best = other
     }
-    return bytes
+    return best.bytes
   }
 }
 
-function encodeWhole(value: unknown, { encoder, prefix }: Version, decoder: Decoder, output: PrefixedWriter) {
+function tryVersion(value: unknown, { encoder, prefix }: Version, decoder: Decoder, output: PrefixedWriter) {
   try {
     const bytes = encoder.encode(value, output, prefix)
-    return contains(decoder.decode(bytes, prefix.length), value) ? bytes : undefined
+    return { bytes, lossCount: countLosses(decoder.decode(bytes, prefix.length), value) }
   } catch {
     // If no version accepts the value, the serde encodes it again and reports that error.
-    return undefined
+    return { bytes: undefined, lossCount: Number.POSITIVE_INFINITY }
   }
 }
 
-/** Returns whether a copy has all of a value. It may also have the defaults of further fields. */
-function contains(copy: unknown, value: unknown): boolean {
-  if (typeof value !== 'object' || value === null) return value === undefined || Object.is(copy, value)
-  if (typeof copy !== 'object' || copy === null) return false
-  if (value instanceof Uint8Array) return true
-  for (const name in value) if (!contains(copy[name as never], value[name as never])) return false
-  return true
+/** A missing field can be a whole record, so it outweighs any changes inside that record. */
+const MISSING_WEIGHT = 2 ** 24
+
+/** Counts the parts of a value that its copy lacks or has changed. Even the right version may round a float. */
+function countLosses(copy: unknown, value: unknown): number {
+  if (value === undefined || Object.is(copy, value)) return 0
+  if (copy === undefined && value !== null) return MISSING_WEIGHT
+  if (typeof value !== 'object' || value === null || typeof copy !== 'object' || copy === null) return 1
+  if (value instanceof Uint8Array) return 0
+  let count = 0
+  for (const name in value) count += countLosses(copy[name as never], value[name as never])
+  return count
 }

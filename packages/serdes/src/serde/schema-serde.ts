@@ -1,4 +1,5 @@
 import type { Serde, SerdeContext } from '@ottla/client'
+import { copyData } from '@ottla/client/parts'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { Decoder, Encoder, Format } from './format.ts'
 import { Lookups } from './lookups.ts'
@@ -85,9 +86,16 @@ export class SchemaSerde<T> implements Serde<T> {
     const codecs = this.#codecsOf(context)
     const typeName = this.#format.typeNameOf(value)
     const writer = codecs.writers.known(typeName)
-    if (writer !== undefined) return this.#write(value, codecs, writer, headers)
+    if (writer !== undefined && writer.rules === undefined) return this.#write(value, codecs, writer, headers)
+    const copy = this.copyValue(value) as T
+    if (writer !== undefined) return this.#write(copy, codecs, writer, headers)
     const found = codecs.writers.find(typeName, () => this.#findWriter({ ...codecs, context }, typeName))
-    return found.then((one) => this.#write(value, codecs, one, headers))
+    return found.then((one) => this.#write(copy, codecs, one, headers))
+  }
+
+  /** Copies a value that is encoded later. */
+  copyValue(value: unknown): unknown {
+    return this.#format.needsCopies ? copyData(value) : value
   }
 
   /** Decodes a value with the schema that its prefix or header identifies. */

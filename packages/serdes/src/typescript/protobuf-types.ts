@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import {
   type DescEnum,
   type DescField,
@@ -7,6 +8,7 @@ import {
   toBinary,
 } from '@bufbuild/protobuf'
 import { DescriptorProtoSchema, EnumDescriptorProtoSchema, FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt'
+import { cached } from '../protobuf-values/field.ts'
 import { bracketed, literal, type Member, objectType, type TypeModule, union } from './type-module.ts'
 
 /**
@@ -28,8 +30,7 @@ export class ProtobufTypes {
   }
 
   #message(message: DescMessage): string {
-    const key = `${message.typeName} ${toBase64(toBinary(DescriptorProtoSchema, message.proto))}`
-    return this.#module.name(key, namesOf(message), (name) => {
+    return this.#module.name(keyOf(message), namesOf(message), (name) => {
       const typeName: Member = { name: '$typeName', type: literal(message.typeName), isOptional: true }
       const members = message.members.map((member): Member => {
         if (member.kind === 'field') return this.#field(member)
@@ -71,8 +72,7 @@ export class ProtobufTypes {
    * values.
    */
   #enum(one: DescEnum): string {
-    const key = `${one.typeName} ${toBase64(toBinary(EnumDescriptorProtoSchema, one.proto))}`
-    return this.#module.name(key, namesOf(one), (name) => {
+    return this.#module.name(definitionOf(one), namesOf(one), (name) => {
       const values = one.values.map(({ localName, number }) => `  ${localName}: ${number},`)
       const type = one.open ? 'number' : `(typeof ${name})[keyof typeof ${name}]`
       return `export const ${name} = {\n${values.join('\n')}\n} as const\nexport type ${name} = ${type}`
@@ -107,6 +107,17 @@ function namesOf({ name, parent, typeName }: DescMessage | DescEnum): readonly s
   return [[...outer, name].join('_'), typeName]
 }
 
-function toBase64(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('base64')
-}
+/** Identifies a message together with the types that it uses, of which two schemas may import different versions. */
+const keyOf = cached((root: DescMessage) => {
+  const types = new Set<DescMessage | DescEnum>([root])
+  for (const type of types) {
+    if (type.kind === 'message') for (const field of type.fields) types.add(field.message ?? field.enum ?? root)
+  }
+  return hash('sha256', [...types].map(definitionOf).join())
+})
+
+const definitionOf = cached((type: DescMessage | DescEnum) => {
+  const bytes =
+    type.kind === 'enum' ? toBinary(EnumDescriptorProtoSchema, type.proto) : toBinary(DescriptorProtoSchema, type.proto)
+  return `${type.typeName} ${hash('sha256', bytes)}`
+})

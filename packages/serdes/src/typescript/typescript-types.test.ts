@@ -237,3 +237,12 @@ it('generates types that compile and reject other values', () => {
   expect(stdout).toBe('')
   expect(status).toBe(0)
 })
+
+it('declares a Protobuf message again only if a type that it uses differs', () => {
+  const types = new TypeScriptTypes()
+  const names = ['', 'string currency = 2;', ''].map((more) => {
+    const text = `syntax = "proto3"; message Order { Money total = 1; } message Money { int64 units = 1; ${more} }`
+    return types.add({ schemaType: 'PROTOBUF', text, name: 'orders-value' })
+  })
+  expect(names).toEqual(['Order', 'Order2', 'Order'])
+})

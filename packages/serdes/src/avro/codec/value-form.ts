@@ -1,4 +1,4 @@
-import { type AvroType, fullName, isNamed, type UnionType } from '../type.ts'
+import { type AvroType, fullName, isNamed, type RecordType, type UnionType } from '../type.ts'
 import { type LogicalType, logicalTypeOf } from './logical-type.ts'
 
 /** How Avro values are represented in JavaScript. */
@@ -95,14 +95,30 @@ export function branchFinder(union: UnionType, form: ValueForm): (value: unknown
     if (!hasWrappers || branch.kind === 'null') byKind.set(kindOfType(branch, form), index)
     if (!hasWrappers && takesNumbersToo(branch, form) && !byKind.has('number')) byKind.set('number', index)
   }
+  const wrappers = findWrapperNames(union)
   return (value) => {
     const kind = kindOfValue(value)
-    const plain = byKind.get(kind)
+    const isWrapper = kind === 'object' && wrappers.length > 0 && wrappers.includes(Object.keys(value as object).join())
+    const plain = isWrapper ? undefined : byKind.get(kind)
     if (plain !== undefined) return { index: plain, type: branches[plain]!, value, isWrapped: false }
     const [entry, another] = kind === 'object' ? Object.entries(value as object) : []
     const index = entry === undefined || another !== undefined ? undefined : byName.get(entry[0])
     return index === undefined ? undefined : { index, type: branches[index]!, value: entry![1], isWrapped: true }
   }
+}
+
+/**
+ * Returns the branch names that a union's record would mistake for an ignored property. If all its fields have
+ * defaults, `{ Address: { city } }` would be written as an empty address.
+ */
+export function findWrapperNames({ branches }: UnionType): string[] {
+  const record = branches.find((branch) => branch.kind === 'record')
+  if (record === undefined || !hasOnlyDefaults(record)) return []
+  return branches.map(branchName).filter((name) => !record.fields.some((field) => field.name === name))
+}
+
+export function hasOnlyDefaults({ fields }: RecordType): boolean {
+  return fields.every((field) => field.defaultValue !== undefined)
 }
 
 /** With `longs: 'bigint'`, an annotated long such as a timestamp still accepts a number, so that `Date.now()` can be written. */

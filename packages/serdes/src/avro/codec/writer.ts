@@ -1,4 +1,5 @@
 import { inspect } from 'node:util'
+import { hasHiddenContent } from '../../hidden-content.ts'
 import type { AvroType, Field, RecordType, UnionType } from '../type.ts'
 import { describeDecimal, parseDecimal } from './decimal.ts'
 import { defaultBytes } from './from-json.ts'
@@ -11,6 +12,8 @@ import {
   branchFinder,
   branchName,
   convertedTypeOf,
+  findWrapperNames,
+  hasOnlyDefaults,
   isDate,
   isWrapped,
   kindOfType,
@@ -134,8 +137,12 @@ class WriterCompiler {
   }
 
   #record(type: RecordType): string {
+    // A field without a default already rejects a Map or a promise.
+    const orHidden = hasOnlyDefaults(type)
+      ? ` || (value.constructor !== Object && ${this.#constant(hasHiddenContent)}(value))`
+      : ''
     return this.#container(
-      `if (typeof value !== "object" || value === null || Array.isArray(value)) ${this.#reject(type)};`,
+      `if (typeof value !== "object" || value === null || Array.isArray(value)${orHidden}) ${this.#reject(type)};`,
       type.fields.map((field) => this.#field(field)).join('\n'),
     )
   }
@@ -169,7 +176,11 @@ class WriterCompiler {
     const shortcuts = type.branches.flatMap((branch, index) => {
       if (hasWrappers && branch.kind !== 'null') return []
       const kind = kindOfType(branch, this.#form)
-      return `if (${quickTests[kind] ?? `${this.#constant(kindOfValue)}(value) === "${kind}"`}) { ${writes[index]} }`
+      const unwrapped =
+        branch.kind === 'record'
+          ? findWrapperNames(type).map((name) => ` && value[${literal(name)}] === undefined`)
+          : []
+      return `if (${quickTests[kind] ?? `${this.#constant(kindOfValue)}(value) === "${kind}"`}${unwrapped.join('')}) { ${writes[index]} }`
     })
     const hint = hasWrappers ? '; name the branch, as in { "BRANCH": value }' : ''
     const wanted = `value of the union ${type.branches.map(branchName).join(', ')}${hint}`
