@@ -165,11 +165,12 @@ export class StreamsBuilder {
     const name = graph.nameStep('KTABLE-SOURCE-', options.name)
     const table = new TableSource<K, NonNullable<V>>(store, true)
     const serdes = { key, value: value as unknown as Materialized<K, NonNullable<V>>['value'] }
+    const { timestamps } = options as Consumed<unknown, unknown>
     const node = new GraphNode(name, (topology) =>
       topology.addGlobalStore(
         tableStore(topology, store, { ...options, logging: false, isCached: false }, serdes),
         () => table.make() as unknown as Processor<K, V>,
-        { topics: topicName, source, processor: name, key, value, timestamps: options.timestamps },
+        { topics: topicName, source, processor: name, key, value, timestamps },
       ),
     )
     graph.add([graph.root], node)
@@ -194,8 +195,9 @@ export class StreamsBuilder {
     const source = this.#graph.namePart('KSTREAM-SOURCE-', options.name, '-source')
     const processor = this.#graph.nameStep('KTABLE-SOURCE-', options.name)
     const topics = (names as readonly string[])[0]!
+    const { timestamps } = options as Consumed<unknown, unknown>
     const node = new GraphNode(processor, (topology) =>
-      topology.addGlobalStore(builder, make, { topics, source, processor, key, value, timestamps: options.timestamps }),
+      topology.addGlobalStore(builder, make, { topics, source, processor, key, value, timestamps }),
     )
     this.#graph.add([this.#graph.root], node)
     return this
