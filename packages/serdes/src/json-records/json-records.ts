@@ -53,6 +53,8 @@ export interface ReadableAvro {
 
 const SCHEMAS_MAX = 1000
 const SCHEMA_NOT_FOUND = 40403
+/** A schema can appear later, when a permission is granted or a link copies it. */
+const MISSING_TTL_MS = 60_000
 
 /** Converts keys and values with registry schemas to and from JSON text, in the format of Confluent's console tools. */
 export class JsonRecords {
@@ -67,12 +69,13 @@ export class JsonRecords {
     this.#hasDeclaredNames = hasDeclaredNames
     const { clock, failureTtlMs } = registry
     this.#registry = registry
-    this.#codecs = new Lookups({ clock, failureTtlMs, countMax: SCHEMAS_MAX })
+    const ttlMs = (codec: JsonCodec | 'none') => (codec === 'none' ? MISSING_TTL_MS : Number.POSITIVE_INFINITY)
+    this.#codecs = new Lookups({ clock, failureTtlMs, ttlMs, countMax: SCHEMAS_MAX })
   }
 
   /**
    * Decodes bytes to JSON text. Returns `undefined` if they do not refer to a schema in the registry, and a promise
-   * only for the first record of a schema. `avroStyle` selects how Avro is printed; a writer accepts both styles.
+   * only while a schema is looked up. `avroStyle` selects how Avro is printed; a writer accepts both styles.
    */
   read(
     bytes: Uint8Array,

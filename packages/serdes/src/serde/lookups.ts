@@ -5,13 +5,13 @@ interface Failure {
   readonly untilMs: number
 }
 
-export interface LookupsOptions {
+export interface LookupsOptions<V = unknown> {
   readonly clock: Clock
   readonly countMax: number
   /** How long a failure is cached. A function can choose by error. */
   readonly failureTtlMs: number | ((error: unknown) => number)
   /** How long a result is cached. The default is forever. */
-  readonly ttlMs?: number
+  readonly ttlMs?: number | ((value: V) => number)
 }
 
 interface Known<V> {
@@ -28,9 +28,9 @@ export class Lookups<K, V> {
   readonly #known = new Map<K, Known<V>>()
   readonly #inFlight = new Map<K, Promise<V>>()
   readonly #failed = new Map<K, Failure>()
-  readonly #options: LookupsOptions
+  readonly #options: LookupsOptions<V>
 
-  constructor(options: LookupsOptions) {
+  constructor(options: LookupsOptions<V>) {
     this.#options = options
   }
 
@@ -59,10 +59,10 @@ export class Lookups<K, V> {
   async #lookUp(key: K, lookUp: () => Promise<V>): Promise<V> {
     try {
       const value = await lookUp()
-      const { ttlMs, clock } = this.#options
+      const { ttlMs = Number.POSITIVE_INFINITY, clock } = this.#options
       this.#keep(this.#known, key, {
         value,
-        untilMs: ttlMs === undefined ? Number.POSITIVE_INFINITY : clock.monotonicMs() + ttlMs,
+        untilMs: clock.monotonicMs() + (typeof ttlMs === 'number' ? ttlMs : ttlMs(value)),
       })
       this.#failed.delete(key)
       return value

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { isTransientFailure } from '@ottla/client'
 import { formatDouble } from '@ottla/java-compat/numbers'
-import { bufferOf } from '@ottla/platform'
+import { bufferOf, messageOf } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { RegistryClient } from '@ottla/serdes'
 import type { JsonRecords } from '@ottla/serdes/schemas'
@@ -90,7 +90,8 @@ export class FormatGuesser {
     const registry = this.#registry
     const id = bytes.length >= 5 && bytes[0] === 0 ? bytes.readInt32BE(1) : 0
     if (registry === undefined || id <= 0) return []
-    this.#records ??= new (await import('@ottla/serdes/schemas')).JsonRecords(registry, { hasDeclaredNames: true })
+    const schemas = await import('@ottla/serdes/schemas')
+    this.#records ??= new schemas.JsonRecords(registry, { hasDeclaredNames: true })
     try {
       const text = await this.#records.read(bytes, { topic: this.#topic, part: this.#part }, headers, 'readable')
       if (text === undefined || !(this.#readable.has(id) || (await this.#mayRead(id)))) return []
@@ -98,8 +99,8 @@ export class FormatGuesser {
       const { schemaType = 'AVRO' } = await registry.schemaOf(id, `${this.#topic}-${this.#part}`)
       return [[REGISTRY_FORMATS[schemaType] ?? schemaType, text]]
     } catch (error) {
-      if (isTransientFailure(error)) throw error
-      // The bytes only look like a schema id, as those of a BIGINT can.
+      if (isTransientFailure(error) && !messageOf(error).includes(schemas.HIDDEN_SCHEMA)) throw error
+      // The bytes only look like a schema id, as those of a BIGINT can. That schema may even have a forbidden reference.
       return []
     }
   }

@@ -163,7 +163,7 @@ async function found<T>(asked: Promise<T>): Promise<T | undefined> {
   try {
     return await asked
   } catch (error) {
-    if (error instanceof RegistryClientError && error.status === 404) return undefined
+    if (error instanceof RegistryClientError && error.status === 404 && !error.isTransient) return undefined
     throw error
   }
 }

@@ -84,7 +84,7 @@ async function versionOf(
   try {
     return await registry.referenced({ name: subject, subject, version })
   } catch (error) {
-    if (error instanceof RegistryClientError && error.status === 404) return undefined
+    if (error instanceof RegistryClientError && error.status === 404 && !error.isTransient) return undefined
     throw error
   }
 }
