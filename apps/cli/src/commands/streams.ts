@@ -68,7 +68,7 @@ async function warnOfHiddenNames({ admin }: Client, prefix: string): Promise<voi
   ])
   if (topic?.error?.errorName === 'TOPIC_AUTHORIZATION_FAILED') warn('topics', 'leave old state behind')
   if (group?.error?.errorName === 'GROUP_AUTHORIZATION_FAILED' && !cluster.authorizedOperations?.includes('describe'))
-    warn('groups', 'delete the topics of another application')
+    warn('groups', 'stop at a topic that may belong to another application')
 }
 
 function parsePosition(text: string): 'earliest' | 'latest' | 'none' | Date {

@@ -92,6 +92,7 @@ export async function resetApplication(client: Client, options: ApplicationReset
   const partitions = inputs.flatMap((topic) => partitionsOf.get(topic)!.map(({ partition }) => ({ topic, partition })))
   const offsets = to === 'none' ? [] : await Promise.all(partitions.map((one) => findOffset(client, one, to)))
   if (!dryRun) {
+    if (options.topology === undefined) await requireVisibleOwners(client, applicationId, internal.deletedTopics)
     if (hasMembers) succeeded(await groups.removeMembers(applicationId))
     // The group is deleted last, because a repeated call infers the input topics from its offsets.
     if (internal.deletedTopics.length > 0) succeeded(await topics.delete(internal.deletedTopics))
@@ -110,6 +111,33 @@ async function requireGroupDeletion({ admin }: Client, groupId: string): Promise
   throw new KafkaError(
     'GROUP_AUTHORIZATION_FAILED',
     `a reset needs Delete on the group ${groupId}, so nothing was changed; ottla acls streams grants it`,
+  )
+}
+
+/** The brokers hide groups that the user may not describe, so `shop-eu-sums-changelog` may belong to a hidden `shop-eu`. */
+async function requireVisibleOwners(
+  { admin }: Client,
+  applicationId: string,
+  topics: readonly string[],
+): Promise<void> {
+  const read = new Set((await admin.groups.committed(applicationId)).map(({ topic }) => topic))
+  const topicByOwner = new Map<string, string>()
+  for (const topic of topics) {
+    // A generated name has dashes too, but is not part of an application id.
+    if (read.has(topic) || /^-K(STREAM|TABLE)-/.test(topic.slice(applicationId.length))) continue
+    for (const { index } of topic.matchAll(/-/g))
+      if (index > applicationId.length && INTERNAL_NAME.test(topic.slice(index + 1)))
+        topicByOwner.set(topic.slice(0, index), topic)
+  }
+  const owners = await admin.groups.describeAll([...topicByOwner.keys()])
+  const hidden = owners.find(({ error }) => error?.errorName === 'GROUP_AUTHORIZATION_FAILED')?.groupId
+  if (hidden === undefined) return
+  // This permission lists all groups.
+  const cluster = await admin.cluster.describe({ includeAuthorizedOperations: true })
+  if (cluster.authorizedOperations?.includes('describe')) return
+  throw new KafkaError(
+    'GROUP_AUTHORIZATION_FAILED',
+    `${topicByOwner.get(hidden)} may belong to an application ${hidden}, so nothing was changed; grant Describe on the groups that start with ${applicationId}-, as ottla acls streams does, or call reset() of KafkaStreams`,
   )
 }
 

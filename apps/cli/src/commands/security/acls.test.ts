@@ -243,11 +243,29 @@ it('resets a Streams application completely with its preset, and not at all with
   expect((await runAs('bo', 'streams reset shop --yes')).err).toContain('needs Delete on the group shop')
   expect((await list()).sort()).toEqual(changelogs)
 
+  await run('acls allow bo --operation delete --group shop')
+  expect((await runAs('bo', 'streams reset shop --yes')).err).toContain('may belong to an application shop-eu')
+  expect((await list()).sort()).toEqual(changelogs)
+
   await run('acls streams bo --application-id shop --input-topic orders')
   const reset = await runAs('bo', 'streams reset shop --yes')
   expect(reset).toMatchObject({ code: 0, err: expect.not.stringContaining('warning') })
   await expect.poll(list, { timeout: 30_000 }).toEqual(['shop-eu-sums-changelog'])
   expect(await admin.groups.committed('shop')).toMatchObject([{ offset: 0 }])
+})
+
+it('resets an application without Describe on other groups if its topics can have no other owner', async () => {
+  const { admin } = await logIn('admin')
+  const names = [
+    'till-KSTREAM-AGGREGATE-STATE-STORE-0000000001-changelog',
+    'till-by-day-repartition',
+    'till-sums-changelog',
+  ]
+  await admin.topics.create(names.map((name) => ({ name })))
+  await admin.groups.commit('till', [{ topic: 'till-by-day-repartition', partition: 0, offset: 0 }])
+  for (const resource of ['--group till', '--topic till- --prefixed'])
+    await run(`acls allow bo --operation all ${resource}`)
+  expect(JSON.parse((await runAs('bo', 'streams reset till --yes -o json')).out).deletedTopics).toEqual(names)
 })
 
 it.each([
