@@ -1,7 +1,10 @@
 import type { Platform } from '@ottla/platform'
+import { KafkaError } from '@ottla/protocol'
 import { type Job, parseJob } from './job.ts'
-import type { OpenLog, RecordLog } from './record-log.ts'
+import type { OpenLog, RecordLog, TextRecord } from './record-log.ts'
 import { decodeStatusRecord, encodeStatusRecord, type JobStatus, type StatusRecord } from './status-record.ts'
+
+const RETRY_MS = 2_000
 
 /** The status topic: the state of each job, and the topics that each connector has used (KIP-558). */
 export class StatusStore {
@@ -10,6 +13,8 @@ export class StatusStore {
   readonly #platform: Pick<Platform, 'clock' | 'logger'>
   readonly #topics = new Map<string, Set<string>>()
   readonly #listeners: ((job: Job) => void)[] = []
+  /** The newest record of each key until it is written. A retry of an older one would overwrite it. */
+  readonly #unwritten = new Map<string, TextRecord>()
 
   constructor(openLog: OpenLog, platform: Pick<Platform, 'clock' | 'logger'>) {
     this.#platform = platform
@@ -46,9 +51,26 @@ export class StatusStore {
 
   #writeLater(record: StatusRecord): void {
     const text = encodeStatusRecord(record)
-    this.log.write([text]).catch((error: unknown) => {
-      this.#platform.logger.error({ key: text.key, error }, 'could not write a status')
-    })
+    this.#unwritten.set(text.key, text)
+    void this.#write(text)
+  }
+
+  /** The producer retries through an outage, but not while an ACL is missing or its login is rejected. */
+  async #write(text: TextRecord): Promise<void> {
+    const { clock, logger } = this.#platform
+    const isNewest = () => this.#unwritten.get(text.key) === text
+    for (let attempt = 0; isNewest(); attempt++) {
+      try {
+        await this.log.write([text])
+        break
+      } catch (error) {
+        const willRetry = error instanceof KafkaError && /AUTH\w+_FAILED$/.test(error.errorName)
+        if (attempt === 0 || !willRetry) logger.error({ key: text.key, error, willRetry }, 'could not write a status')
+        if (!willRetry) break
+        await clock.sleep(RETRY_MS)
+      }
+    }
+    if (isNewest()) this.#unwritten.delete(text.key)
   }
 
   #apply(record: StatusRecord): void {
