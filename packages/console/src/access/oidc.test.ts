@@ -5,7 +5,10 @@ import { listenLocally } from '@ottla/platform/testing'
 import { expect, it, onTestFinished } from 'vitest'
 import { OidcFlow } from './oidc.ts'
 
-it('names the resource in every request, and renews with the newest refresh token', async () => {
+it.each([
+  [{ expires_in: 300 }, {}],
+  [{}, { iat: 1_800_000_000, exp: 1_800_000_300 }],
+])('names the resource in every request, and renews with the newest refresh token: %o %o', async (fields, claims) => {
   const asked: Record<string, string>[] = []
   const refreshTokens = ['first', undefined, 'second']
   const server = createServer(async (request, response) => {
@@ -13,8 +16,8 @@ it('names the resource in every request, and renews with the newest refresh toke
     const endpoints = { authorization_endpoint: `${issuer}/auth`, token_endpoint: `${issuer}/token` }
     if (request.url !== '/token') return void response.end(JSON.stringify(endpoints))
     asked.push(Object.fromEntries(new URLSearchParams(await text(request))))
-    const token = `head.${Buffer.from('{"sub":"ann"}').toString('base64url')}.signature`
-    response.end(JSON.stringify({ access_token: token, expires_in: 300, refresh_token: refreshTokens.shift() }))
+    const token = `head.${Buffer.from(JSON.stringify({ sub: 'ann', ...claims })).toString('base64url')}.signature`
+    response.end(JSON.stringify({ access_token: token, ...fields, refresh_token: refreshTokens.shift() }))
   })
   onTestFinished(() => server.close().closeAllConnections())
   const issuer = `http://127.0.0.1:${await listenLocally(server)}`

@@ -91,7 +91,11 @@ export class OidcFlow {
     const next = tokens?.refresh_token ?? asked.refresh_token
     const renew = next ? () => this.#grant({ grant_type: 'refresh_token', refresh_token: next }) : undefined
     const signOutUrl = buildSignOutUrl(signOutPage, clientId, tokens?.id_token)
-    return { token, user: userOf(token), lifetimeMs: (Number(tokens?.expires_in) || 3600) * 1000, renew, signOutUrl }
+    const user = userOf(token)
+    // `expires_in` is optional, and a session must not outlive its token.
+    const { exp, iat } = decodeJwt(token)
+    const lifetimeMs = (Number(tokens?.expires_in) || Number(exp) - Number(iat) || 3600) * 1000
+    return { token, user, lifetimeMs, renew, signOutUrl }
   }
 
   async #discover(): Promise<Provider> {
