@@ -456,7 +456,10 @@ it('finds a MySQL schema history by itself, and follows it and a changed passwor
     return (await next.restore(...args)).err
   }
   expect.soft(await restoreAfter(history[0]!, 'leaked')).toContain('never expire: ledger\n')
-  expect.soft(await restoreAfter(history[1]!, 'rotated', '--take-over')).toContain('passwords in this cluster: ann.')
+  succeeded(await old.admin.scramUsers.set([{ user: 'ann', mechanism: 'SCRAM-SHA-256', password: 'rotated' }]))
+  const notices = await restoreAfter(history[1]!, 'rotated', '--take-over')
+  expect.soft(notices).toContain('passwords in this cluster: ann.')
+  expect.soft(notices).toContain('ottla users delete ann --mechanism SCRAM-SHA-256')
   expect.soft(await findServiceTopic(old.client, 'shop-ddl')).toMatchObject({ part: 'schema-history' })
   expect(await next.ottla('users', 'delete', 'ann', '--yes')).toMatchObject({ code: 0 })
   expect(await next.restore('--take-over')).toMatchObject({ code: 0 })

@@ -1,6 +1,7 @@
 import type { TopicPartition } from '@ottla/client'
 import { ConnectError } from '@ottla/connect'
 import type { Flow } from '../flow.ts'
+import type { NameFilter } from '../name-filter.ts'
 import type { SourceConfig } from '../settings.ts'
 import { wantedConfigs } from './config-sync.ts'
 import { partitionCounts, replicatedTopics } from './replicated-topics.ts'
@@ -16,6 +17,7 @@ const TOPICS_PER_REQUEST = 20
 export async function prepareRemoteTopics(flow: Flow<SourceConfig>, retrySoon: () => void): Promise<TopicPartition[]> {
   const [all, remote] = await Promise.all([partitionCounts(flow, 'source'), partitionCounts(flow, 'target')])
   const isReplicated = replicatedTopics(flow)
+  await warnOfHiddenTopics(flow, [...remote.keys()], (topic) => !all.has(topic) && isReplicated(topic))
   const wanted = new Map([...all].filter(([topic]) => isReplicated(topic)))
   // A cycle grows only through new topics. An existing copy may be that of a local topic with the alias in its name.
   for (const topic of wanted.keys()) {
@@ -39,6 +41,24 @@ export async function prepareRemoteTopics(flow: Flow<SourceConfig>, retrySoon: (
   if (problem !== undefined && partitions.length === 0) throw new ConnectError(problem)
   if (problem !== undefined) retrySoon()
   return partitions
+}
+
+/** The source lists only the topics that the user may describe. Others are known from the config and from their copies. */
+async function warnOfHiddenTopics(flow: Flow<SourceConfig>, copies: string[], isMissing: NameFilter): Promise<void> {
+  const prefix = flow.policy.remoteTopic('')
+  const named = flow.config.topics.filter((pattern) => /^[\w.-]+$/.test(pattern))
+  // Without a prefix, a copy looks like one of the target's own topics.
+  const copied = copies.flatMap((copy) => (prefix !== '' && copy.startsWith(prefix) ? copy.slice(prefix.length) : []))
+  const missing = [...new Set([...named, ...copied])].filter(isMissing)
+  if (missing.length === 0) return
+  const topics = (await flow.client('source').admin.topics.describe(missing))
+    .filter(({ error }) => error?.errorName === 'TOPIC_AUTHORIZATION_FAILED')
+    .map(({ topic }) => topic)
+  if (topics.length > 0)
+    flow.logger.warn(
+      { topics },
+      "topics are not replicated, because the source's user needs Read and DescribeConfigs on them",
+    )
 }
 
 class RemoteTopics {

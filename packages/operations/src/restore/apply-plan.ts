@@ -161,7 +161,13 @@ async function selectUsers({ admin }: Client, saved: ClusterPlan['users'], { onN
       credentials.map(({ mechanism }) => `${mechanism === 'SCRAM-SHA-256' ? 1 : 2} ${user}`),
     ),
   )
-  return saved.filter(({ name, mechanism }) => !existing.has(`${mechanism} ${name}`))
+  const missing = saved.filter(({ name, mechanism }) => !existing.has(`${mechanism} ${name}`))
+  const kept = new Set(names)
+  for (const { name, mechanism } of missing.filter(({ name }) => kept.has(name)))
+    onNotice(
+      `${name} can also log in with the old cluster's password. To end that, run ottla users delete ${name} --mechanism SCRAM-SHA-${mechanism === 1 ? 256 : 512}`,
+    )
+  return missing
 }
 
 async function restoreUser(

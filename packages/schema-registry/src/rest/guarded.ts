@@ -5,7 +5,7 @@ import { describeNeeded } from '../access/broker-rights.ts'
 import type { Operation } from '../access/users-file.ts'
 import { RegistryError } from '../registry/registry-error.ts'
 import { inContextOf } from '../registry/subject.ts'
-import type { Call, Route, Routes } from './call.ts'
+import { type Call, isSet, type Route, type Routes } from './call.ts'
 
 /** POST routes that only read. */
 const questions = /^POST (\/subjects\/:subject|\/compatibility\/.*|\/)$/
@@ -62,9 +62,12 @@ export function checkMayWrite({ rights }: Call, subject: string): void {
   if (rights !== undefined) demand(rights, 'Write', `Subject:${subject}`, `subject ${subject}`)
 }
 
-/** Whether the user may read a key encryption key. */
-export function mayReadKek({ rights }: Call, name: string): boolean {
-  return rights === undefined || rights('Read', `Kek:${name}`)
+/** Omits the names that the user may not read. A cluster link sets `requireAll`, to learn that its copy is incomplete. */
+export function selectReadable({ rights, query }: Call, kind: 'Subject' | 'Kek', names: readonly string[]): string[] {
+  const readable = names.filter((name) => rights === undefined || rights('Read', `${kind}:${name}`))
+  if (readable.length === names.length || !isSet(query, 'requireAll')) return readable
+  const needed = `${describeNeeded('Read', `${kind}:*`)} with Kafka logins, or Read on ${kind}:.* in a users file`
+  throw new HttpError(403, `This user may not read all of them. It needs ${needed}`)
 }
 
 function demand(rights: Rights, operation: Operation, resource: string, what: string): void {

@@ -17,7 +17,7 @@ import { parseVersion } from '../registry/schemas.ts'
 import type { SchemaRegistry } from '../schema-registry.ts'
 import type { TopicStore } from '../topic-store.ts'
 import { type Call, isSet, listOf, page, type Route, type Routes } from './call.ts'
-import { mayRead, mayReadKek } from './guarded.ts'
+import { mayRead, selectReadable } from './guarded.ts'
 
 const KEKS = '/dek-registry/v1/keks'
 const DEKS = `${KEKS}/:name/deks`
@@ -60,7 +60,11 @@ export function keyRoutes(registry: SchemaRegistry, shared: SharedKeys): Routes 
       const keks = state.keks().filter((kek) => (prefixes.length > 0 ? isUsed(kek) : deleted || !kek.isDeleted))
       return page(
         call.query,
-        keks.map(({ name }) => name).filter((name) => mayReadKek(call, name)),
+        selectReadable(
+          call,
+          'Kek',
+          keks.map(({ name }) => name),
+        ),
       )
     }),
     [`POST ${KEKS}`]: withKeys(async (call, store) => {

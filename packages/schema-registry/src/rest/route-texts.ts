@@ -24,7 +24,7 @@ export const routeTexts: Readonly<Record<string, RouteText>> = {
 
   'GET /subjects': {
     text: 'List subjects',
-    query: `subjectPrefix deleted deletedOnly withSettings ${paged}`,
+    query: `subjectPrefix deleted deletedOnly withSettings requireAll ${paged}`,
     answer: 'Texts',
   },
   'POST /subjects/:subject': {
@@ -191,7 +191,7 @@ export const routeTexts: Readonly<Record<string, RouteText>> = {
 
   [`GET ${keks}`]: {
     text: 'List key encryption keys (KEKs)',
-    query: `subjectPrefix deleted ${paged}`,
+    query: `subjectPrefix deleted requireAll ${paged}`,
     answer: 'Texts',
   },
   [`POST ${keks}`]: { text: 'Create a KEK', query: 'testSharing', body: 'Kek', answer: 'Kek' },

@@ -13,7 +13,7 @@ import { tagVersion } from '../registry/tag-version.ts'
 import type { SchemaStore } from '../schema-registry.ts'
 import { type Call, isSet, listOf, page, type Routes } from './call.ts'
 import { formatAsRequested, requestedTags } from './format.ts'
-import { mayRead } from './guarded.ts'
+import { selectReadable } from './guarded.ts'
 import type { Responses } from './responses.ts'
 
 export function subjectRoutes(registry: SchemaStore, answers: Responses): Routes {
@@ -44,10 +44,8 @@ export function subjectRoutes(registry: SchemaStore, answers: Responses): Routes
           )
         : subjects
       const live = new Set(isSet(query, 'deletedOnly') ? state.subjects({ deleted: false }) : [])
-      return page(
-        query,
-        names.filter((name) => name.startsWith(prefix) && !live.has(name) && mayRead(call, name)),
-      )
+      const wanted = names.filter((name) => name.startsWith(prefix) && !live.has(name))
+      return page(query, selectReadable(call, 'Subject', wanted))
     },
     'POST /subjects/:subject': ({ params: { subject = '' }, query, body }) => {
       const request = { ...requestOf(query, body), deleted: isSet(query, 'deleted') }

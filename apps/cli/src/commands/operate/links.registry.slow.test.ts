@@ -10,7 +10,7 @@ import { expect, it, onTestFinished } from 'vitest'
 const KEKS = '/dek-registry/v1/keks'
 const DEK = `${KEKS}/cards/deks/orders-value`
 
-async function startCluster(folder: string) {
+async function startCluster(folder: string, isAllowed?: (resourceName: string) => boolean) {
   const open = async (settings: ReadonlyMap<string, string>) => serdeOptions(Object.fromEntries(settings)).registry
   const own = new Map<string, string>()
   const disk = await startDiskBroker({
@@ -27,6 +27,9 @@ async function startCluster(folder: string) {
     ...disk.platform,
     client,
     listeners: [{ host: '127.0.0.1', port: 0 }],
+    ...(isAllowed && {
+      authenticate: async () => (_operation: unknown, _type: unknown, name: string) => isAllowed(name),
+    }),
   })
   const url = `http://127.0.0.1:${server.listeners[0]!.port}`
   const registry = await open(own.set('schema.registry.url', url))
@@ -114,4 +117,36 @@ it("copies a registry's settings, aliases, associations and keys, and follows th
   // After a failover, records can have ids that the source has assigned since the last sync.
   for (const [subject, id] of Object.entries({ refunds: 20_001, ':.eu:refunds': 40_001, ':.us:refunds': 20_001 }))
     expect(await target.ask('POST', `/subjects/${subject}/versions`, { schema: '"float"' })).toMatchObject({ id })
+})
+
+it('reports that the source hides subjects and keys, and copies them once it may', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-links-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  let isLimited = false
+  const [source, target] = await Promise.all([
+    startCluster(folder, (name) => !isLimited || name === 'orders'),
+    startCluster(folder),
+  ])
+  writeFileSync(
+    join(folder, 'old.properties'),
+    `bootstrap.servers=${source.bootstrap}\nschema.registry.url=${source.url}`,
+  )
+  await source.client.produce('orders', [{ value: 'first' }])
+  for (const subject of ['orders-value', 'shop.Order'])
+    await source.ask('POST', `/subjects/${subject}/versions`, { schema: '"int"' })
+  await source.ask('POST', KEKS, { name: 'cards', kmsType: 'local-kms', kmsKeyId: 'one' })
+  const listCopies = () => Promise.all(['/subjects', KEKS].map((path) => target.ask('GET', path)))
+  isLimited = true
+  const { links } = target.client.admin
+  await links.create({ name: 'old', source: source.bootstrap, topics: ['orders'], syncsSchemas: true })
+  const readNotes = async () => (await links.alter('old', {})).notes.join()
+  await expect.poll(readNotes, { timeout: 60_000 }).toMatch('stay behind')
+  const notes = await readNotes()
+  expect(notes).toMatch(/some subjects stay behind.*DESCRIBE on the topic \*.*encryption keys stay behind/)
+  expect(notes).not.toMatch(/shop|cards/)
+  expect(await listCopies()).toEqual([['orders-value'], []])
+
+  isLimited = false
+  expect(await links.promote('old', { stillMs: 0 })).toMatchObject({ notes: [] })
+  expect(await listCopies()).toEqual([['orders-value', 'shop.Order'], ['cards']])
 })

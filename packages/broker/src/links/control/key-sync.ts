@@ -1,4 +1,4 @@
-import { type Fields, find, forEachConcurrently, type Registries } from './registries.ts'
+import { type Fields, find, forEachConcurrently, REQUIRE_ALL, type Registries } from './registries.ts'
 
 const KEKS = '/dek-registry/v1/keks'
 const ALGORITHMS = ['AES128_GCM', 'AES256_GCM', 'AES256_SIV']
@@ -20,6 +20,8 @@ export async function syncKeys(registries: Registries): Promise<void> {
     })
     if (kek.deleted && !own.deleted) await target.request('DELETE', path)
   }
+  // The list above omits forbidden keys without an error.
+  await find(source, `${KEKS}?deleted=true&${REQUIRE_ALL}`)
 }
 
 async function copyDeks({ source, target }: Registries, path: string, algorithm: string): Promise<void> {

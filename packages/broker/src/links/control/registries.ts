@@ -13,6 +13,9 @@ export type Fields = Readonly<Record<string, unknown>>
 /** Stands for the whole registry among the subjects and contexts that have settings. */
 export const GLOBAL = ''
 
+/** Makes Ottla's registry respond with 403 if it hides a part of a list. */
+export const REQUIRE_ALL = 'requireAll=true&limit=1'
+
 /** How many subjects are read at once. The source's registry may be far away. */
 const CONCURRENCY = 8
 

@@ -13,6 +13,7 @@ import {
   GLOBAL,
   markForbidden,
   modePath,
+  REQUIRE_ALL,
   type Registries,
   versionsPath,
 } from './registries.ts'
@@ -91,6 +92,7 @@ export class SchemaSync {
       pushAll(problems, await collectProblems(part, step))
     }
     const both = { ...registries, source: markForbidden(source) }
+    await attempt('some subjects', () => find(both.source, `${ALL_SUBJECTS}&${REQUIRE_ALL}`))
     await forEachConcurrently([...versions], ([subject, all]) =>
       attempt(`the settings of subject ${subject}`, () => this.#complete(both, link, subject, all)),
     )

@@ -76,7 +76,10 @@ export class SignalChannels {
     const topic = this.#settings['signal.kafka.topic'] || `${prefix}-signal`
     this.#client ??= this.#createClient()
     const client = this.#client
-    if (!(await client.admin.topics.list()).some(({ name }) => name === topic)) return
+    // The list of all topics would omit one that the user may not describe, as if it did not exist.
+    const [described] = await client.admin.topics.describe([topic])
+    if (described?.error?.errorName === 'UNKNOWN_TOPIC_OR_PARTITION') return
+    if (described?.error !== undefined) throw described.error
     const { earliest, latest } = await client.admin.partitions.bounds({ topic, partition: 0 })
     const next = this.#nextOffset ?? (await this.#offsetOfGroup(client, topic))
     // An offset beyond the end means that the topic was deleted and created again.

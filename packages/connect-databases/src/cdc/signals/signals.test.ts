@@ -319,3 +319,24 @@ it("reads its own signals from a topic, after its offset or else after Debezium'
   await client.admin.groups.commit('kafka-signal', [{ topic: 'db-signal', partition: 0, offset: 1 }])
   expect([await read(), await read(2), await read(7)]).toEqual(['b,last 6', 'last 6', 'a,b,last 6'])
 })
+
+it('warns of a signal topic that its user may not describe', { tags: 'slow' }, async () => {
+  const broker = await startDiskBroker({
+    settings: {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found': 'true',
+    },
+  })
+  onTestFinished(() => broker.stop())
+  await using client = await connect({ bootstrapServers: broker.bootstrap })
+  await client.admin.acls.create([
+    { principal: 'User:*', permission: 'deny', operation: 'all', resourceType: 'topic', resourceName: 'db-signal' },
+  ])
+  const context = sourceContext()
+  const warn = vi.spyOn(context.logger, 'warn')
+  const changes: object = { 'signal.enabled.channels': ['kafka'], 'signal.kafka.bootstrap.servers': broker.bootstrap }
+  const channels = new SignalChannels(settingsOf(commonSettings, changes), context, undefined)
+  onTestFinished(() => channels.close())
+  await vi.waitUntil(() => channels.take().length === 0 && warn.mock.calls.length > 0, 30_000)
+  expect(warn.mock.lastCall?.[0]).toMatchObject({ error: { errorName: 'TOPIC_AUTHORIZATION_FAILED' } })
+})
