@@ -29,9 +29,13 @@ export interface Converter {
   /**
    * Makes `toConnectData` call `onLoss` for each value that it wraps or replaces. With `keepsDigits`, schemaless numbers
    * keep all their digits, so an integer outside int64 becomes a Decimal. `onUndeclared` is called for each JSON property
-   * that is dropped because its schema lacks it.
+   * that is dropped because its schema lacks it. If `onLoss` calls `alter`, the converter substitutes a different value.
    */
-  watchLosses?(onLoss: (problem: string) => void, keepsDigits: boolean, onUndeclared?: () => void): void
+  watchLosses?(
+    onLoss: (problem: string, alter?: () => void) => void,
+    keepsDigits: boolean,
+    onUndeclared?: () => void,
+  ): void
   /** Releases resources when the task stops. */
   close?(): void
 }

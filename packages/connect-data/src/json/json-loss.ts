@@ -24,3 +24,13 @@ export function isSameNumber(node: Numeral, value: number | bigint): boolean {
   const exact = node.toDecimal()
   return exact !== undefined && Decimal.parse(String(value))?.withScale(exact.scale)?.unscaled === exact.unscaled
 }
+
+/** Returns a value that differs from the result of lenient reading, even after a cast or the rounding of a time. */
+export function alterValue(value: ConnectValue, type: ConnectSchema['type']): ConnectValue {
+  if (type === 'boolean') return !value
+  if (type === 'string') return '\0'
+  if (type === 'bytes') return Buffer.of(0)
+  if (Array.isArray(value)) return [...value, null]
+  if (value instanceof Date) return new Date(value.getTime() < 0 ? 1e12 : -1e12)
+  return Number(value) < 0 ? 0 : type === 'int8' || type === 'int16' ? -127 : -123_456_789
+}

@@ -6,7 +6,7 @@ import { StructCompiler } from '../values/recursion.ts'
 import { type ConnectSchema, logicalTypeOf } from '../values/schema.ts'
 import { float64, int64, TypedNumber } from '../values/typed-number.ts'
 import { type ConnectValue, getOwn, setOwn } from '../values/value.ts'
-import { isPreserved, isSameNumber } from './json-loss.ts'
+import { alterValue, isPreserved, isSameNumber } from './json-loss.ts'
 import { isObject, type JsonNode, kindOf, Numeral } from './json-node.ts'
 import type { Exactness } from './json-reader.ts'
 import type { JsonWriterOptions } from './json-writer.ts'
@@ -18,8 +18,8 @@ interface ReaderOptions extends Omit<JsonWriterOptions, 'writesNumericDecimals'>
   readonly keepsLargeIntegers?: boolean
   /** Whether a schemaless number that a double rounds keeps its digits as a detail. */
   readonly keepsDigits?: boolean
-  /** Called for each value that is wrapped or replaced. It may throw to reject the value. */
-  readonly onLoss?: (problem: string) => void
+  /** Called for each value that is wrapped or replaced. It may throw to reject the value, or `alter` it further. */
+  readonly onLoss?: (problem: string, alter: () => void) => void
   /** Called for each property that is dropped because its struct has no such field. */
   readonly onUndeclared?: (() => void) | undefined
   /** Whether `1.0` counts as an integer, as it does in JSON Schema. */
@@ -77,26 +77,35 @@ export class JsonValueReader {
       const long = node.toInt64()
       if (isSameNumber(node, long)) return int64(long)
       const exact = this.#keepsLargeIntegers ? node.toDecimal() : undefined
-      if (exact === undefined) this.#onLoss?.('a JSON integer is outside the range of int64')
-      return exact ?? int64(long)
+      return exact ?? this.#reportLoss('a JSON integer is outside the range of int64', int64(long), 'int64')
     }
     const double = node.toNumber()
     if (!Number.isFinite(double) || (double === 0 && !isSameNumber(node, 0)))
-      this.#onLoss?.('a JSON number is outside the range of float64')
-    else if (this.#keepsDigits && !isSameNumber(node, double))
+      return this.#reportLoss('a JSON number is outside the range of float64', float64(double), 'float64')
+    if (this.#keepsDigits && !isSameNumber(node, double))
       return withDetails(new TypedNumber('float64', double), { digits: node.text })
     return float64(double)
   }
 
   #withLossCheck(schema: ConnectSchema, read: ReadValue): ReadValue {
-    const onLoss = this.#onLoss
-    if (onLoss === undefined) return read
+    if (this.#onLoss === undefined) return read
     return (node) => {
       const value = read(node)
-      if (value !== node && !isPreserved(node, value, schema))
-        onLoss(`${kindOf(node)} in the JSON does not fit its schema's type ${schema.type}`)
-      return value
+      if (value === node || isPreserved(node, value, schema)) return value
+      return this.#reportLoss(
+        `${kindOf(node)} in the JSON does not fit its schema's type ${schema.type}`,
+        value,
+        schema.type,
+      )
     }
+  }
+
+  #reportLoss(problem: string, value: ConnectValue, type: ConnectSchema['type']): ConnectValue {
+    let result = value
+    this.#onLoss?.(problem, () => {
+      result = alterValue(value, type)
+    })
+    return result
   }
 
   #withNull(schema: ConnectSchema, read: ReadValue): ReadValue {

@@ -93,6 +93,10 @@ export class Pipeline {
     for (const [name, reason] of Object.entries(withoutEffect)) this.withoutEffect[prefix + name] = reason
   }
 
+  get hasTransforms(): boolean {
+    return this.#chain.length > 0
+  }
+
   watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean, onUndeclared?: () => void): void {
     for (const { instance } of [this.#key, this.#value]) instance.watchLosses?.(onLoss, keepsDigits, onUndeclared)
   }

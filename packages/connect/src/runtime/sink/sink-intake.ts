@@ -1,5 +1,5 @@
 import { type ConsumedRecord, isRetriableError } from '@ottla/client'
-import { DataError, RetriableError } from '@ottla/connect-data'
+import { RetriableError } from '@ottla/connect-data'
 import { AssertionError, messageOf } from '@ottla/platform'
 import type { SinkPlugin } from '../../define/connector.ts'
 import type { SinkRecord } from '../../record.ts'
@@ -7,6 +7,7 @@ import { type Pipeline, type Stage, UNPARSED } from '../pipeline.ts'
 import type { TaskScope } from '../task-scope.ts'
 import { type Failure, Tolerance } from '../tolerance.ts'
 import { openDeadLetters, type WriteDeadLetter } from './dead-letters.ts'
+import { ExactDecoder } from './exact-decoder.ts'
 
 const PUT: Stage = { name: 'TASK_PUT', className: 'org.apache.kafka.connect.sink.SinkTask' }
 const UNDECLARED =
@@ -16,6 +17,7 @@ const UNDECLARED =
 export class SinkIntake {
   readonly #scope: TaskScope
   readonly #pipeline: Pipeline
+  readonly #decoder: Pick<Pipeline, 'decode'>
   readonly #tolerance: Tolerance<ConsumedRecord>
   readonly #originals = new WeakMap<SinkRecord, ConsumedRecord>()
   readonly #failedStages = new WeakMap<SinkRecord, Stage>()
@@ -30,12 +32,13 @@ export class SinkIntake {
   constructor(scope: TaskScope, pipeline: Pipeline, { tracksPositions = false, parsesJson = false }: SinkPlugin) {
     pipeline.defersJson = tracksPositions && parsesJson
     // Tables reject such a record. Other sinks get the same value as in Kafka, and report a gap.
+    const exact = pipeline.defersJson ? new ExactDecoder(pipeline) : undefined
     const onLoss = (problem: string) => {
-      if (pipeline.defersJson) throw new DataError(problem)
       this.#firstLoss ??= problem
     }
     const onUndeclared = () => scope.reportPossibleGap(UNDECLARED)
-    pipeline.watchLosses(onLoss, pipeline.defersJson, pipeline.defersJson ? onUndeclared : undefined)
+    pipeline.watchLosses(exact?.onLoss ?? onLoss, pipeline.defersJson, exact && onUndeclared)
+    this.#decoder = exact && pipeline.hasTransforms ? exact : pipeline
     this.#tracksPositions = tracksPositions
     this.#scope = scope
     this.#pipeline = pipeline
@@ -58,7 +61,7 @@ export class SinkIntake {
 
   async convert(consumed: readonly ConsumedRecord[]): Promise<SinkRecord[]> {
     const substitute = this.#tracksPositions ? this.#substitute.bind(this) : undefined
-    const records = await this.#tolerance.convertAll(consumed, (raw) => this.#pipeline.decode(raw), substitute)
+    const records = await this.#tolerance.convertAll(consumed, (raw) => this.#decoder.decode(raw), substitute)
     // Inside the converter, `errors.tolerance` would catch the error of `task.on.gap=stop`.
     if (this.#firstLoss !== undefined && !this.#hasReportedLoss) {
       this.#scope.reportGap(
@@ -84,7 +87,7 @@ export class SinkIntake {
       for await (const raw of consumed) {
         const [record] = await this.#tolerance.convertAll(
           [raw],
-          () => this.#pipeline.decode(raw),
+          () => this.#decoder.decode(raw),
           () => null,
         )
         if (record) yield record
