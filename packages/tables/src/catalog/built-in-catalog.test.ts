@@ -7,6 +7,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { FileNames } from '../format/file-names.ts'
 import type { SnapshotId } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
+import { Table } from '../table/table.ts'
 import { BuiltInCatalog } from './built-in-catalog.ts'
 import { type Catalog, ConflictError, type NewTable, type TableCommit } from './catalog.ts'
 import { openWarehouse } from './open-warehouse.ts'
@@ -181,4 +182,25 @@ test('purges only its own files from a shared write.data.path', async () => {
   const left: string[] = []
   for await (const { key } of files.list('s3://shared/')) left.push(key)
   expect(left).toEqual([paths[1]])
+})
+
+test('lets nothing write to a table whose purge was interrupted', async () => {
+  const { files, catalog } = await setUp()
+  vi.spyOn(files, 'delete').mockRejectedValueOnce(new Error('the store is down'))
+  await expect(catalog.purgeTable(orders)).rejects.toThrow('the store is down')
+  const { metadata } = (await catalog.loadTable(orders))!
+  const options = { catalog, files, platform, name: orders, branch: 'main' }
+  expect(() => new Table(options, metadata)).toThrow('ottla tables delete shop.orders --purge')
+  await catalog.purgeTable(orders)
+  expect(await catalog.loadTable(orders)).toBeUndefined()
+})
+
+test('purges a table from a full store', async () => {
+  const { files, catalog, create } = await setUp()
+  const size = files.objects.size
+  vi.spyOn(files, 'create').mockImplementation((...request) =>
+    files.objects.size < size ? create(...request) : Promise.reject(new Error('no space left')),
+  )
+  await catalog.purgeTable(orders)
+  expect(await catalog.loadTable(orders)).toBeUndefined()
 })

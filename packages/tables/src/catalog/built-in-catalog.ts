@@ -6,6 +6,7 @@ import type { TableFiles } from '../files/table-files.ts'
 import { FileNames } from '../format/file-names.ts'
 import type { TableMetadata } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
+import { PURGING_PROPERTY } from '../format/progress.ts'
 import { applyCommit, createMetadata } from './apply-commit.ts'
 import {
   type Catalog,
@@ -101,13 +102,21 @@ export class BuiltInCatalog implements Catalog {
 
   /** Drops a table and deletes its files. If that is interrupted, another call deletes the rest. */
   async purgeTable(name: TableName): Promise<void> {
-    const { files, signal } = this.#options
+    const { files, signal, platform } = this.#options
+    if ((await this.loadTable(name)) === undefined) return
+    try {
+      const updates = { [PURGING_PROPERTY]: 'true' }
+      await this.commitTable(name, { requirements: [], updates: [{ action: 'set-properties', updates }] })
+    } catch (error) {
+      // A purge must still be able to free a full store.
+      platform.logger.warn({ error, table: name }, 'could not mark a table before its purge')
+    }
     const { number, table } = await this.#read(name)
     if (table === undefined) return
     const { metadata } = table
     // `write.data.path` and `write.metadata.path` can name other directories, which tables may share.
     const prefixes = Object.keys(metadata.refs ?? {}).flatMap((branch) => {
-      const names = new FileNames(metadata, branch, this.#options.platform)
+      const names = new FileNames(metadata, branch, platform)
       return [names.prefixOf(metadata, 'data'), names.prefixOf(metadata, 'metadata')]
     })
     for (const prefix of [...prefixes, `${metadata.location}/`])

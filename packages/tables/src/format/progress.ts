@@ -15,6 +15,14 @@ export const DOCUMENTS_PROPERTY = 'ottla.documents'
 /** The table property with the names of the settings that shape or identify its rows. Their values may be secret. */
 export const ROW_SETTINGS_PROPERTY = 'ottla.row-settings'
 
+/** The table property that marks a table whose files are being deleted. */
+export const PURGING_PROPERTY = 'ottla.purging'
+
+export function findPurgeProblem(name: string, metadata: TableMetadata | undefined): string | undefined {
+  if (metadata?.properties?.[PURGING_PROPERTY] === undefined) return undefined
+  return `the purge of ${name} has not finished, so its files may be missing; run: ottla tables delete ${name} --purge`
+}
+
 /** How far a table has read one topic. */
 export interface TopicProgress {
   readonly topic: string

@@ -1,7 +1,13 @@
 import type { Client } from '@ottla/client'
 import type { TableDescription, TableSummary } from '@ottla/operations'
 import { currentSchemaOf, headOf, type IcebergType, specOf, type TableMetadata } from '../format/metadata.ts'
-import { DEAD_LETTERS_PROPERTY, type Incident, MODE_PROPERTY, readProgress } from '../format/progress.ts'
+import {
+  DEAD_LETTERS_PROPERTY,
+  findPurgeProblem,
+  type Incident,
+  MODE_PROPERTY,
+  readProgress,
+} from '../format/progress.ts'
 import type { Connector } from './table-connectors.ts'
 
 /** A table has no metadata before its first record, and no connector after that was deleted. */
@@ -67,7 +73,7 @@ export async function describeTable(
     })),
     partitionedBy: metadata ? describePartitioning(metadata) : [],
     errors: [
-      ...(connectProblem ? [connectProblem] : []),
+      ...[connectProblem, findPurgeProblem(table.name, metadata)].flatMap((problem) => problem ?? []),
       ...states.flatMap(({ trace }) => (trace ? summarizeTrace(trace) : [])),
       ...(table.hasOtherRegistry && summary.lag ? [OTHER_REGISTRY] : []),
       ...(lastRejection ? [`last rejected record, ${format(lastRejection)}`] : []),

@@ -145,3 +145,16 @@ it.each(['write data', 'commit'])('shows an outage at the step "%s" until a comm
     expect(await tables.describe('orders')).toMatchObject({ rows: 1, errors: [] })
   }),
 )
+
+it('does not resume a table whose purge was interrupted', () =>
+  SinkScene.run(async (scene) => {
+    await scene.send({ id: 1 })
+    await scene.start()
+    await scene.warehouse.commitTable(
+      { namespace: ['default'], name: 'orders' },
+      { requirements: [], updates: [{ action: 'set-properties', updates: { 'ottla.purging': 'true' } }] },
+    )
+    const tables = manage(scene)
+    await expect(tables.create({})).rejects.toThrow('has not finished')
+    expect((await tables.describe('orders')).errors).toEqual([expect.stringContaining('--purge')])
+  }))

@@ -4,7 +4,7 @@ import { BuiltInCatalog } from '../catalog/built-in-catalog.ts'
 import type { Catalog, TableName } from '../catalog/catalog.ts'
 import type { StringMap, TableMetadata } from '../format/metadata.ts'
 import { parsePartitionTerms } from '../format/partition-terms.ts'
-import { MODE_PROPERTY, ROW_SETTINGS_PROPERTY } from '../format/progress.ts'
+import { findPurgeProblem, MODE_PROPERTY, ROW_SETTINGS_PROPERTY } from '../format/progress.ts'
 import { defaultTableOf } from '../sink/sink-config.ts'
 import { describePartitioning, type FoundTable, findAdvice } from './describe-table.ts'
 import { buildConnectorSettings, type NewTableRequest } from './new-table.ts'
@@ -177,6 +177,8 @@ function checkResumable(
   { mode = 'auto', partitionBy }: NewTableRequest,
   settings: StringMap,
 ): void {
+  const problem = findPurgeProblem(name, metadata)
+  if (problem !== undefined) throw new HttpError(409, problem)
   // Without its ID columns, a table would replace other rows. Without a transform, it could expose a masked field.
   const omitted = splitList(metadata.properties?.[ROW_SETTINGS_PROPERTY]).filter((setting) => !(setting in settings))
   if (omitted.length > 0)

@@ -48,6 +48,7 @@ export class DeadLetters {
       idColumns: ['id'],
       partitionBy: '',
       isRouted: false,
+      isRoutedByNewRow: false,
       routeRegex: undefined,
     })
     await writer.load()

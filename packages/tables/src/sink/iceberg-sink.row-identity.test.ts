@@ -13,10 +13,11 @@ const DYNAMIC = { 'iceberg.tables.dynamic-enabled': 'true', 'iceberg.tables.rout
 const JSON_KEYS = { 'key.converter': 'JsonConverter', 'key.converter.schemas.enable': 'false' }
 
 const row = (id: number, to: string) => [{ id }, { id, to }]
-const event = (op: string, id: number, to: string) => [
+const event = (op: string, id: number, to: string, note?: string) => [
   { id },
-  { op, source: { connector: 'mysql', table: 'sales' }, [op === 'd' ? 'before' : 'after']: { id, to } },
+  { op, source: { connector: 'mysql', table: 'sales' }, [op === 'd' ? 'before' : 'after']: { id, to, note } },
 ]
+const BY_NEW_ROW = { ...ROUTES, 'iceberg.tables.route-field': 'after.to' }
 const readRoutes = async (scene: SinkScene) => [await scene.ids('db.eu'), await scene.ids('db.us')]
 const readTrace = (scene: SinkScene) => scene.herder.status('sink')!.tasks[0]!.trace
 
@@ -48,6 +49,83 @@ describe('routed upserts', { tags: 'slow' }, () => {
       await scene.send(event('c', 1, 'eu'), event('c', 2, 'eu'), event('u', 1, 'us'))
       expect(await readRoutes(scene)).toEqual([[2], [1]])
     }))
+
+  it('apply a delete event, which has no route field, to the rows of its topic', () =>
+    SinkScene.run(async (scene) => {
+      const [key, value] = event('c', 1, 'us').map((part) => JSON.stringify(part))
+      await scene.client.admin.topics.create([{ name: 'users', partitions: 1 }])
+      await scene.client.produce('users', [{ key: key!, value: value! }])
+      await scene.start({ ...BY_NEW_ROW, topics: 'orders,users' })
+      await scene.send(event('c', 1, 'eu'), event('c', 2, 'eu'), event('d', 1, ''), [{ id: 9 }, null])
+      expect([await readRoutes(scene), readTrace(scene)]).toEqual([[[2], [1]], undefined])
+    }))
+
+  it.each([true, false])('take no large value from a row that has moved away (committed: %s)', (isCommitted) =>
+    SinkScene.run(async (scene) => {
+      const unchanged = (id: number) => event('u', id, 'eu', '__debezium_unavailable_value')
+      const insert = event('c', 1, 'eu', 'old')
+      await scene.start(BY_NEW_ROW)
+      await scene.send(event('c', 3, 'eu', 'a'), event('c', 2, 'us', 'a'), event('u', 2, 'eu', 'b'), unchanged(2))
+      if (isCommitted) await scene.send(insert)
+      expect(await scene.rows('db.eu')).toContainEqual(expect.objectContaining({ id: 2, note: 'b' }))
+      await scene.send(...(isCommitted ? [] : [insert]), event('u', 1, 'us', 'new'), unchanged(1))
+      expect(String(scene.failure)).toContain('1 rows lack a large value')
+    }),
+  )
+
+  it.each([
+    ['_kafka', 'only tombstones'],
+    ['', 'including rows from other topics'],
+  ])("report a tombstone from another topic, with the metadata column '%s'", (column, message) =>
+    SinkScene.run(async (scene) => {
+      await scene.client.admin.topics.create([{ name: 'users', partitions: 1 }])
+      await scene.client.produce('users', [{ key: '{"id":1}', value: '{"id":1,"to":"us"}' }])
+      await scene.start({
+        ...LISTED,
+        topics: 'orders,users',
+        'iceberg.tables.default-id-columns': 'id',
+        'tables.metadata.column': column,
+        'task.on.gap': 'stop',
+      })
+      await scene.send([{ id: 1 }, null])
+      expect([scene.failure, readTrace(scene)]).toEqual([undefined, expect.stringContaining(message)])
+    }),
+  )
+
+  it("apply a delete event's tombstone only to the tables of its source table", () =>
+    SinkScene.run(async (scene) => {
+      const change = (op: string, table: string, id: number) => [
+        { id },
+        { op, source: { connector: 'mysql', table }, [op === 'd' ? 'before' : 'after']: { id } },
+      ]
+      await scene.start({
+        ...LISTED,
+        topics: '',
+        'topics.regex': 'orders',
+        'iceberg.tables.route-field': 'source.table',
+        'iceberg.tables.default-id-columns': 'id',
+        'tables.metadata.column': '',
+      })
+      await scene.send(...[1, 2, 3].flatMap((id) => [change('c', 'eu', id), change('c', 'us', id)]))
+      await scene.send(change('d', 'eu', 1), [{ id: 1 }, null], change('d', 'asia', 2), [{ id: 2 }, null])
+      expect([await scene.ids('db.us'), readTrace(scene)]).toEqual([[1, 2, 3], undefined])
+      await scene.send(change('d', 'eu', 2), [{ id: 3 }, null])
+      expect(await readRoutes(scene)).toEqual([[], [1, 2]])
+    }))
+
+  it.each(['eu', 'us'])('report a key with another schema that is routed to %s', (to) =>
+    SinkScene.run(async (scene) => {
+      const key = (type: string, id: unknown) => ({
+        schema: { type: 'struct', fields: [{ field: 'id', type }] },
+        payload: { id },
+      })
+      await scene.start({ ...ROUTES, 'key.converter': 'DetectingConverter' })
+      await scene.send([key('int32', 1), { id: 1, to: 'eu' }], [key('int64', 1), { id: 1, to: 'eu' }])
+      expect(readTrace(scene)).toBeUndefined()
+      await scene.send([key('string', '1'), { id: 1, to }])
+      expect(String(readTrace(scene))).toContain('from (id integer) to (id string)')
+    }, COMPACTED),
+  )
 
   it('keep a key in several tables if its records do not replace each other', () =>
     SinkScene.run(async (scene) => {
@@ -147,6 +225,45 @@ describe('converters', { tags: 'slow' }, () => {
       expect(scene.progress.gaps).toHaveLength(1)
     }, COMPACTED),
   )
+
+  it('report a new schema ID in keys that are not decoded, also after a restart', () =>
+    SinkScene.run(async (scene) => {
+      const record = (hex: string) => [Buffer.from(hex, 'hex').toString(), '\0\0\0\0\x01\x02']
+      const values = { 'value.converter': 'ByteArrayConverter' }
+      await scene.start(values)
+      await scene.send(...['0000000001000000', '0000000002000000', '000000000702'].map(record))
+      expect(readTrace(scene)).toBeUndefined()
+      await scene.start({ ...values, 'key.converter': 'DetectingConverter', 'task.on.gap': 'stop' })
+      await scene.send(record('000000000802'))
+      expect([scene.failure, readTrace(scene)]).toEqual([undefined, expect.stringContaining('ID 7 to schema ID 8')])
+    }, COMPACTED))
+
+  it('reject a mistyped value only if the transforms keep it', () =>
+    SinkScene.run(async (scene) => {
+      await scene.start({
+        'value.converter': 'DetectingConverter',
+        'value.converter.schemas.enable': 'true',
+        'tables.on.error': 'table',
+        transforms: 'drop',
+        'transforms.drop.type': 'org.apache.kafka.connect.transforms.ReplaceField$Value',
+        'transforms.drop.exclude': 'dropped',
+      })
+      const types = ['int8', 'int64', 'double', 'boolean', 'string', 'bytes', 'array']
+      const record = (field: string, type: string) => ({
+        schema: {
+          type: 'struct',
+          fields: [
+            { field: 'id', type: 'string' },
+            { field, type, optional: true, items: { type: 'string' } },
+          ],
+        },
+        payload: { id: field, [field]: {} },
+      })
+      await scene.send(...types.flatMap((type) => [record(type, type), record('dropped', type)]))
+      await scene.send('{"id":"kept","kept":1e400}', '{"id":"dropped","dropped":1e400}', { id: 'valid' })
+      expect(await scene.ids()).toEqual([...Array(8).fill('dropped'), 'valid'])
+      expect(scene.progress.rejectedCount).toBe(8)
+    }))
 
   it('store a value exactly or reject its record', () =>
     SinkScene.run(async (scene) => {

@@ -1,7 +1,7 @@
 import { DataError, type SinkRecord } from '@ottla/connect'
 import { BoundedPattern } from '@ottla/java-compat/bounded-regex'
 import { type Clock, messageOf } from '@ottla/platform'
-import { findField } from '../rows/change-events.ts'
+import { findField, isCapturedChange } from '../rows/change-events.ts'
 import { toText } from '../rows/scalars.ts'
 import { defaultTableOf, parseTableLabel, type SinkConfig } from './sink-config.ts'
 
@@ -17,18 +17,27 @@ export function compileRouter(
   config: SinkConfig,
   field: string,
   clock: Clock,
-  isUpsert: (table: string) => boolean,
+  modeOf: (table: string) => { readonly isUpsert: boolean; readonly mayUpsert: boolean },
 ): (record: SinkRecord) => readonly string[] | Error {
   const options = { timeoutMs: MATCH_TIMEOUT_MS, now: () => clock.monotonicMs() }
   const patterns = config.tables.map(
     (label) => new BoundedPattern(`\\A(?:${config.tableOf(label).routeRegex})\\z`, options),
   )
-  return ({ value, error }) => {
+  const listUpserted = () => config.tables.filter((label) => modeOf(label).isUpsert)
+  // Without the metadata column, a delete would also remove the rows of other topics.
+  const spreadsDeletes = config.tables
+    .map(config.tableOf)
+    .some(({ isRoutedByNewRow, metadataColumn }) => isRoutedByNewRow && (config.listsOneTopic || metadataColumn !== ''))
+  return ({ key, value, error }) => {
     if (error !== undefined) return error
     // A tombstone has no route field, so its key is deleted from every table that may have it.
-    if (value === null) return config.tables.filter(isUpsert)
+    if (value === null) return listUpserted()
     const route = findField({ schema: null, value }, field).value
-    if (route === null) return new DataError(`the record has no route field ${field}`)
+    if (route === null) {
+      const isDelete = spreadsDeletes && key !== null && isCapturedChange(value) && value.op === 'd'
+      if (isDelete && config.tables.every((label) => modeOf(label).mayUpsert)) return listUpserted()
+      return new DataError(`the record has no route field ${field}`)
+    }
     if (config.isDynamic) {
       const name = parseTableLabel(toText(route).toLowerCase())
       return name

@@ -34,6 +34,7 @@ export class RowBatch {
   readonly #hasDocuments: boolean
   /** The timestamps by which the table is partitioned. */
   readonly #times: readonly Column[]
+  #evictedBy: readonly Column[] | undefined
   #mapJson: ReturnType<RowMapper['compileJson']> | undefined
 
   /** Without a key index, the rows are appended. */
@@ -93,6 +94,8 @@ export class RowBatch {
       // An update can change an ID column that is not in the primary key.
       const column = change.connector !== undefined && record.key !== null ? this.#recordKey : undefined
       const mayChangeId = column !== undefined && this.#findIdInKey(record, change).includes(null)
+      // A large value may have changed while the row was in another table.
+      if (mapped.unchanged.length > 0 && this.#evictedBy) upserts.applyDelete(this.#evictedBy, mapped.row)
       const position = upserts.put(mapped.row, mapped.unchanged, mapped.absent, isRepeated)
       if (mayChangeId) upserts.deleteWhere([column], [column.read(mapped.row)], position)
     } else if (change.action === 'delete') this.#delete(upserts, record, change)
@@ -106,6 +109,7 @@ export class RowBatch {
     // Rows with different IDs can share a key, unless it is the primary key of a change event.
     const ids = this.isKeyedByRecord || isChangeEvent(record.value) ? [] : upserts.keyColumns
     const columns = [...new Map([...ids, ...this.#origin].map((column) => [column.id, column])).values()]
+    this.#evictedBy = columns
     try {
       upserts.deleteWhere(columns, mapper.mapKey(record, { schema: record.valueSchema, value: record.value }, columns))
     } catch (error) {
@@ -118,7 +122,8 @@ export class RowBatch {
   #delete(upserts: PendingUpserts, record: SinkRecord, change: RowChange): void {
     const { keyColumns } = upserts
     // A tombstone reaches every routed table, including those whose rows come from other topics with the same keys.
-    const topic = this.#config.isRouted && record.value === null ? this.#origin?.[0] : undefined
+    const { isRouted, isRoutedByNewRow } = this.#config
+    const topic = isRoutedByNewRow || (isRouted && record.value === null) ? this.#origin?.[0] : undefined
     const remove = (columns: readonly Column[], values: Row) => {
       // The rows of another writer have no topic.
       if (topic !== undefined)

@@ -5,6 +5,7 @@ import { PermanentError } from '../format/permanent-error.ts'
 import { isCapturedChange } from '../rows/change-events.ts'
 import { DeadLetters } from './dead-letters.ts'
 import { findGap, gapError } from './positions.ts'
+import { RoutedTombstones } from './routed-tombstones.ts'
 import { compileRouter, listTables } from './router.ts'
 import { defaultTableOf } from './sink-config.ts'
 import { type Cursor, describeTopics, moveCursor, type SourceTopic, verifyTopics } from './source-topics.ts'
@@ -36,6 +37,7 @@ export class Session {
   readonly #afterDelete = new Set<Cursor>()
   /** The tables of each topic's last routed record. */
   readonly #lastRoutes = new Map<string, readonly string[]>()
+  readonly #tombstones: RoutedTombstones
   #lastRejected: SinkRecord['consumed']
   #hasReportedRoute = false
   #hasReportedTombstone = false
@@ -46,15 +48,11 @@ export class Session {
     this.#host = host
     this.#logger = rateLimited(context.logger, context.platform.clock, 60_000)
     this.#deadLetters = new DeadLetters(host)
+    this.#tombstones = new RoutedTombstones(config, context)
     this.#route =
       config.routeField === undefined
         ? undefined
-        : compileRouter(
-            config,
-            config.routeField,
-            context.platform.clock,
-            (label) => this.#writers.get(label)!.isUpsert,
-          )
+        : compileRouter(config, config.routeField, context.platform.clock, (label) => this.#writers.get(label)!)
     this.cursors = context.assignment().map(({ topic, partition }) => ({ topic, partition, offset: 0, skippedTo: 0 }))
     for (const cursor of this.cursors) {
       if (!this.#byTopic.has(cursor.topic))
@@ -116,7 +114,11 @@ export class Session {
       const record = this.#route === undefined ? given : reader.parse(given)
       const { cursors, tables: listed } = this.#byTopic.get(record.originalTopic)!
       const cursor = cursors[record.originalPartition]!
-      const tables = this.#route === undefined ? listed : this.#route(record)
+      let tables = this.#route === undefined ? listed : this.#route(record)
+      if (this.#route !== undefined && !(tables instanceof Error)) {
+        const narrowed = this.#tombstones.narrow(record, cursor, tables)
+        tables = narrowed instanceof Promise ? await narrowed : narrowed
+      }
       moveCursor(cursor, record.originalOffset)
       if (tables instanceof Error) await this.#reject(this.#writers.get(listed[0]!), record, tables)
       else if (tables.length === 0) this.#logger.warn({ ...cursor }, 'skipped a record that matches no route')
@@ -162,7 +164,7 @@ export class Session {
     const { routeField, isDynamic, tables, listsOneTopic, settings } = this.#host.config
     if (settings['tables.on.route.change'] === 'keep') return
     const replaces = isCapturedChange(record.value)
-      ? routeField?.startsWith('after.')
+      ? routeField?.startsWith('after.') && record.value.op !== 'd'
       : this.#compacted.has(cursor.topic)
     if (!replaces) return
     const earlier = this.#lastRoutes.get(cursor.topic) ?? (listsOneTopic ? tables : [])

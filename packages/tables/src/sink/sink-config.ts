@@ -55,6 +55,8 @@ export function resolveConfig(settings: SinkSettings, properties: Properties) {
         idColumns: splitList(own['id-columns'] ?? settings['iceberg.tables.default-id-columns']),
         partitionBy: own['partition-by'] ?? settings['iceberg.tables.default-partition-by'] ?? '',
         isRouted: Boolean(settings['iceberg.tables.route-field']),
+        /** Whether a delete event lacks the route field, like a tombstone. */
+        isRoutedByNewRow: settings['iceberg.tables.route-field']?.startsWith('after.') === true,
         routeRegex: own['route-regex'],
       }
     },

@@ -19,6 +19,7 @@ import { type IndexBudget, KeyIndex } from '../table/key-index.ts'
 import { Maintenance } from '../table/maintenance.ts'
 import { FencedError, Table, type TableOptions } from '../table/table.ts'
 import { describeKeyFormChange, includeKeyForm, KEY_FORM_PROPERTY } from './key-form.ts'
+import { KeySchemas } from './key-schemas.ts'
 import { MissingDocuments } from './missing-documents.ts'
 import { designTable } from './new-table.ts'
 import { gapError, withGaps } from './positions.ts'
@@ -57,6 +58,7 @@ export class TableWriter {
   #batch: RowBatch | undefined
   #spelling: KeySpelling | undefined
   #keyForm: string | undefined
+  #keySchemas: KeySchemas | undefined
   #mode: string
 
   constructor(host: WriterHost, config: TableConfig, beforeCommit = async () => {}) {
@@ -170,7 +172,9 @@ export class TableWriter {
     const { isDynamic, transformsKeys, settings } = this.#host.config
     // A user may keep a key in several tables on purpose.
     if (settings['tables.on.route.change'] !== 'move') return false
-    return !isDynamic && !transformsKeys && this.#openBatch(this.#table).evict(record)
+    if (isDynamic || transformsKeys) return false
+    this.#keySchemas?.observe(record, false)
+    return this.#openBatch(this.#table).evict(record)
   }
 
   /** Commits the buffered rows together with the positions of the cursors. */
@@ -234,6 +238,7 @@ export class TableWriter {
   #checkKeyForm(record: SinkRecord): void {
     // A routed tombstone may belong to another table.
     if (this.config.isRouted && record.value === null) return
+    this.#keySchemas?.observe(record, this.#spelling !== undefined)
     const form = includeKeyForm(this.#keyForm, record)
     if (form === 'both' && form !== this.#keyForm) {
       const doubt = describeKeyFormChange(record)
@@ -293,6 +298,7 @@ export class TableWriter {
       ...(settings !== stored && { [ROW_SETTINGS_PROPERTY]: settings }),
       ...(this.#spelling?.fields.length ? { [KEY_FIELDS_PROPERTY]: JSON.stringify(this.#spelling.fields) } : undefined),
       ...(this.#keyForm !== undefined && { [KEY_FORM_PROPERTY]: this.#keyForm }),
+      ...this.#keySchemas?.properties,
     }
   }
 
@@ -358,6 +364,7 @@ export class TableWriter {
     if (this.#mode === 'append' && this.config.idColumns.length > 0)
       table.platform.logger.warn({ table: table.label }, 'ID columns have no effect without tables.mode=upsert')
     this.#keyForm = properties[KEY_FORM_PROPERTY]
+    this.#keySchemas = new KeySchemas(this.#host.context, properties)
     this.#table = table
     this.#index = new KeyIndex(table, indexBudget)
     const { 'tables.file.target.bytes': targetBytes, 'tables.orphan.age.ms': orphanAgeMs } = config.settings

@@ -82,6 +82,15 @@ export class PendingUpserts {
     this.#conditionCount += 1
   }
 
+  /** Applies a `deleteWhere` by these columns to the previous version of a row now, so that no value is copied from it. */
+  applyDelete(columns: readonly Column[], row: Row): void {
+    const condition = this.#conditions.get(columns.map(({ id }) => id).join())
+    const end = condition?.ends.get(digestKey(columns.map(({ read }) => read(row))))
+    if (end === undefined) return
+    const digest = this.#digest(this.#keyOf(row))
+    if ((this.#latest.get(digest) ?? DELETED) < end) this.#replace(digest, DELETED)
+  }
+
   delete(key: Row): void {
     this.#replace(this.#digest(key), DELETED)
   }

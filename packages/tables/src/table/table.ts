@@ -5,7 +5,14 @@ import { FileNames } from '../format/file-names.ts'
 import { Content } from '../format/manifests.ts'
 import { headOf, type StringMap, type TableMetadata, type TableSchema } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
-import { MODE_PROPERTY, PROGRESS_KEY, type Progress, progressPropertyOf, readProgress } from '../format/progress.ts'
+import {
+  findPurgeProblem,
+  MODE_PROPERTY,
+  PROGRESS_KEY,
+  type Progress,
+  progressPropertyOf,
+  readProgress,
+} from '../format/progress.ts'
 import { type Codec, selectCodec } from '../parquet/codecs.ts'
 import { FileWriter, type ParquetFile } from '../parquet/file-writer.ts'
 import type { Layout } from '../parquet/layout.ts'
@@ -189,6 +196,8 @@ export class Table {
   #adopt(metadata: TableMetadata | undefined): TableMetadata {
     if (metadata === undefined || metadata['table-uuid'] !== this.metadata['table-uuid'])
       throw new FencedError(`the table ${this.label} was dropped`)
+    const problem = findPurgeProblem(this.label, metadata)
+    if (problem !== undefined) throw new PermanentError(problem)
     if (metadata['format-version'] !== 2)
       throw new PermanentError(
         `the table ${this.label} has format version ${metadata['format-version']}; only version 2 is supported`,
