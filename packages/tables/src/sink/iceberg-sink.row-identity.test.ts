@@ -17,6 +17,10 @@ const event = (op: string, id: number, to: string, note?: string) => [
   { id },
   { op, source: { connector: 'mysql', table: 'sales' }, [op === 'd' ? 'before' : 'after']: { id, to, note } },
 ]
+const change = (op: string, table: string, id: number) => [
+  { id },
+  { op, source: { connector: 'mysql', table }, [op === 'd' ? 'before' : 'after']: { id } },
+]
 const BY_NEW_ROW = { ...ROUTES, 'iceberg.tables.route-field': 'after.to' }
 const readRoutes = async (scene: SinkScene) => [await scene.ids('db.eu'), await scene.ids('db.us')]
 const readTrace = (scene: SinkScene) => scene.herder.status('sink')!.tasks[0]!.trace
@@ -94,10 +98,6 @@ describe('routed upserts', { tags: 'slow' }, () => {
 
   it("apply a delete event's tombstone only to the tables of its source table", () =>
     SinkScene.run(async (scene) => {
-      const change = (op: string, table: string, id: number) => [
-        { id },
-        { op, source: { connector: 'mysql', table }, [op === 'd' ? 'before' : 'after']: { id } },
-      ]
       await scene.start({
         ...LISTED,
         topics: '',
@@ -112,6 +112,18 @@ describe('routed upserts', { tags: 'slow' }, () => {
       await scene.send(change('d', 'eu', 2), [{ id: 3 }, null])
       expect(await readRoutes(scene)).toEqual([[], [1, 2]])
     }))
+
+  it('apply a tombstone to the table of its delete event after a restart, and report one without an event', () =>
+    SinkScene.run(async (scene) => {
+      const settings = { ...LISTED, 'iceberg.tables.route-field': 'source.table' }
+      await scene.start(settings)
+      await scene.send([{ id: 9 }, null], change('c', 'eu', 1), change('c', 'us', 1), change('d', 'eu', 1))
+      await scene.start(settings)
+      await scene.send([{ id: 1 }, null])
+      expect([await readRoutes(scene), readTrace(scene)]).toEqual([[[], [1]], undefined])
+      await scene.send([{ id: 2 }, null])
+      expect(readTrace(scene)).toContain('follows no delete event')
+    }, COMPACTED))
 
   it.each(['eu', 'us'])('report a key with another schema that is routed to %s', (to) =>
     SinkScene.run(async (scene) => {

@@ -7,15 +7,22 @@ const SAMPLE_RECORDS = 1000
 /** These fields are the same in all events of a row. */
 const SOURCE_NAME = /^source\.(name|db|schema|table|collection)$/
 
+type Route = (record: SinkRecord) => readonly string[] | Error
+
 /** A tombstone has no route field. Finds its tables from the preceding delete event, and reports the doubtful cases. */
 export class RoutedTombstones {
   readonly #config: SinkConfig
   readonly #context: SinkContext
   readonly #isRoutedBySource: boolean
   readonly #deletes = new Map<Cursor, { readonly key: Buffer; readonly tables: readonly string[] }>()
+  readonly #route: Route
+  readonly #started = new Set<Cursor>()
+  /** The table of each topic's events, or null if they have several. */
+  readonly #onlyTables = new Map<string, string | null>()
   readonly #checkedTopics = new Set<string>()
 
-  constructor(config: SinkConfig, context: SinkContext) {
+  constructor(config: SinkConfig, context: SinkContext, route: Route) {
+    this.#route = route
     this.#config = config
     this.#context = context
     this.#isRoutedBySource = SOURCE_NAME.test(config.routeField ?? '')
@@ -29,19 +36,43 @@ export class RoutedTombstones {
   ): readonly string[] | Promise<readonly string[]> {
     const { value } = record
     const key = record.consumed?.key
+    if (this.#isRoutedBySource && !this.#started.has(cursor)) {
+      this.#started.add(cursor)
+      if (value === null) return this.#replayPrevious(record, cursor).then(() => this.narrow(record, cursor, tables))
+    }
     const previous = this.#deletes.get(cursor)
     if (previous !== undefined) this.#deletes.delete(cursor)
     if (!key) return tables
-    if (this.#isRoutedBySource && isCapturedChange(value) && value.op === 'd')
-      this.#deletes.set(cursor, { key: Buffer.from(key), tables })
+    const only = this.#onlyTables.get(cursor.topic)
+    if (this.#isRoutedBySource && isCapturedChange(value)) {
+      const table = tables[0] ?? ''
+      if (only !== table) this.#onlyTables.set(cursor.topic, only === undefined ? table : null)
+      if (value.op === 'd') this.#deletes.set(cursor, { key: Buffer.from(key), tables })
+    }
     if (value !== null || tables.length === 0) return tables
     if (previous?.key.equals(key)) return tables.filter((label) => previous.tables.includes(label))
+    if (only === null)
+      this.#context.reportGap?.(
+        `a tombstone of ${cursor.topic} follows no delete event, so it deletes its ID from all routed tables. If the source tables share IDs, give each its own topic, and rebuild the tables`,
+        { isCertain: false },
+      )
     if (this.#config.listsOneTopic || this.#checkedTopics.has(cursor.topic)) return tables
     this.#checkedTopics.add(cursor.topic)
     return this.#findDoubt(cursor, tables[0]!).then((doubt) => {
       if (doubt !== undefined) this.#context.reportGap?.(doubt, { isCertain: false })
       return tables
     })
+  }
+
+  /** The task may have stopped after the delete event. A transaction marker can lie between that and its tombstone. */
+  async #replayPrevious({ originalOffset }: SinkRecord, cursor: Cursor): Promise<void> {
+    const { topic, partition } = cursor
+    const offsets = [originalOffset - 2, originalOffset - 1].filter((offset) => offset >= 0)
+    for await (const given of this.#context.readAt!({ topic, partition }, offsets)) {
+      const record = this.#context.reader!.parse(given)
+      const tables = this.#route(record)
+      if (record.value !== null && !(tables instanceof Error)) await this.narrow(record, cursor, tables)
+    }
   }
 
   async #findDoubt({ topic, partition }: Cursor, table: string): Promise<string | undefined> {

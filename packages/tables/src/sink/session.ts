@@ -48,7 +48,7 @@ export class Session {
     this.#host = host
     this.#logger = rateLimited(context.logger, context.platform.clock, 60_000)
     this.#deadLetters = new DeadLetters(host)
-    this.#tombstones = new RoutedTombstones(config, context)
+    this.#tombstones = new RoutedTombstones(config, context, (record) => this.#route!(record))
     this.#route =
       config.routeField === undefined
         ? undefined
