@@ -118,6 +118,7 @@ describe('routed upserts', { tags: 'slow' }, () => {
       const settings = { ...LISTED, 'iceberg.tables.route-field': 'source.table' }
       await scene.start(settings)
       await scene.send([{ id: 9 }, null], change('c', 'eu', 1), change('c', 'us', 1), change('d', 'eu', 1))
+      await scene.stop()
       await scene.start(settings)
       await scene.send([{ id: 1 }, null])
       expect([await readRoutes(scene), readTrace(scene)]).toEqual([[[], [1]], undefined])
