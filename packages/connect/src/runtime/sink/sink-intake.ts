@@ -90,7 +90,7 @@ export class SinkIntake {
           () => this.#decoder.decode(raw),
           () => null,
         )
-        if (record) yield record
+        if (record) yield this.#tracksPositions ? { ...record, consumed: raw } : record
       }
     } catch (cause) {
       throw isRetriableError(cause) ? new RetriableError(messageOf(cause), { cause }) : cause
