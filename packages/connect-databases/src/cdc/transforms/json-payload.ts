@@ -10,7 +10,7 @@ export interface ExpansionOptions {
   /** Whether a null becomes an optional bytes field. Otherwise it is left out, because it has no type. */
   readonly keepsNulls: boolean
   readonly nameField: (key: string) => string
-  readonly onLoss: OnLoss | undefined
+  readonly onLoss?: OnLoss | undefined
 }
 
 /** A double keeps every number with this many digits. */
