@@ -40,7 +40,12 @@ export function formatVersion(version: string | number, type = 'external'): stri
   return `,"version_type":"${type}","version":${version}`
 }
 
-/** Returns undefined for an ignored tombstone. A data stream only appends, so its documents never have the key as ID. */
+/** A data stream only appends, so its documents never have the key as ID. */
+export function ignoresKey({ topic }: SinkRecord, settings: ElasticsearchSettings, isStream = false): boolean {
+  return isStream || settings['key.ignore'] || settings['topic.key.ignore'].includes(topic)
+}
+
+/** Returns undefined for an ignored tombstone. */
 export function planAction(record: SinkRecord, settings: ElasticsearchSettings, isStream = false): Action | undefined {
   const { value, originalPartition, originalOffset } = record
   const onNull = settings['behavior.on.null.values']
@@ -48,13 +53,13 @@ export function planAction(record: SinkRecord, settings: ElasticsearchSettings, 
   if (value === null && onNull === 'FAIL') throw new DataError('the value is null; set behavior.on.null.values')
   if (value === null && isStream)
     throw new DataError('a data stream has no deletes; set behavior.on.null.values=ignore')
-  const ignoresKey = isStream || settings['key.ignore'] || settings['topic.key.ignore'].includes(record.topic)
-  const id = ignoresKey ? `${uniqueTopicOf(record)}+${originalPartition}+${originalOffset}` : idOf(record.key)
+  const isAppended = ignoresKey(record, settings, isStream)
+  const id = isAppended ? `${uniqueTopicOf(record)}+${originalPartition}+${originalOffset}` : idOf(record.key)
   const target = `"_index":${JSON.stringify(indexOf(record.topic))},"_id":${JSON.stringify(id)}`
   const isUpsert = settings['write.method'] === 'UPSERT'
   // An external document version prevents a redelivered record from replacing a newer document. Upserts cannot have an
   // external version; the server increments their version itself.
-  const options = ignoresKey || isUpsert ? '' : formatVersion(versionOf(record, settings))
+  const options = isAppended || isUpsert ? '' : formatVersion(versionOf(record, settings))
   if (value === null) return { record, operation: 'delete', target, options, source: '' }
   if (!isPlainObject(value))
     throw new DataError(

@@ -6,10 +6,11 @@ import {
   type SinkRecord,
   type SinkTask,
 } from '@ottla/connect'
-import { DEFAULT_PLACEHOLDER, isSameSchema, PLACEHOLDER_GAP } from '@ottla/connect/formats'
+import { isSameSchema } from '@ottla/connect/formats'
 import { recordError, reportBadRecord } from '../records/bad-record.ts'
 import { checkKey } from '../records/check-key.ts'
-import { type Action, formatAction, indexOf, planAction } from './document.ts'
+import { checkPlaceholder } from '../records/check-placeholder.ts'
+import { type Action, formatAction, ignoresKey, indexOf, planAction } from './document.ts'
 import { findMissingMapping, findTruncatedField } from './mapping.ts'
 import { findMovedKeys } from './moved-keys.ts'
 import { type BulkItem, isRetriable, SearchClient } from './search-client.ts'
@@ -48,16 +49,16 @@ class ElasticsearchTask implements SinkTask {
       if (this.#settled.has(record)) continue
       if (record.value !== null && !this.#isPrepared(record)) await this.#prepareIndex(record)
       if (this.needsKeyOrder) checkKey(this.#context, record)
+      const isStream = this.#indexes.get(record.topic)?.isStream
       let action: Action | undefined
       try {
-        action = planAction(record, this.#settings, this.#indexes.get(record.topic)?.isStream)
+        action = planAction(record, this.#settings, isStream)
       } catch (error) {
         await this.#invalid(record, error)
         this.#settled.add(record)
       }
       if (action === undefined) continue
-      if (this.needsKeyOrder && action.source.includes(DEFAULT_PLACEHOLDER))
-        this.#context.reportGap?.(PLACEHOLDER_GAP, { isCertain: false })
+      if (!ignoresKey(record, this.#settings, isStream)) checkPlaceholder(this.#context, action.source)
       actions.push(action)
       size += Buffer.byteLength(formatAction(action))
       if (actions.length < countMax && (sizeMax < 0 || size < sizeMax)) continue

@@ -63,6 +63,14 @@ describe('with scripted responses', () => {
     expect(gaps).toEqual([expect.stringContaining('TOAST')])
   })
 
+  test('does not report a placeholder in a topic whose documents are appended', async () => {
+    const { url } = await scripted([201])
+    const gaps: string[] = []
+    const task = await start(url, { 'topic.key.ignore': 'orders' }, { reportGap: (gap) => void gaps.push(gap) })
+    await task.put([sinkRecord(0, { key: 'a', value: { body: '__debezium_unavailable_value' } })])
+    expect(gaps).toEqual([])
+  })
+
   test('versions a document by its offset, and treats a conflict as a duplicate', async () => {
     const { url, bulks } = await scripted([409, 404])
     const task = await start(url, { 'behavior.on.null.values': 'delete' })

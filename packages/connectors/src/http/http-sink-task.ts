@@ -8,6 +8,7 @@ import {
 } from '@ottla/connect'
 import { recordError, reportBadRecord } from '../records/bad-record.ts'
 import { checkKey } from '../records/check-key.ts'
+import { checkPlaceholder } from '../records/check-placeholder.ts'
 import { ApiClient } from './api-client.ts'
 import { isSuccess } from './http-client.ts'
 import type { Reporter } from './reporter.ts'
@@ -25,6 +26,8 @@ export class HttpSinkTask implements SinkTask {
   readonly #context: SinkContext
   readonly #requests: SinkRequests
   readonly #api: ApiClient
+  /** Whether a request seems to update a resource, rather than add an event. */
+  readonly #overwrites: boolean
   /** The records that are already sent or reported. They are skipped when the worker retries their batch. */
   readonly #settled = new Set<SinkRecord>()
   #reporter: Reporter | undefined
@@ -44,6 +47,10 @@ export class HttpSinkTask implements SinkTask {
     this.#context = context
     this.#requests = new SinkRequests(settings)
     this.#api = api
+    this.#overwrites =
+      settings['request.method'] !== 'POST' ||
+      settings['behavior.on.null.values'] === 'delete' ||
+      /^[^?]*\$\{key\}\/?(\?|$)/.test(settings['http.api.url'])
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -60,6 +67,7 @@ export class HttpSinkTask implements SinkTask {
         this.#settled.add(record)
       }
       if (entry === undefined) continue
+      if (this.#overwrites && entry.body !== undefined) checkPlaceholder(this.#context, entry.body)
       if (!this.#requests.mayJoin(batch, entry)) await this.#send(batch.splice(0))
       batch.push(entry)
     }

@@ -170,6 +170,21 @@ describe('the sink', () => {
     expect(reportGap.mock.calls).toEqual([[expect.stringContaining('found nothing'), { isCertain: false }]])
   })
 
+  test.for<[string, Properties, number]>([
+    [slot('id'), { 'request.method': 'PUT' }, 1],
+    [slot('id'), { 'behavior.on.null.values': 'delete' }, 1],
+    [`${slot('key')}?refresh`, {}, 1],
+    [`${slot('key')}/events`, {}, 0],
+    [`events?user=${slot('key')}`, {}, 0],
+  ])('reports the placeholder for a large value only if /%s with %j overwrites', async ([path, settings, count]) => {
+    const { url } = await api(() => ({}))
+    const reportGap = vi.fn()
+    const task = await start(`${url}/${path}`, settings, { reportGap })
+    for (const body of ['text', '__debezium_unavailable_value'])
+      await task.put([sinkRecord(0, { key: 'a', value: { id: 1, body } })])
+    expect(reportGap.mock.calls).toEqual(Array(count).fill([expect.stringContaining('TOAST'), { isCertain: false }]))
+  })
+
   test('keeps binary keys apart, and reports those that a converter has decoded', async () => {
     const { url, seen } = await api(() => ({}))
     const gaps: string[] = []

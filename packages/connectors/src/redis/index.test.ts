@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { type Properties, RetriableError, sinkContext } from '@ottla/connect'
+import { type Properties, RetriableError, type SinkContext, sinkContext } from '@ottla/connect'
 import { TestAuthority, temporaryDirectory } from '@ottla/platform/testing'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { httpEndpoint } from '../testing/http-endpoint.ts'
@@ -68,14 +68,14 @@ async function redisServer(isCluster = false, certificateHost?: string) {
           ...command,
         ])
       ).stdout.trim()
-    const start = async (settings: Properties = {}) => {
+    const start = async (settings: Properties = {}, context: Partial<SinkContext> = {}) => {
       const properties = {
         'redis.hosts': `127.0.0.1:${port}`,
         'redis.password': 'open',
         'redis.operation.timeout.ms': '200000',
         ...settings,
       }
-      const task = await redisSink.startTask(properties, sinkContext({ properties }))
+      const task = await redisSink.startTask(properties, sinkContext({ properties, ...context }))
       onTestFinished(() => task.stop?.())
       return task
     }
@@ -101,6 +101,14 @@ describe.skipIf(!hasRedis)('the Redis sink', { tags: 'databases' }, () => {
     await task.put(history)
     expect(await cli('-n', '1', 'mget', 'a', 'b', 'c')).toBe('2\n\nKöln')
     await expect(task.put([sinkRecord(9, { key: 'a', value: { id: 1 } })])).rejects.toThrow('offset 9: the value is')
+  })
+
+  test('reports a placeholder that overwrites a large value', async () => {
+    const reportGap = vi.fn()
+    const task = await (await redisServer()).start({}, { reportGap })
+    await task.put(history)
+    await task.put(changes(['a', '{"id":1,"body":"__debezium_unavailable_value"}']))
+    expect(reportGap.mock.calls).toEqual([[expect.stringContaining('TOAST'), { isCertain: false }]])
   })
 
   test('makes the worker retry while the server is full, and reconnects', async () => {

@@ -14,6 +14,7 @@ import { Cluster, Redis } from 'ioredis'
 import { tlsOptions } from '../http/tls-options.ts'
 import { reportBadRecord } from '../records/bad-record.ts'
 import { checkKey } from '../records/check-key.ts'
+import { checkPlaceholder } from '../records/check-placeholder.ts'
 import type { RedisSettings } from './settings.ts'
 
 type Change = readonly [key: Buffer, value: Buffer | null]
@@ -41,6 +42,7 @@ export async function startRedisSink(settings: RedisSettings, context: SinkConte
         }
       }
       if (changes.size === 0) return
+      for (const [, value] of changes.values()) if (value !== null) checkPlaceholder(context, value)
       try {
         client ??= await connect(settings, context)
         await write(client, [...changes.values()])
