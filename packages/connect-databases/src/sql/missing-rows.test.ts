@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { expectOutcome, sinkRecord, testContext } from '../testing/fixtures.ts'
+import { expectOutcome, sinkRecord, testContext, testWorker } from '../testing/fixtures.ts'
 import { MissingRows } from './missing-rows.ts'
 
 const offsets = [
@@ -35,4 +35,19 @@ it.each([
   rows.add('a', '1', sinkRecord())
   context.time.ms += passedMs
   expectOutcome(() => rows.throwIfOverdue(), expected)
+})
+
+it('lets an awaited commit pass with a possible gap, and still fails if the row stays missing', () => {
+  const worker = testWorker()
+  let isAwaited = true
+  const context = { ...testContext(), ...worker, isAwaited: () => isAwaited }
+  const rows = new MissingRows(100, context)
+  rows.add('a', '1', sinkRecord({ offset: 1 }))
+  expect(rows.limitOffsets(offsets)).toEqual(offsets)
+  isAwaited = false
+  rows.add('a', '2', sinkRecord({ partition: 1, offset: 5 }))
+  expect(rows.limitOffsets(offsets).map(({ offset }) => offset)).toEqual([9, 5, 9])
+  expect([worker.gaps, worker.certainGaps]).toEqual([[expect.stringContaining('missing in a')], []])
+  context.time.ms += 100
+  expect(() => rows.throwIfOverdue()).toThrow('t-0, offset 1')
 })

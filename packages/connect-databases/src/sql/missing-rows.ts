@@ -2,6 +2,7 @@ import {
   ConnectError,
   type ConnectorContext,
   type PartitionOffset,
+  type SinkContext,
   type SinkRecord,
   type TopicPartition,
 } from '@ottla/connect'
@@ -20,20 +21,23 @@ export const missingRowTimeout = z
 interface MissingRow extends PartitionOffset {
   readonly table: string
   readonly sinceMs: number
+  holdsCommit: boolean
 }
+
+type Context = ConnectorContext & Pick<SinkContext, 'isAwaited' | 'reportGap'>
 
 /**
  * Tracks the rows for which a sink had only a partial update that it could not apply. That is harmless if a later record
  * settles the row: a restart can repeat an update of a row that was deleted since, and an update can precede its row in
  * an incremental snapshot. Otherwise the copy is wrong, so the task fails. Until then the update's offset is not
- * committed, so that a restart does not forget it.
+ * committed, so that a restart does not forget it, unless the tasks wait for that commit.
  */
 export class MissingRows {
   readonly #timeoutMs: number
-  readonly #context: ConnectorContext
+  readonly #context: Context
   readonly #rows = new Map<string, MissingRow>()
 
-  constructor(timeoutMs: number, context: ConnectorContext) {
+  constructor(timeoutMs: number, context: Context) {
     this.#timeoutMs = timeoutMs
     this.#context = context
   }
@@ -49,7 +53,8 @@ export class MissingRows {
   ): void {
     const id = `${table}\0${key}`
     if (this.#timeoutMs < 0 || this.#rows.has(id)) return
-    this.#rows.set(id, { table, topic, partition, offset, sinceMs: this.#context.platform.clock.monotonicMs() })
+    const sinceMs = this.#context.platform.clock.monotonicMs()
+    this.#rows.set(id, { table, topic, partition, offset, sinceMs, holdsCommit: true })
   }
 
   /** Notes that a row was written whole or deleted. Without a key, the table was truncated. */
@@ -64,7 +69,16 @@ export class MissingRows {
   }
 
   limitOffsets(offsets: readonly PartitionOffset[]): PartitionOffset[] {
-    const rows = [...this.#rows.values()]
+    const rows = [...this.#rows.values()].filter(({ holdsCommit }) => holdsCommit)
+    // No task gets the record that could settle a row while all of them wait for this commit. The timeout still applies.
+    if (rows.length > 0 && this.#context.isAwaited?.()) {
+      for (const row of rows) row.holdsCommit = false
+      this.#context.reportGap?.(
+        `a partial update of a row that is missing in ${rows[0]!.table} was skipped and committed, because other tasks wait for it. If the row stays missing, take a snapshot of the source`,
+        { isCertain: false },
+      )
+      return [...offsets]
+    }
     return offsets.map((one) => ({
       ...one,
       offset: rows.reduce(
