@@ -126,6 +126,26 @@ describe('routed upserts', { tags: 'slow' }, () => {
       expect(readTrace(scene)).toContain('follows no delete event')
     }, COMPACTED))
 
+  it('find the delete event before an aborted tombstone, and remember the sources, after a restart', () =>
+    SinkScene.run(async (scene) => {
+      const settings = { ...LISTED, 'iceberg.tables.route-field': 'source.table' }
+      await scene.start(settings)
+      await scene.send(change('c', 'us', 1), change('c', 'eu', 1), change('d', 'eu', 1))
+      await scene.stop()
+      const aborted = scene.client.producer({ transactionalId: 'source' }).transaction(async (transaction) => {
+        await transaction.send('orders', { key: '{"id":1}', value: null })
+        throw new Error('crashed')
+      })
+      await expect(aborted).rejects.toThrow('crashed')
+      await scene.start(settings)
+      await scene.send([{ id: 1 }, null], [{ id: 1 }, null])
+      expect([await readRoutes(scene), readTrace(scene)]).toEqual([[[], [1]], undefined])
+      await scene.stop()
+      await scene.start(settings)
+      await scene.send(change('c', 'eu', 3), [{ id: 2 }, null])
+      expect(readTrace(scene)).toContain('follows no delete event')
+    }))
+
   it.each(['eu', 'us'])('report a key with another schema that is routed to %s', (to) =>
     SinkScene.run(async (scene) => {
       const key = (type: string, id: unknown) => ({

@@ -16,7 +16,7 @@ export class RoutedTombstones {
   readonly #isRoutedBySource: boolean
   readonly #deletes = new Map<Cursor, { readonly key: Buffer; readonly tables: readonly string[] }>()
   readonly #route: Route
-  readonly #started = new Set<Cursor>()
+  readonly #replayed = new Set<Cursor>()
   /** The table of each topic's events, or null if they have several. */
   readonly #onlyTables = new Map<string, string | null>()
   readonly #checkedTopics = new Set<string>()
@@ -34,24 +34,14 @@ export class RoutedTombstones {
     cursor: Cursor,
     tables: readonly string[],
   ): readonly string[] | Promise<readonly string[]> {
-    const { value } = record
+    this.#observe(record, cursor, tables)
     const key = record.consumed?.key
-    if (this.#isRoutedBySource && !this.#started.has(cursor)) {
-      this.#started.add(cursor)
-      if (value === null) return this.#replayPrevious(record, cursor).then(() => this.narrow(record, cursor, tables))
-    }
+    if (!key || record.value !== null || tables.length === 0) return tables
     const previous = this.#deletes.get(cursor)
-    if (previous !== undefined) this.#deletes.delete(cursor)
-    if (!key) return tables
-    const only = this.#onlyTables.get(cursor.topic)
-    if (this.#isRoutedBySource && isCapturedChange(value)) {
-      const table = tables[0] ?? ''
-      if (only !== table) this.#onlyTables.set(cursor.topic, only === undefined ? table : null)
-      if (value.op === 'd') this.#deletes.set(cursor, { key: Buffer.from(key), tables })
-    }
-    if (value !== null || tables.length === 0) return tables
     if (previous?.key.equals(key)) return tables.filter((label) => previous.tables.includes(label))
-    if (only === null)
+    if (this.#isRoutedBySource && !this.#replayed.has(cursor))
+      return this.#replayPrevious(record, cursor).then(() => this.narrow(record, cursor, tables))
+    if (this.#onlyTables.get(cursor.topic) === null)
       this.#context.reportGap?.(
         `a tombstone of ${cursor.topic} follows no delete event, so it deletes its ID from all routed tables. If the source tables share IDs, give each its own topic, and rebuild the tables`,
         { isCertain: false },
@@ -64,14 +54,26 @@ export class RoutedTombstones {
     })
   }
 
-  /** The task may have stopped after the delete event. A transaction marker can lie between that and its tombstone. */
+  #observe({ value, consumed }: SinkRecord, cursor: Cursor, tables: readonly string[]): void {
+    if (!this.#isRoutedBySource || value === null) return
+    this.#deletes.delete(cursor)
+    if (!consumed?.key || !isCapturedChange(value)) return
+    const only = this.#onlyTables.get(cursor.topic)
+    const table = tables[0] ?? ''
+    if (only !== table) this.#onlyTables.set(cursor.topic, only === undefined ? table : null)
+    if (value.op === 'd') this.#deletes.set(cursor, { key: Buffer.from(consumed.key), tables })
+  }
+
+  /** Recovers the state from before a restart. Aborted or filtered records can separate a delete event from its tombstone. */
   async #replayPrevious({ originalOffset }: SinkRecord, cursor: Cursor): Promise<void> {
+    this.#replayed.add(cursor)
     const { topic, partition } = cursor
-    const offsets = [originalOffset - 2, originalOffset - 1].filter((offset) => offset >= 0)
+    const length = Math.min(originalOffset, SAMPLE_RECORDS)
+    const offsets = Array.from({ length }, (_, index) => originalOffset - length + index)
     for await (const given of this.#context.readAt!({ topic, partition }, offsets)) {
       const record = this.#context.reader!.parse(given)
       const tables = this.#route(record)
-      if (record.value !== null && !(tables instanceof Error)) await this.narrow(record, cursor, tables)
+      if (!(tables instanceof Error)) this.#observe(record, cursor, tables)
     }
   }
 
