@@ -99,6 +99,21 @@ test('a global table uses its own timestamp extractor instead of the default one
   expect(driver.createOutputTopic(joined).readValuesToList()).toEqual(['1000+found'])
 })
 
+test('a global table deletes a row although its extractor finds no time in a tombstone', async () => {
+  const builder = new StreamsBuilder()
+  const table = builder.globalTable(right, { timestamps: ({ value }) => Date.parse(String(value)) })
+  builder
+    .stream(left)
+    .join(table, (key) => key, join)
+    .to(joined)
+  const driver = new TopologyTestDriver(builder.build())
+  for (const row of ['2024-05-01', null]) {
+    await driver.createInputTopic(right).pipeInput('x', row)
+    await driver.createInputTopic(left).pipeInput('x', 'order')
+  }
+  expect(driver.createOutputTopic(joined).readValuesToList()).toEqual(['order+2024-05-01'])
+})
+
 test('a table-table join follows updates and deletes on both sides', async () => {
   const {
     left: l,

@@ -165,7 +165,10 @@ export class StreamsBuilder {
     const name = graph.nameStep('KTABLE-SOURCE-', options.name)
     const table = new TableSource<K, NonNullable<V>>(store, true)
     const serdes = { key, value: value as unknown as Materialized<K, NonNullable<V>>['value'] }
-    const { timestamps } = options as Consumed<unknown, unknown>
+    const { timestamps: extract } = options as Consumed<unknown, unknown>
+    // A tombstone has no value to take a time from, and a global table needs none to delete a row.
+    const timestamps: typeof extract =
+      extract && ((record, partitionTime, now) => (record.value === null ? 0 : extract(record, partitionTime, now)))
     const node = new GraphNode(name, (topology) =>
       topology.addGlobalStore(
         tableStore(topology, store, { ...options, logging: false, isCached: false }, serdes),
