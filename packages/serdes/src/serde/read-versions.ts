@@ -14,6 +14,8 @@ const VERSIONS_MAX = 100
  * that was the latest at its start. That version may lack their fields, or require others.
  */
 export class ReadVersions {
+  /** The version that stores and internal topics try first. Undefined if the serde writes neither. */
+  preferredId: number | undefined
   /** By schema id and record name, because a Protobuf schema can have several messages. */
   readonly #read = new Map<number, Map<string | undefined, { readonly decoder: Decoder; version?: Version }>>()
 

@@ -39,6 +39,8 @@ interface Writer {
 interface Reader {
   readonly decoder: Decoder
   readonly rules: ReadRules | undefined
+  /** The version that the data was written with. `decoder` may convert it to another one. */
+  readonly written: { readonly schema: StoredSchema; readonly decoder: Decoder }
 }
 
 /** The cached writers and readers for the keys or the values of one topic. */
@@ -112,13 +114,18 @@ export class SchemaSerde<T> implements Serde<T> {
     }
     const key = readerKeyOf(id, path)
     const reader = codecs.readers.known(key)
-    if (reader !== undefined && reader.rules === undefined) return decode(codecs, id, reader.decoder, bytes, start) as T
+    if (reader !== undefined && reader.rules === undefined) return decode(codecs, id, reader, bytes, start) as T
     return codecs.readers
-      .find(key, () => this.#findReader(codecs, id, path))
-      .then(({ decoder, rules }) => {
+      .find(key, async () => {
+        const found = await this.#findReader(codecs, id, path)
+        await this.#addVersion(codecs, id, path, found)
+        return found
+      })
+      .then((found) => {
+        const { decoder, rules } = found
         return (
           rules === undefined
-            ? decode(codecs, id, decoder, bytes, start)
+            ? decode(codecs, id, found, bytes, start)
             : readByRules({ bytes, start, headers, decoder, rules })
         ) as T
       })
@@ -158,6 +165,33 @@ export class SchemaSerde<T> implements Serde<T> {
       await load(schema.id).catch((error: unknown) => {
         if (error instanceof RegistryClientError) throw error
       })
+    }
+  }
+
+  /** Stores need a version's numeric id, and cannot run its rules. */
+  async #addVersion(codecs: TopicCodecs, id: number | string, path: MessagePath, reader: Reader): Promise<void> {
+    const { schema, decoder } = reader.written
+    const { preferredId } = codecs.versions
+    if (preferredId === undefined || decoder.encoder === undefined) return
+    const warn = (reason: string) =>
+      process.emitWarning(
+        `stores and internal topics drop any fields that the schema ${id} of ${codecs.context.topic} adds (${reason}); give them a value serde with a schema that has these fields`,
+      )
+    const lookUp = async () => {
+      const subject = await this.#subjects.find(codecs.context, decoder.recordName)
+      return this.#options.registry.lookUp(subject, schema, { deleted: true })
+    }
+    try {
+      const numericId = typeof id === 'number' ? id : (await lookUp()).id
+      if (reader.rules !== undefined) {
+        if (numericId > preferredId) warn('it has read rules')
+      } else if (numericId !== id) {
+        await codecs.readers.find(readerKeyOf(numericId, path), async () => reader)
+        codecs.versions.add(numericId, decoder)
+      }
+    } catch (error) {
+      if (!(error instanceof RegistryClientError) || error.isTransient) throw error
+      warn(error.message)
     }
   }
 
@@ -212,8 +246,8 @@ export class SchemaSerde<T> implements Serde<T> {
     return { context, writers: new Lookups(options), readers: new Lookups(options), versions: new ReadVersions() }
   }
 
-  async #findWriter({ context, isStore }: TopicCodecs, typeName: string): Promise<Writer> {
-    const { schemaIdIn } = this.#options
+  async #findWriter({ context, isStore, versions }: TopicCodecs, typeName: string): Promise<Writer> {
+    const { schemaIdIn, schemaId, schemaGuid } = this.#options
     const given = this.#format.given(typeName)
     const own = writesGiven(this.#options) ? await given?.encoder() : undefined
     const subject = await this.#subjects.find(context, given === undefined ? typeName : await given.recordName())
@@ -225,9 +259,11 @@ export class SchemaSerde<T> implements Serde<T> {
     const { part } = context
     const rules = await this.#writeRules(schema, { ...context, subject }, encoder)
     const common = { subject, id: schema.id, encoder, part, rules }
-    if (isStore || choiceFor(schemaIdIn, part) !== 'header') {
-      // Equal keys must have equal bytes, and other readers of a topic expect its latest version.
-      const mayChoose = part === 'value' && (isStore || context.isInternal) && !given && writesGiven(this.#options)
+    const isPinned = !writesGiven(this.#options) && (schemaId ?? schemaGuid) !== undefined
+    // Equal keys must have equal bytes, and other readers of a topic expect its latest version.
+    const mayChoose = part === 'value' && (isStore || context.isInternal) && !given && !isPinned
+    if (mayChoose) versions.preferredId = schema.id
+    if (isStore || mayChoose || choiceFor(schemaIdIn, part) !== 'header') {
       const path = this.#format.hasPath ? readMessagePath(encoder.path, 0).path : FIRST_MESSAGE
       const decoder = mayChoose ? await this.#format.decoder(schema, path) : undefined
       return { ...common, decoder, prefix: prefixOf(schema.id, encoder.path), header: undefined }
@@ -244,15 +280,16 @@ export class SchemaSerde<T> implements Serde<T> {
       ? registry.schemaOfGuid(id)
       : registry.schemaOf(id, await this.#subjects.findForReading(context)))
     const decoder = await this.#format.decoder(written, path)
+    const plain = { decoder, rules: undefined, written: { schema: written, decoder } }
     const wantsLatest = useLatest || latestWith !== undefined
-    if (!wantsLatest && written.ruleSet === undefined) return { decoder, rules: undefined }
+    if (!wantsLatest && written.ruleSet === undefined) return plain
     const subject = await this.#subjects.find(context, decoder.recordName)
     // Few schemas have rules, so the rule engine is imported only when needed.
     const [{ migrationsOf, readRulesOf }, { RuleRuntime }] = await loadRules()
     const runtime = new RuleRuntime(registry, ruleOptions)
     const codecs = { ...context, subject }
     if (!wantsLatest)
-      return { decoder, rules: readRulesOf({ written }, codecs, { values: decoder, migrations: [], runtime }) }
+      return { ...plain, rules: readRulesOf({ written }, codecs, { values: decoder, migrations: [], runtime }) }
     const target = await (latestWith === undefined
       ? registry.latest(subject)
       : registry.latestWith(subject, latestWith))
@@ -260,6 +297,7 @@ export class SchemaSerde<T> implements Serde<T> {
     const isMigrated = migrations.length > 0
     const latest = await this.#format.decoder(written, path, { schema: target, isMigrated })
     return {
+      ...plain,
       decoder: latest,
       rules: readRulesOf({ written, target }, codecs, { values: latest, migrations, runtime }),
     }
@@ -292,9 +330,10 @@ interface RuledBytes {
   readonly rules: ReadRules
 }
 
-function decode({ versions }: TopicCodecs, id: number | string, decoder: Decoder, bytes: Uint8Array, start: number) {
+function decode({ versions }: TopicCodecs, id: number | string, reader: Reader, bytes: Uint8Array, start: number) {
+  const { decoder } = reader.written
   if (decoder.encoder !== undefined && typeof id === 'number') versions.add(id, decoder)
-  return decoder.decode(bytes, start)
+  return reader.decoder.decode(bytes, start)
 }
 
 function readerKeyOf(id: number | string, path: MessagePath): number | string {

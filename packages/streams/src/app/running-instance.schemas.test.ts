@@ -1,7 +1,7 @@
 import { json, type Serde, string, topic } from '@ottla/client'
 import { createMemoryRegistry } from '@ottla/schema-registry/memory'
 import { avro, protobuf } from '@ottla/serdes'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { QueryableStoreTypes, StreamsBuilder, TimeWindows } from '../index.ts'
 import { TopologyTestDriver } from '../testing/index.ts'
 import { Scene, text } from '../testing/scene.ts'
@@ -144,6 +144,64 @@ describe('a serde without a schema', () => {
         await driver.restart()
       }
     })
+  })
+
+  describe.for([
+    ['Avro', avro, [avroOf(id), avroOf(id, unit)]],
+    ['Protobuf', protobuf, [protoOf(''), protoOf('string unit = 2;')]],
+  ] as const)('with %s', ([, format, schemas]) => {
+    const header = { schemaIdIn: 'header' } as const
+    describe.for([
+      [{}, { useLatest: true }],
+      [header, {}],
+      [header, { ...header, useLatest: true }],
+    ] as const)('that is written with %j and read with %j', ([writing, reading]) => {
+      test.for(['table', 'repartition'] as const)('keeps a newer field in a %s', async (kind) => {
+        const registry = createMemoryRegistry()
+        const typed = (options: object) =>
+          topic('in', { key: string(), value: (format as typeof avro)<object>({ registry, ...options }) })
+        await typed({ schema: schemas[0] }).value.prepare?.({ topic: 'in', part: 'value' })
+        const builder = new StreamsBuilder()
+        const seen = new Map<string, unknown>()
+        if (kind === 'table') builder.table(typed(reading), { store: 'rows' })
+        else
+          builder
+            .stream(typed(reading))
+            .repartition()
+            .foreach((value, key) => void seen.set(key, value))
+        const driver = new TopologyTestDriver(builder.build())
+        for (const run of ['first', 'restarted']) {
+          for (const [version, value] of [short, long].entries())
+            await driver
+              .createInputTopic(typed({ ...writing, schema: schemas[version] }))
+              .pipeInput(run + version, value)
+          const rows = kind === 'table' ? driver.store('rows', QueryableStoreTypes.keyValueStore()) : seen
+          expect([`${run}0`, `${run}1`, 'first1'].map((key) => rows.get(key))).toMatchObject([short, long, long])
+          await driver.restart()
+        }
+      })
+    })
+  })
+
+  const rule = { name: 'any', kind: 'CONDITION', type: 'CEL', mode: 'READ', expr: 'true' }
+  test.for([
+    ['has read rules', 'in-value', { ruleSet: { domainRules: [rule] } }],
+    ['is in another subject', 'Change', {}],
+  ] as const)('warns once of a newer version that %s', async ([, subject, more]) => {
+    const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+    onTestFinished(() => warn.mockRestore())
+    const registry = createMemoryRegistry()
+    await registry.register('in-value', { schema: avroOf(id) })
+    const typed = (options: object) => topic('in', { key: string(), value: avro<object>({ registry, ...options }) })
+    const builder = new StreamsBuilder()
+    builder.table(typed({}), { store: 'rows' })
+    const driver = new TopologyTestDriver(builder.build())
+    await driver.createInputTopic(typed({})).pipeInput('a', short)
+    await registry.register(subject, { schema: avroOf(id, unit), ...more })
+    const newer = subject === 'Change' ? { schema: avroOf(id, unit), subjects: 'RecordName', schemaIdIn: 'header' } : {}
+    for (const key of 'bc') await driver.createInputTopic(typed(newer)).pipeInput(key, long)
+    expect(driver.store('rows', QueryableStoreTypes.keyValueStore()).get('c')).toEqual(short)
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('drop any fields')]])
   })
 
   test("keeps a foreign-key join right if another task's start finds a new version", async () => {
