@@ -54,3 +54,31 @@ test.for([[['new']], [[]]])(
       await scene.expectRecords('out', ['order'])
     }),
 )
+
+test.for([
+  ['running', ['new']],
+  ['running', []],
+  ['stopped', ['new']],
+] as const)('a %s table reports once that its topic was created again with %j', { tags: 'slow' }, ([state, rows]) =>
+  Scene.run(async (scene) => {
+    const builder = new StreamsBuilder({ defaults: text })
+    builder.stream('in').leftJoin(builder.table('table'), (order) => order)
+    const topology = builder.build()
+    const start = async () => {
+      const app = await scene.start('one', topology)
+      await scene.world.sleep(1000)
+      return app
+    }
+    await scene.write('table', 'old')
+    await (await start()).close()
+    const app = await start()
+    expect(scene.warnings).toEqual([])
+    if (state === 'stopped') await app.close()
+    await scene.client.admin.topics.delete(['table'])
+    await scene.client.admin.createTopic({ name: 'table', partitions: 1 })
+    for (const row of rows) await scene.write('table', row)
+    if (state === 'stopped') await start()
+    await scene.world.sleep(5000)
+    expect(scene.warnings.filter((line) => line.includes("keep the old topic's data"))).toHaveLength(1)
+  }),
+)

@@ -1,4 +1,4 @@
-/** Reports what the brokers have removed before a task could read it. The task cannot repair either loss. */
+/** Reports what the brokers have removed before a task could read it. The task cannot repair these losses. */
 import type { Instance } from '../instance.ts'
 import { findTombstoneRetention, mayHaveMissedTombstones } from '../missed-tombstones.ts'
 import type { InputPartition } from './input-partition.ts'
@@ -8,10 +8,22 @@ import type { TaskInput } from './task-input.ts'
 const BEGAN_KEY = 'began:'
 /** A shorter lag causes no request. */
 const LAG_MS_MIN = 60_000
+const KEEPS_OLD_ROWS =
+  "tables and other stores keep the old topic's data: to remove it, reset the application or rebuild the SQL query"
 
-/** Reports a task that has run before, but has no committed offsets. */
+/** Reports a task that has run before, but lacks committed offsets. */
 export function checkOffsets({ logger, settings, planner }: Instance, input: TaskInput, hasState: boolean): void {
-  if (input.partitions.some(({ committedOffset }) => committedOffset !== undefined)) return
+  const uncommitted = input.partitions.filter(({ committedOffset }) => committedOffset === undefined)
+  if (uncommitted.length < input.partitions.length) {
+    // A task commits all of its inputs together, and a topic's offsets are deleted with it. A pattern finds new topics.
+    for (const { topic } of uncommitted)
+      if (hasState && !(planner.sources.nodeOf(topic)?.topics instanceof RegExp))
+        logger.warn(
+          { applicationId: settings.applicationId, taskId: input.task.id, topic },
+          `an input of a task with state has no committed offset; if its topic was created again, ${KEEPS_OLD_ROWS}`,
+        )
+    return
+  }
   // With this setting, offsets are committed before the first start.
   const hadOffsets =
     settings.addedPartitionsFromStart &&
@@ -23,17 +35,34 @@ export function checkOffsets({ logger, settings, planner }: Instance, input: Tas
   )
 }
 
-/** Reports each compacted input once if the task may have missed its deletes. */
+/** Reports the deletes that a task may have missed: those of a compacted input once, and that of a whole topic. */
 export class TombstoneCheck {
   readonly #instance: Instance
   readonly #input: TaskInput
   /** For each input that is not reported yet, an end offset that it had at `sinceMs`, and the time of its next check. */
   readonly #marks = new Map<InputPartition, { readonly endOffset: number; readonly sinceMs: number; dueMs: number }>()
+  readonly #topicIds = new Map<InputPartition, string | undefined>()
 
   constructor(instance: Instance, input: TaskInput) {
     this.#instance = instance
     this.#input = input
     for (const one of input.partitions) if (!instance.planner.sources.isRepartition(one.topic)) this.#mark(one)
+    if (input.task.stores.size > 0)
+      for (const one of this.#marks.keys()) this.#topicIds.set(one, instance.client.metadata.topic(one.topic)?.id)
+  }
+
+  checkTopicIds(): void {
+    const { client, logger, settings } = this.#instance
+    for (const [one, knownId] of this.#topicIds) {
+      if (!one.cursor.feed.wasReset) continue
+      const topicId = client.metadata.topic(one.topic)?.id ?? knownId
+      this.#topicIds.set(one, topicId)
+      if (knownId !== undefined && topicId !== knownId)
+        logger.warn(
+          { applicationId: settings.applicationId, taskId: this.#input.task.id, topic: one.topic },
+          `an input topic was created again, but ${KEEPS_OLD_ROWS}`,
+        )
+    }
   }
 
   afterStop(stoppedMs: number | undefined): void {
