@@ -21,7 +21,6 @@ import { transactionCases } from './transactions.ts'
 
 export const compareCases: readonly CompareCase[] = [
   ...connectionCases,
-  ...produceCases,
   ...idempotenceCases,
   ...producerCases,
   ...restartCases,
@@ -40,4 +39,6 @@ export const compareCases: readonly CompareCase[] = [
   ...otherSettingsCases,
   ...rightsCases,
   ...shareGroupCases,
+  // These leave 1,600 partitions, which would slow down every later restart.
+  ...produceCases,
 ]

@@ -362,7 +362,13 @@ interface Sequence {
   readonly baseSequence: number
 }
 
+/** Kafka forgets a producer whose last timestamp is a day old, at a restart and every ten minutes. */
+const RECENT_MS = Date.now() - 2 * 3_600_000
+
 function sequenceSender(probe: Probe, topic: Topic) {
-  return (step: string, sequence: Sequence, count = 2, version = 12) =>
-    produce(probe, step, topic, batchOf(count, { producerId: 800, producerEpoch: 0, ...sequence }), { version })
+  return (step: string, sequence: Sequence, count = 2, version = 12) => {
+    const records = Array.from({ length: count }, (_, index) => ({ timestampMs: RECENT_MS + index }))
+    const batch = batchWith(records, { producerId: 800, producerEpoch: 0, ...sequence })
+    return produce(probe, step, topic, batch, { version })
+  }
 }
