@@ -40,6 +40,14 @@ it.each(Object.keys(readers))('keeps %s that were paused while they were decoded
   }),
 )
 
+it('keeps a header that the application adds to one record out of the others', () =>
+  play(async ({ stub, consume }) => {
+    stub.append('t', 0, ['1', '2'])
+    const [failed, next] = await consume().poll({ timeoutMs: 1_000 })
+    failed.headers.push({ key: 'error', value: Buffer.from('card declined') })
+    expect(next.headers).toEqual([])
+  }))
+
 it('passes an undecodable record to the handler again after a seek back', () =>
   play(async ({ stub, sleep, consume }) => {
     stub.append('t', 0, ['{', '2'])

@@ -7,7 +7,6 @@ import {
 } from '@ottla/client'
 import {
   ConfigError,
-  type ConnectHeader,
   type RecordMetadata,
   RetriableError,
   type SourceContext,
@@ -41,7 +40,6 @@ interface CopiedPartition extends CopyProgress, PartitionMeasures {
 }
 
 const bytesSchema = schemas.bytes({ optional: true })
-const NO_HEADERS: readonly ConnectHeader[] = []
 
 /** Reads source partitions for replication. Each record keeps its partition, key, value, headers and timestamp. */
 export class ReplicationTask implements SourceTask {
@@ -225,7 +223,7 @@ function copyOf(record: ConsumedRecord, partition: CopiedPartition, nowMs: numbe
     valueSchema: bytesSchema,
     value,
     timestamp: timestampMs < 0 ? null : timestampMs,
-    headers: headers.length === 0 ? NO_HEADERS : headers.map(({ key, value }) => ({ key, schema: bytesSchema, value })),
+    headers: headers.map(({ key, value }) => ({ key, schema: bytesSchema, value })),
     sourcePartition: partition.sourcePartition,
     sourceOffset: { offset: record.offset, topicId: partition.topicId, restoreEpoch: partition.restoreEpoch },
   }

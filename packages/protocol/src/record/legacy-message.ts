@@ -29,8 +29,6 @@ export function standsAlone(magic: number): LegacyContext {
   return { magic, offsetBase: 0, appendTime: undefined }
 }
 
-const NO_HEADERS: readonly RecordHeader[] = []
-
 /**
  * Walks uncompressed messages of magic 0 or 1. docs/formats/message-set.md has the whole grammar.
  *
@@ -57,7 +55,6 @@ export class LegacyRecordCursor implements RecordIterator {
   timestampHigh = -1
   timestampLow = -1
   readonly attributes = 0
-  readonly headers = NO_HEADERS
 
   private readonly end: number
   private readonly context: LegacyContext
@@ -107,6 +104,10 @@ export class LegacyRecordCursor implements RecordIterator {
 
   get value(): Uint8Array | null {
     return this.valueSize < 0 ? null : this.bytes.subarray(this.valuePosition, this.valuePosition + this.valueSize)
+  }
+
+  get headers(): readonly RecordHeader[] {
+    return []
   }
 
   /** Whether the CRC of the current message matches. */

@@ -72,7 +72,6 @@ const ORDINARY_HEAD_BYTES_MAX = 12
 const NULL_VARINT = 1
 
 const NULL_SIZE = -1
-const NO_HEADERS: readonly RecordHeader[] = []
 /** Decodes header keys. A leading byte-order mark (U+FEFF) is kept as part of the key. */
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
 
@@ -342,7 +341,11 @@ export class RecordCursor implements RecordIterator {
    * The record's headers, decoded on each access. Invalid UTF-8 in a key becomes replacement characters, as in Kafka.
    */
   get headers(): readonly RecordHeader[] {
-    if (this.headerCount === 0) return NO_HEADERS
+    // A shared empty array would pass a header that an application adds to one record on to all others.
+    return this.headerCount === 0 ? [] : this.readHeaders()
+  }
+
+  private readHeaders(): RecordHeader[] {
     const headers: RecordHeader[] = []
     const after = this.position
     this.position = this.headersPosition

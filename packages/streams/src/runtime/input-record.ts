@@ -31,7 +31,7 @@ export class InputRecord implements RecordToProcess {
     this.offset = cursor.offset
     this.timestamp = cursor.timestamp
     // Each record has its own array, because processors may change it.
-    this.headers = cursor.headerCount === 0 ? [] : (cursor.headers as RecordHeader[])
+    this.headers = cursor.headers as RecordHeader[]
     this.keyPosition = cursor.keyPosition
     this.keySize = cursor.keySize
     this.valuePosition = cursor.valuePosition

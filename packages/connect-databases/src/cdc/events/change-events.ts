@@ -44,8 +44,6 @@ interface Content {
 
 type EventSettings = CommonSettings & Partial<CaptureSettings>
 
-const NO_HEADERS: readonly ConnectHeader[] = []
-
 /** Completes the new row of an update. The log may have an unchanged large value only in the old row. */
 export function withOldCells<Cell>(after: Row<Cell>, before: Row<Cell> | undefined): Row<Cell> {
   if (before === undefined || !after.includes(undefined)) return after
@@ -85,7 +83,7 @@ export class ChangeEvents {
     this.claimTopic(table.topic, table.definition)
     try {
       const content = { op: 'r', key: table.key.read(row), before: null, after: table.rowBefore(row) }
-      return this.#event(table, content, origin, NO_HEADERS)
+      return this.#event(table, content, origin, [])
     } catch (error) {
       return this.#failed(table, row, error)[0]
     }
@@ -100,9 +98,9 @@ export class ChangeEvents {
     try {
       if (kind === 'u' && before !== undefined) return this.#update(table, before, row, origin)
       if (this.#skipped.has(kind)) return []
-      if (kind === 'd') return this.#deletion(table, row, origin, NO_HEADERS)
+      if (kind === 'd') return this.#deletion(table, row, origin, [])
       const content = { op: kind, key: table.key.read(row), before: null, after: table.rowAfter(row) }
-      return [this.#event(table, content, origin, NO_HEADERS)]
+      return [this.#event(table, content, origin, [])]
     } catch (error) {
       return this.#failed(table, row, error)
     }
@@ -110,7 +108,7 @@ export class ChangeEvents {
 
   ofTruncation<Cell>(table: CapturedTable<Cell>, origin: Origin): ChangeEvent[] {
     if (!this.#skipped.has('t'))
-      return [this.#event(table, { op: 't', key: null, before: null, after: null }, origin, NO_HEADERS)]
+      return [this.#event(table, { op: 't', key: null, before: null, after: null }, origin, [])]
     this.#context.logger.warn(
       { topic: table.topic },
       'skipped a truncation, so copies keep their rows; skipped.operations=none sends it',
@@ -157,7 +155,7 @@ export class ChangeEvents {
     [valueSchema, value]: readonly [ConnectSchema, RowValue],
   ): ChangeEvent {
     const sourcePartition = this.partition
-    return { topic, keySchema, key, valueSchema, value, headers: NO_HEADERS, sourcePartition, sourceOffset: null }
+    return { topic, keySchema, key, valueSchema, value, headers: [], sourcePartition, sourceOffset: null }
   }
 
   #boundary(value: RowValue & { id: string }): ChangeEvent {
@@ -176,7 +174,7 @@ export class ChangeEvents {
     const [oldKey, key] = [table.key.read(before), table.key.read(after)]
     const isOldKeyKnown = table.key.indexes.every((index) => before[index] !== undefined)
     if (!isOldKeyKnown || isDeepStrictEqual(oldKey, key))
-      return this.#skipped.has('u') ? [] : [this.#event(table, { op: 'u', key, ...rows }, origin, NO_HEADERS)]
+      return this.#skipped.has('u') ? [] : [this.#event(table, { op: 'u', key, ...rows }, origin, [])]
     // A changed key becomes a delete and a create, so that compaction removes the old key.
     const header = (name: string, value: RowValue | null) => [{ key: name, value, schema: table.key.schema }]
     const events = this.#skipped.has('d') ? [] : this.#deletion(table, before, origin, header('__debezium.newkey', key))
@@ -193,7 +191,8 @@ export class ChangeEvents {
   ): ChangeEvent[] {
     const content = { op: 'd', key: table.key.read(before), before: table.rowBefore(before), after: null }
     const event = this.#event(table, content, origin, headers)
-    return this.#settings['tombstones.on.delete'] ? [event, { ...event, valueSchema: null, value: null }] : [event]
+    if (!this.#settings['tombstones.on.delete']) return [event]
+    return [event, { ...event, valueSchema: null, value: null, headers: [...headers] }]
   }
 
   #event<Cell>(
