@@ -1,4 +1,5 @@
 /** Loads the `mongodb` driver, and converts values for it and errors from it. */
+import type { Socket } from 'node:net'
 import { ConnectError, DataError } from '@ottla/connect'
 import type * as Mongodb from 'mongodb'
 import { z } from 'zod'
@@ -18,8 +19,27 @@ export const connectionString = z
   .regex(/^mongodb(\+srv)?:\/\/./, 'it has to start with mongodb:// or mongodb+srv://')
   .meta({ description: 'The connection string, with any options of the Node.js driver.', isSecret: true })
 
-export async function loadDriver(): Promise<Driver> {
-  return (await import('mongodb')).default
+let loading: Promise<Driver> | undefined
+
+export function loadDriver(): Promise<Driver> {
+  loading ??= importDriver()
+  return loading
+}
+
+/**
+ * The driver waits for `drain` after a write that the socket did not take, even if that socket closes without an error.
+ * A task would then hang for good. After a `drain`, the driver notices the closed connection and fails the command.
+ */
+async function importDriver(): Promise<Driver> {
+  const driver = (await import('mongodb')).default
+  // @ts-expect-error: the driver has no types for its internal modules
+  const { prototype } = (await import('mongodb/lib/cmap/connection.js')).default.Connection
+  const onClose: () => void = prototype.onClose
+  prototype.onClose = function (this: { readonly socket: Socket }) {
+    onClose.call(this)
+    this.socket.emit('drain')
+  }
+  return driver
 }
 
 /** Converts an error of the driver to a database error that says whether to retry. Other errors are unchanged. */
