@@ -21,6 +21,10 @@ test('accepts a cache that fills, a sawtooth and a spike', () => {
   expect(findGrowing(change)).toEqual([])
 })
 
+test('accepts a cache that is full only in the third quarter', () => {
+  expect(findGrowing((minute) => ({ buffersMb: Math.min(minute, 70) }))).toEqual([])
+})
+
 test('does not judge a run with too few samples', () => {
   expect(() => findTrends([STEADY])).toThrow('needs 12 samples')
 })

@@ -21,7 +21,10 @@ export function findTrends(samples: readonly Sample[]): Trend[] {
     const values = samples.map((sample) => sample[resource])
     const size = values.length / 4
     const quarters = [0, 1, 2, 3].map((index) => median(values.slice(index * size, (index + 1) * size)))
-    const isFlat = quarters[3]! <= quarters[1]! * (1 + NOISE_SHARE) + NOISE[resource]
+    const [, second, third, last] = quarters as [number, number, number, number]
+    const noise = second * NOISE_SHARE + NOISE[resource]
+    // A busy machine fills the caches later. A steady leak beyond the noise adds at least half of it in each quarter.
+    const isFlat = last - second <= noise || last - third <= noise / 4
     return { resource, quarters, peak: values.reduce((a, b) => Math.max(a, b)), isFlat }
   })
 }

@@ -57,8 +57,15 @@ export class OrderPipe {
 
   /** Returns whether the sink has the totals of the first `count` orders. Throws if a total is wrong or repeated. */
   hasDelivered(count: number): boolean {
-    const completeLines = readFileSync(this.#output, 'utf8').split('\n').slice(0, -1)
-    return this.ledger.countMissing(completeLines, count) === 0
+    return this.ledger.countMissing(this.#readCompleteLines(), count) === 0
+  }
+
+  countBacklog(): number {
+    return this.ledger.count - this.#readCompleteLines().length
+  }
+
+  #readCompleteLines(): string[] {
+    return readFileSync(this.#output, 'utf8').split('\n').slice(0, -1)
   }
 
   #putSource(worker: ConnectProcess, fieldSchemas: object): Promise<void> {

@@ -29,6 +29,8 @@ export const INSTANCES: readonly number[] = [0, 1]
 const CONNECT_TASKS = 4
 const TICK_MS = 500
 const RECORDS_PER_TICK = 100
+/** On a busy machine, the services may be slower than the load, and would never catch up. */
+const BACKLOG_RECORDS_MAX = 3_000
 const WORKER_SETTINGS = { 'exactly.once.source.support': 'enabled' }
 const WORKER_TOPICS = ['workers-config', 'workers-offset', 'workers-status']
 
@@ -70,6 +72,7 @@ export class Services {
       this.#registrarError = error
     })
     this.#load = setInterval(() => {
+      if (this.#orders.countBacklog() >= BACKLOG_RECORDS_MAX) return
       for (const pipe of [this.#orders, this.#lines]) pipe.append(RECORDS_PER_TICK)
     }, TICK_MS)
     await this.untilProgress()
