@@ -13,6 +13,7 @@ export async function startTableSystem(bootstrap: string): Promise<System> {
   const postgres = await startPostgres({ timezone: 'UTC' })
   await postgres.sql('postgres', CREATE_MOOD)
   const directory = mkdtempSync(join(tmpdir(), 'ottla-lake-'))
+  const servers = new Set<AsyncDisposable>()
 
   async function read(uri: string, { name, columns }: Table): Promise<Rows> {
     if (!(await fetch(`${uri}/v1/namespaces/default/tables/${name}`, { method: 'HEAD' })).ok) return new Map()
@@ -51,6 +52,7 @@ export async function startTableSystem(bootstrap: string): Promise<System> {
     async openTarget(name) {
       const warehouse = join(directory, name)
       const server = await startTablesProcess(bootstrap, '--warehouse', warehouse)
+      servers.add(server)
       return {
         settings: {
           'connector.class': 'IcebergSink',
@@ -59,13 +61,17 @@ export async function startTableSystem(bootstrap: string): Promise<System> {
         },
         // The sink names a table after the topic that it reads, whatever the transforms do.
         read: (table) => read(server.uri, { ...table, name: `${name.replace(/_copy$/, '')}_public_${table.name}` }),
-        drop: async () => server[Symbol.asyncDispose](),
+        async drop() {
+          servers.delete(server)
+          await server[Symbol.asyncDispose]()
+        },
       }
     },
     // The tables have no server that writes them, apart from the worker.
     crash: async () => {},
     async stop() {
       for (const reader of readers) reader.stop()
+      for (const server of servers) await server[Symbol.asyncDispose]()
       await postgres.stop()
       rmSync(directory, { recursive: true })
     },
