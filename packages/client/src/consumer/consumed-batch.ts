@@ -97,24 +97,19 @@ export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<C
   /** Iterates over the records. Throws a `DeserializationError` at an undecodable record, unless those are skipped. */
   [Symbol.iterator](): IterableIterator<ConsumedRecord<K, V>> {
     if (this.#decoded !== undefined) return this.#decoded[Symbol.iterator]()
-    return new RecordWalk(this, this.#decoder, () => this.#batches())
+    return new RecordWalk(this, this.#decoder)
   }
 
   /** Iterates over the headers of each record without deserializing keys or values. */
   *headers(): IterableIterator<readonly RecordHeader[]> {
-    for (const batch of this.#batches()) {
+    for (const batch of this.recordBatches) {
       const cursor = batch.read()
       while (cursor.moveNext()) if (cursor.offset >= this.firstOffset) yield cursor.headers
     }
   }
 
-  /** @internal The record batches as the producers wrote them. */
+  /** @internal The record batches as the producers wrote them. Throws if they were released. */
   get recordBatches(): readonly OpenBatch[] {
-    return this.#batches()
-  }
-
-  /** A method, because V8 calls into its runtime for each read of a private getter. */
-  #batches(): readonly OpenBatch[] {
     if (this.#opened !== undefined) return this.#opened
     const place = `${this.topic}-${this.partition} at offset ${this.firstOffset}`
     throw new ClientError('invalid-state', `the batch of ${place} was released, and its records are gone`)
@@ -122,7 +117,7 @@ export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<C
 
   #count(): number {
     let count = 0
-    for (const batch of this.#batches()) {
+    for (const batch of this.recordBatches) {
       if (batch.baseOffset >= this.firstOffset && batch.recordCount >= 0) {
         count += batch.recordCount
         continue
@@ -136,22 +131,15 @@ export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<C
 
 /** Decodes a batch's records lazily. It is a class because resuming a generator would cost more than the decoding. */
 class RecordWalk<K, V> implements IterableIterator<ConsumedRecord<K, V>> {
-  readonly #place: { readonly partition: number; readonly firstOffset: number }
+  readonly #batch: ConsumedBatch<K, V>
   readonly #decoder: RecordDecoder<K, V>
-  /** Returns the record batches, or throws if they were released. */
-  readonly #batches: () => readonly OpenBatch[]
   #nextBatch = 0
   #cursor: RecordIterator | undefined
   #origin: RecordOrigin | undefined
 
-  constructor(
-    place: { readonly partition: number; readonly firstOffset: number },
-    decoder: RecordDecoder<K, V>,
-    batches: () => readonly OpenBatch[],
-  ) {
-    this.#place = place
+  constructor(batch: ConsumedBatch<K, V>, decoder: RecordDecoder<K, V>) {
+    this.#batch = batch
     this.#decoder = decoder
-    this.#batches = batches
   }
 
   /** This is small and has one result object, so V8 inlines it into the caller's loop and does not allocate that object. */
@@ -161,12 +149,12 @@ class RecordWalk<K, V> implements IterableIterator<ConsumedRecord<K, V>> {
   }
 
   #decodeNext(): ConsumedRecord<K, V> | undefined {
-    const batches = this.#batches()
+    const batches = this.#batch.recordBatches
     for (;;) {
       const cursor = this.#cursor
       if (cursor === undefined || !cursor.moveNext()) {
         if (!this.#openNext(batches)) return undefined
-      } else if (cursor.offset >= this.#place.firstOffset) {
+      } else if (cursor.offset >= this.#batch.firstOffset) {
         const record = this.#decoder.decode(cursor, this.#origin!) as ConsumedRecord<K, V> | undefined
         if (record !== undefined) return record
       }
@@ -178,8 +166,8 @@ class RecordWalk<K, V> implements IterableIterator<ConsumedRecord<K, V>> {
     if (this.#nextBatch === batches.length) return false
     const batch = batches[this.#nextBatch++]!
     this.#cursor = batch.read()
-    const topicId = TopicIdStamp.read(this.#place)
-    this.#origin = { topicId, partition: this.#place.partition, timestampType: batch.timestampType }
+    const topicId = TopicIdStamp.read(this.#batch)
+    this.#origin = { topicId, partition: this.#batch.partition, timestampType: batch.timestampType }
     return true
   }
 
