@@ -9,10 +9,11 @@ const driver = await loadDriver()
 const OP_MSG = 2013
 
 /** Connects to a server that gives every command the same response. Returns both ends of the pooled connection. */
-async function connect() {
+async function connect(compressors: 'zlib'[] = []) {
   const accepted: Socket[] = []
   const opened: Socket[] = []
-  const body = driver.BSON.serialize({ ok: 1, isWritablePrimary: true, minWireVersion: 0, maxWireVersion: 25 })
+  const hello = { ok: 1, isWritablePrimary: true, minWireVersion: 0, maxWireVersion: 25, compression: ['zlib'] }
+  const body = driver.BSON.serialize(hello)
   const server = createServer((socket) => {
     accepted.push(socket)
     socket.on('data', (request: Buffer) => {
@@ -24,7 +25,7 @@ async function connect() {
   const onOpened = (message: unknown) => opened.push((message as { socket: Socket }).socket)
   subscribe('net.client.socket', onOpened)
   const url = `mongodb://127.0.0.1:${(server.address() as AddressInfo).port}`
-  const client = new driver.MongoClient(url, { serverApi: '1' })
+  const client = new driver.MongoClient(url, { serverApi: '1', compressors })
   onTestFinished(async () => {
     unsubscribe('net.client.socket', onOpened)
     for (const socket of accepted) socket.destroy()
@@ -46,6 +47,12 @@ test('fails a command that is sent just after the server has closed its connecti
   await once(local, 'finish')
   await setImmediate()
   expect(await ping()).toMatchObject({ kind: 'transient' })
+})
+
+test('fails a command whose connection closes while it is compressed', async () => {
+  const { ping, remote } = await connect(['zlib'])
+  remote.destroy()
+  expect(await ping('x'.repeat(1_000_000))).toMatchObject({ kind: 'transient' })
 })
 
 test('fails a large command whose connection times out before the server has read it', async () => {

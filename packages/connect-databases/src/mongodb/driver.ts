@@ -38,6 +38,8 @@ async function importDriver(): Promise<Driver> {
   prototype.onClose = function (this: { readonly socket: Socket }) {
     onClose.call(this)
     this.socket.emit('drain')
+    // A command that is still being compressed is written later, and must not wait either.
+    this.socket.write = () => true
   }
   return driver
 }
