@@ -41,6 +41,11 @@ export class Lookups<K, V> {
     return untilMs === Number.POSITIVE_INFINITY || this.#options.clock.monotonicMs() < untilMs ? known.value : undefined
   }
 
+  /** Returns the cached results, including expired ones. */
+  values(): V[] {
+    return Array.from(this.#known.values(), ({ value }) => value)
+  }
+
   find(key: K, lookUp: () => Promise<V>): Promise<V> {
     const known = this.known(key)
     if (known !== undefined) return Promise.resolve(known)

@@ -40,7 +40,14 @@ interface Reader {
   readonly decoder: Decoder
   readonly rules: ReadRules | undefined
   /** The version that the data was written with. `decoder` may convert it to another one. */
-  readonly written: { readonly schema: StoredSchema; readonly decoder: Decoder }
+  readonly written: {
+    readonly id: number | string
+    readonly path: MessagePath
+    readonly schema: StoredSchema
+    readonly decoder: Decoder
+  }
+  /** The id of the registered version that `decoder` converts to, if any. */
+  readonly targetId?: number
 }
 
 /** The cached writers and readers for the keys or the values of one topic. */
@@ -50,6 +57,8 @@ interface TopicCodecs {
   readonly isStore?: boolean
   /** The writers by type name. */
   readonly writers: Lookups<string, Writer>
+  /** The writers for internal topics, which may use this topic's subject but another format. */
+  readonly internalWriters: Lookups<string, Writer>
   /**
    * The cached readers, keyed by schema id or GUID. For Protobuf, the key also includes the message indexes, unless the
    * record holds the first message type of the schema.
@@ -87,11 +96,12 @@ export class SchemaSerde<T> implements Serde<T> {
   serialize(value: T, context: SerdeContext, headers: RecordHeader[]): Uint8Array | Promise<Uint8Array> {
     const codecs = this.#codecsOf(context)
     const typeName = this.#format.typeNameOf(value)
-    const writer = codecs.writers.known(typeName)
+    const writers = context.isInternal && !codecs.isStore ? codecs.internalWriters : codecs.writers
+    const writer = writers.known(typeName)
     if (writer !== undefined && writer.rules === undefined) return this.#write(value, codecs, writer, headers)
     const copy = this.copyValue(value) as T
     if (writer !== undefined) return this.#write(copy, codecs, writer, headers)
-    const found = codecs.writers.find(typeName, () => this.#findWriter({ ...codecs, context }, typeName))
+    const found = writers.find(typeName, () => this.#findWriter({ ...codecs, context }, typeName))
     return found.then((one) => this.#write(copy, codecs, one, headers))
   }
 
@@ -118,7 +128,7 @@ export class SchemaSerde<T> implements Serde<T> {
     return codecs.readers
       .find(key, async () => {
         const found = await this.#findReader(codecs, id, path)
-        await this.#addVersion(codecs, id, path, found)
+        await this.#addVersion(codecs, found)
         return found
       })
       .then((found) => {
@@ -169,8 +179,8 @@ export class SchemaSerde<T> implements Serde<T> {
   }
 
   /** Stores need a version's numeric id, and cannot run its rules. */
-  async #addVersion(codecs: TopicCodecs, id: number | string, path: MessagePath, reader: Reader): Promise<void> {
-    const { schema, decoder } = reader.written
+  async #addVersion(codecs: TopicCodecs, reader: Reader): Promise<void> {
+    const { id, path, schema, decoder } = reader.written
     const { preferredId } = codecs.versions
     if (preferredId === undefined || decoder.encoder === undefined) return
     const warn = (reason: string) =>
@@ -184,7 +194,7 @@ export class SchemaSerde<T> implements Serde<T> {
     try {
       const numericId = typeof id === 'number' ? id : (await lookUp()).id
       if (reader.rules !== undefined) {
-        if (numericId > preferredId) warn('it has read rules')
+        if (numericId > preferredId && reader.targetId !== preferredId) warn('it has read rules')
       } else if (numericId !== id) {
         await codecs.readers.find(readerKeyOf(numericId, path), async () => reader)
         codecs.versions.add(numericId, decoder)
@@ -243,10 +253,17 @@ export class SchemaSerde<T> implements Serde<T> {
   #createCodecs(context: SerdeContext, ttlMs: number | undefined): TopicCodecs {
     const { clock, failureTtlMs } = this.#options.registry
     const options = { clock, failureTtlMs, countMax: TYPES_MAX, ...(ttlMs !== undefined && { ttlMs }) }
-    return { context, writers: new Lookups(options), readers: new Lookups(options), versions: new ReadVersions() }
+    return {
+      context,
+      writers: new Lookups(options),
+      internalWriters: new Lookups(options),
+      readers: new Lookups(options),
+      versions: new ReadVersions(),
+    }
   }
 
-  async #findWriter({ context, isStore, versions }: TopicCodecs, typeName: string): Promise<Writer> {
+  async #findWriter(codecs: TopicCodecs, typeName: string): Promise<Writer> {
+    const { context, isStore, versions } = codecs
     const { schemaIdIn, schemaId, schemaGuid } = this.#options
     const given = this.#format.given(typeName)
     const own = writesGiven(this.#options) ? await given?.encoder() : undefined
@@ -262,7 +279,12 @@ export class SchemaSerde<T> implements Serde<T> {
     const isPinned = !writesGiven(this.#options) && (schemaId ?? schemaGuid) !== undefined
     // Equal keys must have equal bytes, and other readers of a topic expect its latest version.
     const mayChoose = part === 'value' && (isStore || context.isInternal) && !given && !isPinned
-    if (mayChoose) versions.preferredId = schema.id
+    if (mayChoose) {
+      versions.preferredId = schema.id
+      // The first records are read before an internal topic is written, so their GUIDs were not looked up.
+      for (const reader of new Set(codecs.readers.values()))
+        if (typeof reader.written.id === 'string') await this.#addVersion(codecs, reader)
+    }
     if (isStore || mayChoose || choiceFor(schemaIdIn, part) !== 'header') {
       const path = this.#format.hasPath ? readMessagePath(encoder.path, 0).path : FIRST_MESSAGE
       const decoder = mayChoose ? await this.#format.decoder(schema, path) : undefined
@@ -280,7 +302,7 @@ export class SchemaSerde<T> implements Serde<T> {
       ? registry.schemaOfGuid(id)
       : registry.schemaOf(id, await this.#subjects.findForReading(context)))
     const decoder = await this.#format.decoder(written, path)
-    const plain = { decoder, rules: undefined, written: { schema: written, decoder } }
+    const plain = { decoder, rules: undefined, written: { id, path, schema: written, decoder } }
     const wantsLatest = useLatest || latestWith !== undefined
     if (!wantsLatest && written.ruleSet === undefined) return plain
     const subject = await this.#subjects.find(context, decoder.recordName)
@@ -299,6 +321,7 @@ export class SchemaSerde<T> implements Serde<T> {
     return {
       ...plain,
       decoder: latest,
+      targetId: target.id,
       rules: readRulesOf({ written, target }, codecs, { values: latest, migrations, runtime }),
     }
   }

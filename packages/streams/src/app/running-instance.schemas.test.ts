@@ -183,6 +183,50 @@ describe('a serde without a schema', () => {
     })
   })
 
+  /** Registers the versions of the input, and repartitions it. */
+  async function repartition(reading: object, ...versions: { schema: string; metadata?: object; ruleSet?: object }[]) {
+    const registry = createMemoryRegistry()
+    for (const version of versions) await registry.register('in-value', version)
+    const typed = (options: object) => topic('in', { key: string(), value: avro<object>({ registry, ...options }) })
+    const input = typed(reading)
+    const builder = new StreamsBuilder()
+    const seen: unknown[] = []
+    builder
+      .stream(input)
+      .repartition()
+      .foreach((value) => void seen.push(value))
+    const driver = new TopologyTestDriver(builder.build())
+    const send = (writing: object, value: object) => driver.createInputTopic(typed(writing)).pipeInput('k', value)
+    return { input, seen, send }
+  }
+
+  test('keeps a removed field if the first record has an older GUID', async () => {
+    const { seen, send } = await repartition({}, { schema: avroOf(id, unit) }, { schema: avroOf(id) })
+    await send({ schema: avroOf(id, unit), schemaIdIn: 'header' }, long)
+    expect(seen).toEqual([long])
+  })
+
+  test('still writes header ids to its own topic after it has written an internal one', async () => {
+    const { input, send } = await repartition({ schemaIdIn: 'header' }, { schema: avroOf(id) })
+    await send({}, short)
+    const headers: never[] = []
+    await input.value.serialize(short, { topic: 'in', part: 'value' }, headers)
+    expect(headers).toHaveLength(1)
+  })
+
+  test('does not warn of a newer version that it migrates to the one that it writes', async () => {
+    const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+    onTestFinished(() => warn.mockRestore())
+    const down = { name: 'down', kind: 'TRANSFORM', type: 'JSONATA', mode: 'DOWNGRADE', expr: '$' }
+    const { seen, send } = await repartition(
+      { latestWith: { major: '1' } },
+      { schema: avroOf(id), metadata: { properties: { major: '1' } } },
+      { schema: avroOf(id, unit), metadata: { properties: { major: '2' } }, ruleSet: { migrationRules: [down] } },
+    )
+    for (const major of '12') await send({ latestWith: { major } }, long)
+    expect([seen, warn.mock.calls]).toEqual([[short, short], []])
+  })
+
   const rule = { name: 'any', kind: 'CONDITION', type: 'CEL', mode: 'READ', expr: 'true' }
   test.for([
     ['has read rules', 'in-value', { ruleSet: { domainRules: [rule] } }],
