@@ -19,6 +19,7 @@ const { Admin, Consumer, Producer } = await import(pathToFileURL(require.resolve
 const { version } = JSON.parse(readFileSync(join(folder, 'node_modules/@platformatic/kafka/package.json'), 'utf8'))
 
 const topicResource = 2
+const unknownTopic = 3
 const controlBatch = 0x20
 
 let options
@@ -49,7 +50,14 @@ const verbs = {
 
   async cluster() {
     const topics = await admin().listTopics()
-    const metadata = await admin().metadata({ topics, forceUpdate: true })
+    let metadata
+    try {
+      metadata = await admin().metadata({ topics, forceUpdate: true })
+    } catch (error) {
+      // The list may come from a broker that has not seen a deletion yet.
+      if (firstProtocolCode(error) === unknownTopic) return verbs.cluster()
+      throw error
+    }
     return {
       brokers: [...metadata.brokers.values()].map(({ host, port }) => `${host}:${port}`),
       topics: Object.fromEntries([...metadata.topics].map(([name, topic]) => [name, topic.partitionsCount])),
@@ -302,7 +310,7 @@ function firstProtocolCode(error) {
   if (error === undefined || error === null) return undefined
   if (typeof error.apiCode === 'number') return error.apiCode
   // Errors that the client derives from metadata have no code.
-  if (/^Unknown topic /.test(error.message)) return 3
+  if (/^Unknown topic /.test(error.message)) return unknownTopic
   for (const inner of [...(error.errors ?? []), error.cause]) {
     const code = firstProtocolCode(inner)
     if (code !== undefined) return code

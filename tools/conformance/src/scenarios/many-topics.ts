@@ -11,6 +11,8 @@ export const manyTopics: Scenario = {
   needs: [],
   async run(stage) {
     const { client, company } = stage
+    // On a busy machine, three brokers can need a minute to create 3,000 logs.
+    await stage.open(undefined, 90_000)
     const prefix = stage.topicName()
     const names = Array.from({ length: topicCount }, (_, index) => `${prefix}-${index}`)
     await stage.createTopics(names.map((name) => ({ name, partitions: partitionCount, configs: {} })))
