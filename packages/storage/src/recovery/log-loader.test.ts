@@ -1,7 +1,7 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { damageFile, type FileDamage, fileDamages } from '@ottla/platform/testing'
 import { BatchView, batches } from '@ottla/protocol/record'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import type { LogConfig } from '../config.ts'
 import { OffsetIndex } from '../indexes/offset-index.ts'
 import type { OpenLogOptions, PartitionLog } from '../partition/partition-log.ts'
@@ -55,6 +55,18 @@ async function overwrite(node: SimulatedNode, path: string, change: (bytes: Uint
 }
 
 const warnings = (world: World) => world.log.lines().filter((line) => line.level === 'warn')
+
+test('recovers an empty log without opening a file, and then appends to it', () =>
+  new World(11).runOn('a', async (node) => {
+    await (await open(node)).close()
+    const { disk } = node.platform
+    const spies = [vi.spyOn(disk, 'open'), vi.spyOn(disk, 'readFile')]
+    const log = await open(node, unclean)
+    expect(spies.flatMap(({ mock }) => mock.calls.map(([path]) => path))).toEqual([])
+    await log.append(testBatch(4), fromClient)
+    await log.close()
+    expect((await open(node)).logEndOffset).toBe(4)
+  }))
 
 describe('after a clean shutdown', () => {
   test('the log is unchanged and opens without scanning its batches', () =>

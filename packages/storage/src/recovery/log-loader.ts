@@ -114,7 +114,7 @@ class LogLoader {
   readonly #producers = new ProducerState()
   #epochs = new LeaderEpochs()
   /** Whether the leader epoch checkpoint was lost, so that the epochs must be rebuilt from the batches. */
-  #areEpochsLost = false
+  #areEpochsLost = true
   #segments: Segment[] = []
   /** The offsets of the producer snapshots, in ascending order. */
   #snapshots: number[] = []
@@ -149,7 +149,6 @@ class LogLoader {
   async #load(): Promise<LoadedLog> {
     const { path, recoveryPoint, isRecoveryPointLost = false, wasCleanShutdown } = this.#options
     await this.#readFolder()
-    await this.#readEpochs()
     const checkpointedStart = await this.#findStart()
     this.#producers.advanceHighWatermark(this.#options.highWatermark)
     let logEndOffset = await this.#findEnd()
@@ -208,6 +207,7 @@ class LogLoader {
       this.#writtenChecksums = (await readTextFile(disk, joinPath(path, TRANSACTION_CHECKSUMS))) ?? ''
       this.#checksumOf = parseTransactionChecksums(this.#writtenChecksums)
     }
+    if (names.some(({ name }) => name === LEADER_EPOCH_CHECKPOINT)) await this.#readEpochs()
     const bases = new Set<number>()
     const withIndex = new Set<number>()
     const withTransactions = new Set<number>()

@@ -332,6 +332,8 @@ export class Segment implements IndexHolder {
 
   /** Visits the batches of the `.log` file. See `scanBatches`. */
   scan(options: ScanOptions, visit: Parameters<typeof scanBatches>[2]): Promise<ScanResult> {
+    // A node can have thousands of empty segments, and recovery need not open them.
+    if (options.to === 0 && !this.#isGone) return Promise.resolve({ end: options.from, damage: undefined })
     return this.withLog((file) => scanBatches(file, { ...options, clock: this.#clock }, visit))
   }
 
