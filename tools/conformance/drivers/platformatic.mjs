@@ -48,14 +48,14 @@ const verbs = {
     await Promise.all([...open.map((client) => client.close()), ...joined.map((consumer) => consumer.close(true))])
   },
 
-  async cluster() {
+  async cluster({ untilMs = Date.now() + 30_000 } = {}) {
     const topics = await admin().listTopics()
     let metadata
     try {
       metadata = await admin().metadata({ topics, forceUpdate: true })
     } catch (error) {
       // The list may come from a broker that has not seen a deletion yet.
-      if (firstProtocolCode(error) === unknownTopic) return verbs.cluster()
+      if (firstProtocolCode(error) === unknownTopic && Date.now() < untilMs) return verbs.cluster({ untilMs })
       throw error
     }
     return {

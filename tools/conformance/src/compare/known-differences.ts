@@ -139,7 +139,13 @@ export const knownDifferences: readonly KnownDifference[] = [
     cases: /^alter client quotas/,
     steps: /^(an entity twice: then|an address by name)/,
   },
-  { title: 'Repeated batches after a crash', cases: /^idempotence: after a kill/, steps: /^sequence 4 again$/ },
+  {
+    title: 'Repeated batches after a crash',
+    cases: /^idempotence: after a kill/,
+    steps: /^sequence 4 again$/,
+    paths: /\.(errorCode|baseOffset|logAppendTimeMs)$/,
+    values: /^("OUT_OF_ORDER_SEQUENCE_NUMBER"|-1)$/,
+  },
   { title: 'A static member repeats its join', cases: /^consumer groups: static members/, steps: /^the same again$/ },
   {
     title: 'Groups that become classic',
