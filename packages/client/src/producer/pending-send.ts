@@ -71,20 +71,23 @@ export class PendingSend {
 
   /** The partition and offset of each record, once all are written. */
   get records(): ProducedRecord[] {
-    const records: ProducedRecord[] = []
     const spans = this.#spans
+    let count = 0
+    for (let at = 1; at < spans.length; at += 2) count += spans[at]!
+    const records = new Array<ProducedRecord>(count)
+    let index = 0
     for (let run = 0; run < this.#batches.length; run += 1) {
       const batch = this.#batches[run]!
       const { partition } = batch.queue
       const first = spans[2 * run]!
       const end = first + spans[2 * run + 1]!
       if (batch.parts !== undefined || batch.appendTimeMs >= 0) {
-        for (let delta = first; delta < end; delta += 1) records.push({ partition, ...batch.outcomeOf(delta) })
+        for (let delta = first; delta < end; delta += 1) records[index++] = { partition, ...batch.outcomeOf(delta) }
         continue
       }
       const { baseOffset } = batch
       for (let delta = first; delta < end; delta += 1) {
-        records.push({ partition, offset: baseOffset < 0 ? -1 : baseOffset + delta })
+        records[index++] = { partition, offset: baseOffset < 0 ? -1 : baseOffset + delta }
       }
     }
     return records
