@@ -51,9 +51,14 @@ export async function soak(minutes: number, say: Say): Promise<boolean> {
   const client = await connectTo(nodes.bootstrap, { requestTimeoutMs: 30_000 })
   try {
     await until('all brokers are registered', async () => (await client.admin.cluster.describe()).brokers.length === 3)
-    const activities = await prepareLoad(client, nodes.bootstrap)
+    const [writes, ...others] = await prepareLoad(client, nodes.bootstrap)
     const endMs = performance.now() + minutes * 60_000
-    const results = await Promise.all(activities.map((activity) => repeat(activity, endMs, say)))
+    // A group reads only new records, so the writes must outlast its last round.
+    let areOthersDone = false
+    const writing = repeat(writes, () => areOthersDone, say)
+    const results = await Promise.all(others.map((activity) => repeat(activity, () => performance.now() >= endMs, say)))
+    areOthersDone = true
+    results.push(await writing)
     results.push(...nodes.all.map((node) => reportTrends(node, say)), await reportCounters(metricsPorts, say))
     return results.every(Boolean)
   } finally {
@@ -76,9 +81,9 @@ function addProbe(program: BrokerProgram, metricsPort: number): BrokerProgram {
   }
 }
 
-async function repeat({ name, pauseMs, run }: Activity, endMs: number, say: Say): Promise<boolean> {
+async function repeat({ name, pauseMs, run }: Activity, isOver: () => boolean, say: Say): Promise<boolean> {
   let [round, failures] = [0, 0]
-  for (; performance.now() < endMs; round++) {
+  for (; !isOver(); round++) {
     await run(round).catch((error: unknown) => {
       failures++
       say(`${name}, round ${round}: ${error}`)

@@ -16,7 +16,7 @@ const TIERED = { 'remote.storage.enable': 'true', 'local.retention.ms': '10000',
 const COMPACTED = { 'cleanup.policy': 'compact', 'delete.retention.ms': '60000', 'min.cleanable.dirty.ratio': '0.1' }
 
 /** Creates the topics, and returns the activities. Groups, transactional ids and topics get a new name in each round. */
-export async function prepareLoad(client: Client, bootstrap: string): Promise<Activity[]> {
+export async function prepareLoad(client: Client, bootstrap: string): Promise<[writes: Activity, ...Activity[]]> {
   const { admin } = client
   const create = async (name: string, configs: Record<string, string>) =>
     succeeded(
