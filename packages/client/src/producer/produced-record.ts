@@ -6,14 +6,17 @@ export interface ProducedRecord {
    * report where.
    */
   readonly offset: number
-  /** The broker's timestamp, only for topics with `message.timestamp.type=LogAppendTime`. */
+  /**
+   * The broker's timestamp, for topics with `message.timestamp.type=LogAppendTime`. Other topics have none, except that
+   * a broker reports a batch's largest timestamp if an earlier attempt has written it.
+   */
   readonly appendTimeMs?: number
 }
 
 /** Consecutive records of one send in one partition. */
 export interface ProducedBatch extends ProducedRecord {
   readonly recordCount: number
-  /** The broker's timestamp for topics with `LogAppendTime`, otherwise -1. */
+  /** As in `ProducedRecord`, but -1 if there is none. */
   readonly appendTimeMs: number
   readonly logStartOffset: number
 }
