@@ -35,8 +35,14 @@ export async function replayRest(file: string, sessionKey: string, tell: (line: 
     for (const [port, groupId] of GROUPS) workers.set(port, await start(broker.bootstrap, groupId))
     const key = { type: 'session-key', key: sessionKey, algorithm: 'HmacSHA256', createdMs: Date.now() } as const
     await workers.get(28085)?.herder.leader.exclusive('', () => workers.get(28085)!.herder.leader.write([key]))
-    for (const [index, recorded] of readLines<RestLine>(file).entries()) {
+    const lines = readLines<RestLine>(file)
+    for (const [index, recorded] of lines.entries()) {
       const line = JSON.parse(JSON.stringify(recorded).replaceAll(RECORDED_FOLDER, broker.folder)) as RestLine
+      // Offsets do not advance after a stop, so the tasks must reach the recorded ones before it.
+      const next = lines[index + 1]
+      const stopped = /^PUT (.*)\/stop$/.exec(line.request)?.[1]
+      if (stopped !== undefined && next?.request === `GET ${stopped}/offsets`)
+        await replay(next, workers.get(next.port)!)
       const { difference, intent } = await replay(line, workers.get(line.port)!)
       if (intent === undefined) tally.add(`line ${index + 1} (${line.request})`, difference)
       else tally.excuse(`on purpose: ${intent}`)
