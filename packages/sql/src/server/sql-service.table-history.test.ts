@@ -97,7 +97,8 @@ test("a join goes on after the topic of another query's table was created again"
   replay(`CREATE TABLE t AS SELECT * FROM prices; ${join('orders', 't')}`, async (sql) => {
     await sql.client.admin.topics.delete(['T'])
     await sql.client.admin.createTopic({ name: 'T', partitions: 2 })
-    await sql.world.sleep(5000)
+    // A query that sees the topic missing restarts after about 15 seconds.
+    await sql.world.sleep(20_000)
     await sql.write('orders', [{ key: 'tea', value: { m: 9 } }])
     await sql.world.sleep(5000)
     expect((await sql.query('SELECT o_k FROM r WHERE m = 9;')).slice(0, -1)).toEqual(['tea'])
