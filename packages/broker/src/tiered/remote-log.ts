@@ -80,17 +80,28 @@ export class RemoteLog {
    * computed from the segments that exist now, without gaps, so a copy that was deleted never counts.
    */
   get copiedEndOffset(): number {
-    let offset = this.log.logStartOffset
+    const start = this.#copyStartOffset
+    let offset = start
     for (const { segment, endOffset } of this.matching({ fromOffset: offset })) {
       if (segment.startOffset > offset) break
       if (endOffset > segment.endOffset && !this.#condemned.has(segment.id)) offset = Math.max(offset, endOffset)
     }
-    return offset
+    // An empty first segment serves the reads of its offsets until the records after it are copied.
+    return offset > start ? offset : this.log.logStartOffset
+  }
+
+  /** A log that begins with a wide gap has an empty first segment. Without a leader epoch, that cannot be copied. */
+  get #copyStartOffset(): number {
+    const { logStartOffset, epochs } = this.log
+    const epochsStart = epochs[0]?.startOffset ?? 0
+    if (epochsStart <= logStartOffset) return logStartOffset
+    const [first] = this.log.closedSegmentsFrom(logStartOffset)
+    return first?.sizeBytes === 0 && first.endOffset <= epochsStart ? first.endOffset : logStartOffset
   }
 
   /** The closed local segments that are not copied yet. */
   get uncopied(): ClosedSegment[] {
-    return this.log.closedSegmentsFrom(this.copiedEndOffset)
+    return this.log.closedSegmentsFrom(Math.max(this.copiedEndOffset, this.#copyStartOffset))
   }
 
   /**

@@ -222,15 +222,18 @@ describe('copying', { tags: 'slow' }, () => {
       succeeded(await scene.client.admin.configs.alter([{ resource: { type: 'topic', name: 'orders' }, changes }]))
       await scene.setSourceLog([batchAt(start, ['a']), batchAt(start + 9, ['b'])])
       await scene.untilCopied(start + 10)
-      const { volume } = scene.target.node(await scene.leaderId()).node.disk
-      await scene.target.until('all records are remote', () =>
-        volume
-          .directory(FOLDER, 'list')
-          .entries()
-          .every(([name]) => !name.endsWith('.log') || Number.parseInt(name, 10) > start),
-      )
-      await scene.changeLeader()
-      expect(await scene.read()).toEqual([`${start} a`, `${start + 9} b`])
+      for (let turn = 0; turn < 2; turn++) {
+        const { volume } = scene.target.node(await scene.leaderId()).node.disk
+        await scene.target.until('all records are remote', () =>
+          volume
+            .directory(FOLDER, 'list')
+            .entries()
+            .every(([name]) => !name.endsWith('.log') || Number.parseInt(name, 10) > start),
+        )
+        expect(await scene.read()).toEqual([`${start} a`, `${start + 9} b`])
+        await scene.changeLeader()
+        expect(await scene.read()).toEqual([`${start} a`, `${start + 9} b`])
+      }
       expect(scene.world.log.errors()).toEqual([])
     }),
   )
