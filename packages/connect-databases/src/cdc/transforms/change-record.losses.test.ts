@@ -7,6 +7,7 @@ import { outboxEventRouter } from './outbox-router.ts'
 
 const deletion = (region: string | null) => ({ op: 'd', before: { id: 1, region } })
 const update = (...removedFields: string[]) => ({ op: 'u', updateDescription: { removedFields } })
+const expands = { 'table.expand.json.payload': 'true', 'field.name.adjustment.mode': 'avro' }
 const order = (total: string) => ({
   op: 'c',
   after: { id: 1, aggregatetype: 'order', aggregateid: 7, payload: `{"total": ${total}}` },
@@ -16,13 +17,10 @@ it.each<[string, typeof outboxEventRouter, Properties, Struct, Struct]>([
   ['drops a truncation', extractNewRecordState, {}, deletion(null), { op: 't' }],
   ['route.by.field', extractNewRecordState, { 'route.by.field': 'region' }, deletion('eu'), deletion(null)],
   ['partial update', extractNewDocumentState, {}, update(), update('phone')],
-  [
-    'rounds a number',
-    outboxEventRouter,
-    { 'table.expand.json.payload': 'true' },
-    order('1.100000000000000000'),
-    order('1.123456789012345678'),
-  ],
+  ['rounds a number', outboxEventRouter, expands, order('1.100000000000000000'), order('1.123456789012345678')],
+  ['empty array', outboxEventRouter, expands, order('[{"a": []}, {"a": [1], "b": null}]'), order('[]')],
+  ['empty array', outboxEventRouter, expands, order('[[], [1]]'), order('[{"a": []}, {"a": 1}]')],
+  ['same field name', outboxEventRouter, expands, order('{"a-b": 1, "a-c": 2}'), order('{"a-b": 1, "a_b": 2}')],
 ])('a transform reports the change that it loses: %s', (problem, plugin, settings, kept, lost) => {
   const transform = plugin.create(settings)
   const losses: unknown[] = []

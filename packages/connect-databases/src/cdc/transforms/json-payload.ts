@@ -16,6 +16,10 @@ export interface ExpansionOptions {
 /** A double keeps every number with this many digits. */
 const EXACT_DIGITS = 15
 const optional = { optional: true }
+const DROPS_ARRAY =
+  'EventRouter drops an empty array of a payload, or one with only nulls, because it has no type. Set table.expand.json.payload=false'
+const MERGES_KEYS =
+  'EventRouter gives two keys of a payload the same field name, and drops one. Set field.name.adjustment.mode=avro_unicode'
 
 /** The items of an array have different types, which no Connect schema can describe. */
 class MixedItems extends Error {}
@@ -76,13 +80,19 @@ function merge(one: ConnectSchema | undefined, other: ConnectSchema | undefined)
 function convert(json: Json, schema: ConnectSchema, options: ExpansionOptions): ConnectValue {
   if (json === null || typeof json !== 'object') return json
   if (json instanceof JsonNumber) return schema.type === 'int64' ? int64(BigInt(json.text)) : toNumber(json, options)
-  // An empty array has no type of its own, so another item may have given its field any type.
-  if (!isJsonObject(json))
-    return schema.type === 'array' ? json.map((item) => convert(item, schema.valueSchema!, options)) : null
+  if (!isJsonObject(json)) {
+    if (schema.type === 'array') return json.map((item) => convert(item, schema.valueSchema!, options))
+    // An empty array has no type of its own, so another item may have given its field any type.
+    options.onLoss?.(DROPS_ARRAY)
+    return null
+  }
   const values = new Map([...json].reverse().map(([key, value]) => [options.nameField(key), value]))
-  return Object.fromEntries(
+  if (values.size < json.size) options.onLoss?.(MERGES_KEYS)
+  const struct = Object.fromEntries(
     schema.fields!.map((field) => [field.name, convert(values.get(field.name) ?? null, field.schema, options)]),
   )
+  for (const [name, value] of values) if (value !== null && !Object.hasOwn(struct, name)) options.onLoss?.(DROPS_ARRAY)
+  return struct
 }
 
 function toNumber({ text }: JsonNumber, { onLoss }: ExpansionOptions): number {
