@@ -1,5 +1,6 @@
 // @ts-nocheck
 
+import { endTransactionBatch, RecordBatchBuilder } from '@ottla/protocol/record'
 import { expect, it, vi } from 'vitest'
 import { RemoteStorageError } from './errors.ts'
 import { parseChunkIndex, variableChunkIndex } from './layouts/aiven/chunk-index.ts'
@@ -381,4 +382,43 @@ it('restores a segment only up to an epoch that the latest leader does not know'
     endOffset: 24,
     gaps: [],
   })
+})
+
+/** Copies a transaction that is longer than one read. The metadata claims a transaction index, but there is none. */
+async function copyWithoutTransactionIndex(result, markerProducerId = 7) {
+  const storage = await openTestStorage(LOCAL)
+  const producer = { producerId: 7, producerEpoch: 0, partitionLeaderEpoch: 0 }
+  const builder = new RecordBatchBuilder({ ...producer, baseOffset: 10, baseSequence: 0, isTransactional: true })
+  builder.append(FIRST_TIMESTAMP_MS, null, new Uint8Array(1_500_000))
+  const marker = { baseOffset: 11, result, coordinatorEpoch: 0, timestampMs: FIRST_TIMESTAMP_MS }
+  const log = Buffer.concat([
+    builder.buildSync(),
+    endTransactionBatch({ ...producer, ...marker, producerId: markerProducerId }),
+  ])
+  const copy = testSegment(10, 11)
+  const segment = { ...copy.segment, sizeBytes: log.length, isTxnIndexEmpty: false }
+  await storage.copySegment(segment, { ...copy.data, log: readerOf(log) })
+  return { storage, segment }
+}
+
+it('reports a lost transaction index until it is put back, and scans the segment only once', async () => {
+  const { storage, segment } = await copyWithoutTransactionIndex('ABORT')
+  const fetchIndex = () => storage.fetchIndex(segment, 'transaction')
+  const { findings } = await verify(storage, [segment], { localStartOffset: 12 })
+  expect(findings).toMatchObject([{ problem: 'corrupt' }])
+  const openLog = vi.spyOn(storage.layout, 'openLog')
+  await expect(fetchIndex()).rejects.toMatchObject(corrupt('lacks the abort at offset 11'))
+  expect(openLog).not.toHaveBeenCalled()
+
+  const index = Buffer.alloc(34).fill(7, 9, 10).fill(10, 17, 18).fill(11, 25, 26).fill(12, 33)
+  await storage.objects.put(storage.layout.keysOf(segment).at(-1), index)
+  expect(Buffer.from(await fetchIndex())).toEqual(index)
+})
+
+it.each([
+  ['a commit', 'COMMIT', 7],
+  ['an abort without records', 'ABORT', 8],
+])('needs no transaction index for a segment of Kafka 3 with %s', async (_, result, producerId) => {
+  const { storage, segment } = await copyWithoutTransactionIndex(result, producerId)
+  expect(await storage.fetchIndex(segment, 'transaction')).toHaveLength(0)
 })

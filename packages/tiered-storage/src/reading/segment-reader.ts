@@ -1,7 +1,7 @@
 import { type Clock, type Logger, RecentMap, SharedMemory } from '@ottla/platform'
 import { DECOMPRESSED_BYTES_MAX } from '@ottla/protocol/compression'
 import { BATCH_HEADER_BYTES, BatchView, batches, batchSizeAt, CorruptBatchError } from '@ottla/protocol/record'
-import type { TimestampedOffset } from '@ottla/storage'
+import { findUnlistedAbort, SeenAborts, type TimestampedOffset } from '@ottla/storage'
 import { corruptObject, hasKind, type RemoteStorageError } from '../errors.ts'
 import { formatFileName, INDEX_KINDS, type IndexKind, type Layout } from '../layouts/layout.ts'
 import type { RemoteSegment } from '../metadata/remote-segment.ts'
@@ -54,6 +54,8 @@ export class SegmentReader {
   /** The position at which each recent read ended. A read that continues there needs no index, and starts a prefetch. */
   readonly #resumePositions = new RecentMap<number>({ sizeMax: 4096, idleMsMax: 60_000 })
   readonly #corruptions = new RecentMap<Corruption>({ sizeMax: 1024, idleMsMax: 60_000 })
+  /** The offset of the first abort in each scanned segment, or -1. */
+  readonly #firstAborts = new RecentMap<number>({ sizeMax: 4096, idleMsMax: 3_600_000 })
 
   constructor(
     { clock, logger }: { clock: Clock; logger: Logger },
@@ -84,9 +86,37 @@ export class SegmentReader {
       if (damage !== undefined) throw corruptObject(this.#indexKeyOf(segment, kind), `the index ${damage}`)
       return index
     }
-    return this.#forgetIfCorrupt(segment, () =>
-      this.#indexes.get(this.#indexKeyOf(segment, kind), (index) => index.length + ENTRY_BYTES, load),
+    const mayBeLost = kind === 'transaction' && !segment.isTxnIndexEmpty && this.#layout.hidesLostTransactionIndex
+    const get = () => this.#indexes.get(this.#indexKeyOf(segment, kind), (index) => index.length + ENTRY_BYTES, load)
+    const getChecked = async () => {
+      const index = await get()
+      if (index.length === 0) await this.#requireNoAbort(segment)
+      return index
+    }
+    return this.#forgetIfCorrupt(segment, mayBeLost ? getChecked : get)
+  }
+
+  /** Before Kafka 4.0 the metadata claimed a transaction index for every segment, so only the batches prove a loss. */
+  async #requireNoAbort(segment: RemoteSegment): Promise<void> {
+    const offset =
+      this.#firstAborts.get(segment.id, this.#clock.monotonicMs()) ??
+      this.#firstAborts.set(segment.id, await this.#findFirstAbort(segment), this.#clock.monotonicMs())
+    if (offset < 0) return
+    throw corruptObject(
+      this.#indexKeyOf(segment, 'transaction'),
+      `it lacks the abort at offset ${offset}. Put the .txnindex back, or move the group to offset ${segment.endOffset + 1}`,
     )
+  }
+
+  async #findFirstAbort(segment: RemoteSegment): Promise<number> {
+    const seen = new SeenAborts()
+    for (let offset = segment.startOffset; ; ) {
+      const read = await this.readBatches(segment, { offset, maxBytes: SCAN_BYTES, minOneBatch: true })
+      const found = findUnlistedAbort([read.bytes], [], seen)
+      read.memory?.release()
+      if (found !== undefined || read.isAtEnd) return found ?? -1
+      offset = read.nextOffset
+    }
   }
 
   /** A consumer retries a corrupt offset many times a second, and without a backoff each try would download it again. */
