@@ -16,10 +16,9 @@ export interface ExpansionOptions {
 /** A double keeps every number with this many digits. */
 const EXACT_DIGITS = 15
 const optional = { optional: true }
-const DROPS_ARRAY =
-  'EventRouter drops an empty array of a payload, or one with only nulls, because it has no type. Set table.expand.json.payload=false'
-const MERGES_KEYS =
-  'EventRouter gives two keys of a payload the same field name, and drops one. Set field.name.adjustment.mode=avro_unicode'
+const KEEP_AS_STRING = 'set transforms.<alias>.table.expand.json.payload=false and use StringConverter'
+const DROPS_ARRAY = `EventRouter drops an empty array of a payload, or one with only nulls. To keep it, ${KEEP_AS_STRING}`
+const MERGES_KEYS = 'EventRouter gives two keys of a payload the same field name, and drops one. Rename one of them'
 
 /** The items of an array have different types, which no Connect schema can describe. */
 class MixedItems extends Error {}
@@ -98,8 +97,6 @@ function convert(json: Json, schema: ConnectSchema, options: ExpansionOptions): 
 function toNumber({ text }: JsonNumber, { onLoss }: ExpansionOptions): number {
   const exact = text.length > EXACT_DIGITS ? Decimal.parse(text) : undefined
   if (exact !== undefined && !fitsFloat(exact, 64))
-    onLoss?.(
-      'EventRouter rounds a number of a payload to a double. Write it as a string, or set table.expand.json.payload=false',
-    )
+    onLoss?.(`EventRouter rounds a number of a payload to a double. Write it as a string, or ${KEEP_AS_STRING}`)
   return Number(text)
 }
