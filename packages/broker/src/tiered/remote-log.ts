@@ -51,7 +51,10 @@ export class RemoteLog {
     this.#condemned = condemned
     this.chase = new FollowerChase(clock)
     const mayDeleteLocal = () => (partition.isLeader ? !this.chase.keepsLocalSegments : this.isTrusted)
-    partition.log.copiedEndOffset = () => (mayDeleteLocal() ? this.copiedEndOffset : 0)
+    partition.log.copiedEndOffset = () => {
+      this.coverLeadingGap()
+      return mayDeleteLocal() ? this.copiedEndOffset : 0
+    }
   }
 
   get log(): PartitionLog {
@@ -80,28 +83,31 @@ export class RemoteLog {
    * computed from the segments that exist now, without gaps, so a copy that was deleted never counts.
    */
   get copiedEndOffset(): number {
-    const start = this.#copyStartOffset
-    let offset = start
+    let offset = this.log.logStartOffset
     for (const { segment, endOffset } of this.matching({ fromOffset: offset })) {
       if (segment.startOffset > offset) break
       if (endOffset > segment.endOffset && !this.#condemned.has(segment.id)) offset = Math.max(offset, endOffset)
     }
-    // An empty first segment serves the reads of its offsets until the records after it are copied.
-    return offset > start ? offset : this.log.logStartOffset
+    return offset
   }
 
-  /** A log that begins with a wide gap has an empty first segment. Without a leader epoch, that cannot be copied. */
-  get #copyStartOffset(): number {
-    const { logStartOffset, epochs } = this.log
-    const epochsStart = epochs[0]?.startOffset ?? 0
-    if (epochsStart <= logStartOffset) return logStartOffset
-    const [first] = this.log.closedSegmentsFrom(logStartOffset)
-    return first?.sizeBytes === 0 && first.endOffset <= epochsStart ? first.endOffset : logStartOffset
+  /**
+   * Gives a leader epoch to a compaction gap at the start of the log, for which a follower has none. Without one, an
+   * empty first segment cannot be copied, and a restart moves the log start offset past the groups inside the gap.
+   */
+  coverLeadingGap(): void {
+    const { log } = this
+    const start = log.servedStartOffset
+    if ((log.epochs[0]?.startOffset ?? 0) <= start || log.config.tiering === undefined || log.areRemoteEpochsLost)
+      return
+    const isEmpty = start === log.logStartOffset && log.closedSegmentsFrom(start)[0]?.sizeBytes === 0
+    const copy = this.find(start)?.segment
+    if (isEmpty || (copy !== undefined && copy.startOffset <= start)) log.extendFirstEpoch()
   }
 
   /** The closed local segments that are not copied yet. */
   get uncopied(): ClosedSegment[] {
-    return this.log.closedSegmentsFrom(Math.max(this.copiedEndOffset, this.#copyStartOffset))
+    return this.log.closedSegmentsFrom(this.copiedEndOffset)
   }
 
   /**

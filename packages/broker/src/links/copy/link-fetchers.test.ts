@@ -50,15 +50,15 @@ class Scene {
     this.client = new Client({ bootstrapServers: 'node-1:9092,node-2:9092', platform })
   }
 
-  /** Replaces the source's log with one segment. With `endOffset`, an empty segment follows. */
-  async setSourceLog(batches: readonly Uint8Array[], endOffset?: number): Promise<void> {
+  /** Replaces the source's log with one segment. With `emptyAt`, it also gets an empty one at that offset. */
+  async setSourceLog(batches: readonly Uint8Array[], emptyAt?: number): Promise<void> {
     await this.source.stop()
     const { disk } = this.source.node(1).node.restart()
     for (const { name } of await disk.list(FOLDER))
       if (name !== 'partition.metadata') await disk.remove(`${FOLDER}/${name}`)
     const pathOf = (offset: number) => `${FOLDER}/${String(offset).padStart(20, '0')}.log`
     if (batches[0]) await overwriteContent(disk, pathOf(new BatchView(batches[0]).baseOffset), Buffer.concat(batches))
-    if (endOffset !== undefined) await overwriteContent(disk, pathOf(endOffset), new Uint8Array(0))
+    if (emptyAt !== undefined) await overwriteContent(disk, pathOf(emptyAt), new Uint8Array(0))
     await this.source.start()
   }
 
@@ -211,31 +211,39 @@ describe('copying', { tags: 'slow' }, () => {
       }
     }))
 
-  test.each([500, 2 ** 40])('tiers a copy that starts at offset %i', (start) =>
-    withScene({ 'remote.storage.enable': 'false', 'segment.ms': '100' }, async (scene) => {
-      await scene.link()
-      await scene.untilCopied(0)
-      const changes = [
-        { name: 'remote.storage.enable', operation: 'set', value: 'true' },
-        { name: 'local.retention.ms', operation: 'set', value: '1' },
-      ] as const
-      succeeded(await scene.client.admin.configs.alter([{ resource: { type: 'topic', name: 'orders' }, changes }]))
-      await scene.setSourceLog([batchAt(start, ['a']), batchAt(start + 9, ['b'])])
-      await scene.untilCopied(start + 10)
-      for (let turn = 0; turn < 2; turn++) {
-        const { volume } = scene.target.node(await scene.leaderId()).node.disk
-        await scene.target.until('all records are remote', () =>
-          volume
-            .directory(FOLDER, 'list')
-            .entries()
-            .every(([name]) => !name.endsWith('.log') || Number.parseInt(name, 10) > start),
+  test.each([500, 2 ** 40].flatMap((start) => [[start, start] as const, [start, 0] as const]))(
+    'tiers a copy with records from offset %i, and keeps its log start offset %i',
+    (start, logStart) =>
+      withScene({ 'remote.storage.enable': 'false', 'segment.ms': '100' }, async (scene) => {
+        await scene.link()
+        await scene.untilCopied(0)
+        const changes = [
+          { name: 'remote.storage.enable', operation: 'set', value: 'true' },
+          { name: 'local.retention.ms', operation: 'set', value: '1' },
+        ] as const
+        succeeded(await scene.client.admin.configs.alter([{ resource: { type: 'topic', name: 'orders' }, changes }]))
+        await scene.setSourceLog(
+          [batchAt(start, ['a']), batchAt(start + 9, ['b'])],
+          logStart < start ? logStart : undefined,
         )
-        expect(await scene.read()).toEqual([`${start} a`, `${start + 9} b`])
-        await scene.changeLeader()
-        expect(await scene.read()).toEqual([`${start} a`, `${start + 9} b`])
-      }
-      expect(scene.world.log.errors()).toEqual([])
-    }),
+        await scene.untilCopied(start + 10)
+        for (let turn = 0; turn < 4; turn++) {
+          const { volume } = scene.target.node(await scene.leaderId()).node.disk
+          await scene.target.until('all records are remote', () =>
+            volume
+              .directory(FOLDER, 'list')
+              .entries()
+              .every(([name]) => !name.endsWith('.log') || Number.parseInt(name, 10) > start),
+          )
+          expect(await scene.read()).toEqual([`${start} a`, `${start + 9} b`])
+          await scene.changeLeader()
+          expect(await scene.read()).toEqual([`${start} a`, `${start + 9} b`])
+          await scene.world.sleep(10_000)
+          // A group inside the gap would otherwise be out of range, and reset to the end.
+          expect((await scene.client.admin.partitions.bounds(place)).earliest).toBe(logStart)
+        }
+        expect(scene.world.log.errors()).toEqual([])
+      }),
   )
 
   test('reports a gap at the end of a topic that is no longer compacted, until a record follows', () =>
