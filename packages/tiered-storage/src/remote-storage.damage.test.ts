@@ -1,6 +1,7 @@
 // @ts-nocheck
 
 import { endTransactionBatch, RecordBatchBuilder } from '@ottla/protocol/record'
+import { encodeProducerSnapshot } from '@ottla/storage'
 import { expect, it, vi } from 'vitest'
 import { RemoteStorageError } from './errors.ts'
 import { parseChunkIndex, variableChunkIndex } from './layouts/aiven/chunk-index.ts'
@@ -413,6 +414,19 @@ it('reports a lost transaction index until it is put back, and scans the segment
   const index = Buffer.alloc(34).fill(7, 9, 10).fill(10, 17, 18).fill(11, 25, 26).fill(12, 33)
   await storage.objects.put(storage.layout.keysOf(segment).at(-1), index)
   expect(Buffer.from(await fetchIndex())).toEqual(index)
+})
+
+it('reports a lost transaction index if the aborted records are in the previous segment', async () => {
+  const { storage, segment } = await copyWithoutTransactionIndex('ABORT', 8)
+  const fetchAfter = async (currentTxnFirstOffset) => {
+    const producer = { producerId: 8, producerEpoch: 0, coordinatorEpoch: 0, lastTimestamp: 1, batches: [] }
+    const producerSnapshot = encodeProducerSnapshot([{ ...producer, currentTxnFirstOffset }], 1)
+    const previous = testSegment(0, 9)
+    await storage.copySegment(previous.segment, { ...previous.data, producerSnapshot })
+    return storage.fetchIndex(segment, 'transaction', previous.segment)
+  }
+  expect(await fetchAfter(-1)).toHaveLength(0)
+  await expect(fetchAfter(4)).rejects.toMatchObject(corrupt('lacks the abort at offset 11'))
 })
 
 it.each([

@@ -114,6 +114,7 @@ async function findAborted(
   const toOffset = Math.min(await findSearchEnd(storage, first.segment, range.nextOffset), first.endOffset)
   const aborted: AbortedTransaction[] = []
   let offset = range.fromOffset
+  let previous: RemoteSegment | undefined
   for (let found: MatchingSegment | undefined = first, skipCount = 0; ; skipCount += 1) {
     if (found === undefined && offset >= log.logStartOffset) {
       const local = await log.abortedIn(offset, toOffset)
@@ -121,7 +122,8 @@ async function findAborted(
     }
     const { segment, endOffset } = found ?? requireSegment(remote, offset)
     if (!segment.isTxnIndexEmpty) {
-      const index = TransactionIndex.decode(await storage.fetchIndex(segment, 'transaction'), segment.startOffset)
+      const bytes = await storage.fetchIndex(segment, 'transaction', previous)
+      const index = TransactionIndex.decode(bytes, segment.startOffset)
       if (index === undefined) {
         throw new RemoteStorageError('corrupt', `the transaction index of the remote segment ${segment.id} is invalid`)
       }
@@ -132,6 +134,7 @@ async function findAborted(
       endOffset > segment.endOffset && (!segment.isTxnIndexEmpty || skipCount % SKIPS_PER_SNAPSHOT === 0)
     if (isChecked && !(await hasOpenTransaction(storage, segment, toOffset))) return aborted
     offset = endOffset
+    previous = endOffset > segment.endOffset ? segment : undefined
     found = undefined
   }
 }

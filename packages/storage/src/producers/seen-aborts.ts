@@ -20,6 +20,11 @@ export class SeenAborts {
     return this.#openProducerIds.size > 0
   }
 
+  /** Adds a transaction that has records before the first batch. */
+  addOpen(producerId: number): void {
+    this.#openProducerIds.add(producerId)
+  }
+
   add(batch: BatchView): void {
     if (!batch.isTransactional) return
     if (!batch.isControl) {

@@ -1,7 +1,8 @@
 import { type Clock, type Logger, RecentMap, SharedMemory } from '@ottla/platform'
 import { DECOMPRESSED_BYTES_MAX } from '@ottla/protocol/compression'
 import { BATCH_HEADER_BYTES, BatchView, batches, batchSizeAt, CorruptBatchError } from '@ottla/protocol/record'
-import { findUnlistedAbort, SeenAborts, type TimestampedOffset } from '@ottla/storage'
+import { decodeProducerSnapshot, findUnlistedAbort, type TimestampedOffset } from '@ottla/storage'
+import { SeenAborts } from '@ottla/storage/inspect'
 import { corruptObject, hasKind, type RemoteStorageError } from '../errors.ts'
 import { formatFileName, INDEX_KINDS, type IndexKind, type Layout } from '../layouts/layout.ts'
 import type { RemoteSegment } from '../metadata/remote-segment.ts'
@@ -79,7 +80,7 @@ export class SegmentReader {
     )
   }
 
-  fetchIndex(segment: RemoteSegment, kind: IndexKind): Promise<Uint8Array> {
+  fetchIndex(segment: RemoteSegment, kind: IndexKind, previous?: RemoteSegment): Promise<Uint8Array> {
     const load = async (signal: AbortSignal) => {
       const index = await this.#layout.readIndex(segment, kind, signal)
       const damage = findIndexDamage(index, kind, segment)
@@ -90,17 +91,18 @@ export class SegmentReader {
     const get = () => this.#indexes.get(this.#indexKeyOf(segment, kind), (index) => index.length + ENTRY_BYTES, load)
     const getChecked = async () => {
       const index = await get()
-      if (index.length === 0) await this.#requireNoAbort(segment)
+      if (index.length === 0) await this.#requireNoAbort(segment, previous)
       return index
     }
     return this.#forgetIfCorrupt(segment, mayBeLost ? getChecked : get)
   }
 
   /** Before Kafka 4.0 the metadata claimed a transaction index for every segment, so only the batches prove a loss. */
-  async #requireNoAbort(segment: RemoteSegment): Promise<void> {
+  async #requireNoAbort(segment: RemoteSegment, previous?: RemoteSegment): Promise<void> {
+    const key = `${segment.id}:${previous?.id}`
     const offset =
-      this.#firstAborts.get(segment.id, this.#clock.monotonicMs()) ??
-      this.#firstAborts.set(segment.id, await this.#findFirstAbort(segment), this.#clock.monotonicMs())
+      this.#firstAborts.get(key, this.#clock.monotonicMs()) ??
+      this.#firstAborts.set(key, await this.#findFirstAbort(segment, previous), this.#clock.monotonicMs())
     if (offset < 0) return
     throw corruptObject(
       this.#indexKeyOf(segment, 'transaction'),
@@ -108,9 +110,12 @@ export class SegmentReader {
     )
   }
 
-  async #findFirstAbort(segment: RemoteSegment): Promise<number> {
+  async #findFirstAbort(segment: RemoteSegment, previous?: RemoteSegment): Promise<number> {
     const seen = new SeenAborts()
-    for (let offset = segment.startOffset; ; ) {
+    const producers = previous && decodeProducerSnapshot(await this.fetchIndex(previous, 'producerSnapshot'))
+    for (const one of producers ?? []) if (one.currentTxnFirstOffset >= 0) seen.addOpen(one.producerId)
+    // The copies of different leaders overlap, and the snapshot is valid only at its own offset.
+    for (let offset = previous === undefined ? segment.startOffset : previous.endOffset + 1; ; ) {
       const read = await this.readBatches(segment, { offset, maxBytes: SCAN_BYTES, minOneBatch: true })
       const found = findUnlistedAbort([read.bytes], [], seen)
       read.memory?.release()
