@@ -436,3 +436,30 @@ it.each([
   const { storage, segment } = await copyWithoutTransactionIndex(result, producerId)
   expect(await storage.fetchIndex(segment, 'transaction')).toHaveLength(0)
 })
+
+it.each([
+  ['a gap in its first segment', 0, [{ from: 10, at: 0 }]],
+  [
+    'an empty first segment',
+    0,
+    [
+      { at: 0, isEmpty: true },
+      { from: 10, at: 10 },
+    ],
+  ],
+  ['deleted records', 10, [{ from: 0, at: 0 }]],
+])('restores a log with %s before its first leader epoch from offset %i', async (_, startOffset, copies) => {
+  const storage = await openTestStorage({})
+  const epochs = [{ epoch: 2, startOffset: 10 }]
+  const names = []
+  for (const { from = 0, at, isEmpty } of copies) {
+    const { segment, data } = testSegment(from, isEmpty ? 9 : 15)
+    names.push({ ...segment, startOffset: at, ...(isEmpty ? { sizeBytes: 0 } : { epochs }) })
+    await storage.copySegment(names.at(-1), { ...data, leaderEpochs: Buffer.from('0\n1\n2 10\n') })
+  }
+  // The last leader is an older replica, which still knows the epoch of the gap.
+  await storage.savePartition({ ...info, leaderEpochs: [...info.leaderEpochs, ...epochs] })
+  const plan = await planRestore(storage, orders, names)
+  expect(plan).toMatchObject({ startOffset, endOffset: 16, epochs, gaps: [], damage: [] })
+  expect(plan.segments.map(({ id }) => id)).toEqual(names.map(({ id }) => id))
+})

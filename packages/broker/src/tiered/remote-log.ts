@@ -51,10 +51,7 @@ export class RemoteLog {
     this.#condemned = condemned
     this.chase = new FollowerChase(clock)
     const mayDeleteLocal = () => (partition.isLeader ? !this.chase.keepsLocalSegments : this.isTrusted)
-    partition.log.copiedEndOffset = () => {
-      this.coverLeadingGap()
-      return mayDeleteLocal() ? this.copiedEndOffset : 0
-    }
+    partition.log.copiedEndOffset = () => (mayDeleteLocal() ? this.copiedEndOffset : 0)
   }
 
   get log(): PartitionLog {
@@ -89,20 +86,6 @@ export class RemoteLog {
       if (endOffset > segment.endOffset && !this.#condemned.has(segment.id)) offset = Math.max(offset, endOffset)
     }
     return offset
-  }
-
-  /**
-   * Gives a leader epoch to a compaction gap at the start of the log, for which a follower has none. Without one, an
-   * empty first segment cannot be copied, and a restart moves the log start offset past the groups inside the gap.
-   */
-  coverLeadingGap(): void {
-    const { log } = this
-    const start = log.servedStartOffset
-    if ((log.epochs[0]?.startOffset ?? 0) <= start || log.config.tiering === undefined || log.areRemoteEpochsLost)
-      return
-    const isEmpty = start === log.logStartOffset && log.closedSegmentsFrom(start)[0]?.sizeBytes === 0
-    const copy = this.find(start)?.segment
-    if (isEmpty || (copy !== undefined && copy.startOffset <= start)) log.extendFirstEpoch()
   }
 
   /** The closed local segments that are not copied yet. */
@@ -152,6 +135,8 @@ export class RemoteLog {
    */
   matchingEndOf(segment: RemoteSegment): number {
     const { epochs, logEndOffset } = this.log
+    // A follower has no leader epoch for a compaction gap at the start of its log.
+    if (segment.sizeBytes === 0 && segment.endOffset + 1 === epochs[0]?.startOffset) return segment.endOffset + 1
     for (let at = segment.epochs.length - 1; at >= 0; at -= 1) {
       const { epoch } = segment.epochs[at]!
       const index = epochs.findIndex((entry) => entry.epoch === epoch)

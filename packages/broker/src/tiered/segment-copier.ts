@@ -111,7 +111,11 @@ export class SegmentCopier {
     noteSituation('log-start-passes-segment-during-copy', contents.epochs.length === 0)
     // The log start offset may have passed the segment meanwhile, which also removes its leader epochs.
     if (this.#nextOf(remote)?.baseOffset !== baseOffset) return
-    if (contents.epochs.length === 0) {
+    // The metadata needs an epoch, so an empty segment before the log's first batch takes the epoch of that batch.
+    const [first] = remote.log.epochs
+    const isLeadingGap = sizeBytes === 0 && first?.startOffset === closed.endOffset
+    const epochs = isLeadingGap ? [{ epoch: first.epoch, startOffset: baseOffset }] : contents.epochs
+    if (epochs.length === 0) {
       throw new RemoteStorageError(
         'settings',
         `segment ${baseOffset} has no leader epoch, because it is from before Kafka 0.11`,
@@ -125,7 +129,7 @@ export class SegmentCopier {
       brokerId,
       maxTimestampMs: contents.maxTimestampMs,
       eventTimestampMs: clock.now(),
-      epochs: contents.epochs,
+      epochs,
       sizeBytes,
       customMetadata: null,
       state: 'copy-started',

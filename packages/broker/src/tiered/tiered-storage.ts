@@ -357,7 +357,6 @@ export class TieredStorage implements RemoteRecords {
         this.#track(restoreLostEpochs(this.#context, remote).catch(fail))
         return
       }
-      remote.coverLeadingGap()
       if (!remote.isLeader) return
       if (remote.isBorrowed) this.#track(this.#restorer.takeOver(remote))
       this.#track(this.#expiry.expire(remote))

@@ -434,15 +434,6 @@ export class PartitionLog {
     this.#flushInBackground()
   }
 
-  /** Lets the first leader epoch begin at the log start offset. */
-  extendFirstEpoch(): void {
-    const { epochs, retainedStartOffset } = this.#state
-    const [first, ...later] = epochs.entries
-    if (first === undefined) return
-    epochs.takeOver(new LeaderEpochs([{ epoch: first.epoch, startOffset: retainedStartOffset }, ...later]))
-    this.#flushInBackground()
-  }
-
   /** Lists the closed segments that have records at or after `offset`. */
   closedSegmentsFrom(offset: number): ClosedSegment[] {
     return closedSegmentsFrom(this.#state, offset)

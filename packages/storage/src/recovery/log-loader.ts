@@ -310,7 +310,7 @@ class LogLoader {
    * checkpoint entry, or checkpoints its leader's local start. Nothing was deleted then, so such a start is not trusted.
    */
   #findStarts(checkpointed: number): Pick<LoadedLog, 'logStartOffset' | 'remoteStartOffset' | 'areRemoteEpochsLost'> {
-    const { config, path, isLogStartDoubted } = this.#options
+    const { config, path, isLogStartDoubted, isLogStartLost, wasCleanShutdown } = this.#options
     const { baseOffset } = this.#segmentAt(0)
     const localStart = Math.max(checkpointed, baseOffset)
     const onlyLocal = { logStartOffset: localStart, remoteStartOffset: undefined, areRemoteEpochsLost: false }
@@ -320,7 +320,9 @@ class LogLoader {
     const epochsStart = this.#epochs.entries[0]?.startOffset ?? localStart
     const areRemoteEpochsLost = epochsStart >= localStart || trusted < checkpointed
     const logStartOffset = Math.max(localStart, epochsStart)
-    const remoteStartOffset = areRemoteEpochsLost ? trusted : Math.max(trusted, epochsStart)
+    // The epochs also begin late after a compaction gap. Moving the start there would put groups out of range.
+    const isCheckpointCurrent = isLogStartLost !== true && (wasCleanShutdown || isLogStartDoubted === false)
+    const remoteStartOffset = areRemoteEpochsLost || isCheckpointCurrent ? trusted : Math.max(trusted, epochsStart)
     if (config.tiering === undefined) {
       this.#logger.warn(
         { path, remoteStartOffset, logStartOffset },

@@ -1,3 +1,4 @@
+import { BatchView } from '@ottla/protocol/record'
 import { type EpochEntry, inParallel } from '@ottla/storage'
 import { hasKind } from '../errors.ts'
 import { formatFileName, type SegmentName } from '../layouts/layout.ts'
@@ -40,7 +41,8 @@ export async function planRestore(
   const { stored, damage } = await describeAll(storage, names)
   const lineage = await findLineage(storage, stored)
   const highestEpoch = Math.max(lineage.at(-1)?.epoch ?? -1, info?.leaderEpochs.at(-1)?.epoch ?? -1)
-  const logStartOffset = Math.max(info?.logStartOffset ?? 0, lineage[0]?.startOffset ?? 0)
+  const savedStartOffset = info?.logStartOffset ?? 0
+  const logStartOffset = Math.max(savedStartOffset, lineage[0]?.startOffset ?? 0)
   const useful = stored
     .flatMap((segment) => {
       const range = rangeInLineage(segment, lineage)
@@ -51,11 +53,12 @@ export async function planRestore(
   // A cluster that is restored from a file backup uses offsets and leader epochs again.
   const lastIn = (segment: RemoteSegment, epochs: readonly EpochEntry[]) => rangeInLineage(segment, epochs)?.last ?? -1
   const isOutranked = (segment: RemoteSegment) =>
+    segment.sizeBytes > 0 &&
     lastIn(segment, info?.leaderEpochs ?? []) > Math.max(lastIn(segment, lineage), logStartOffset - 1)
   const contradicted = stored.find(isOutranked) ?? (await findContradicted(storage, useful))
   if (contradicted !== undefined) damage.push(`the segments near offset ${contradicted.startOffset} ${TWO_HISTORIES}`)
 
-  const startOffset = Math.max(logStartOffset, useful[0]?.first ?? 0)
+  let startOffset = Math.max(logStartOffset, useful[0]?.first ?? 0)
   const segments: RemoteSegment[] = []
   const gaps: { first: number; last: number }[] = []
   let endOffset = startOffset
@@ -72,7 +75,33 @@ export async function planRestore(
     endOffset = last + 1
   }
   const epochs = segments.length === 0 ? [] : cutEpochs(lineage, startOffset, endOffset - 1)
+  // The epochs begin after a leading compaction gap, but a group inside that gap must not be out of range.
+  if (
+    segments[0] !== undefined &&
+    savedStartOffset < startOffset &&
+    (await hasNoRecordBefore(storage, segments[0], startOffset))
+  ) {
+    const empty = stored.find((one) => one.sizeBytes === 0 && one.endOffset + 1 === startOffset)
+    if (empty !== undefined && empty.startOffset < segments[0].startOffset)
+      segments.unshift({ ...empty, brokerId: RESTORED_BROKER_ID })
+    startOffset = Math.max(savedStartOffset, segments[0].startOffset)
+  }
   return { partition, info, startOffset, endOffset, epochs, highestEpoch, segments, gaps, damage }
+}
+
+async function hasNoRecordBefore(storage: RemoteStorage, segment: RemoteSegment, offset: number): Promise<boolean> {
+  if (segment.startOffset >= offset) return true
+  try {
+    const { bytes } = await storage.readBatches(segment, {
+      offset: segment.startOffset,
+      maxBytes: 1,
+      minOneBatch: true,
+    })
+    return bytes.length === 0 || new BatchView(bytes).baseOffset >= offset
+  } catch (error) {
+    if (hasKind(error, 'corrupt') || hasKind(error, 'not-found')) return false
+    throw error
+  }
 }
 
 /** Compares overlapping segments at their last common offset. `ranges` is sorted by first offset. */
