@@ -135,8 +135,9 @@ export class RemoteLog {
    */
   matchingEndOf(segment: RemoteSegment): number {
     const { epochs, logEndOffset } = this.log
-    // A follower has no leader epoch for a compaction gap at the start of its log.
-    if (segment.sizeBytes === 0 && segment.endOffset + 1 === epochs[0]?.startOffset) return segment.endOffset + 1
+    // This replica, or the one that copied an empty segment, may have no leader epoch for a leading compaction gap.
+    const next = segment.sizeBytes === 0 && epochs.find(({ startOffset }) => startOffset === segment.endOffset + 1)
+    if (next && (next === epochs[0] || next.epoch === segment.epochs[0]?.epoch)) return next.startOffset
     for (let at = segment.epochs.length - 1; at >= 0; at -= 1) {
       const { epoch } = segment.epochs[at]!
       const index = epochs.findIndex((entry) => entry.epoch === epoch)

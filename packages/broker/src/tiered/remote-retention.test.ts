@@ -165,3 +165,12 @@ it.each([
     expect(findRetainedStart(remote, 100)).toBe(startOffset)
   }),
 )
+
+it("matches another replica's empty segment that ends at the start of its own epoch, or of the first one", () =>
+  playTiering(async ({ remote, log, add }) => {
+    const endOf = (epoch, sizeBytes = 0) => remote.matchingEndOf({ ...add(0, { epoch }), sizeBytes })
+    log.epochs = [{ epoch: 2, startOffset: 10 }]
+    expect([endOf(0), endOf(2), endOf(0, 100)]).toEqual([10, 10, -1])
+    log.epochs.unshift({ epoch: 0, startOffset: 0 })
+    expect([endOf(2), endOf(1), endOf(2, 100)]).toEqual([10, -1, -1])
+  }))
