@@ -116,7 +116,10 @@ export class VoterChanges {
     // needs that vote would be lost for good.
     const sinceMs = node.nowMs - node.config.fetchTimeoutMs
     const liveCount = node.voters.length - this.#progress.silentSince(node.voters, sinceMs).length
-    if (replica.lastFetchMs < sinceMs && liveCount < majorityOf(node.voters.length + 1)) {
+    const isReplaced = this.#progress
+      .observers(node.nowMs)
+      .some(({ key, lastFetchMs }) => key.id === voter.id && lastFetchMs > replica.lastFetchMs)
+    if ((isReplaced || replica.lastFetchMs < sinceMs) && liveCount < majorityOf(node.voters.length + 1)) {
       this.#end(node, 'REQUEST_TIMED_OUT', `${text} is not fetching; check that the node still has this directory ID`)
       return
     }
