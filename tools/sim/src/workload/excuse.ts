@@ -8,6 +8,8 @@ import type { Scene } from './scene.ts'
 export function demandExcuse(scene: Scene, session: Session, errorName: ErrorName, what: string): void {
   const { plan, lives } = scene
   if (hasDiskFaults(plan) && DISK_ERRORS.has(errorName)) return
+  // A block of producer ids needs a write to the metadata log.
+  if (hasDiskFaults(plan) && what === 'InitProducerId' && errorName === 'COORDINATOR_LOAD_IN_PROGRESS') return
   const isGoingDown = lives.isStopping || session.processLife < lives.process
   if (isGoingDown && STOPPING_ERRORS.has(errorName)) return
   throw new Violation(`${what} was rejected with ${errorName}`)

@@ -424,6 +424,8 @@ export class LogModel {
       count += 1
       const isKnown = 'baseOffset' in batch
       if ((!isStamped || isKnown) && record.timestamp !== sent.timestampMs) return false
+      // The last byte of a marker's key is its type.
+      if (isControl(batch) && record.key?.at(-1) !== (batch.marker === 'COMMIT' ? 1 : 0)) return false
       if (isControl(batch)) continue
       if (textOf(record.key) !== sent.key || textOf(record.value) !== sent.value) return false
     }

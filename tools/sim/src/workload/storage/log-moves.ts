@@ -23,6 +23,7 @@ export class LogMoves {
     const path = this.#random.pick(plan.directories)
     const isAlone = run.running.size === 0 && model.pending.length === 0
     const before = whatMoves(log)
+    const { leaderEpoch } = log
     const { config } = model
     const { operations } = counts
     tell(this.#stage, 'move', model, { path })
@@ -38,6 +39,8 @@ export class LogMoves {
     demand(log.directory === path, () => `${model.name} is stored in ${log.directory}, not in ${path}`)
     // Skip the comparison if retention or producer expiration could change the state during the move.
     if (config.isDeleted || plan.config.producerIdExpirationMs < SHORT_EXPIRATION_MS) return
+    // A new epoch may have been waiting behind an earlier move.
+    if (leaderEpoch < model.leaderEpoch && log.leaderEpoch === model.leaderEpoch) return
     const after = whatMoves(log)
     demand(after === before, () => `${model.name} is not the same after a move: ${before} before, ${after} now`)
   }

@@ -301,7 +301,8 @@ export class StorageLives {
     if (run.troubles.has('io') || run.troubles.has('sync')) return
     const [line] = fresh
     if (line === undefined) return
-    if (run.troubles.has('full') && FULL_DISK_ERRORS.has(line.message)) return
+    const isFullCopy = line.fields.kind === 'full' && String(line.fields.path).endsWith('-future')
+    if (run.troubles.has('full') && (FULL_DISK_ERRORS.has(line.message) || isFullCopy)) return
     throw new Violation(`an error was logged: ${line.message} ${JSON.stringify(line.fields)}`, {
       cause: line.fields.error,
     })
