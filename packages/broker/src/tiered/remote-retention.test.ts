@@ -174,3 +174,12 @@ it("matches another replica's empty segment that ends at the start of its own ep
     log.epochs.unshift({ epoch: 0, startOffset: 0 })
     expect([endOf(2), endOf(1), endOf(2, 100)]).toEqual([10, -1, -1])
   }))
+
+it('expires old records after a recent empty segment', () =>
+  playTiering(async ({ remote, log, add }) => {
+    add(0, { sizeBytes: 0, maxTimestampMs: 100 })
+    add(10, { maxTimestampMs: 10 })
+    add(20, { maxTimestampMs: 90 })
+    log.config.retentionMs = 50
+    expect(findRetainedStart(remote, 100)).toBe(20)
+  }))

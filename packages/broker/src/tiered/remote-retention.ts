@@ -55,6 +55,8 @@ export function findRetainedStart(remote: RemoteLog, nowMs: number): number {
   }
   let startOffset = fromOffset
   for (const { segment, endOffset, ownBytes } of measureCopies(remote)) {
+    // An empty segment has the time of its file, which says nothing about the records around it.
+    if (segment.sizeBytes === 0) continue
     const isWhole = endOffset > segment.endOffset
     excessBytes -= ownBytes
     const isExpired = nowMs - segment.maxTimestampMs > config.retentionMs || (isWhole && excessBytes >= 0)
