@@ -62,6 +62,8 @@ export class GroupReader {
     const handle = async ({ partition, offset }: ConsumedRecord): Promise<void> => {
       if (isOver) return
       book.begin(life, partition, offset, plan.way !== 'run by key')
+      // An application finishes its batch after the partition is lost, and may get those records again later.
+      if (plan.way === 'batches' && !life.owns(partition)) book.forgetPartition(life, partition)
       const [least, most] = plan.workMs
       if (most > 0) await world.sleep(this.#random.between([least, most]))
       const isFailing = this.#failuresLeft > 0 && this.#random.chance(plan.failureProbability)
