@@ -55,6 +55,8 @@ async function serve(status: number, listener: RequestListener) {
   const server = createServer((request, response) =>
     rejection ? response.writeHead(rejection).end() : listener(request, response),
   )
+  // A sink without retries fails if the server closes an idle connection just as it is reused.
+  server.keepAliveTimeout = 0
   await once(server.listen(0, '127.0.0.1'), 'listening')
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
