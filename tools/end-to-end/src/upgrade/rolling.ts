@@ -21,6 +21,7 @@ export const oldReleases: readonly OldRelease[] = [
   { revision: '535c6d43', description: 'a release with the whole platform', hasReplicas: true },
   { revision: '0.2.0', description: 'a release with tiered storage', hasReplicas: true },
   { revision: '0.3.0', description: 'a release with cluster links', hasReplicas: true },
+  { revision: '0.4.0', description: 'a release with network threads', hasReplicas: true },
 ]
 
 /** A downtime longer than the broker session timeout, so that other nodes take over. */

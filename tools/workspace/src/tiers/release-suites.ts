@@ -63,7 +63,14 @@ export const releaseSuites: readonly ReleaseSuite[] = [
   { name: 'upgrade-brokers', steps: endToEnd('upgrade') },
   {
     name: 'upgrade-services',
-    steps: endToEnd('upgrade-platform', 'upgrade-platform --from 0.3.0', 'sql-upgrade 0.2.0', 'sql-upgrade 0.3.0'),
+    steps: endToEnd(
+      'upgrade-platform',
+      'upgrade-platform --from 0.3.0',
+      'upgrade-platform --from 0.4.0',
+      'sql-upgrade 0.2.0',
+      'sql-upgrade 0.3.0',
+      'sql-upgrade 0.4.0',
+    ),
   },
   { name: 'deploy', steps: endToEnd('deploy') },
   { name: 'images', steps: endToEnd('build-images --base "$INPUT"', 'deploy --images'), needs: 'base-image' },
