@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { program } from '../src/program/all-commands.ts'
 import { cliPages } from './cli-page.ts'
 import { connectorsPage, connectPage, mirrorPage } from './connect-page.ts'
+import { gapsPage } from './gaps-page.ts'
 import { remoteStoragePage } from './remote-storage-page.ts'
 import { sqlSettingsPage } from './sql-settings-page.ts'
 import { toolsPage } from './tools-page.ts'
@@ -13,6 +14,7 @@ export function main(root: string, args: readonly string[]): number {
     ...cliPages(program()),
     { path: 'docs/reference/connect-worker.md', content: connectPage() },
     { path: 'docs/reference/connectors.md', content: connectorsPage() },
+    { path: 'docs/reference/gaps.md', content: gapsPage() },
     { path: 'docs/reference/kafka-tools.md', content: toolsPage() },
     { path: 'docs/reference/mirror-maker.md', content: mirrorPage() },
     { path: 'docs/reference/remote-storage.md', content: remoteStoragePage() },

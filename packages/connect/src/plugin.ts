@@ -1,5 +1,6 @@
 import type { ConnectSchema, ConnectValue, SchemaAndValue } from '@ottla/connect-data'
 import type { Logger } from '@ottla/platform'
+import type { Gap } from '@ottla/platform/gaps'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { ConfigDef, Properties } from './config/config-def.ts'
 import type { Original } from './config/original-settings.ts'
@@ -27,12 +28,12 @@ export interface Converter {
   /** Whether `toConnectData` would synchronously read these bytes as schemaless JSON. */
   isPlainJson?(bytes: Uint8Array, headers: readonly RecordHeader[]): boolean
   /**
-   * Makes `toConnectData` call `onLoss` for each value that it wraps or replaces. With `keepsDigits`, schemaless numbers
+   * Makes both directions call `onLoss` for each value that they change or drop. With `keepsDigits`, schemaless numbers
    * keep all their digits, so an integer outside int64 becomes a Decimal. `onUndeclared` is called for each JSON property
    * that is dropped because its schema lacks it. If `onLoss` calls `alter`, the converter substitutes a different value.
    */
   watchLosses?(
-    onLoss: (problem: string, alter?: () => void) => void,
+    onLoss: (problem: Gap | string, alter?: () => void) => void,
     keepsDigits: boolean,
     onUndeclared?: () => void,
   ): void
@@ -54,8 +55,8 @@ export interface HeaderConverter {
 export interface Transformation {
   /** Returns the transformed record, or null to drop it. */
   apply<R extends ConnectRecord>(record: R): R | null
-  /** Makes `apply` call `onLoss` for each value that it seems to change by mistake. The message must not quote data. */
-  watchLosses?(onLoss: (problem: string) => void): void
+  /** Makes `apply` call `onLoss` for each value that it changes or drops unasked. A string is a possible gap. */
+  watchLosses?(onLoss: (problem: Gap | string) => void): void
   /** Releases resources when the task stops. */
   close?(): void
 }

@@ -1,4 +1,5 @@
 /** Records, settings and contexts for the tests that need no database. */
+
 import {
   type SettingsOf,
   type SettingsShape,
@@ -8,6 +9,7 @@ import {
   sourceContext,
   sourceRecord,
 } from '@ottla/connect'
+import { formatGap, gapKinds } from '@ottla/platform/gaps'
 import { expect } from 'vitest'
 import { z } from 'zod'
 
@@ -67,8 +69,9 @@ export function testWorker(): Required<Pick<SourceContext, 'notes' | 'reportGap'
     gaps,
     certainGaps,
     reportGap: (gap, options) => {
-      gaps.push(gap)
-      if (options?.isCertain !== false) certainGaps.push(gap)
+      const text = typeof gap === 'string' ? gap : formatGap(gap)
+      gaps.push(text)
+      if (typeof gap === 'string' ? options?.isCertain !== false : gapKinds[gap.code].isCertain) certainGaps.push(text)
     },
     notes: { read: async (name) => stored.get(name) ?? null, store: async (name, note) => void stored.set(name, note) },
   }

@@ -1,4 +1,5 @@
 import { DataError, type SchemaAndValue, schemas } from '@ottla/connect-data'
+import type { Gap } from '@ottla/platform/gaps'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { RegistryClient } from '@ottla/serdes'
 import { guidOf, schemaHeaderIn, schemaIdOf } from '@ottla/serdes/formats'
@@ -73,7 +74,7 @@ class DetectingConverter implements Converter {
     return translated(() => (this.#isKey ? this.#readKey(topic, bytes, headers) : this.#read(topic, bytes, headers)))
   }
 
-  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean, onUndeclared?: () => void): void {
+  watchLosses(onLoss: (problem: Gap | string) => void, keepsDigits: boolean, onUndeclared?: () => void): void {
     this.#watch = (converter) => converter.watchLosses?.(onLoss, keepsDigits, onUndeclared)
     for (const converter of [this.#plain, this.#enveloped]) this.#watch(converter)
   }

@@ -1,6 +1,7 @@
 import type { Client } from '@ottla/client'
 import type { ConnectValue } from '@ottla/connect-data'
 import type { Logger, Platform } from '@ottla/platform'
+import type { Gap } from '@ottla/platform/gaps'
 import type { ConfigDef, Properties } from '../config/config-def.ts'
 import type { Original } from '../config/original-settings.ts'
 import type { SinkRecord, SourcePosition, SourceRecord, SourceRecordInput } from '../record.ts'
@@ -25,10 +26,11 @@ export interface TaskContext extends ConnectorContext {
   /** The zero-based index of the task. */
   readonly taskId: number
   /**
-   * Logs that the copy may be wrong, and shows the reason in the task's status. With `task.on.gap=stop`, it throws, unless
-   * `isCertain` is false. Set that for an event that also occurs while the copy is right.
+   * Reports that the copy may be wrong. The worker keeps the gap until somebody acknowledges it. With `task.on.gap=stop`,
+   * this throws at a certain gap that nobody has acknowledged. A string is certain unless `isCertain` is false; set that
+   * for an event that also occurs while the copy is right.
    */
-  reportGap?(gap: string, options?: { readonly isCertain: boolean }): void
+  reportGap?(gap: Gap | string, options?: { readonly isCertain: boolean }): void
   /** Small JSON objects that outlast the task. They are kept by connector name, and are not part of its offsets. */
   readonly notes?: {
     read(name: string): Promise<SourcePosition | null>

@@ -1,6 +1,7 @@
 import { silentLogger } from '@ottla/client/parts'
 import type { ConnectValue } from '@ottla/connect-data'
 import type { Logger } from '@ottla/platform'
+import type { Gap } from '@ottla/platform/gaps'
 import type { Properties } from '../config/config-def.ts'
 import { checkOriginalSettings, type Original, rejectUnsupportedSettings } from '../config/original-settings.ts'
 import type { TransformationPlugin } from '../plugin.ts'
@@ -214,13 +215,13 @@ export interface TransformDefinition<Shape extends SettingsShape> {
   /** The Java transform that this one replaces, with those of its settings that `settings` does not declare. */
   readonly original?: Original
   /**
-   * Returns the function that transforms one record. That function returns null to drop the record. `onLoss` shows a
-   * possible gap in the task's status, with a message that must not quote data.
+   * Returns the function that transforms one record. That function returns null to drop the record. `onLoss` reports a
+   * gap, which must not quote data. A string is a possible gap.
    */
   create(
     settings: SettingsOf<Shape>,
     logger?: Logger,
-    onLoss?: (problem: string) => void,
+    onLoss?: (problem: Gap | string) => void,
   ): <R extends ConnectRecord>(record: R) => R | null
 }
 
@@ -253,7 +254,7 @@ export function defineTransform<Shape extends SettingsShape>(
     ...(original !== undefined && { original }),
     create: (properties, logger = silentLogger) => {
       if (original !== undefined) rejectUnsupportedSettings(checkOriginalSettings(original, config, properties))
-      let onLoss: ((problem: string) => void) | undefined
+      let onLoss: ((problem: Gap | string) => void) | undefined
       return {
         apply: create(parseSettings(settings, config, properties), logger, (problem) => onLoss?.(problem)),
         watchLosses: (given) => {

@@ -2,6 +2,7 @@ import type { ConsumedRecord } from '@ottla/client'
 import type { SchemaAndValue } from '@ottla/connect-data'
 import { ConfigError } from '@ottla/connect-data'
 import { type Logger, splitList } from '@ottla/platform'
+import type { Gap } from '@ottla/platform/gaps'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import { checkOriginalSettings } from '../config/original-settings.ts'
@@ -97,11 +98,11 @@ export class Pipeline {
     return this.#chain.length > 0
   }
 
-  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean, onUndeclared?: () => void): void {
+  watchLosses(onLoss: (problem: Gap | string) => void, keepsDigits: boolean, onUndeclared?: () => void): void {
     for (const { instance } of [this.#key, this.#value]) instance.watchLosses?.(onLoss, keepsDigits, onUndeclared)
   }
 
-  watchTransforms(onLoss: (problem: string) => void): void {
+  watchTransforms(onLoss: (problem: Gap | string) => void): void {
     for (const { instance } of this.#chain) instance.watchLosses?.(onLoss)
   }
 

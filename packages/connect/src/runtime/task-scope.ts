@@ -1,6 +1,7 @@
 import type { Producer, ProducerOptions } from '@ottla/client'
 import { ConnectError } from '@ottla/connect-data'
 import { AssertionError, type Clock, type Logger, type Platform } from '@ottla/platform'
+import { formatGap, type Gap, gapKinds } from '@ottla/platform/gaps'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import type { TaskContext } from '../define/connector.ts'
 import { taskSettings, type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
@@ -60,7 +61,12 @@ export class TaskScope {
       logger,
       platform: { ...platform, logger },
       signal: this.signal,
-      reportGap: (gap, options) => (options?.isCertain === false ? this.reportPossibleGap(gap) : this.reportGap(gap)),
+      reportGap: (gap, options) => {
+        const isCertain = typeof gap === 'string' ? options?.isCertain !== false : gapKinds[gap.code].isCertain
+        const text = typeof gap === 'string' ? gap : formatGap(gap)
+        if (isCertain) this.reportGap(text)
+        else this.reportPossibleGap(text)
+      },
       notes: {
         read: (name) => host.readNote({ note_of: connectorName, name }),
         store: (name, offset) => host.storeNote({ partition: { note_of: connectorName, name }, offset }),
@@ -84,7 +90,8 @@ export class TaskScope {
   }
 
   /** Never fails the task. A message that is repeated for many records is reported about once an hour. */
-  reportPossibleGap(gap: string): void {
+  reportPossibleGap(given: Gap | string): void {
+    const gap = typeof given === 'string' ? given : formatGap(given)
     const nowMs = this.clock.monotonicMs()
     if (nowMs >= this.#repeatGapsAtMs) {
       this.#possibleGaps.clear()

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ConsumedRecord } from '@ottla/client'
 import { DataError } from '@ottla/connect-data'
+import { formatGap, type Gap } from '@ottla/platform/gaps'
 import type { SinkRecord } from '../../record.ts'
 import type { Pipeline, Stage } from '../pipeline.ts'
 
@@ -19,7 +20,8 @@ export class ExactDecoder {
     this.#pipeline = pipeline
   }
 
-  readonly onLoss = (problem: string, alter?: () => void): void => {
+  readonly onLoss = (loss: Gap | string, alter?: () => void): void => {
+    const problem = typeof loss === 'string' ? loss : formatGap(loss)
     if (alter === undefined || !this.#pipeline.hasTransforms) throw new DataError(problem)
     this.#loss ??= { problem, stage: this.#pipeline.stage }
     if (this.#isSecondPass) alter()

@@ -1,6 +1,7 @@
 import { type ConsumedRecord, isRetriableError } from '@ottla/client'
 import { RetriableError } from '@ottla/connect-data'
 import { AssertionError, messageOf } from '@ottla/platform'
+import { formatGap, type Gap } from '@ottla/platform/gaps'
 import type { SinkPlugin } from '../../define/connector.ts'
 import type { SinkRecord } from '../../record.ts'
 import { type Pipeline, type Stage, UNPARSED } from '../pipeline.ts'
@@ -33,8 +34,8 @@ export class SinkIntake {
     pipeline.defersJson = tracksPositions && parsesJson
     // Tables reject such a record. Other sinks get the same value as in Kafka, and report a gap.
     const exact = pipeline.defersJson ? new ExactDecoder(pipeline) : undefined
-    const onLoss = (problem: string) => {
-      this.#firstLoss ??= problem
+    const onLoss = (problem: Gap | string) => {
+      this.#firstLoss ??= typeof problem === 'string' ? problem : formatGap(problem)
     }
     const onUndeclared = () => scope.reportPossibleGap(UNDECLARED)
     pipeline.watchLosses(exact?.onLoss ?? onLoss, pipeline.defersJson, exact && onUndeclared)

@@ -1,0 +1,125 @@
+/** One kind of event after which a result may differ from its source. */
+export interface GapKind {
+  /** What has happened, as a clause without a full stop. */
+  readonly cause: string
+  /** What is wrong in the result. */
+  readonly affects: string
+  /** What to do, as sentences without the last full stop. */
+  readonly remedy: string
+  /** False if the event also occurs while the result is right. Such a gap never stops anything. */
+  readonly isCertain: boolean
+}
+
+const certain = (cause: string, affects: string, remedy: string): GapKind => ({
+  cause,
+  affects,
+  remedy,
+  isCertain: true,
+})
+const possible = (cause: string, affects: string, remedy: string): GapKind => ({
+  cause,
+  affects,
+  remedy,
+  isCertain: false,
+})
+
+const RESEND = 'Have the source send the records again, as with a snapshot'
+const RESNAPSHOT = 'Empty the copies, and take a snapshot'
+
+const positions = {
+  TOPIC_RECREATED: certain(
+    'the topic was deleted and created again',
+    "The old topic's unread records are missing, and the results of its other records stay.",
+    "Remove the old topic's results, or rebuild the copy",
+  ),
+  LOG_TRUNCATED: certain(
+    'the log was truncated after it was read',
+    'The result includes records that the topic no longer has.',
+    'Write the lost records to the topic again, or rebuild the copy',
+  ),
+  READER_OVERTAKEN: certain('records were deleted before they were read', 'These records are missing.', RESEND),
+  TOMBSTONES_LOST: possible(
+    'the reader was behind for longer than delete.retention.ms, so compaction may have removed tombstones',
+    'Deleted keys may stay.',
+    'Rebuild the copy, and keep delete.retention.ms above the longest outage',
+  ),
+  PARTITIONS_ADDED: possible(
+    'the topic has gained partitions, so keys have moved between them',
+    "A key's state may be split, or its old value may win.",
+    'Rebuild the result from a topic whose partition count has not changed',
+  ),
+  TOPIC_MOVED: possible(
+    'the topic has moved to another cluster or was restored, and its offsets may differ',
+    'Records may be missing or repeated.',
+    'Compare the result with the topic, and reset the offsets if they differ',
+  ),
+  KEY_ORDER_LOST: certain(
+    'a key has records in partitions that different tasks read',
+    "The key's old value may win.",
+    'Set tasks.max=1, and read the topic again',
+  ),
+}
+
+const values = {
+  VALUE_OUT_OF_RANGE: certain(
+    'a value is outside the range of its type',
+    'The field has another value, such as a wrapped integer.',
+    'Give the field a wider type, and send the records again',
+  ),
+  PRECISION_LOST: certain(
+    'a value has more digits or a finer time than its type holds',
+    'The field is rounded or cut.',
+    'Give the field a more precise type, and send the records again',
+  ),
+  VALUE_REPLACED: certain(
+    'a value cannot be represented in its type',
+    'The field has a default, a null or another substitute.',
+    'Correct the producer or the schema, and send the records again',
+  ),
+  FIELD_DROPPED: certain(
+    'a field has no place in the output',
+    'The field is missing.',
+    'Add the field to the schema or remove it explicitly, and send the records again',
+  ),
+}
+
+const sources = {
+  CHANGES_NOT_LOGGED: certain(
+    'the database has changed rows without logging the changes',
+    'The copies keep the old rows.',
+    RESNAPSHOT,
+  ),
+  CHANGES_MAYBE_MISSED: possible(
+    "the database's log or snapshot may lack changes",
+    'The copies may lack rows, or keep old ones.',
+    'Remove the cause. Then empty the copies, and take a snapshot',
+  ),
+  SOURCE_ROLLED_BACK: certain(
+    'the database has failed over to a server that is behind the connector',
+    'The topics have changes that the database has lost.',
+    RESNAPSHOT,
+  ),
+}
+
+const others = {
+  CONNECTOR_GAP: certain('a connector has reported a gap in its own words', 'See the message.', 'See the message'),
+  CONNECTOR_POSSIBLE_GAP: possible(
+    'a connector or transform has reported a possible gap in its own words',
+    'See the message.',
+    'See the message',
+  ),
+}
+
+/** The kinds of gaps under the headings of `docs/reference/gaps.md`, which is generated from this. */
+export const gapSections = {
+  'Positions in topics': positions,
+  Values: values,
+  Sources: sources,
+  'Other plug-ins': others,
+}
+
+/** Every kind of gap, by its code. Codes are stored and appear in metrics, so a released code is never renamed. */
+export const gapKinds = Object.freeze({ ...positions, ...values, ...sources, ...others })
+
+/** The code of a gap, such as `READER_OVERTAKEN`. */
+export type GapCode = keyof typeof gapKinds
