@@ -3,8 +3,6 @@
  * use the same version of both packages.
  */
 export { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
-export { findCopyEnd, isSameLog, isStandby, readRestoreEpochs, type TopicOrigin } from './admin/moved-topic.ts'
-export { readTombstoneRetention } from './admin/tombstone-retention.ts'
 export { toRetriableIfFenced } from './admin/topic-creation-error.ts'
 export { silentLogger } from './client-logger.ts'
 export { isWithoutEffect } from './config/client-settings.ts'
@@ -36,5 +34,11 @@ export {
   partitionKey as placeOf,
 } from './consumer/offsets/topic-partition.ts'
 export { formatPrometheus } from './metrics/prometheus.ts'
+export { CatchUp } from './position/catch-up.ts'
+export { checkPositions } from './position/check-positions.ts'
+export { identityOf, isReplaced, isSameLog } from './position/position.ts'
+export { findCopyEnd, readRestoreEpochs, readTombstoneRetention, type TopicOrigin } from './position/single-checks.ts'
+export { isStandby } from './position/standby.ts'
+export { describeVerdict, gapOf, LostPositionError, onVerdict, type VerdictHandlers } from './position/verdict.ts'
 export { parseProducerOptions } from './producer/producer-config.ts'
 export { copyData } from './serde/copy-data.ts'
