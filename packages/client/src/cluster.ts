@@ -78,7 +78,7 @@ export class Cluster {
   constructor(options: ClusterOptions) {
     this.#options = options
     this.clock = options.clock
-    this.metadataHolder = new ClusterMetadata(options.clock)
+    this.metadataHolder = new ClusterMetadata(options.clock, options.logger)
     this.random = options.random
     this.logger = options.logger
     this.backoff = {

@@ -120,7 +120,8 @@ export class MetadataSnapshot {
       const error = errorOf(answer.errorCode, name)
       if (error === undefined) errors.delete(name)
       else errors.set(name, error)
-      const known = this.topics.get(name)
+      // A restore into another cluster keeps a topic's ID, but not its leader epochs.
+      const known = response.clusterId === this.clusterId ? this.topics.get(name) : undefined
       if (error === undefined) topics.set(name, merged(topicOf(answer, name), known))
       // Keep the known metadata during an election, but drop it after any other error.
       else if (error.errorName !== 'LEADER_NOT_AVAILABLE' || known === undefined) topics.delete(name)

@@ -1,4 +1,4 @@
-import type { Clock } from '@ottla/platform'
+import type { Clock, Logger } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { type MetadataResponse, metadataApi } from '@ottla/protocol/messages'
 import type { Connection } from './connection/connection.ts'
@@ -9,6 +9,8 @@ export type { Broker, PartitionMetadata, TopicMetadata } from './metadata-snapsh
 
 export type MetadataListener = (now: MetadataSnapshot, before: MetadataSnapshot) => void
 
+const OUTDATED_MS = 30_000
+
 /** Holds the latest metadata snapshot of a cluster and notifies listeners of each new one. */
 export class ClusterMetadata {
   #snapshot = MetadataSnapshot.empty
@@ -17,8 +19,13 @@ export class ClusterMetadata {
   /** When a broker last described each topic, on the monotonic clock. */
   readonly #describedAtMs = new Map<string, number>()
 
+  readonly #logger: Logger | undefined
+  /** Since when every response has had an older leader epoch for each topic than the snapshot. */
+  readonly #outdatedSinceMs = new Map<string, number>()
+
   /** Without a clock, metadata does not age. */
-  constructor(clock?: Clock) {
+  constructor(clock?: Clock, logger?: Logger) {
+    this.#logger = logger
     this.#clock = clock
   }
 
@@ -91,7 +98,32 @@ export class ClusterMetadata {
     if (topics === null) this.#describedAtMs.clear()
     for (const { name } of response.topics) if (name !== null) this.#describedAtMs.set(name, nowMs)
     this.replace(this.#snapshot.with(response, { isWhole: topics === null }))
+    this.#warnOfOlderEpochs(response, nowMs)
     return response
+  }
+
+  /** A lagging broker catches up soon. The brokers of a restored cluster never do, and reject the client's epochs. */
+  #warnOfOlderEpochs({ topics }: MetadataResponse, nowMs: number): void {
+    for (const { name: topic, partitions } of topics) {
+      if (topic === null) continue
+      const known = this.#snapshot.topic(topic)?.partitions
+      const sinceMs = this.#outdatedSinceMs.get(topic) ?? nowMs
+      const isDue = nowMs - sinceMs >= OUTDATED_MS
+      if (
+        !partitions.some(
+          (one) => one.leaderEpoch >= 0 && one.leaderEpoch < (known?.[one.partitionIndex]?.leaderEpoch ?? -1),
+        )
+      ) {
+        this.#outdatedSinceMs.delete(topic)
+        continue
+      }
+      this.#outdatedSinceMs.set(topic, isDue ? nowMs : sinceMs)
+      if (isDue)
+        this.#logger?.warn(
+          { topic },
+          'the brokers keep reporting older leader epochs than this client has seen, so it cannot use the topic; if the cluster was restored, restart the application',
+        )
+    }
   }
 
   /**

@@ -29,14 +29,13 @@ export type { OffsetReset } from './consumer/offsets/offset-reset.ts'
 export { parseOffsetReset } from './consumer/offsets/offset-reset.ts'
 export {
   byTopic,
-  isOfReplacedTopic,
   partitionKey,
   partitionKey as placeOf,
 } from './consumer/offsets/topic-partition.ts'
 export { formatPrometheus } from './metrics/prometheus.ts'
 export { CatchUp } from './position/catch-up.ts'
 export { checkPositions } from './position/check-positions.ts'
-export { identityOf, isReplaced, isSameLog } from './position/position.ts'
+export { identityOf, isOfReplacedTopic, isReplaced, isSameLog } from './position/position.ts'
 export { findCopyEnd, readRestoreEpochs, readTombstoneRetention, type TopicOrigin } from './position/single-checks.ts'
 export { isStandby } from './position/standby.ts'
 export { describeVerdict, gapOf, LostPositionError, onVerdict, type VerdictHandlers } from './position/verdict.ts'

@@ -1,5 +1,5 @@
 import type { Client, ConsumedRecord, MetadataSnapshot } from '@ottla/client'
-import { CompactedTopicReader } from '@ottla/client/parts'
+import { CompactedTopicReader, isReplaced } from '@ottla/client/parts'
 import { endsWithin, type Logger, Mutex, nextTurn } from '@ottla/platform'
 import { KafkaError, type Uuid } from '@ottla/protocol'
 import type { TopicRecord } from './registry/records.ts'
@@ -55,6 +55,12 @@ export class SchemasTopic {
       logger,
       // Do not skip an invalid record, because the leader would then assign schema IDs from an incomplete state.
       stopsAtInvalidRecord: true,
+      onGap: ({ code, detail }) => {
+        // The metadata has shown a new topic already.
+        if (code !== 'TOPIC_RECREATED')
+          logger.error({ topic, code, cause: detail }, 'the registry may differ from its topic; restart all its nodes')
+        return 'continue'
+      },
     })
   }
 
@@ -84,9 +90,8 @@ export class SchemasTopic {
   /** Throws if the topic has been deleted or recreated since the registry started. */
   async throwIfDeleted(): Promise<void> {
     const { client, topic } = this.#options
-    let id: Uuid | undefined
     try {
-      ;({ id } = await client.topic(topic, { fresh: true }))
+      await client.topic(topic, { fresh: true })
     } catch (cause) {
       // Any other error does not show that the topic was deleted.
       if (!(cause instanceof KafkaError) || cause.errorName !== 'UNKNOWN_TOPIC_OR_PARTITION') return
@@ -96,7 +101,7 @@ export class SchemasTopic {
         { cause },
       )
     }
-    if (id === this.id) return
+    if (!isReplaced(client, { topic, topicId: this.id })) return
     throw new RegistryError(
       'storeFailed',
       `The topic ${topic} was deleted and recreated while the registry was running. ${DELETED_TOPIC_ADVICE}`,
@@ -109,20 +114,16 @@ export class SchemasTopic {
   }
 
   #apply({ key, value, offset, timestampMs }: ConsumedRecord): void {
-    const { client, apply } = this.#options
+    const { client, topic, apply } = this.#options
     // Ignore records from a recreated topic of the same name, because they do not belong to the current state.
-    if (key === null || this.#isReplaced(client.metadata.snapshot)) return
+    if (key === null || isReplaced(client, { topic, topicId: this.id })) return
     apply({ key: textOf(key), value: value === null ? null : textOf(value), timestampMs }, offset)
-  }
-
-  #isReplaced(metadata: MetadataSnapshot): boolean {
-    const known = metadata.topic(this.#options.topic)
-    return known !== undefined && known.id !== this.id
   }
 
   #logIfDeleted(metadata: MetadataSnapshot): void {
     const { topic, logger } = this.#options
-    if (!this.#isReplaced(metadata) && !isNamed(metadata.errors.get(topic), 'UNKNOWN_TOPIC_OR_PARTITION')) return
+    const isMissing = isNamed(metadata.errors.get(topic), 'UNKNOWN_TOPIC_OR_PARTITION')
+    if (!isMissing && !isReplaced({ metadata }, { topic, topicId: this.id })) return
     this.#stopWatching()
     logger.error({ topic }, `The topic ${topic} was deleted while the registry was running. ${DELETED_TOPIC_ADVICE}`)
   }

@@ -1,5 +1,6 @@
 import type { Client, ConsumedRecord } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
+import { LostPositionError } from '@ottla/client/parts'
 import { KafkaError } from '@ottla/protocol'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { Outage } from '../connection/outage.ts'
@@ -16,7 +17,7 @@ beforeEach(() => {
 afterEach(() => vi.restoreAllMocks())
 
 /** Returns a fake client that yields one record at a time and throws the errors in `failures` at the given offsets. */
-function clientWith(failures: Map<number, Error[]>, range = { earliest: 0, latest: 100 }): Client {
+function clientWith(failures: Map<number, Error[]>): Client {
   async function* batches(from: number): AsyncGenerator<ConsumedRecord[]> {
     for (let offset = from; offset < 4; offset += 1) {
       const failure = failures.get(offset)?.shift()
@@ -26,7 +27,7 @@ function clientWith(failures: Map<number, Error[]>, range = { earliest: 0, lates
   }
   return {
     read: ({ from }: { from: number }) => ({ batches: () => batches(from) }),
-    admin: { partitions: { bounds: async () => range } },
+    metadata: { topic: () => undefined },
   } as unknown as Client
 }
 
@@ -52,14 +53,16 @@ it('throws the last error at the time limit, and a non-retriable error immediate
   await expect(offsetsOf(clientWith(new Map([[2, [denied]]])))).rejects.toBe(denied)
 })
 
+function lose(kind: 'overtaken' | 'truncated', offset: number, next: number) {
+  const before = { topic: 't', partition: 0, offset }
+  return new Map([[offset, [new LostPositionError({ kind, before, next: { ...before, offset: next } })]]])
+}
+
 it('skips deleted records and reports their offsets', async () => {
-  const outOfRange = new KafkaError('OFFSET_OUT_OF_RANGE')
-  expect(await offsetsOf(clientWith(new Map([[1, [outOfRange]]]), { earliest: 3, latest: 4 }))).toEqual([0, 3])
-  expect(told).toBe('t-0: records 1 to 2 were deleted before they were read\n')
+  expect(await offsetsOf(clientWith(lose('overtaken', 1, 3)))).toEqual([0, 3])
+  expect(told).toBe('offsets 1 to 2 of t-0 were deleted before they were read\n')
 })
 
 it('fails if the partition was truncated below the next offset', async () => {
-  const outOfRange = new KafkaError('OFFSET_OUT_OF_RANGE')
-  const shorter = clientWith(new Map([[3, [outOfRange]]]), { earliest: 0, latest: 1 })
-  await expect(offsetsOf(shorter)).rejects.toThrow('t-0 ends at 1, before the next offset 3')
+  await expect(offsetsOf(clientWith(lose('truncated', 3, 1)))).rejects.toThrow('t-0 was truncated to offset 1')
 })

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { type Client, succeeded, type TopicMetadata } from '@ottla/client'
+import { type Client, type Position, succeeded, type TopicMetadata } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { isSelective, type SelectionOptions } from '../consume/record-selection.ts'
 
@@ -8,7 +8,7 @@ import { isSelective, type SelectionOptions } from '../consume/record-selection.
  * at or after `until` have not. Records in between may have been; if so, they are in the target at or after
  * `targetOffset`.
  */
-export interface Checkpoint {
+export interface Checkpoint extends Pick<Position, 'restoreEpoch' | 'caughtUpMs'> {
   readonly from: number
   readonly until: number
   readonly targetOffset: number
@@ -51,21 +51,28 @@ export class Checkpoints {
     const id = await this.#targetId()
     const found = new Map<number, Checkpoint>()
     for (const { topic, partition, offset, metadata } of committed) {
-      const match = /^source (\d+):(\d+) target (\S+)( selection \S+)?$/.exec(metadata)
+      const match = /^source (\d+):(\d+) target (\S+)( selection \S+)?(?: epoch (-?\d+))?(?: caught-up (\d+))?$/.exec(
+        metadata,
+      )
       if (topic !== this.#topic || match?.[3] !== id) continue
       if (match[4] !== undefined && match[4] !== this.#selection) continue
-      found.set(partition, { from: Number(match[1]), until: Number(match[2]), targetOffset: offset })
+      const [restoreEpoch, caughtUpMs] = match.slice(5).map((text) => (text === undefined ? undefined : Number(text)))
+      const range = { from: Number(match[1]), until: Number(match[2]) }
+      found.set(partition, { ...range, targetOffset: offset, restoreEpoch, caughtUpMs })
     }
     return found
   }
 
   async save(checkpoints: Iterable<readonly [partition: number, checkpoint: Checkpoint]>): Promise<void> {
     const id = await this.#targetId()
-    const offsets = [...checkpoints].map(([partition, { from, until, targetOffset }]) => ({
+    const offsets = [...checkpoints].map(([partition, { from, until, targetOffset, restoreEpoch, caughtUpMs }]) => ({
       topic: this.#topic,
       partition,
       offset: targetOffset,
-      metadata: `source ${from}:${until} target ${id}${this.#selection}`,
+      metadata:
+        `source ${from}:${until} target ${id}${this.#selection}` +
+        (restoreEpoch === undefined ? '' : ` epoch ${restoreEpoch}`) +
+        (caughtUpMs === undefined ? '' : ` caught-up ${Math.floor(caughtUpMs)}`),
     }))
     if (offsets.length > 0) succeeded(await this.#target.admin.groups.setOffsets(this.groupId, offsets))
   }

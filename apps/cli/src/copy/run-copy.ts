@@ -15,6 +15,7 @@ import { type OutputFormat, printData } from '../output/format.ts'
 import { printNotice, withStatus } from '../output/status-line.ts'
 import { existingProfile } from '../profile/profile-files.ts'
 import { type Checkpoint, Checkpoints } from './checkpoints.ts'
+import { SourcePositions } from './source-positions.ts'
 import { createLike, inspectTarget } from './target-topic.ts'
 import { type CopierOptions, TopicCopier } from './topic-copier.ts'
 
@@ -69,18 +70,23 @@ function targetAccess(options: CopyOptions): ClusterAccess {
 async function copyTopic(job: Job, select: Select): Promise<void> {
   const { source, target, from, to, options } = job
   const range = wantedRange(options, !options.follow)
+  const positions = new SourcePositions(source)
   const wanted = await planReads(source, chosenPartitions([from], options.partition), range, options.isolation)
   const existing = await checkedTarget(job, wanted)
   const checkpoints = new Checkpoints({ client: source, topic: from }, target, to, options)
-  const saved = existing === undefined || options.restart ? new Map<number, Checkpoint>() : await checkpoints.load()
+  const stored = existing === undefined || options.restart ? new Map<number, Checkpoint>() : await checkpoints.load()
+  const saved = await positions.check(wanted, stored)
   const plan = wanted.map((read) => resumed(read, saved.get(read.partition)))
-  const ends = existing === undefined ? from.partitions.map(() => 0) : await targetEnds(job, existing, saved.size > 0)
-  if (saved.size > 0) printNotice(`resuming an earlier copy of ${from.name} to ${to}; use --restart to start over`)
+  const ends = existing === undefined ? from.partitions.map(() => 0) : await targetEnds(job, existing, stored.size > 0)
+  if (stored.size > 0) printNotice(`resuming an earlier copy of ${from.name} to ${to}; use --restart to start over`)
   if (options.dryRun) return printPlan(job, plan, existing === undefined)
   if (existing === undefined) await createLike(source, from, target, to)
   const limits = await inspectTarget(target, to)
 
-  const copier = new TopicCopier({ ...options, ...limits, source, target, topic: to, checkpoints, select }, ends)
+  const copier = new TopicCopier(
+    { ...options, ...limits, source, target, topic: to, checkpoints, positions, select },
+    ends,
+  )
   let isComplete = false
   try {
     for (const read of plan) {

@@ -5,12 +5,14 @@ import type { Select } from '../consume/record-selection.ts'
 import { RECORD_BYTES_MAX, sizeOf } from '../produce/record-writer.ts'
 import type { Checkpoint, Checkpoints } from './checkpoints.ts'
 import { missingRecords } from './missing-records.ts'
+import type { SourcePositions } from './source-positions.ts'
 
 export interface CopierOptions {
   readonly source: Client
   readonly target: Client
   readonly topic: string
   readonly checkpoints: Checkpoints
+  readonly positions: SourcePositions
   readonly select: Select
   /** `max.message.bytes` of the target. */
   readonly batchBytesMax: number
@@ -66,22 +68,25 @@ export class TopicCopier {
   }
 
   /** Copies the records of one fetch that pass the filters. */
-  async copy(records: readonly ConsumedRecord[], { partition }: PlannedRead): Promise<void> {
+  async copy(records: readonly ConsumedRecord[], read: PlannedRead): Promise<void> {
     const chosen = await this.#options.select(records)
     if (chosen.length === 0) return
     const [from, until] = [chosen[0]!.offset, chosen.at(-1)!.offset + 1]
-    await this.#options.checkpoints.save([[partition, { from, until, targetOffset: this.#targetOffsets[partition]! }]])
-    await this.#send(partition, chosen)
+    await this.#options.checkpoints.save([this.#checkpointOf(read, from, until)])
+    await this.#send(read.partition, chosen)
   }
 
   /** Saves checkpoints that record each partition's next offset and that no write is in flight. */
   settle(plan: readonly PlannedRead[]): Promise<void> {
-    return this.#options.checkpoints.save(
-      plan.map(({ partition, next }) => [
-        partition,
-        { from: next, until: next, targetOffset: this.#targetOffsets[partition]! },
-      ]),
-    )
+    return this.#options.checkpoints.save(plan.map((read) => this.#checkpointOf(read, read.next, read.next)))
+  }
+
+  #checkpointOf(read: PlannedRead, from: number, until: number): [number, Checkpoint] {
+    const { partition } = read
+    return [
+      partition,
+      { ...this.#options.positions.note(read), from, until, targetOffset: this.#targetOffsets[partition]! },
+    ]
   }
 
   /**

@@ -1,6 +1,10 @@
 import { backoffAfter, endsWithin, type Logger, nextTurn } from '@ottla/platform'
+import type { Gap, GapPolicy } from '@ottla/platform/gaps'
 import type { Client } from '../client.ts'
 import { ClientError, recoveryOf } from '../errors.ts'
+import { checkPositions } from '../position/check-positions.ts'
+import { identityOf } from '../position/position.ts'
+import { describeVerdict, gapOf, LostPositionError, type Verdict } from '../position/verdict.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
 import type { Consumer } from './consumer.ts'
 import type { TopicPartition } from './offsets/topic-partition.ts'
@@ -19,6 +23,11 @@ export interface CompactedTopicReaderOptions {
    * skipped.
    */
   readonly stopsAtInvalidRecord?: boolean
+  /**
+   * Called if the applied records no longer match the topic, such as after it was created again. `stop` ends the reader
+   * for good. By default, it logs the gap and continues.
+   */
+  readonly onGap?: (gap: Gap, verdict: Verdict) => GapPolicy
 }
 
 interface Waiter {
@@ -38,6 +47,8 @@ const RETRY_BACKOFF = { backoffMs: 1_000, backoffMaxMs: 5_000 }
  * never be reached.
  */
 const END_CHECK_MS = 5_000
+/** A shorter interruption causes no check for lost tombstones. */
+const AWAY_MS_MIN = 60_000
 
 /**
  * Reads a topic that holds state from its beginning, and follows it through outages until `close`. It continues at the
@@ -67,6 +78,7 @@ export class CompactedTopicReader {
   #positions: readonly number[] = []
   #nextRead: Promise<void> | undefined
   #failure: Error | undefined
+  #caughtUpMs: number
 
   constructor(client: Client, options: CompactedTopicReaderOptions) {
     const { topic, partitionCount, isolationLevel } = options
@@ -80,7 +92,9 @@ export class CompactedTopicReader {
       allowAutoCreateTopics: false,
       isolationLevel,
       signal,
+      onPositionLost: ({ verdict }) => this.#report(verdict),
     })
+    this.#caughtUpMs = client.clock.now()
     this.#following = this.#follow()
   }
 
@@ -154,8 +168,10 @@ export class CompactedTopicReader {
         // After receiving records, poll again without waiting. That moves the positions past a transaction marker that
         // may follow them.
         records = await consumer.poll({ timeoutMs: records.length > 0 ? 0 : POLL_MS })
-        if (!records.every((record) => this.#apply(record))) break
+        if (records.length > 0) await this.#checkTombstones()
+        if (signal.aborted || !records.every((record) => this.#apply(record))) break
         this.#positions = await Promise.all(partitions.map((partition) => consumer.position(partition)))
+        if (consumer.isCaughtUp) this.#caughtUpMs = this.#client.clock.now()
         failureCount = 0
         for (const { isDone, resolve } of this.#waiters) if (isDone()) resolve()
       } catch (error) {
@@ -169,6 +185,45 @@ export class CompactedTopicReader {
     stopRefreshing?.()
     this.#stopping.abort()
     for (const { reject } of this.#waiters) reject(this.#failure ?? this.#closedError())
+  }
+
+  /** It never rejects, because the records that were polled must still be applied. */
+  async #checkTombstones(): Promise<void> {
+    const { cluster, clock } = this.#client
+    const { topic, logger } = this.#options
+    const caughtUpMs = this.#caughtUpMs
+    if (clock.now() - caughtUpMs < AWAY_MS_MIN) return
+    this.#caughtUpMs = clock.now()
+    const identity = identityOf(cluster, topic)
+    const positions = this.#positions.map((offset, partition) => ({
+      ...identity,
+      topic,
+      partition,
+      offset,
+      caughtUpMs,
+    }))
+    try {
+      const verdicts = await checkPositions(cluster, positions, { signal: this.#stopping.signal })
+      // The consumer reports the other findings.
+      for (const verdict of verdicts) if (verdict.kind === 'tombstonesLost') this.#report(verdict)
+    } catch (error) {
+      if (!this.#stopping.signal.aborted) logger?.warn({ topic, error }, 'could not check for lost tombstones')
+    }
+  }
+
+  #report(verdict: Verdict): void {
+    const { topic, logger, onGap } = this.#options
+    const gap = gapOf(verdict)
+    if (gap === undefined) return
+    if (onGap === undefined)
+      logger?.error(
+        { topic, code: gap.code, cause: describeVerdict(verdict) },
+        'the state in memory may differ from its internal topic; restart the service to read the topic again',
+      )
+    else if (onGap(gap, verdict) === 'stop') {
+      this.#failure = new LostPositionError(verdict)
+      this.#stopping.abort()
+    }
   }
 
   /** Returns whether to continue reading. */

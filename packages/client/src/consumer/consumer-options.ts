@@ -2,6 +2,7 @@ import type { Logger } from '@ottla/platform'
 import { isWithoutEffect } from '../config/client-settings.ts'
 import { type ConfigOf, type OptionsOf, parseSettings } from '../config/parse-settings.ts'
 import { ClientError } from '../errors.ts'
+import type { Verdict } from '../position/verdict.ts'
 import type { Deserializer } from '../serde/index.ts'
 import type { RebalanceHandlers } from './assignment.ts'
 import { consumerSettings } from './consumer-settings.ts'
@@ -37,10 +38,10 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
   readonly offsetResetOf?: ((topic: string) => OffsetResetText) | undefined
   /**
    * Called before a position is reset because it is no longer in the log: its records were deleted, the topic was
-   * re-created, or the log was truncated to `truncatedTo`. It must not throw.
+   * re-created, or the log was truncated to `truncatedTo`. The verdict says which. If it throws, so does the consumer.
    */
   readonly onPositionLost?:
-    | ((lost: { topic: string; partition: number; truncatedTo: number | undefined }) => void)
+    | ((lost: { topic: string; partition: number; truncatedTo: number | undefined; verdict: Verdict }) => void)
     | undefined
   /** How long a classic group waits for this member during a rebalance. Defaults to `max.poll.interval.ms`. */
   readonly rebalanceTimeoutMs?: number | undefined

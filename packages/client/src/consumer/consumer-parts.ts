@@ -83,6 +83,10 @@ export class ConsumerParts {
       isSubscribed: (topic) => this.#membership !== undefined && this.#subscription!.mayInclude(topic),
       partitions: () => this.assignment.partitions,
       onFound: () => fetcher.pump(),
+      onLost: (verdict, truncatedTo) => {
+        const { topic, partition } = verdict.before
+        options.onPositionLost?.({ topic, partition, truncatedTo, verdict })
+      },
     })
     this.fetcher = new Fetcher({
       ...fetcherSettings(config),
@@ -90,10 +94,7 @@ export class ConsumerParts {
       onFailed,
       purpose: `fetch:${name}`,
       onData,
-      onLostPosition: (partition, truncatedTo) => {
-        options.onPositionLost?.({ topic: partition.topic, partition: partition.partition, truncatedTo })
-        finder.reset(partition, truncatedTo)
-      },
+      onLostPosition: (partition, truncatedTo) => finder.reset(partition, truncatedTo),
     })
     this.source = new RecordSource<unknown, unknown>({
       decoderOf: decoders.decoderOf,

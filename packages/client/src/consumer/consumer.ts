@@ -4,6 +4,7 @@ import type { CommittedOffset } from '../admin/groups/group-offsets.ts'
 import type { Cluster } from '../cluster.ts'
 import { warnOfCloseOptions, warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
+import { isOfReplacedTopic, type Position } from '../position/position.ts'
 import type { OffsetToSend } from '../producer/transaction-requests.ts'
 import { isCausedByRebalance } from './assignment.ts'
 import { BlockWatch, callerOf } from './block-watch.ts'
@@ -21,7 +22,7 @@ import { checkOffsets } from './offsets/check-offsets.ts'
 import { type Committer, fetchGroupOffsets } from './offsets/group-offsets.ts'
 import { listOffsets, timestampOfPosition } from './offsets/list-offsets.ts'
 import { findNextOffset, findOffsetByKey } from './offsets/next-offset.ts'
-import { isOfReplacedTopic, partitionKey, type TopicPartition } from './offsets/topic-partition.ts'
+import { partitionKey, type TopicPartition } from './offsets/topic-partition.ts'
 import type { StartPosition } from './partition-reader.ts'
 import type { PauseOptions } from './pauses.ts'
 import { isPromise } from './record-decoder.ts'
@@ -307,6 +308,11 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     return this.#parts.committer !== undefined && this.#parts.config.enableAutoCommit
   }
 
+  /** @internal Whether recent responses show that no partition has records left to deliver. */
+  get isCaughtUp(): boolean {
+    return this.#parts.assignment.partitions.every((one) => this.#lags.currentLag(one) === 0)
+  }
+
   /** @internal Declares that a stream reads the current loop. */
   beginStream(countArrived: CountArrived): void {
     this.#unconfirmed.beginStream(countArrived)
@@ -319,7 +325,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
 
   /**
    * Moves a partition's position to an offset, to `earliest` or `latest`, or to the first record at or after a time. A
-   * consumed record can be passed as `partition`.
+   * consumed record or a `Position` can be passed as `partition`. Its own offset then counts only in its own topic.
    */
   async seek(partition: TopicPartition, position: StartPosition): Promise<void> {
     const { assignment, fetcher } = this.#parts
@@ -330,9 +336,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       }
       // A retry names an offset of the topic that its record came from.
       const held = this.#current.findLast((taken) => partitionKey(taken.partition) === partitionKey(partition))
-      const { offset, firstOffset }: TopicPartition & { offset?: number; firstOffset?: number } = partition
+      const { offset, firstOffset, topicId }: TopicPartition & Partial<Position> & { firstOffset?: number } = partition
       // With any other offset, an earlier record may only serve to name the partition.
-      const retriedId = position === (offset ?? firstOffset) ? TopicIdStamp.read(partition) : undefined
+      const retriedId = position === (offset ?? firstOffset) ? (TopicIdStamp.read(partition) ?? topicId) : undefined
       assigned.seek(position, retriedId ?? held?.progress.topicId)
     } else {
       // Abandon this seek only if the partition's position was moved again during the offset lookup. Such a move

@@ -1,12 +1,17 @@
-import { KafkaError, ZERO_UUID } from '@ottla/protocol'
-import { fetchApi, listOffsetsApi } from '@ottla/protocol/messages'
+import { KafkaError } from '@ottla/protocol'
+import { listOffsetsApi } from '@ottla/protocol/messages'
 import { type BatchView, batches } from '@ottla/protocol/record'
+import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection/connection.ts'
 import { partitionError } from '../partition-error.ts'
+import { checkPositions } from '../position/check-positions.ts'
+import { identityOf, isReplaced, type Position } from '../position/position.ts'
+import { LostPositionError, onVerdict } from '../position/verdict.ts'
 import { retryingAtLeader } from '../retry.ts'
 import type { Router } from '../routing.ts'
 import type { ConsumedRecord, RecordOrigin } from './consumed-record.ts'
 import { AbortedTransactions } from './fetch/aborted-transactions.ts'
+import { fetchPartition } from './fetch/fetch-partition.ts'
 import { LATEST, timestampOfPosition } from './offsets/list-offsets.ts'
 
 /** Where to start reading: an offset, `earliest`, `latest`, or the first record at or after a time. */
@@ -18,6 +23,8 @@ export interface ReadOptions {
   readonly partition: number
   /** Where to start reading. */
   readonly from: StartPosition
+  /** The ID of the topic to which the offset in `from` belongs. By default, that is the topic of the first fetch. */
+  readonly topicId?: string | undefined
   /**
    * Stops before this offset. 'end' is the high watermark when reading began, or the new end if the log has shrunk
    * since. By default, reading never ends.
@@ -41,6 +48,7 @@ export const readOptionNames: readonly (keyof ReadOptions)[] = [
   'topic',
   'partition',
   'from',
+  'topicId',
   'until',
   'isolation',
   'includeControl',
@@ -57,6 +65,11 @@ interface LogEnd {
   readonly leaderEpoch: number
 }
 
+interface Fetched {
+  readonly records: ConsumedRecord[]
+  readonly next: Position
+}
+
 /** The limit on a batch's decompressed size. It is above what any batch within a broker's default limits needs. */
 const batchBytesMax = 256 * 1024 * 1024
 
@@ -64,10 +77,11 @@ const batchBytesMax = 256 * 1024 * 1024
  * Reads one partition in order, as `client.read` returns it. Iterate over it for single records, or over `batches()`.
  */
 export class PartitionReader implements AsyncIterable<ConsumedRecord> {
-  readonly #router: Router
+  readonly #router: Router & { readonly cluster?: Cluster }
   readonly #options: ReadOptions
+  #position: Position | undefined
 
-  constructor(router: Router, options: ReadOptions) {
+  constructor(router: Router & { readonly cluster?: Cluster }, options: ReadOptions) {
     const { topic, partition } = options
     // JavaScript callers may omit these, and would otherwise wait forever for partition `undefined`.
     if (typeof topic !== 'string') throw new TypeError(`read: topic is ${topic}: expected a topic name`)
@@ -80,45 +94,68 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
     this.#options = options
   }
 
+  /** The position after the last batch of records, once a fetch has succeeded. Another reader can continue from it. */
+  get position(): Position | undefined {
+    return this.#position
+  }
+
   async *[Symbol.asyncIterator](): AsyncIterator<ConsumedRecord> {
     for await (const records of this.batches()) yield* records
   }
 
   /**
-   * Yields the records of each fetch response, and resumes after a broker restart. Rejects with a `KafkaError` such as
-   * `OFFSET_OUT_OF_RANGE`, or with a `ConnectionError` if no broker returns in time.
+   * Yields the records of each fetch response, and resumes after a broker restart. Rejects with a `ConnectionError` if no
+   * broker returns in time, or with a `KafkaError`. That is `OFFSET_OUT_OF_RANGE` if the next records were deleted, the
+   * log was truncated, or the topic was created again.
    */
   async *batches(): AsyncGenerator<ConsumedRecord[]> {
-    const { until, signal } = this.#options
-    let offset = await this.#offsetOf(this.#options.from)
+    const { topic, partition, topicId, from, until, signal } = this.#options
+    let position: Position = { topic, partition, topicId, offset: await this.#offsetOf(from) }
     const logEnd = until === 'end' ? await this.#logEnd() : undefined
     let end = typeof until === 'number' ? until : (logEnd?.offset ?? Number.POSITIVE_INFINITY)
     let isAtStart = true
-    while (offset < end && !signal?.aborted) {
-      let fetched: { records: ConsumedRecord[]; nextOffset: number }
+    while (position.offset < end && !signal?.aborted) {
+      let fetched: Fetched
       try {
-        fetched = await this.#atLeader(() => this.#fetch(offset, end))
+        fetched = await this.#atLeader(() => this.#fetch(position, end))
       } catch (error) {
-        if (!isAtStart) throw error
-        offset = await this.#startAfter(error, offset)
+        if (!(error instanceof KafkaError && error.errorName === 'OFFSET_OUT_OF_RANGE')) throw error
+        // Retention or a new topic may have changed the start offset since its lookup.
+        const offset: number = isAtStart ? await this.#offsetOf(from) : position.offset
+        position = offset === position.offset ? await this.#recover(position, error) : { topic, partition, offset }
         continue
       }
       isAtStart = false
-      const { records, nextOffset } = fetched
-      if (logEnd !== undefined && nextOffset === offset && !signal?.aborted) end = await this.#recheckLogEnd(logEnd)
-      offset = nextOffset
+      const { records, next } = fetched
+      if (logEnd !== undefined && next.offset === position.offset && !signal?.aborted)
+        end = await this.#recheckLogEnd(logEnd)
+      position = next
+      this.#position = next
       if (records.length > 0) yield records
     }
   }
 
-  /**
-   * Looks up the start offset again if the first fetch finds it out of range, because of retention or a deleted topic.
-   */
-  async #startAfter(error: unknown, rejectedOffset: number): Promise<number> {
-    if (!(error instanceof KafkaError && error.errorName === 'OFFSET_OUT_OF_RANGE')) throw error
-    const offset = await this.#offsetOf(this.#options.from)
-    if (offset === rejectedOffset) throw error
-    return offset
+  /** Returns the position in a topic that has only moved. Throws for any other cause of the error. */
+  async #recover(position: Position, error: KafkaError): Promise<Position> {
+    const { cluster } = this.#router
+    if (cluster === undefined) throw error
+    const verdict = (await checkPositions(cluster, [position]))[0]!
+    const lose = (): never => {
+      throw new LostPositionError(verdict)
+    }
+    const rethrow = (): never => {
+      throw error
+    }
+    return onVerdict(verdict, {
+      moved: ({ next }) => (next.offset === position.offset ? next : lose()),
+      recreated: lose,
+      truncated: lose,
+      overtaken: lose,
+      unknown: ({ reason }) => (reason === 'no-id' ? rethrow() : lose()),
+      continues: rethrow,
+      tombstonesLost: rethrow,
+      partitionsAdded: rethrow,
+    })
   }
 
   #logEnd(): Promise<LogEnd> {
@@ -168,34 +205,24 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
     return result?.offset ?? result?.oldStyleOffsets[0] ?? -1
   }
 
-  async #fetch(offset: number, end: number): Promise<{ records: ConsumedRecord[]; nextOffset: number }> {
-    const { topic, partition, isolation, signal } = this.#options
+  async #fetch(position: Position, end: number): Promise<Fetched> {
+    const { topic, partition, isolation, maxWaitMs = 500, maxBytes, signal } = this.#options
+    const { offset } = position
     // Check the signal on every retry, because the attempts may keep failing.
-    if (signal?.aborted) return { records: [], nextOffset: offset }
-    const maxBytes = this.#options.maxBytes ?? 1024 * 1024
-    const connection = await this.#router.leaderOf(topic, partition, 'fetch')
-    const id = this.#router.metadata.topic(topic)?.id
-    const request = {
-      replicaId: -1,
-      maxWaitMs: this.#options.maxWaitMs ?? 500,
-      minBytes: 1,
-      maxBytes,
-      isolationLevel: isolation === 'read-committed' ? 1 : 0,
-      topics: [
-        {
-          topic,
-          topicId: id ?? ZERO_UUID,
-          partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: maxBytes }],
-        },
-      ],
-    }
-    const versionMax = id === undefined ? 12 : fetchApi.latestStable
-    const response = await connection.send(fetchApi, request, { versionMax })
-    this.#throwIfFailed(response.errorCode)
-    const result = response.responses[0]?.partitions[0]
-    this.#throwIfFailed(result?.errorCode)
-    const aborted = new AbortedTransactions(result?.abortedTransactions ?? [])
-    return this.#decode(result?.records ?? new Uint8Array(0), { offset, end, aborted, marks: result! })
+    if (signal?.aborted) return { records: [], next: position }
+    const leader = await this.#router.leaderOf(topic, partition, 'fetch')
+    // Offset 0 means the same in every log.
+    if (offset > 0 && isReplaced(this.#router, position))
+      throw new KafkaError('OFFSET_OUT_OF_RANGE', `the topic ${topic} has another ID now`)
+    const { clusterId, topicId } = identityOf(this.#router, topic)
+    const isCommittedOnly = isolation === 'read-committed'
+    const wanted = { topic, topicId, partition, offset, maxWaitMs, maxBytes, isCommittedOnly }
+    const result = await fetchPartition(leader, wanted)
+    this.#throwIfFailed(result.errorCode)
+    const aborted = new AbortedTransactions(result.abortedTransactions ?? [])
+    const bytes = result.records ?? new Uint8Array(0)
+    const { records, nextOffset } = await this.#decode(bytes, { offset, end, aborted, marks: result })
+    return { records, next: { topic, partition, clusterId, topicId, offset: nextOffset } }
   }
 
   async #decode(

@@ -1,4 +1,3 @@
-import { errorNameOf } from '@ottla/protocol'
 import { describeConfigsApi } from '@ottla/protocol/messages'
 import type { Cluster } from '../cluster.ts'
 import { describeCode } from '../errors.ts'
@@ -22,9 +21,12 @@ export async function readLogSettings(cluster: Cluster, topics: readonly string[
     resources: topics.map((resourceName) => ({ resourceType: TOPIC_RESOURCE, resourceName, configurationKeys: NAMES })),
   })
   for (const { resourceName, errorCode, configs } of results) {
-    if (/^(TOPIC_AUTHORIZATION|UNKNOWN_TOPIC)/.test(errorNameOf(errorCode))) continue
     const error = describeCode(errorCode, `settings of ${resourceName}`)
-    if (error !== undefined) throw error
+    if (error?.retriable && error.errorName !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error
+    if (error !== undefined) {
+      cluster.logger?.debug({ topic: resourceName, error }, 'checking a position without the settings of its topic')
+      continue
+    }
     const [restore, policy, retentionMs] = NAMES.map((wanted) => configs.find(({ name }) => name === wanted)?.value)
     found.set(resourceName, {
       restoreEpoch: Number(restore?.split(':')[1] ?? -1),

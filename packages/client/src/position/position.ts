@@ -57,3 +57,11 @@ export function identityOf({ metadata }: KnownTopics, topic: string): LogIdentit
 export function isReplaced(known: KnownTopics, position: LogIdentity & { readonly topic: string }): boolean {
   return !isSameLog(position, identityOf(known, position.topic))
 }
+
+/** `isReplaced` for an offset to commit. */
+export function isOfReplacedTopic(
+  known: KnownTopics,
+  { topic, fetchedTopicId }: TopicPartition & { readonly fetchedTopicId?: string | undefined },
+): boolean {
+  return isReplaced(known, { topic, topicId: fetchedTopicId })
+}

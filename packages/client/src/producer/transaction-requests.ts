@@ -8,8 +8,9 @@ import {
 } from '@ottla/protocol/messages'
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection/connection.ts'
-import { byTopic, isOfReplacedTopic } from '../consumer/offsets/topic-partition.ts'
+import { byTopic } from '../consumer/offsets/topic-partition.ts'
 import { describeCode } from '../errors.ts'
+import { isOfReplacedTopic } from '../position/position.ts'
 import type { Identity } from './identity.ts'
 
 /** A consumer's identity in its group, with which the coordinator rejects offsets from stale members (KIP-447). */

@@ -10,6 +10,7 @@ import {
   leaveGroupApi,
   listOffsetsApi,
   type MetadataResponse,
+  metadataApi,
   type OffsetCommitRequest,
   type OffsetFetchRequest,
   offsetCommitApi,
@@ -151,6 +152,7 @@ export class StubCluster {
   readonly #connection = {
     isOpen: true,
     close: () => undefined,
+    versionsOf: () => undefined,
     versionFor: (api: ApiSpec<unknown, unknown>, versionMax = Number.POSITIVE_INFINITY) =>
       Math.min(api.latestStable, versionMax, this.versions.get(api.key) ?? Number.POSITIVE_INFINITY),
     send: async (
@@ -167,6 +169,7 @@ export class StubCluster {
   }
 
   readonly #answers = new Map<number, StubAnswer>([
+    [metadataApi.key, () => this.#describeTopics()],
     [fetchApi.key, (request: FetchRequest) => this.#fetch(request)],
     [listOffsetsApi.key, (request: ListOffsetsRequest) => this.#listOffsets(request)],
     [joinGroupApi.key, (request: JoinGroupRequest) => this.#join(request)],
@@ -177,8 +180,8 @@ export class StubCluster {
     [offsetCommitApi.key, (request: OffsetCommitRequest) => this.#commit(request)],
   ])
 
-  #publishMetadata(): void {
-    const response = {
+  #describeTopics() {
+    return {
       brokers: [{ nodeId: 1, host: 'stub', port: 1, rack: null }],
       clusterId: 'stub',
       controllerId: 1,
@@ -198,7 +201,12 @@ export class StubCluster {
         })),
       })),
     }
-    this.metadataHolder.replace(this.metadata.with(response as unknown as MetadataResponse, { isWhole: true }))
+  }
+
+  #publishMetadata(): void {
+    this.metadataHolder.replace(
+      this.metadata.with(this.#describeTopics() as unknown as MetadataResponse, { isWhole: true }),
+    )
   }
 
   /** Long-polls like a broker, without fetch sessions. */

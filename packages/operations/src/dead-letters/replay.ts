@@ -1,4 +1,12 @@
-import { type Client, type ConsumedRecord, PartialSendError, type Producer, type RecordToProduce } from '@ottla/client'
+import {
+  type Client,
+  type ConsumedRecord,
+  PartialSendError,
+  type Position,
+  type Producer,
+  type RecordToProduce,
+} from '@ottla/client'
+import { isReplaced } from '@ottla/client/parts'
 import { KafkaError } from '@ottla/protocol'
 import { InputError } from '@ottla/record-io'
 import { isUnknownTopic } from '../topics.ts'
@@ -20,6 +28,7 @@ export interface DeadLetterSource {
 /** The contents of a dead letter topic at one moment. */
 export interface DeadLetterSummary {
   readonly topic: string
+  readonly topicId?: string | undefined
   /** The end offset of each partition, indexed by partition. */
   readonly ends: readonly number[]
   readonly sources: readonly Readonly<DeadLetterSource>[]
@@ -34,6 +43,8 @@ export interface Replay {
    * them, so it is not replayed in a loop.
    */
   readonly ends: readonly number[]
+  /** The summary's `topicId`. With it, the replay fails if the topic has been created again since. */
+  readonly topicId?: string | undefined
   readonly sources: readonly (string | null)[]
   /** The topic to write to instead of each source topic. It is required if `sources` includes `null`. */
   readonly to?: string | undefined
@@ -44,10 +55,6 @@ export interface Replay {
    * replay then skips that dead letter. Without this function, the replay stops at it and throws.
    */
   readonly onRejected?: ((description: string) => void) | undefined
-}
-
-interface StartedReplay extends Replay {
-  readonly topicId: string | undefined
 }
 
 /** A record to write, and the offset of its dead letter. */
@@ -87,10 +94,9 @@ export async function summarizeDeadLetters(
   topic: string,
   signal?: AbortSignal,
 ): Promise<DeadLetterSummary> {
-  const partitions = Array.from({ length: await countPartitions(client, topic) }, (_, partition) => ({
-    topic,
-    partition,
-  }))
+  const described = await fetchTopic(client, topic)
+  const partitions = described.partitions.map(({ partition }) => ({ topic, partition }))
+  const topicId = described.id
   const ends = await client.admin.partitions.offsetsAt(partitions, 'latest', 'read-committed')
   const found = new Map<string | null, { counts: DeadLetterSource; progress: Map<number, number> }>()
   const add = async (source: string | null) => {
@@ -101,7 +107,7 @@ export async function summarizeDeadLetters(
     return entry
   }
   for (const [partition, end] of ends.entries()) {
-    for await (const records of readLetters(client, { topic, partition, start: 0, end }, signal)) {
+    for await (const records of readLetters(client, { topic, topicId, partition, start: 0, end }, signal)) {
       for (const record of records) {
         const letter = parseDeadLetter(record)
         const source = sourceOf(letter)
@@ -114,7 +120,7 @@ export async function summarizeDeadLetters(
     }
   }
   const sources = [...found.values()].map(({ counts }) => counts)
-  return { topic, ends, sources: sources.sort((a, b) => (a.source ?? '').localeCompare(b.source ?? '')) }
+  return { topic, topicId, ends, sources: sources.sort((a, b) => (a.source ?? '').localeCompare(b.source ?? '')) }
 }
 
 /**
@@ -130,7 +136,7 @@ export async function replayDeadLetters(client: Client, replay: Replay, signal?:
   const { id } = await fetchTopic(client, replay.topic)
   const routes = await findRoutes(client, replay)
   const producer = client.producer({ maxRequestSize: RECORD_BYTES_MAX, bufferMemory: 2 * RECORD_BYTES_MAX })
-  const run = new ReplayRun(client, producer, { ...replay, topicId: id }, routes)
+  const run = new ReplayRun(client, producer, { ...replay, topicId: replay.topicId ?? id }, routes)
   try {
     for (const [partition, end] of replay.ends.entries()) await run.replayPartition(partition, end, signal)
     return run.count
@@ -148,10 +154,10 @@ class ReplayRun {
   count = 0
   readonly #client: Client
   readonly #producer: Producer
-  readonly #replay: StartedReplay
+  readonly #replay: Replay
   readonly #routes: ReadonlyMap<string | null, Route>
 
-  constructor(client: Client, producer: Producer, replay: StartedReplay, routes: ReadonlyMap<string | null, Route>) {
+  constructor(client: Client, producer: Producer, replay: Replay, routes: ReadonlyMap<string | null, Route>) {
     this.#client = client
     this.#producer = producer
     this.#replay = replay
@@ -159,14 +165,14 @@ class ReplayRun {
   }
 
   async replayPartition(partition: number, end: number, signal: AbortSignal | undefined): Promise<void> {
-    const { topic, isRepeat } = this.#replay
+    const { topic, topicId, isRepeat } = this.#replay
     const routes = [...this.#routes.values()]
     const startOf = ({ progress }: Route) => (isRepeat ? 0 : (progress.get(partition) ?? 0))
     const start = routes.map(startOf).reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY)
     if (start >= end) return
     // The first commit changes no progress. It fails before any record is written if the user may not commit.
     for (const route of routes) await this.#commit(route, partition, 0)
-    for await (const records of readLetters(this.#client, { topic, partition, start, end }, signal)) {
+    for await (const records of readLetters(this.#client, { topic, topicId, partition, start, end }, signal)) {
       const batches = new Map(routes.map((route): [Route, Restored[]] => [route, []]))
       for (const record of records) {
         const letter = parseDeadLetter(record)
@@ -226,7 +232,8 @@ class ReplayRun {
     const offset = Math.max(reached, progress.get(partition) ?? 0)
     const { topic, topicId } = this.#replay
     // The commit is by name, so it would mark the dead letters of a new topic as replayed.
-    if ((await fetchTopic(this.#client, topic)).id !== topicId)
+    await fetchTopic(this.#client, topic)
+    if (isReplaced(this.#client, { topic, topicId }))
       throw new InputError(`the topic ${topic} was created again during the replay; start the replay again`)
     await this.#client.admin.groups.commit(groupId, [{ topic, partition, offset }])
     progress.set(partition, offset)
@@ -290,14 +297,14 @@ async function readProgress(client: Client, topic: string, source: string | null
 
 async function* readLetters(
   client: Client,
-  { topic, partition, start, end }: { topic: string; partition: number; start: number; end: number },
+  { topic, topicId, partition, start, end }: Omit<Position, 'offset'> & { start: number; end: number },
   signal: AbortSignal | undefined,
 ): AsyncGenerator<ConsumedRecord[]> {
   const { earliest, latest } = await client.admin.partitions.bounds({ topic, partition })
   if (end > latest) throw new InputError(`${topic}-${partition} ends at offset ${latest}, before offset ${end}`)
   const from = Math.max(start, earliest)
   if (from >= end) return
-  const range = { topic, partition, from, until: end }
+  const range = { topic, topicId, partition, from, until: end }
   yield* client.read({ ...range, isolation: 'read-committed', ...(signal && { signal }) }).batches()
   signal?.throwIfAborted()
 }

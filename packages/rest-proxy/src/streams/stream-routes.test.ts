@@ -45,14 +45,16 @@ async function otherProxy(limits: object): Promise<TestProxy> {
 const pairsOf = (events: readonly ReadEvent[]) => events.map(({ data }) => [data.key, data.value])
 const filter = (expression: string) => `filter=${encodeURIComponent(expression)}`
 
+const idAt = (offsets: string) => expect.stringMatching(`^${offsets}~`)
+
 it('streams new records as JSON, text or base64', async () => {
   await topicWith('live', 1, ['old', 'old'])
   const stream = await open('live')
-  expect(await stream.until('caught-up')).toMatchObject([{ name: 'ready', id: '1' }, { name: 'caught-up' }])
+  expect(await stream.until('caught-up')).toMatchObject([{ name: 'ready', id: idAt('1') }, { name: 'caught-up' }])
   const headers = [{ key: 'bytes', value: Uint8Array.of(0, 0, 0, 7) }]
   await kafka.client.produce('live', [{ key: '42', value: '{"id":\r\n9007199254740993}', headers, timestampMs: 5 }])
   expect((await stream.until('message'))[0]).toMatchObject({
-    id: '2',
+    id: idAt('2'),
     text:
       '{"topic":"live","partition":0,"offset":1,"timestamp":5,"key":"42","key_type":"STRING","value":{"id":  9007199254740993},' +
       '"value_type":"JSON","headers":[{"name":"bytes","value":"AAAABw==","value_type":"BINARY"}]}',
@@ -140,7 +142,7 @@ it('sends only the latest value of each key with latest', async () => {
       ['b', '1'],
       ['a', '3'],
     ],
-    '4',
+    idAt('4'),
   ])
 })
 
@@ -160,7 +162,7 @@ it('reports deleted offsets as a gap, and discovers a new partition', async () =
     60_000,
   )
   await write('changing', [null, 'new', 1])
-  expect(await stream.until('message')).toMatchObject([{ id: '3.1', data: { value: 'new' } }])
+  expect(await stream.until('message')).toMatchObject([{ id: idAt('3.1'), data: { value: 'new' } }])
   await kafka.client.admin.deleteTopics(['changing'])
   expect((await stream.until('failure')).at(-1)!.data.error_code).toBe(40401)
 })
@@ -199,13 +201,13 @@ it('sends over a WebSocket no more records than the client has given credit for'
   const next = async () => JSON.parse(String((await messages.next()).value[0]))
   let event = await next()
   while (event.event !== 'record') event = await next()
-  expect([event, await next()]).toMatchObject([{ id: '1', data: { key: 'a' } }, { id: '2' }])
+  expect([event, await next()]).toMatchObject([{ id: idAt('1'), data: { key: 'a' } }, { id: idAt('2') }])
   // If the proxy had sent a third record, it would arrive before the pong.
   socket.ping()
   expect(await Promise.race([once(socket, 'pong').then(() => 'pong'), once(socket, 'message')])).toBe('pong')
   const closed = once(socket, 'close')
   socket.send('{"credit": 5}')
-  expect(await next()).toMatchObject({ event: 'record', id: '3' })
+  expect(await next()).toMatchObject({ event: 'record', id: idAt('3') })
   expect((await closed)[0]).toBe(1000)
   const [error] = await once(new WebSocket(`${proxy.url}/topics/missing/stream`), 'error')
   expect(error.message).toContain('404')

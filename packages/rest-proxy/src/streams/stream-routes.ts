@@ -1,4 +1,5 @@
 import type { TopicDescription } from '@ottla/client'
+import { identityOf } from '@ottla/client/parts'
 import { errorBodyOf, HttpError, wantsWebSocket } from '@ottla/http-server'
 import { openEventStream } from '@ottla/http-server/api'
 import { GuardedFilter } from '@ottla/record-io/guarded-filter'
@@ -71,7 +72,7 @@ async function stream(call: StreamCall, ended: AbortController): Promise<void> {
   const writer = new EventWriter({ outlet, positions, query, filter, services, signal })
   const isResumed = lastId !== undefined
   try {
-    const options = { client, topic, topicId: described.id, query, positions, isResumed, writer, services, signal }
+    const options = { client, topic, query, positions, isResumed, writer, services, signal }
     await new TopicStream(options).run()
   } catch (error) {
     if (!signal.aborted) await writer.sendEvent('failure', errorBodyOf(explainError(error, services)))
@@ -114,7 +115,8 @@ async function startOf(
   // record written in between.
   const ends = typeof from === 'number' ? await client.admin.partitions.offsetsAt(wanted, 'latest', isolation) : []
   const starts = await client.admin.partitions.offsetsAt(wanted, from, isolation)
-  const positions = new Positions()
+  const positions = resumed?.inSameLog() ?? new Positions()
+  if (resumed === undefined) positions.identify(identityOf(client, topic))
   for (const [index, { partition }] of wanted.entries()) {
     positions.set(partition, resumed?.get(partition) ?? (starts[index]! < 0 ? ends[index]! : starts[index]!))
   }

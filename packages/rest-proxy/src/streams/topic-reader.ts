@@ -1,4 +1,4 @@
-import type { Client, ConsumedRecord, Consumer } from '@ottla/client'
+import type { Client, ConsumedRecord, Consumer, LogIdentity } from '@ottla/client'
 import type { StreamQuery } from './stream-query.ts'
 
 /** Offsets by partition. */
@@ -7,6 +7,7 @@ export type Offsets = ReadonlyMap<number, number>
 export interface TopicReaderOptions {
   readonly client: Client
   readonly topic: string
+  readonly log: LogIdentity
   readonly isolation: StreamQuery['isolation']
   readonly signal: AbortSignal
 }
@@ -37,10 +38,15 @@ export class TopicReader {
     })
   }
 
+  get isCaughtUp(): boolean {
+    return this.#consumer.isCaughtUp
+  }
+
   async moveTo(offsets: Offsets): Promise<void> {
-    const { topic } = this.#options
+    const { topic, log } = this.#options
     await this.#consumer.assign([...offsets.keys()].map((partition) => ({ topic, partition })))
-    await Promise.all([...offsets].map(([partition, offset]) => this.#consumer.seek({ topic, partition }, offset)))
+    const positions = [...offsets].map(([partition, offset]) => ({ ...log, topic, partition, offset }))
+    await Promise.all(positions.map((position) => this.#consumer.seek(position, position.offset)))
     this.#consumer.resume()
   }
 

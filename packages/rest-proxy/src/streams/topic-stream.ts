@@ -1,4 +1,5 @@
-import { type Client, recoveryOf } from '@ottla/client'
+import { type Client, type LogIdentity, recoveryOf, type Verdict } from '@ottla/client'
+import { checkPositions, gapOf, identityOf, isReplaced, LostPositionError, onVerdict } from '@ottla/client/parts'
 import { isKafkaError } from '../errors.ts'
 import type { Services } from '../services.ts'
 import { existingTopic, topicNotFound } from '../topics.ts'
@@ -11,7 +12,6 @@ import { type Offsets, TopicReader } from './topic-reader.ts'
 export interface TopicStreamOptions {
   readonly client: Client
   readonly topic: string
-  readonly topicId: unknown
   readonly query: StreamQuery
   /** The stream's positions, with an offset for each partition that is read. */
   readonly positions: Positions
@@ -34,6 +34,7 @@ const RETRY_AFTER_GAP_MS = 100
 export class TopicStream {
   readonly #options: TopicStreamOptions
   #isCaughtUp = false
+  #log: LogIdentity = {}
   /** Whether the client may already have received records for some keys, and therefore needs their tombstones. */
   #mayKnowKeys: boolean
 
@@ -49,16 +50,19 @@ export class TopicStream {
   async run(): Promise<void> {
     const { client, topic, query, writer, signal, services } = this.#options
     await writer.sendEvent('ready')
-    for (;;) {
-      const reader = new TopicReader({ client, topic, isolation: query.isolation, signal })
+    for (let truncation: Verdict | undefined; ; ) {
+      await this.#skipGaps(truncation)
+      truncation = undefined
+      const reader = new TopicReader({ client, topic, log: this.#log, isolation: query.isolation, signal })
       try {
-        await this.#skipGaps()
         if (!this.#isCaughtUp) await this.#catchUp(reader)
         if (query.until === 'end') return await writer.sendEvent('end')
         await (query.latest === undefined ? this.#follow(reader) : this.#followLatest(reader, query.latest))
       } catch (error) {
-        // Retention has deleted the records at the reader's position.
         if (!isKafkaError(error, 'OFFSET_OUT_OF_RANGE')) throw error
+        // Only the reader knows of a truncation after which the log has grown again.
+        const { cause } = error as Error
+        if (cause instanceof LostPositionError && cause.verdict.kind === 'truncated') truncation = cause.verdict
         await services.clock.sleep(RETRY_AFTER_GAP_MS, signal)
       } finally {
         await reader.close()
@@ -72,33 +76,54 @@ export class TopicStream {
     return new Map(all.filter((entry): entry is [number, number] => entry[1] !== undefined))
   }
 
-  async #offsetsAt(at: 'earliest' | 'latest', isCommittedOnly = false): Promise<Offsets> {
+  async #listEnds(isCommittedOnly: boolean): Promise<Offsets> {
     const { client, topic } = this.#options
     const partitions = [...this.#current.keys()].map((partition) => ({ topic, partition }))
     const offsets = await client.admin.partitions.offsetsAt(
       partitions,
-      at,
+      'latest',
       isCommittedOnly ? 'read-committed' : 'read-uncommitted',
     )
     return new Map(partitions.map(({ partition }, index) => [partition, offsets[index]!]))
   }
 
-  /** Resets each out-of-range position to the log start offset, and sends a `gap` event for it. */
-  async #skipGaps(): Promise<void> {
-    const { positions, writer } = this.#options
-    const [starts, ends] = await Promise.all([this.#offsetsAt('earliest'), this.#offsetsAt('latest')])
-    for (const [partition, from] of this.#current) {
-      const to = starts.get(partition)!
-      if (from >= to && from <= ends.get(partition)!) continue
+  /** Moves each position to where the stream can continue, and sends a `gap` event for what the client has missed. */
+  async #skipGaps(truncation: Verdict | undefined): Promise<void> {
+    const { client, topic, positions, writer, services, signal } = this.#options
+    const checked = await checkPositions(client.cluster, positions.list(topic, identityOf(client, topic)), { signal })
+    const gaps: object[] = []
+    for (const found of checked) {
+      const { partition, offset: from } = found.before
+      const verdict = found.kind === 'continues' && truncation?.before.partition === partition ? truncation : found
+      const next = () => verdict.next.offset
+      const to = await onVerdict<number | undefined | Promise<number>>(verdict, {
+        continues: next,
+        moved: next,
+        recreated: next,
+        overtaken: next,
+        tombstonesLost: next,
+        partitionsAdded: next,
+        // The log's end does not show where new records have taken the place of the lost ones.
+        truncated: () => client.admin.partitions.offsetAt({ topic, partition }, 'earliest'),
+        unknown: ({ reason }) => (reason === 'missing' ? undefined : next()),
+      })
+      if (to === undefined) throw topicNotFound(`${topic} with a partition ${partition} any more`)
       positions.set(partition, to)
-      await writer.sendEvent('gap', { partition, from, to })
+      const code = gapOf(verdict)?.code
+      if (code !== undefined) gaps.push({ partition, from, to, code })
     }
+    // An event's id must not mix the offsets of two logs, so events follow only when all positions have moved.
+    this.#log = checked[0]?.next ?? {}
+    positions.identify(this.#log)
+    if (gaps.length > 0 || checked[0]?.next.caughtUpMs === undefined) positions.caughtUp(services.clock.now())
+    for (const gap of gaps) await writer.sendEvent('gap', gap)
   }
 
   async #catchUp(reader: TopicReader): Promise<void> {
-    const { query, positions, writer } = this.#options
+    const { query, positions, writer, services } = this.#options
     const starts = this.#current
-    const ends = await this.#offsetsAt('latest', query.isolation === 'read_committed')
+    const listedMs = services.clock.now()
+    const ends = await this.#listEnds(query.isolation === 'read_committed')
     if (query.snapshot === true || query.latest !== undefined) await this.#sendLatest(reader, starts, ends)
     else {
       for await (const records of reader.between(starts, ends)) {
@@ -108,6 +133,7 @@ export class TopicStream {
     }
     for (const [partition, start] of starts) positions.set(partition, Math.max(start, ends.get(partition)!))
     this.#isCaughtUp = true
+    positions.caughtUp(listedMs)
     await writer.sendEvent('caught-up')
   }
 
@@ -130,13 +156,14 @@ export class TopicStream {
     }
   }
 
-  /** Streams new records. Returns when partitions have been added to the topic. */
+  /** Streams new records. Returns when the topic has gained partitions or was replaced. */
   async #follow(reader: TopicReader): Promise<void> {
-    const { writer, services } = this.#options
-    const hasGrown = this.#growthCheck()
+    const { writer, positions, services } = this.#options
+    const hasChanged = this.#changeCheck()
     await reader.moveTo(this.#current)
-    while (!(await hasGrown())) {
+    while (!(await hasChanged())) {
       await writer.records(await reader.poll(services.limits.heartbeatMs))
+      if (reader.isCaughtUp) positions.caughtUp(services.clock.now())
       await writer.keepAlive()
     }
   }
@@ -146,15 +173,15 @@ export class TopicStream {
    * values instead of lagging.
    */
   async #followLatest(reader: TopicReader, intervalMs: number): Promise<void> {
-    const { writer, services, signal } = this.#options
+    const { writer, positions, services, signal } = this.#options
     const { clock, limits } = services
-    const hasGrown = this.#growthCheck()
+    const hasChanged = this.#changeCheck()
     const gathered = new LatestRecords()
     let sending: Promise<void> | undefined
     let dueMs = 0
     await reader.moveTo(this.#current)
     try {
-      while (!(await hasGrown())) {
+      while (!(await hasChanged())) {
         const isFull = gathered.bytes >= GATHERED_BYTES_MAX
         if (isFull) await sending
         if (sending === undefined && gathered.bytes > 0 && (isFull || clock.monotonicMs() >= dueMs)) {
@@ -164,6 +191,7 @@ export class TopicStream {
           sending.catch(() => {})
         } else if (sending === undefined) await writer.keepAlive()
         const isIdle = sending === undefined && gathered.bytes === 0
+        if (isIdle && reader.isCaughtUp) positions.caughtUp(clock.now())
         for (const record of await reader.poll(isIdle ? limits.heartbeatMs : GATHER_SLICE_MS)) gathered.add(record)
         await Promise.race([sending, undefined])
       }
@@ -172,9 +200,9 @@ export class TopicStream {
     }
   }
 
-  /** Returns a function that periodically checks for new partitions, which are then read from the start. */
-  #growthCheck(): () => Promise<boolean> {
-    const { client, topic, topicId, query, positions, services } = this.#options
+  /** Returns a function that periodically checks for another topic ID, and for new partitions, which are read from the start. */
+  #changeCheck(): () => Promise<boolean> {
+    const { client, topic, query, positions, services } = this.#options
     let lookedMs = services.clock.monotonicMs()
     return async () => {
       if (services.clock.monotonicMs() - lookedMs < services.limits.heartbeatMs) return false
@@ -184,8 +212,8 @@ export class TopicStream {
         if (recoveryOf(error) !== 'retriable') throw error
       })
       if (described === undefined) return false
-      const { id, partitions } = described
-      if (id !== topicId) throw topicNotFound(`${topic} any more; it was deleted and created again`)
+      const { partitions } = described
+      if (isReplaced(client, { ...this.#log, topic })) return true
       if (query.partitions !== undefined || partitions.length <= positions.length) return false
       for (let partition = positions.length; partition < partitions.length; partition += 1) positions.set(partition, 0)
       return true

@@ -125,6 +125,16 @@ it('reports the offset at which the log diverges (KIP-320)', async () => {
   void fetcher.close()
 })
 
+it('does not skip buffered records if the log diverges after them', async () => {
+  stub.append('t', 0, ['a', 'b', 'c'])
+  const { partition, fetcher } = reading()
+  await world.until(() => partition.chunks.length === 1)
+  answerOnce({ divergingEpoch: { epoch: 0, endOffset: 2 } })
+  await world.advance(2_000)
+  expect([events, partition.position, partition.chunks.length]).toEqual([['data', 'data'], 0, 1])
+  void fetcher.close()
+})
+
 it('continues after retriable errors and after the broker evicts the session', async () => {
   stub.append('t', 0, ['a'])
   answerOnce({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })

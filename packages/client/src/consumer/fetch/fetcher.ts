@@ -8,6 +8,7 @@ import { POOLED_RECORD_BYTES, responseMemory } from '../../connection/response-m
 import { ClientError, isRetriableError } from '../../errors.ts'
 import type { LeaderHint } from '../../metadata-snapshot.ts'
 import { explainErrorName } from '../../partition-error.ts'
+import { isSameId } from '../../position/position.ts'
 import type { consumerSettings } from '../consumer-settings.ts'
 import { AbortedTransactions } from './aborted-transactions.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
@@ -399,7 +400,8 @@ export class Fetcher {
         if (partition === undefined || !this.#partitions.has(partition)) continue
         const { version, wanted, isOfFollower } = asked.get(partition)!
         if (partition.version !== version) continue
-        if (isOfNewTopic(partition, wanted)) {
+        // The old position may be valid in a new log, and would skip the records before it.
+        if (!isSameId(partition.fetchedTopicId, wanted.topicId)) {
           const endOffset = Math.max(partition.highWatermark, partition.replaced?.endOffset ?? 0)
           partition.replaced = { topicId: partition.fetchedTopicId, endOffset }
           this.#options.onLostPosition(partition)
@@ -413,10 +415,10 @@ export class Fetcher {
           continue
         }
         // Even without records, any offset but 0 is now known to belong to this topic.
-        if (partition.fetchOffset !== 0) partition.progress.topicId = wanted.topicId
+        if (partition.fetchOffset !== 0) this.#identify(partition, wanted)
         if (result.records !== null) memory ??= new SharedMemory(responseMemory, result.records, 0)
         if (!this.#handlePartition(partition, result, memory, isOfFollower)) continue
-        partition.progress.topicId = wanted.topicId
+        this.#identify(partition, wanted)
         hasData = true
       }
     }
@@ -427,13 +429,25 @@ export class Fetcher {
     this.#options.onData()
   }
 
+  #identify({ progress }: AssignedPartition, { topicId }: WantedPartition): void {
+    progress.topicId = topicId
+    progress.clusterId = this.#options.cluster.metadata.clusterId ?? undefined
+  }
+
+  /** The fetch offset is ahead of the position while records are buffered, so the position may still be in the log. */
+  #loseFetchOffset(partition: AssignedPartition, truncatedTo?: number): void {
+    const position = partition.position!
+    if (position < partition.fetchOffset! && position <= (truncatedTo ?? position)) partition.rewind()
+    else this.#options.onLostPosition(partition, truncatedTo)
+  }
+
   #handlePartition(
     partition: AssignedPartition,
     result: FetchResponse['responses'][number]['partitions'][number],
     memory: SharedMemory | undefined,
     isOfFollower: boolean,
   ): boolean {
-    const { isCommittedOnly, isCrcChecked, cluster, followerMaxAgeMs, onLostPosition } = this.#options
+    const { isCommittedOnly, isCrcChecked, cluster, followerMaxAgeMs } = this.#options
     const offset = partition.fetchOffset as number
     const { divergingEpoch, preferredReadReplica, records } = result
     partition.failureCount = 0
@@ -441,7 +455,7 @@ export class Fetcher {
       this.#backOff(partition)
       // A follower that lost the end of its log also reports divergence, but the leader still has the consumed records.
       if (isOfFollower) partition.preferredReplica = undefined
-      else if (divergingEpoch.endOffset < offset) onLostPosition(partition, divergingEpoch.endOffset)
+      else if (divergingEpoch.endOffset < offset) this.#loseFetchOffset(partition, divergingEpoch.endOffset)
       else partition.fetchedEpoch = divergingEpoch.epoch
       return false
     }
@@ -488,17 +502,16 @@ export class Fetcher {
 
   /** Handles a partition error. Returns whether a metadata refresh may help. */
   #onPartitionError(partition: AssignedPartition, errorName: ErrorName, isOfFollower: boolean): boolean {
-    const { onLostPosition, onFailed } = this.#options
     this.#backOff(partition)
     partition.preferredReplica = undefined
     if (errorName === 'OFFSET_OUT_OF_RANGE') {
       noteSituation('follower-reports-offset-out-of-range', isOfFollower)
       // A follower's log may be out of date, so only the leader's response resets the position.
-      if (!isOfFollower) onLostPosition(partition)
+      if (!isOfFollower) this.#loseFetchOffset(partition)
       return false
     }
     if (fatalErrors.has(errorName)) {
-      onFailed(new KafkaError(errorName, `${partition}: ${explainErrorName(errorName)}`))
+      this.#options.onFailed(new KafkaError(errorName, `${partition}: ${explainErrorName(errorName)}`))
       return false
     }
     return true
@@ -522,9 +535,4 @@ export class Fetcher {
       },
     )
   }
-}
-
-/** Detects a recreated topic. The old position may be valid in the new log, and would skip the records before it. */
-function isOfNewTopic({ fetchedTopicId }: AssignedPartition, { topicId }: WantedPartition): boolean {
-  return fetchedTopicId !== undefined && topicId !== undefined && topicId !== fetchedTopicId
 }

@@ -1,11 +1,12 @@
 import type { Cluster } from '../../cluster.ts'
 import type { ConfigOf } from '../../config/parse-settings.ts'
+import type { Position } from '../../position/position.ts'
+import type { Verdict } from '../../position/verdict.ts'
 import { bytes } from '../../serde/index.ts'
 import type { ConsumedBatch } from '../consumed-batch.ts'
 import type { consumerSettings } from '../consumer-settings.ts'
 import type { OffsetReset } from '../offsets/offset-reset.ts'
 import { PositionFinder } from '../offsets/position-finder.ts'
-import type { TopicPartition } from '../offsets/topic-partition.ts'
 import { isPromise, RecordDecoder } from '../record-decoder.ts'
 import { AssignedPartition } from './assigned-partition.ts'
 import { EndRefresher } from './end-refresher.ts'
@@ -27,6 +28,8 @@ export interface PartitionFeedsOptions {
   readonly resetOf?: (topic: string, lostOffset?: number) => OffsetReset
   /** If it returns true, `latest` does not skip the first records of partitions that the topic gains from now on. */
   readonly isSubscribed?: (topic: string) => boolean
+  /** Called before `resetOf` applies to a lost position. If it throws, the error goes to `onFailed` instead. */
+  readonly onLost?: (verdict: Verdict) => void
   /** Called when a `PartitionFeed` has records to read, has refreshed its end offset or has stopped. */
   readonly onData: () => void
   readonly onFailed: (error: unknown) => void
@@ -55,6 +58,7 @@ export class PartitionFeeds {
       cluster,
       onFailed,
       group: undefined,
+      onLost: options.onLost,
       ...(options.isSubscribed && { isSubscribed: options.isSubscribed }),
       isCommittedOnly: settings.isCommittedOnly,
       timeoutMs: config.defaultApiTimeoutMs,
@@ -82,9 +86,13 @@ export class PartitionFeeds {
    * Starts fetching a partition at an offset, and returns the `PartitionFeed` from which to take its batches. A
    * partition can have only one open `PartitionFeed` at a time.
    */
-  open({ topic, partition }: TopicPartition, offset: number | undefined, leaderEpoch = -1): PartitionFeed {
+  open(
+    { topic, partition, topicId }: Omit<Position, 'offset'>,
+    offset: number | undefined,
+    leaderEpoch = -1,
+  ): PartitionFeed {
     const assigned = new AssignedPartition(topic, partition)
-    assigned.moveTo(offset, leaderEpoch)
+    assigned.moveTo(offset, leaderEpoch, topicId)
     const feed = new PartitionFeed(assigned, {
       ...this.#options,
       fetcher: this.#fetcher,

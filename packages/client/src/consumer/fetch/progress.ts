@@ -5,6 +5,7 @@
 export class Progress {
   /** The id of the topic that the offsets refer to, once a fetch has succeeded. */
   topicId: string | undefined
+  clusterId: string | undefined
   /** The offset that the application has last committed explicitly. */
   confirmedOffset = 0
   /**

@@ -3,11 +3,12 @@ import { type ErrorName, KafkaError } from '@ottla/protocol'
 import type { Cluster } from '../../cluster.ts'
 import { ClientError, isRetriableError } from '../../errors.ts'
 import { explainErrorName } from '../../partition-error.ts'
+import { isOfReplacedTopic } from '../../position/position.ts'
 import type { AssignedPartition } from '../fetch/assigned-partition.ts'
 import type { CoordinatorLink } from '../group/group-protocol.ts'
 import type { Membership } from '../group/membership.ts'
 import { type Committer, commitGroupOffsets, type GroupOffset, outsider } from './group-offsets.ts'
-import { isOfReplacedTopic, partitionKey, type TopicPartition } from './topic-partition.ts'
+import { partitionKey, type TopicPartition } from './topic-partition.ts'
 
 export interface OffsetCommitterOptions {
   readonly cluster: Cluster

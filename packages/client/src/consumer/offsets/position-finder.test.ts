@@ -80,6 +80,7 @@ it('does not return to a committed offset that is out of range', () =>
 it('continues where a truncated log diverges', () =>
   play(async (scene) => {
     const { finder, first, onFound } = setUp(scene, { kind: 'latest' })
+    first.moveTo(3)
     finder.reset(first, 2)
     expect([first.position, onFound.mock.calls.length]).toEqual([2, 1])
   }))
@@ -98,7 +99,9 @@ it.each([
       [
         {
           kind: 'invalid-state',
-          message: `t-0 at offset 5 ${reason}, and auto.offset.reset is none`,
+          message: expect.stringContaining(
+            `t-0 at offset 5 ${reason}, and auto.offset.reset is none: t-0 was truncated`,
+          ),
           cause: { errorName: 'OFFSET_OUT_OF_RANGE' },
         },
       ],

@@ -2,6 +2,9 @@ import { backoffAfter } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import type { Cluster } from '../../cluster.ts'
 import { ClientError, isRetriableError } from '../../errors.ts'
+import { checkPositions } from '../../position/check-positions.ts'
+import type { Position } from '../../position/position.ts'
+import { describeVerdict, LostPositionError, onVerdict, type Verdict } from '../../position/verdict.ts'
 import type { AssignedPartition } from '../fetch/assigned-partition.ts'
 import type { CoordinatorLink } from '../group/group-protocol.ts'
 import { fetchGroupOffsets } from './group-offsets.ts'
@@ -22,7 +25,20 @@ export interface PositionFinderOptions {
   readonly partitions: () => readonly AssignedPartition[]
   /** Called when partitions have received a position and can be fetched. */
   readonly onFound: () => void
+  /** Called before a position is reset, or moved back to `truncatedTo`. If it throws, the partition has no position. */
+  readonly onLost?: ((verdict: Verdict, truncatedTo: number | undefined) => void) | undefined
   readonly onFailed: (error: unknown) => void
+}
+
+/** A position that a broker has rejected, or whose topic has another ID now. */
+interface Loss {
+  readonly position: Position
+  /** The offset of the first record that the application had not finished. */
+  readonly unfinishedOffset: number
+  /** The partition's version after the loss. A seek changes it. */
+  readonly version: number
+  readonly truncatedTo: number | undefined
+  readonly isJudged: boolean
 }
 
 /**
@@ -32,7 +48,7 @@ export interface PositionFinderOptions {
 export class PositionFinder {
   readonly #options: PositionFinderOptions
   /** Partitions whose position was out of range. They skip the committed offset, which would be out of range too. */
-  readonly #lost = new WeakMap<AssignedPartition, number | undefined>()
+  readonly #lost = new WeakMap<AssignedPartition, Loss>()
   readonly #requested = new WeakSet<AssignedPartition>()
   /** The number of partitions that each subscribed topic had when the consumer began to read it. */
   #firstCounts = new Map<string, number>()
@@ -60,38 +76,84 @@ export class PositionFinder {
     return this.#search
   }
 
-  /** Handles a position that is out of range, or a log that was truncated below the position. */
+  /** Handles a position that is out of range or from another topic, or a log that was truncated below the position. */
   reset(partition: AssignedPartition, truncatedTo?: number): void {
-    const { resetOf, onFailed, cluster } = this.#options
-    const { topic, partition: number, position } = partition
+    const { topic, partition: number, position: offset = 0, progress, committableOffset = offset } = partition
+    const position = { topic, partition: number, offset, topicId: progress.topicId, clusterId: progress.clusterId }
     // The topic may have been deleted with its committed offsets, and created again.
     partition.committedOffset = undefined
-    const reset = resetOf(topic, position)
-    const place = { topic, partition: number, offset: position }
-    if (reset.kind === 'none') {
-      const why = truncatedTo === undefined ? 'is not in the log' : `was truncated: the log diverges at ${truncatedTo}`
-      const text = `${partition} at offset ${position} ${why}, and auto.offset.reset is none`
-      partition.moveTo(undefined)
-      onFailed(new ClientError('invalid-state', text, { cause: new KafkaError('OFFSET_OUT_OF_RANGE', text) }))
-      return
-    }
-    if (truncatedTo !== undefined) {
-      cluster.logger?.warn(
-        { ...place, truncatedTo },
-        'the log was truncated; continuing at the offset where it diverges',
-      )
-      partition.moveTo(truncatedTo)
-      this.#options.onFound()
-      return
-    }
-    cluster.logger?.warn({ ...place, reset: reset.kind }, 'the position is no longer in the log')
-    this.#lost.set(partition, position)
     partition.moveTo(undefined)
+    const { version } = partition
+    this.#lost.set(partition, { position, unfinishedOffset: committableOffset, version, truncatedTo, isJudged: false })
     void this.find()
   }
 
   close(): void {
     this.#isClosed = true
+  }
+
+  /** Asks why positions were lost. A reset is wrong for a topic that has only moved. */
+  async #judge(missing: readonly AssignedPartition[]): Promise<void> {
+    const { cluster, timeoutMs } = this.#options
+    const isOpen = (one: AssignedPartition) => this.#lossOf(one)?.isJudged === false
+    for (const one of missing) {
+      if (!isOpen(one)) continue
+      const { position: before, truncatedTo: offset } = this.#lossOf(one)!
+      if (offset !== undefined) this.#follow(one, { kind: 'truncated', before, next: { ...before, offset } }, offset)
+    }
+    const open = missing.filter(isOpen)
+    const positions = open.map((one) => this.#lossOf(one)!.position)
+    for (const [index, found] of (await checkPositions(cluster, positions, { timeoutMs })).entries()) {
+      if (this.#isClosed || !isOpen(open[index]!)) continue
+      // The broker has rejected the offset, so a log that has it now was shorter in between.
+      const regrown = { kind: 'truncated', before: found.before, next: found.next } as const
+      const verdict = onVerdict<Verdict>(found, {
+        continues: () => regrown,
+        partitionsAdded: () => regrown,
+        tombstonesLost: () => regrown,
+        unknown: ({ reason }) => (reason === 'no-id' ? regrown : found),
+        moved: () => found,
+        recreated: () => found,
+        truncated: () => found,
+        overtaken: () => found,
+      })
+      this.#follow(open[index]!, verdict, verdict.kind === 'moved' ? verdict.next.offset : undefined)
+    }
+  }
+
+  /** Continues at `validEnd`, up to which the log is known to be unchanged. Without it, `auto.offset.reset` applies. */
+  #follow(partition: AssignedPartition, verdict: Verdict, validEnd: number | undefined): void {
+    const { resetOf, onLost, onFound, cluster } = this.#options
+    const { topic, offset } = verdict.before
+    const loss = this.#lossOf(partition)!
+    const fields = { topic, partition: partition.partition, offset, cause: describeVerdict(verdict) }
+    if (validEnd !== offset) {
+      const { kind } = resetOf(topic, offset)
+      // After an error, the next search begins with the committed offset.
+      this.#lost.delete(partition)
+      onLost?.(verdict, validEnd)
+      if (kind === 'none') {
+        const why = validEnd === undefined ? 'is not in the log' : `was truncated: the log diverges at ${validEnd}`
+        const text = `${partition} at offset ${offset} ${why}, and auto.offset.reset is none: ${fields.cause}`
+        throw new ClientError('invalid-state', text, { cause: new LostPositionError(verdict) })
+      }
+      this.#lost.set(partition, { ...loss, isJudged: true })
+      if (validEnd === undefined) {
+        cluster.logger?.warn({ ...fields, reset: kind }, 'the position is no longer in the log')
+        return
+      }
+      const message = 'the log was truncated; continuing at the offset where it diverges'
+      cluster.logger?.warn({ ...fields, truncatedTo: validEnd }, message)
+    }
+    // The callback may have called seek.
+    if (partition.version !== loss.version) return
+    partition.moveTo(Math.min(validEnd, loss.unfinishedOffset))
+    onFound()
+  }
+
+  #lossOf(partition: AssignedPartition): Loss | undefined {
+    const loss = this.#lost.get(partition)
+    return loss?.version === partition.version ? loss : undefined
   }
 
   #countPartitions(): void {
@@ -104,21 +166,22 @@ export class PositionFinder {
   }
 
   /**
-   * Returns the partitions that were added while the consumer was running. `latest` would skip the records that they
-   * received before the consumer noticed them. A group that commits nothing is left out, because it would read them from
-   * the start after every rebalance.
+   * Returns the topics of these partitions that the group has read before. A group that commits nothing does not count,
+   * because it would read an added partition from its start after every rebalance.
    */
-  async #findAdded(partitions: readonly AssignedPartition[]): Promise<ReadonlySet<AssignedPartition>> {
-    const { group, resetOf } = this.#options
-    const countOf = (topic: string) => this.#firstCounts.get(topic) || Number.POSITIVE_INFINITY
-    const added = partitions.filter(
-      (one) => one.partition >= countOf(one.topic) && !this.#lost.has(one) && resetOf(one.topic).kind === 'latest',
-    )
-    if (group === undefined || added.length === 0) return new Set(added)
-    const older = [...new Set(added.map(({ topic }) => topic))].flatMap((topic) =>
-      Array.from({ length: countOf(topic) }, (_, partition) => ({ topic, partition })),
-    )
-    return new Set((await fetchGroupOffsets(group.link, group.groupId, older)).size > 0 ? added : [])
+  async #findTopicsInUse(uncommitted: readonly AssignedPartition[]): Promise<ReadonlySet<string>> {
+    const { cluster, group } = this.#options
+    const topics = new Set(uncommitted.map(({ topic }) => topic))
+    if (group === undefined) return topics
+    const known = new Set(uncommitted.map(partitionKey))
+    const others = [...topics]
+      .flatMap(
+        (topic) => cluster.metadata.topic(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? [],
+      )
+      .filter((one) => !known.has(partitionKey(one)))
+    if (others.length === 0) return new Set()
+    const committed = await fetchGroupOffsets(group.link, group.groupId, others)
+    return new Set(others.flatMap((one) => (committed.has(partitionKey(one)) ? one.topic : [])))
   }
 
   #needsPosition(partition: AssignedPartition): boolean {
@@ -156,7 +219,8 @@ export class PositionFinder {
       // The application may have called seek in the meantime.
       if (versions.get(partition) === partition.version) partition.moveTo(offset, leaderEpoch)
     }
-    const asked = missing.filter((partition) => !this.#lost.has(partition))
+    await this.#judge(missing)
+    const asked = missing.filter((partition) => this.#needsPosition(partition) && !this.#lossOf(partition))
     if (group !== undefined && asked.length > 0) {
       const committed = await fetchGroupOffsets(group.link, group.groupId, asked)
       for (const partition of asked) {
@@ -167,7 +231,8 @@ export class PositionFinder {
       }
       onFound()
     }
-    const without = missing.filter((partition) => this.#needsPosition(partition))
+    // A partition that was lost meanwhile is judged in the next round.
+    const without = missing.filter((one) => this.#needsPosition(one) && this.#lossOf(one)?.isJudged !== false)
     // A deleted topic stays assigned until the next rebalance. Neither it nor an offline partition may hold up the others.
     const isUnavailable = ({ topic, partition }: AssignedPartition) =>
       isUnknownTopic(cluster.metadata.errors.get(topic)) || cluster.metadata.partition(topic, partition)?.leader === -1
@@ -191,7 +256,7 @@ export class PositionFinder {
     place: (partition: AssignedPartition, offset: number, leaderEpoch: number) => void,
   ): Promise<void> {
     const { cluster, isCommittedOnly, timeoutMs, onFound } = this.#options
-    const resetOf = (one: AssignedPartition) => this.#options.resetOf(one.topic, this.#lost.get(one))
+    const resetOf = (one: AssignedPartition) => this.#options.resetOf(one.topic, this.#lossOf(one)?.position.offset)
     if (without.length === 0) return
     const lost = without.filter((one) => resetOf(one).kind === 'none')
     if (lost.length > 0) {
@@ -201,7 +266,13 @@ export class PositionFinder {
         `there is no offset to begin at in ${places}, and auto.offset.reset is none: commit an offset, call seek, or set it to earliest or latest`,
       )
     }
-    const added = await this.#findAdded(without)
+    const fresh = without.filter(
+      (one) => !this.#lossOf(one) && this.#firstCounts.has(one.topic) && resetOf(one).kind === 'latest',
+    )
+    const inUse = await this.#findTopicsInUse(fresh)
+    const late = fresh.filter(({ topic }) => inUse.has(topic))
+    // `latest` would skip the records that an added partition received before the consumer noticed it.
+    const added = new Set(late.filter((one) => one.partition >= (this.#firstCounts.get(one.topic) || Infinity)))
     const wanted = without.map((one) => {
       const { topic, partition } = one
       const reset = resetOf(one)
@@ -230,8 +301,14 @@ export class PositionFinder {
       const wantedOffset = ends.has(partitionKey(partition)) ? wantedOffsetOf(partition) : -1
       if (wantedOffset >= 0 && wantedOffset < offset) place(partition, wantedOffset, -1)
       else place(partition, offset, leaderEpoch)
-      this.#lost.delete(partition)
     }
+    // These may have been added while the group was stopped, but Kafka does not store when a partition was created.
+    const skipping = late.filter((one) => !added.has(one) && found.get(partitionKey(one))!.offset > 0)
+    if (this.#options.group !== undefined && skipping.length > 0)
+      cluster.logger?.warn(
+        { groupId: this.#options.group.groupId, partitions: skipping.map(String) },
+        'the group has no offsets for these partitions, although it has for others, so auto.offset.reset=latest skips their records; to read added partitions in full, set it to earliest',
+      )
     onFound()
   }
 }

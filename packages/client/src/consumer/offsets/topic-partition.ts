@@ -22,11 +22,3 @@ export function byTopic<One extends TopicPartition, Item>(
   }
   return [...topics.values()]
 }
-
-/** Whether an offset was read from another topic than the one that has its name now. */
-export function isOfReplacedTopic(
-  { metadata }: { readonly metadata: { topic(name: string): { readonly id?: string | undefined } | undefined } },
-  { topic, fetchedTopicId }: TopicPartition & { readonly fetchedTopicId?: string | undefined },
-): boolean {
-  return fetchedTopicId !== undefined && fetchedTopicId !== (metadata.topic(topic)?.id ?? fetchedTopicId)
-}

@@ -83,6 +83,14 @@ export class CommandTopic implements CommandStore {
       isolationLevel: 'read_committed',
       logger: options.logger,
       apply: (record) => this.#apply(record),
+      onGap: ({ detail }) => {
+        this.#stopApplying(
+          `The command topic ${this.#topic} was truncated or recreated: ${detail}. Restore it, and restart the server.`,
+        )
+        options.onChange()
+        // The reader goes on, so that statements get this problem as their error.
+        return 'continue'
+      },
     })
   }
 
@@ -196,12 +204,6 @@ export class CommandTopic implements CommandStore {
     const { settings, logger, onChange } = this.#options
     const { state } = this
     if (state.problem !== undefined || state.isTerminated) return
-    if (offset <= state.lastOffset) {
-      this.#stopApplying(
-        `The command topic ${this.#topic} was truncated or recreated. Restore it, and restart the server.`,
-      )
-      return
-    }
     if (settings.get('ksql.commands.skip.offsets').includes(String(offset))) {
       logger.warn({ topic: this.#topic, offset }, 'skipping a command that is listed in ksql.commands.skip.offsets')
       return
