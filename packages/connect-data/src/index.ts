@@ -13,10 +13,11 @@ export { isoForms, isoText } from './values/iso-date.ts'
 export { withAsciiDigits } from './values/java-digits.ts'
 export { javaText } from './values/java-text.ts'
 export { javaTrim } from './values/java-trim.ts'
+export { isJsonText, JSON_TEXT } from './values/json-text.ts'
 export { bytesOfDecimal, decimalOf, decimalOfBytes, numberOfDate, scaleOf } from './values/logical-value.ts'
 export { numberCheck } from './values/number-check.ts'
 export { plain } from './values/plain.ts'
-export { recursiveStructs } from './values/recursion.ts'
+export { recursiveStructs, sharedFields } from './values/recursion.ts'
 export { isSameSchema } from './values/same-schema.ts'
 export {
   type ConnectSchema,

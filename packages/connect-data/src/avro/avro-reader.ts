@@ -1,5 +1,6 @@
-import type { AvroType, RecordType } from '@ottla/serdes/formats'
+import { type AvroType, compileJsonPrinter, type RecordType } from '@ottla/serdes/formats'
 import { DataError } from '../errors.ts'
+import { isJsonText } from '../values/json-text.ts'
 import { dateOfNumber, decimalOfBytes } from '../values/logical-value.ts'
 import { numberCheck } from '../values/number-check.ts'
 import { StructCompiler } from '../values/recursion.ts'
@@ -46,6 +47,7 @@ export function avroReader(type: AvroType, schema: ConnectSchema | null): ReadAv
     case 'map':
       return mapReader(type.values, schema)
     case 'record':
+      if (isJsonText(schema)) return compileJsonPrinter(type, 'readable').print
       return structs.compile(type, schema, () => structReader(type, schema))
     case 'null':
       return () => null

@@ -1,6 +1,14 @@
-import { type AvroOutput, type AvroType, defaultBytes, fullName, type RecordType } from '@ottla/serdes/formats'
+import {
+  type AvroOutput,
+  type AvroType,
+  defaultBytes,
+  fullName,
+  type RecordType,
+  writeAvroJson,
+} from '@ottla/serdes/formats'
 import { DataError } from '../errors.ts'
 import { scrubbedForAvro } from '../scrubbed-name.ts'
+import { isJsonText, parseJsonText } from '../values/json-text.ts'
 import { numberOfDate } from '../values/logical-value.ts'
 import { numberCheck } from '../values/number-check.ts'
 import { StructCompiler } from '../values/recursion.ts'
@@ -103,6 +111,12 @@ const kinds: Partial<Record<string, readonly string[]>> = {
 }
 
 function requiredWriter(type: AvroType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
+  if (type.kind === 'record' && isJsonText(schema)) {
+    return (value, output) => {
+      const problem = writeAvroJson(type, parseJsonText(value, type.name), output)
+      if (problem !== undefined) throw new DataError(`the JSON is not a valid ${type.name}: ${problem}`)
+    }
+  }
   if (!kinds[schema.type]?.includes(type.kind)) {
     throw new DataError(`data of the type ${schema.type} cannot be written as ${type.kind}, which the Avro schema has`)
   }

@@ -20,6 +20,8 @@ export interface ProtobufSchemaOptions {
   readonly keepsNull: boolean
   /** Whether an optional proto2 field that is not set is null. Defaults to true. */
   readonly hasProto2Nulls?: boolean
+  /** Whether Google's dates and times, and lists of messages that look like map entries, are structs like any other. */
+  readonly isLiteral?: boolean
 }
 
 /** Converts a Protobuf message type to a Connect schema. */
@@ -77,7 +79,8 @@ class MessageReader {
     const isOptional = !this.#options.keepsNull || base.optional || mayBeUnset(field, this.#options.hasProto2Nulls)
     const { optional: _optional, ...schema } = base
     const parameters = { ...schema.parameters, [TAG]: String(field.number) }
-    return markUnsigned({ ...schema, parameters, ...(isOptional && { optional: true }) }, field.scalar)
+    const result = markUnsigned({ ...schema, parameters, ...(isOptional && { optional: true }) }, field.scalar)
+    return mayBeUnset(field, this.#options.hasProto2Nulls) ? withDetails(result, { hasPresence: true }) : result
   }
 
   #type(field: DescField): ConnectSchema {
@@ -90,7 +93,7 @@ class MessageReader {
       })
     }
     if (field.fieldKind !== 'list') return this.#single(field, field.scalar)
-    if (field.message !== undefined && isMapEntry(field.message)) {
+    if (field.message !== undefined && isMapEntry(field.message) && !this.#options.isLiteral) {
       const [key, value] = field.message.fields.map((part) => this.#field(part))
       const name = field.message.name.slice(0, -MAP_ENTRY.length)
       return schemas.map(key!, value!, { name, optional: true })
@@ -115,6 +118,8 @@ class MessageReader {
   }
 
   #messageField(field: DescField, message: DescMessage): ConnectSchema {
+    if (this.#options.isLiteral && message.typeName.startsWith('google.'))
+      return { ...this.message(message), optional: true }
     switch (message.typeName) {
       case 'confluent.type.Decimal': {
         const { precision, scale = '0' } = parametersOf(field)

@@ -10,12 +10,22 @@ import {
 import { StructSchema } from '@bufbuild/protobuf/wkt'
 import { DAY_MS, fromEpochDay, toEpochDay } from '@ottla/java-compat/dates'
 import { bigintFromBytes, bigintToBytes } from '@ottla/java-compat/decimal'
-import { createMessage, isPlainStruct, isUnwrapped, literalReader, structToObject } from '@ottla/serdes/protobuf-values'
+import {
+  createMessage,
+  idiomaticReader,
+  isPlainStruct,
+  isUnwrapped,
+  literalReader,
+  messageToJson,
+  protobufFromJson,
+  structToObject,
+} from '@ottla/serdes/protobuf-values'
 import { DataError } from '../errors.ts'
 import { scrubbedForProtobuf } from '../scrubbed-name.ts'
 import { Decimal } from '../values/decimal.ts'
 import { withDetails } from '../values/details.ts'
 import { dateOf } from '../values/far-date.ts'
+import { isJsonText, parseJsonText } from '../values/json-text.ts'
 import { dateOfNumber, decimalOf, numberOfDate, scaleOf } from '../values/logical-value.ts'
 import { numberCheck } from '../values/number-check.ts'
 import { StructCompiler } from '../values/recursion.ts'
@@ -26,7 +36,7 @@ import { type ConnectValue, getOwn, setOwn } from '../values/value.ts'
 import { bytesOf } from '../values/value-bytes.ts'
 import { described } from '../values/value-kind.ts'
 import { UNION } from './protobuf-names.ts'
-import { isMapEntry, mayBeUnset, unionName } from './protobuf-schema.ts'
+import { mayBeUnset, unionName } from './protobuf-schema.ts'
 
 /** A value in the representation that Protobuf-ES uses. */
 type Content = unknown
@@ -142,6 +152,7 @@ function singleWriter(
   const logical = logicalTypeOf(schema)
   if (logical === 'decimal') return (value) => decimalContent(decimalOf(value))
   if (logical !== undefined) return (value) => dateContent(logical, numberOfDate(logical, value))
+  if (isJsonText(schema)) return jsonWriter(field, field.message!)
   switch (schema.type) {
     case 'struct':
       return structWriter(field, field.message!, schema, keepsNull)
@@ -180,6 +191,13 @@ function structWriter(field: DescField, message: DescMessage, schema: ConnectSch
   )
   if (isUnwrapped(field)) return (value) => (create(message, write(value) as Fields) as unknown as Fields).value
   return isPlainStruct(field) ? (value) => structToObject(create(StructSchema, write(value) as never)) : write
+}
+
+function jsonWriter(field: DescField, message: DescMessage): Write {
+  return (value) => {
+    const content = idiomaticReader.read(message, protobufFromJson(message, parseJsonText(value, message.typeName)))
+    return isPlainStruct(field) ? structToObject(content as never) : content
+  }
 }
 
 function isUnsigned64(scalar: ScalarType | undefined): boolean {
@@ -256,7 +274,7 @@ function fieldReader(field: DescField, schema: ConnectSchema, hasProto2Nulls: bo
     }
   }
   if (field.fieldKind !== 'list') return singleReader(field, schema, hasProto2Nulls)
-  if (field.message !== undefined && isMapEntry(field.message)) {
+  if (field.message !== undefined && schema.type === 'map') {
     const read = messageReader(
       field.message,
       {
@@ -304,6 +322,8 @@ function singleReader(field: DescField, schema: ConnectSchema, hasProto2Nulls: b
       withMicros(logicalValue(logical, content as Record<string, never>) as Date, content as { nanos?: number })
   if (field.enum !== undefined) return (content) => field.enum!.value[content as number]?.name ?? String(content)
   const { message } = field
+  if (message !== undefined && isJsonText(schema))
+    return (content) => messageToJson(message, content, { hasDefaults: true, hasDeclaredNames: true })
   if (message !== undefined)
     return structReaders.compile(message, schema, () => messageReader(message, schema, hasProto2Nulls) as Read)
   if (schema.type === 'int64') return (content) => int64(BigInt.asIntN(64, BigInt(content as bigint)))

@@ -8,6 +8,8 @@ export interface Details {
   readonly aliases?: readonly string[]
   /** Of a field's schema: the default of an optional Avro field, which Connect's schema does not have. */
   readonly fieldDefault?: unknown
+  /** Of a field's schema: whether Protobuf tells a field that is not set from one that has its default value. */
+  readonly hasPresence?: boolean
   /** Of a Date: the microseconds after its millisecond. */
   readonly micros?: number
   /** Of a TypedNumber: the JSON number that it was rounded from. */

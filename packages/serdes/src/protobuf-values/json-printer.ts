@@ -23,7 +23,12 @@ export interface PrintOptions {
 
 /** Converts an encoded message to Protobuf's canonical JSON, on one line. */
 export function protobufToJson(type: DescMessage, bytes: Uint8Array, options: PrintOptions): string {
-  return new Printer(knownTypes(type.file), options).message(type, literalReader.read(type, bytes), 0)
+  return messageToJson(type, literalReader.read(type, bytes), options)
+}
+
+/** Converts a message that `literalReader` has decoded. */
+export function messageToJson(type: DescMessage, message: unknown, options: PrintOptions): string {
+  return new Printer(knownTypes(type.file), options).message(type, message, 0)
 }
 
 const layoutOf = cached((type: DescMessage) => ({

@@ -1,9 +1,10 @@
 export { type Json, JsonNumber } from '@ottla/java-compat/json'
-export { defaultBytes } from '../avro/codec/from-json.ts'
+export { defaultBytes, writeJson as writeAvroJson } from '../avro/codec/from-json.ts'
 export { compileAvroDecoder, compileAvroEncoder, type DecoderOptions } from '../avro/codec/index.ts'
 export { AvroInput } from '../avro/codec/input.ts'
 export { formatUuid } from '../avro/codec/logical-type.ts'
 export { AvroOutput } from '../avro/codec/output.ts'
+export { compileJsonPrinter } from '../avro/codec/to-json.ts'
 export type { ValueForm } from '../avro/codec/value-form.ts'
 export { AvroParser } from '../avro/parser.ts'
 export type {

@@ -1,4 +1,4 @@
-import type { SqlType } from '../types/sql-type.ts'
+import { containsType, jsonRoleOf, type SqlType, structType } from '../types/sql-type.ts'
 import { findHistoryEnd, listSteps, type QueryPlan, type Step } from './query-plan.ts'
 import type { Source } from './source.ts'
 
@@ -43,7 +43,9 @@ export const PREAGGREGATE_SETTING = 'ksql.preaggregate.max.keys'
 export const GATHER_VERSION = 4
 export const TABLES_FIRST_SETTING = 'ksql.streams.join.tables.first'
 /** Likewise for a join that keeps the history of its table. */
-export const NEWEST_VERSION = 5
+export const HISTORY_VERSION = 5
+/** Likewise for a source with exact types or JSON text, whose records older servers would skip. */
+export const NEWEST_VERSION = 6
 
 /** A planned statement, as it is stored in the command topic. Applying it needs neither the planner nor a registry. */
 export interface Command {
@@ -52,6 +54,7 @@ export interface Command {
     | typeof SWAP_VERSION
     | typeof PREAGGREGATE_VERSION
     | typeof GATHER_VERSION
+    | typeof HISTORY_VERSION
     | typeof NEWEST_VERSION
   readonly statement: string
   readonly change: CatalogChange
@@ -60,12 +63,17 @@ export interface Command {
 /** Returns the oldest version that can express a change. `settings` are the server's, with the request's overrides. */
 export function chooseVersion(change: CatalogChange, settings: PersistentQuery['settings']): Command['version'] {
   if (change.kind === 'swapSources') return SWAP_VERSION
+  if (change.kind === 'putSource' && hasNewTypes(change.source)) return NEWEST_VERSION
   const query = 'query' in change ? change.query : undefined
-  if (query && findHistoryEnd(query.plan.step) !== undefined) return NEWEST_VERSION
+  if (query && findHistoryEnd(query.plan.step) !== undefined) return HISTORY_VERSION
   if (query && (listSteps(query.plan.step).some(needsGatherVersion) || query.settings[TABLES_FIRST_SETTING] === 'true'))
     return GATHER_VERSION
   const maxKeys = query && (query.settings[PREAGGREGATE_SETTING] ?? settings[PREAGGREGATE_SETTING])
   return Number(maxKeys) > 0 ? PREAGGREGATE_VERSION : COMMAND_VERSION
+}
+
+function hasNewTypes({ valueFormat, columns }: Source): boolean {
+  return valueFormat.isExact ?? containsType(structType(columns), (type) => jsonRoleOf(type) !== undefined)
 }
 
 function needsGatherVersion(step: Step): boolean {

@@ -27,7 +27,6 @@ import { keepPositions } from '../plan/stored-rows.ts'
 import { formatName } from '../syntax/format-expression.ts'
 import type { Query } from '../syntax/query.ts'
 import type { Statement, StatementOf } from '../syntax/statement.ts'
-import type { Field } from '../types/sql-type.ts'
 import { needsTableHistory, warnOfBacklog } from './backlogs.ts'
 import type { Cluster } from './cluster.ts'
 import type { Effect } from './effects.ts'
@@ -281,7 +280,7 @@ async function prepareCreateAs(
   const query = oldQuery === undefined ? planned.query : continueQuery(oldQuery, planned.query)
   return {
     change: { kind: 'putSource', source: plan.target, query },
-    message: [`Created query with ID ${query.id}`, ...warnings, ...warnOfLostNulls(plan.target)].join('. Warning: '),
+    message: [`Created query with ID ${query.id}`, ...warnings].join('. Warning: '),
     effects,
   }
 }
@@ -297,18 +296,6 @@ async function planForRecords<T>(
   const step = stepOf(planned)
   if (!(await needsTableHistory(step, context, cluster))) return planned
   return plan({ ...context, scatteredTopics: findScatteredTopics(step), historyUntilMs: context.nowMs })
-}
-
-/** A schema uses Protobuf's wrapper types to tell null from 0 or '', which a result's plain fields cannot. */
-function warnOfLostNulls({ valueFormat: { name, nullableRepresentation, schemaId }, columns }: Source): string[] {
-  if (!name.startsWith('PROTOBUF') || (nullableRepresentation ?? schemaId) !== undefined) return []
-  const hasWrapper = ({ type }: Field): boolean =>
-    'isWrapper' in type || (type.kind === 'STRUCT' && type.fields.some(hasWrapper))
-  const names = columns.filter((one) => one.role === 'value' && hasWrapper(one)).map((one) => formatName(one.name))
-  if (names.length === 0) return []
-  return [
-    `A null in ${names.join(', ')} is written as 0, '' or false. VALUE_PROTOBUF_NULLABLE_REPRESENTATION='WRAPPER' keeps it.`,
-  ]
 }
 
 /**

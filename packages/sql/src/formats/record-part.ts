@@ -10,6 +10,8 @@ export interface Format {
   readonly schemaId?: number | undefined
   readonly schemaFullName?: string | undefined
   readonly nullableRepresentation?: 'OPTIONAL' | 'WRAPPER' | undefined
+  /** Whether inferred columns have types that hold every value of the schema, instead of ksqlDB's types. */
+  readonly isExact?: true | undefined
   /**
    * Whether a single column is wrapped in a record. It is set for a single key column, and for a value if the statement
    * or a setting asked for it. If it is undefined, the format's default applies.

@@ -29,17 +29,18 @@ export async function inferColumns(
   registry: RegistryClient | undefined,
   topic: string,
   part: 'key' | 'value',
-  format: Format,
+  given: Format,
   { keepsWrappers = false, declared = [] }: InferOptions = {},
 ): Promise<InferredColumns | undefined> {
-  if (!FORMATS[format.name].usesRegistry) return undefined
-  const client = requireRegistry(registry, format)
+  if (!FORMATS[given.name].usesRegistry) return undefined
+  const client = requireRegistry(registry, given)
   const subject = `${topic}-${part}`
-  const text = await (format.schemaId === undefined
+  const text = await (given.schemaId === undefined
     ? findLatest(client, subject)
-    : fetchById(client, subject, format.schemaId))
+    : fetchById(client, subject, given.schemaId))
   if (text === undefined) return undefined
-  const schema = await loadSchema(client, text, format)
+  const schema = await loadSchema(client, text, given)
+  const format = (part === 'value' && schema.adaptFormat?.(given)) || given
   const columns = keepsWrappers
     ? schema.inferColumns(part, format)
     : inferLike(schema, { part, format, columns: declared })

@@ -153,7 +153,7 @@ test.each([
   ['1.5', 'DECIMAL(3, 2)'],
   ['ARRAY[1]', 'ARRAY<INT>'],
   ["MAP('B' := 1)", 'MAP<STRING, INT>'],
-  ['STRUCT(b := 1)', 'STRUCT<B INT>'],
+  ['STRUCT(b := 1)', 'STRING STRUCT<B INT>'],
 ])('%s in AVRO can be read only as %s', async (sql, readers) => {
   for (const isWrapped of [true, false]) {
     const [registry, format] = [createMemoryRegistry(), { name: 'AVRO', isWrapped } as const]
@@ -214,7 +214,7 @@ test.each<['AVRO' | 'JSON' | 'PROTOBUF', string, Format, string]>([
     'A DECIMAL(2, 2),B DECIMAL(2, 0)',
   ],
   ['JSON', '{}', { name: 'AVRO' }, '!Use the format JSON_SR'],
-  ['JSON', '{}', { name: 'JSON_SR' }, '!List the columns'],
+  ['JSON', '{}', { name: 'JSON_SR' }, 'ROWVAL STRING'],
   ['PROTOBUF', PROTO, { name: 'PROTOBUF', schemaFullName: 'N' }, 'B DOUBLE'],
   ['PROTOBUF', PROTO, { name: 'PROTOBUF', schemaFullName: 'O' }, '!no message O. Its messages are M, N.'],
 ])('the %s schema %s with %j has the columns %s', async (schemaType, schema, format, expected) => {

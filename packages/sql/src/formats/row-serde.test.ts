@@ -313,14 +313,6 @@ describe('formats with a registry', () => {
     )
   })
 
-  test('does not infer columns from a recursive schema', async () => {
-    const registry = createMemoryRegistry()
-    await registry.register('orders-value', {
-      schema: '{"type":"record","name":"N","fields":[{"name":"next","type":["null","N"]}]}',
-    })
-    await expect(inferColumns(registry, 'orders', 'value', { name: 'AVRO' })).rejects.toThrow('is recursive')
-  })
-
   test("writes with the schema of an id, with that schema's defaults and constraints", async () => {
     const { registry, id } = await withOrder()
     const { write } = open(partOf({ name: 'AVRO', schemaId: id }, { id: INTEGER, status: STRING }), registry)

@@ -47,15 +47,26 @@ export function readFormat(
   const schemaFullName = properties.string(options.schemaFullName)?.trim()
   if (schemaFullName === '') throw properties.invalid(options.schemaFullName, 'cannot be empty.')
   const same = inherited?.name === name ? inherited : undefined
+  const schemaId = properties.integer(options.schemaId, 0)
+  // A copy with its source's schema is bare if the source is.
+  const inheritedWrapping = same?.isExact && schemaId !== undefined ? same.isWrapped : undefined
   return {
     name,
     delimiter: readDelimiter(properties, options.delimiter) ?? same?.delimiter,
-    schemaId: properties.integer(options.schemaId, 0),
+    schemaId,
     schemaFullName,
     nullableRepresentation:
       properties.choice(options.nullableRepresentation, ['OPTIONAL', 'WRAPPER']) ?? same?.nullableRepresentation,
-    isWrapped: part === 'value' ? readWrapping(name, properties) : undefined,
+    isWrapped: part === 'value' ? (readWrapping(name, properties) ?? inheritedWrapping) : undefined,
+    ...(part === 'value' && readExactness(name, properties, same) && { isExact: true }),
   }
+}
+
+function readExactness(name: FormatName, properties: Properties, inherited: Format | undefined): boolean {
+  const choice = properties.choice('EXACT_TYPES', ['TRUE', 'FALSE'])
+  if (choice === undefined) return inherited?.isExact === true
+  if (FORMATS[name].usesRegistry) return choice === 'TRUE'
+  throw properties.invalid('EXACT_TYPES', `does not apply to the format ${name}, which has no schema.`)
 }
 
 function readDelimiter(properties: Properties, name: string): string | undefined {

@@ -12,6 +12,7 @@ export const SINK_PROPERTIES: readonly string[] = [
     'RETENTION_MS',
     'FORMAT',
     'WRAP_SINGLE_VALUE',
+    'EXACT_TYPES',
     'TIMESTAMP',
     'TIMESTAMP_FORMAT',
     'VALUE_AVRO_SCHEMA_FULL_NAME',

@@ -4,12 +4,7 @@ import { join } from 'node:path'
 import type { DiskBroker } from '@ottla/broker/testing'
 import { type Client, connect } from '@ottla/client'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { Catalog } from '../catalog/catalog.ts'
-import { type CommandStatement, prepareCommand } from '../engine/prepare.ts'
-import { parseStatement } from '../syntax/parse-statement.ts'
-import { type StatementText, splitStatements } from '../syntax/split.ts'
 import { MemoryCluster } from '../testing/memory-cluster.ts'
-import { StatementRunner } from '../testing/statement-runner.ts'
 import { PATIENCE, startSqlBroker, TestServer } from '../testing/test-server.ts'
 import { SqlService, SqlSettings } from './index.ts'
 
@@ -159,28 +154,6 @@ it('says how to rebuild a query whose keys have moved to new partitions', SLOW, 
   await client.admin.topics.createPartitions([{ topic: 'grown', count: 2 }])
   await server.execute(create)
   await expectFailure(id, /has 1 partitions.*SWAP WITH/)
-})
-
-it('warns if a result would turn the nulls of Protobuf wrappers into defaults', SLOW, async () => {
-  const cluster = new MemoryCluster()
-  await cluster.registry.register('wrapped-value', WRAPPED_SCHEMA)
-  const runner = new StatementRunner(cluster)
-  const [declaration, ...copies] = splitStatements(`${WRAPPED_STREAM}
-    CREATE STREAM a AS SELECT * FROM wrapped;
-    CREATE STREAM b AS SELECT STRUCT(id := coupon) nested FROM wrapped;
-    CREATE STREAM c WITH (VALUE_PROTOBUF_NULLABLE_REPRESENTATION='OPTIONAL') AS SELECT * FROM wrapped;
-    CREATE STREAM d WITH (VALUE_FORMAT='AVRO') AS SELECT * FROM wrapped;`)
-  const prepare = (one: StatementText, catalog: Catalog) =>
-    prepareCommand(parseStatement(one) as CommandStatement, one.text, { ...runner.context, catalog }, cluster)
-  await cluster.createTopic({ name: 'wrapped', partitions: 1 })
-  const catalog = Catalog.EMPTY.apply((await prepare(declaration!, Catalog.EMPTY)).command!)
-  const results = await Promise.all(copies.map((copy) => prepare(copy, catalog)))
-  expect(results.map(({ message }) => /null in (\w+)/.exec(message)?.[1])).toEqual([
-    'COUPON',
-    'NESTED',
-    undefined,
-    undefined,
-  ])
 })
 
 describe('a headless file from an earlier release', SLOW, () => {

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { type CatalogChange, COMMAND_VERSION, GATHER_VERSION, NEWEST_VERSION } from '../catalog/command.ts'
+import { type CatalogChange, COMMAND_VERSION, GATHER_VERSION, HISTORY_VERSION } from '../catalog/command.ts'
 import type { Step } from '../catalog/query-plan.ts'
 import type { BoundExpression } from '../expressions/bound.ts'
 import { FunctionCatalog } from '../functions/catalog.ts'
@@ -17,7 +17,7 @@ import {
 
 const directoryOf = (version: number) => join(import.meta.dirname, `../../testdata/stored-v${version}`)
 
-const VERSIONS = [COMMAND_VERSION, GATHER_VERSION, NEWEST_VERSION]
+const VERSIONS = [COMMAND_VERSION, GATHER_VERSION, HISTORY_VERSION]
 
 describe.each(VERSIONS)('the data of version %i', (version) => {
   const directory = directoryOf(version)

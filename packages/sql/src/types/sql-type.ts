@@ -8,10 +8,19 @@ export interface Field {
   readonly type: SqlType
 }
 
+/** The facts about an inferred type that a copy needs. They do not make it another type. */
+interface Origin {
+  /** It is a Protobuf wrapper, whose field `->value` may still be named. */
+  readonly isWrapper?: true
+  /** It is a Protobuf field that may be unset. */
+  readonly hasPresence?: true
+  /** The STRING is the JSON of one value, or of an object with the properties that have no field of their own. */
+  readonly json?: 'value' | 'others'
+}
+
 /** The type of a column or an expression. It is plain data, so that it can be stored in a plan. */
 export type SqlType =
-  /** `isWrapper` marks a type that was inferred from a Protobuf wrapper, whose field `->value` may still be named. */
-  | { readonly kind: PrimitiveKind; readonly isWrapper?: true }
+  | ({ readonly kind: PrimitiveKind } & Origin)
   | { readonly kind: 'DECIMAL'; readonly precision: number; readonly scale: number }
   | { readonly kind: 'ARRAY'; readonly element: SqlType }
   | { readonly kind: 'MAP'; readonly key: SqlType; readonly value: SqlType }
@@ -66,6 +75,10 @@ export function formatField({ name, type }: Field): string {
 /** Puts a name in backticks, so that it keeps its letter case when it is parsed again. */
 export function quoteName(name: string): string {
   return `\`${name.replaceAll('`', '``')}\``
+}
+
+export function jsonRoleOf(type: SqlType): Origin['json'] {
+  return 'json' in type ? type.json : undefined
 }
 
 export function isSameType(a: SqlType, b: SqlType): boolean {

@@ -1,6 +1,6 @@
 /** The rules by which a type converts to a wider one without a CAST. */
 import type { DecimalType } from './decimal-math.ts'
-import { arrayType, type Field, isSameType, mapType, type SqlType, structType } from './sql-type.ts'
+import { arrayType, type Field, isSameType, jsonRoleOf, mapType, type SqlType, STRING, structType } from './sql-type.ts'
 
 const NUMBER_KINDS: readonly SqlType['kind'][] = ['INTEGER', 'BIGINT', 'DECIMAL', 'DOUBLE']
 
@@ -50,7 +50,8 @@ export function findWiderType(a: SqlType, b: SqlType): SqlType | undefined {
   if (a.kind === 'STRUCT' && b.kind === 'STRUCT') {
     return mergeFields(a.fields, b.fields, (type, index) => findWiderType(type, b.fields[index]!.type))
   }
-  return a.kind === b.kind ? a : undefined
+  if (a.kind !== b.kind) return undefined
+  return jsonRoleOf(a) === jsonRoleOf(b) ? a : STRING
 }
 
 /** Returns a struct with the fields of two lists. `merge` is called with the index in `added` of each shared field. */

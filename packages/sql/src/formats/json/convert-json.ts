@@ -1,6 +1,6 @@
 import { formatDecimal } from '@ottla/java-compat/decimal'
 import { isJsonObject, type Json, JsonNumber, type JsonObject, stringifyJson } from '@ottla/java-compat/json'
-import { type Field, type SqlType, STRING } from '../../types/sql-type.ts'
+import { type Field, jsonRoleOf, type SqlType, STRING } from '../../types/sql-type.ts'
 import type { Value } from '../../types/value.ts'
 import { ColumnError, mismatchError } from '../column-error.ts'
 import { checkTime, fitDecimal, parseNumber, parseScalar, truncateToBigint } from '../scalar-text.ts'
@@ -10,12 +10,15 @@ interface Options {
   readonly parseString?: (text: string, type: SqlType) => Value
   /** Called if an integer column changes a number. */
   readonly warn?: ((message: string) => void) | undefined
+  /** Whether a STRING that was inferred as JSON text gets exactly that, also for a string or an array. */
+  readonly keepsJson?: boolean
 }
 
 /** Converts a JSON value to a SQL type with ksqlDB's coercions, or throws a `ColumnError`. */
 export function convertJson(json: Json, type: SqlType, options: Options = {}): Value {
   if (json === null) return null
-  if (type.kind === 'STRING') return convertToString(json)
+  if (type.kind === 'STRING')
+    return options.keepsJson && jsonRoleOf(type) ? stringifyJson(json, ({ text }) => text) : convertToString(json)
   if (typeof json === 'string') return (options.parseString ?? parseScalar)(json, type)
   if (json instanceof JsonNumber) return convertNumber(json.text, type, options)
   if (typeof json === 'boolean') {
@@ -49,7 +52,7 @@ export function convertJson(json: Json, type: SqlType, options: Options = {}): V
 function convertFields(object: JsonObject, fields: readonly Field[], options: Options): Value[] {
   let byUpperCase: Map<string, Json> | undefined
   return fields.map(({ name, type }) => {
-    let json = object.get(name)
+    let json = options.keepsJson && jsonRoleOf(type) === 'others' ? findOthers(object, fields) : object.get(name)
     if (json === undefined) {
       byUpperCase ??= new Map([...object].map(([key, value]) => [key.toUpperCase(), value]))
       json = byUpperCase.get(name) ?? null
@@ -60,6 +63,15 @@ function convertFields(object: JsonObject, fields: readonly Field[], options: Op
       throw ColumnError.within(error, { field: name })
     }
   })
+}
+
+/** Returns the properties that `convertFields` gives to no field, or null if there are none. */
+function findOthers(object: JsonObject, fields: readonly Field[]): Json {
+  const others = new Map(object)
+  const byUpperCase = new Map([...object.keys()].map((key) => [key.toUpperCase(), key]))
+  for (const { name, type } of fields)
+    if (jsonRoleOf(type) !== 'others') others.delete(object.has(name) ? name : (byUpperCase.get(name) ?? name))
+  return others.size > 0 ? others : null
 }
 
 function convertNumber(text: string, type: SqlType, { warn }: Options): Value {

@@ -64,7 +64,7 @@ export class JsonCodec implements RowCodec {
 }
 
 /** Like ksqlDB, this ignores a byte order mark, and anything that follows the first value. */
-function parseRecord(bytes: Buffer): Json {
+export function parseRecord(bytes: Buffer): Json {
   try {
     return new JsonReader(bytes.toString().replace(/^\ufeff/, '')).readTree()
   } catch (cause) {

@@ -9,7 +9,6 @@ test.each<(schema: ConnectSchema) => ConnectSchema>([
   (schema) => schemas.array(schema),
   (schema) => schemas.map(schema, schemas.string()),
   (schema) => schemas.map(schemas.string(), schema),
-  (schema) => structOf([{ name: 'a', schema }]),
 ])('infers up to 100 levels (%#)', (wrap) => {
   const nest = (depth: number): ConnectSchema => (depth === 0 ? schemas.int32() : wrap(nest(depth - 1)))
   expect(inferring(nest(100))).not.toThrow()

@@ -10,6 +10,7 @@ import {
   setOwn,
 } from '@ottla/connect-data'
 import { DAY_MS } from '@ottla/java-compat/dates'
+import type { DecimalParts } from '@ottla/java-compat/decimal'
 import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
 import type { SqlDecimal } from '../../types/decimal.ts'
 import { listEntries } from '../../types/maps.ts'
@@ -18,8 +19,8 @@ import type { MapValue, Row, Value } from '../../types/value.ts'
 import { ColumnError, mismatchError } from '../column-error.ts'
 import { isUnwrapped } from '../formats.ts'
 import type { RecordPart } from '../record-part.ts'
-import { checkTime, fitDecimal } from '../scalar-text.ts'
-import { findWrappedSchema, toScalarType, typeOfPart } from './connect-types.ts'
+import { checkTime, fitDecimal, parseNumber, parseScalar } from '../scalar-text.ts'
+import { findWrappedSchema, isUnsigned, toScalarType, typeOfPart } from './connect-types.ts'
 import { defaultOf, findField, traceField, type Versions } from './field-matching.ts'
 import { findTimeConversion } from './time-units.ts'
 
@@ -128,7 +129,11 @@ function createScalarReader(type: SqlType, schema: ConnectSchema): Read | undefi
     let read = (value: ConnectValue) => value as number | bigint
     if (logical === 'date') read = (value) => Number(millisecondsOf(value as Date)) / DAY_MS
     else if (logical !== undefined) read = (value) => checkTime(millisecondsOf(value as Date), { kind: 'TIMESTAMP' })
+    if (isUnsigned(schema) && (type.kind === 'DECIMAL' || type.kind === 'STRING'))
+      read = (value) => BigInt.asUintN(64, BigInt(value as number | bigint))
     if (type.kind === 'STRING') return (value) => String(read(value))
+    if (type.kind === 'DECIMAL' && isUnsigned(schema))
+      return (value) => fitDecimal({ unscaled: BigInt(read(value)), scale: 0 }, type)
     const toMs = findTimeConversion(type, schema)
     if (toMs !== undefined) return (value) => checkTime(toMs(read(value)), type)
     if (type.kind === 'TIME' || type.kind === 'TIMESTAMP') return (value) => checkTime(read(value), type)
@@ -171,7 +176,7 @@ function createContainerWriter(type: SqlType, schema: ConnectSchema): Write | un
     return (value) => (value as Row).map(write)
   }
   if (type.kind === 'MAP' && schema.type === 'map') {
-    const writeKey = createWriter(type.key, schema.keySchema)
+    const writeKey = createKeyWriter(type.key, schema.keySchema)
     const write = createWriter(type.value, schema.valueSchema)
     return (value) => {
       const map = new Map<ConnectValue, ConnectValue>()
@@ -212,6 +217,7 @@ function createContainerWriter(type: SqlType, schema: ConnectSchema): Write | un
 
 function createScalarWriter(type: SqlType, schema: ConnectSchema): Write | undefined {
   if (schema.type === 'array' || schema.type === 'map' || schema.type === 'struct') return undefined
+  if (type.kind === 'DECIMAL' && isUnsigned(schema)) return (value) => toUnsigned(value as SqlDecimal)
   const target = toScalarType(schema)
   if (target.kind === 'DECIMAL' && type.kind === 'DECIMAL') {
     return (value) => new ConnectDecimal(fitDecimal(value as SqlDecimal, target).unscaled, target.scale)
@@ -222,6 +228,25 @@ function createScalarWriter(type: SqlType, schema: ConnectSchema): Write | undef
   if (target.kind === 'DATE') return (value) => dateOf(Number(value) * DAY_MS)
   if (target.kind === 'TIME' || target.kind === 'TIMESTAMP') return (value) => dateOf(value as number)
   return (value) => value as ConnectValue
+}
+
+/** The keys of a MAP are strings, also if those of the schema are integers or booleans. */
+function createKeyWriter(type: SqlType, schema: ConnectSchema | null | undefined): Write {
+  if (type.kind !== 'STRING' || !schema || schema.type === 'string') return createWriter(type, schema)
+  if (isUnsigned(schema)) return (key) => toUnsigned(parseNumber(String(key), type))
+  const keyType = toScalarType(schema)
+  const write = createWriter(keyType, schema)
+  if (keyType.kind === 'BOOLEAN')
+    return (key) => (key === 'true' || key === 'false' ? key === 'true' : write(parseScalar(String(key), keyType)))
+  return (key) => write(parseScalar(String(key), keyType))
+}
+
+/** Connect has an unsigned integer of 2^63 or more as a negative int64. */
+function toUnsigned(number: DecimalParts): bigint {
+  const { unscaled } = fitDecimal(number, { kind: 'DECIMAL', precision: 20, scale: 0 })
+  if (BigInt.asUintN(64, unscaled) !== unscaled)
+    throw new ColumnError("the number does not fit in the schema's uint64.")
+  return BigInt.asIntN(64, unscaled)
 }
 
 function describeSchema(schema: ConnectSchema | null | undefined): string {

@@ -9,6 +9,7 @@ import type { RecordPart } from '../record-part.ts'
 import { inferConnectColumns, toConnectSchema, typeOfPart } from './connect-types.ts'
 import { createRowReader, createRowWriter } from './connect-values.ts'
 import { lacksField } from './field-matching.ts'
+import { projectSchema } from './projection.ts'
 import type { SchemaLanguage } from './schema-language.ts'
 
 type Message = Parameters<typeof readMessage>[0]
@@ -25,7 +26,7 @@ export const protobufLanguage: SchemaLanguage = {
       typeof selector === 'object' ? types.messageAt(file, selector) : findMessage(file.messages, selector)
     return {
       path: types.encoderOf(message, message).path,
-      inferColumns: (part, format) => inferConnectColumns(describeMessage(message), part, format),
+      inferColumns: (part, format) => inferConnectColumns(describeMessage(message, format.isExact), part, format),
       async createReader(part, fetchVersions) {
         const texts = lacksField(typeOfPart(part), describeMessage(message)) ? await fetchVersions() : []
         const files = await Promise.all(
@@ -65,8 +66,11 @@ export function createProtobufCodec(part: RecordPart): ProtobufCodec {
 
 function parseGenerated(part: RecordPart): ProtobufSchema {
   const { schemaFullName: name, nullableRepresentation } = part.format
-  const schema = { ...toConnectSchema(typeOfPart(part), {}), ...(name !== undefined && { name }) }
-  const keepsNull = nullableRepresentation === 'WRAPPER' ? 'wrappers' : nullableRepresentation === 'OPTIONAL'
+  // An `optional` field has other bytes for 0, which would move a key to another partition.
+  const marksPresence = nullableRepresentation === undefined && part.part === 'value'
+  const schema = { ...toConnectSchema(typeOfPart(part), { marksPresence }), ...(name !== undefined && { name }) }
+  const keepsNull =
+    nullableRepresentation === 'WRAPPER' ? 'wrappers' : nullableRepresentation === 'OPTIONAL' || marksPresence
   return ProtobufSchema.parse(protobufText(schema, keepsNull), [])
 }
 
@@ -78,8 +82,12 @@ function findMessage(messages: readonly Message[], fullName: string | undefined)
   })
 }
 
-function describeMessage(message: Message) {
-  return connectSchemaOfMessage(message, undefined, { hasFullNames: true, keepsNull: false })
+function describeMessage(message: Message, isLiteral = false) {
+  return connectSchemaOfMessage(message, undefined, { hasFullNames: true, keepsNull: false, isLiteral })
+}
+
+function describeFor(message: Message, part: RecordPart) {
+  return projectSchema(typeOfPart(part), describeMessage(message), describeMessage(message, true))
 }
 
 function createMessageReader(
@@ -87,14 +95,18 @@ function createMessageReader(
   part: RecordPart,
   versions: readonly Message[] = [],
 ): (payload: Buffer) => Value[] | null {
-  const schema = describeMessage(message)
+  const schema = describeFor(message, part)
   const read = readMessage(message, schema)
-  const toRow = createRowReader(part, schema, versions.map(describeMessage))
+  const toRow = createRowReader(
+    part,
+    schema,
+    versions.map((version) => describeMessage(version)),
+  )
   return (payload) => toRow(read(payload))
 }
 
 function createMessageWriter(message: Message, part: RecordPart): (row: Row) => Uint8Array {
-  const schema = describeMessage(message)
+  const schema = describeFor(message, part)
   const write = writeMessage(message, schema)
   const fromRow = createRowWriter(part, schema)
   return (row) => write(fromRow(row))

@@ -19,6 +19,8 @@ type PayloadReader = (payload: Buffer) => Value[] | null
 export interface LoadedSchema {
   /** The bytes between the schema id and the payload: Protobuf's message indexes, or none. */
   readonly path: Uint8Array
+  /** Adds the options without which this schema of a value has no columns. */
+  adaptFormat?(format: Format): Format
   inferColumns(part: 'key' | 'value', format: Format): Field[]
   /** `fetchVersions` returns the schemas of the subject, newest first, which may know a field that this one lacks. */
   createReader(part: RecordPart, fetchVersions: () => Promise<SchemaText[]>): PayloadReader | Promise<PayloadReader>
