@@ -8,10 +8,11 @@
  * - `state`: a state store failed, or the application is in the wrong state for the call
  * - `assignment`: the group could not assign tasks, or an instance has shut the application down
  * - `production`: the brokers rejected a record
+ * - `gap`: a task has stopped at a gap, as `task.on.gap` or `onGap` asked
  * - `timeout`: no commit has succeeded within `task.timeout.ms`
  */
 export type StreamsErrorKind =
-  'topology' | 'config' | 'serde' | 'processing' | 'state' | 'assignment' | 'production' | 'timeout'
+  'topology' | 'config' | 'serde' | 'processing' | 'state' | 'assignment' | 'production' | 'timeout' | 'gap'
 
 /** The error class of this package. `kind` is its category, and `cause` the underlying error, if any. */
 export class StreamsError extends Error {

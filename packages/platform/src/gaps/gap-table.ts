@@ -53,6 +53,26 @@ const positions = {
     'Records may be missing or repeated.',
     'Compare the result with the topic, and reset the offsets if they differ',
   ),
+  OFFSETS_LOST: certain(
+    'the committed offset has expired or was deleted',
+    'Input is skipped, or counted again.',
+    'Reset the application, and keep offsets.retention.minutes above the longest outage',
+  ),
+  OFFSETS_MAYBE_LOST: possible(
+    'a task with state has no committed offset, so the offset may have expired, or the topic was created again',
+    'Input may be skipped or counted again. A new input, or a crash before the first commit, looks the same.',
+    'Reset the application if it has read the topic before',
+  ),
+  HISTORY_COMPACTED: possible(
+    'the history of a versioned store is older than min.compaction.lag.ms',
+    'A store that is restored now can lack old versions.',
+    'If the task has lost its local state, reset the application',
+  ),
+  KEY_MISPLACED: possible(
+    'a key is in an unexpected partition',
+    'Joins, aggregates and lookups can miss the key.',
+    'Repartition the topic first',
+  ),
   KEY_ORDER_LOST: certain(
     'a key has records in partitions that different tasks read',
     "The key's old value may win.",

@@ -42,10 +42,7 @@ export function checkCompactionLag(instance: Instance, plan: TaskPlan, saved: Of
   return forEachLag(instance, [plan.subtopology], async ({ topic, lagMs, historyMs }) => {
     const time = timeOf(saved)
     if (time === undefined || time - historyMs >= instance.client.clock.now() - lagMs) return
-    instance.logger.error(
-      { taskId: plan.id, topic, lagMs, streamTime: time },
-      'the history of a versioned store is older than min.compaction.lag.ms, so a store that is restored now can lack old versions; if this task has lost its local state, reset the application to rebuild them from the input',
-    )
+    instance.gaps.report({ code: 'HISTORY_COMPACTED', subject: `${topic}-${plan.partition}` })
   })
 }
 

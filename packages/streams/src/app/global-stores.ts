@@ -8,10 +8,10 @@ import { Task } from '../runtime/task.ts'
 import { subtopologiesOf } from '../topology/subtopologies.ts'
 import type { Instance } from './instance.ts'
 import { logBounds } from './log-bounds.ts'
-import { mayHaveMissedTombstones } from './missed-tombstones.ts'
-import { type ChangelogBounds, canResume } from './tasks/changelog.ts'
+import type { ChangelogBounds } from './tasks/changelog.ts'
 import { FeedCursor } from './tasks/feed-cursor.ts'
 import { instanceHost } from './tasks/instance-host.ts'
+import { canResume } from './tasks/saved-state.ts'
 import { Wakeup } from './wakeup.ts'
 
 export const GLOBAL_TASK_ID = 'global_0'
@@ -111,7 +111,13 @@ export class GlobalStores {
 
   async #open(partitions: readonly GlobalPartition[]): Promise<void> {
     let { task, state } = await this.#openTask()
-    if (!(await this.#instance.client.retrying(() => this.#canResume(state, partitions)))) {
+    const saved = partitions.map(({ topic, partition, key }) => ({
+      topic,
+      partition,
+      ...(state.offsetOf(key) ?? { offset: 0 }),
+      caughtUpMs: state.savedMs,
+    }))
+    if (!(await canResume(this.#instance.client, saved))) {
       this.#instance.logger.warn({}, 'the global state does not match its topics; wiping and restoring it')
       task.close()
       await state.wipe()
@@ -124,15 +130,6 @@ export class GlobalStores {
       return { ...one, cursor: new FeedCursor(feed, one.endOffset), restoredCount: 0 }
     })
     for (const reader of this.#readers) this.#reportRestore('start', reader)
-  }
-
-  async #canResume(state: TaskState, partitions: readonly GlobalPartition[]): Promise<boolean> {
-    for (const one of partitions) {
-      const saved = state.offsetOf(one.key) ?? { offset: 0 }
-      if (!canResume(saved, one)) return false
-      if (await mayHaveMissedTombstones(this.#instance.client, { ...one, ...saved }, state.savedMs)) return false
-    }
-    return true
   }
 
   async #openTask() {
@@ -204,14 +201,20 @@ export class GlobalStores {
   /** Returns false if the brokers are unavailable. */
   async #endPause(): Promise<boolean> {
     const { client, logger } = this.#instance
-    const check = async ({ topic, partition, cursor }: Reader) => {
-      if (await mayHaveMissedTombstones(client, { topic, partition, offset: cursor.offset! }, this.#pausedMs))
-        throw new LostPosition('state', `tombstones of ${topic}-${partition} may have expired during the pause`)
-    }
+    const positions = this.#readers.map(({ topic, partition, topicId, cursor }) => ({
+      topic,
+      partition,
+      topicId,
+      offset: cursor.offset!,
+      caughtUpMs: this.#pausedMs,
+    }))
     try {
       // Fetching stops only while records are waiting.
-      if (this.#readers.some(({ cursor }) => cursor.offset! < cursor.endOffset))
-        await Promise.all(this.#readers.map(check))
+      if (
+        this.#readers.some(({ cursor }) => cursor.offset! < cursor.endOffset) &&
+        !(await canResume(client, positions))
+      )
+        throw new LostPosition('state', 'records or tombstones of a global store may have expired during the pause')
       this.#pausedMs = undefined
     } catch (error) {
       if (!isRetriableError(error)) throw error

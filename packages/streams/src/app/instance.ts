@@ -4,6 +4,7 @@ import type { TaskId } from '../assignment/task-id.ts'
 import type { StateDirectory } from '../disk/state-directory.ts'
 import type { StateStore } from '../state/state-store.ts'
 import type { Topology } from '../topology/topology.ts'
+import type { InstanceGaps } from './gaps.ts'
 import type { StreamsListeners } from './listeners.ts'
 import type { AppSettings } from './settings.ts'
 import type { TopicPlanner } from './topic-plan.ts'
@@ -18,6 +19,7 @@ export interface Instance {
   readonly planner: TopicPlanner
   readonly settings: AppSettings
   readonly listeners: StreamsListeners
+  readonly gaps: InstanceGaps
   /** Undefined for a topology without stores. */
   readonly directory: StateDirectory | undefined
   readonly globalStores: Map<string, StateStore>

@@ -1,3 +1,4 @@
+import type { Gap, GapPolicy } from '@ottla/platform/gaps'
 import type { InstanceView } from '../runtime/instance-view.ts'
 
 /**
@@ -34,6 +35,12 @@ export interface StreamsListeners {
   readonly onStateChange?: (state: StreamsState, before: StreamsState) => void
   /** Chooses the reaction to a failed thread. By default, this instance stops. */
   readonly onFailure?: (error: unknown) => ThreadFailureResponse
+  /**
+   * Called for each gap, after which results may differ from the input. A returned choice overrides `task.on.gap`, which
+   * lets an application pass one gap.
+   */
+  // biome-ignore lint/suspicious/noConfusingVoidType: most callbacks return nothing
+  readonly onGap?: (gap: Gap) => GapPolicy | void
   /** Reports the restore progress of active tasks. */
   readonly onRestore?: (event: RestoreEvent) => void
   /** Reports the progress of standby and warm-up tasks. */
@@ -43,6 +50,7 @@ export interface StreamsListeners {
 export const listenerNames: readonly (keyof StreamsListeners)[] = [
   'onStateChange',
   'onFailure',
+  'onGap',
   'onRestore',
   'onStandbyUpdate',
 ]

@@ -79,6 +79,6 @@ test.for([
     for (const row of rows) await scene.write('table', row)
     if (state === 'stopped') await start()
     await scene.world.sleep(5000)
-    expect(scene.warnings.filter((line) => line.includes("keep the old topic's data"))).toHaveLength(1)
+    expect(scene.warnings.filter((line) => line.startsWith('TOPIC_RECREATED'))).toHaveLength(1)
   }),
 )

@@ -4,6 +4,7 @@ import { formatProcessId } from '../assignment/subscription-info.ts'
 import { StateDirectory, type StateDirectoryOptions } from '../disk/state-directory.ts'
 import type { InstanceView, LocalStore } from '../runtime/instance-view.ts'
 import type { Topology } from '../topology/topology.ts'
+import { InstanceGaps } from './gaps.ts'
 import { GLOBAL_TASK_ID, GlobalStores } from './global-stores.ts'
 import { checkStreamsGroupUse } from './group/group-topology.ts'
 import type { Instance } from './instance.ts'
@@ -66,6 +67,7 @@ export class RunningInstance {
         clientId: settings.clientId ?? `${settings.applicationId}-${processId}`,
         planner: new TopicPlanner(topology, settings),
         listeners: options,
+        gaps: new InstanceGaps(clock, logger, settings.taskOnGap, options),
         globalStores: new Map(),
         openTasks: new Set(),
       })

@@ -30,6 +30,11 @@ export const settingTable = {
     'at_least_once',
     'With `exactly_once_v2`, results, changelogs and offsets are written in one transaction.',
   ),
+  'task.on.gap': choice(
+    ['continue', 'stop'],
+    'continue',
+    'Whether a task goes on after a certain gap, such as input that was deleted before it was read. Both report the gap.',
+  ),
   'commit.interval.ms': optionalWhole(
     { min: 0 },
     'The time between commits. The default is 30000, or 100 with `exactly_once_v2`.',

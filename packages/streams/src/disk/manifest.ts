@@ -20,6 +20,8 @@ export type Checkpoint = ReadonlyMap<string, CheckpointedOffset>
 /** The content of a task's checkpoint file. It lists data files and offsets together, so they are always consistent. */
 export interface Manifest {
   readonly offsets: readonly (readonly [store: string, CheckpointedOffset])[]
+  /** The ID of each input topic at the last commit. Committed offsets cannot keep it, because they go with their topic. */
+  readonly inputIds?: readonly (readonly [topic: string, topicId: string])[]
   readonly tables: readonly {
     readonly name: string
     readonly marks: Readonly<Record<string, number>>

@@ -25,6 +25,8 @@ export interface TaskStateParts {
 export class TaskState {
   /** When the checkpoint with which the state opened was written. */
   savedMs: number | undefined
+  /** The next checkpoint saves these as `Manifest.inputIds`. */
+  readonly inputIds = new Map<string, string>()
   readonly #parts: TaskStateParts
   readonly #files: TaskFiles
   /** The open tables by name: `STORE` or `STORE/PART`. */
@@ -89,6 +91,7 @@ export class TaskState {
     this.#forgetUnusedTables()
     const stores = new Set([...this.#tables.keys()].map(storeOf))
     const saved = [...offsets].filter(([store]) => stores.has(storeOf(store)))
+    const inputIds = [...this.inputIds]
     const snapshot = [...this.#tables].map(([name, table]) => ({ name, table, marks: { ...table.marks } }))
     for (const { table } of snapshot) void table.flush()
     // File operations run in order. When this callback runs, the files therefore contain all writes from before the
@@ -99,7 +102,7 @@ export class TaskState {
         marks,
         files: table.files.map(({ summary }) => summary),
       }))
-      return this.#files.commit({ offsets: saved, tables })
+      return this.#files.commit({ offsets: saved, tables, ...(inputIds.length > 0 && { inputIds }) })
     })
     this.#throwIfFailed()
     this.#offsets = new Map(saved)
@@ -122,6 +125,7 @@ export class TaskState {
     const manifest = await readManifest(this.#parts.disk, this.#parts.path)
     this.savedMs = (await this.#parts.disk.stat(`${this.#parts.path}/${MANIFEST_FILE}`))?.modifiedMs
     this.#offsets = new Map(manifest.offsets)
+    for (const [topic, topicId] of manifest.inputIds ?? []) this.inputIds.set(topic, topicId)
     for (const { name, marks, files } of manifest.tables) {
       const loaded: SortedFile[] = []
       for (const summary of files) loaded.push(await this.#files.load(summary))

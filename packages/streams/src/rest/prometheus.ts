@@ -6,5 +6,12 @@ import type { StreamsMetric } from '../app/monitoring/metrics.ts'
  * `kafka_streams_stream_thread_metrics_process_total`. String values and averages without samples are omitted.
  */
 export function toPrometheus(metrics: readonly StreamsMetric[]): string {
-  return formatPrometheus('kafka_streams', metrics)
+  const isOwn = ({ group }: StreamsMetric) => group === 'ottla'
+  const own = metrics.filter(isOwn).map((metric) => ({ ...metric, group: 'open', name: 'gaps' }))
+  return (
+    formatPrometheus(
+      'kafka_streams',
+      metrics.filter((metric) => !isOwn(metric)),
+    ) + formatPrometheus('ottla', own)
+  )
 }

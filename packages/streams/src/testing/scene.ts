@@ -40,7 +40,7 @@ export class Scene {
     const platform = this.world.node(machine).restart()
     const logger = defineLogger({
       isEnabled: (level) => level === 'warn' || level === 'error',
-      write: (_level, _fields, message) => void this.warnings.push(message),
+      write: (_level, { code, gap }, message) => void this.warnings.push(gap ? `${code}: ${gap}` : message),
     })
     const client = new Client({ bootstrapServers: 'broker:9092', platform, logger, metadataMaxAgeMs: 10_000 })
     const common = { applicationId: 'app', client, disk: platform.disk, commitIntervalMs: 100, pollMs: 500 }

@@ -1,3 +1,4 @@
+import { countGaps } from '@ottla/platform/gaps'
 import type { Sensor, Statistics } from '../../metrics/sensor.ts'
 import type { StoreSensors } from '../../metrics/store-sensors.ts'
 import type { StateStore } from '../../state/state-store.ts'
@@ -51,6 +52,9 @@ export function readMetrics(
       'stream-metrics',
       { ...client, ...process, ...application },
       { 'client-state': clientStates.indexOf(name) },
+    ),
+    ...countGaps(instance.gaps.ledger.list()).flatMap(({ labels, value }) =>
+      group('ottla', { ...client, ...labels }, { 'open-gaps': value }),
     ),
     ...pool.threads.flatMap((thread) => {
       const tags = { 'thread-id': thread.name }

@@ -17,15 +17,6 @@ export interface ChangelogBounds {
 
 export type RestoreListener = (event: Omit<RestoreEvent, 'taskId'>) => void
 
-/**
- * Returns whether restoring can resume from a checkpointed offset, given the changelog's current bounds and topic id.
- */
-export function canResume({ offset, topicId }: CheckpointedOffset, bounds: ChangelogBounds): boolean {
-  if (offset === 0) return true
-  const isSameTopic = topicId === undefined || bounds.topicId === undefined || topicId === bounds.topicId
-  return isSameTopic && offset >= bounds.startOffset && offset <= bounds.endOffset
-}
-
 /** Restores one store from its changelog and tracks its position. Records of aborted transactions are skipped. */
 export class Changelog {
   readonly plan: ChangelogPlan

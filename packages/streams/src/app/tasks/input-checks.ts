@@ -1,6 +1,10 @@
 /** Reports what the brokers have removed before a task could read it. The task cannot repair these losses. */
+import type { Client, TopicPartition, Verdict } from '@ottla/client'
+import { CatchUp, checkPositions, gapOf, onVerdict } from '@ottla/client/parts'
+import type { Gap } from '@ottla/platform/gaps'
+import { REBUILD } from '../gaps.ts'
 import type { Instance } from '../instance.ts'
-import { findTombstoneRetention, mayHaveMissedTombstones } from '../missed-tombstones.ts'
+import type { TaskPlan } from '../topic-plan.ts'
 import type { InputPartition } from './input-partition.ts'
 import type { TaskInput } from './task-input.ts'
 
@@ -8,61 +12,74 @@ import type { TaskInput } from './task-input.ts'
 const BEGAN_KEY = 'began:'
 /** A shorter lag causes no request. */
 const LAG_MS_MIN = 60_000
-const KEEPS_OLD_ROWS =
-  "tables and other stores keep the old topic's data: to remove it, reset the application or rebuild the SQL query"
+/** A check may read the whole backlog, so the next one waits this many times as long as it took. */
+const CHECK_PAUSE_FACTOR = 10
 
-/** Reports a task that has run before, but lacks committed offsets. */
-export function checkOffsets({ logger, settings, planner }: Instance, input: TaskInput, hasState: boolean): void {
-  const uncommitted = input.partitions.filter(({ committedOffset }) => committedOffset === undefined)
-  if (uncommitted.length < input.partitions.length) {
-    // A task commits all of its inputs together, and a topic's offsets are deleted with it. A pattern finds new topics.
-    for (const { topic } of uncommitted)
-      if (hasState && !(planner.sources.nodeOf(topic)?.topics instanceof RegExp))
-        logger.warn(
-          { applicationId: settings.applicationId, taskId: input.task.id, topic },
-          `an input of a task with state has no committed offset; if its topic was created again, ${KEEPS_OLD_ROWS}`,
-        )
-    return
-  }
-  // With this setting, offsets are committed before the first start.
-  const hadOffsets =
-    settings.addedPartitionsFromStart &&
-    input.partitions.some(({ topic }) => planner.sources.resetOf(topic).kind === 'latest')
-  if (!hasState && !hadOffsets) return
-  logger.warn(
-    { applicationId: settings.applicationId, taskId: input.task.id },
-    'a task has run before, but has no committed offsets; if they have expired, it now skips input or counts it again: reset the application, or rebuild the SQL query',
-  )
+/** Reports the verdict on an input that is being read. */
+export function reportInput({ gaps }: Instance, verdict: Verdict): void {
+  const gap = gapOf(verdict)
+  if (gap !== undefined) gaps.report(gap.code === 'READER_OVERTAKEN' ? gap : { ...gap, remedy: REBUILD })
 }
 
-/** Reports the deletes that a task may have missed: those of a compacted input once, and that of a whole topic. */
+/** Returns the gaps of inputs that have no committed offset, although the local state has seen them committed. */
+export async function findLostOffsets(
+  client: Client,
+  uncommitted: readonly TopicPartition[],
+  inputIds: ReadonlyMap<string, string> | undefined,
+  signal: AbortSignal,
+): Promise<Gap[]> {
+  const known = uncommitted.flatMap(({ topic, partition }) =>
+    inputIds?.has(topic) ? { topic, partition, offset: 0, topicId: inputIds.get(topic) } : [],
+  )
+  return (await checkPositions(client.cluster, known, { signal })).flatMap((verdict) => {
+    const { topic, partition, topicId } = verdict.next
+    const lost = (): Gap => ({ code: 'OFFSETS_LOST', subject: `${topic}-${partition}`, at: topicId })
+    return onVerdict<Gap | []>(verdict, {
+      // A topic's offsets are deleted with it.
+      recreated: () => ({ ...gapOf(verdict)!, remedy: REBUILD }),
+      unknown: ({ reason }) => (reason === 'missing' ? [] : lost()),
+      continues: lost,
+      moved: lost,
+      truncated: lost,
+      overtaken: lost,
+      tombstonesLost: lost,
+      partitionsAdded: lost,
+    })
+  })
+}
+
+/** Without local state to tell, reports a task that seems to have run before, but lacks committed offsets. */
+export function checkOffsets(
+  { gaps, settings, planner }: Instance,
+  plan: TaskPlan,
+  uncommitted: readonly TopicPartition[],
+  hasState: boolean,
+): void {
+  const { sources } = planner
+  const lacksAll = uncommitted.length === plan.inputs.length
+  // With this setting, offsets are committed before the first start.
+  const hadOffsets =
+    lacksAll &&
+    settings.addedPartitionsFromStart &&
+    uncommitted.some(({ topic }) => sources.resetOf(topic).kind === 'latest')
+  // A task commits all of its inputs together, but a pattern finds new topics.
+  for (const { topic, partition } of hasState || hadOffsets ? uncommitted : [])
+    if (lacksAll || !(sources.nodeOf(topic)?.topics instanceof RegExp))
+      gaps.report({ code: 'OFFSETS_MAYBE_LOST', subject: `${topic}-${partition}` })
+}
+
+/** Reports, once for each input, that compaction may have removed tombstones before the task read them. */
 export class TombstoneCheck {
   readonly #instance: Instance
   readonly #input: TaskInput
-  /** For each input that is not reported yet, an end offset that it had at `sinceMs`, and the time of its next check. */
-  readonly #marks = new Map<InputPartition, { readonly endOffset: number; readonly sinceMs: number; dueMs: number }>()
-  readonly #topicIds = new Map<InputPartition, string | undefined>()
+  readonly #watched = new Map<InputPartition, { readonly catchUp: CatchUp; dueMs: number }>()
 
   constructor(instance: Instance, input: TaskInput) {
     this.#instance = instance
     this.#input = input
-    for (const one of input.partitions) if (!instance.planner.sources.isRepartition(one.topic)) this.#mark(one)
-    if (input.task.stores.size > 0)
-      for (const one of this.#marks.keys()) this.#topicIds.set(one, instance.client.metadata.topic(one.topic)?.id)
-  }
-
-  checkTopicIds(): void {
-    const { client, logger, settings } = this.#instance
-    for (const [one, knownId] of this.#topicIds) {
-      if (!one.cursor.feed.wasReset) continue
-      const topicId = client.metadata.topic(one.topic)?.id ?? knownId
-      this.#topicIds.set(one, topicId)
-      if (knownId !== undefined && topicId !== knownId)
-        logger.warn(
-          { applicationId: settings.applicationId, taskId: this.#input.task.id, topic: one.topic },
-          `an input topic was created again, but ${KEEPS_OLD_ROWS}`,
-        )
-    }
+    for (const one of input.partitions)
+      if (!instance.planner.sources.isRepartition(one.topic))
+        this.#watched.set(one, { catchUp: new CatchUp(instance.client.clock.now()), dueMs: 0 })
   }
 
   afterStop(stoppedMs: number | undefined): void {
@@ -70,48 +87,34 @@ export class TombstoneCheck {
     const { processorMetadata, streamTime } = this.#input.task
     if (streamTime < 0) processorMetadata.set(BEGAN_KEY, Math.floor(this.#instance.client.clock.now()))
     // Without local state, only the task's last record shows when it stopped.
-    for (const one of this.#marks.keys())
+    for (const one of this.#watched.keys())
       void this.#check(one, Math.max(stoppedMs ?? one.partitionTime, processorMetadata.get(BEGAN_KEY) ?? -1))
   }
 
-  /** Measures how long records wait. Their timestamps do not show that, because they may be old when they are written. */
   checkLag(): void {
-    const { client } = this.#instance
-    for (const [one, mark] of this.#marks) {
-      if ((one.cursor.offset ?? Infinity) >= Math.min(mark.endOffset, one.cursor.endOffset)) this.#mark(one)
-      else if (client.clock.now() > mark.dueMs) {
-        mark.dueMs = Infinity
-        void this.#check(one, mark.sinceMs, (retentionMs) => {
-          // A check after the retention reads the backlog, so the next one waits as long again.
-          const nowMs = client.clock.now()
-          const expiryMs = mark.sinceMs + retentionMs
-          mark.dueMs = nowMs > expiryMs ? nowMs + Math.max(retentionMs, LAG_MS_MIN) : expiryMs
-        })
-      }
+    const nowMs = this.#instance.client.clock.now()
+    for (const [one, { catchUp, dueMs }] of this.#watched) {
+      const caughtUpMs = catchUp.note(one.cursor.offset ?? Infinity, one.cursor.endOffset, nowMs)
+      if (nowMs - caughtUpMs > LAG_MS_MIN && nowMs > dueMs) void this.#check(one, caughtUpMs)
     }
-  }
-
-  #mark(input: InputPartition): void {
-    const sinceMs = this.#instance.client.clock.now()
-    this.#marks.set(input, { endOffset: input.cursor.endOffset, sinceMs, dueMs: sinceMs + LAG_MS_MIN })
   }
 
   /** It never rejects. */
-  async #check(input: InputPartition, sinceMs: number, scheduleNext?: (retentionMs: number) => void): Promise<void> {
-    const { client, logger, settings } = this.#instance
+  async #check(input: InputPartition, caughtUpMs: number): Promise<void> {
+    const { client, logger } = this.#instance
     const { topic, partition, cursor } = input
-    const range = { applicationId: settings.applicationId, topic, partition, offset: cursor.offset ?? 0, sinceMs }
+    const { offset = 0, topicId } = cursor
+    const watch = this.#watched.get(input)!
+    const startMs = client.clock.now()
+    if (offset === 0) return
+    watch.dueMs = Infinity
     try {
-      if (!(await mayHaveMissedTombstones(client, range, sinceMs)))
-        scheduleNext?.(await findTombstoneRetention(client, topic))
-      else if (this.#marks.delete(input))
-        logger.warn(
-          range,
-          'records of an input were not read within its delete.retention.ms, so a table may keep deleted rows: raise that setting, and reset the application or rebuild the SQL query',
-        )
+      const [verdict] = await checkPositions(client.cluster, [{ topic, partition, offset, topicId, caughtUpMs }])
+      // The fetcher meets the other findings.
+      if (verdict!.kind === 'tombstonesLost' && this.#watched.delete(input)) reportInput(this.#instance, verdict!)
     } catch (error) {
-      scheduleNext?.(0)
-      if (!client.cluster.isClosed) logger.warn({ ...range, error }, 'could not check for missed tombstones')
+      if (!client.cluster.isClosed) logger.warn({ topic, partition, error }, 'could not check for missed tombstones')
     }
+    watch.dueMs = startMs + Math.max(LAG_MS_MIN, CHECK_PAUSE_FACTOR * (client.clock.now() - startMs))
   }
 }

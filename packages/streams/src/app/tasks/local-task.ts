@@ -5,11 +5,12 @@ import { RUNNING } from '../../assignment/subscription-info.ts'
 import type { TaskState } from '../../disk/task-state.ts'
 import { TaskSensors } from '../../metrics/sensors.ts'
 import { Task } from '../../runtime/task.ts'
+import { REBUILD } from '../gaps.ts'
 import type { InputOffset, TaskGroup } from '../group/task-group.ts'
 import type { Instance } from '../instance.ts'
 import type { TaskPlan } from '../topic-plan.ts'
 import type { Wakeup } from '../wakeup.ts'
-import { Changelog, canResume } from './changelog.ts'
+import { Changelog } from './changelog.ts'
 import { checkOffsets, TombstoneCheck } from './input-checks.ts'
 import { instanceHost, type TaskOutput } from './instance-host.ts'
 import { PlacementCheck } from './placement-check.ts'
@@ -158,13 +159,17 @@ export class LocalTask {
     // The offset of a changelog also passes aborted records, which leave no state.
     const hasState =
       (this.#hasUnsavedState || this.state?.savedMs !== undefined) && this.changelogs.some(({ offset }) => offset > 0)
+    const { instance } = this.#parts
+    const { plan } = this.assigned
+    const uncommitted = plan.inputs.filter((one) => start.committedOf(one) === undefined)
+    for (const gap of start.gaps) instance.gaps.report(gap)
+    if (start.gaps.length === 0) checkOffsets(instance, plan, uncommitted, hasState)
     // Checkpoint the stores before the processors start. A processor may write to a store in `init`, and then no
     // checkpoint is possible until the next commit.
     if (this.#hasUnsavedState) this.#checkpoint().catch(this.#parts.wakeup.wake)
     this.input = new TaskInput(this.task, { plan: this.assigned.plan, start, feeds: this.#parts.inputFeeds })
     for (const input of this.input.partitions)
       input.placement = PlacementCheck.create(this.#parts.instance, this.task, input.topic)
-    checkOffsets(this.#parts.instance, this.input, hasState)
     this.tombstones = new TombstoneCheck(this.#parts.instance, this.input)
     if (this.input.partitions.some(({ lag, cursor }) => lag ?? cursor.endOffset))
       this.tombstones.afterStop(this.state?.savedMs)
@@ -180,14 +185,22 @@ export class LocalTask {
   ): void {
     this.input!.markCommitted(offsets)
     this.#hasUnsavedState = true
+    for (const { topic, fetchedTopicId } of offsets)
+      if (fetchedTopicId === undefined) this.state?.inputIds.delete(topic)
+      else this.state?.inputIds.set(topic, fetchedTopicId)
     for (const changelog of this.changelogs) {
       const { plan } = changelog
       const end = plan.isSource ? offsets.find(({ topic }) => topic === plan.topic)?.offset : writtenEndOf(plan)
       if (!plan.isSource && end !== undefined && end <= changelog.offset) {
-        this.#parts.instance.logger.error(
-          { taskId: this.task.id, topic: plan.topic, offset: changelog.offset, endOffset: end },
-          'a changelog was truncated or created again, so a restored store will lack updates; reset the application to rebuild it from the input',
-        )
+        const subject = `${plan.topic}-${plan.partition}`
+        const detail = `the changelog ${subject} was truncated or created again, so a restored store will lack updates`
+        this.#parts.instance.gaps.report({
+          code: 'LOG_TRUNCATED',
+          subject,
+          at: changelog.offset,
+          detail,
+          remedy: REBUILD,
+        })
       }
       changelog.offset = end ?? changelog.offset
     }
@@ -291,8 +304,8 @@ export class LocalTask {
         instance.logger.warn({ taskId: plan.id, error }, 'could not look up offsets; retrying')
       else wakeup.fail(error)
     }
-    const [local, stoppedMs] = [this.changelogs, this.#stoppedMs]
-    lookUpTaskStart(plan, { instance, group, isActive, followsCommits, local, stoppedMs, signal }).then(
+    const [local, stoppedMs, inputIds] = [this.changelogs, this.#stoppedMs, this.state?.inputIds]
+    lookUpTaskStart(plan, { instance, group, isActive, followsCommits, local, stoppedMs, inputIds, signal }).then(
       onFound,
       onFailed,
     )
@@ -303,9 +316,7 @@ export class LocalTask {
     const listener = this.assigned.isActive ? instance.listeners.onRestore : instance.listeners.onStandbyUpdate
     this.#isFollowing = true
     this.#stoppedMs = undefined
-    this.isStale =
-      start.isOutdated ||
-      this.changelogs.some((one) => !one.isReading && !canResume(one.checkpoint, start.boundsOf(one.plan)))
+    this.isStale = start.isOutdated
     if (this.isStale) return
     resumeTask(this.task, this.assigned.plan, start)
     if (!this.assigned.isActive) void this.#prepareForQueries()

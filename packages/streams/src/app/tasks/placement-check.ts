@@ -51,17 +51,15 @@ export class PlacementCheck {
   }
 
   #check({ topic, partition, offset, key: bytes }: RecordToProcess, key: unknown): void {
-    const { client, settings, logger } = this.#instance
+    const { client, settings, gaps } = this.#instance
     const partitionCount = client.metadata.topic(topic)?.partitions.length ?? 1
     if (bytes === null || partitionCount === 1 || misplacedOffsetOf(this.#task, topic) !== undefined) return
     const keyBytes = this.#hasSchemas ? this.#withFirstSchemaId(topic, bytes, key) : bytes
     const expected = (settings.keyPlacement ?? byJavaPartitioner)({ topic, key, keyBytes }, partitionCount)
     if (expected === undefined || expected === partition) return
     this.#task.processorMetadata.set(MISPLACED_PREFIX + topic, offset)
-    logger.warn(
-      { applicationId: settings.applicationId, topic, partition, offset, expected },
-      'a key is in an unexpected partition, so joins, aggregates and lookups can miss it; repartition the topic first',
-    )
+    const detail = `a key is in an unexpected partition: that at offset ${offset} of ${topic}-${partition} belongs in partition ${expected}`
+    gaps.report({ code: 'KEY_MISPLACED', subject: topic, detail })
   }
 
   /** A new schema id moves a key to another partition, away from its state. Keys of another type have their own ids. */

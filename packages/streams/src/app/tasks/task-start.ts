@@ -1,23 +1,27 @@
 import type { TopicPartition } from '@ottla/client'
 import { type GroupOffset, listOffsets, partitionKey } from '@ottla/client/parts'
+import type { Gap } from '@ottla/platform/gaps'
 import { DROPPED_PREFIX } from '../../operators/operator.ts'
 import { disableRetention } from '../changelog-expiry.ts'
 import { checkCompactionLag } from '../compaction-lag.ts'
 import type { TaskGroup } from '../group/task-group.ts'
 import type { Instance } from '../instance.ts'
 import { logBounds, type OffsetOf } from '../log-bounds.ts'
-import { mayHaveMissedTombstones } from '../missed-tombstones.ts'
 import type { ChangelogPlan, TaskPlan } from '../topic-plan.ts'
 import type { Changelog, ChangelogBounds } from './changelog.ts'
+import { findLostOffsets } from './input-checks.ts'
 import { decodeOffsetMetadata, mergeOffsetMetadata } from './offset-metadata.ts'
+import { canResume } from './saved-state.ts'
 
 /** The committed offsets and log bounds that a task needs before it starts reading. */
 export interface TaskStart {
   committedOf(input: TopicPartition): GroupOffset | undefined
   readonly inputEndOf: OffsetOf
   boundsOf(changelog: ChangelogPlan): ChangelogBounds
-  /** True if the local state may have keys whose tombstones are no longer in the changelogs. */
+  /** True if the local state cannot be brought up to date from the changelogs. */
   readonly isOutdated: boolean
+  /** The gaps to report before the task runs. */
+  readonly gaps: readonly Gap[]
 }
 
 interface LookupParts {
@@ -29,12 +33,13 @@ interface LookupParts {
   readonly local: readonly Changelog[]
   /** When the local state stopped following its changelogs, if it has. */
   readonly stoppedMs: number | undefined
+  readonly inputIds: ReadonlyMap<string, string> | undefined
   readonly signal: AbortSignal
 }
 
 export async function lookUpTaskStart(
   plan: TaskPlan,
-  { instance, group, isActive, followsCommits, local, stoppedMs, signal }: LookupParts,
+  { instance, group, isActive, followsCommits, local, stoppedMs, inputIds, signal }: LookupParts,
 ): Promise<TaskStart> {
   const { changelogs } = plan
   const unread = local.filter(({ offset }) => offset === 0).map((one) => one.plan)
@@ -81,8 +86,18 @@ export async function lookUpTaskStart(
       unexpiredOffset: unexpired.get(partitionKey(changelog))?.offset,
     }
   }
-  let isOutdated = false
-  for (const { plan, offset } of local)
-    isOutdated ||= await mayHaveMissedTombstones(instance.client, { ...plan, ...boundsOf(plan), offset }, stoppedMs)
-  return { committedOf, inputEndOf, boundsOf, isOutdated }
+  const resuming = local.filter(({ isReading }) => !isReading)
+  const positions = resuming.map(({ plan: { topic, partition }, checkpoint }) => ({
+    topic,
+    partition,
+    ...checkpoint,
+    caughtUpMs: stoppedMs,
+  }))
+  // The state of an input topic must not be ahead of its committed offset either.
+  const isOutdated =
+    resuming.some(({ plan, offset }) => offset > boundsOf(plan).endOffset) ||
+    !(await canResume(instance.client, positions, signal))
+  const uncommitted = isActive && !isOutdated ? inputs.filter((one) => committedOf(one) === undefined) : []
+  const gaps = await findLostOffsets(instance.client, uncommitted, inputIds, signal)
+  return { committedOf, inputEndOf, boundsOf, isOutdated, gaps }
 }

@@ -61,7 +61,6 @@ export class Committer {
       task.settleWrites(true)
       task.checkpointIfDue()
       task.tombstones?.checkLag()
-      task.tombstones?.checkTopicIds()
     }
     this.dueMs = client.clock.monotonicMs() + settings.commitIntervalMs
     for (const { task } of changed) this.#advanced.add(task.id)

@@ -498,7 +498,7 @@ test('reports a changelog that was created again under a running task', () =>
     await recreate(scene, 'app-all-changelog')
     await scene.write('in', 'b')
     await scene.expectRecords('out', ['a', 'ab'])
-    await scene.until(() => scene.warnings.some((line) => line.startsWith('a changelog was truncated')))
+    await scene.until(() => scene.warnings.some((line) => line.startsWith('LOG_TRUNCATED: the changelog')))
   }))
 
 test('a standby drops what its processor has cached while it closed', () =>

@@ -7,6 +7,7 @@ import { ClassicTaskGroup } from '../group/classic-task-group.ts'
 import { StreamsTaskGroup } from '../group/streams-task-group.ts'
 import type { GroupChange } from '../group/task-group.ts'
 import type { Instance } from '../instance.ts'
+import { reportInput } from '../tasks/input-checks.ts'
 import type { ThreadParts } from '../tasks/local-task.ts'
 import { ThreadTasks } from '../tasks/thread-tasks.ts'
 import { Wakeup } from '../wakeup.ts'
@@ -126,6 +127,7 @@ export class StreamThread {
         name,
         config: settings.consumer,
         resetOf: (topic, lostOffset) => planner.sources.resetOf(topic, lostOffset),
+        onLost: (verdict) => reportInput(instance, verdict),
         isSubscribed: (topic) => planner.sources.nodeOf(topic) !== undefined,
       }),
       changelogFeeds: new PartitionFeeds({

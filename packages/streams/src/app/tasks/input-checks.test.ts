@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { type KafkaStreams, QueryableStoreTypes, StreamsBuilder } from '../index.ts'
-import { concatenation, Scene, text } from '../testing/scene.ts'
+import { type KafkaStreams, QueryableStoreTypes, StreamsBuilder } from '../../index.ts'
+import { toPrometheus } from '../../rest/prometheus.ts'
+import { concatenation, Scene, text } from '../../testing/scene.ts'
 
 const CLEANER = {
   'log.cleanup.policy': 'compact',
@@ -109,7 +110,7 @@ describe('after an absence longer than delete.retention.ms', { tags: 'slow' }, (
         )
         await age(scene, { deletesRow })
         await scene.world.sleep(90_000)
-        expect(scene.warnings).toEqual(deletesRow ? [expect.stringContaining('may keep deleted rows')] : [])
+        expect(scene.warnings).toEqual(deletesRow ? [expect.stringContaining('TOMBSTONES_LOST')] : [])
       },
       1,
       CLEANER,
@@ -125,7 +126,7 @@ describe('after an absence longer than delete.retention.ms', { tags: 'slow' }, (
       if (way === 'pause') app.resume()
       else await scene.start(way, build())
       await scene.world.sleep(2000)
-      expect(scene.warnings).toEqual([expect.stringContaining('may keep deleted rows')])
+      expect(scene.warnings).toEqual([expect.stringContaining('TOMBSTONES_LOST')])
     }),
   )
 })
@@ -138,5 +139,27 @@ test('a task that has state but has lost its offsets is reported', () =>
     await app.close()
     await scene.client.admin.groups.delete('app')
     await scene.start('one', concatenation())
-    expect(scene.warnings).toEqual([expect.stringContaining('no committed offsets')])
+    expect(scene.warnings).toEqual([expect.stringContaining('OFFSETS_LOST')])
+  }))
+
+test('a task stops at a gap, also after a restart, until its callback lets it pass', () =>
+  Scene.run(async (scene) => {
+    const stop = { taskOnGap: 'stop' } as const
+    await scene.write('in', 'a')
+    const first = await scene.start('one', concatenation(), stop)
+    await scene.expectRecords('out', ['a'])
+    await first.close()
+    await scene.write('in', 'b')
+    await scene.write('in', 'c')
+    await scene.client.admin.topics.deleteRecords([{ topic: 'in', partition: 0, offset: 2 }])
+    for (const _ of [1, 2]) {
+      const app = scene.create('one', concatenation(), stop)
+      await expect(app.start().then(() => app.waitUntil('stopped'))).rejects.toMatchObject({ kind: 'gap' })
+    }
+    const app = await scene.start('one', concatenation(), {
+      ...stop,
+      onGap: ({ code }) => (code === 'READER_OVERTAKEN' ? 'continue' : undefined),
+    })
+    await scene.expectRecords('out', ['a', 'ac'])
+    expect(toPrometheus(app.metrics())).toMatch(/^ottla_open_gaps\{.*code="READER_OVERTAKEN"\} 1$/m)
   }))
