@@ -173,6 +173,11 @@ export const commandList: readonly ListedCommand[] = [
     load: async () => (await import('../commands/records/import.ts')).importCommand,
   },
   {
+    name: 'gaps',
+    summary: 'List and acknowledge gaps in copies and results.',
+    load: async () => (await import('../commands/operate/gaps.ts')).gapsCommand,
+  },
+  {
     name: 'transactions',
     summary: 'Inspect transactions, and abort hanging ones.',
     load: async () => (await import('../commands/transactions.ts')).transactionsCommand,

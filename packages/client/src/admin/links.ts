@@ -42,6 +42,8 @@ export interface LinkedTopic {
   readonly state: 'copying' | 'failed' | 'promoting' | 'failing-over' | 'promoted'
   /** Why the topic has failed, or which records it lacked at promotion. */
   readonly cause: string | null
+  /** Why the copy may differ from its source, until `acknowledge` is called. */
+  readonly warning?: string | null
   /** How many of the source's offsets are not copied. It no longer changes after promotion. */
   readonly lag: number
   readonly partitions: readonly {
@@ -161,6 +163,11 @@ export class LinkAdmin {
   /** Makes topics writable without waiting for the source. Each topic's `lag` and `cause` say what is missing. */
   failover(name: string, options: CutoverOptions = {}): Promise<LinkDescription> {
     return this.#cutOver({ action: 'failover', name }, options)
+  }
+
+  /** Acknowledges the warnings of these topics. */
+  async acknowledge(name: string, topics: readonly string[]): Promise<void> {
+    await this.#run({ action: 'acknowledge', name, topics: [...topics] })
   }
 
   /** Deletes a link whose topics are all promoted. The topics remain. */

@@ -6,6 +6,7 @@ import { Heading, Loaded, Problem, Section, Stats } from '../parts/layout.tsx'
 import { Table } from '../parts/table.tsx'
 import { useRead } from '../server.ts'
 import { state } from '../state.ts'
+import { OpenGaps } from './gaps.tsx'
 import { groupColumns } from './groups.tsx'
 import { topicColumns } from './topics.tsx'
 
@@ -27,6 +28,7 @@ export function Overview() {
           <>
             <Alerts {...cluster} />
             {state.session?.hasConnect && <ConnectorAlerts />}
+            <OpenGaps />
             <Stats
               of={[
                 [

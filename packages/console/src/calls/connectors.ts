@@ -27,7 +27,7 @@ interface ConnectorStatus {
  * Returns a function that calls Connect on the user's behalf. A connector runs with its worker's permissions, and
  * Connect often has no authentication, so the user needs the corresponding config permission on the cluster.
  */
-async function connectFor(
+export async function connectFor(
   { connectUrl, client, credentials }: CallContext,
   needed: 'describe-configs' | 'alter-configs',
 ) {

@@ -2,6 +2,7 @@ import { chartReads } from './charts.ts'
 import { clusterChanges, clusterReads } from './cluster.ts'
 import { connectorChanges, connectorReads } from './connectors.ts'
 import { deadLetterChanges, deadLetterReads } from './dead-letters.ts'
+import { gapChanges, gapReads } from './gaps.ts'
 import { groupChanges, groupReads } from './groups.ts'
 import { linkChanges, linkReads } from './links.ts'
 import { messageChanges, messageReads } from './messages.ts'
@@ -31,6 +32,7 @@ export const reads = {
   ...connectorReads,
   ...sqlReads,
   ...tableReads,
+  ...gapReads,
 }
 
 /**
@@ -51,4 +53,5 @@ export const changes = {
   ...connectorChanges,
   ...sqlChanges,
   ...tableChanges,
+  ...gapChanges,
 }

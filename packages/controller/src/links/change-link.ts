@@ -22,7 +22,7 @@ import { linkStateRecord } from '../operations/link-guards.ts'
 import type { ControllerState, Outcome } from '../operations/operation.ts'
 import { topicNameProblem } from '../operations/topic-name.ts'
 import { followTopics } from './follow-topics.ts'
-import { stepTopics } from './topic-steps.ts'
+import { clearWarnings, stepTopics } from './topic-steps.ts'
 
 /** Applies a broker's change to a link. Every change can be repeated, because its response may get lost. */
 export function changeLink(
@@ -71,6 +71,8 @@ function apply(
       return followTopics(state, link, change.sourceTopics, nowMs)
     case 'step':
       return { records: stepTopics(image, link, change, sender), response: [] }
+    case 'acknowledge':
+      return { records: clearWarnings(image, link, change.topicNames), response: [] }
     case 'acls':
       return followAcls(state, link, change)
     default:

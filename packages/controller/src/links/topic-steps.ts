@@ -65,3 +65,12 @@ export function stepTopics(
   }
   return records
 }
+
+/** Forgets the warnings of these topics, so that each can store its next one. */
+export function clearWarnings(image: MetadataImage, link: LinkImage, names: readonly string[]): MetadataRecord[] {
+  return [...linkStateOf(image).topics].flatMap(([id, { warning, ...rest }]) =>
+    warning !== undefined && rest.link === link.name && names.includes(image.topicsById.get(id)?.name ?? '')
+      ? linkStateRecord(LINK_STATE.topicPrefix + id, rest)
+      : [],
+  )
+}

@@ -73,6 +73,16 @@ const positions = {
     'Joins, aggregates and lookups can miss the key.',
     'Repartition the topic first',
   ),
+  LINK_BROKEN: certain(
+    "a link's source no longer continues the copy, so the link has stopped copying the topic",
+    'The copy lacks all later records.',
+    'Fail the topic over, or delete it to copy it again',
+  ),
+  LINK_UNVERIFIED: possible(
+    'compaction has removed what a link needs to verify its copy',
+    'The copy may keep deleted keys, or records that the source has lost.',
+    'Delete the topic to copy it again',
+  ),
   KEY_ORDER_LOST: certain(
     'a key has records in partitions that different tasks read',
     "The key's old value may win.",

@@ -38,7 +38,7 @@ export const linkCommand = record({
   about: 'Ottla only, in an AlterPartitionReassignments request: changes a cluster link.',
   ...extension,
   fields: [
-    // create, alter, promote, failover or delete
+    // create, alter, promote, failover, acknowledge or delete
     field('action', 'string', '0+'),
     field('name', 'string', '0+'),
     // Null and -1 leave a value as it is.
@@ -90,6 +90,7 @@ export const linkReport = record({
           field('copiedOffset', 'int64', '0+'),
           field('sourceEndOffset', 'int64', '0+'),
         ]),
+        field('warning', 'string', '0+', { ...optional, tag: 0 }),
       ]),
       field('groups', '[]ReportedLinkGroup', '0+', [
         field('groupId', 'string', '0+'),

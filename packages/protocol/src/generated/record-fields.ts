@@ -412,6 +412,7 @@ const linkReportReportedLinkTopicFields: StructFields = [
   { name: 'cause', from: 0, to: 0 },
   { name: 'lag', from: 0, to: 0 },
   { name: 'partitions', from: 0, to: 0, fields: linkReportReportedLinkPartitionFields },
+  { name: 'warning', from: 0, to: 0, unless: null },
 ]
 const linkReportReportedLinkGroupFields: StructFields = [
   { name: 'groupId', from: 0, to: 0 },

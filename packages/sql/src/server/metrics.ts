@@ -1,4 +1,5 @@
 import { counter, defineMetrics, gauge, type MetricDefinition, type Metrics } from '@ottla/platform'
+import { countGaps, gapMetrics } from '@ottla/platform/gaps'
 import type { PullQueries } from './queries/pull-queries.ts'
 import type { QueryRunner } from './queries/query-runner.ts'
 import type { StatementParts } from './statements/statement-runner.ts'
@@ -79,6 +80,7 @@ export function observeService(
       value: runners().filter((runner) => runner.state === state).length,
     })),
   )
+  metrics.observeAll?.(gapMetrics.open, () => countGaps(runners().flatMap(({ query }) => context.gaps.list(query.id))))
   observeQueries(sqlMetrics.lag, sumLag)
   observeQueries(sqlMetrics.restoreLag, (runner) => runner.report().restoring?.remainingRecords)
   observeQueries(sqlMetrics.misplacedKeys, (runner) => (runner.hasMisplacedKeys ? 1 : undefined))

@@ -7,6 +7,7 @@ import type { Permissions, SqlCaller } from './cluster/caller.ts'
 import type { Peers } from './cluster/peers.ts'
 import type { QueryOrigin } from './cluster/query-origin.ts'
 import type { ProcessingLogs } from './queries/processing-logs.ts'
+import type { QueryGaps } from './queries/query-gaps.ts'
 import type { SqlSettings } from './settings/sql-settings.ts'
 
 /** The REST API of a Connect worker. */
@@ -45,6 +46,7 @@ export interface ServiceContext extends SqlServiceOptions {
   readonly registry: RegistryClient | undefined
   readonly permissions: Permissions
   readonly logs: ProcessingLogs
+  readonly gaps: QueryGaps
   /** Returns whether a query writes or has written the topic. */
   readonly isWrittenTopic?: (topic: string) => boolean
   readonly originOf?: (queryId: string) => QueryOrigin | undefined

@@ -49,3 +49,28 @@ test('a headless server reports an edit that does not fit the state of a query',
     expect(errors).toEqual([expect.stringMatching(/^MAX.*an edited query/)])
   }),
 )
+
+test('a gap stops its query until it is acknowledged, which a restart does not forget', { tags: 'slow' }, () =>
+  SimulatedService.run(async (sql) => {
+    const listGaps = () => sql.service.listGaps(sql.service.ownCaller)
+    const readResults = async () => {
+      await sql.world.sleep(30_000)
+      return (await sql.query('SELECT n FROM r;')).slice(0, -1)
+    }
+    await sql.execute("SET 'task.on.gap'='stop'; CREATE STREAM r AS SELECT * FROM s;")
+    await sql.write('s', rows(1))
+    expect(await readResults()).toEqual(['1'])
+    await sql.service.stop()
+    await sql.write('s', rows(2, 3))
+    await sql.client.admin.topics.deleteRecords([{ topic: 's', partition: 0, offset: 2 }])
+    for (const _ of [1, 2]) {
+      await sql.start('one')
+      expect(await readResults()).toEqual(['1'])
+    }
+    const [gap, ...others] = await listGaps()
+    expect([gap, others]).toMatchObject([{ code: 'READER_OVERTAKEN', subject: 's-0' }, []])
+    expect(JSON.stringify(await sql.execute(`EXPLAIN ${gap!.query};`))).toContain(`acknowledge ${gap!.id}`)
+    await sql.service.acknowledgeGap(gap!.query, gap!.id, sql.service.ownCaller)
+    expect([await readResults(), await listGaps()]).toEqual([['1', '3'], []])
+  }),
+)

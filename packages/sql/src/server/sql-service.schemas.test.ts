@@ -122,7 +122,7 @@ describe('a headless server', { tags: 'slow' }, () => {
       expect([await readResults(sql), logged]).toEqual([[{ N: 2 }], []])
       await sql.client.admin.groups.delete('_confluent-ksql-file_query_CSAS_R_0')
       await runFile(file)
-      expect([await readResults(sql), logged]).toEqual([[{ N: 2 }], [expect.stringContaining('no committed offsets')]])
+      expect([await readResults(sql), logged]).toEqual([[{ N: 2 }], [expect.stringContaining('may differ')]])
     }))
 })
 

@@ -1,5 +1,6 @@
 import type { Producer } from '@ottla/client'
 import { endsWithin } from '@ottla/platform'
+import type { GapListing } from '@ottla/platform/gaps'
 import { KafkaStreams, Topology } from '@ottla/streams'
 import type { PersistentQuery } from '../catalog/command.ts'
 import { SqlError } from '../errors.ts'
@@ -17,10 +18,12 @@ import { ProcessingLogs } from './queries/processing-logs.ts'
 import { type LookupResult, PullQueries } from './queries/pull-queries.ts'
 import { PushQueries } from './queries/push-queries.ts'
 import { inputTopicsOf, toStreamsOptions } from './queries/query-application.ts'
+import { QueryGaps } from './queries/query-gaps.ts'
 import type { QueryEnding, QuerySink } from './queries/query-sink.ts'
 import type { ServiceContext, SqlServiceOptions } from './service-context.ts'
 import { ServiceError } from './service-error.ts'
 import type { SqlSettings } from './settings/sql-settings.ts'
+import { CommandExecutor } from './statements/command-executor.ts'
 import type { Entity } from './statements/entity.ts'
 import { QueryDispatcher } from './statements/query-dispatcher.ts'
 import { findInsertTarget, RowInserter } from './statements/row-inserter.ts'
@@ -36,6 +39,7 @@ export interface Health {
   readonly serverState: 'READY' | 'TERMINATING' | 'TERMINATED'
 }
 
+const STORE_GAPS_WITHIN_MS = 5000
 const HEALTH_CHECK_WITHIN_MS = 2000
 
 /**
@@ -72,13 +76,14 @@ export class SqlService {
   }
 
   private constructor(options: SqlServiceOptions) {
-    const { client, settings, hasLogins = false, functions = new FunctionCatalog() } = options
+    const { client, settings, logger, hasLogins = false, functions = new FunctionCatalog() } = options
     this.#context = {
       ...options,
       functions,
       registry: options.registry,
       permissions: new Permissions(settings, hasLogins),
       logs: new ProcessingLogs(options),
+      gaps: new QueryGaps({ client, logger, commands: () => this.#parts.commands, onChange: () => this.#reconcile() }),
       isWrittenTopic: (topic) => this.#parts.commands.state.catalog.writtenTopics.has(topic),
       originOf: (queryId) => this.#parts.commands.state.origins.get(queryId),
     }
@@ -170,14 +175,31 @@ export class SqlService {
 
   /** Returns the states of the persistent queries on this server. */
   reportQueries(caller: SqlCaller): Promise<QueryStatus[]> {
-    const { permissions } = this.#context
-    const mayRead = async (query: PersistentQuery) => {
-      const allowed = await Promise.all(
-        inputTopicsOf(query).map((topic) => permissions.allowsOrIsMissing(caller, 'read', topic)),
-      )
-      return !allowed.includes(false)
+    return this.#persistent.report((query) => this.#mayRead(caller, query))
+  }
+
+  /** Returns the open gaps of the queries whose sources the user may read. */
+  async listGaps(caller: SqlCaller): Promise<(GapListing & { readonly query: string })[]> {
+    await catchUpBriefly(this.#parts)
+    const lists = [...this.#parts.commands.state.catalog.queries.values()].map(async (query) => {
+      const gaps = this.#context.gaps.list(query.id)
+      return gaps.length > 0 && (await this.#mayRead(caller, query))
+        ? gaps.map((gap) => ({ query: query.id, ...gap }))
+        : []
+    })
+    return (await Promise.all(lists)).flat()
+  }
+
+  /** Acknowledges a gap, which lets a stopped query pass it. It needs the permissions for RESUME. */
+  async acknowledgeGap(queryId: string, id: string, caller: SqlCaller): Promise<void> {
+    await this.#admit({})
+    await catchUpBriefly(this.#parts)
+    const query = this.#parts.commands.state.catalog.queries.get(queryId)
+    if (query !== undefined && (await this.#mayRead(caller, query))) {
+      await new CommandExecutor(this.#parts).authorizeControl(queryId, caller)
+      if (await this.#context.gaps.acknowledge(queryId, id)) return
     }
-    return this.#persistent.report(mayRead)
+    throw new ServiceError('notFound', `There is no gap ${id} of a query ${queryId}.`)
   }
 
   /** Describes the servers of the service in the shape of `GET /clusterStatus`. */
@@ -243,7 +265,9 @@ export class SqlService {
     await Promise.all([
       this.#push.stop(reason),
       this.#persistent.stop(),
-      this.#parts?.commands.close(),
+      endsWithin(this.#context.client.clock, STORE_GAPS_WITHIN_MS, this.#context.gaps.stored).then(() =>
+        this.#parts?.commands.close(),
+      ),
       this.#sweeper?.stop(),
     ])
     await Promise.all([this.#context.logs.close(), this.#producer?.close()])
@@ -281,6 +305,12 @@ export class SqlService {
     this.#sweeper = new LeftoverSweeper(context, commands, (id) => this.#push.running.has(id))
     this.#sweeper.start(() => this.#persistent.learnServers())
     if (metrics !== undefined) observeService(metrics, { ...this.#parts, pull: this.#pull })
+  }
+
+  async #mayRead(caller: SqlCaller, query: PersistentQuery): Promise<boolean> {
+    const { permissions } = this.#context
+    const allowed = inputTopicsOf(query).map((topic) => permissions.allowsOrIsMissing(caller, 'read', topic))
+    return !(await Promise.all(allowed)).includes(false)
   }
 
   #reconcile(): void {

@@ -4,7 +4,7 @@ import { StreamsError } from '../errors.ts'
 import type { StreamsListeners } from './listeners.ts'
 
 /** The remedy for state that no longer matches its input. */
-export const REBUILD = 'Reset the application to rebuild its state from the input'
+export const REBUILD = 'Reset the application, or rebuild the SQL query'
 
 /** The gaps that an instance has met since its start. A library has no store, so keeping them is up to `onGap`. */
 export class InstanceGaps {

@@ -56,6 +56,7 @@ export async function describeLink(sync: LinkSync, cutover: Cutover): Promise<Li
         cause: topic.state === 'failed' ? explainFailure(topic) : topic.cause,
         lag: topic.missingCount ?? (topic.state === 'failed' ? -1 : progress.lagOf(topic)),
         partitions: progress.of(topic),
+        warning: topic.warning ?? null,
       })),
     groups: [...groups.reports.values()].sort((one, other) => (one.groupId < other.groupId ? -1 : 1)),
   }

@@ -87,9 +87,10 @@ export class LinkService implements LinkControl {
     return this.#respond(async () => {
       if (action === 'create' || action === 'alter') return this.#define(command)
       if (action === 'promote' || action === 'failover') return this.#cutOver(command, isCancelled)
-      if (action !== 'delete') throw new KafkaError('INVALID_REQUEST', 'this release does not know that link command')
+      if (action !== 'delete' && action !== 'acknowledge')
+        throw new KafkaError('INVALID_REQUEST', 'this release does not know that link command')
       this.#find(name)
-      await changeLink(this.#context, { action, name })
+      await changeLink(this.#context, { action, name, topicNames: command.topics ?? [] })
       return {}
     })
   }

@@ -7,6 +7,7 @@ import { type BatchIdentity, BrokenCopyError, identityOf, inspectLastBatch, prep
 
 /** A leader stops fetching while it is this far ahead of its followers, so that they stay in the ISR. */
 const UNCOMMITTED_BYTES_MAX = 64 * 1024 * 1024
+const WARNING_INTERVAL_MS = 60_000
 /** A shorter lag only causes a warning. A topic with a very short `delete.retention.ms` could otherwise never be copied. */
 const COMPACTION_LAG_MS_MIN = 600_000
 /** A throttle is reported for this long after its end, because the next one usually follows. */
@@ -32,7 +33,8 @@ export class CopiedPartition extends LinkedPartition {
   sourceEpoch = -1
   throttledUntilMs = Number.NEGATIVE_INFINITY
   readonly #clock: Clock
-  #onWarning: ((cause: string) => void) | undefined
+  readonly #onWarning: (cause: string) => void
+  #warnedMs = Number.NEGATIVE_INFINITY
   #lastBatch: BatchIdentity | undefined
   #sourceStartOffset = 0
   /** The copy has all records that the source had at this time. */
@@ -168,8 +170,9 @@ export class CopiedPartition extends LinkedPartition {
   }
 
   #warn(cause: string): void {
-    this.#onWarning?.(cause)
-    this.#onWarning = undefined
+    if (this.#clock.now() - this.#warnedMs < WARNING_INTERVAL_MS) return
+    this.#warnedMs = this.#clock.now()
+    this.#onWarning(cause)
   }
 
   /** A gap may have had a tombstone or a transaction marker for records that are already in the copy. */

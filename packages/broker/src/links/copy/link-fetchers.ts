@@ -126,6 +126,10 @@ export class LinkFetchers {
       link,
       copiedBytes,
       partitions: this.status(link),
+      warnedTopicCount: sumOf(
+        this.#state.topics.values(),
+        (topic) => topic.link === link && topic.warning !== undefined,
+      ),
       failedTopicCount: sumOf(this.#state.topics.values(), (topic) => topic.link === link && topic.state === 'failed'),
     }))
   }

@@ -7,6 +7,7 @@ export interface LinkReading {
   readonly link: string
   readonly partitions: readonly LinkedPartitionStatus[]
   readonly failedTopicCount: number
+  readonly warnedTopicCount: number
   readonly copiedBytes: number
 }
 
@@ -32,6 +33,14 @@ export const linkMetrics: ReadMetrics<() => readonly LinkReading[]> = {
   failed: {
     ...gauge('ottla_link_failed_topics', LABELS, 'Topics whose copy has failed. All brokers report the same number.'),
     read: each(({ failedTopicCount }) => failedTopicCount),
+  },
+  gaps: {
+    ...gauge('ottla_open_gaps', ['code'], 'The gaps of linked topics that nobody has acknowledged.'),
+    read: (links) =>
+      [
+        { labels: { code: 'LINK_BROKEN' }, value: sumOf(links(), (link) => link.failedTopicCount) },
+        { labels: { code: 'LINK_UNVERIFIED' }, value: sumOf(links(), (link) => link.warnedTopicCount) },
+      ].filter(({ value }) => value > 0),
   },
   bytes: {
     ...counter(

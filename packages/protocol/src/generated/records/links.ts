@@ -1221,6 +1221,8 @@ export interface LinkReportReportedLinkTopic {
   /** int64. */
   lag: number
   partitions: LinkReportReportedLinkPartition[]
+  /** Tag 0. Default null. */
+  warning: string | null
   unknownTags?: UnknownTag[]
 }
 
@@ -1346,8 +1348,16 @@ function readLinkReportReportedLinkTopic(reader: Reader, version: number): LinkR
   for (let at = 0; at < partitions.length; at++) {
     partitions[at] = readLinkReportReportedLinkPartition(reader, version)
   }
-  const unknownTags = reader.unknownTags()
-  const value: LinkReportReportedLinkTopic = { name, state, cause, lag, partitions }
+  let warning: string | null = null
+  let unknownTags: UnknownTag[] | undefined
+  for (let count = reader.tagCount(); count > 0; count--) {
+    const tag = reader.tag()
+    const size = reader.tagSize()
+    if (tag === 0) {
+      warning = reader.compactNullableString()
+    } else (unknownTags ??= []).push({ tag, bytes: reader.view(size) })
+  }
+  const value: LinkReportReportedLinkTopic = { name, state, cause, lag, partitions, warning }
   if (unknownTags !== undefined) value.unknownTags = unknownTags
   return value
 }
@@ -1459,14 +1469,24 @@ function writeLinkReportReportedLinkTopic(
   value: MessageInput<LinkReportReportedLinkTopic>,
   version: number,
 ): void {
-  const { name = '', state = '', cause = null, lag = 0, partitions = [], unknownTags } = value
+  const { name = '', state = '', cause = null, lag = 0, partitions = [], warning = null, unknownTags } = value
   writer.compactString(name)
   writer.compactString(state)
   writer.compactNullableString(cause)
   writer.int64(lag)
   writer.compactArrayLength(partitions.length)
   for (const item of partitions) writeLinkReportReportedLinkPartition(writer, item, version)
-  writer.unknownTags(unknownTags)
+  let tagCount = unknownTags === undefined ? 0 : unknownTags.length
+  const hasWarning = warning !== null
+  if (hasWarning) tagCount++
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'LinkReport', version)
+  writer.unsignedVarint(tagCount)
+  if (hasWarning) {
+    const mark = writer.beginTag(0)
+    writer.compactNullableString(warning)
+    writer.endTag(mark)
+  }
+  if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 1, Infinity)
 }
 
 function writeLinkReportReportedLinkPartition(
@@ -1557,13 +1577,14 @@ function createLinkReportReportedLinkGroup(
 function createLinkReportReportedLinkTopic(
   value: MessageInput<LinkReportReportedLinkTopic> = {},
 ): LinkReportReportedLinkTopic {
-  const { name = '', state = '', cause = null, lag = 0, partitions = [], unknownTags } = value
+  const { name = '', state = '', cause = null, lag = 0, partitions = [], warning = null, unknownTags } = value
   const created: LinkReportReportedLinkTopic = {
     name,
     state,
     cause,
     lag,
     partitions: partitions.map((item) => createLinkReportReportedLinkPartition(item)),
+    warning,
   }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created

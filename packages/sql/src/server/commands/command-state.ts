@@ -3,6 +3,7 @@ import { Catalog } from '../../catalog/catalog.ts'
 import type { Command } from '../../catalog/command.ts'
 import type { QueryOrigin } from '../cluster/query-origin.ts'
 import { commitStartOffsets, type StartOffsets } from '../cluster/start-offsets.ts'
+import { type GapCommand, StoredGaps } from './gap-commands.ts'
 
 /** The topic that the server of a `DROP ... DELETE TOPIC` deletes after it has written the command. */
 export interface TopicDeletion {
@@ -34,7 +35,7 @@ export interface Termination {
   readonly isTermination: true
 }
 
-export type LogEntry = LoggedCommand | Termination
+export type LogEntry = LoggedCommand | GapCommand | Termination
 
 /** An entry to append, if any, with the offsets at which its new query starts. */
 export interface PreparedEntry {
@@ -59,6 +60,7 @@ export class CommandState {
   /** The reason why the server has stopped applying commands. It keeps running the queries that it knows. */
   problem: string | undefined
   readonly statuses = new Map<string, CommandStatus>()
+  readonly gaps = new StoredGaps()
   readonly origins = new Map<string, QueryOrigin>()
   /** The queries that were terminated. Their topics and groups may be deleted. */
   readonly endedQueryIds = new Set<string>()
@@ -67,6 +69,7 @@ export class CommandState {
 
   apply(entry: LogEntry, offset: number): void {
     if ('isTermination' in entry) this.isTerminated = true
+    else if ('gapEvent' in entry) this.gaps.apply(entry.gapEvent)
     else {
       const before = this.catalog
       this.catalog = before.apply(entry)
@@ -74,6 +77,7 @@ export class CommandState {
       if (before.queries !== this.catalog.queries) {
         for (const id of before.queries.keys()) this.endedQueryIds.add(id)
         for (const id of this.catalog.queries.keys()) this.endedQueryIds.delete(id)
+        for (const id of before.queries.keys()) if (this.endedQueryIds.has(id)) this.gaps.delete(id)
       }
       if (entry.origin !== undefined) this.origins.set(entry.queryId!, entry.origin)
       if (entry.deletion !== undefined) this.deletions.set(entry.deletion.topic, entry.deletion)

@@ -65,6 +65,15 @@ export const serviceRoutes: readonly Route<SqlCall>[] = [
     if (status === undefined) throw new ServiceError('notFound', `There is no command ${params['*']}.`)
     return status
   }),
+  get('/gaps', async ({ service, caller }) => ({ gaps: await service.listGaps(caller) })),
+  {
+    method: 'POST',
+    path: '/queries/{query}/gaps/{id}/acknowledge',
+    async handle({ service, caller, params }) {
+      await service.acknowledgeGap(params.query!, params.id!, caller)
+      return new HttpResponse(204)
+    },
+  },
   get('/clusterStatus', async ({ service, caller }) => ({ clusterStatus: await service.describeServers(caller) })),
   get(
     '/is_valid_property/{name}',

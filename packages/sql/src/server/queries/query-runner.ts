@@ -1,9 +1,9 @@
 import { ClientError } from '@ottla/client'
 import { AssertionError, backoffAfter, messageOf } from '@ottla/platform'
+import type { Gap, GapListing, GapPolicy } from '@ottla/platform/gaps'
 import { KafkaError } from '@ottla/protocol'
 import { KafkaStreams, type Pipeline, StreamsError, type TaskReport, type Topology } from '@ottla/streams'
 import type { PersistentQuery } from '../../catalog/command.ts'
-import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
 import type { TableReader } from '../../run/streams/table-reader.ts'
 import { buildPersistentTopology } from '../../run/streams/topologies.ts'
 import { type QueryFailure, type QueryStatus, slowestWatermark } from '../cluster/peers.ts'
@@ -12,13 +12,12 @@ import type { ServiceContext } from '../service-context.ts'
 import { type QueryLog, toRunEnvironment } from './processing-logs.ts'
 import { applicationIdOf, inputTopicsOf, toStreamsOptions } from './query-application.ts'
 import { NO_CHAIN, type QueryChain } from './query-chain.ts'
+import { REBUILD, REPARTITION } from './query-gaps.ts'
 
 /** A query that has run this long without a failure restarts after the shortest delay again. */
 const STABLE_AFTER_MS = 300_000
 /** Lookups are too frequent to ask the tasks for misplaced keys each time. */
 const PLACEMENT_CACHE_MS = 1000
-const REBUILD = 'Create the stream or table under another name, and switch to it with ALTER ... SWAP WITH.'
-const REPARTITION = `Run SET '${REPARTITION_SETTING}'='always'; SET 'auto.offset.reset'='earliest'; first.`
 
 /** Builds the topology of a persistent query, and the options of its application. */
 export function buildQuery(context: ServiceContext, query: PersistentQuery, log = context.logs.open(query.id)) {
@@ -52,6 +51,7 @@ export class QueryRunner {
   readonly #ended: Promise<void>
   #query: PersistentQuery
   #isFailed = false
+  #onUpdate: (() => void) | undefined
   #inputIds: Readonly<Record<string, string>> | undefined
   #placement = { isMisplaced: false, untilMs: 0 }
 
@@ -69,7 +69,7 @@ export class QueryRunner {
   }
 
   get state(): QueryStatus['state'] {
-    return this.#isFailed ? 'ERROR' : this.#query.isPaused ? 'PAUSED' : 'RUNNING'
+    return this.#isFailed || this.#stoppingGaps.length > 0 ? 'ERROR' : this.#query.isPaused ? 'PAUSED' : 'RUNNING'
   }
 
   /** True if a task on this server has met a key in another partition than the plan expects. */
@@ -83,16 +83,18 @@ export class QueryRunner {
     return this.#placement.isMisplaced
   }
 
-  /** Takes over a PAUSE or RESUME. The plan must be the same. */
+  /** Takes over a PAUSE, a RESUME, or a change of the query's gaps. The plan must be the same. */
   update(query: PersistentQuery): void {
     this.#query = query
-    if (query.isPaused) this.current?.app.pause()
+    if (query.isPaused || this.#stoppingGaps.length > 0) this.current?.app.pause()
     else this.current?.app.resume()
+    this.#onUpdate?.()
   }
 
   /** Commits, leaves the group and closes the stores. */
   async stop(): Promise<void> {
     this.#stopping.abort()
+    this.#onUpdate?.()
     await this.current?.app.close()
     await this.#ended
   }
@@ -112,7 +114,11 @@ export class QueryRunner {
       storeLags,
       id: this.#query.id,
       state: this.state,
-      errors: [...this.#errors, ...this.#describeMisplaced(tasks)],
+      errors: [
+        ...this.#errors,
+        ...this.#describeMisplaced(tasks),
+        ...this.#stoppingGaps.map((gap) => describeStop(this.#query.id, gap)),
+      ],
       ...(restoring.length > 0 && {
         restoring: {
           tasks: restoring.length,
@@ -138,6 +144,27 @@ export class QueryRunner {
     }
   }
 
+  get #policy(): GapPolicy {
+    return this.#context.settings.withStored(this.#query.settings).get('ksql.streams.task.on.gap')
+  }
+
+  /** A gap that any server has met stops the query on all of them. */
+  get #stoppingGaps(): GapListing[] {
+    const certain = this.#context.gaps.list(this.#query.id).filter(({ isCertain }) => isCertain)
+    return certain.length > 0 && this.#policy === 'stop' ? certain : []
+  }
+
+  /** Returns whether it had to wait. */
+  async #waitForAcknowledgements(): Promise<boolean> {
+    await this.#context.gaps.stored
+    const mustWait = this.#stoppingGaps.length > 0
+    while (this.#stoppingGaps.length > 0 && !this.#stopping.signal.aborted)
+      await new Promise<void>((resolve) => {
+        this.#onUpdate = resolve
+      })
+    return mustWait
+  }
+
   #listTasks(): TaskReport[] {
     return this.current?.app.metadataForLocalThreads().flatMap((thread) => thread.tasks) ?? []
   }
@@ -149,7 +176,7 @@ export class QueryRunner {
       ({ topic, partition, misplacedOffset }) => ({
         type: 'USER',
         timestamp: this.#context.client.clock.now(),
-        errorMessage: `The key at offset ${misplacedOffset} of ${topic}-${partition} belongs in another partition, so joins can miss rows and a key can have several rows. Its producer uses another partitioner, spelling or key schema, or the topic has gained partitions. ${REPARTITION} ${REBUILD}`,
+        errorMessage: `The key at offset ${misplacedOffset} of ${topic}-${partition} belongs in another partition, so joins can miss rows and a key can have several rows. Its producer uses another partitioner, spelling or key schema, or the topic has gained partitions. ${REPARTITION}. ${REBUILD}.`,
       }),
     )
   }
@@ -164,11 +191,15 @@ export class QueryRunner {
       random,
     }
     await after
+    await this.#waitForAcknowledgements()
     for (let failureCount = 0; !signal.aborted; this.restartCount++) {
       const startMs = clock.monotonicMs()
       try {
         return await this.#runOnce()
       } catch (error) {
+        this.current = undefined
+        // If the gap could not be stored, the query restarts as after any failure, and meets it again.
+        if (error instanceof StreamsError && error.kind === 'gap' && (await this.#waitForAcknowledgements())) continue
         failureCount = clock.monotonicMs() - startMs > STABLE_AFTER_MS ? 1 : failureCount + 1
         const delayMs = Math.round(backoffAfter(failureCount, backoff))
         this.#recordFailure(withRemedy(error), delayMs)
@@ -182,11 +213,19 @@ export class QueryRunner {
     // The query may be older than the secrets in its topic, or than the rule against reading them.
     for (const topic of inputTopicsOf(this.#query))
       await this.#context.permissions.requireNoSecrets(this.#context, topic)
-    const { client, settings, originOf } = this.#context
+    const { client, settings, originOf, gaps, logger } = this.#context
     const origin = originOf?.(this.#query.id)
     if (origin !== undefined) await completeMovedQuery(client, applicationIdOf(settings, this.#query.id), origin)
     if (origin?.clusterId === client.metadata.clusterId) this.#inputIds ??= origin?.inputIds
     this.#inputIds ??= await readTopicIds(client, inputTopicsOf(this.#query))
+    const onGap = (gap: Gap) => gaps.report(this.#query.id, gap, this.#policy)
+    for (const gap of await gaps.findRecreated(this.#query.id, this.#inputIds)) {
+      logger.error(
+        { queryId: this.#query.id, code: gap.code, gap: gap.detail },
+        'a source of a query was created again',
+      )
+      if (onGap(gap) === 'stop') throw new StreamsError('gap', gap.detail!)
+    }
     if (this.#stopping.signal.aborted) return
     const { topology, table, application } = buildQuery(this.#context, this.#query, this.log)
     const onStateChange = (state: string) => {
@@ -194,7 +233,7 @@ export class QueryRunner {
     }
     const pipeline = toPipeline(this.#context, this.chain)
     const options = toStreamsOptions(this.#context, { ...application, inputIds: this.#inputIds })
-    const app = new KafkaStreams(topology, { ...options, pipeline, onStateChange })
+    const app = new KafkaStreams(topology, { ...options, pipeline, onStateChange, onGap })
     this.current = { app, topology, table }
     this.update(this.#query)
     await app.start()
@@ -203,7 +242,6 @@ export class QueryRunner {
 
   #recordFailure(error: unknown, delayMs: number): void {
     const { client, settings, logger } = this.#context
-    this.current = undefined
     this.#isFailed = true
     this.#errors.push({ timestamp: client.clock.now(), errorMessage: messageOf(error), type: classify(error) })
     if (this.#errors.length > settings.get('ksql.query.error.max.queue.size')) this.#errors.shift()
@@ -214,11 +252,16 @@ export class QueryRunner {
   }
 }
 
+function describeStop(queryId: string, { id, code, message, lastMs }: GapListing): QueryFailure {
+  const errorMessage = `The query has stopped at the gap ${code}: ${message}. To go on without that, run: ottla gaps acknowledge ${id} --of ${queryId}`
+  return { type: 'USER', timestamp: lastMs, errorMessage }
+}
+
 /** Adds the remedies to the errors that every restart meets again. */
 function withRemedy(error: unknown): unknown {
   if (!(error instanceof StreamsError)) return error
   // The reset that Streams recommends would write to the same sink topic again, from an empty state.
-  const rebuild = `. A source has gained partitions, so its keys have moved. ${REBUILD}`
+  const rebuild = `. A source has gained partitions, so its keys have moved. ${REBUILD}.`
   if (error.kind === 'topology')
     return new StreamsError('topology', error.message.replace(/: reset the application.*/, rebuild), {
       cause: error.cause,

@@ -280,6 +280,11 @@ export const querySettings = {
     'at_least_once',
     'With `exactly_once_v2`, a persistent query writes its results, state and offsets in one transaction.',
   ),
+  'ksql.streams.task.on.gap': choice(
+    ['continue', 'stop'],
+    'continue',
+    'With `stop`, a persistent query stops at a certain gap, such as input that was deleted before it was read, until the gap is acknowledged.',
+  ),
   'ksql.streams.commit.interval.ms': optionalWhole(
     { min: 0, max: 600_000 },
     'The time between commits, which also emit the cached results of aggregates. The default is 2000, or 100 with `exactly_once_v2`.',

@@ -105,6 +105,12 @@ export class CommandExecutor {
     return { '@type': 'currentStatus', commandId, commandStatus, commandSequenceNumber: offset }
   }
 
+  /** Throws unless the user may pause, resume or end the query. */
+  authorizeControl(queryId: string, caller: SqlCaller): Promise<void> {
+    const change = { kind: 'controlQueries', action: 'RESUME', ids: [queryId] } as const
+    return this.#authorize(change, this.#parts.commands.state.catalog, caller, 'allowsOrIsMissing')
+  }
+
   async #prepare(
     statement: CommandStatement,
     text: string,

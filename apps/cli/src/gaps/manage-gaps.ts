@@ -1,0 +1,106 @@
+import { exitCode } from '@ottla/app-kit/exit-code'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
+import { type GapService, type GapSource, linkGapSource, type OpenGap, restGapSource } from '@ottla/operations'
+import { messageOf } from '@ottla/platform'
+import { type ConnectAccess, requestService } from '../connect-worker/connect-api.ts'
+import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { InputError, UsageError } from '../errors/user-errors.ts'
+import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
+import { printNotice } from '../output/status-line.ts'
+import { currentProfile, existingProfile } from '../profile/profile-files.ts'
+
+interface GapOptions extends ClusterAccess, Partial<ConnectAccess> {
+  readonly service?: GapService
+  readonly of?: string
+  readonly profile?: string
+  readonly output: OutputFormat
+}
+
+const SERVERS = {
+  connect: { name: 'a Connect worker', port: 8083 },
+  tables: { name: 'a table server', port: 8181 },
+  sql: { name: 'a SQL server', port: 8088 },
+}
+
+export async function listGaps(options: GapOptions): Promise<void> {
+  const gaps = await findGaps(options)
+  if (options.output !== 'table') return printRows(gaps, [], options.output)
+  if (gaps.length === 0) return printNotice('no open gaps were found')
+  const rows = gaps.map((gap) => ({
+    ...gap,
+    of: gap.owner,
+    certain: gap.isCertain ? 'yes' : 'no',
+    since: gap.firstMs > 0 ? new Date(gap.firstMs).toISOString() : '-',
+  }))
+  printRows(rows, ['id', 'service', 'of', 'code', 'certain', 'since'], 'table')
+  process.stdout.write('\n')
+  printRows(rows, ['id', 'message'], 'table')
+}
+
+export async function acknowledgeGaps(ids: readonly string[], options: GapOptions): Promise<void> {
+  const open = await findGaps(options)
+  const chosen = ids.map((id) => {
+    const [gap, ...others] = open.filter((one) => one.id === id)
+    if (gap === undefined) throw new InputError(`there is no open gap ${id}; ottla gaps lists them`)
+    if (others.length === 0) return gap
+    const owners = [gap, ...others].map(({ service, owner }) => `--service ${service} --of ${owner}`)
+    throw new UsageError(`several have the gap ${id}; choose one with ${owners.join(', or ')}`)
+  })
+  for (const gap of chosen) await withSource(gap.service, options, (source) => source.acknowledge(gap))
+  const summary = chosen.map(({ code, owner }) => `acknowledged ${code} of ${owner}`).join('\n')
+  printOutcome(summary, chosen, options.output)
+}
+
+/** Asks each service. One that fails does not hide the gaps of the others, but sets the exit code. */
+async function findGaps(options: GapOptions): Promise<OpenGap[]> {
+  if (options.url !== undefined && (options.service ?? 'links') === 'links')
+    throw new UsageError('--url needs --service connect, tables or sql')
+  const services = options.service ? [options.service] : (['connect', 'tables', 'sql', 'links'] as const)
+  const lists = services.map((service) =>
+    withSource(service, options, (source) => source.list()).catch((error: unknown) => {
+      if (options.service !== undefined) throw error
+      // Few installations run every service.
+      const isAbsent = service !== 'links' && findAccess(service, options).isDefault && isRefused(error)
+      printNotice(
+        `${service} was not checked: ${isAbsent ? 'it does not run at its default address' : messageOf(error)}`,
+      )
+      if (!isAbsent) process.exitCode = exitCode.failed
+      return []
+    }),
+  )
+  return (await Promise.all(lists)).flat().filter(({ owner }) => owner === (options.of ?? owner))
+}
+
+function withSource<T>(service: GapService, options: GapOptions, use: (source: GapSource) => Promise<T>): Promise<T> {
+  if (service === 'links') return withClient(options, (client) => use(linkGapSource(client)))
+  const server = { ...SERVERS[service], advice: `use --service ${service} --url URL for another address` }
+  const access = findAccess(service, options)
+  return use(
+    restGapSource(service, async (method, path) =>
+      JSON.parse((await requestService(server, access, `${method} ${path}`)) || '{}'),
+    ),
+  )
+}
+
+/** Follows the service's own commands: flags, its variables, and the profile, whose login goes only to the profile's URL. */
+function findAccess(service: keyof typeof SERVERS, options: GapOptions): ConnectAccess & { isDefault: boolean } {
+  const variable = (name: string) => process.env[`OTTLA_${service.toUpperCase()}_${name}`]
+  const profile = options.profile ?? currentProfile()
+  const saved = profile === undefined ? undefined : readSettingsFile(existingProfile(profile)).entries
+  const savedUrl = saved?.get(`${service}.url`)
+  const url =
+    options.url ?? (options.profile === undefined ? (variable('URL') ?? savedUrl) : (savedUrl ?? variable('URL')))
+  const token = options.token ?? (options.user === undefined ? variable('TOKEN') : undefined)
+  const savedUser = url === savedUrl && url !== undefined ? saved?.get(`${service}.user.info`) : undefined
+  const user = options.user ?? (options.token === undefined ? (savedUser ?? variable('USER')) : undefined)
+  return {
+    url: url ?? `http://127.0.0.1:${SERVERS[service].port}`,
+    isDefault: url === undefined,
+    ...(user !== undefined && { user }),
+    ...(token !== undefined && { token }),
+  }
+}
+
+function isRefused(error: unknown): boolean {
+  return error instanceof Error && ((error as NodeJS.ErrnoException).code === 'ECONNREFUSED' || isRefused(error.cause))
+}

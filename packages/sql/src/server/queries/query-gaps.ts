@@ -1,0 +1,91 @@
+import type { Client } from '@ottla/client'
+import { checkPositions, gapOf, isReplaced } from '@ottla/client/parts'
+import type { Logger } from '@ottla/platform'
+import { type Gap, type GapListing, type GapPolicy, gapKinds } from '@ottla/platform/gaps'
+import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
+import type { CommandStore } from '../commands/command-state.ts'
+import { type GapEvent, toGapCommand } from '../commands/gap-commands.ts'
+
+export const REBUILD = 'Create the stream or table under another name, and switch to it with ALTER ... SWAP WITH'
+export const REPARTITION = `Run SET '${REPARTITION_SETTING}'='always'; SET 'auto.offset.reset'='earliest'; first`
+
+interface QueryGapsParts {
+  readonly client: Client
+  readonly logger: Logger
+  commands(): CommandStore
+  /** Called when this server has stored an event. */
+  onChange(): void
+}
+
+/** Keeps the gaps of persistent queries in the command topic until somebody acknowledges them. */
+export class QueryGaps {
+  readonly #parts: QueryGapsParts
+  #storing = Promise.resolve()
+
+  constructor(parts: QueryGapsParts) {
+    this.#parts = parts
+  }
+
+  /** Resolves when the gaps that were reported so far are stored, or that has failed. */
+  get stored(): Promise<void> {
+    return this.#storing
+  }
+
+  list(queryId: string): GapListing[] {
+    return this.#ledgerOf(queryId).list()
+  }
+
+  /** Returns whether the query may go on, and stores the gap in the background. */
+  report(queryId: string, found: Gap, policy: GapPolicy): GapPolicy {
+    const { client, logger } = this.#parts
+    if (this.#ledgerOf(queryId).isAcknowledged(found)) return 'continue'
+    const decision = gapKinds[found.code].isCertain ? policy : 'continue'
+    const remedy = found.code === 'KEY_MISPLACED' ? `${REPARTITION}. ${REBUILD}` : REBUILD
+    const gap = found.code === 'READER_OVERTAKEN' ? found : { ...found, remedy }
+    const event = { queryId, gap, policy: decision, timeMs: client.clock.now() }
+    // The command topic is kept forever, so a gap that is still open is not stored again.
+    const isNew = () => decision === 'stop' || !this.#isOpen(queryId, gap)
+    this.#storing = this.#storing
+      .then(() => (isNew() ? this.#store(event) : undefined))
+      .catch((error: unknown) => logger.error({ queryId, gap, error }, 'could not store a gap of a query'))
+    return decision
+  }
+
+  /** Returns the gaps of sources that were created again. A query without state has no other trace of that. */
+  async findRecreated(queryId: string, inputIds: Readonly<Record<string, string>>): Promise<Gap[]> {
+    const { client } = this.#parts
+    await client.admin.topics.describe(Object.keys(inputIds))
+    const starts = Object.entries(inputIds).map(([topic, topicId]) => ({ topic, topicId, partition: 0, offset: 0 }))
+    const unjudged = starts.filter(({ topic, topicId }) => {
+      const gap = { code: 'TOPIC_RECREATED', subject: topic, at: client.metadata.topic(topic)?.id } as const
+      return isReplaced(client, { topic, topicId }) && !this.#ledgerOf(queryId).isAcknowledged(gap)
+    })
+    const verdicts = await checkPositions(client.cluster, unjudged)
+    // Streams meets the other findings at the query's own offsets.
+    return verdicts.flatMap((verdict) => (verdict.kind === 'recreated' ? gapOf(verdict)! : []))
+  }
+
+  /** Returns false if the query has no such gap. */
+  async acknowledge(queryId: string, id: string): Promise<boolean> {
+    const isKnown = this.#ledgerOf(queryId).entries.some((entry) => entry.id === id)
+    if (this.list(queryId).some((open) => open.id === id)) await this.#store({ queryId, acknowledgedId: id })
+    return isKnown
+  }
+
+  async #store(event: GapEvent): Promise<void> {
+    const commands = this.#parts.commands()
+    await commands.append(async () => {
+      const { isTerminated, catalog } = commands.state
+      return { entry: isTerminated || !catalog.queries.has(event.queryId) ? undefined : toGapCommand(event) }
+    })
+    this.#parts.onChange()
+  }
+
+  #isOpen(queryId: string, gap: Gap): boolean {
+    return this.list(queryId).some(({ code, subject }) => code === gap.code && subject === gap.subject)
+  }
+
+  #ledgerOf(queryId: string) {
+    return this.#parts.commands().state.gaps.of(queryId)
+  }
+}
