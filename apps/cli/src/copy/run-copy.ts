@@ -67,7 +67,7 @@ function targetAccess(options: CopyOptions): ClusterAccess {
   return { bootstrapServer: toBootstrapServer ?? null, ...(commandConfig !== undefined && { commandConfig }) }
 }
 
-async function copyTopic(job: Job, select: Select): Promise<void> {
+export async function copyTopic(job: Job, select: Select): Promise<void> {
   const { source, target, from, to, options } = job
   const range = wantedRange(options, !options.follow)
   const positions = new SourcePositions(source)

@@ -13,6 +13,8 @@ export type { TransactionAdmission } from '../coordinator/transaction-coordinato
 export type { DiskBroker, DiskBrokerOptions } from './disk-broker.ts'
 export { startDiskBroker } from './disk-broker.ts'
 export { type BucketFault, type BucketRequest, FaultyBucket } from './faulty-bucket.ts'
+export { listCases, type Row as MatrixRow } from './matrix/matrix.ts'
+export { Scene as MatrixScene, TOPIC as MATRIX_TOPIC } from './matrix/scene.ts'
 export { MovingTopic } from './moving-topic.ts'
 export { encodeRaisedEpochs } from './raised-epochs.ts'
 export { OBSERVER, ReplicaStage } from './replica-stage.ts'

@@ -32,6 +32,10 @@ export class Positions {
     return this.#offsets.length
   }
 
+  get caughtUpMs(): number | undefined {
+    return this.#caughtUpMs
+  }
+
   get id(): string {
     return this.#offsets.join('.') + this.#suffix
   }

@@ -29,12 +29,15 @@ export interface TopicStreamOptions {
 const GATHERED_BYTES_MAX = 4 * 1024 * 1024
 const GATHER_SLICE_MS = 50
 const RETRY_AFTER_GAP_MS = 100
+/** A stream that has been behind for this long checks its positions again, because tombstones may have expired. */
+const BEHIND_MS_MAX = 60_000
 
 /** Streams a topic: first the records up to its current end, and then new records. */
 export class TopicStream {
   readonly #options: TopicStreamOptions
   #isCaughtUp = false
   #log: LogIdentity = {}
+  #checkedMs = 0
   /** Whether the client may already have received records for some keys, and therefore needs their tombstones. */
   #mayKnowKeys: boolean
 
@@ -68,6 +71,11 @@ export class TopicStream {
         await reader.close()
       }
     }
+  }
+
+  get #isCheckDue(): boolean {
+    const { positions, services } = this.#options
+    return services.clock.now() - Math.max(this.#checkedMs, positions.caughtUpMs ?? 0) > BEHIND_MS_MAX
   }
 
   get #current(): Map<number, number> {
@@ -113,6 +121,7 @@ export class TopicStream {
       if (code !== undefined) gaps.push({ partition, from, to, code })
     }
     // An event's id must not mix the offsets of two logs, so events follow only when all positions have moved.
+    this.#checkedMs = services.clock.now()
     this.#log = checked[0]?.next ?? {}
     positions.identify(this.#log)
     if (gaps.length > 0 || checked[0]?.next.caughtUpMs === undefined) positions.caughtUp(services.clock.now())
@@ -156,13 +165,15 @@ export class TopicStream {
     }
   }
 
-  /** Streams new records. Returns when the topic has gained partitions or was replaced. */
+  /** Streams new records. Returns when the positions must be checked again. */
   async #follow(reader: TopicReader): Promise<void> {
     const { writer, positions, services } = this.#options
     const hasChanged = this.#changeCheck()
     await reader.moveTo(this.#current)
     while (!(await hasChanged())) {
-      await writer.records(await reader.poll(services.limits.heartbeatMs))
+      const records = await reader.poll(services.limits.heartbeatMs)
+      if (records.length > 0 && this.#isCheckDue) return
+      await writer.records(records)
       if (reader.isCaughtUp) positions.caughtUp(services.clock.now())
       await writer.keepAlive()
     }
@@ -192,7 +203,9 @@ export class TopicStream {
         } else if (sending === undefined) await writer.keepAlive()
         const isIdle = sending === undefined && gathered.bytes === 0
         if (isIdle && reader.isCaughtUp) positions.caughtUp(clock.now())
-        for (const record of await reader.poll(isIdle ? limits.heartbeatMs : GATHER_SLICE_MS)) gathered.add(record)
+        const records = await reader.poll(isIdle ? limits.heartbeatMs : GATHER_SLICE_MS)
+        if (isIdle && records.length > 0 && this.#isCheckDue) return
+        for (const record of records) gathered.add(record)
         await Promise.race([sending, undefined])
       }
     } finally {
