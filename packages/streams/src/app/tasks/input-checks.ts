@@ -1,7 +1,6 @@
 /** Reports what the brokers have removed before a task could read it. The task cannot repair these losses. */
-import type { Client, TopicPartition, Verdict } from '@ottla/client'
-import { CatchUp, checkPositions, gapOf, onVerdict } from '@ottla/client/parts'
-import type { Gap } from '@ottla/platform/gaps'
+import type { TopicPartition, Verdict } from '@ottla/client'
+import { CatchUp, checkPositions, gapOf } from '@ottla/client/parts'
 import { REBUILD } from '../gaps.ts'
 import type { Instance } from '../instance.ts'
 import type { TaskPlan } from '../topic-plan.ts'
@@ -19,33 +18,6 @@ const CHECK_PAUSE_FACTOR = 10
 export function reportInput({ gaps }: Instance, verdict: Verdict): void {
   const gap = gapOf(verdict)
   if (gap !== undefined) gaps.report(gap.code === 'READER_OVERTAKEN' ? gap : { ...gap, remedy: REBUILD })
-}
-
-/** Returns the gaps of inputs that have no committed offset, although the local state has seen them committed. */
-export async function findLostOffsets(
-  client: Client,
-  uncommitted: readonly TopicPartition[],
-  inputIds: ReadonlyMap<string, string> | undefined,
-  signal: AbortSignal,
-): Promise<Gap[]> {
-  const known = uncommitted.flatMap(({ topic, partition }) =>
-    inputIds?.has(topic) ? { topic, partition, offset: 0, topicId: inputIds.get(topic) } : [],
-  )
-  return (await checkPositions(client.cluster, known, { signal })).flatMap((verdict) => {
-    const { topic, partition, topicId } = verdict.next
-    const lost = (): Gap => ({ code: 'OFFSETS_LOST', subject: `${topic}-${partition}`, at: topicId })
-    return onVerdict<Gap | []>(verdict, {
-      // A topic's offsets are deleted with it.
-      recreated: () => ({ ...gapOf(verdict)!, remedy: REBUILD }),
-      unknown: ({ reason }) => (reason === 'missing' ? [] : lost()),
-      continues: lost,
-      moved: lost,
-      truncated: lost,
-      overtaken: lost,
-      tombstonesLost: lost,
-      partitionsAdded: lost,
-    })
-  })
 }
 
 /** Without local state to tell, reports a task that seems to have run before, but lacks committed offsets. */

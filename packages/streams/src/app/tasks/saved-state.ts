@@ -1,5 +1,8 @@
-import type { Client, Position } from '@ottla/client'
-import { checkPositions, onVerdict } from '@ottla/client/parts'
+/** Compares a task's local state with the cluster. */
+import type { Client, Position, TopicPartition } from '@ottla/client'
+import { checkPositions, gapOf, onVerdict } from '@ottla/client/parts'
+import type { Gap } from '@ottla/platform/gaps'
+import { REBUILD } from '../gaps.ts'
 
 /**
  * Returns whether local state can be brought up to date from these positions in the topics that it mirrors. If not, it
@@ -20,4 +23,31 @@ export async function canResume(client: Client, saved: readonly Position[], sign
       tombstonesLost: () => false,
     }),
   )
+}
+
+/** Returns the gaps of inputs that have no committed offset, although the local state has seen them committed. */
+export async function findLostOffsets(
+  client: Client,
+  uncommitted: readonly TopicPartition[],
+  inputIds: ReadonlyMap<string, string> | undefined,
+  signal: AbortSignal,
+): Promise<Gap[]> {
+  const known = uncommitted.flatMap(({ topic, partition }) =>
+    inputIds?.has(topic) ? { topic, partition, offset: 0, topicId: inputIds.get(topic) } : [],
+  )
+  return (await checkPositions(client.cluster, known, { signal })).flatMap((verdict) => {
+    const { topic, partition, topicId } = verdict.next
+    const lost = (): Gap => ({ code: 'OFFSETS_LOST', subject: `${topic}-${partition}`, at: topicId })
+    return onVerdict<Gap | []>(verdict, {
+      // A topic's offsets are deleted with it.
+      recreated: () => ({ ...gapOf(verdict)!, remedy: REBUILD }),
+      unknown: ({ reason }) => (reason === 'missing' ? [] : lost()),
+      continues: lost,
+      moved: lost,
+      truncated: lost,
+      overtaken: lost,
+      tombstonesLost: lost,
+      partitionsAdded: lost,
+    })
+  })
 }

@@ -9,9 +9,8 @@ import type { Instance } from '../instance.ts'
 import { logBounds, type OffsetOf } from '../log-bounds.ts'
 import type { ChangelogPlan, TaskPlan } from '../topic-plan.ts'
 import type { Changelog, ChangelogBounds } from './changelog.ts'
-import { findLostOffsets } from './input-checks.ts'
 import { decodeOffsetMetadata, mergeOffsetMetadata } from './offset-metadata.ts'
-import { canResume } from './saved-state.ts'
+import { canResume, findLostOffsets } from './saved-state.ts'
 
 /** The committed offsets and log bounds that a task needs before it starts reading. */
 export interface TaskStart {
