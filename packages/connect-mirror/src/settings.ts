@@ -121,6 +121,10 @@ export const sourceSettings = {
   'sync.topic.configs.enabled': flag(true, 'Whether changes of topic configs are copied.'),
   'sync.topic.configs.interval.seconds': interval(600, 'topic configs are copied'),
   'sync.topic.acls.enabled': flag(true, 'Whether the ACLs of topics are copied.'),
+  'sync.topic.acls.remove.revoked': flag(
+    false,
+    'Whether a copied permission is deleted when the source revokes it. Otherwise that is reported as a gap.',
+  ),
   'sync.topic.acls.interval.seconds': interval(600, 'ACLs are copied'),
   'replication.factor': { ...replicas(2, 'new remote topics'), type: 'INT' as const },
   'offset-syncs.topic.replication.factor': replicas(3, 'the offset syncs topic'),

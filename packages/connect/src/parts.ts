@@ -7,6 +7,8 @@ export { definedEntries, sameProperties, withPrefix } from './config/properties.
 export { withOriginal } from './define/with-original.ts'
 export { JavaPattern } from './java-formats.ts'
 export { BUILT_IN_VERSION } from './runtime/plugins.ts'
+export { TombstoneWatch } from './runtime/sink/positions/tombstone-watch.ts'
+export { withTruncation } from './runtime/sink/positions/truncation.ts'
 export { pause } from './runtime/waiting.ts'
 export { settingsOf } from './settings/connector-settings.ts'
 export { optional, required } from './settings/setting.ts'

@@ -9,7 +9,7 @@ import { DAY_MS } from '@ottla/java-compat/dates'
 import { quoteJson } from '@ottla/java-compat/json'
 
 export const DEFAULT_PLACEHOLDER = '__debezium_unavailable_value'
-/** The possible gap of a sink that replaces whole documents. */
+/** @deprecated Report the gap `LARGE_VALUE_LOST`. */
 export const PLACEHOLDER_GAP =
   'the placeholder for an unchanged large (TOAST) value overwrites that value. In the source, set REPLICA IDENTITY FULL or add ReselectColumnsPostProcessor, and take a snapshot'
 /** These bytes make a number of 34 digits. PostgreSQL never moves a `numeric` as short as that out of its row. */

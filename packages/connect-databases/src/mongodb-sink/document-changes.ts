@@ -1,6 +1,6 @@
 /** Decides what each record does to a collection. */
 import { type ConnectValue, DataError, type SinkRecord, uniqueTopicOf } from '@ottla/connect'
-import { PLACEHOLDER_GAP, placeholderBytes, placeholderTest } from '@ottla/connect/formats'
+import { placeholderBytes, placeholderTest } from '@ottla/connect/formats'
 import { fieldSchemaOf, isEnvelope, type OnLoss, valueAt } from '../cdc/transforms/change-record.ts'
 import type { Bson, BsonDocument } from '../mongodb/bson.ts'
 import { parseDocument, parseExtendedJson } from '../mongodb/json-parser.ts'
@@ -50,11 +50,15 @@ function planDocument(
   const document = toDocument(record.valueSchema, record.value, 'value')
   if (!document.has('_id') || settings['document.id.strategy.overwrite.existing']) document.set('_id', findId(document))
   else if (settings['delete.on.null.values'] && record.key !== null && differsFromKey(document, findId))
-    onLoss?.(
-      `the documents of ${record.topic} keep an _id that differs from their key, so tombstones do not delete them. Set document.id.strategy.overwrite.existing=true, and rebuild the copy`,
-    )
+    onLoss?.({
+      code: 'CHANGE_MAYBE_NOT_APPLIED',
+      subject: record.topic,
+      detail: `the documents of ${record.topic} keep an _id that differs from their key, so tombstones do not delete them`,
+      remedy: 'Set document.id.strategy.overwrite.existing=true, and rebuild the copy',
+    })
   const placeholder = settings['unavailable.value.placeholder']
-  if (placeholder !== '' && [...document.values()].includes(placeholder)) onLoss?.(PLACEHOLDER_GAP)
+  if (placeholder !== '' && [...document.values()].includes(placeholder))
+    onLoss?.({ code: 'LARGE_VALUE_LOST', subject: record.topic })
   const model = settings['writemodel.strategy']
   return [
     {

@@ -137,5 +137,5 @@ it.each<[string, object, Partial<SinkRecord>, Partial<SinkRecord>]>([
   await task.put([sinkRecord(right)])
   expect(worker.gaps).toEqual([])
   await task.put([sinkRecord(wrong)])
-  expect([worker.gaps, worker.certainGaps, commands.length]).toEqual([[expect.stringContaining(problem)], [], 2])
+  expect([worker.gaps, commands.length]).toEqual([[expect.stringContaining(problem)], 2])
 })

@@ -9,6 +9,7 @@ import {
   type TopicPartition,
 } from '@ottla/connect'
 import { assert, pushAll } from '@ottla/platform'
+import type { Gap } from '@ottla/platform/gaps'
 import type { ClientSession, Document, MongoClient } from 'mongodb'
 import { classifyError, type Driver, toDriverDocument, toDriverValue } from '../mongodb/driver.ts'
 import { keyJson } from '../mongodb/json-writer.ts'
@@ -122,7 +123,7 @@ export class MongoSinkTask implements SinkTask {
   async #plan(records: readonly SinkRecord[]): Promise<Map<string, Target>> {
     const targets = new Map<string, Target>()
     const createId = () => ({ type: 'oid', value: new this.#driver.ObjectId().toHexString() }) as const
-    const onLoss = (gap: string) => this.#context.reportGap?.(gap, { isCertain: false })
+    const onLoss = (gap: Gap) => this.#context.reportGap?.(gap)
     for (const record of new Set(records.filter((one) => !this.#settled.has(one)))) {
       const nameOf = (part: 'database' | 'collection') =>
         this.#context.properties[`topic.override.${record.topic}.${part}`] || this.#settings[part] || record.topic

@@ -26,9 +26,12 @@ export class MergedTables {
     target.isTruncated ||= op === 't'
     if (!target.isMerged || !target.isTruncated) return
     target.isTruncated = false
-    this.#context.reportGap?.(
-      `the truncation of one source table empties ${name}, which has the rows of others too. Take a snapshot of those`,
-      { isCertain: false },
-    )
+    this.#context.reportGap?.({
+      code: 'KEYS_COLLIDE',
+      subject: name,
+      at: this.#context.platform.clock.now(),
+      detail: `the truncation of one source table empties ${name}, which has the rows of others too`,
+      remedy: 'Take a snapshot of those',
+    })
   }
 }

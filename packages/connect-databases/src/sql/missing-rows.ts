@@ -73,10 +73,13 @@ export class MissingRows {
     // No task gets the record that could settle a row while all of them wait for this commit. The timeout still applies.
     if (rows.length > 0 && this.#context.isAwaited?.()) {
       for (const row of rows) row.holdsCommit = false
-      this.#context.reportGap?.(
-        `a partial update of a row that is missing in ${rows[0]!.table} was skipped and committed, because other tasks wait for it. If the row stays missing, take a snapshot of the source`,
-        { isCertain: false },
-      )
+      this.#context.reportGap?.({
+        code: 'CHANGE_MAYBE_NOT_APPLIED',
+        subject: rows[0]!.table,
+        at: this.#context.platform.clock.now(),
+        detail: `a partial update of a row that is missing in ${rows[0]!.table} was skipped and committed, because other tasks wait for it`,
+        remedy: 'If the row stays missing, take a snapshot of the source',
+      })
       return [...offsets]
     }
     return offsets.map((one) => ({

@@ -9,7 +9,7 @@ import {
   sourceContext,
   sourceRecord,
 } from '@ottla/connect'
-import { formatGap, gapKinds } from '@ottla/platform/gaps'
+import { formatGap, freeTextGap, gapKinds } from '@ottla/platform/gaps'
 import { expect } from 'vitest'
 import { z } from 'zod'
 
@@ -69,9 +69,10 @@ export function testWorker(): Required<Pick<SourceContext, 'notes' | 'reportGap'
     gaps,
     certainGaps,
     reportGap: (gap, options) => {
-      const text = typeof gap === 'string' ? gap : formatGap(gap)
-      gaps.push(text)
-      if (typeof gap === 'string' ? options?.isCertain !== false : gapKinds[gap.code].isCertain) certainGaps.push(text)
+      for (const one of typeof gap === 'string' ? [freeTextGap(gap, options?.isCertain ?? true)] : [gap].flat()) {
+        gaps.push(formatGap(one))
+        if (gapKinds[one.code].isCertain) certainGaps.push(formatGap(one))
+      }
     },
     notes: { read: async (name) => stored.get(name) ?? null, store: async (name, note) => void stored.set(name, note) },
   }

@@ -487,6 +487,52 @@ test('warns of a remote topic that keeps fewer records, and of a group without a
     { 'log.retention.ms': '-1' },
   ))
 
+test.each([true, false])(
+  'follows a revocation with sync.topic.acls.remove.revoked=%s, also across a restart',
+  (removes) =>
+    twoClusters(async ({ world, a, b, eventually }) => {
+      const acl = {
+        resourceType: 'topic',
+        resourceName: 't',
+        principal: 'User:ann',
+        operation: 'read',
+        permission: 'allow',
+      } as const
+      await a.admin.createTopic({ name: 't' })
+      const everybody = { ...acl, principal: 'User:*', operation: 'all' } as const
+      succeeded(await a.admin.acls.create([acl, everybody]))
+      succeeded(
+        await b.admin.acls.create([
+          { ...acl, resourceName: 'a.t', principal: 'User:local' },
+          { ...everybody, resourceName: 'a.t' },
+        ]),
+      )
+      const codes: unknown[] = []
+      const logger = defineLogger({
+        isEnabled: (level) => level === 'error',
+        write: (_level, { code }) => void codes.push(code),
+      })
+      const properties = {
+        ...file,
+        'sync.topic.acls.interval.seconds': '1',
+        'sync.topic.acls.remove.revoked': String(removes),
+      }
+      const start = () => startMirrorMaker({ platform: { ...world.node('one').platform, logger }, properties })
+      const principals = async () =>
+        (await b.admin.acls.list({ operation: 'read' })).map(({ principal }) => principal).sort()
+      const first = await start()
+      await eventually(async () => expect(await principals()).toEqual(['User:*', 'User:ann', 'User:local']))
+      await first.stop()
+      await a.admin.acls.delete([acl])
+      await start()
+      await eventually(async () =>
+        expect([await principals(), codes]).toEqual(
+          removes ? [['User:*', 'User:local'], []] : [['User:*', 'User:ann', 'User:local'], ['ACL_REVOKED']],
+        ),
+      )
+    }, withAuthorizer),
+)
+
 test('warns once of a copied permission that the source has revoked', () =>
   twoClusters(async ({ world, a, b, eventually }) => {
     const acl = {

@@ -1,12 +1,15 @@
-import type { Acl, Client } from '@ottla/client'
+import { createHash } from 'node:crypto'
+import { type Acl, type Client, succeeded } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import type { Flow } from '../flow.ts'
 import type { SourceConfig } from '../settings.ts'
 import { partitionCounts, replicatedTopics } from './replicated-topics.ts'
 
+const NOTE = 'copied-acls'
+
 /**
- * Copies the literal ACLs of source topics to their remote topics. As in Kafka, it never removes ACLs and never grants
- * write access. `reported` collects the ACLs of which it has warned.
+ * Copies the literal ACLs of source topics to their remote topics. As in Kafka, it never grants write access, and by
+ * default removes nothing. `reported` collects the ACLs of which it has warned.
  */
 export async function syncAcls(flow: Flow<SourceConfig>, reported: Set<string>): Promise<void> {
   const { policy, logger } = flow
@@ -31,7 +34,7 @@ export async function syncAcls(flow: Flow<SourceConfig>, reported: Set<string>):
       return []
     throw error
   })
-  await warnOfExtraPermissions(flow, present ?? [], wanted, reported)
+  await followRevocations(flow, present ?? [], wanted, reported)
   if (wanted.length === 0) return
   if (present === undefined) return logger.warn({}, 'ACLs are not copied, because the target has no authorizer')
   const known = new Set(present.map(idOf))
@@ -44,29 +47,48 @@ export async function syncAcls(flow: Flow<SourceConfig>, reported: Set<string>):
   }
 }
 
-/** The copy of a revoked permission cannot be told from one that an operator has granted here, so it is not removed. */
-async function warnOfExtraPermissions(
+/** Handles the permissions of remote topics that their sources lack. A note tells copies from an operator's own ACLs. */
+async function followRevocations(
   flow: Flow<SourceConfig>,
   present: readonly Acl[],
   wanted: readonly Acl[],
   reported: Set<string>,
 ): Promise<void> {
+  const { context, config, logger } = flow
   const sources = ['*', ...(await partitionCounts(flow, 'source')).keys()].filter(replicatedTopics(flow))
-  const copies = new Set(sources.map((topic) => flow.policy.remoteTopic(topic)))
-  const wantedIds = new Set(wanted.map(idOf))
-  for (const acl of present) {
-    const id = idOf(acl)
-    const mayBeCopy =
-      acl.permission === 'allow' && acl.patternType === 'literal' && !['write', 'all'].includes(acl.operation)
-    if (wantedIds.has(id)) reported.delete(id)
-    else if (mayBeCopy && copies.has(acl.resourceName) && !reported.has(id)) {
-      reported.add(id)
-      flow.logger.warn(
-        { ...acl },
-        'a remote topic has a permission that its source lacks; if it was revoked there, delete it in the target',
-      )
+  const topics = new Set(sources.map((topic) => flow.policy.remoteTopic(topic)))
+  const note = await context.notes?.read(NOTE)
+  const copied = new Set((note?.hashes ?? []) as string[])
+  const kept = new Set(wanted.filter(mayBeCopy).map(hashOf))
+  for (const hash of kept) reported.delete(hash)
+  for (const acl of present.filter((one) => mayBeCopy(one) && topics.has(one.resourceName) && !kept.has(hashOf(one)))) {
+    const hash = hashOf(acl)
+    if (copied.has(hash) && config['sync.topic.acls.remove.revoked']) {
+      succeeded(succeeded(await flow.client('target').admin.acls.delete([acl]))[0]!.deleted)
+      logger.info({ ...acl }, 'deleted a revoked ACL')
+      continue
     }
+    if (copied.has(hash)) kept.add(hash)
+    if (reported.has(hash)) continue
+    reported.add(hash)
+    logger.warn(
+      { ...acl },
+      'a remote topic has a permission that its source lacks; if it was revoked there, delete it in the target',
+    )
+    const subject = `${acl.operation} on ${acl.resourceName} for ${acl.principal}`
+    if (copied.has(hash)) context.reportGap?.({ code: 'ACL_REVOKED', subject, at: acl.host })
   }
+  if (kept.size !== copied.size || [...kept].some((hash) => !copied.has(hash)))
+    await context.notes?.store(NOTE, { hashes: [...kept] })
+}
+
+function mayBeCopy({ permission, patternType, operation }: Acl): boolean {
+  return permission === 'allow' && patternType === 'literal' && operation !== 'write' && operation !== 'all'
+}
+
+/** Short, so that the note of 60,000 ACLs fits into a record. */
+function hashOf(acl: Acl): string {
+  return createHash('sha256').update(idOf(acl)).digest('base64url').slice(0, 11)
 }
 
 /** Returns the part of a prefixed or wildcard denial that limits a copied permission, and so denies nothing else. */

@@ -42,7 +42,8 @@ test.each(MovingTopic.WAYS)('copies each record once after a %s of the source', 
     const copy = await openMirror(topic)
     await topic.move(way)
     await copy('old')
-    const expected = { ids: [0, 1, 2, 3, 4] }
+    const trace = way === 'promotion' ? undefined : expect.stringContaining('lost offsets 2 to 2')
+    const expected = { ids: [0, 1, 2, 3, 4], trace }
     expect([await copy('new'), await copy('new')]).toEqual([expected, expected])
   }),
 )

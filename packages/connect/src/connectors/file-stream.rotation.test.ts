@@ -19,5 +19,5 @@ it.each(['truncated', 'replaced'])('reports a file that is %s, once', async (way
   writeFileSync(file, 'new\n')
   for (const _ of [1, 2]) await task.poll()
   await task.stop?.()
-  expect(reportGap.mock.calls).toEqual([[expect.stringContaining('truncated or replaced'), { isCertain: false }]])
+  expect(reportGap.mock.calls).toEqual([[expect.objectContaining({ code: 'ROWS_MAYBE_SKIPPED', subject: file })]])
 })

@@ -71,9 +71,7 @@ export class LineReader {
     if (leftBytes < 0) this.#warnOnce('the file is shorter than the stored offset; reset the offsets to read it again')
     if (!this.#isRotated && (leftBytes < 0 || (leftBytes === 0 && (await isReplaced(path, ino))))) {
       this.#isRotated = true
-      this.#reportGap?.(
-        `${path} was truncated or replaced, so its new lines are skipped. Reset the connector's offsets`,
-      )
+      this.#reportGap?.(`${path} was truncated or replaced, so its new lines are skipped`)
     }
     if (leftBytes <= 0) return null
     // While a long line is incomplete, read as many bytes as are already buffered. The buffer then doubles with each

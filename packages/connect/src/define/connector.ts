@@ -1,7 +1,7 @@
 import type { Client } from '@ottla/client'
 import type { ConnectValue } from '@ottla/connect-data'
 import type { Logger, Platform } from '@ottla/platform'
-import type { Gap } from '@ottla/platform/gaps'
+import type { Gap, GapPolicy } from '@ottla/platform/gaps'
 import type { ConfigDef, Properties } from '../config/config-def.ts'
 import type { Original } from '../config/original-settings.ts'
 import type { SinkRecord, SourcePosition, SourceRecord, SourceRecordInput } from '../record.ts'
@@ -19,23 +19,27 @@ export interface ConnectorContext {
   readonly platform: Platform
   /** Aborted when the connector or task must stop. Pass it to any operation that waits. */
   readonly signal: AbortSignal
+  /**
+   * Reports that the copy may be wrong. The worker keeps the gap until somebody acknowledges it. With `task.on.gap=stop`,
+   * a task throws at a certain gap that nobody has acknowledged. A string is certain unless `isCertain` is false; set that
+   * for an event that also occurs while the copy is right. `onGap` is for a connector with its own setting, and replaces
+   * `task.on.gap`, also for a possible gap.
+   */
+  reportGap?(
+    gap: Gap | readonly Gap[] | string,
+    options?: { readonly isCertain?: boolean; readonly onGap?: GapPolicy },
+  ): void
+  /** Small JSON objects that outlast the task. They are kept by connector name, and are not part of its offsets. */
+  readonly notes?: {
+    read(name: string): Promise<SourcePosition | null>
+    store(name: string, note: SourcePosition): Promise<void>
+  }
 }
 
 /** The context that a worker passes to a task. */
 export interface TaskContext extends ConnectorContext {
   /** The zero-based index of the task. */
   readonly taskId: number
-  /**
-   * Reports that the copy may be wrong. The worker keeps the gap until somebody acknowledges it. With `task.on.gap=stop`,
-   * this throws at a certain gap that nobody has acknowledged. A string is certain unless `isCertain` is false; set that
-   * for an event that also occurs while the copy is right.
-   */
-  reportGap?(gap: Gap | string, options?: { readonly isCertain: boolean }): void
-  /** Small JSON objects that outlast the task. They are kept by connector name, and are not part of its offsets. */
-  readonly notes?: {
-    read(name: string): Promise<SourcePosition | null>
-    store(name: string, note: SourcePosition): Promise<void>
-  }
 }
 
 /** Validation error messages, keyed by the name of the setting that each concerns. */

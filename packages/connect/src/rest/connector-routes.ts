@@ -71,6 +71,13 @@ export const connectorRoutes: readonly Route[] = [
   route(`DELETE ${ONE}/offsets`, 'Reset offsets', { result: results.message }, (request) =>
     alterOffsets(request, undefined),
   ),
+  route('GET /gaps', 'List all gaps', { result: results.gaps }, async ({ herder }) => ({ gaps: await herder.gaps() })),
+  route(`GET ${ONE}/gaps`, 'List gaps', { result: results.gaps }, async ({ herder, name }) => ({
+    gaps: await herder.gaps(name),
+  })),
+  route(`POST ${ONE}/gaps/{id}/acknowledge`, 'Acknowledge a gap', {}, ({ herder, name, id }) =>
+    herder.acknowledgeGap(name, id),
+  ),
 ]
 
 function list({ herder, query }: RestRequest): unknown {

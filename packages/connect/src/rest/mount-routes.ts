@@ -85,8 +85,8 @@ function requestOf({ request: { url, headers }, params, body = '' }: Call, serve
     throw new HttpError(406, 'HTTP 406 Not Acceptable')
   if (body !== '' && !headers['content-type']?.toLowerCase().startsWith(JSON_TYPE))
     throw new HttpError(415, `The content type has to be ${JSON_TYPE}`)
-  const { name = '', task = '' } = params
-  return { ...served, name, task, query: new URLSearchParams(url.split('?')[1]), headers, body: body as string }
+  const { name = '', task = '', id = '' } = params
+  return { ...served, name, task, id, query: new URLSearchParams(url.split('?')[1]), headers, body: body as string }
 }
 
 /**

@@ -24,6 +24,20 @@ export const status = z.object({ name: text, connector: state, tasks: z.array(ta
 export const connectors = z.union([names, z.record(text, z.object({ status, info: connector }).partial())])
 export const topics = z.record(text, z.object({ topics: texts }))
 export const offsets = z.object({ offsets: z.array(z.object({ partition: position, offset: position })) })
+export const gaps = z.object({
+  gaps: z.array(
+    taskId.extend({
+      id: text,
+      code: text,
+      subject: text,
+      message: text,
+      isCertain: z.boolean(),
+      hasStopped: z.boolean(),
+      firstMs: z.number(),
+      lastMs: z.number(),
+    }),
+  ),
+})
 export const plugins = z.array(z.object({ class: text, type: text, version: text }))
 export const logger = z.object({ level: text, last_modified: z.int().nullable() })
 export const loggers = z.record(text, logger)

@@ -15,6 +15,7 @@ export interface RestRequest extends Served {
   /** The `{name}` path parameter. */
   readonly name: string
   readonly task: string
+  readonly id: string
   readonly query: URLSearchParams
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>
   readonly body: string

@@ -21,7 +21,7 @@ async function run(scope: TaskScope, { plugins }: TaskEnvironment): Promise<void
     const plugin = plugins.connectorOf(scope.spec.connector)
     const pipeline = new Pipeline(plugins, scope.spec, scope.logger)
     scope.onClose(() => pipeline.close())
-    pipeline.watchTransforms((problem) => scope.reportPossibleGap(problem))
+    pipeline.watchLosses(scope.gaps.noteLoss)
     warnOfIgnoredSettings(pipeline.ignored, scope.logger)
     if (Object.keys(pipeline.withoutEffect).length > 0)
       scope.logger.warn({ settings: pipeline.withoutEffect }, 'these settings have no effect in their plug-ins')

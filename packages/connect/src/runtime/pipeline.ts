@@ -98,12 +98,18 @@ export class Pipeline {
     return this.#chain.length > 0
   }
 
-  watchLosses(onLoss: (problem: Gap | string) => void, keepsDigits: boolean, onUndeclared?: () => void): void {
-    for (const { instance } of [this.#key, this.#value]) instance.watchLosses?.(onLoss, keepsDigits, onUndeclared)
+  /** Passes on the gaps of all converters and transforms. */
+  watchLosses(onLoss: (loss: Gap | string) => void): void {
+    for (const { instance } of this.#chain) instance.watchLosses?.(onLoss)
+    this.watchConverters(onLoss, false)
   }
 
-  watchTransforms(onLoss: (problem: Gap | string) => void): void {
-    for (const { instance } of this.#chain) instance.watchLosses?.(onLoss)
+  /** Replaces the listener for the gaps of the key and value converters. */
+  watchConverters(onLoss: (loss: Gap, alter?: () => void) => void, keepsDigits: boolean): void {
+    const listener = (loss: Gap | string, alter?: () => void) =>
+      onLoss(typeof loss === 'string' ? { code: 'VALUE_REPLACED', subject: loss, detail: loss } : loss, alter)
+    const onUndeclared = () => onLoss({ code: 'FIELD_DROPPED', subject: 'JSON properties that their schema lacks' })
+    for (const { instance } of [this.#key, this.#value]) instance.watchLosses?.(listener, keepsDigits, onUndeclared)
   }
 
   /** Applies the transform chain. Returns null if a transform drops the record. */

@@ -1,16 +1,18 @@
 import type { Producer, ProducerOptions } from '@ottla/client'
-import { ConnectError } from '@ottla/connect-data'
-import { AssertionError, type Clock, type Logger, type Platform } from '@ottla/platform'
-import { formatGap, type Gap, gapKinds } from '@ottla/platform/gaps'
+import { isRetriableError } from '@ottla/client'
+import { RetriableError } from '@ottla/connect-data'
+import { AssertionError, type Clock, endsWithin, type Logger, type Platform } from '@ottla/platform'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import type { TaskContext } from '../define/connector.ts'
-import { taskSettings, type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
+import { type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
+import type { NoteChanges, NoteKind } from '../storage/connector-notes.ts'
 import { NEVER_GIVE_UP } from '../storage/topic-log.ts'
 import type { ClientLease, ClientRole, Clients } from './clients.ts'
 import type { Plugins } from './plugins.ts'
 import type { TaskHost, TaskLaunch, TaskSpec } from './task.ts'
 import { type TaskCall, type TaskCounters, taskCalls } from './task-counters.ts'
-import { Changes } from './waiting.ts'
+import { TaskGaps, toGaps } from './task-gaps.ts'
+import { Changes, pause } from './waiting.ts'
 
 /** The services available in the thread that runs a task. */
 export interface TaskEnvironment {
@@ -21,7 +23,8 @@ export interface TaskEnvironment {
 
 /** A warning is logged for synchronous work longer than this, because it delays all heartbeats in the same thread. */
 const BLOCKING_WARN_MS = 2_000
-const REPEAT_GAPS_MS = 60 * 60 * 1000
+const RETRY_MS = 100
+const STORE_WAIT_MS = 1_000
 
 /** The state of one run of a task: its settings, its pause and stop signals, and the resources to close afterwards. */
 export class TaskScope {
@@ -34,14 +37,13 @@ export class TaskScope {
   readonly config: WorkerConfig
   readonly context: TaskContext
   readonly signal: AbortSignal
+  readonly gaps: TaskGaps
   /** Notified when the task is paused, resumed or stopped. */
   readonly changes = new Changes()
   isPaused = false
   isClosed = false
   failure: { readonly error: unknown } | undefined
   readonly #stopping = new AbortController()
-  readonly #possibleGaps = new Set<string>()
-  #repeatGapsAtMs = 0
   readonly #closers: (() => unknown)[] = []
 
   constructor({ spec, host, counters, logger }: TaskLaunch, { clients, platform }: TaskEnvironment) {
@@ -53,6 +55,7 @@ export class TaskScope {
     this.clients = clients
     this.config = parseConfig(workerSettings, spec.worker)
     this.signal = this.#stopping.signal
+    this.gaps = new TaskGaps(this)
     const { connectorName, taskId, task: properties } = spec
     this.context = {
       connectorName,
@@ -61,12 +64,7 @@ export class TaskScope {
       logger,
       platform: { ...platform, logger },
       signal: this.signal,
-      reportGap: (gap, options) => {
-        const isCertain = typeof gap === 'string' ? options?.isCertain !== false : gapKinds[gap.code].isCertain
-        const text = typeof gap === 'string' ? gap : formatGap(gap)
-        if (isCertain) this.reportGap(text)
-        else this.reportPossibleGap(text)
-      },
+      reportGap: (gap, options) => this.gaps.report(toGaps(gap, options?.isCertain), options?.onGap),
       notes: {
         read: (name) => host.readNote({ note_of: connectorName, name }),
         store: (name, offset) => host.storeNote({ partition: { note_of: connectorName, name }, offset }),
@@ -77,29 +75,6 @@ export class TaskScope {
   /** Whether an assertion has failed, so that the task's state cannot be trusted for a last commit. */
   get isBroken(): boolean {
     return this.failure?.error instanceof AssertionError
-  }
-
-  reportGap(gap: string): void {
-    this.host.reportGap(gap)
-    const settings = parseConfig(taskSettings, { ...this.spec.worker, ...this.spec.connector })
-    if (settings['task.on.gap'].toLowerCase() === 'continue') return
-    const error = new ConnectError(`${gap}. Set task.on.gap=continue to let the task go on`)
-    // The task fails even if its connector catches the error.
-    this.fail(error)
-    throw error
-  }
-
-  /** Never fails the task. A message that is repeated for many records is reported about once an hour. */
-  reportPossibleGap(given: Gap | string): void {
-    const gap = typeof given === 'string' ? given : formatGap(given)
-    const nowMs = this.clock.monotonicMs()
-    if (nowMs >= this.#repeatGapsAtMs) {
-      this.#possibleGaps.clear()
-      this.#repeatGapsAtMs = nowMs + REPEAT_GAPS_MS
-    }
-    if (this.#possibleGaps.has(gap)) return
-    this.#possibleGaps.add(gap)
-    this.host.reportPossibleGap(gap)
   }
 
   setPaused(isPaused: boolean): void {
@@ -144,6 +119,24 @@ export class TaskScope {
     } catch (error) {
       this.reportFailedStep(step, error)
     }
+  }
+
+  /** Repeats a request after retriable errors, until the task stops. */
+  async retrying<Result>(request: () => Result | Promise<Result>): Promise<Result> {
+    for (;;) {
+      try {
+        return await request()
+      } catch (error) {
+        if (!(isRetriableError(error) || error instanceof RetriableError) || this.signal.aborted) throw error
+        await pause(this.clock, RETRY_MS, this.signal)
+      }
+    }
+  }
+
+  /** Waits only briefly and never rejects, because a sink must keep running without the offset store. */
+  async storeNotes(kind: NoteKind, changes: NoteChanges): Promise<void> {
+    const stored = this.attempt('storing notes', () => this.host.storeNotes({ kind, changes }))
+    await endsWithin(this.clock, STORE_WAIT_MS, stored)
   }
 
   reportFailedStep(step: string, error: unknown): void {

@@ -1,8 +1,11 @@
 /** The interface between a worker and one of its tasks. All of its data can be sent to another thread. */
+
 import type { Logger } from '@ottla/platform'
+import type { Gap, GapEntry, GapPolicy } from '@ottla/platform/gaps'
 import type { Properties } from '../config/config-def.ts'
 import type { PlaceOffset } from '../define/connector.ts'
 import type { SourcePosition } from '../record.ts'
+import type { NoteChanges, NoteKind } from '../storage/connector-notes.ts'
 import type { OffsetRecords } from '../storage/connector-offsets.ts'
 import type { TaskCounters } from './task-counters.ts'
 
@@ -18,6 +21,8 @@ export interface TaskSpec {
   readonly transactionalId: string | undefined
   /** Secret values that must be redacted from logs and statuses. */
   readonly secrets: readonly string[]
+  /** The connector's gaps at the task's start. */
+  readonly gaps: readonly GapEntry[]
 }
 
 /** The services that a worker provides to a task. */
@@ -25,8 +30,11 @@ export interface TaskHost {
   started(): void
   usedTopic(topic: string): void
   reportProblem(problem: string | null): void
-  reportGap(gap: string): void
-  reportPossibleGap(gap: string): void
+  /** Resolves when the gap is stored, and never rejects. With `stop`, the task is about to fail. */
+  reportGap(report: { readonly gap: Gap; readonly policy: GapPolicy }): Promise<void>
+  /** Returns the notes of the task's connector. They may be a few seconds old, unless `isFresh` is set. */
+  readNotes(wanted: { readonly kind: NoteKind; readonly isFresh?: boolean }): Promise<ReadonlyMap<string, unknown>>
+  storeNotes(notes: { readonly kind: NoteKind; readonly changes: NoteChanges }): Promise<void>
   /** Notes are in the worker's offset store, and belong to no connector. */
   readNote(key: SourcePosition): Promise<SourcePosition | null>
   storeNote(note: PlaceOffset): Promise<void>

@@ -51,6 +51,7 @@ export class Tolerance<Item> {
   ): Promise<(Result | null)[]> {
     return this.#scope.call('a converter or transform', async () => {
       const results: (Result | null)[] = []
+      const { gaps } = this.#scope
       for (const item of items) {
         try {
           const result = convert(item)
@@ -58,6 +59,7 @@ export class Tolerance<Item> {
         } catch (error) {
           results.push(await this.#retry(item, convert, error, substitute))
         }
+        if (gaps.hasLosses) gaps.reportLosses(this.#options.formatSourcePosition(item), results.at(-1) === null)
       }
       return results
     })
@@ -68,6 +70,8 @@ export class Tolerance<Item> {
     const { counters, clock, logger } = this.#scope
     const { item, stage, error } = failure
     if (error instanceof AssertionError) throw error
+    // A connector may take the error of a gap for that of a record.
+    if (this.#scope.gaps.stopError !== undefined) throw this.#scope.gaps.stopError
     const place = this.#options.formatSourcePosition(item)
     counters.add('failures')
     counters.add('errors')
@@ -86,9 +90,13 @@ export class Tolerance<Item> {
     counters.add('skipped')
     // This affects every record with that schema, as after an ALTER TABLE or the loss of the registry's data.
     if (error instanceof Error && error.cause instanceof RegistryClientError)
-      this.#scope.reportPossibleGap(
-        `the task skips all records whose schema the registry rejects or lacks (error ${error.cause.code}). Register the schema or change the subject's compatibility, and reset the connector's offsets`,
-      )
+      this.#scope.gaps.report([
+        {
+          code: 'SCHEMA_REJECTED',
+          subject: `registry error ${error.cause.code}`,
+          detail: `the task skips all records whose schema the registry rejects or lacks (error ${error.cause.code})`,
+        },
+      ])
   }
 
   async #retry<Result>(

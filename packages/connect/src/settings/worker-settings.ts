@@ -21,7 +21,7 @@ export const taskSettings = {
   'task.on.gap': optional(
     'STRING',
     'continue',
-    'Whether a task continues or fails if its copy may differ from its source. Its status shows the cause in both cases.',
+    'Whether a task continues at a gap, or fails until somebody acknowledges the gap. The worker keeps the gap in both cases.',
     oneOf('continue', 'stop'),
   ),
 }

@@ -20,20 +20,20 @@ export interface OffsetStore {
 
 /** An offset store that serializes all offsets to one JSON string, which the `save` callback persists. */
 export class TextOffsetStore implements OffsetStore {
-  readonly #table = new OffsetTable()
+  readonly table = new OffsetTable()
   readonly #save: (text: string) => Promise<void>
   readonly #saves = new Mutex()
 
   /** `text` is the string last passed to `save`, or empty for a new store. */
   constructor(text: string, save: (text: string) => Promise<void>) {
     const stored = parseExactJson(text.trim() || '{}') as object
-    for (const [key, offset] of Object.entries(stored)) this.#table.apply({ key, value: stringifyExactJson(offset) })
+    for (const [key, offset] of Object.entries(stored)) this.table.apply({ key, value: stringifyExactJson(offset) })
     this.#save = save
   }
 
   /** Returns a source partition's offset, or null if none is stored. */
   async get(connector: string, partition: SourcePosition): Promise<SourcePosition | null> {
-    return this.#table.get(connector, partition)
+    return this.table.get(connector, partition)
   }
 
   /**
@@ -42,15 +42,15 @@ export class TextOffsetStore implements OffsetStore {
    */
   put(connector: string, offsets: readonly PlaceOffset[]): Promise<void> {
     return this.#saves.runExclusive(async () => {
-      const changes = this.#table.encode(connector, offsets)
-      await this.#save(offsetsText([...this.#table.records(), ...changes]))
-      for (const record of changes) this.#table.apply(record)
+      const changes = this.table.encode(connector, offsets)
+      await this.#save(offsetsText([...this.table.records(), ...changes]))
+      for (const record of changes) this.table.apply(record)
     })
   }
 
   /** Returns all stored offsets of a connector. */
   async all(connector: string): Promise<readonly PlaceOffset[]> {
-    return this.#table.all(connector)
+    return this.table.all(connector)
   }
 }
 

@@ -19,6 +19,13 @@ export class OffsetTable {
   readonly #connectors = new Map<string, Map<string, TextRecord>>()
   /** The keys that have a value in the topic, by connector and source partition. Each must be overwritten or deleted. */
   readonly #spellings = new Map<string, Set<string>>()
+  #watcher: { readonly connector: string; readonly listener: (change: PlaceOffset) => void } | undefined
+
+  /** Calls the listener for a connector's offsets, and then for each change of them. A table has one listener. */
+  watch(connector: string, listener: (change: PlaceOffset) => void): void {
+    this.#watcher = { connector, listener }
+    for (const offset of this.all(connector)) listener(offset)
+  }
 
   /** Applies an offset record. Throws if it is invalid. */
   apply(record: TextRecord): void {
@@ -35,6 +42,7 @@ export class OffsetTable {
     // Ignore a tombstone if its key lists the source partition's fields in a different order than the stored record's
     // key. Such a tombstone belongs to an earlier use of that source partition, and may be read late.
     else if (records.get(id)?.key === record.key) records.delete(id)
+    if (connector === this.#watcher?.connector) this.#watcher.listener({ partition, offset })
   }
 
   get(connector: string, partition: SourcePosition): SourcePosition | null {

@@ -4,8 +4,11 @@ import { sameProperties } from '../config/properties.ts'
 import type { ConnectorContext } from '../define/connector.ts'
 import type { ConnectorPlugin } from '../runtime/plugins.ts'
 import { traceOf } from '../runtime/redaction.ts'
+import { redactGap, toGaps } from '../runtime/task-gaps.ts'
 import { commonSettings } from '../settings/connector-settings.ts'
 import { TASK_COUNT_MAX } from '../storage/config-record.ts'
+import { WORKER_NOTES } from '../storage/offset-store.ts'
+import { ConnectorGaps } from './connector-gaps.ts'
 import { JobRun } from './job-run.ts'
 import { contextOf } from './worker-parts.ts'
 
@@ -35,7 +38,7 @@ export class ConnectorRun extends JobRun {
     if (this.#target !== 'STARTED') return this.report(this.#target)
     const resolved = parts.secrets.resolveReversibly({ ...this.#properties, name: this.name })
     this.secrets = resolved.secrets
-    const context = contextOf(parts, resolved, signal)
+    const context = { ...contextOf(parts, resolved, signal), ...this.#services() }
     const unwatch = await plugin.watch?.(resolved.properties, (error) => this.#changed(error), context)
     try {
       this.report('RUNNING')
@@ -74,6 +77,22 @@ export class ConnectorRun extends JobRun {
     } finally {
       this.#hasTriedTasks = true
       this.changes.notify()
+    }
+  }
+
+  /** A connector copies no records, so it never stops at a gap. Its gaps show in the status of its first task. */
+  #services(): Pick<Required<ConnectorContext>, 'reportGap' | 'notes'> {
+    const { parts } = this.options
+    const keyOf = (name: string) => ({ note_of: this.name, name })
+    return {
+      reportGap: (given, options) => {
+        for (const gap of toGaps(given, options?.isCertain))
+          void new ConnectorGaps(parts, this.name).report(redactGap(gap, this.secrets), 'continue', 0)
+      },
+      notes: {
+        read: (name) => parts.offsets.get(WORKER_NOTES, keyOf(name)),
+        store: (name, offset) => parts.offsets.put(WORKER_NOTES, [{ partition: keyOf(name), offset }]),
+      },
     }
   }
 

@@ -6,6 +6,7 @@ import { WorkerGroup } from '../group/worker-group.ts'
 import { type Peers, remoteLeader } from '../rest/peers.ts'
 import { type DistributedConfig, distributedSettings } from '../settings/distributed-settings.ts'
 import { ConfigStore } from '../storage/config-store.ts'
+import { ConnectorNotes } from '../storage/connector-notes.ts'
 import { FencingWriter } from '../storage/fencing-writer.ts'
 import { TopicOffsetStore } from '../storage/offset-store.ts'
 import type { OpenLog } from '../storage/record-log.ts'
@@ -68,6 +69,7 @@ export async function distributedHerder(base: WorkerBase, options: DistributedOp
   const parts: WorkerParts = {
     ...base,
     ...stores,
+    notes: new ConnectorNotes(stores.offsets, base.platform.clock),
     workerId,
     distributed,
     membership,

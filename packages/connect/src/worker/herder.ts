@@ -7,6 +7,7 @@ import type { PlaceOffset } from '../define/connector.ts'
 import type { ConfigRecord, RestartOptions, TargetState } from '../storage/config-record.ts'
 import { isTask, type Job, jobOf, parseJob } from '../storage/job.ts'
 import type { JobState } from '../storage/status-record.ts'
+import { type ConnectorGap, ConnectorGaps } from './connector-gaps.ts'
 import { connectorNamed, Leader, type LeaderRequests, NotLeaderError } from './leader.ts'
 import { OffsetAdmin } from './offset-admin.ts'
 import { Supervisor } from './supervisor.ts'
@@ -113,6 +114,23 @@ export class Herder {
       connector: { ...status.connector, lag_ms: known.length > 0 ? maxOf(known) : null },
       tasks,
     }
+  }
+
+  /** Returns the gaps that nobody has acknowledged, of one connector or of all. */
+  async gaps(name?: string): Promise<ConnectorGap[]> {
+    if (name !== undefined) connectorNamed(this.parts, name)
+    await this.parts.notes.catchUp()
+    return (name === undefined ? this.connectorNames() : [name]).flatMap((one) =>
+      new ConnectorGaps(this.parts, one).list(),
+    )
+  }
+
+  /** Acknowledges a gap, on any worker. A task that has stopped at it starts again, and passes it. */
+  async acknowledgeGap(name: string, id: string): Promise<void> {
+    connectorNamed(this.parts, name)
+    await this.parts.notes.catchUp()
+    if (!(await new ConnectorGaps(this.parts, name).acknowledge(id)))
+      throw new HttpError(404, `Connector ${name} has no gap with the ID ${id}`)
   }
 
   /** Validates a connector config on any worker. Throws one ConfigError that lists all problems. */

@@ -1,5 +1,7 @@
 /** A worker metric, named after its type and attribute in Kafka's JMX domain `kafka.connect`. */
+
 import type { MetricDefinition } from '@ottla/platform'
+import { gapMetrics } from '@ottla/platform/gaps'
 import type { WorkerGroup } from '../group/worker-group.ts'
 import type { Sample, TaskCounters, Total } from '../runtime/task-counters.ts'
 import { isTask, type Job } from '../storage/job.ts'
@@ -194,6 +196,7 @@ export const metricDefinitions: readonly MetricDefinition[] = [
   taskTimeMetrics,
   taskMetrics,
   ...Object.values(kindMetrics),
+  { definition: gapMetrics.open },
 ]
   .flat()
   .map(({ definition }) => definition)

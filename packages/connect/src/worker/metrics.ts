@@ -1,6 +1,8 @@
 import { type MetricLabels, MetricRegistry } from '@ottla/platform'
+import { countGaps, gapMetrics } from '@ottla/platform/gaps'
 import { protocolSettings, WorkerGroup } from '../group/worker-group.ts'
 import type { JobState } from '../storage/status-record.ts'
+import { ConnectorGaps } from './connector-gaps.ts'
 import type { Herder } from './herder.ts'
 import {
   coordinatorMetrics,
@@ -65,5 +67,10 @@ export function collectMetrics({ parts, supervisor }: Herder): MetricRegistry {
     }
   }
   for (const [connector, states] of taskStates) add(taskCountMetrics, states, { connector })
+  // Only the worker that runs a connector counts its gaps, so that the sum over all workers is right.
+  const connectors = [...supervisor.runs.values()].filter((run) => !(run instanceof TaskRun))
+  registry.observeAll(gapMetrics.open, () =>
+    countGaps(connectors.flatMap(({ name }) => new ConnectorGaps(parts, name).list())),
+  )
   return registry
 }

@@ -6,6 +6,7 @@ import { messageOf } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import type { AlteredOffset, ConnectorContext, PlaceOffset, SinkPlugin, SourcePlugin } from '../define/connector.ts'
 import { redact } from '../runtime/redaction.ts'
+import { keyOf } from '../runtime/sink/sink-partitions.ts'
 import type { ConnectorOffsets } from '../storage/connector-offsets.ts'
 import { openOffsets } from './internal-topics.ts'
 import { connectorNamed } from './leader.ts'
@@ -56,6 +57,11 @@ export class OffsetAdmin {
     await this.#withGroup((client, groupId) =>
       given === undefined ? deleteGroup(client, groupId) : alterGroup(client, groupId, parsed),
     )
+    // The new offsets are the user's choice, whatever has happened to the topics.
+    const { notes } = this.#parts
+    await notes.catchUp()
+    const known = given === undefined ? [...notes.all('position', this.#name).keys()] : parsed.map(keyOf)
+    await notes.put('position', this.#name, Object.fromEntries(known.map((key) => [key, null])))
     return isComplete
   }
 

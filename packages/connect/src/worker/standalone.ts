@@ -1,5 +1,6 @@
 import { alone } from '../group/membership.ts'
 import { ConfigStore } from '../storage/config-store.ts'
+import { ConnectorNotes } from '../storage/connector-notes.ts'
 import type { OffsetStore } from '../storage/offset-store.ts'
 import { memoryLog } from '../storage/record-log.ts'
 import { StatusStore } from '../storage/status-store.ts'
@@ -12,6 +13,7 @@ export function standaloneHerder(base: WorkerBase, offsets: OffsetStore, workerI
     ...base,
     workerId,
     offsets,
+    notes: new ConnectorNotes(offsets, base.platform.clock),
     membership: alone,
     configs: new ConfigStore(memoryLog, base.platform.clock),
     statuses: new StatusStore(memoryLog, base.platform),

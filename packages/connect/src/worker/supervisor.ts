@@ -179,8 +179,9 @@ export class Supervisor {
   }
 
   #checkBlocked(): void {
-    for (const run of this.runs.values()) {
+    for (const [job, run] of this.runs) {
       if (!(run instanceof TaskRun)) continue
+      if (run.takePass()) void this.#sync(job, { isRestart: true })
       run.checkBlocked()
       run.checkLag()
     }

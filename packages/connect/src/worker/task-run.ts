@@ -1,18 +1,20 @@
 import { ConfigError, ConnectError } from '@ottla/connect-data'
 import { messageOf } from '@ottla/platform'
+import type { Gap } from '@ottla/platform/gaps'
 import { parseConfig } from '../config/config-def.ts'
 import { launchInThread } from '../node/thread-task.ts'
 import { launchTask } from '../runtime/launch-task.ts'
 import { traceOf } from '../runtime/redaction.ts'
 import type { TaskHandle, TaskHost, TaskLaunch, TaskSpec } from '../runtime/task.ts'
 import { TaskCounters, taskCalls } from '../runtime/task-counters.ts'
+import { policyOf, stopError } from '../runtime/task-gaps.ts'
 import { taskSettings } from '../settings/worker-settings.ts'
 import type { ConnectorOffsets } from '../storage/connector-offsets.ts'
 import { parseJob } from '../storage/job.ts'
 import { WORKER_NOTES } from '../storage/offset-store.ts'
+import { ConnectorGaps } from './connector-gaps.ts'
 import { openOffsets } from './internal-topics.ts'
 import { JobRun } from './job-run.ts'
-import { TaskGap } from './task-gap.ts'
 import { contextOf, isExactlyOnce, transactionalIdOf } from './worker-parts.ts'
 
 const LAG_PUBLISHED_MIN_MS = 10_000
@@ -23,9 +25,9 @@ export class TaskRun extends JobRun {
   readonly counters = new TaskCounters()
   publishedLagMs = 0
   readonly #properties = this.options.parts.configs.state.configOf(this.options.job)!
-  readonly #gap = new TaskGap(this.options.parts, `${this.name}-${this.taskId}`)
-  /** It is kept apart, so that it cannot replace the message of a certain gap. */
-  readonly #possibleGap = new TaskGap(this.options.parts, `${this.name}-${this.taskId}`, { isCertain: false })
+  readonly #gaps = new ConnectorGaps(this.options.parts, this.name)
+  /** The gaps at which this run has stopped. It is empty if an earlier run had, and undefined if none did. */
+  #stoppedAt: Gap[] | undefined
   #handle: TaskHandle | undefined
   #offsets: ConnectorOffsets | undefined
   #hasStarted = false
@@ -49,6 +51,20 @@ export class TaskRun extends JobRun {
     return timeMs > 0 ? Math.max(0, Math.round(this.options.parts.platform.clock.now() - timeMs)) : null
   }
 
+  /** Returns true once, when the task has stopped at gaps and somebody has acknowledged them all. */
+  takePass(): boolean {
+    const gaps = this.#stoppedAt
+    if (gaps === undefined || this.state !== 'FAILED') return false
+    if (
+      gaps.length > 0
+        ? !gaps.every((gap) => this.#gaps.isAcknowledged(gap))
+        : this.#gaps.listStopping(this.taskId).length > 0
+    )
+      return false
+    this.#stoppedAt = undefined
+    return true
+  }
+
   /** Publishes the lag for other workers when it has changed by a quarter, so that a healthy task writes no statuses. */
   checkLag(): void {
     if (this.state !== 'RUNNING' || this.stopping.signal.aborted) return
@@ -66,7 +82,7 @@ export class TaskRun extends JobRun {
     const isBlocked = sinceMs > 0 && platform.clock.now() - sinceMs >= config['task.blocked.warn.ms']
     const trace = isBlocked
       ? `The task has been in ${this.#call} since ${new Date(sinceMs).toISOString()}.`
-      : [this.#problem, this.#gap.message, this.#possibleGap.message].filter(Boolean).join('; ') || null
+      : [this.#problem, ...this.#gaps.describe(this.taskId)].filter(Boolean).join('; ') || null
     if (trace === this.trace) return
     if (isBlocked) platform.logger.warn(this.fields, 'a task is blocked')
     this.report(this.state ?? 'UNASSIGNED', trace)
@@ -85,15 +101,19 @@ export class TaskRun extends JobRun {
     if (signal.aborted || !this.isCurrent) return
     const spec = this.#spec()
     if (spec.transactionalId !== undefined) await this.retry('fencing', () => this.#fence(), isRetriable)
+    if (policyOf(spec.worker, spec.connector) === 'stop') await this.#rejectOpenGaps()
     const offsets = await openOffsets(parts, spec.connector)
     this.#offsets = offsets
-    this.#gap.load()
-    this.#possibleGap.load()
+    this.#gaps
+      .adoptEarlier(this.taskId)
+      .catch((error: unknown) =>
+        parts.platform.logger.warn({ ...this.fields, error }, "could not read a task's earlier gaps"),
+      )
     try {
       signal.throwIfAborted()
       const { logger } = contextOf(parts, { properties: spec.connector, secrets: spec.secrets }, signal)
       const handle = this.#launch({
-        spec,
+        spec: { ...spec, gaps: this.#gaps.entries },
         host: this.#host(offsets),
         counters: this.counters,
         logger: logger.child({ task: this.taskId }),
@@ -133,7 +153,16 @@ export class TaskRun extends JobRun {
     ])
   }
 
-  #spec(): TaskSpec {
+  /** A restart must not pass a gap, although the next run may not find it again. */
+  async #rejectOpenGaps(): Promise<void> {
+    await this.options.parts.notes.catchUp()
+    const [gap] = this.#gaps.listStopping(this.taskId)
+    if (gap === undefined) return
+    this.#stoppedAt = []
+    throw stopError(gap.message)
+  }
+
+  #spec(): Omit<TaskSpec, 'gaps'> {
     const { parts } = this.options
     const { name, taskId } = this
     const connector = parts.secrets.resolve({ ...parts.configs.state.connectors.get(name), name })
@@ -179,8 +208,15 @@ export class TaskRun extends JobRun {
       reportProblem: (problem) => {
         this.#problem = problem && traceOf(problem, this.secrets)
       },
-      reportGap: (gap) => this.#gap.report(traceOf(gap, this.secrets)),
-      reportPossibleGap: (gap) => this.#possibleGap.report(traceOf(gap, this.secrets)),
+      reportGap: ({ gap, policy }) => {
+        if (policy === 'stop') this.#stoppedAt = [...(this.#stoppedAt ?? []), gap]
+        return this.#gaps.report(gap, policy, this.taskId)
+      },
+      readNotes: async ({ kind, isFresh }) => {
+        if (isFresh) await parts.notes.catchUp()
+        return parts.notes.all(kind, this.name)
+      },
+      storeNotes: ({ kind, changes }) => parts.notes.put(kind, this.name, changes),
       readNote: (key) => parts.offsets.get(WORKER_NOTES, key),
       storeNote: (note) => parts.offsets.put(WORKER_NOTES, [note]),
       readOffset: (partition) => offsets.get(partition),

@@ -12,6 +12,7 @@ import { within } from '../runtime/waiting.ts'
 import type { DistributedConfig } from '../settings/distributed-settings.ts'
 import { type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
 import type { ConfigStore } from '../storage/config-store.ts'
+import type { ConnectorNotes } from '../storage/connector-notes.ts'
 import type { FencingWriter } from '../storage/fencing-writer.ts'
 import type { OffsetStore } from '../storage/offset-store.ts'
 import type { StatusStore } from '../storage/status-store.ts'
@@ -54,6 +55,7 @@ export interface WorkerParts extends WorkerBase {
   readonly configs: ConfigStore
   readonly statuses: StatusStore
   readonly offsets: OffsetStore
+  readonly notes: ConnectorNotes
   /** Whether followers can reach the leader. Without a REST API they write the config topic themselves. */
   readonly hasPeerRequests: boolean
   /** Set if `exactly.once.source.support` is `preparing` or `enabled`. */

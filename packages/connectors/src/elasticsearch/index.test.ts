@@ -55,12 +55,12 @@ describe('with scripted responses', () => {
 
   test('reports a placeholder that overwrites a large value', async () => {
     const { url } = await scripted([201, 200])
-    const gaps: string[] = []
+    const gaps: unknown[] = []
     const task = await start(url, {}, { reportGap: (gap) => void gaps.push(gap) })
     await task.put(
       ['text', '__debezium_unavailable_value'].map((body, offset) => sinkRecord(offset, { key: 'a', value: { body } })),
     )
-    expect(gaps).toEqual([expect.stringContaining('TOAST')])
+    expect(gaps).toEqual([expect.objectContaining({ code: 'LARGE_VALUE_LOST' })])
   })
 
   test('does not report a placeholder in a topic whose documents are appended', async () => {

@@ -79,10 +79,13 @@ export class HttpSinkTask implements SinkTask {
     // No task gets the record that could confirm the URL while all of them wait for this commit.
     if (this.#isUnconfirmed && this.#context.isAwaited?.()) {
       this.#isUnconfirmed = false
-      this.#context.reportGap?.(
-        "a delete found nothing. If http.api.url is wrong, correct it and reset the sink's offsets",
-        { isCertain: false },
-      )
+      this.#context.reportGap?.({
+        code: 'CHANGE_MAYBE_NOT_APPLIED',
+        subject: 'http.api.url',
+        at: this.#context.platform.clock.now(),
+        detail: 'a delete found nothing',
+        remedy: "If http.api.url is wrong, correct it and reset the sink's offsets",
+      })
     }
     return this.#isUnconfirmed ? [] : offsets
   }

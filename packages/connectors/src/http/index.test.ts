@@ -167,7 +167,7 @@ describe('the sink', () => {
     expect(await task.preCommit!(offsets)).toEqual([])
     isAwaited.mockReturnValue(true)
     expect(await task.preCommit!(offsets)).toEqual(offsets)
-    expect(reportGap.mock.calls).toEqual([[expect.stringContaining('found nothing'), { isCertain: false }]])
+    expect(reportGap.mock.calls).toEqual([[expect.objectContaining({ code: 'CHANGE_MAYBE_NOT_APPLIED' })]])
   })
 
   test.for<[string, Properties, number]>([
@@ -182,17 +182,17 @@ describe('the sink', () => {
     const task = await start(`${url}/${path}`, settings, { reportGap })
     for (const body of ['text', '__debezium_unavailable_value'])
       await task.put([sinkRecord(0, { key: 'a', value: { id: 1, body } })])
-    expect(reportGap.mock.calls).toEqual(Array(count).fill([expect.stringContaining('TOAST'), { isCertain: false }]))
+    expect(reportGap.mock.calls).toEqual(Array(count).fill([expect.objectContaining({ code: 'LARGE_VALUE_LOST' })]))
   })
 
   test('keeps binary keys apart, and reports those that a converter has decoded', async () => {
     const { url, seen } = await api(() => ({}))
-    const gaps: string[] = []
+    const gaps: unknown[] = []
     const task = await start(`${url}/${slot('key')}`, {}, { reportGap: (gap) => void gaps.push(gap) })
     const keys = [Buffer.of(0, 200), Buffer.of(0, 201), '\ufffd']
     await task.put(keys.map((key, offset) => sinkRecord(offset, { key, value: 'x' })))
     expect(seen()).toEqual(['POST /%00%c8 x', 'POST /%00%c9 x', 'POST /%EF%BF%BD x'])
-    expect(gaps).toEqual([expect.stringContaining('not UTF-8')])
+    expect(gaps).toEqual([expect.objectContaining({ code: 'KEYS_COLLIDE' })])
   })
 
   test('times out if the API never responds, and keeps the records when the task stops', async () => {

@@ -108,7 +108,7 @@ describe.skipIf(!hasRedis)('the Redis sink', { tags: 'databases' }, () => {
     const task = await (await redisServer()).start({}, { reportGap })
     await task.put(history)
     await task.put(changes(['a', '{"id":1,"body":"__debezium_unavailable_value"}']))
-    expect(reportGap.mock.calls).toEqual([[expect.stringContaining('TOAST'), { isCertain: false }]])
+    expect(reportGap.mock.calls).toEqual([[expect.objectContaining({ code: 'LARGE_VALUE_LOST' })]])
   })
 
   test('makes the worker retry while the server is full, and reconnects', async () => {

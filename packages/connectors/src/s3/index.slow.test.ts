@@ -396,19 +396,6 @@ test('does not round a long when it projects a record onto a newer schema', asyn
   await expect(task.put(records)).rejects.toThrow('would be rounded')
 })
 
-test('reports once that the time of a directory seems to be in seconds', async () => {
-  const gaps: string[] = []
-  const bucket = await newBucket({
-    ...partitioner('Daily'),
-    timezone: 'UTC',
-    locale: 'en',
-    'timestamp.extractor': 'RecordField',
-  })
-  const task = await bucket.start({}, { reportGap: (gap) => void gaps.push(gap) })
-  await task.put([0, 1].map((offset) => sinkRecord(offset, { value: { timestamp: 1_700_000_000 } })))
-  expect(gaps).toEqual([expect.stringContaining('unix.precision=seconds')])
-})
-
 test("does not overwrite its successor's object with fewer records after a stall", async () => {
   const bucket = await newBucket({ 'rotate.schedule.interval.ms': '60000', timezone: 'UTC' })
   const { platform: real } = sinkContext()

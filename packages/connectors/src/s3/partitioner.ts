@@ -1,5 +1,5 @@
 import { DataError, type SinkRecord, type TaskContext } from '@ottla/connect'
-import { described, guessOtherEpochUnit } from '@ottla/connect/formats'
+import { described } from '@ottla/connect/formats'
 import { DAY_MS, JodaDateFormat } from '@ottla/java-compat/dates'
 import { TimeZone } from '@ottla/java-compat/time-zone'
 import { fieldAt } from '../records/field-at.ts'
@@ -36,16 +36,8 @@ function extractorOf(settings: S3Settings, zone: TimeZone, context: TaskContext)
   if (extractor === 'Wallclock') return () => clock.now()
   const dates = new DateReader([], zone, clock.now())
   const source = extractor === 'Record' ? 'the timestamp of the record' : `the field ${field}`
-  let otherUnit: string | undefined
   return (record) => {
     const value = extractor === 'Record' ? record.timestamp : fieldAt(record.value, field)
-    if (otherUnit === undefined && typeof value === 'number') {
-      otherUnit = guessOtherEpochUnit(value)
-      if (otherUnit !== undefined)
-        context.reportGap?.(
-          `${source} seems to count ${otherUnit}, but is read as milliseconds. Convert a field with TimestampConverter$Value and unix.precision=${otherUnit}`,
-        )
-    }
     const isNumeric = typeof value === 'number' || value instanceof Number || value instanceof Date
     const timeMs = typeof value === 'string' ? dates.timestamp(value) : isNumeric ? Number(value) : undefined
     if (timeMs !== undefined && Math.abs(timeMs) <= TIME_MS_MAX) return timeMs

@@ -92,7 +92,7 @@ export class GapLedger {
     const nowMs = this.#options.clock.now()
     const occurrence = occurrenceOf(gap)
     const isRepeat = open !== undefined && nowMs - open.lastMs < REPEAT_MS
-    if (isRepeat && (decision === 'continue' || open.occurrences.includes(occurrence))) return decision
+    if (isRepeat && (policy === 'continue' || open.occurrences.includes(occurrence))) return decision
     const message = shorten(formatGap(gap), MESSAGE_LENGTH_MAX)
     this.#options.logger?.[isCertain ? 'error' : 'warn'](
       { id, code, gap: message },

@@ -106,6 +106,11 @@ const values = {
     'The field has a default, a null or another substitute.',
     'Correct the producer or the schema, and send the records again',
   ),
+  VALUE_AMBIGUOUS: possible(
+    'a value has a form that readers take for another type',
+    'A reader of the topic may change the field.',
+    'Change the field or its format as the message says, and send the records again',
+  ),
   FIELD_DROPPED: certain(
     'a field has no place in the output',
     'The field is missing.',
@@ -129,6 +134,64 @@ const sources = {
     'The topics have changes that the database has lost.',
     RESNAPSHOT,
   ),
+  ROWS_SKIPPED: certain(
+    'rows have appeared at positions that a polling source had passed',
+    'These rows are missing.',
+    "Reset the connector's offsets",
+  ),
+  ROWS_MAYBE_SKIPPED: possible(
+    "a table's IDs are used again, it has more rows than before a restart, or a file was rotated",
+    'Rows or lines may be missing.',
+    "Reset the connector's offsets",
+  ),
+  ROWS_REPEATED: possible(
+    'a late row has the offset of rows that were delivered',
+    'A copy that only appends has those rows twice.',
+    'Remove the duplicates, and use mode=timestamp+incrementing with a unique ID',
+  ),
+  ACL_REVOKED: certain(
+    'a permission that MirrorMaker has copied was revoked in the source',
+    'The principal can still use the remote topic.',
+    'Delete the ACL in the target, or set sync.topic.acls.remove.revoked=true',
+  ),
+  SCHEMA_REJECTED: possible(
+    'errors.tolerance=all skips records whose schema the registry rejects or lacks',
+    'All records with that schema are missing.',
+    "Register the schema or change the subject's compatibility, and reset the connector's offsets",
+  ),
+}
+
+const sinks = {
+  CHANGE_NOT_APPLIED: certain(
+    'a transform or sink cannot apply a delete, a truncation or an update',
+    'The copy keeps the old row or value.',
+    'Change the setup as the message says, and correct the copy',
+  ),
+  CHANGE_MAYBE_NOT_APPLIED: possible(
+    'an update or delete may not have found its row',
+    'The copy may keep an old row, or lack one.',
+    'Change the setup as the message says, and correct the copy',
+  ),
+  LARGE_VALUE_LOST: certain(
+    'the placeholder for an unchanged large (TOAST) value overwrites that value',
+    'The field has the placeholder or a null.',
+    'In the source, set REPLICA IDENTITY FULL or add ReselectColumnsPostProcessor, and take a snapshot',
+  ),
+  KEY_NOT_UNIQUE: certain(
+    'the target cannot find the earlier row of a key',
+    'A key has several rows, and deletes miss some of them.',
+    'Rebuild the copy as the message says',
+  ),
+  KEYS_COLLIDE: possible(
+    'different keys or source tables share rows of the target',
+    "A change may overwrite or delete another key's row.",
+    'Give each key its own row as the message says, and rebuild the copy',
+  ),
+  COLUMN_REPLACED: certain(
+    'the source has a new column in place of another one',
+    'After a rename, unchanged rows have their value in the old column.',
+    'After a rename, take a snapshot',
+  ),
 }
 
 const others = {
@@ -145,11 +208,12 @@ export const gapSections = {
   'Positions in topics': positions,
   Values: values,
   Sources: sources,
+  'Sinks and tables': sinks,
   'Other plug-ins': others,
 }
 
 /** Every kind of gap, by its code. Codes are stored and appear in metrics, so a released code is never renamed. */
-export const gapKinds = Object.freeze({ ...positions, ...values, ...sources, ...others })
+export const gapKinds = Object.freeze({ ...positions, ...values, ...sources, ...sinks, ...others })
 
 /** The code of a gap, such as `READER_OVERTAKEN`. */
 export type GapCode = keyof typeof gapKinds

@@ -57,7 +57,6 @@ it('shows that records have fields outside their schema, and continues', () =>
     const schema = { type: 'struct', fields: [{ field: 'id', type: 'int32' }] }
     await scene.send({ schema, payload: { id: 1 } }, { schema, payload: { id: 2, note: 'gift' } })
     await scene.start({
-      'task.on.gap': 'stop',
       'value.converter': 'DetectingConverter',
       'value.converter.schemas.enable': 'true',
     })
@@ -66,7 +65,7 @@ it('shows that records have fields outside their schema, and continues', () =>
     expect(await tables.describe('orders')).toMatchObject({
       state: 'RUNNING',
       rows: 2,
-      errors: [expect.stringContaining('does not declare')],
+      errors: [expect.stringContaining('a field has no place')],
     })
   }))
 

@@ -77,10 +77,7 @@ describe('routed upserts', { tags: 'slow' }, () => {
     }),
   )
 
-  it.each([
-    ['_kafka', 'only tombstones'],
-    ['', 'including rows from other topics'],
-  ])("report a tombstone from another topic, with the metadata column '%s'", (column, message) =>
+  it('report a tombstone from another topic without the metadata column', () =>
     SinkScene.run(async (scene) => {
       await scene.client.admin.topics.create([{ name: 'users', partitions: 1 }])
       await scene.client.produce('users', [{ key: '{"id":1}', value: '{"id":1,"to":"us"}' }])
@@ -88,13 +85,12 @@ describe('routed upserts', { tags: 'slow' }, () => {
         ...LISTED,
         topics: 'orders,users',
         'iceberg.tables.default-id-columns': 'id',
-        'tables.metadata.column': column,
+        'tables.metadata.column': '',
         'task.on.gap': 'stop',
       })
       await scene.send([{ id: 1 }, null])
-      expect([scene.failure, readTrace(scene)]).toEqual([undefined, expect.stringContaining(message)])
-    }),
-  )
+      expect([scene.failure, readTrace(scene)]).toEqual([undefined, expect.stringContaining('rows from other topics')])
+    }))
 
   it("apply a delete event's tombstone only to the tables of its source table", () =>
     SinkScene.run(async (scene) => {
@@ -258,18 +254,6 @@ describe('converters', { tags: 'slow' }, () => {
       expect(scene.progress.gaps).toHaveLength(1)
     }, COMPACTED),
   )
-
-  it('report a new schema ID in keys that are not decoded, also after a restart', () =>
-    SinkScene.run(async (scene) => {
-      const record = (hex: string) => [Buffer.from(hex, 'hex').toString(), '\0\0\0\0\x01\x02']
-      const values = { 'value.converter': 'ByteArrayConverter' }
-      await scene.start(values)
-      await scene.send(...['0000000001000000', '0000000002000000', '000000000702'].map(record))
-      expect(readTrace(scene)).toBeUndefined()
-      await scene.start({ ...values, 'key.converter': 'DetectingConverter', 'task.on.gap': 'stop' })
-      await scene.send(record('000000000802'))
-      expect([scene.failure, readTrace(scene)]).toEqual([undefined, expect.stringContaining('ID 7 to schema ID 8')])
-    }, COMPACTED))
 
   it('reject a mistyped value only if the transforms keep it', () =>
     SinkScene.run(async (scene) => {

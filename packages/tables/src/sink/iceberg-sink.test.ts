@@ -124,34 +124,28 @@ describe('appends', () => {
 })
 
 describe('upserts', () => {
-  it(
-    'stop at missing offsets after lagging for longer than tombstones stay, but not after being idle',
-    { tags: 'slow' },
-    () =>
-      SinkScene.run(
-        async (scene) => {
-          const producer = scene.client.producer({ transactionalId: 'shop' })
-          const writeWhileStopped = async (id: number, stoppedMs: number) => {
-            await scene.stop()
-            // To a consumer, a transaction marker looks like a removed tombstone.
-            await producer.transaction((transaction) =>
-              transaction.send('orders', { key: String(id), value: `{"id":${id}}` }),
-            )
-            await scene.world.sleep(stoppedMs)
-            await scene.start()
-          }
+  it('take no transaction marker for a lost tombstone, however long they have lagged', { tags: 'slow' }, () =>
+    SinkScene.run(
+      async (scene) => {
+        const producer = scene.client.producer({ transactionalId: 'shop' })
+        const writeWhileStopped = async (id: number, stoppedMs: number) => {
+          await scene.stop()
+          // To a consumer, a transaction marker looks like a removed tombstone.
+          await producer.transaction((transaction) =>
+            transaction.send('orders', { key: String(id), value: `{"id":${id}}` }),
+          )
+          await scene.world.sleep(stoppedMs)
           await scene.start()
-          await scene.send(['1', { id: 1 }])
-          await scene.world.sleep(80_000)
-          await writeWhileStopped(2, 1000)
-          await writeWhileStopped(3, 80_000)
-          expect(scene.failure).toContain('tombstones before offset 5 may have been missed')
-          expect(await scene.ids()).toEqual([1, 2])
-          await scene.start({ 'tables.on.gap': 'continue' })
-          expect([await scene.ids(), scene.progress.gaps!.length]).toEqual([[1, 2, 3], 1])
-        },
-        { configs: { 'cleanup.policy': 'compact', 'delete.retention.ms': '70000' } },
-      ),
+        }
+        await scene.start()
+        await scene.send(['1', { id: 1 }])
+        await scene.world.sleep(80_000)
+        await writeWhileStopped(2, 1000)
+        await writeWhileStopped(3, 80_000)
+        expect([scene.failure, await scene.ids(), scene.progress.gaps]).toEqual([undefined, [1, 2, 3], undefined])
+      },
+      { configs: { 'cleanup.policy': 'compact', 'delete.retention.ms': '70000' } },
+    ),
   )
 
   scenario(
@@ -325,7 +319,7 @@ describe('the position', () => {
       await scene.client.admin.topics.delete(['orders'])
       await scene.client.admin.topics.create([{ name: 'orders', partitions: 1 }])
       await scene.send({ id: 2 }, { id: 3 })
-      expect(scene.failure).toContain('the topic orders was re-created')
+      expect(scene.failure).toContain('the topic orders was deleted and created again')
       await scene.start({ 'tables.on.gap': onGap })
       expect(await scene.ids()).toEqual(ids)
     })

@@ -1,11 +1,8 @@
 import type { ConnectSchema, SinkContext, SinkRecord } from '@ottla/connect'
-import { bufferOf } from '@ottla/platform'
 import type { StringMap } from '../format/metadata.ts'
 
 /** The table property with this prefix and a topic's name describes the schema of the topic's first key. */
 const PREFIX = 'ottla.key-schema.'
-/** Binary longs and UUIDs can start like a registry's header. */
-const AMBIGUOUS_LENGTHS = [8, 16]
 
 /** Reports a change of the key's schema after which a table may no longer find its earlier rows. */
 export class KeySchemas {
@@ -13,7 +10,7 @@ export class KeySchemas {
   readonly properties: Record<string, string> = {}
   readonly #context: SinkContext
   readonly #stored: StringMap
-  readonly #last = new Map<string, ConnectSchema | number>()
+  readonly #last = new Map<string, ConnectSchema>()
   readonly #reported = new Set<string>()
 
   constructor(context: SinkContext, stored: StringMap) {
@@ -22,39 +19,26 @@ export class KeySchemas {
   }
 
   /** `isRespelled` says whether the table converts structured keys to their earlier form. */
-  observe(record: SinkRecord, isRespelled: boolean): void {
-    const { keySchema, originalTopic: topic } = record
-    if (keySchema?.fields && isRespelled) return
-    const schema = keySchema?.fields ? keySchema : this.#findSchemaId(record)
-    if (schema === undefined || schema === this.#last.get(topic) || this.#reported.has(topic)) return
+  observe({ keySchema: schema, originalTopic: topic }: SinkRecord, isRespelled: boolean): void {
+    if (!schema?.fields || isRespelled || schema === this.#last.get(topic) || this.#reported.has(topic)) return
     this.#last.set(topic, schema)
-    const current = typeof schema === 'number' ? `schema ID ${schema}` : describeFields(schema)
+    const current = describeFields(schema)
     const first = this.#findFirst(topic) ?? current
     this.properties[PREFIX + topic] = first
     if (first === current) return
     this.#reported.add(topic)
-    const remedy =
-      typeof schema === 'number'
-        ? "the key.converter of the keys' format"
-        : "a transform that keeps the key's fields and types the same, or with one topic and no routing"
-    this.#context.reportGap?.(
-      `the keys of ${topic} have changed from ${first} to ${current}, so updates and deletes may miss their rows. Rebuild the table with ${remedy}`,
-      { isCertain: false },
-    )
+    this.#context.reportGap?.({
+      code: 'CHANGE_MAYBE_NOT_APPLIED',
+      subject: topic,
+      at: current,
+      detail: `the keys of ${topic} have changed from ${first} to ${current}, so updates and deletes may miss their rows`,
+      remedy:
+        "Rebuild the table with a transform that keeps the key's fields and types the same, or with one topic and no routing",
+    })
   }
 
   #findFirst(topic: string): string | undefined {
     return this.properties[PREFIX + topic] ?? this.#stored[PREFIX + topic]
-  }
-
-  /** Returns the ID in a registry's header that the converter has left in the key. */
-  #findSchemaId({ key, consumed, originalTopic }: SinkRecord): number | undefined {
-    const raw = consumed?.key
-    if (!raw || raw.length <= 5 || raw[0] !== 0 || raw[1] !== 0) return undefined
-    const isRaw = key instanceof Uint8Array ? key.length === raw.length : typeof key === 'string' && key[0] === '\0'
-    const isLikely = consumed?.value?.[0] === 0 && !AMBIGUOUS_LENGTHS.includes(raw.length)
-    if (!isRaw || !(isLikely || this.#findFirst(originalTopic))) return undefined
-    return bufferOf(raw).readInt32BE(1) || undefined
   }
 }
 

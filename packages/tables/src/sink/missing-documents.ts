@@ -36,13 +36,10 @@ export class MissingDocuments {
     else if (!this.#sinceMs.has(id) && this.#sinceMs.size < KEYS_MAX) this.#sinceMs.set(id, this.#clock.monotonicMs())
   }
 
-  takeGaps(): string[] {
+  /** Returns the number of updates that had no document and no delete after them. */
+  takeCount(): number {
     const count = this.#sinceMs.size
     this.#sinceMs.clear()
-    return count === 0
-      ? []
-      : [
-          `${count} updates had no document and no delete after them, which capture.mode=change_streams_update_full prevents`,
-        ]
+    return count
   }
 }

@@ -3,7 +3,7 @@ import { isCapturedChange } from '../rows/change-events.ts'
 import type { SinkConfig } from './sink-config.ts'
 import type { Cursor } from './source-topics.ts'
 
-const SAMPLE_RECORDS = 1000
+const REPLAYED_OFFSETS = 1000
 /** These fields are the same in all events of a row. */
 const SOURCE_NAME = /^source\.(name|db|schema|table|collection)$/
 
@@ -19,7 +19,6 @@ export class RoutedTombstones {
   readonly #replayed = new Set<Cursor>()
   /** The table of each topic's events, or null if they have several. */
   readonly #onlyTables = new Map<string, string | null>()
-  readonly #checkedTopics = new Set<string>()
 
   constructor(config: SinkConfig, context: SinkContext, route: Route) {
     this.#route = route
@@ -42,16 +41,20 @@ export class RoutedTombstones {
     if (this.#isRoutedBySource && !this.#replayed.has(cursor))
       return this.#replayPrevious(record, cursor).then(() => this.narrow(record, cursor, tables))
     if (this.#onlyTables.get(cursor.topic) === null)
-      this.#context.reportGap?.(
-        `a tombstone of ${cursor.topic} follows no delete event, so it deletes its ID from all routed tables. If the source tables share IDs, give each its own topic, and rebuild the tables`,
-        { isCertain: false },
-      )
-    if (this.#config.listsOneTopic || this.#checkedTopics.has(cursor.topic)) return tables
-    this.#checkedTopics.add(cursor.topic)
-    return this.#findDoubt(cursor, tables[0]!).then((doubt) => {
-      if (doubt !== undefined) this.#context.reportGap?.(doubt, { isCertain: false })
-      return tables
-    })
+      this.#context.reportGap?.({
+        code: 'KEYS_COLLIDE',
+        subject: cursor.topic,
+        detail: `a tombstone of ${cursor.topic} follows no delete event, so it deletes its ID from all routed tables`,
+        remedy: 'If the source tables share IDs, give each its own topic, and rebuild the tables',
+      })
+    if (!this.#config.listsOneTopic && this.#config.tableOf(tables[0]!).metadataColumn === '')
+      this.#context.reportGap?.({
+        code: 'KEYS_COLLIDE',
+        subject: cursor.topic,
+        detail: `a tombstone of ${cursor.topic} deletes its ID from all routed tables, including rows from other topics`,
+        remedy: 'If the topics share IDs, rebuild the tables with tables.metadata.column=_kafka',
+      })
+    return tables
   }
 
   #observe({ value, consumed }: SinkRecord, cursor: Cursor, tables: readonly string[]): void {
@@ -68,24 +71,12 @@ export class RoutedTombstones {
   async #replayPrevious({ originalOffset }: SinkRecord, cursor: Cursor): Promise<void> {
     this.#replayed.add(cursor)
     const { topic, partition } = cursor
-    const length = Math.min(originalOffset, SAMPLE_RECORDS)
+    const length = Math.min(originalOffset, REPLAYED_OFFSETS)
     const offsets = Array.from({ length }, (_, index) => originalOffset - length + index)
     for await (const given of this.#context.readAt!({ topic, partition }, offsets)) {
       const record = this.#context.reader!.parse(given)
       const tables = this.#route(record)
       if (!(tables instanceof Error)) this.#observe(record, cursor, tables)
     }
-  }
-
-  async #findDoubt({ topic, partition }: Cursor, table: string): Promise<string | undefined> {
-    if (this.#config.tableOf(table).metadataColumn === '')
-      return `a tombstone of ${topic} deletes its ID from all routed tables, including rows from other topics. If the topics share IDs, rebuild the tables with tables.metadata.column=_kafka`
-    const { client } = this.#context.reader!
-    let count = 0
-    for await (const { value } of client.read({ topic, partition, from: 'earliest', until: 'end' })) {
-      if (value !== null) return undefined
-      if (++count === SAMPLE_RECORDS) break
-    }
-    return `${topic} seems to have only tombstones, which do not delete routed rows from other topics. Send each tombstone to its row's topic`
   }
 }

@@ -4,7 +4,7 @@ import { assert, type Logger, minOf, once, rateLimited, shorten } from '@ottla/p
 import { PermanentError } from '../format/permanent-error.ts'
 import { isCapturedChange } from '../rows/change-events.ts'
 import { DeadLetters } from './dead-letters.ts'
-import { findGap, gapError } from './positions.ts'
+import { followPositions, reportGaps } from './position-checks.ts'
 import { RoutedTombstones } from './routed-tombstones.ts'
 import { compileRouter, listTables } from './router.ts'
 import { defaultTableOf } from './sink-config.ts'
@@ -40,7 +40,6 @@ export class Session {
   readonly #tombstones: RoutedTombstones
   #lastRejected: SinkRecord['consumed']
   #hasReportedRoute = false
-  #hasReportedTombstone = false
   #topics: readonly SourceTopic[] = []
 
   constructor(host: WriterHost) {
@@ -90,19 +89,18 @@ export class Session {
     this.#topics = await describeTopics(context.reader!.client, this.cursors)
     for (const { topic } of this.#route === undefined ? [] : this.#topics)
       if (Number.isFinite(await readTombstoneRetention(context.reader!.client, topic))) this.#compacted.add(topic)
-    for (const { topic, partition, truncatedTo } of context.reader!.lostPositions())
-      if (truncatedTo !== undefined) this.#topicOf(topic).endOffsets[partition] = truncatedTo
     for (const [label, writer] of this.#writers) {
       const topics = this.#topics.filter(({ topic }) => this.#byTopic.get(topic)!.tables.includes(label))
       await writer.open(new TableLedger(config, 'listed', topics, this.cursors))
     }
+    const storedOf = (cursor: Cursor) =>
+      config.isDynamic
+        ? [undefined]
+        : this.#byTopic.get(cursor.topic)!.tables.map((label) => this.#writers.get(label)!.ledger.offsetOf(cursor))
+    const unplaced = this.cursors.filter((cursor) => storedOf(cursor).includes(undefined))
+    const resumed = await this.#resume(unplaced.map(checkpointOf))
     for (const cursor of this.cursors) {
-      const stored = this.#byTopic
-        .get(cursor.topic)!
-        .tables.map((label) => this.#writers.get(label)!.ledger.offsetOf(cursor))
-      cursor.offset = minOf(
-        (config.isDynamic ? [undefined] : stored).map((offset) => offset ?? this.#resume(checkpointOf(cursor))),
-      )
+      cursor.offset = minOf(storedOf(cursor).map((offset) => offset ?? resumed[unplaced.indexOf(cursor)]!))
       assert(cursor.offset >= 0, 'a session has no offset to start from')
     }
   }
@@ -174,24 +172,31 @@ export class Session {
       if (routed.includes(label) || cursor.offset < (writer.ledger.offsetOf(cursor) ?? 0)) continue
       if (writer.evict(record) || this.#hasReportedRoute || !earlier.includes(label)) continue
       this.#hasReportedRoute = true
-      this.#host.context.reportGap?.(
-        `${cursor.topic} has several routes, and a key whose ${routeField} changes keeps its old row in a table such as ${label}. To accept that, set tables.on.route.change=keep. Otherwise, rebuild the tables with tables.on.route.change=move, iceberg.tables, tables.metadata.column and no transform of the key`,
-      )
+      this.#host.context.reportGap?.({
+        code: 'KEY_NOT_UNIQUE',
+        subject: cursor.topic,
+        detail: `${cursor.topic} has several routes, and a key whose ${routeField} changes keeps its old row in a table such as ${label}`,
+        remedy:
+          'To accept that, set tables.on.route.change=keep. Otherwise, rebuild the tables with tables.on.route.change=move, iceberg.tables, tables.metadata.column and no transform of the key',
+      })
     }
   }
 
   #reportSkippedTombstone({ value }: SinkRecord, cursor: Cursor): void {
     const isRedundant = this.#afterDelete.delete(cursor)
     if (isCapturedChange(value) && value.op === 'd') this.#afterDelete.add(cursor)
-    if (value !== null || isRedundant || this.#hasReportedTombstone) return
+    if (value !== null || isRedundant) return
     const { config, context } = this.#host
     const { mode, idColumns } = config.tableOf(defaultTableOf(cursor.topic))
     const upserts = mode === 'auto' ? idColumns.length > 0 || this.#compacted.has(cursor.topic) : mode === 'upsert'
     if (!upserts && !this.#listWriters().some(({ isUpsert }) => isUpsert)) return
-    this.#hasReportedTombstone = true
-    context.reportGap?.(
-      `dynamic routing finds no table for the tombstone at offset ${cursor.offset} of ${cursor.topic}-${cursor.partition}, so deleted rows stay. List the tables in iceberg.tables instead, and send the tombstones again`,
-    )
+    context.reportGap?.({
+      code: 'CHANGE_NOT_APPLIED',
+      subject: cursor.topic,
+      at: `${cursor.partition} ${cursor.offset}`,
+      detail: `dynamic routing finds no table for the tombstone at offset ${cursor.offset} of ${cursor.topic}-${cursor.partition}, so deleted rows stay`,
+      remedy: 'List the tables in iceberg.tables instead, and send the tombstones again',
+    })
   }
 
   async #writeSlowly(writer: TableWriter, record: SinkRecord, neighbours: readonly SinkRecord[]): Promise<void> {
@@ -235,15 +240,14 @@ export class Session {
     return writer
   }
 
-  /** Returns the offset for a table without a position of its own. */
-  #resume(checkpoint: Checkpoint): number {
-    const source = this.#topicOf(checkpoint.topic)
-    if ((checkpoint.topicId ?? source.topicId) !== source.topicId) return source.startOffsets[checkpoint.partition]!
-    const gap = findGap(source, checkpoint)
-    if (gap === undefined) return checkpoint.offset
-    if (this.#host.config.settings['tables.on.gap'] === 'stop') throw gapError("the connector's group", [gap.message])
-    this.#host.context.logger.warn({ gap: gap.message }, 'the connector continues after a gap')
-    return gap.offset
+  /** Returns the offsets for tables without positions of their own. */
+  async #resume(checkpoints: readonly Checkpoint[]): Promise<number[]> {
+    const { config, context } = this.#host
+    const checked = await followPositions(context, checkpoints, { own: checkpoints, onGap: 'continue' })
+    // The tables that have rows of a replaced topic report that themselves.
+    const gaps = checked.flatMap((one) => (one.isReplaced ? [] : one.gaps))
+    reportGaps(context, gaps, config.settings['tables.on.gap'])
+    return checked.map(({ next }) => next.offset)
   }
 
   #topicOf(name: string): SourceTopic {

@@ -1,16 +1,14 @@
 import type { Client } from '@ottla/client'
-import { readTombstoneRetention } from '@ottla/client/parts'
+import { readRestoreEpochs, readTombstoneRetention, type TopicOrigin } from '@ottla/client/parts'
 import type { TopicPartition } from '@ottla/connect'
-import { readRestoreEpochs, type TopicOrigin } from '@ottla/connect/parts'
 import { assert, noteSituation } from '@ottla/platform'
 import { PermanentError } from '../format/permanent-error.ts'
 import { FencedError } from '../table/table.ts'
 
-/** A topic as it was when a session began. The arrays are indexed by partition. */
+/** A topic as it was when a session began. Its offsets are indexed by partition. */
 export interface SourceTopic extends TopicOrigin {
   readonly topic: string
   readonly startOffsets: readonly number[]
-  readonly endOffsets: number[]
 }
 
 /** An assigned partition. All of its records from the session's start up to `offset` are buffered or committed. */
@@ -41,8 +39,7 @@ export async function describeTopics(client: Client, assigned: readonly TopicPar
   for (const [at, { name: topic, id, partitions }] of found.entries()) {
     const all = partitions.map((_, partition) => ({ topic, partition }))
     const startOffsets = await admin.partitions.offsetsAt(all, 'earliest')
-    const endOffsets = await admin.partitions.offsetsAt(all, 'latest', 'read-uncommitted')
-    topics.push({ topic, topicId: id ?? '', clusterId, restoreEpoch: epochs[at], startOffsets, endOffsets })
+    topics.push({ topic, topicId: id ?? '', clusterId, restoreEpoch: epochs[at], startOffsets })
   }
   await verifyTopics(client, topics)
   return topics

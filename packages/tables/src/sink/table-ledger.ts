@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Client } from '@ottla/client'
+import type { SinkContext } from '@ottla/connect'
 import { assert, noteSituation } from '@ottla/platform'
 import { headOf, type TableMetadata } from '../format/metadata.ts'
 import { type Incident, type Progress, readProgress } from '../format/progress.ts'
 import { FencedError, type Table } from '../table/table.ts'
-import { findMoves } from './moves.ts'
-import { gapError, haveSamePositions, offsetOf, reconcile, withGaps, withOffsets } from './positions.ts'
+import { followPositions, reportGaps } from './position-checks.ts'
+import { haveSamePositions, listPositions, offsetOf, reconcile, withGaps, withOffsets } from './positions.ts'
 import type { SinkConfig } from './sink-config.ts'
-import type { Cursor, SourceTopic } from './source-topics.ts'
+import { type Cursor, type SourceTopic, verifyTopics } from './source-topics.ts'
 
 export const CREATOR_PROPERTY = 'ottla.connector'
 
@@ -52,7 +52,7 @@ export class TableLedger {
   }
 
   /** Reads the table's positions, and first commits new topics and accepted gaps. */
-  async open(table: Table | undefined, client: Client): Promise<void> {
+  async open(table: Table | undefined, context: SinkContext): Promise<void> {
     const isDeadLetters = this.#role === 'dead-letters'
     // Rows that another sink has written end at the group's offsets.
     const isTakenOver =
@@ -61,21 +61,28 @@ export class TableLedger {
       table.metadata.properties?.[CREATOR_PROPERTY] === undefined
     if (table !== undefined) this.progress = readProgress(table.metadata, table.branch)
     const sources = {
-      moves: await findMoves(client, this.progress, this.topics, table?.metadata['last-updated-ms'] ?? 0),
       topics: this.topics,
-      checked: this.#role === 'listed' ? this.cursors : [],
+      own: this.#role === 'listed' ? this.cursors : [],
       followsGroup: this.#config.followsGroup || isTakenOver || isDeadLetters,
       onGap: isDeadLetters ? 'keep-offsets' : this.#config.settings['tables.on.gap'],
     } as const
-    const { progress, gaps, losses, mayBeCopy } = reconcile(this.progress, sources)
+    const positions = listPositions(this.progress, sources, table?.metadata['last-updated-ms'])
+    const checked = await followPositions(context, positions, sources)
+    await verifyTopics(context.reader!.client, this.topics)
+    const progress = reconcile(this.progress, sources, checked)
     if (table !== undefined && !isDeepStrictEqual(progress, this.progress)) {
-      if (gaps.length > 0 && sources.onGap === 'stop') throw gapError(`the table ${table.label}`, gaps, mayBeCopy)
-      const incidents = [...losses, ...gaps]
-      const { clock, logger } = table.platform
+      const collect = (kind: 'gaps' | 'losses') => (isDeadLetters ? [] : checked.flatMap((one) => one[kind]))
+      const incidents = [
+        ...reportGaps(context, collect('losses'), 'continue'),
+        ...reportGaps(context, collect('gaps'), sources.onGap),
+      ]
       await table.commit((metadata) => ({
-        progress: withGaps(reconcile(this.check(table, metadata), sources).progress, incidents, clock.now()),
+        progress: withGaps(
+          reconcile(this.check(table, metadata), sources, checked),
+          incidents,
+          table.platform.clock.now(),
+        ),
       }))
-      for (const gap of incidents) logger.warn({ table: table.label, gap }, 'the table continues after a gap')
     }
     this.#adopt(progress)
   }

@@ -1,6 +1,8 @@
 import { DataError, type SchemaAndValue, type SinkContext, type SinkRecord } from '@ottla/connect'
 import { placeholderBytes } from '@ottla/connect/formats'
+import { TombstoneWatch } from '@ottla/connect/parts'
 import { assert, once } from '@ottla/platform'
+import type { Gap } from '@ottla/platform/gaps'
 import { ConflictError } from '../catalog/catalog.ts'
 import { currentSchemaOf } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
@@ -22,14 +24,14 @@ import { describeKeyFormChange, includeKeyForm, KEY_FORM_PROPERTY } from './key-
 import { KeySchemas } from './key-schemas.ts'
 import { MissingDocuments } from './missing-documents.ts'
 import { designTable } from './new-table.ts'
-import { gapError, withGaps } from './positions.ts'
+import { reportGaps } from './position-checks.ts'
+import { caughtUpMsOf, withCaughtUp, withGaps } from './positions.ts'
 import { RepeatedEvents } from './repeated-events.ts'
 import { findKeyColumns, missingKeyError, RowBatch } from './row-batch.ts'
 import { parseTableLabel, type SinkConfig, type TableConfig } from './sink-config.ts'
 import { isCompacted, verifyTopics } from './source-topics.ts'
 import { readKeyFields } from './stored-key.ts'
 import { CREATOR_PROPERTY, type TableLedger } from './table-ledger.ts'
-import { TombstoneWatch } from './tombstone-watch.ts'
 
 /** The parts of a session that its writers share. */
 export interface WriterHost extends Pick<TableOptions, 'catalog' | 'files'> {
@@ -70,7 +72,7 @@ export class TableWriter {
     this.config = config
     this.#host = host
     this.missingDocuments = new MissingDocuments(host.context.platform.clock)
-    this.#tombstones = new TombstoneWatch(host.context, host.config.intervalMs)
+    this.#tombstones = new TombstoneWatch(host.context.reader!.client, host.context, host.config.intervalMs)
     this.#beforeCommit = beforeCommit
     this.#mode = config.mode
     this.#options = {
@@ -105,7 +107,8 @@ export class TableWriter {
 
   async open(ledger: TableLedger): Promise<void> {
     this.ledger = ledger
-    await ledger.open(this.#table, this.#host.context.reader!.client)
+    await ledger.open(this.#table, this.#host.context)
+    for (const cursor of ledger.cursors) this.#tombstones.open(cursor, caughtUpMsOf(ledger.progress, cursor))
   }
 
   /** Buffers a record if the table is ready for it. Otherwise it returns false, and `write` has to be called. */
@@ -154,7 +157,14 @@ export class TableWriter {
       if (batch.sizeBytes > 0) await this.commit()
       // Once the schema has changed, a restarted task no longer sees the rename.
       const doubt = describePossibleRename(batch.mapper.state.schema, next.schema, change)
-      if (doubt !== undefined) this.#host.context.reportGap?.(doubt)
+      if (doubt !== undefined)
+        this.#host.context.reportGap?.({
+          code: 'COLUMN_REPLACED',
+          subject: table.label,
+          at: next.lastColumnId,
+          detail: doubt,
+          remedy: '',
+        })
       if (await table.changeSchema(batch.base, next.schema, next.lastColumnId))
         table.platform.logger.info(
           { table: table.label, schemaId: table.metadata['current-schema-id'] },
@@ -185,8 +195,15 @@ export class TableWriter {
       if (await this.load()) throw new FencedError(`another writer has created ${this.config.label}`)
       return
     }
-    const gaps = this.isUpsert && !this.#host.config.isDynamic ? await this.#tombstones.inspect(this.ledger) : []
-    if (this.sizeBytes > 0 || this.ledger.hasNews || this.#tombstones.isStale) await this.#commitBatch(table, gaps)
+    const { ledger } = this
+    const watched = this.isUpsert && !this.#host.config.isDynamic ? ledger.cursors : []
+    const skipping = watched.filter((cursor) => cursor.skippedTo > (ledger.offsetOf(cursor) ?? Infinity))
+    const gaps = await this.#tombstones.findGaps(
+      skipping.map((cursor) => ({ ...cursor, offset: ledger.offsetOf(cursor)! })),
+    )
+    await this.#tombstones.measure(watched)
+    const isStale = watched.some((cursor) => this.#tombstones.isStale(cursor, caughtUpMsOf(ledger.progress, cursor)))
+    if (this.sizeBytes > 0 || ledger.hasNews || isStale) await this.#commitBatch(table, gaps)
     else this.ledger.check(table, await table.refresh())
     if (!this.#batch?.isCurrent) this.#dropBatch()
   }
@@ -201,30 +218,38 @@ export class TableWriter {
     this.#batch = undefined
   }
 
-  async #commitBatch(table: Table, gaps: string[]): Promise<void> {
+  async #commitBatch(table: Table, gaps: Gap[]): Promise<void> {
     const { ledger } = this
-    const { clock, logger } = table.platform
+    const { config, context } = this.#host
     await verifyTopics(this.#host.context.reader!.client, ledger.topics)
     const added = (await this.#batch?.flush()) ?? []
     const upserts = this.#batch?.upserts
-    if (upserts?.incompleteCount)
-      gaps.push(
-        `${upserts.incompleteCount} rows lack a large value that was neither in their change event nor in an earlier row, which REPLICA IDENTITY FULL prevents`,
-      )
-    for (const gap of this.missingDocuments.takeGaps()) gaps.push(gap)
+    // A restarted task begins at the same positions, so an acknowledgement covers its next commit.
+    const place = { subject: table.label, at: ledger.cursors.map((cursor) => ledger.offsetOf(cursor)).join() }
+    if (upserts?.incompleteCount) {
+      const detail = `${upserts.incompleteCount} rows lack a large value that was neither in their change event nor in an earlier row, which REPLICA IDENTITY FULL prevents (table ${table.label})`
+      gaps.push({ code: 'LARGE_VALUE_LOST', ...place, detail })
+    }
+    const missingCount = this.missingDocuments.takeCount()
+    if (missingCount > 0) {
+      const detail = `${missingCount} updates had no document and no delete after them, which capture.mode=change_streams_update_full prevents`
+      gaps.push({ code: 'CHANGE_NOT_APPLIED', ...place, detail })
+    }
     let { progress } = ledger
-    const incidents = [...this.#notes.splice(0), ...gaps]
+    const notes = this.#notes.splice(0)
+    const times = ledger.cursors.flatMap((cursor) => {
+      const timeMs = this.#tombstones.caughtUpMsOf(cursor)
+      return timeMs === undefined ? [] : { ...cursor, timeMs }
+    })
     await table.commit(async (metadata) => {
-      const advanced = this.#tombstones.addTimes(ledger.advance(ledger.check(table, metadata)))
-      progress = withGaps(this.#repeats.addPositions(advanced), incidents, clock.now())
+      const advanced = withCaughtUp(ledger.advance(ledger.check(table, metadata)), times)
       // The gaps of a fenced writer mean nothing, so this comes after the check of the positions.
-      if (gaps.length > 0 && this.#host.config.settings['tables.on.gap'] === 'stop')
-        throw gapError(`the table ${table.label}`, gaps)
+      const incidents = [...notes, ...reportGaps(context, gaps, config.settings['tables.on.gap'])]
+      progress = withGaps(this.#repeats.addPositions(advanced), incidents, table.platform.clock.now())
       const deletes = (await upserts?.deleteOldRows(metadata)) ?? { added: [], removed: [] }
       const properties = this.#mode === 'auto' ? {} : { [MODE_PROPERTY]: this.#mode, ...this.#rowProperties }
       return { added: [...added, ...deletes.added], removed: deletes.removed, progress, properties }
     })
-    for (const gap of incidents) logger.warn({ table: table.label, gap }, 'the table continues after a gap')
     upserts?.clear()
     ledger.noteCommit(progress)
   }
@@ -242,7 +267,7 @@ export class TableWriter {
     const form = includeKeyForm(this.#keyForm, record)
     if (form === 'both' && form !== this.#keyForm) {
       const doubt = describeKeyFormChange(record)
-      this.#host.context.reportGap?.(doubt)
+      this.#host.context.reportGap?.({ code: 'KEY_NOT_UNIQUE', subject: this.config.label, detail: doubt, remedy: '' })
       this.#notes.push(doubt)
     }
     this.#keyForm = form

@@ -329,33 +329,31 @@ describe.skipIf(isMissing('PostgreSQL'))('PostgreSQL', () => {
       'publish.via.partition.root': 'true',
       'skipped.operations': 'none',
     })
-    const gaps: string[] = []
-    run.context.reportGap = (gap) => void gaps.push(gap.split(',')[0]!)
+    const { gaps, reportGap } = testWorker()
+    run.context.reportGap = reportGap
     await run.take(4)
     for (const statement of ['TRUNCATE a', 'TRUNCATE p', 'DROP TABLE b']) {
       await sql(statement)
       run.context.time.ms += 10_000
       await run.poll()
     }
-    expect(gaps).toEqual(['the partition a was truncated or rewritten', 'the partition b was dropped or detached'])
+    expect(gaps.map((gap) => gap.split(',')[0])).toEqual([
+      'the partition a was truncated or rewritten',
+      'the partition b was dropped or detached',
+    ])
   })
 
   it('reports a partition that was truncated while no task ran, once', async () => {
     await sql(`CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE a PARTITION OF p FOR VALUES IN (5);
       CREATE TABLE b PARTITION OF p DEFAULT; INSERT INTO p VALUES (5), (6)`)
     const settings = { 'publication.name': name, 'publish.via.partition.root': 'true', 'skipped.operations': 'none' }
-    const gaps: string[] = []
-    const stored = new Map<string, SourcePosition>()
-    const worker: Partial<SourceContext> = {
-      reportGap: (gap) => void gaps.push(gap.split(',')[0]!),
-      notes: { read: async (key) => stored.get(key) ?? null, store: async (key, note) => void stored.set(key, note) },
-    }
+    const { gaps, ...worker } = testWorker()
     const run = await start(settings, null, worker)
     await run.take(4)
     await stop()
     await sql('TRUNCATE a')
     for (const _ of [1, 2]) await start(settings, run.records.at(-1)!.sourceOffset, worker)
-    expect(gaps).toEqual(['the partition a was truncated or rewritten'])
+    expect(gaps.map((gap) => gap.split(',')[0])).toEqual(['the partition a was truncated or rewritten'])
   })
 
   it.each([

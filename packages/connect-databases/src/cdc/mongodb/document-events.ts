@@ -169,10 +169,12 @@ export class DocumentEvents extends ChangeEvents {
   #checkAmbiguity(collection: CapturedCollection, id: string, part: BsonDocument): void {
     if (this.#ambiguous.has(collection) || !looksLikeWrapper(part)) return
     this.#ambiguous.add(collection)
-    this.#context.reportGap?.(
-      `the document ${id} of ${collection.namespace} has a field named ${part.keys().next().value}, which readers of Extended JSON take for a type. Rename such fields, or store their documents as strings`,
-      { isCertain: false },
-    )
+    this.#context.reportGap?.({
+      code: 'VALUE_AMBIGUOUS',
+      subject: collection.namespace,
+      detail: `the document ${id} of ${collection.namespace} has a field named ${part.keys().next().value}, which readers of Extended JSON take for a type`,
+      remedy: 'Rename such fields, or store their documents as strings',
+    })
   }
 
   #describe(namespace: string): CapturedCollection {

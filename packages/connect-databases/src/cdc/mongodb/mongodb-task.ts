@@ -62,9 +62,8 @@ export class MongodbTask implements SourceTask {
 
   private constructor(deployment: Deployment, stored: SourcePosition | null) {
     const { settings, context } = deployment
-    const signalOffset = stored?.signal_topic_offset
     this.#deployment = deployment
-    this.#channels = new SignalChannels(settings, context, typeof signalOffset === 'number' ? signalOffset : undefined)
+    this.#channels = new SignalChannels(settings, context, stored)
     if (stored === null) return
     const { initsync, ...position } = stored
     // Debezium's offset has no position during a snapshot.

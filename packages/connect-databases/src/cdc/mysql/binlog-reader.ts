@@ -394,19 +394,25 @@ export class BinlogReader {
     }
     const lost = dropped.filter(hasTable).map(nameOfTable)
     if (lost.length > 0 && !this.#isFilteredOut && !settings['skipped.operations'].includes('t'))
-      context.reportGap?.(
-        `the table ${lost.join(', ')} was dropped, which deletes no rows from its copies. Empty them`,
-        { isCertain: false },
-      )
+      context.reportGap?.({
+        code: 'CHANGES_MAYBE_MISSED',
+        subject: lost.join(', '),
+        at: `${this.#stream.file}:${event.start}`,
+        detail: `the table ${lost.join(', ')} was dropped, which deletes no rows from its copies`,
+        remedy: 'Empty them',
+      })
     const renamed = changes
       .filter(movesRows)
       .flatMap(({ id, previousId }) => (settings['skipped.operations'].includes('t') ? [id] : [id, previousId]))
     const moved = new Set(renamed.filter(hasTable).map(nameOfTable))
     if (moved.size > 0 && !this.#isFilteredOut)
-      context.reportGap?.(
-        `a rename has changed the rows of ${[...moved].join(', ')} without events. Empty the copies, and signal a snapshot`,
-        { isCertain: false },
-      )
+      context.reportGap?.({
+        code: 'CHANGES_MAYBE_MISSED',
+        subject: [...moved].join(', '),
+        at: `${this.#stream.file}:${event.start}`,
+        detail: `a rename has changed the rows of ${[...moved].join(', ')} without events`,
+        remedy: 'Empty the copies, and signal a snapshot',
+      })
     if (failure === undefined) return
     const { id, error } = failure
     const place = `${this.#stream.file}:${event.start}`

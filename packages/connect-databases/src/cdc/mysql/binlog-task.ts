@@ -165,10 +165,13 @@ export class BinlogTask implements SourceTask {
     this.#serverId ??= (await context.notes?.read('server'))?.id
     if (this.#serverId === id) return
     if (this.#serverId !== undefined && this.#offset !== undefined)
-      context.reportGap?.(
-        `the server_id has changed from ${this.#serverId} to ${id}, and an offset without GTIDs is not valid in another server's binlog. Empty the copies, and reset the connector's offsets`,
-        { isCertain: false },
-      )
+      context.reportGap?.({
+        code: 'CHANGES_MAYBE_MISSED',
+        subject: 'server_id',
+        at: id,
+        detail: `the server_id has changed from ${this.#serverId} to ${id}, and an offset without GTIDs is not valid in another server's binlog`,
+        remedy: "Empty the copies, and reset the connector's offsets",
+      })
     this.#serverId = id
     storeNote(context, 'server', { id })
   }
@@ -297,11 +300,7 @@ export class BinlogTask implements SourceTask {
     if (snapshot !== undefined) await pause(context, settings['streaming.delay.ms'])
     const offset = await checkOffset(session, parseBinlogOffset(stored))
     session.position = offset
-    this.#channels ??= new SignalChannels(
-      settings,
-      context,
-      typeof stored.signal_topic_offset === 'number' ? stored.signal_topic_offset : undefined,
-    )
+    this.#channels ??= new SignalChannels(settings, context, stored)
     const reads = new RequestedReads(session)
     const signals = new Signals({ settings, context, events, database: reads, channels: this.#channels, stored })
     context.logger.info({ offset: stored }, 'reading the binlog')

@@ -92,9 +92,11 @@ export class Cascades {
     const isSkipped = settings['skipped.operations'].includes(on === 'DELETE' && isCascade ? 'd' : 'u')
     if (isSkipped || !hasTable(child) || this.#reported.has(name)) return
     this.#reported.add(name)
-    context.reportGap?.(
-      `a change of ${parent} may have changed ${name} through ON ${on} ${isCascade ? 'CASCADE' : 'SET NULL'}, which the binlog does not show. Correct those rows in the copies, and let the application change the child rows itself`,
-      { isCertain: false },
-    )
+    context.reportGap?.({
+      code: 'CHANGES_MAYBE_MISSED',
+      subject: name,
+      detail: `a change of ${parent} may have changed ${name} through ON ${on} ${isCascade ? 'CASCADE' : 'SET NULL'}, which the binlog does not show`,
+      remedy: 'Correct those rows in the copies, and let the application change the child rows itself',
+    })
   }
 }

@@ -43,10 +43,13 @@ export async function beginSnapshot(session: BinlogSession, rows: ServerConnecti
     !session.tracksGtids &&
     (await readLogEnd(control)).position !== end.position
   )
-    capture.context.reportGap?.(
-      'a snapshot without a lock and without GTIDs began while transactions were committing, and may miss one. Take it again with snapshot.locking.mode=minimal or gtid_mode=ON',
-      { isCertain: false },
-    )
+    capture.context.reportGap?.({
+      code: 'CHANGES_MAYBE_MISSED',
+      subject: 'the snapshot',
+      at: capture.context.platform.clock.now(),
+      detail: 'a snapshot without a lock and without GTIDs began while transactions were committing, and may miss one',
+      remedy: 'Take it again with snapshot.locking.mode=minimal or gtid_mode=ON',
+    })
   const schemas = await readSchemas(session, isGloballyLocked)
   if (mode === 'minimal') await control.query('UNLOCK TABLES')
   return { ...schemas, position }

@@ -99,14 +99,13 @@ export class CdcTask implements SourceTask {
 
   private constructor(parts: TaskParts, context: SourceContext, offset: CdcOffset | undefined) {
     const { settings } = parts
-    const signalOffset = offset?.stored.signal_topic_offset
     const isResuming = offset?.isInSnapshot === false
     this.#parts = parts
     this.#context = context
     this.#partitions = new PartitionWatch(context, offset !== undefined)
     this.#tables = new TableWatch(offset !== undefined)
     this.#plan = snapshotPlanOf(settings)
-    this.#channels = new SignalChannels(settings, context, typeof signalOffset === 'number' ? signalOffset : undefined)
+    this.#channels = new SignalChannels(settings, context, offset?.stored)
     this.#offset = offset
     this.#needsSnapshot = this.#plan.snapshots === 'always' || (!isResuming && this.#plan.snapshots === 'once')
     this.#reliesOnSlot = isResuming && !this.#needsSnapshot && !settings['slot.drop.on.stop']
@@ -138,6 +137,7 @@ export class CdcTask implements SourceTask {
     // A signal from a topic or a file changes the offset without a record to carry it, so report the offset at once.
     const hasNewSignal = [
       'signal_topic_offset',
+      'signal_topic_id',
       'incremental_snapshot_collections',
       'incremental_snapshot_paused',
       'blocking_snapshot',
@@ -259,9 +259,13 @@ export class CdcTask implements SourceTask {
     if (offset === undefined || forkLsn === undefined) return
     // Inside a transaction, `commitLsn` is the start of its commit record instead of the end.
     if (offset.commitLsn + (offset.partial === undefined ? 0n : 1n) <= forkLsn) return
-    this.#context.reportGap?.(
-      `the server was promoted at ${formatLsn(forkLsn)}, but the connector had read its predecessor up to ${formatLsn(offset.commitLsn)}, so the topics may have changes that the database has lost. Empty the copies and signal a snapshot. Set synchronized_standby_slots to prevent this`,
-    )
+    this.#context.reportGap?.({
+      code: 'SOURCE_ROLLED_BACK',
+      subject: 'the server',
+      at: formatLsn(forkLsn),
+      detail: `the server was promoted at ${formatLsn(forkLsn)}, but the connector had read its predecessor up to ${formatLsn(offset.commitLsn)}, so the topics may have changes that the database has lost`,
+      remedy: 'Empty the copies and signal a snapshot. Set synchronized_standby_slots to prevent this',
+    })
     this.#offset = parseCdcOffset({ ...offset.stored, lsn: int64(forkLsn), lsn_commit: int64(forkLsn), lsn_records: 0 })
     this.#needsSnapshot ||= this.#plan.snapshotsAfterLoss
   }

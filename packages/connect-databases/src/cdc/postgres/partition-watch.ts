@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { SourceContext } from '@ottla/connect'
+import type { Gap } from '@ottla/platform/gaps'
 import { storeNote } from '../../sql/notes.ts'
 import type { PublishedTable } from './publication.ts'
 import type { Session } from './session.ts'
@@ -45,10 +46,7 @@ export class PartitionWatch {
     const changes = roots.flatMap((root) =>
       describeChanges(root, this.#known.get(root.oid) ?? {}, found.get(root.oid)!),
     )
-    if (changes.length > 0)
-      this.#context.reportGap?.(
-        `the partition ${changes.join(', ')}, which PostgreSQL does not log. Delete any rows that it has lost from the copies`,
-      )
+    if (changes.length > 0) this.#context.reportGap?.(changes)
     for (const [oid, leaves] of found) {
       if (isDeepStrictEqual(leaves, this.#known.get(oid))) continue
       this.#known.set(oid, leaves)
@@ -57,7 +55,7 @@ export class PartitionWatch {
   }
 }
 
-function describeChanges({ partitionOids }: PublishedTable, known: Leaves, now: Leaves): string[] {
+function describeChanges({ partitionOids }: PublishedTable, known: Leaves, now: Leaves): Gap[] {
   const before = Object.entries(known)
   const rewritten = before.filter(([id, { file }]) => (now[id]?.file ?? file) !== file)
   // The log does have the truncation of a whole table, and that of a partition which is published by itself.
@@ -65,8 +63,15 @@ function describeChanges({ partitionOids }: PublishedTable, known: Leaves, now: 
     rewritten.length > 1 &&
     rewritten.length === before.length &&
     new Set(rewritten.map(([id]) => now[id]!.transactionId)).size === 1
+  const gapOf = (id: string, { name, file }: Leaves[string], event: string): Gap => ({
+    code: 'CHANGES_NOT_LOGGED',
+    subject: name,
+    at: `${id} ${file}`,
+    detail: `the partition ${name} ${event}, which PostgreSQL does not log`,
+    remedy: 'Delete any rows that it has lost from the copies',
+  })
   return [
-    ...before.filter(([id]) => !(id in now)).map(([, { name }]) => `${name} was dropped or detached`),
-    ...(isWhole || partitionOids ? [] : rewritten).map(([, { name }]) => `${name} was truncated or rewritten`),
+    ...before.filter(([id]) => !(id in now)).map(([id, leaf]) => gapOf(id, leaf, 'was dropped or detached')),
+    ...(isWhole || partitionOids ? [] : rewritten).map(([id, leaf]) => gapOf(id, leaf, 'was truncated or rewritten')),
   ]
 }

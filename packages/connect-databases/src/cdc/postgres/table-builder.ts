@@ -82,10 +82,12 @@ export class TableBuilder {
     const [[isActive] = []] = await this.#client.rows(HIDES_ROWS, [table.oid])
     this.#checkedOids.add(table.oid)
     if (isActive === 't')
-      this.#context.reportGap?.(
-        `row-level security may hide rows of ${nameOfTable(table)} from its snapshot. Give the user BYPASSRLS, and take a new snapshot`,
-        { isCertain: false },
-      )
+      this.#context.reportGap?.({
+        code: 'CHANGES_MAYBE_MISSED',
+        subject: nameOfTable(table),
+        detail: `row-level security may hide rows of ${nameOfTable(table)} from its snapshot`,
+        remedy: 'Give the user BYPASSRLS, and take a new snapshot',
+      })
   }
 
   async #build(relation: Relation, current: readonly TableColumn[], isSnapshot: boolean): Promise<CapturedTable> {

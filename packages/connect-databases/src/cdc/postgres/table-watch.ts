@@ -47,7 +47,14 @@ export class TableWatch {
     const state = await readState(session)
     if (isDeepStrictEqual(state, this.#known)) return
     const gaps = this.#known?.lists === state.lists ? describeGaps(session, this.#known, state) : []
-    if (gaps.length > 0) context.reportGap?.(gaps.join('. Also, '), { isCertain: false })
+    if (gaps.length > 0)
+      context.reportGap?.({
+        code: 'CHANGES_MAYBE_MISSED',
+        subject: 'the captured tables',
+        at: context.platform.clock.now(),
+        detail: gaps.join('. Also, '),
+        remedy: '',
+      })
     this.#known = state
     storeNote(context, NOTE, state)
   }

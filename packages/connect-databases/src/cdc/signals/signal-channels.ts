@@ -1,11 +1,13 @@
 import { readFile, truncate } from 'node:fs/promises'
-import { Client, type ClientOptions, settingsByOwner } from '@ottla/client'
-import type { ConnectorContext } from '@ottla/connect'
+import { Client, type ClientOptions, type Position, settingsByOwner, type Verdict } from '@ottla/client'
+import { checkPositions, gapOf, onVerdict } from '@ottla/client/parts'
+import type { ConnectorContext, SourcePosition } from '@ottla/connect'
 import { pushAll, spliceAll } from '@ottla/platform'
 import type { CommonSettings } from '../events/capture-settings.ts'
 import { parseSignal, type Signal } from './signal.ts'
 
 const CONSUMER_PREFIX = 'signal.consumer.'
+const RESEND = 'Send the signals again that have had no effect'
 
 /**
  * Reads signals from a topic and from a file. It reads in the background, so that a channel that is unavailable does not
@@ -14,16 +16,21 @@ const CONSUMER_PREFIX = 'signal.consumer.'
 export class SignalChannels {
   /** The offset in the signal topic after the signals that `take` has returned. */
   topicOffset: number | undefined
+  /** The ID of the topic to which that offset belongs. */
+  topicId: string | undefined
   readonly #settings: CommonSettings
   readonly #context: ConnectorContext
   #client: Client | undefined
   #received: Signal[] = []
   #nextOffset: number | undefined
+  #nextTopicId: string | undefined
   /** When to read next. It is infinite while a read is in progress, and if no channel is enabled. */
   #readAtMs: number
 
-  constructor(settings: CommonSettings, context: ConnectorContext, topicOffset: number | undefined) {
-    this.topicOffset = this.#nextOffset = topicOffset
+  constructor(settings: CommonSettings, context: ConnectorContext, stored: SourcePosition | null | undefined) {
+    const { signal_topic_offset: offset, signal_topic_id: topicId } = stored ?? {}
+    this.topicOffset = this.#nextOffset = typeof offset === 'number' ? offset : undefined
+    this.topicId = this.#nextTopicId = typeof topicId === 'string' ? topicId : undefined
     this.#settings = settings
     this.#context = context
     this.#readAtMs = settings['signal.enabled.channels'].some((channel) => channel !== 'source') ? 0 : Infinity
@@ -33,6 +40,7 @@ export class SignalChannels {
   take(): Signal[] {
     if (this.#context.platform.clock.monotonicMs() >= this.#readAtMs) void this.#read()
     this.topicOffset = this.#nextOffset
+    this.topicId = this.#nextTopicId
     return this.#received.splice(0)
   }
 
@@ -76,20 +84,36 @@ export class SignalChannels {
     const topic = this.#settings['signal.kafka.topic'] || `${prefix}-signal`
     this.#client ??= this.#createClient()
     const client = this.#client
-    // The list of all topics would omit one that the user may not describe, as if it did not exist.
-    const [described] = await client.admin.topics.describe([topic])
-    if (described?.error?.errorName === 'UNKNOWN_TOPIC_OR_PARTITION') return
-    if (described?.error !== undefined) throw described.error
-    const { earliest, latest } = await client.admin.partitions.bounds({ topic, partition: 0 })
-    const next = this.#nextOffset ?? (await this.#offsetOfGroup(client, topic))
-    // An offset beyond the end means that the topic was deleted and created again.
-    const from = next === undefined || next < earliest || next > latest ? earliest : next
+    const position = { topic, partition: 0, offset: this.#nextOffset ?? 0, topicId: this.#nextTopicId }
+    let verdict = await this.#check(client, position)
+    if (verdict.kind === 'unknown' && verdict.reason === 'missing') return
+    if (this.#nextOffset === undefined)
+      verdict = await this.#check(client, { ...position, offset: (await this.#offsetOfGroup(client, topic)) ?? 0 })
+    else this.#context.reportGap?.([gapOf(verdict) ?? []].flat().map((gap) => ({ ...gap, remedy: RESEND })))
+    const { offset: next, topicId } = verdict.next
+    const from = onVerdict(verdict, {
+      continues: () => next,
+      moved: () => next,
+      recreated: () => next,
+      overtaken: () => next,
+      tombstonesLost: () => next,
+      partitionsAdded: () => next,
+      unknown: () => next,
+      // Without a topic ID, an offset beyond the end usually means that the topic was created again.
+      truncated: () => (position.topicId === undefined ? 0 : next),
+    })
+    this.#nextOffset = from
+    this.#nextTopicId = topicId
     for await (const { key, value, offset } of client.read({ topic, partition: 0, from, until: 'end' })) {
       if (key !== null && value !== null && Buffer.from(key).toString() === prefix)
         pushAll(this.#received, this.#parse(Buffer.from(value).toString(), 'kafka'))
       this.#nextOffset = offset + 1
     }
-    this.#nextOffset ??= from
+  }
+
+  async #check(client: Client, position: Position): Promise<Verdict> {
+    const [verdict] = await checkPositions(client.cluster, [position], { signal: this.#context.signal })
+    return verdict!
   }
 
   async #offsetOfGroup(client: Client, topic: string): Promise<number | undefined> {

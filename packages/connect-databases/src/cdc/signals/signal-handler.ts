@@ -40,7 +40,10 @@ export class SignalHandler {
   async work(): Promise<void> {
     const { channels, settings } = this.#options
     const signals = channels.take()
-    const needsUpdate = signals.length > 0 || channels.topicOffset !== this.offsetFields.signal_topic_offset
+    const needsUpdate =
+      signals.length > 0 ||
+      channels.topicOffset !== this.offsetFields.signal_topic_offset ||
+      channels.topicId !== this.offsetFields.signal_topic_id
     try {
       for (const signal of signals) await this.handle(signal)
     } catch (error) {
@@ -61,11 +64,12 @@ export class SignalHandler {
   }
 
   updateFields(): SourcePosition {
-    const { topicOffset } = this.#options.channels
+    const { topicOffset, topicId } = this.#options.channels
     this.offsetFields = {
       ...this.#incremental.offsetFields(),
       ...(this.blocking.length > 0 && { blocking_snapshot: JSON.stringify(this.blocking) }),
       ...(topicOffset !== undefined && { signal_topic_offset: topicOffset }),
+      ...(topicId !== undefined && { signal_topic_id: topicId }),
     }
     this.hasOffsetFields = Object.keys(this.offsetFields).length > 0
     return this.offsetFields

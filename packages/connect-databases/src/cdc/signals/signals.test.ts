@@ -265,7 +265,7 @@ async function readChannel(changes: object, offset?: number) {
   const channels = new SignalChannels(
     settingsOf(commonSettings, { 'signal.poll.interval.ms': 1, ...changes }),
     sourceContext({ properties: { 'signal.consumer.client.id': 'x' } }),
-    offset,
+    offset === undefined ? undefined : { signal_topic_offset: offset },
   )
   onTestFinished(() => channels.close())
   const signals: Signal[] = []

@@ -1,4 +1,5 @@
 import { type Properties, sourceRecord } from '@ottla/connect'
+import { formatGap, type Gap } from '@ottla/platform/gaps'
 import { expect, it } from 'vitest'
 import type { Struct } from './change-record.ts'
 import { extractNewDocumentState } from './extract-new-document-state.ts'
@@ -25,7 +26,7 @@ it.each<[string, typeof outboxEventRouter, Properties, Struct, Struct]>([
   const transform = plugin.create(settings)
   const losses: unknown[] = []
   for (const event of [kept, lost]) {
-    transform.watchLosses?.((message) => void losses.push(event, message))
+    transform.watchLosses?.((gap) => void losses.push(event, formatGap(gap as Gap)))
     transform.apply(sourceRecord({ topic: 'orders', key: { id: '1' }, value: { source: {}, after: null, ...event } }))
   }
   expect(losses).toEqual([lost, expect.stringContaining(problem)])

@@ -1,10 +1,12 @@
 /** Access to the parts of a change event, for transforms. */
+
 import type { ConnectRecord, ConnectSchema, ConnectValue } from '@ottla/connect'
+import type { Gap } from '@ottla/platform/gaps'
 
 export type Struct = Readonly<Record<string, ConnectValue>>
 
 /** Reports a possible gap. */
-export type OnLoss = (problem: string) => void
+export type OnLoss = (gap: Gap) => void
 
 /**
  * Whether a record is a change event. A schemaless value, as from JsonConverter with schemas.enable=false, is

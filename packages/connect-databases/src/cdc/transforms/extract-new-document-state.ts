@@ -91,9 +91,12 @@ class DocumentUnwrapper {
     const keyed = { ...record, keySchema: key.schema, key: key.value, headers }
     if (isTombstone || (isDelete && deletes !== 'rewrite')) return { ...keyed, valueSchema: null, value: null }
     if (valueAt(record.value, 'after') === null && removesValues(record))
-      onLoss?.(
-        'ExtractNewDocumentState cannot show what a partial update removes. Set capture.mode=change_streams_update_full, and take a snapshot',
-      )
+      onLoss?.({
+        code: 'CHANGE_NOT_APPLIED',
+        subject: record.topic,
+        detail: 'ExtractNewDocumentState cannot show what a partial update removes',
+        remedy: 'Set capture.mode=change_streams_update_full, and take a snapshot',
+      })
     const name = record.valueSchema?.name?.replace(/\.Envelope$/, '') ?? record.topic
     const own = this.#converter.convertFields(this.#documentOf(record, id, isDelete), name)
     const fields = [...own, ...readAdditions(this.#fields, record)]

@@ -103,14 +103,22 @@ class Unwrapper {
     const followsDebezium = isDelete && hasDebeziumFormat(record)
     if (followsDebezium) this.#deleteHeaders = added
     if (event.op === 't' && this.#deletes !== 'drop')
-      onLoss?.(`ExtractNewRecordState drops a truncation of ${record.topic}. Delete the earlier rows from its copies`)
+      onLoss?.({
+        code: 'CHANGE_NOT_APPLIED',
+        subject: record.topic,
+        detail: `ExtractNewRecordState drops a truncation of ${record.topic}`,
+        remedy: 'Delete the earlier rows from its copies',
+      })
     if (isDelete ? this.#deletes === 'drop' : !row) return null
     const headers = added.length === 0 ? record.headers : [...record.headers, ...added]
     const topic = this.#topicOf(row)
     if (isDelete && !topic && this.#settings['route.by.field'] !== '')
-      onLoss?.(
-        `a delete of ${record.topic} has no value for route.by.field, so the routed copy keeps its row. Set REPLICA IDENTITY FULL, and rebuild the copy`,
-      )
+      onLoss?.({
+        code: 'CHANGE_NOT_APPLIED',
+        subject: record.topic,
+        detail: `a delete of ${record.topic} has no value for route.by.field, so the routed copy keeps its row`,
+        remedy: 'Set REPLICA IDENTITY FULL, and rebuild the copy',
+      })
     const routed = { ...record, headers, topic: topic || record.topic }
     if (isDelete && (this.#deletes !== 'rewrite' || !row)) {
       const valueSchema = this.#deletes === 'null' && followsDebezium ? (fieldSchemaOf(schema, 'after') ?? null) : null

@@ -1,7 +1,9 @@
 /** Turns the JSON payload of an outbox event into a Connect value, with a schema that is inferred from the JSON. */
+
 import { type ConnectSchema, type ConnectValue, Decimal, int64, schemas } from '@ottla/connect'
 import { fitsFloat } from '@ottla/connect/formats'
 import { InvalidJsonError, isJsonObject, type Json, JsonNumber, parseJson } from '@ottla/java-compat/json'
+import type { Gap } from '@ottla/platform/gaps'
 import type { OnLoss } from './change-record.ts'
 
 export interface ExpansionOptions {
@@ -17,8 +19,18 @@ export interface ExpansionOptions {
 const EXACT_DIGITS = 15
 const optional = { optional: true }
 const KEEP_AS_STRING = 'set transforms.<alias>.table.expand.json.payload=false and use StringConverter'
-const DROPS_ARRAY = `EventRouter drops an empty array of a payload, or one with only nulls. To keep it, ${KEEP_AS_STRING}`
-const MERGES_KEYS = 'EventRouter gives two keys of a payload the same field name, and drops one. Rename one of them'
+const DROPS_ARRAY: Gap = {
+  code: 'FIELD_DROPPED',
+  subject: 'empty arrays of the payload',
+  detail: 'EventRouter drops an empty array of a payload, or one with only nulls',
+  remedy: `To keep it, ${KEEP_AS_STRING}`,
+}
+const MERGES_KEYS: Gap = {
+  code: 'FIELD_DROPPED',
+  subject: 'keys of the payload with the same field name',
+  detail: 'EventRouter gives two keys of a payload the same field name, and drops one',
+  remedy: 'Rename one of them',
+}
 
 /** The items of an array have different types, which no Connect schema can describe. */
 class MixedItems extends Error {}
@@ -97,6 +109,11 @@ function convert(json: Json, schema: ConnectSchema, options: ExpansionOptions): 
 function toNumber({ text }: JsonNumber, { onLoss }: ExpansionOptions): number {
   const exact = text.length > EXACT_DIGITS ? Decimal.parse(text) : undefined
   if (exact !== undefined && !fitsFloat(exact, 64))
-    onLoss?.(`EventRouter rounds a number of a payload to a double. Write it as a string, or ${KEEP_AS_STRING}`)
+    onLoss?.({
+      code: 'PRECISION_LOST',
+      subject: 'the payload',
+      detail: 'EventRouter rounds a number of a payload to a double',
+      remedy: `Write it as a string, or ${KEEP_AS_STRING}`,
+    })
   return Number(text)
 }

@@ -153,11 +153,8 @@ function sinkTests(kind: DatabaseKind): void {
     ])('reports an upsert that overwrites a row with another %s', async (key, name) => {
       const table = `by_${key}`
       await database.sql(`CREATE TABLE ${table} (id bigint UNIQUE, name varchar(9) UNIQUE)`)
-      const gaps: string[] = []
-      const task = await start(
-        { 'pk.mode': 'record_value', 'pk.fields': key, 'insert.mode': 'upsert' },
-        { reportGap: (gap) => void gaps.push(gap) },
-      )
+      const { gaps, reportGap } = testWorker()
+      const task = await start({ 'pk.mode': 'record_value', 'pk.fields': key, 'insert.mode': 'upsert' }, { reportGap })
       for (const _ of [1, 2]) await task.put(recordsOf(table, item, [{ id: 1, name: 'a' }]))
       expect(gaps).toEqual([])
       await task.put(recordsOf(table, item, [{ id: 2, name }]))

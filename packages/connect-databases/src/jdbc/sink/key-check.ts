@@ -4,7 +4,7 @@ import type { SqlError } from '../../sql/sql-error.ts'
 import type { RowPlan } from './row-plan.ts'
 import type { PlannedRow } from './statements.ts'
 
-/** A gap leaves the status after a day, so a table that keeps losing rows has to be reported again. */
+/** The check resumes, so that a table that keeps losing rows is reported again after an acknowledgement. */
 const SUSPENSION_MS = 60 * 60 * 1000
 
 /** Decides which upserts get the dialect's `keyCheck`, and reports its failures. */
@@ -34,10 +34,14 @@ export class KeyCheck {
     for (const table of tables) this.#resumeAtMs.set(table, this.#context.platform.clock.monotonicMs() + SUSPENSION_MS)
     // The task does not fail, because later records repair the row if the conflict comes from a redelivery.
     if (hasFailed)
-      this.#context.reportGap?.(
-        `an upsert into ${tables.join(' or ')} overwrites a row with another key. Drop the table's other unique indexes, or give its key a NO PAD collation if keys differ in trailing spaces. Then reset the sink's offsets`,
-        { isCertain: false },
-      )
+      this.#context.reportGap?.({
+        code: 'KEYS_COLLIDE',
+        subject: tables.join(' or '),
+        at: this.#context.platform.clock.now(),
+        detail: `an upsert into ${tables.join(' or ')} overwrites a row with another key`,
+        remedy:
+          "Drop the table's other unique indexes, or give its key a NO PAD collation if keys differ in trailing spaces. Then reset the sink's offsets",
+      })
     else this.#context.logger.warn({ reason: message }, 'cannot check that upserts match rows by their keys')
     return true
   }

@@ -110,10 +110,12 @@ export class RowPlanner {
       rowOf: (one) => cells.map((cell) => cell(one)),
     }
     if (plan.operation === 'upsert' && (await connection.lacksUniqueIndex?.(table, columns)))
-      this.#context.reportGap?.(
-        `${qualifiedName(table)} has no unique index for the key, so each upsert adds a row. Empty the table, add the index, and reset the sink's offsets`,
-        { isCertain: false },
-      )
+      this.#context.reportGap?.({
+        code: 'KEY_NOT_UNIQUE',
+        subject: qualifiedName(table),
+        detail: `${qualifiedName(table)} has no unique index for the key, so each upsert adds a row`,
+        remedy: "Empty the table, add the index, and reset the sink's offsets",
+      })
     return isRemoval ? plan : this.#withPlaceholders(plan, fields, cells)
   }
 

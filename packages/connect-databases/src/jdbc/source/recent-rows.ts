@@ -97,10 +97,12 @@ export class RecentRows {
       if (count) return void unseen.set(key, count - 1)
       // Rows that share an offset cannot be told apart, so all of them are delivered again.
       if (unseen.delete(key))
-        this.#context.reportGap?.(
-          `rows of ${this.#table} are delivered again, because a late row has their offset. Remove the duplicates, and use mode=timestamp+incrementing with a unique ID`,
-          { isCertain: false },
-        )
+        this.#context.reportGap?.({
+          code: 'ROWS_REPEATED',
+          subject: this.#table,
+          at: String(key),
+          detail: `rows of ${this.#table} are delivered again, because a late row has their offset`,
+        })
       last = offset
     })
     if (last !== undefined) {
@@ -169,10 +171,14 @@ export class RecentRows {
 
   #reportMissed(count: number, options: { readonly isCertain: boolean }): void {
     if (count > 0)
-      this.#context.reportGap?.(
-        `${this.#table} has gained ${count} row(s) at positions that the connector had passed. To read them, reset its offsets. Poll by timestamp with a timestamp.delay.interval.ms above the longest transaction, or use change data capture`,
-        options,
-      )
+      this.#context.reportGap?.({
+        code: options.isCertain ? 'ROWS_SKIPPED' : 'ROWS_MAYBE_SKIPPED',
+        subject: this.#table,
+        at: this.#context.platform.clock.now(),
+        detail: `${this.#table} has gained ${count} row(s) at positions that the connector had passed`,
+        remedy:
+          'To read them, reset its offsets. Poll by timestamp with a timestamp.delay.interval.ms above the longest transaction, or use change data capture',
+      })
   }
 }
 

@@ -25,10 +25,13 @@ export class ReusedIds {
     if (nowMs < this.#dueAtMs) return
     this.#dueAtMs = nowMs + INTERVAL_MS
     if (this.#fallen !== undefined && (await findHighest(this.#fallen.offset)) > this.#fallen.highest)
-      this.#context.reportGap?.(
-        `${this.#table} uses IDs again that the connector has passed. To read their rows, reset its offsets`,
-        { isCertain: false },
-      )
+      this.#context.reportGap?.({
+        code: 'ROWS_MAYBE_SKIPPED',
+        subject: this.#table,
+        at: String(this.#fallen.offset),
+        detail: `${this.#table} uses IDs again that the connector has passed`,
+        remedy: 'To read their rows, reset its offsets',
+      })
     const highest = await findHighest(offset)
     this.#fallen = highest < offset ? { offset, highest } : undefined
   }

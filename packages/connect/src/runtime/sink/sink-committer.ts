@@ -3,14 +3,17 @@ import { AssertionError } from '@ottla/platform'
 import type { PartitionOffset, SinkTask } from '../../define/connector.ts'
 import type { TaskScope } from '../task-scope.ts'
 import { within } from '../waiting.ts'
-import { nameOf, type SinkPartition, type SinkPartitions } from './sink-partitions.ts'
+import type { SinkPositions } from './positions/sink-positions.ts'
+import { formatOrigin, nameOf, type SinkPartition, type SinkPartitions } from './sink-partitions.ts'
 
 /** Flushes a sink task and commits the flushed offsets. */
 export class SinkCommitter {
   readonly #scope: TaskScope
   readonly #partitions: SinkPartitions
+  readonly #positions: SinkPositions
 
-  constructor(scope: TaskScope, partitions: SinkPartitions) {
+  constructor(scope: TaskScope, partitions: SinkPartitions, positions: SinkPositions) {
+    this.#positions = positions
     this.#scope = scope
     this.#partitions = partitions
   }
@@ -42,21 +45,31 @@ export class SinkCommitter {
   async commit(consumer: Consumer, flushed: readonly SinkPartition[]): Promise<void> {
     const { clock, config, counters, logger } = this.#scope
     // After a reset, the consumer may be reading a new topic of the same name.
-    const changed = flushed.filter((state) => state.flushed !== state.committed && state.lost === undefined)
-    if (changed.length === 0) return counters.add('commitSkips')
-    const offsets = changed.map((state) => ({ ...nameOf(state), offset: state.flushed, metadata: state.origin ?? '' }))
-    const sinceMs = clock.monotonicMs()
+    const valid = flushed.filter(({ lost }) => lost === undefined)
+    const changed = valid.filter((state) => state.flushed !== state.committed)
+    const offsets = changed.map((state) => ({
+      ...nameOf(state),
+      offset: state.flushed,
+      metadata: formatOrigin(state.identity),
+    }))
+    let isCommitted = false
+    const commit = async () => {
+      if (offsets.length === 0) counters.add('commitSkips')
+      else {
+        const sinceMs = clock.monotonicMs()
+        await this.#scope.gaps.stored
+        await consumer.commit(offsets)
+        for (const [index, state] of changed.entries()) state.committed = offsets[index]!.offset
+        counters.record('commitMs', clock.monotonicMs() - sinceMs)
+      }
+      isCommitted = true
+    }
     try {
-      await within(
-        clock,
-        { timeoutMs: config['offset.flush.timeout.ms'], what: 'the commit' },
-        consumer.commit(offsets),
-      )
-      for (const [index, state] of changed.entries()) state.committed = offsets[index]!.offset
-      counters.record('commitMs', clock.monotonicMs() - sinceMs)
+      const work = (valid.length > 0 && this.#positions.aroundCommit?.(valid, commit)) || commit()
+      await within(clock, { timeoutMs: config['offset.flush.timeout.ms'], what: 'the commit' }, work)
     } catch (error) {
-      counters.add('commitFailures')
-      logger.warn({ error }, 'could not commit offsets')
+      if (!isCommitted) counters.add('commitFailures')
+      logger.warn({ error }, isCommitted ? 'could not measure the lag of a commit' : 'could not commit offsets')
     }
   }
 

@@ -1,20 +1,26 @@
-import type { ConsumedRecord } from '@ottla/client'
+import type { ConsumedRecord, Position } from '@ottla/client'
 import { ConnectError } from '@ottla/connect-data'
 import type { PartitionOffset, TopicPartition } from '../../define/connector.ts'
 import type { SinkRecord } from '../../record.ts'
-import type { IncarnationAt } from './incarnations.ts'
 
-/** Tells a topic from others with the same name. */
-export interface TopicIdentity {
-  /** `CLUSTER_ID/TOPIC_ID`, which is also the metadata of committed offsets. Old brokers have no topic IDs. */
-  readonly origin?: string | undefined
-  readonly incarnationAt?: IncarnationAt
-}
+/** Returns the `incarnation` of a record. */
+export type IncarnationAt = (partition: number, offset: number) => string | undefined
+
+/** Tells a topic from others with the same name. Old brokers have no topic IDs. */
+export type Identity = Pick<Position, 'clusterId' | 'topicId' | 'restoreEpoch'>
 
 /** A sink task's progress in one partition. Each offset is that of the next record. */
-export interface SinkPartition extends TopicPartition, TopicIdentity {
+export interface SinkPartition extends TopicPartition {
+  identity?: Identity
+  incarnationAt?: IncarnationAt
   /** Consumed records that wait for their turn. */
   queue: ConsumedRecord[]
+  /** The offset after the last record that was queued. */
+  admitted: number
+  /** The end of the last range of offsets without records. */
+  skippedTo: number
+  /** The offset up to which such ranges have been checked for lost tombstones. */
+  checked: number
   /** The offset up to which records have been consumed and converted. */
   read: number
   /** The offset up to which `put` has accepted records. */
@@ -28,6 +34,12 @@ export interface SinkPartition extends TopicPartition, TopicIdentity {
   isPaused: boolean
   /** Set from an offset reset until the next seek. */
   lost?: (TopicPartition & { readonly truncatedTo: number | undefined }) | undefined
+}
+
+/** An open partition, and the offset up to which the consumer has returned its records. */
+export interface Fetched {
+  readonly state: SinkPartition
+  readonly offset: number
 }
 
 /** The partitions that a sink task has open. */
@@ -48,13 +60,10 @@ export class SinkPartitions {
     return found
   }
 
-  add({ topic, partition, offset }: PartitionOffset, identity?: TopicIdentity): void {
-    const partitions = this.#topics.get(topic) ?? new Map<number, SinkPartition>()
-    const progress = { read: offset, taken: offset, flushed: offset, committed: undefined, seekTo: undefined }
-    this.#topics.set(
-      topic,
-      partitions.set(partition, { topic, partition, ...identity, ...progress, queue: [], isPaused: false }),
-    )
+  add({ topic, partition, offset }: PartitionOffset): SinkPartition {
+    const state = { topic, partition, ...startingAt(offset), committed: undefined, isPaused: false }
+    this.#topics.set(topic, (this.#topics.get(topic) ?? new Map()).set(partition, state))
+    return state
   }
 
   delete({ topic, partition }: TopicPartition): void {
@@ -74,11 +83,32 @@ export class SinkPartitions {
   admit(records: readonly ConsumedRecord[]): void {
     for (const record of records) {
       const state = this.find(record)
-      if (state !== undefined && state.seekTo === undefined) state.queue.push(record)
+      if (state === undefined || state.seekTo !== undefined) continue
+      if (record.offset > state.admitted) state.skippedTo = record.offset
+      state.admitted = record.offset + 1
+      state.queue.push(record)
     }
   }
 }
 
 export function nameOf({ topic, partition }: TopicPartition): TopicPartition {
   return { topic, partition }
+}
+
+export const keyOf = ({ topic, partition }: TopicPartition) => `${topic}-${partition}`
+
+/** Returns the progress of a partition that was opened or moved. */
+export function startingAt(offset: number) {
+  const offsets = { admitted: offset, checked: offset, read: offset, taken: offset, flushed: offset }
+  return { ...offsets, skippedTo: 0, seekTo: undefined, lost: undefined, queue: [] }
+}
+
+/** Returns the metadata of a committed offset, which names its topic as `CLUSTER_ID/TOPIC_ID`. */
+export function formatOrigin({ clusterId, topicId }: Identity = {}): string {
+  return topicId === undefined ? '' : `${clusterId}/${topicId}`
+}
+
+export function parseOrigin(metadata: string): Identity | undefined {
+  const [, clusterId, topicId] = /^([^/]+)\/([\w-]{22})$/.exec(metadata) ?? []
+  return topicId === undefined ? undefined : { clusterId, topicId }
 }

@@ -130,11 +130,11 @@ test('shows in its status that retention has overtaken a sink', () =>
     await client.produce('in', [{ value: 'b' }, { value: 'c' }])
     await client.admin.topics.deleteRecords([{ topic: 'in', partition: 0, offset: 2 }])
     await become('STARTED')
-    await eventually(() => expect(traces()).toContain('records of in-0 from offset 1 on were deleted'))
+    await eventually(() => expect(traces()).toContain('offsets 1 to 1 of in-0 were deleted'))
     await become('STARTED')
     await become('STOPPED')
     await become('STARTED')
-    await eventually(() => expect(traces()).toContain('records of in-0 from offset 1 on were deleted'))
+    await eventually(() => expect(traces()).toContain('offsets 1 to 1 of in-0 were deleted'))
   }))
 
 test('tells a new connector that its topic has replaced an earlier one', () =>
@@ -161,11 +161,11 @@ test.each([
   ['default', 'consistent-random', 'STARTED'],
   ['consistent-random', 'default', 'STOPPED'],
 ] as const)(
-  'orders two tasks if the partitioner changes from %s to %s while %s, and reports a mix',
+  'orders two tasks if the partitioner changes from %s to %s while %s, and also a mix',
   { tags: 'slow' },
   (before, after, state) =>
     simulateConnect(async (simulated) => {
-      const { client, world, eventually } = simulated
+      const { client, world } = simulated
       succeeded(await client.admin.topics.create([{ name: 'in', partitions: 2 }]))
       const rows = new Map<unknown, unknown>()
       let isSlow = true
@@ -192,8 +192,15 @@ test.each([
       isSlow = false
       await world.sleep(15_000)
       expect([[...rows.values()], traces()]).toEqual([Array(100).fill('new'), ','])
-      for (const partitioner of [before, after]) await write('mixed', partitioner, 10)
-      await eventually(() => expect(traces()).toContain('Set tasks.max=1'))
+      isSlow = true
+      await write('old', before, 10)
+      await write('mixed', after, 10)
+      isSlow = false
+      await world.sleep(15_000)
+      expect([Array.from({ length: 10 }, (_, id) => rows.get(`k${id}`)), traces()]).toEqual([
+        Array(10).fill('mixed'),
+        ',',
+      ])
     }),
 )
 
@@ -224,13 +231,80 @@ test('orders keys that move between old partitions while the new one stays empty
   }),
 )
 
+/** Starts two tasks, of which that of partition 0 cannot write the value `old` until `release` is called. */
+async function startWithSlowTask(simulated: SimulatedConnect) {
+  const rows = new Map<unknown, unknown>()
+  let isSlow = true
+  const put: SinkTask['put'] = (records) => {
+    if (isSlow && records.some(({ value, partition }) => value === 'old' && partition === 0))
+      throw new RetriableError('busy')
+    for (const { key, value } of records) rows.set(key, value)
+  }
+  const sink = await startSink(simulated, { put }, { 'tasks.max': '2' })
+  const release = () => {
+    isSlow = false
+  }
+  return { ...sink, rows, release }
+}
+
+test('does not hold a task for a slow one while no key has moved', { tags: 'slow' }, () =>
+  simulateConnect(async (simulated) => {
+    const { client, world } = simulated
+    succeeded(await client.admin.topics.create([{ name: 'in', partitions: 2 }]))
+    const keys = Array.from({ length: 600 }, (_, id) => Buffer.from(`k${id}`))
+    const { rows } = await startWithSlowTask(simulated)
+    for (const partition of [0, 1]) {
+      const own = keys.filter((key) => partitionForKey(key, 2) === partition)
+      await client.produce(
+        'in',
+        own.map((key) => ({ key, value: 'old' })),
+      )
+      await world.sleep(20_000)
+      expect(rows.size).toBe(partition === 0 ? 0 : own.length)
+    }
+  }),
+)
+
+test.each([
+  ['after many others that are new', 300, 0],
+  ['after more uncommitted keys than a task keeps', 0, 40],
+])('orders a key that reaches an added partition %s', { tags: 'slow' }, (_, newCount, largeCount) =>
+  simulateConnect(async (simulated) => {
+    const { client, world, eventually } = simulated
+    succeeded(await client.admin.topics.create([{ name: 'in', partitions: 1 }]))
+    const [moved, ...others] = Array.from({ length: 1000 }, (_, id) => `k${id}`).filter(
+      (key) => partitionForKey(Buffer.from(key), 2) === 1,
+    )
+    for (let count = 0; count < largeCount; count++)
+      await client.produce('in', [{ key: String(count).padEnd(900_000), value: 'old' }])
+    await client.produce('in', [{ key: moved!, value: 'old' }])
+    succeeded(await client.admin.topics.createPartitions([{ topic: 'in', count: 2 }]))
+    await client.admin.topics.metadata(['in'])
+    for (const keys of [others.slice(0, newCount), [moved!]]) {
+      await world.sleep(1000)
+      if (keys.length > 0)
+        await client.produce(
+          'in',
+          keys.map((key) => ({ key, value: 'new' })),
+        )
+    }
+    const { rows, release, become } = await startWithSlowTask(simulated)
+    // A restart must not forget the wait.
+    for (const state of ['STARTED', 'STOPPED', 'STARTED', 'STARTED'] as const) await become(state)
+    release()
+    await eventually(() => expect(rows.size).toBe(newCount + largeCount + 1))
+    await world.sleep(15_000)
+    expect(rows.get(moved)).toBe('new')
+  }),
+)
+
 type Placement = (id: number) => number
 const byTenant: Placement = (id) => (id >> 2) % 2
 
 test.each<[string, Placement[], number, RegExp]>([
   ['for the default one', [(id) => partitionForKey(Buffer.from(`k${id}`), 2)], 0, /^,$/],
   ['for another one', [(id) => (id >> 3) % 2], 0, /^,$/],
-  ['in a backlog that is too large to compare', [(id) => (id >> 3) % 2], 180_000, /Set tasks.max=1/],
+  ['in a backlog of large records', [(id) => (id >> 3) % 2], 180_000, /^,$/],
   ['again and again', Array.from({ length: 9 }, (_, turn) => (id) => (id + turn) % 2), 0, /Set tasks.max=1/],
 ])('notices with two tasks that a producer leaves its partitioner %s', { tags: 'slow' }, (_, later, padding, trace) =>
   simulateConnect(async (simulated) => {
@@ -277,7 +351,10 @@ test('stops at a gap with task.on.gap=stop, also after a restart, until the gap 
       for (const { value } of records) seen.push(value)
     }
     const { herder, become } = await startSink(simulated, { put }, { 'task.on.gap': 'stop' })
-    const failure = { state: 'FAILED', trace: expect.stringMatching(/offset 1 on were deleted.*task.on.gap=continue/) }
+    const failure = {
+      state: 'FAILED',
+      trace: expect.stringMatching(/offsets 1 to 1 of in-0 were deleted.*task.on.gap=continue/),
+    }
     await eventually(() => expect(herder.status('s')!.tasks).toMatchObject([failure]))
     await become('STOPPED')
     await become('STARTED')
@@ -348,7 +425,7 @@ test('tells a sink that holds its commits when all tasks wait for them', { tags:
     await herder.putConnector('s', { 'connector.class': 'Holding', topics: 'in', 'tasks.max': '2' })
     for (const partition of [0, 1]) {
       await world.sleep(10_000)
-      await client.produce('in', [{ partition, key: `k${partition}`, value: 'a' }])
+      await client.produce('in', [{ partition, key: 'k', value: 'a' }])
     }
     await eventually(() => expect(seen).toEqual([0, 1]))
   }),

@@ -56,11 +56,8 @@ export class TableWorker implements Instance {
   }
 
   checkTasks(): void {
-    for (const { trace } of this.#worker?.herder.status(this.#connector)?.tasks ?? [])
-      demand(
-        trace === undefined || trace.startsWith('retrying since'),
-        () => `a task on ${this.node.name} has failed: ${trace}`,
-      )
+    for (const { state, trace } of this.#worker?.herder.status(this.#connector)?.tasks ?? [])
+      demand(state !== 'FAILED', () => `a task on ${this.node.name} has failed: ${trace}`)
   }
 
   /** Kills or freezes the process just before or after its next request of a random kind, or else after some time. */

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ConsumedRecord } from '@ottla/client'
 import { DataError } from '@ottla/connect-data'
-import { formatGap, type Gap } from '@ottla/platform/gaps'
-import type { SinkRecord } from '../../record.ts'
-import type { Pipeline, Stage } from '../pipeline.ts'
+import type { Gap } from '@ottla/platform/gaps'
+import type { SinkRecord } from '../../../record.ts'
+import type { Pipeline, Stage } from '../../pipeline.ts'
+import { isChangedValue } from '../../task-gaps.ts'
 
 type Decoded = ReturnType<Pipeline['decode']>
 
@@ -16,12 +17,17 @@ export class ExactDecoder {
   #loss: { readonly problem: string; readonly stage: Stage } | undefined
   #isSecondPass = false
 
-  constructor(pipeline: Pipeline) {
+  /** `onOtherLoss` gets the gaps that do not reject a record, such as a dropped field. */
+  constructor(pipeline: Pipeline, onOtherLoss: (loss: Gap) => void) {
     this.#pipeline = pipeline
+    pipeline.watchConverters(
+      (loss, alter) => (isChangedValue(loss) ? this.#onLoss(loss, alter) : onOtherLoss(loss)),
+      true,
+    )
   }
 
-  readonly onLoss = (loss: Gap | string, alter?: () => void): void => {
-    const problem = typeof loss === 'string' ? loss : formatGap(loss)
+  #onLoss({ subject, detail }: Gap, alter?: () => void): void {
+    const problem = detail ?? `the value of ${subject} does not fit its type`
     if (alter === undefined || !this.#pipeline.hasTransforms) throw new DataError(problem)
     this.#loss ??= { problem, stage: this.#pipeline.stage }
     if (this.#isSecondPass) alter()

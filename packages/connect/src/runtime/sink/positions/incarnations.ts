@@ -1,10 +1,9 @@
 /** Keeps the names that sinks build from offsets unique when offsets repeat, and unchanged when records only move. */
-import type { Client, Consumer } from '@ottla/client'
-import { findCopyEnd, isSameLog, readRestoreEpochs, type TopicOrigin } from '@ottla/client/parts'
-import type { TaskScope } from '../task-scope.ts'
 
-/** Returns the `incarnation` of a record. */
-export type IncarnationAt = (partition: number, offset: number) => string | undefined
+import type { Client, Consumer } from '@ottla/client'
+import { checkPositions, isSameLog, type TopicOrigin } from '@ottla/client/parts'
+import type { TaskScope } from '../../task-scope.ts'
+import { type IncarnationAt, parseOrigin } from '../sink-partitions.ts'
 
 /** The logs that have had a topic's name. All connectors share it, because a new one may have an old one's destination. */
 type History = {
@@ -24,11 +23,9 @@ interface Reader {
 export async function loadIncarnations(
   { host, spec }: TaskScope,
   reader: Reader,
-  ids: TopicOrigin,
+  now: TopicOrigin,
 ): Promise<IncarnationAt> {
-  const { client, topic } = reader
-  const [restoreEpoch] = await readRestoreEpochs(client, [topic])
-  const now = { ...ids, ...(restoreEpoch !== undefined && { restoreEpoch }) }
+  const { topic } = reader
   const key = { history_of: topic, servers: spec.connector['consumer.override.bootstrap.servers'] ?? '' }
   const ownKey = { kafka_topic: topic }
   const ownName = (await host.readOffset(ownKey))?.first_topic_id as string | undefined
@@ -55,17 +52,14 @@ async function extend(
   const partitions = (client.metadata.topic(topic)?.partitions ?? []).map((_, partition) => ({ topic, partition }))
   const committed = await consumer.committed(partitions)
   // If the worker's store has stayed behind in a move, the group's offsets name the earlier topic.
-  const [clusterId = now.clusterId, topicId = now.topicId] =
-    committed.find(({ metadata }) => metadata.includes('/'))?.metadata.split('/') ?? []
+  const [{ clusterId = now.clusterId, topicId = now.topicId } = {}] = committed.flatMap(
+    ({ metadata }) => parseOrigin(metadata) ?? [],
+  )
   const last = stored ?? { firstName: ownName ?? topicId, origin: { clusterId, topicId }, name: topicId, copies: [] }
-  const isRecreated = last.origin.clusterId === now.clusterId && last.origin.topicId !== now.topicId
-  const ends: number[] = []
-  for (const one of isRecreated ? [] : partitions) {
-    const offset = committed.find(({ partition }) => partition === one.partition)?.offset ?? 0
-    const end = await findCopyEnd(client, { ...one, offset }, last.origin, now)
-    if (end === undefined) break
-    ends.push(end)
-  }
+  // From beyond the end, the verdict on any copy is that it has moved.
+  const beyond = partitions.map((one) => ({ ...one, ...last.origin, offset: Number.MAX_SAFE_INTEGER }))
+  const verdicts = isSameLog(last.origin, now) ? [] : await checkPositions(client.cluster, beyond)
+  const ends = verdicts.flatMap((verdict) => (verdict.kind === 'moved' ? verdict.copyEnd : []))
   const copies = (ends.length === 0 ? [] : [...last.copies, { name: last.name, ends }]).map((copy) => ({
     name: copy.name,
     ends: ends.map((end, partition) => Math.min(end, copy.ends[partition] ?? 0)),

@@ -36,7 +36,7 @@ it.each(MovingTopic.WAYS)('has each record once after a %s', { tags: 'slow' }, (
     await topic.move(way)
     await copy('old')
     const gaps = way === 'promotion' ? undefined : [expect.stringContaining('lost offsets 2 to 2')]
-    const expected = { ids: [0, 1, 2, 3, 4], gaps }
+    const expected = { ids: [0, 1, 2, 3, 4], gaps, trace: gaps?.[0] }
     expect([await copy('new'), await copy('new')]).toEqual([expected, expected])
     expect((await copy('old')).trace).toContain('keep-offsets')
   }),
@@ -51,6 +51,6 @@ it('stops at the copy of a topic that was re-created before it moved', { tags: '
     await topic.old.admin.topics.delete(['orders'])
     await topic.old.admin.topics.create([{ name: 'orders' }])
     await topic.move('promotion')
-    expect(await copy('new')).toMatchObject({ ids: [9], trace: expect.stringContaining('was re-created') })
+    expect(await copy('new')).toMatchObject({ ids: [9], trace: expect.stringContaining('not known to be a copy') })
   }),
 )

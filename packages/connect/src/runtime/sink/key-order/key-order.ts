@@ -1,28 +1,29 @@
 import { type ConsumedRecord, type Consumer, isRetriableError } from '@ottla/client'
 import { messageOf } from '@ottla/platform'
-import type { TaskScope } from '../task-scope.ts'
-import { type Fetched, KeyOrder } from './key-order.ts'
-import type { SinkLog } from './sink-log.ts'
-import type { SinkPartition } from './sink-partitions.ts'
+import type { TaskScope } from '../../task-scope.ts'
+import type { SinkLog } from '../sink-log.ts'
+import type { Fetched, SinkPartition } from '../sink-partitions.ts'
+import { Barriers } from './barriers.ts'
+import { TopicMerge } from './topic-merge.ts'
 
-const QUEUE_RECORDS_MAX = 500
-const QUEUE_BYTES_MAX = 1024 * 1024
+/** A task at a barrier asks the others for a commit this often. */
+const ASK_EVERY_MS = 3_000
+const LOOK_EVERY_MS = 200
+/** How long a request counts, so that a task that must first write its buffers can commit too. */
+const ASKED_MS = 1_500
 
-export function isQueueFull({ queue }: SinkPartition): boolean {
-  return (
-    queue.length >= QUEUE_RECORDS_MAX ||
-    queue.reduce((sum, { value }) => sum + (value?.length ?? 0), 0) >= QUEUE_BYTES_MAX
-  )
-}
-
-/** Decides which of the consumed records a sink task gets next. */
-export class SinkFeed {
+/** Decides which of the consumed records a sink task gets next, so that each key's records stay in order. */
+export class KeyOrder {
   /** The reason why the last `take` could not release the queued records. */
   obstacle: string | undefined
   readonly #scope: TaskScope
   readonly #log: SinkLog
   readonly #consumer: Consumer
-  readonly #orders = new Map<string, KeyOrder>()
+  readonly #orders = new Map<string, TopicMerge>()
+  #askedAtMs = -Infinity
+  #lookedAtMs = -Infinity
+  /** The last request for commits that this task has seen, and when. */
+  #request: { readonly stamp: unknown; readonly seenMs: number } | undefined
 
   constructor(scope: TaskScope, log: SinkLog, consumer: Consumer) {
     this.#scope = scope
@@ -32,6 +33,11 @@ export class SinkFeed {
 
   get hasBarrier(): boolean {
     return [...this.#orders.values()].some((order) => order.hasBarrier)
+  }
+
+  /** Whether this task or another one waits for this task's commit. */
+  get wantsCommit(): boolean {
+    return this.hasBarrier || this.#scope.clock.monotonicMs() < (this.#request?.seenMs ?? -Infinity) + ASKED_MS
   }
 
   /** Forgets the end offsets and barriers of a topic whose positions have jumped. */
@@ -54,10 +60,26 @@ export class SinkFeed {
       if (order === undefined) for (const { state } of partitions) records = records.concat(takeAll(state))
       else records = records.concat(await this.#takeOrdered(topic, order, partitions, isIdle))
     }
+    if (needsKeyOrder) await this.#exchangeRequests()
     return records
   }
 
-  async #takeOrdered(topic: string, order: KeyOrder, partitions: readonly Fetched[], isIdle: boolean) {
+  /** Without a request, a barrier would wait for the other tasks' regular commits. */
+  async #exchangeRequests(): Promise<void> {
+    const { clock, host, spec } = this.#scope
+    const nowMs = clock.monotonicMs()
+    if (this.hasBarrier && nowMs >= this.#askedAtMs + ASK_EVERY_MS) {
+      this.#askedAtMs = nowMs
+      void this.#scope.storeNotes('waiting', { commits: { stamp: `${spec.taskId} ${clock.now()}` } })
+    }
+    if (nowMs < this.#lookedAtMs + LOOK_EVERY_MS) return
+    this.#lookedAtMs = nowMs
+    const { stamp } = ((await host.readNotes({ kind: 'waiting' })).get('commits') ?? {}) as { stamp?: unknown }
+    if (this.#request === undefined || this.#request.stamp !== stamp)
+      this.#request = { stamp, seenMs: this.#request === undefined ? -Infinity : nowMs }
+  }
+
+  async #takeOrdered(topic: string, order: TopicMerge, partitions: readonly Fetched[], isIdle: boolean) {
     try {
       const due = await order.take(partitions, isIdle)
       const states = new Map(partitions.map(({ state }) => [state.partition, state]))
@@ -73,10 +95,13 @@ export class SinkFeed {
     }
   }
 
-  #findOrder(topic: string, partitions: readonly Fetched[]): KeyOrder | undefined {
+  #findOrder(topic: string, partitions: readonly Fetched[]): TopicMerge | undefined {
     if ((this.#log.client.metadata.topic(topic)?.partitions.length ?? 0) <= 1) this.reset(topic)
     else if (!this.#orders.has(topic) && partitions.some(({ state }) => state.queue.some(({ key }) => key !== null)))
-      this.#orders.set(topic, new KeyOrder(topic, this.#log, this.#consumer, this.#scope))
+      this.#orders.set(
+        topic,
+        new TopicMerge(topic, this.#log, new Barriers(topic, this.#log, this.#consumer, this.#scope)),
+      )
     return this.#orders.get(topic)
   }
 }

@@ -1,9 +1,9 @@
 import { MovingTopic } from '@ottla/broker/testing'
 import { expect, test } from 'vitest'
-import { defineSink } from '../../define/define.ts'
-import { type SinkRecord, uniqueTopicOf } from '../../record.ts'
-import { textConverters } from '../../testing/simulated-connect.ts'
-import { startWorker } from '../../worker/start-worker.ts'
+import { defineSink } from '../../../define/define.ts'
+import { type SinkRecord, uniqueTopicOf } from '../../../record.ts'
+import { textConverters } from '../../../testing/simulated-connect.ts'
+import { startWorker } from '../../../worker/start-worker.ts'
 
 test.each(MovingTopic.WAYS)('gives each record one name of its own through a %s', { tags: 'slow' }, (way) =>
   MovingTopic.run(async (topic) => {

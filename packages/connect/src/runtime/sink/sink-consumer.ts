@@ -1,0 +1,134 @@
+import { ClientError, type ConsumedRecord, type Consumer, type ConsumerOptions, isRetriableError } from '@ottla/client'
+import { parseConfig } from '../../config/config-def.ts'
+import type { PartitionOffset, TopicPartition } from '../../define/connector.ts'
+import { JavaPattern } from '../../java-formats.ts'
+import { sinkSettings } from '../../settings/connector-settings.ts'
+import type { TaskScope } from '../task-scope.ts'
+import { pause } from '../waiting.ts'
+import { SinkLog } from './sink-log.ts'
+import { keyOf, nameOf, type SinkPartition, type SinkPartitions } from './sink-partitions.ts'
+
+/** The default session timeout of a worker. */
+const SESSION_MS = 10_000
+const RETRY_MS = 100
+const QUEUE_RECORDS_MAX = 500
+const QUEUE_BYTES_MAX = 1024 * 1024
+
+type Rebalance = (partitions: readonly TopicPartition[]) => Promise<void>
+
+export interface SinkConsumerOptions extends Record<'onAssigned' | 'onRevoked' | 'onLost', Rebalance> {
+  /** Settings that neither the worker nor the connector can override. */
+  readonly fixed: ConsumerOptions
+  readonly onPositionLost: (topic: string) => void
+}
+
+/** A sink task's consumer, and its view of the task's partitions. */
+export class SinkConsumer {
+  readonly consumer: Consumer
+  readonly log: SinkLog
+  readonly #scope: TaskScope
+  readonly #partitions: SinkPartitions
+  /** Partitions that the consumer has begun to give up since they were last assigned. */
+  readonly #leaving = new Set<string>()
+
+  constructor(scope: TaskScope, partitions: SinkPartitions, options: SinkConsumerOptions) {
+    this.#scope = scope
+    this.#partitions = partitions
+    const { spec, signal } = scope
+    const { topics, 'topics.regex': pattern } = parseConfig(sinkSettings, spec.connector)
+    const lease = scope.lease('consumer', {
+      'group.id': `connect-${spec.connectorName}`,
+      'auto.offset.reset': 'earliest',
+      // With the client's default, a new topic or partition would wait for five minutes.
+      'metadata.max.age.ms': '10000',
+    })
+    const settings = {
+      ...this.#sessionDefaults(lease.consumer),
+      ...(lease.consumer as ConsumerOptions),
+      ...options.fixed,
+    }
+    this.log = new SinkLog(lease.client, /read.committed/i.test(String(settings['isolation.level'])))
+    this.consumer = lease.client.consumer({
+      ...settings,
+      'enable.auto.commit': false,
+      topics: pattern === '' ? topics.filter((topic) => topic !== '') : new JavaPattern(pattern).whole,
+      signal,
+      onPositionLost: (lost) => {
+        const state = partitions.find(lost)
+        if (state !== undefined) state.lost = lost
+        options.onPositionLost(lost.topic)
+      },
+      onAssigned: (assigned) => {
+        for (const partition of assigned) this.#leaving.delete(keyOf(partition))
+        return options.onAssigned(assigned)
+      },
+      onLeaving: (leaving) => {
+        for (const partition of leaving) this.#leaving.add(keyOf(partition))
+      },
+      onRevoked: options.onRevoked,
+      onLost: options.onLost,
+    })
+    scope.onClose(() => this.consumer.close({ timeoutMs: 0 }))
+  }
+
+  /** The open partitions that are still assigned. The consumer drops a lost partition before the task has closed it. */
+  get readable(): SinkPartition[] {
+    return this.consumer.assigned.flatMap((partition) => this.#partitions.find(partition) ?? [])
+  }
+
+  isLeaving(partition: TopicPartition): boolean {
+    return this.#leaving.has(keyOf(partition))
+  }
+
+  /** It must be called even while all partitions are paused, so that the consumer stays in its group. */
+  async poll(timeoutMs: number): Promise<ConsumedRecord[]> {
+    const { clock, logger, signal } = this.#scope
+    try {
+      return await this.consumer.poll({ timeoutMs })
+    } catch (error) {
+      if (isRetriableError(error)) logger.warn({ error }, 'could not read records; retrying')
+      else this.#scope.fail(error)
+      await pause(clock, RETRY_MS, signal)
+      return []
+    }
+  }
+
+  applyPauses(isAllPaused: boolean): void {
+    const { readable } = this
+    const isHeld = (state: SinkPartition) => isAllPaused || state.isPaused || isQueueFull(state)
+    this.consumer.pause(readable.filter(isHeld))
+    if (!isAllPaused) this.consumer.resume(readable.filter((state) => !isHeld(state)))
+  }
+
+  /** Omits lost partitions. Their `onLost` callback cannot run while the caller holds the runner's mutex. */
+  async findPositions(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
+    const positions = await Promise.all(partitions.map((partition) => this.#findPosition(nameOf(partition))))
+    return positions.filter((position) => position !== undefined)
+  }
+
+  async #findPosition(partition: TopicPartition): Promise<PartitionOffset | undefined> {
+    try {
+      return { ...partition, offset: await this.#scope.retrying(() => this.consumer.position(partition)) }
+    } catch (error) {
+      if (error instanceof ClientError && error.kind === 'invalid-state' && this.isLeaving(partition)) return undefined
+      throw error
+    }
+  }
+
+  /**
+   * The consumer of a killed worker keeps its partitions until its session expires. With the client's default of 45
+   * seconds, the restarted task would be running long before that, without getting any records.
+   */
+  #sessionDefaults(given: Readonly<Record<string, unknown>>): ConsumerOptions {
+    const isChosen = ['session.timeout.ms', 'heartbeat.interval.ms', 'group.instance.id'].some((name) => name in given)
+    if (isChosen || /consumer/i.test(String(given['group.protocol']))) return {}
+    return { 'session.timeout.ms': Math.max(SESSION_MS, Number(this.#scope.spec.worker['session.timeout.ms']) || 0) }
+  }
+}
+
+function isQueueFull({ queue }: SinkPartition): boolean {
+  return (
+    queue.length >= QUEUE_RECORDS_MAX ||
+    queue.reduce((sum, { value }) => sum + (value?.length ?? 0), 0) >= QUEUE_BYTES_MAX
+  )
+}
