@@ -28,7 +28,10 @@ export interface Disk {
   list(path: string): Promise<DirectoryEntry[]>
   /** Creates a directory and its missing parents. Succeeds if the directory exists. */
   makeDirectory(path: string): Promise<void>
-  /** Renames a file or directory atomically, replacing any file at `to`. */
+  /**
+   * Renames a file or directory atomically, replacing any file at `to`. On Windows it fails with `denied` if the file at
+   * `to` is open, or if `from` is a directory with an open file.
+   */
   rename(from: string, to: string): Promise<void>
   /**
    * Creates a small file with synced content, in one atomic step that fails with `exists` if the name is taken. A crash
@@ -44,6 +47,8 @@ export interface Disk {
   removeEmptyDirectory?(path: string): Promise<boolean>
   /** Returns the status of a path, or `undefined` if the path does not exist. */
   stat(path: string): Promise<FileStatus | undefined>
+  /** Whether an existing file with a lower-case name is also found in upper case, as is usual on macOS and Windows. */
+  ignoresCase?(path: string): Promise<boolean>
   /** Makes creations, renames and removals in the directory durable. */
   syncDirectory(path: string): Promise<void>
   /**

@@ -3,11 +3,12 @@ import { DiskFaults, type DiskLatency, type DiskOperation, ssdLatency } from './
 import type { SeededRandom } from './random.ts'
 import type { Scheduler } from './scheduler.ts'
 import type { StoredFile } from './stored-file.ts'
-import { Volume } from './volume.ts'
+import { type FileSystem, Volume } from './volume.ts'
 
 export interface DiskDeviceOptions {
   latency?: DiskLatency
   capacityBytes?: number
+  fileSystem?: FileSystem
   /** The time after which the simulated operating system writes unsynced data to the drive. */
   writeBackMs?: number
 }
@@ -43,7 +44,7 @@ export class DiskDevice {
     this.#scheduler = parts.scheduler
     this.#random = parts.random
     this.#time = parts.time
-    this.volume = new Volume(() => parts.time.wallMs)
+    this.volume = new Volume(() => parts.time.wallMs, options.fileSystem)
     this.faults = new DiskFaults(parts.random.fork('faults'))
     this.latency = options.latency ?? ssdLatency
     this.#writeBackMs = options.writeBackMs ?? 30_000
@@ -111,6 +112,7 @@ export class DiskDevice {
       this.write({ ...write, buffers: firstOf(write.buffers, doneBytes) })
     }
     this.pendingWrites.clear()
+    this.volume.handles.clear()
   }
 
   /** The machine loses power. */

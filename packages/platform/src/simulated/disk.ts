@@ -70,6 +70,10 @@ export class SimulatedDisk implements Disk {
     })
   }
 
+  async ignoresCase(): Promise<boolean> {
+    return this.#device.volume.fileSystem !== 'linux'
+  }
+
   syncDirectory(path: string): Promise<void> {
     const { volume } = this.#device
     const { syncPoint } = volume
@@ -108,7 +112,7 @@ interface FileParts {
 
 class SimulatedFile implements DiskFile {
   readonly path: string
-  readonly #stored: StoredFile
+  readonly stored: StoredFile
   readonly #isWritable: boolean
   readonly #incarnation: Incarnation
   readonly #device: DiskDevice
@@ -119,25 +123,26 @@ class SimulatedFile implements DiskFile {
 
   constructor({ path, stored, isWritable, incarnation, device }: FileParts) {
     this.path = path
-    this.#stored = stored
+    this.stored = stored
     this.#isWritable = isWritable
     this.#incarnation = incarnation
     this.#device = device
+    device.volume.handles.add(this)
   }
 
   read(target: Uint8Array, position: number): Promise<number> {
-    return this.#run('read', () => this.#stored.read(target, position))
+    return this.#run('read', () => this.stored.read(target, position))
   }
 
   readNow(target: Uint8Array, position: number): number {
     if (this.#closed !== undefined) throw this.#failure('closed', 'read')
     const kind = this.#device.faults.strike('read', this.path)
     if (kind !== undefined) throw injected(kind, 'read', this.path)
-    return this.#stored.read(target, position)
+    return this.stored.read(target, position)
   }
 
   write(buffers: readonly Uint8Array[], position: number): Promise<void> {
-    const write: PendingWrite = { file: this.#stored, buffers, position }
+    const write: PendingWrite = { file: this.stored, buffers, position }
     // Track in-flight writes, because a kill can leave them partly done.
     if (this.#closed === undefined && !this.#incarnation.isOver) this.#device.pendingWrites.add(write)
     return this.#run(
@@ -155,20 +160,20 @@ class SimulatedFile implements DiskFile {
     if (this.#closed !== undefined || this.#incarnation.isOver || !this.#isWritable) return false
     const sizeBytes = buffers.reduce((sum, buffer) => sum + buffer.length, 0)
     if (sizeBytes > this.#device.volume.usableBytes || !this.#device.acceptsDirectWrite()) return false
-    this.#device.write({ file: this.#stored, buffers, position })
+    this.#device.write({ file: this.stored, buffers, position })
     return true
   }
 
   sync(): Promise<void> {
     if (this.#syncFailure !== undefined) return Promise.reject(this.#syncFailure)
     // Writes that complete while this sync is in flight are not guaranteed to be durable.
-    const { syncPoint } = this.#stored
+    const { syncPoint } = this.stored
     return this.#run(
       'sync',
-      () => this.#stored.makeSafe(syncPoint),
+      () => this.stored.makeSafe(syncPoint),
       (error) => {
         this.#syncFailure ??= error
-        this.#stored.forgetToMakeSafe(syncPoint)
+        this.stored.forgetToMakeSafe(syncPoint)
       },
     )
   }
@@ -177,18 +182,22 @@ class SimulatedFile implements DiskFile {
     assert(Number.isSafeInteger(sizeBytes) && sizeBytes >= 0, `no file has ${sizeBytes} bytes`)
     return this.#run('truncate', () => {
       if (!this.#isWritable) throw this.#failure('denied', 'truncate')
-      this.#stored.truncate(sizeBytes)
-      this.#device.touch(this.#stored)
+      this.stored.truncate(sizeBytes)
+      this.#device.touch(this.stored)
     })
   }
 
   sizeBytes(): Promise<number> {
-    return this.#run('stat', () => this.#stored.sizeBytes)
+    return this.#run('stat', () => this.stored.sizeBytes)
   }
 
   close(): Promise<void> {
     this.#closed ??= new Promise((resolve) => {
-      const close = () => this.#incarnation.schedule(this.#device.delayOf('open'), 'disk close', resolve)
+      const close = () =>
+        this.#incarnation.schedule(this.#device.delayOf('open'), 'disk close', () => {
+          this.#device.volume.handles.delete(this)
+          resolve()
+        })
       if (this.#runningCount === 0) close()
       else this.#onIdle = close
     })
@@ -218,7 +227,7 @@ class SimulatedFile implements DiskFile {
   /** Performs a write. If the disk is full, writes the part that fits and throws. */
   #writeUpToCapacity(write: PendingWrite): void {
     const sizeBytes = write.buffers.reduce((sum, buffer) => sum + buffer.length, 0)
-    const takenBytes = this.#stored.fittingBytes(write.position, sizeBytes, this.#device.volume.usableBytes)
+    const takenBytes = this.stored.fittingBytes(write.position, sizeBytes, this.#device.volume.usableBytes)
     if (takenBytes === sizeBytes) {
       this.#device.write(write)
       return

@@ -65,8 +65,9 @@ export class StoredDirectory {
   crash(
     random: SeededRandom,
     found: Map<Stored, { directory: StoredDirectory; name: string; sequence: number }>,
+    isJournaled: boolean,
   ): void {
-    const mode = random.pick(['nothing', 'all', 'any'] as const)
+    const mode = random.pick(isJournaled ? ['nothing', 'all'] : ['nothing', 'all', 'any'])
     for (const [name, versions] of [...this.#versions].sort(([left], [right]) => (left < right ? -1 : 1))) {
       const last = versions.length - 1
       const kept = mode === 'any' ? random.integer(versions.length) : mode === 'all' ? last : 0
@@ -87,7 +88,7 @@ export class StoredDirectory {
       found.set(stored, { directory: this, name, sequence })
       if (other !== undefined) continue
       if (stored instanceof StoredFile) stored.crash(random)
-      else stored.crash(random, found)
+      else stored.crash(random, found, isJournaled)
     }
   }
 

@@ -3,15 +3,25 @@ import type { SeededRandom } from './random.ts'
 import { type Stored, StoredDirectory } from './stored-directory.ts'
 import { StoredFile } from './stored-file.ts'
 
+/**
+ * The rules that a volume follows. Those of macOS and Windows ignore the case of names. Windows also rejects some renames
+ * of open files, and its journal keeps one name of a renamed file in a crash.
+ */
+export type FileSystem = 'linux' | 'macos' | 'windows'
+
 /** The stored content of one node's disk, without latency or injected faults. */
 export class Volume {
+  readonly fileSystem: FileSystem
+  /** The handles that the running process has not closed. */
+  readonly handles = new Set<{ readonly stored: StoredFile }>()
   readonly #root: StoredDirectory
   readonly #partsByPath = new Map<string, readonly string[]>()
   #sequence = 0
   #capacityBytes = Number.POSITIVE_INFINITY
   readonly #wallMs: () => number
 
-  constructor(wallMs: () => number) {
+  constructor(wallMs: () => number, fileSystem: FileSystem = 'linux') {
+    this.fileSystem = fileSystem
     this.#wallMs = wallMs
     this.#root = new StoredDirectory(wallMs())
   }
@@ -63,7 +73,7 @@ export class Volume {
 
   /** Simulates a power loss: unsynced changes are randomly lost, kept or torn. */
   crash(random: SeededRandom): void {
-    this.#root.crash(random, new Map())
+    this.#root.crash(random, new Map(), this.fileSystem === 'windows')
   }
 
   open(path: string, isCreating: boolean): StoredFile {
@@ -93,7 +103,7 @@ export class Volume {
     let stored: Stored | undefined = this.#root
     for (const name of this.#partsOf(path)) {
       if (!(stored instanceof StoredDirectory)) return undefined
-      stored = stored.get(name)
+      stored = stored.get(this.#spellingIn(stored, name))
     }
     return stored
   }
@@ -102,7 +112,7 @@ export class Volume {
     let directory = this.#root
     const names = partsOf(path)
     for (const [index, name] of names.entries()) {
-      let next = directory.get(name)
+      let next = directory.get(this.#spellingIn(directory, name))
       if (next === undefined) {
         next = new StoredDirectory(this.#wallMs())
         this.#link(directory, name, next)
@@ -129,6 +139,9 @@ export class Volume {
       if (!replaced.isEmpty) throw failure('exists', 'rename', from)
     }
     if (`${normalized(to)}/`.startsWith(`${normalized(from)}/`)) throw failure('io', 'rename', from)
+    if (this.fileSystem === 'windows' && this.#hasOpenFile(stored instanceof StoredDirectory ? stored : replaced)) {
+      throw failure('denied', 'rename', from)
+    }
     this.#link(source.directory, source.name, undefined)
     this.#link(target.directory, target.name, stored)
   }
@@ -185,12 +198,23 @@ export class Volume {
     if (name === undefined) throw failure('is-directory', operation, path)
     let directory = this.#root
     for (const part of names.slice(0, -1)) {
-      const next = directory.get(part)
+      const next = directory.get(this.#spellingIn(directory, part))
       if (next === undefined) throw failure('not-found', operation, path)
       if (next instanceof StoredFile) throw failure('not-directory', operation, path)
       directory = next
     }
-    return { directory, name }
+    return { directory, name: this.#spellingIn(directory, name) }
+  }
+
+  /** Returns the name of the entry that a name refers to, or the name itself if there is no such entry. */
+  #spellingIn(directory: StoredDirectory, name: string): string {
+    if (this.fileSystem === 'linux' || directory.get(name) !== undefined) return name
+    return directory.entries().find(([other]) => other.toLowerCase() === name.toLowerCase())?.[0] ?? name
+  }
+
+  #hasOpenFile(stored: Stored | undefined): boolean {
+    if (stored instanceof StoredDirectory) return stored.entries().some(([, child]) => this.#hasOpenFile(child))
+    return [...this.handles].some((handle) => handle.stored === stored)
   }
 }
 
