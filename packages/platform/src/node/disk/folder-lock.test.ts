@@ -5,7 +5,8 @@ import { join } from 'node:path'
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { temporaryDirectory } from '../../testing/temporary-directory.ts'
 import { FolderInUseError, FolderLock, FolderUnusableError } from './folder-lock.ts'
-import { kernelLocks } from './kernel-lock.ts'
+import { kernelLocks, UNKNOWN_HOLDER } from './kernel-lock.ts'
+import { findOwner } from './lock-owner.ts'
 
 describe('FolderLock', () => {
   let folder: string
@@ -45,6 +46,19 @@ describe('FolderLock', () => {
     other.stdin.end()
     await once(other, 'exit')
     FolderLock.take(folder).release()
+  })
+
+  it.runIf(existsSync('/bin/ps'))('finds its holder after a Mac has changed its host name, and does not warn', () => {
+    const platform = Object.getOwnPropertyDescriptor(process, 'platform')!
+    Object.defineProperty(process, 'platform', { value: 'darwin' })
+    onTestFinished(() => void Object.defineProperty(process, 'platform', platform))
+    const lock = FolderLock.take(folder, { kernel: null })
+    const [pid, started] = readFileSync(join(folder, '.lock'), 'utf8').split(' ').map(Number)
+    lock.release()
+    expect(lock.fallbackReason).toBeUndefined()
+    const ownerAt = (startedAt: number) =>
+      findOwner({ content: `${pid} ${startedAt} laptop.local\n`, inode: 1n, modifiedMs: Date.now() }, true)
+    expect([ownerAt(started!), ownerAt(started! - 60), ownerAt(0)]).toEqual([pid, UNKNOWN_HOLDER, UNKNOWN_HOLDER])
   })
 
   it("takes over a dead process's lock, and an empty lock file left by Kafka", () => {

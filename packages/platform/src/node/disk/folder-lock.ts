@@ -70,8 +70,8 @@ const heldLocks = new Map<string, SharedLock>()
  */
 export class FolderLock {
   /**
-   * The reason why the directory is locked with a lease file instead of a kernel lock, or `undefined` if a kernel lock
-   * is used.
+   * The reason why the directory is locked with a lease file instead of a kernel lock. It is `undefined` if a kernel lock
+   * is used, and on systems other than Linux, where the user cannot get one.
    */
   readonly fallbackReason: string | undefined
   #shared: SharedLock | undefined
@@ -148,10 +148,9 @@ const RENEWALS_PER_LEASE = 10
 const ATTEMPTS_MAX = 1_000
 
 function acquire(path: string, rules: Rules, { kernel = kernelLocks(), onLost }: FolderLockOptions): Held {
-  const missing =
-    process.platform === 'linux' ? 'the package koffi is not available' : 'kernel locks are used on Linux only'
+  const missing = process.platform === 'linux' ? 'the package koffi is not available' : undefined
   const taken = kernel ? takeKernelLock(path, kernel, rules) : missing
-  return typeof taken === 'string' ? takeLease(path, rules, taken, onLost) : taken
+  return typeof taken === 'object' ? taken : takeLease(path, rules, taken, onLost)
 }
 
 /** Takes the kernel lock, or returns the reason why the file system does not support it. */
@@ -242,7 +241,12 @@ function writeOwner(descriptor: number): void {
   }
 }
 
-function takeLease(path: string, rules: Rules, fallbackReason: string, onLost: FolderLockOptions['onLost']): Held {
+function takeLease(
+  path: string,
+  rules: Rules,
+  fallbackReason: string | undefined,
+  onLost: FolderLockOptions['onLost'],
+): Held {
   const content = formatOwner({ isLease: true })
   const mine = `${path}.${randomUUID()}`
   try {

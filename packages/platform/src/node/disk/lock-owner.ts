@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process'
 import { closeSync, fstatSync, lstatSync, openSync, readFileSync, readlinkSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { readIfThere, UNKNOWN_HOLDER, unlessAbsent } from './kernel-lock.ts'
@@ -85,7 +86,9 @@ function checkOwner(content: string, excludesSelf: boolean): { pid: number | und
   const [pid, started] = [Number(pidField), Number(startedField)]
   const none = { pid: undefined, needsLease: false }
   if (!Number.isSafeInteger(pid) || pid <= 0) return none
-  if (scope !== undefined && scope !== readScope()) return { pid: UNKNOWN_HOLDER, needsLease: true }
+  // A Mac changes its host name with the network. Its start times are dates, so they identify a process without it.
+  const isOnThisMac = () => process.platform === 'darwin' && started > 0 && readStartTime(pid) === started
+  if (scope !== undefined && scope !== readScope() && !isOnThisMac()) return { pid: UNKNOWN_HOLDER, needsLease: true }
   if ((pid === process.pid && !excludesSelf) || !isAlive(pid)) return none
   const startedNow = readStartTime(pid)
   if (startedNow === DEAD) return none
@@ -110,8 +113,12 @@ function isAlive(pid: number): boolean {
   }
 }
 
-/** Returns a process's start time in ticks since boot, 0 if it is unknown, or -1 if the process has exited. */
+/**
+ * Returns a process's start time, 0 if it is unknown, or -1 if the process has exited. The time is in ticks since boot,
+ * or on macOS in seconds since 1970.
+ */
 function readStartTime(pid: number): number {
+  if (process.platform === 'darwin') return askForStartTime(pid)
   const status = readIfThere(`/proc/${pid}/stat`)
   if (status === undefined) return 0
   // In /proc/PID/stat, the second field is the process name in parentheses, which may contain any character. The start
@@ -120,4 +127,12 @@ function readStartTime(pid: number): number {
   // A killed process keeps its id until its parent has waited for it, which in a container may be never.
   if (fields[0] === 'Z' || fields[0] === 'X') return DEAD
   return Number(fields[19] ?? 0)
+}
+
+function askForStartTime(pid: number): number {
+  if (process.permission?.has('child') === false) return 0
+  const options = { encoding: 'utf8', env: { LC_ALL: 'C', TZ: 'UTC' } } as const
+  const { stdout } = spawnSync('/bin/ps', ['-o', 'state=', '-o', 'lstart=', '-p', String(pid)], options)
+  const [, state = '', date] = /^\s*(\S+)\s+(.*\S)/.exec(stdout ?? '') ?? []
+  return state.startsWith('Z') ? DEAD : Date.parse(`${date} UTC`) / 1000 || 0
 }
