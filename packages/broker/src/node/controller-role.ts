@@ -148,6 +148,7 @@ export class ControllerRole implements Cluster {
       await rejectRunningTwin(this.#parts, quorum.storedEndpointOf(nodeId), endpoints)
       this.#running = await startController({
         log,
+        ignoresCase: logs.ignoresCase,
         quorum,
         nodeId,
         clusterId,

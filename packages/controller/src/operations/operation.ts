@@ -19,6 +19,8 @@ export interface ControllerState {
   readonly aclIndex: AclIndex
   /** The brokers' reports of their logs. Without them, an unclean election takes the first live replica. */
   readonly replicaLogs?: ReplicaLogs
+  /** Whether this node's file system ignores case. The brokers are assumed to have the same kind. */
+  readonly ignoresCase?: boolean | undefined
   /** This node's config with the dynamic settings of `image` applied. */
   readonly config: BrokerConfig
   /** Returns this node's config for another image, such as the one that an operation is about to produce. */

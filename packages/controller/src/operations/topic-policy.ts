@@ -9,9 +9,9 @@ import type { ControllerState } from './operation.ts'
  * they are, and can change neither its name nor its partition count.
  */
 export function withoutTopicRules(state: ControllerState, limits: Partial<BrokerConfig> = {}): ControllerState {
-  const { image, nextOffset, random, aclIndex } = state
+  const { image, nextOffset, random, aclIndex, ignoresCase } = state
   const config = { ...state.config, topicPolicyExemptNames: ['*'], maxPartitionsPerTopic: undefined, ...limits }
-  return { image, nextOffset, random, aclIndex, config, configIn: (other) => state.configIn(other) }
+  return { image, nextOffset, random, aclIndex, ignoresCase, config, configIn: (other) => state.configIn(other) }
 }
 
 /** Throws POLICY_VIOLATION if the `topic.policy` settings do not allow this new topic. */

@@ -143,6 +143,20 @@ describe('createTopics', () => {
     expect([...state.image.topicsByName.keys()]).toEqual(['a', 'a.b', 'a_b'])
   })
 
+  it.each([
+    [false, 'NONE'],
+    [true, 'INVALID_TOPIC_EXCEPTION'],
+  ])('rejects a name that differs only in case if the file system ignores case (%s)', (ignoresCase, errorName) => {
+    const state = Object.assign(stateWith({ id: 1 }), { ignoresCase })
+    const topics = [topic('Orders', { numPartitions: 0 }), topic('orders'), topic('ORDERS')]
+    expect(outcomes(create(state, topics)).slice(1)).toEqual([
+      ['orders', 'NONE'],
+      ['ORDERS', errorName],
+    ])
+    const later = outcomes(create(state, [topic('Orders'), topic('__CLUSTER_METADATA')]))
+    expect(later.map(([, name]) => name)).toEqual([errorName, errorName])
+  })
+
   it('stores the value of a setting exactly as given', () => {
     const state = stateWith({ id: 1 })
     const { topics } = create(state, [topic('a', { configs: [{ name: 'retention.ms', value: ' 5 ' }] })])

@@ -49,7 +49,7 @@ export function createTopics(
   const state = isRestore ? withoutTopicRules(current, { maxTopics: undefined, maxPartitions: undefined }) : current
   const { unique, duplicates } = splitDuplicates(request.topics)
   rejectTooMany(unique, state)
-  const names = new NewNames(state.image)
+  const names = new NewNames(state)
   const budget = new PartitionBudget(state, request.validateOnly ? NO_MUTATION_QUOTA : quota)
   const records: MetadataRecord[] = []
   const results: CreatedTopic[] = []
@@ -62,6 +62,7 @@ export function createTopics(
       if (ids.has(topicId)) throw new KafkaError('INVALID_CONFIG', `the topic id ${topicId} is in the request twice`)
       ids.add(topicId)
       budget.take(topic.name, created.response.numPartitions)
+      names.add(topic.name)
       pushAll(records, created.records)
       results.push(created.response)
     } catch (error) {
@@ -108,7 +109,7 @@ export function rejectTooManyPartitions(count: number): void {
 
 /**
  * Validates new topic names against the existing topics. As in Kafka, names within one request are not checked for
- * collisions.
+ * collisions in metric names.
  */
 class NewNames {
   readonly #image: MetadataImage
@@ -118,8 +119,17 @@ class NewNames {
    */
   #byCollisionKey: Map<string, string> | undefined
 
-  constructor(image: MetadataImage) {
+  /** If the file system ignores case: the topics by lower-case name, including those that this request has created. */
+  readonly #byLowerCase: Map<string, string> | undefined
+
+  constructor({ image, ignoresCase }: ControllerState) {
     this.#image = image
+    this.#byLowerCase = ignoresCase ? new Map() : undefined
+    if (ignoresCase) for (const name of [CLUSTER_METADATA_TOPIC, ...image.topicsByName.keys()]) this.add(name)
+  }
+
+  add(name: string): void {
+    this.#byLowerCase?.set(name.toLowerCase(), name)
   }
 
   claim(name: string): void {
@@ -130,6 +140,14 @@ class NewNames {
     if (problem !== undefined) throw new KafkaError('INVALID_TOPIC_EXCEPTION', problem)
     if (this.#image.topicsByName.has(name)) {
       throw new KafkaError('TOPIC_ALREADY_EXISTS', `topic ${name} exists`)
+    }
+    const sameOnDisk = this.#byLowerCase?.get(name.toLowerCase())
+    if (sameOnDisk !== undefined) {
+      throw new KafkaError(
+        'INVALID_TOPIC_EXCEPTION',
+        `topic ${name} collides with topic ${sameOnDisk}, because the file system of the log directory ignores case. ` +
+          'Choose another name, or put the log directory on a case-sensitive volume',
+      )
     }
     const other = this.#sameInMetrics(name)
     if (other !== undefined) {

@@ -21,6 +21,7 @@ export interface OperationRunnerOptions {
   readonly random: Random
   readonly logger: Logger
   readonly metrics?: Metrics | undefined
+  readonly ignoresCase?: boolean | undefined
 }
 
 export interface RunOptions {
@@ -212,6 +213,7 @@ export class OperationRunner {
       random: this.#options.random,
       aclIndex: this.#aclIndex,
       replicaLogs: this.#replicaLogs,
+      ignoresCase: this.#options.ignoresCase,
       config: this.#config.in(image),
       configIn: (other) => this.#config.in(other),
     }

@@ -26,6 +26,8 @@ export interface ControllerOptions {
   readonly random: Random
   readonly logger: Logger
   readonly metrics?: Metrics | undefined
+  /** Whether the file system ignores case, so that no two topics may differ only in case. */
+  readonly ignoresCase?: boolean
   /** Aborts the startup of a sole voter that is waiting for free disk space. */
   readonly stopSignal?: AbortSignal | undefined
 }
@@ -55,6 +57,7 @@ export async function startController(options: ControllerOptions): Promise<Runni
     quorum,
     loader,
     activate: (state) => activate(state, { hasOpenTransaction: loader.hasOpenTransaction, bootstrap }),
+    ignoresCase: options.ignoresCase,
     config,
     clock,
     random,

@@ -10,6 +10,7 @@ export class WatchedDisk implements Disk {
   readonly openFilesMax: number | undefined
   readonly replace: Disk['replace']
   readonly overwrite: Disk['overwrite']
+  readonly ignoresCase: NonNullable<Disk['ignoresCase']>
   readonly directories: readonly WatchedDirectory[]
   readonly #elsewhere: WatchedDirectory
 
@@ -22,6 +23,7 @@ export class WatchedDisk implements Disk {
       .toSorted((left, right) => right.length - left.length)
       .map((path) => new WatchedDirectory(path, (isIsolated && disk.withOwnSyncs?.()) || disk, threads))
     this.#elsewhere = new WatchedDirectory('', disk)
+    this.ignoresCase = (path) => this.#run(path, async (own) => (await own.ignoresCase?.(path)) === true)
     this.replace = disk.replace && ((path, bytes) => this.#sync(path, (own) => own.replace!(path, bytes)))
     this.overwrite = disk.overwrite && ((path, bytes) => this.#sync(path, (own) => own.overwrite!(path, bytes)))
   }

@@ -47,6 +47,8 @@ export class LogCreator {
   readonly #opener: LogOpener
   readonly #whenDeleted: LogCreatorOptions['whenDeleted']
   readonly #creating = new Map<string, Promise<PartitionLog>>()
+  /** The last creation in flight for each partition directory name, in lower case. */
+  readonly #lastByName = new Map<string, Promise<PartitionLog>>()
   /** The directories of failed creations that could not be removed yet. */
   readonly #unfinished = new Set<UnfinishedFolder>()
   /** The preferred log directory of each partition whose log does not exist yet. */
@@ -68,13 +70,18 @@ export class LogCreator {
     const existing = this.#logs.get(options.topicId, options.partition)
     if (existing !== undefined) return Promise.resolve(existing)
     const key = partitionKey(options.topicId, options.partition)
-    const end = () => {
+    const known = this.#creating.get(key)
+    if (known !== undefined) return known
+    const name = partitionFolderName(options.topic, options.partition).toLowerCase()
+    const create = () => this.#slots.run(() => this.#create(options))
+    // If the file system ignores case, two creations at once would both find the name free, and share one directory.
+    const creating = (this.#lastByName.get(name)?.then(create, create) ?? create()).finally(() => {
       this.#creating.delete(key)
+      if (this.#lastByName.get(name) === creating) this.#lastByName.delete(name)
       if (this.#creating.size === 0) this.#earlySyncs.start()
-    }
-    const create = () => this.#slots.run(() => this.#create(options)).finally(end)
-    const creating = this.#creating.get(key) ?? create()
+    })
     this.#creating.set(key, creating)
+    this.#lastByName.set(name, creating)
     return creating
   }
 
@@ -139,7 +146,12 @@ export class LogCreator {
     if (rejected !== undefined) throw rejected
     await this.#whenDeleted(path)
     try {
-      if ((await disk.stat(path)) !== undefined) throw new StorageError('corrupt', `${path} already exists`)
+      if ((await disk.stat(path)) !== undefined) {
+        const names = (await disk.list(directory.path)).map((entry) => entry.name)
+        const other = names.includes(name) ? undefined : names.find((one) => one.toLowerCase() === name.toLowerCase())
+        const cause = other === undefined ? '' : ` as ${other}, because the file system ignores case`
+        throw new StorageError('corrupt', `${path} already exists${cause}`)
+      }
       await directory.forgetInCheckpoints(topic, partition)
     } catch (error) {
       throw storageErrorOf(error, `create ${path}`)

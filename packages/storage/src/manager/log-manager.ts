@@ -18,7 +18,7 @@ import { inParallel } from '../concurrency/slots.ts'
 import type { LogConfig, StorageConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { storageErrorOf } from '../errors.ts'
-import { canMove, METADATA_TOPIC, partitionFolderName } from '../files/disk-layout.ts'
+import { canMove, META_PROPERTIES, METADATA_TOPIC, partitionFolderName } from '../files/disk-layout.ts'
 import { type DirectoryFeature, readPartitionMetadata, writePartitionMetadata } from '../files/identity-files.ts'
 import { OpenFiles } from '../files/open-files.ts'
 import { LoadedIndexes } from '../indexes/loaded-indexes.ts'
@@ -75,6 +75,8 @@ export class LogManager {
   readonly nodeId: number
   /** Whether no directory had a `meta.properties`, so that this startup formatted them all. */
   readonly isNewlyFormatted: boolean
+  /** Whether a directory's file system ignores case, so that `orders` and `ORDERS` would share their partition directories. */
+  readonly ignoresCase: boolean
   /** Whether all replicas of a log are in sync, so that compaction may remove its tombstones and markers. */
   isFullyReplicated: (log: Pick<PartitionLog, 'topic' | 'partition'>) => boolean = () => true
   /** Called when a log is found to be damaged. */
@@ -99,7 +101,11 @@ export class LogManager {
     const options = { ...given, disk: files.disk }
     try {
       const claimed = await claimDirectories(options)
-      return new LogManager(options, files, claimed)
+      let ignoresCase = false
+      for (const directory of claimed.directories.filter(({ failure }) => failure === undefined)) {
+        ignoresCase ||= (await disk.ignoresCase?.(directory.pathOf(META_PROPERTIES))) === true
+      }
+      return new LogManager(options, files, { ...claimed, ignoresCase })
     } catch (error) {
       throw storageErrorOf(error, 'open log directories')
     }
@@ -108,7 +114,7 @@ export class LogManager {
   private constructor(
     options: LogManagerOptions,
     files: OpenFiles,
-    claimed: Awaited<ReturnType<typeof claimDirectories>>,
+    claimed: Awaited<ReturnType<typeof claimDirectories>> & { ignoresCase: boolean },
   ) {
     const { clock, logger } = options
     this.#options = options
@@ -116,6 +122,7 @@ export class LogManager {
     this.clusterId = claimed.clusterId
     this.nodeId = options.nodeId
     this.isNewlyFormatted = claimed.isNewlyFormatted
+    this.ignoresCase = claimed.ignoresCase
     claimed.directories[0]!.isMetadataOnly = options.hasMetadataDirectory === true
     const logs = new NodeLogs(claimed.directories, logger, (directory) => options.onDirectoryFailure?.(directory))
     const background = new BackgroundWork(clock, logger, logs)

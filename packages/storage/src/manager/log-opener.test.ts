@@ -160,3 +160,24 @@ test.each([4, undefined])('reports a lost log start offset that the leader epoch
     expect(reports.map(({ fields }) => fields.likelyStartOffset)).toEqual([likely])
   }),
 )
+
+test.each([
+  ['linux', ['fulfilled', 'fulfilled']],
+  ['macos', ['fulfilled', 'rejected']],
+] as const)('gives no two logs one directory if their topics differ only in case, on %s', (fileSystem, statuses) => {
+  const world = new World(3)
+  const node = world.node('n', { disk: { fileSystem } })
+  return world.run(async () => {
+    const manager = await started(node)
+    const { id: directoryId } = manager.directories[0]!
+    const create = (topic: string) =>
+      manager.createLog({ topic, topicId: newUuid(world.random), partition: 0, config: testLogConfig, directoryId })
+    const results = await Promise.allSettled([create('orders'), create('ORDERS')])
+    expect(results.map(({ status }) => status)).toEqual(statuses)
+    expect(manager.ignoresCase).toBe(fileSystem === 'macos')
+    if (fileSystem === 'linux') return
+    await expect(create('Orders')).rejects.toThrow('already exists as orders-0, because the file system ignores case')
+    const [orders] = [...manager.logs()].filter(({ topic }) => topic === 'orders')
+    await Promise.all([manager.deleteLog(orders!.topicId, 0), create('ORDERS')])
+  })
+})

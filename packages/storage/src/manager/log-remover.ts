@@ -37,8 +37,9 @@ export class LogRemover {
   /** Returns a promise for the deletion that may still rename `path`, or undefined if there is none. */
   whenDeleted(path: string): Promise<void> | undefined {
     // Compare only the last part of the path, because a log that is being moved exists in two log directories.
-    const name = path.slice(path.lastIndexOf('/'))
-    for (const [log, deleting] of this.#deleting) if (log.path.endsWith(name)) return deleting
+    // The file system may ignore case.
+    const name = path.slice(path.lastIndexOf('/')).toLowerCase()
+    for (const [log, deleting] of this.#deleting) if (log.path.toLowerCase().endsWith(name)) return deleting
     return undefined
   }
 
