@@ -1,4 +1,4 @@
-import type { Disk, Logger } from '@ottla/platform'
+import { type Disk, DiskError, type Logger, noteSituation } from '@ottla/platform'
 import { scanBatches } from '../files/batch-scan.ts'
 import {
   joinPath,
@@ -191,7 +191,17 @@ async function move(
   step: { readonly baseOffset: number; readonly kind: SegmentFileKind; readonly from: string; readonly to: string },
 ): Promise<void> {
   const path = joinPath(folder, segmentFileName(step.baseOffset, step.kind))
-  if ((await disk.stat(path + step.from)) !== undefined) await disk.rename(path + step.from, path + step.to)
+  if ((await disk.stat(path + step.from)) === undefined) return
+  try {
+    await disk.rename(path + step.from, path + step.to)
+  } catch (error) {
+    if (!(error instanceof DiskError) || error.kind !== 'denied' || step.to !== '') throw error
+    // Windows cannot replace a file that readers have open, but can rename it. Its journal never loses both names.
+    noteSituation('open-segment-cannot-be-replaced')
+    await disk.rename(path, path + REMOVED_SUFFIX)
+    await disk.rename(path + step.from, path)
+    await disk.remove(path + REMOVED_SUFFIX)
+  }
 }
 
 /** Returns the base offsets of the `.log` files, in ascending order. */

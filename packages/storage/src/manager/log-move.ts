@@ -21,7 +21,7 @@ export interface MoveActions {
   /** Called synchronously when the log switches to the target directory. */
   readonly onSwitched: (from: { readonly directory: string; readonly path: string }) => void
   /** Marks the old partition directory for deletion. Appends resume only after this has finished. Never rejects. */
-  readonly retireSource: (fromDirectory: string, oldPath: string) => Promise<void>
+  readonly retireSource: (fromDirectory: string, oldPath: string, closed: Promise<void>) => Promise<void>
   /** Records that the target has a stale copy under the log's name. Never rejects. */
   readonly abandonCopy: () => Promise<void>
 }
@@ -139,11 +139,11 @@ export class LogMove {
     const { directory, path } = this.log
     await this.log.handOver(
       () => this.#prepare(),
-      () => {
+      (closed) => {
         this.#isHandedOver = true
         this.#copy.forget()
         this.#actions.onSwitched({ directory, path })
-        return this.#actions.retireSource(directory, path)
+        return this.#actions.retireSource(directory, path, closed)
       },
     )
   }

@@ -147,7 +147,7 @@ export class LogMoves {
         this.#options.compactionMoved(log, from)
         if (target.failure !== undefined) log.takeOffline(target.failure)
       },
-      retireSource: (from, oldPath) => this.#retireSource(log, this.#logs.directoryAt(from), oldPath),
+      retireSource: (from, oldPath, closed) => this.#retireSource(log, this.#logs.directoryAt(from), oldPath, closed),
       abandonCopy: () => this.#markSuperseded(log, target),
     })
     this.#moves.set(log, move)
@@ -161,7 +161,12 @@ export class LogMoves {
    * Marks a moved log's old partition directory for deletion. The checkpoints of the new log directory are written
    * first, so that they include the log before the old files are gone.
    */
-  async #retireSource(log: PartitionLog, from: LogDirectoryState, oldPath: string): Promise<void> {
+  async #retireSource(
+    log: PartitionLog,
+    from: LogDirectoryState,
+    oldPath: string,
+    closed: Promise<void>,
+  ): Promise<void> {
     const { disk, random } = this.#environment
     const to = this.#logs.directoryOf(log)
     const path = from.pathOf(deletedFolderName(log.topic, log.partition, random))
@@ -171,6 +176,7 @@ export class LogMoves {
     await this.#background.run(to, checkpoints())
     let isRenamed = false
     const rename = async () => {
+      await closed
       await disk.rename(oldPath, path)
       await from.syncNames()
       isRenamed = true

@@ -207,3 +207,14 @@ it.each<[string, (log: PartitionLog, node: SimulatedNode) => Promise<unknown>]>(
     expect(await readCommitted(repaired, 0, 10_000)).toEqual(COMMITTED)
   }),
 )
+
+it('compacts on Windows, which cannot replace an open file', () => {
+  const world = new World(1)
+  const node = world.node('a', { disk: { fileSystem: 'windows' } })
+  return world.run(async () => {
+    const log = await fill(node)
+    const before = log.sizeBytes
+    await clean(node, log)
+    expect([log.sizeBytes < before, await readCommitted(log, 0, 10_000)]).toEqual([true, COMMITTED])
+  })
+})

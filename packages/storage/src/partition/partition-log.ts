@@ -732,7 +732,7 @@ export class PartitionLog {
     noteSituation('log-released-during-file-work', state.fileWork.isBusy)
     await state.fileWork.idle()
     state.recent.clear()
-    for (const segment of state.segments) await segment.close()
+    await closeSegments(state)
   }
 
   // ---- truncation, deletion and moves ----
@@ -786,10 +786,10 @@ export class PartitionLog {
 
   /**
    * Switches this log to the files of the log that `prepare` returns, while appends are held. `onSwitched` is called
-   * synchronously at the switch, and appends also wait for its promise. The old files are then closed. If `prepare`
+   * synchronously at the switch, with a promise for the closing of the old files, and appends wait for both. If `prepare`
    * rejects, the log is unchanged.
    */
-  handOver(prepare: () => Promise<PartitionLog>, onSwitched: () => Promise<void>): Promise<void> {
+  handOver(prepare: () => Promise<PartitionLog>, onSwitched: (closed: Promise<void>) => Promise<void>): Promise<void> {
     return this.#changes.runExclusive(async () => {
       const old = this.#state
       if (this.#closing !== undefined || old.failure !== undefined) throw old.failure ?? this.#busyError()
@@ -815,16 +815,12 @@ export class PartitionLog {
         this.#cleanable = undefined
         this.setConfig(config)
         this.advanceHighWatermark(highWatermark)
-        const switched = onSwitched()
         // Mark the `LogState` from before the move as failed first, so that errors in the old files no longer take a
         // log directory offline.
         old.failure = new StorageError('offline', `${old.path} has moved`)
         old.recent.clear()
-        for (const segment of old.segments) {
-          segment.leave()
-          await segment.close()
-        }
-        await switched
+        const closed = closeSegments(old)
+        await Promise.all([closed, onSwitched(closed)])
       }
       // Flush first, so that appends waiting for an fsync of the old files complete.
       await this.#withAppendsHeld(switchFiles, () => this.flush())
@@ -900,6 +896,12 @@ export class PartitionLog {
     }
     return storageErrorOf(error, `look up in ${this.#state.path}`)
   }
+}
+
+/** Closes the files for good. Windows cannot rename their directory if a read in flight opens one again. */
+async function closeSegments({ segments }: LogState): Promise<void> {
+  for (const segment of segments) segment.leave()
+  for (const segment of segments) await segment.close()
 }
 
 async function cutAt(state: LogState, offset: number, aside?: TruncatedRecords): Promise<void> {

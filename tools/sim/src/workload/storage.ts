@@ -50,7 +50,10 @@ async function runStorage(
   })
   const stage: Stage = {
     world,
-    node: world.node('node', { disk: { writeBackMs: 5_000 }, workers: { tasks: compactionTasks, taskMs: [0.1, 3] } }),
+    node: world.node('node', {
+      disk: { writeBackMs: 5_000, fileSystem: plan.fileSystem },
+      workers: { tasks: compactionTasks, taskMs: [0.1, 3] },
+    }),
     plan,
     models: [],
     counts: { operations: 0, acknowledged: 0, refused: 0, read: 0, lives: 0, crashes: 0 },

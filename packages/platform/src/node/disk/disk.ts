@@ -1,6 +1,7 @@
 import fs from 'node:fs'
 import type { DirectoryEntry, Disk, DiskFile, FileStatus, OpenMode } from '../../disk/disk.ts'
 import { codeOf } from '../system-error.ts'
+import { findBlockBytes } from './block-size.ts'
 import { DirectWrites } from './direct-writes.ts'
 import { diskError } from './disk-error.ts'
 import { NodeFile } from './file.ts'
@@ -19,6 +20,10 @@ const { O_CREAT, O_RDONLY, O_RDWR } = fs.constants
 
 /** Logs hold users' data, and the metadata log holds passwords: only the owner may read a new file. */
 const FILE_MODE = 0o600
+
+const IS_WINDOWS = process.platform === 'win32'
+/** On Windows, a short read or a virus scanner blocks a rename. The attempts take half a second in all. */
+const RENAME_ATTEMPTS_MAX = 9
 
 const flagsByMode: Record<OpenMode, number> = {
   read: O_RDONLY,
@@ -90,13 +95,14 @@ export class NodeDisk implements Disk {
     })
   }
 
-  rename(from: string, to: string): Promise<void> {
-    return new Promise((resolve, reject) => {
-      fs.rename(from, to, (error) => {
-        if (error === null) resolve()
-        else reject(diskError('rename', from, error))
-      })
-    })
+  async rename(from: string, to: string): Promise<void> {
+    for (let attempt = 1; ; attempt += 1) {
+      const error = await new Promise<Error | null>((resolve) => fs.rename(from, to, resolve))
+      if (error === null) return
+      const mayBeOpen = IS_WINDOWS && ['EPERM', 'EBUSY'].includes(codeOf(error) ?? '')
+      if (!mayBeOpen || attempt === RENAME_ATTEMPTS_MAX) throw diskError('rename', from, error)
+      await new Promise((resolve) => setTimeout(resolve, 2 ** attempt))
+    }
   }
 
   async createExclusively(path: string, bytes: Uint8Array): Promise<void> {
@@ -149,12 +155,18 @@ export class NodeDisk implements Disk {
     })
   }
 
+  async ignoresCase(path: string): Promise<boolean> {
+    return (await this.stat(path.replace(/[^/\\]+$/, (name) => name.toUpperCase()))) !== undefined
+  }
+
   syncDirectory(path: string): Promise<void> {
     return this.#syncThreads.syncDirectory(path)
   }
 
-  replace(path: string, bytes: Uint8Array): Promise<void> {
-    return this.#syncThreads.replaceFile(path, bytes)
+  async replace(path: string, bytes: Uint8Array): Promise<void> {
+    if (!IS_WINDOWS) return this.#syncThreads.replaceFile(path, bytes)
+    await this.overwrite(`${path}.tmp`, bytes)
+    await this.rename(`${path}.tmp`, path)
   }
 
   overwrite(path: string, bytes: Uint8Array): Promise<void> {
@@ -165,7 +177,8 @@ export class NodeDisk implements Disk {
     return new Promise((resolve, reject) => {
       fs.statfs(path, (error, status) => {
         if (error === null) {
-          resolve({ totalBytes: status.blocks * status.bsize, usableBytes: status.bavail * status.bsize })
+          const blockBytes = findBlockBytes(path, status)
+          resolve({ totalBytes: status.blocks * blockBytes, usableBytes: status.bavail * blockBytes })
         } else {
           reject(diskError('space', path, error))
         }

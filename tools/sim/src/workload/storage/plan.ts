@@ -33,6 +33,7 @@ export interface StoragePlan {
   readonly isCompacting: boolean
   /** Whether rebuildable small files are damaged or deleted before each startup. */
   readonly losesFiles: boolean
+  readonly fileSystem: 'linux' | 'windows'
   /** Whether compaction runs on worker threads. */
   readonly hasWorkers: boolean
   /** The probability of waiting for an operation before starting the next one. */
@@ -70,6 +71,7 @@ export function drawStoragePlan(random: SeededRandom, isCompacting: boolean): St
       return isCompacting ? { ...life, operations: life.operations + 60 } : life
     }),
     losesFiles: random.fork('losses').chance(0.15),
+    fileSystem: random.fork('file system').chance(0.15) ? 'windows' : 'linux',
     hasWorkers: random.chance(0.5),
     patience: isCompacting ? 0.9 : random.pick([0.2, 0.5, 0.9]),
   }
