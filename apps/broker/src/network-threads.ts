@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import type { BrokerConfig } from '@ottla/broker'
-import type { Logger, Network } from '@ottla/platform'
+import { type BrokerConfig, processMetrics } from '@ottla/broker'
+import type { Logger, MetricRegistry } from '@ottla/platform'
 import { availableCores, ThreadedNetwork } from '@ottla/platform/node'
 
 interface Machine {
@@ -30,7 +30,7 @@ export function createThreadedNetwork(
   config: BrokerConfig,
   logger: Logger,
   isSupervised: boolean,
-): Network | undefined {
+): ThreadedNetwork | undefined {
   const machine = {
     platform: process.platform,
     nodeMajor: Number.parseInt(process.versions.node, 10),
@@ -50,4 +50,18 @@ export function createThreadedNetwork(
     script: { filename, source: readFileSync(filename, 'utf8') },
     threadsMax: limit,
   })
+}
+
+export function observeNetworkThreads(network: ThreadedNetwork, registry: MetricRegistry): void {
+  const ofEach = (read: (thread: ThreadedNetwork['threads'][number]) => number) => () =>
+    network.threads.map((thread, index) => ({ labels: { thread: String(index) }, value: read(thread) }))
+  registry.observeAll(
+    processMetrics.networkThreadConnections,
+    ofEach(({ socketCount }) => socketCount),
+  )
+  registry.observeAll(
+    processMetrics.networkThreadBusySeconds,
+    ofEach(({ busyMs }) => busyMs / 1_000),
+  )
+  registry.observeAll(processMetrics.networkThreadDeaths, () => [{ labels: {}, value: network.deathCount }])
 }

@@ -35,7 +35,7 @@ import { KafkaError } from '@ottla/protocol'
 import { StorageError } from '@ottla/storage'
 import type { LoadedConfig } from './broker-config.ts'
 import type { BrokerMonitoring } from './monitoring/broker-monitoring.ts'
-import { createThreadedNetwork } from './network-threads.ts'
+import { createThreadedNetwork, observeNetworkThreads } from './network-threads.ts'
 import { NodeLink } from './node-link.ts'
 import { BrokerSchemas, type LocalRegistry } from './schemas/broker-schemas.ts'
 
@@ -100,6 +100,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
     const metrics = new MetricRegistry()
     const node = NodeLink.open()
     const network = createThreadedNetwork(config, logger, node !== undefined)
+    if (network !== undefined) observeNetworkThreads(network, metrics)
     const platform = nodePlatform({ logger, metrics, workers, network })
     const companions = createSidecars?.(config, platform)
     // A supervised broker does not listen for metrics itself; the supervisor serves those of all its brokers.
@@ -143,9 +144,11 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
       throw error
     })
     if (companionLines === undefined || stop.signal.aborted) return
+    const networkThreads = broker.listeners.length > 0 ? (network?.threadsMax ?? 0) : 0
+    const threadLines = networkThreads > 0 ? [`threads       up to ${networkThreads} for the network`] : []
     // On a terminal this log line would only repeat the banner.
-    if (!(process.stdout.isTTY && process.stderr.isTTY)) logger.info(factsOf(broker), 'started')
-    process.stdout.write(bannerOf(broker, config, monitoring, companionLines))
+    if (!(process.stdout.isTTY && process.stderr.isTTY)) logger.info({ ...factsOf(broker), networkThreads }, 'started')
+    process.stdout.write(bannerOf(broker, config, monitoring, [...threadLines, ...companionLines]))
     if (node !== undefined) {
       // A rolling restart asks whether the broker is in sync, also if it has no metrics.
       node.serveMetrics(monitoring ?? { syncHealth: async () => broker.syncHealth })
@@ -256,7 +259,7 @@ function bannerOf(
   broker: Broker,
   config: BrokerConfig,
   monitoring: BrokerMonitoring | undefined,
-  companionLines: readonly string[],
+  moreLines: readonly string[],
 ): string {
   const { listeners, controllerListeners } = broker
   const addresses = (opened: Broker['listeners']) =>
@@ -268,7 +271,7 @@ function bannerOf(
     ...(controllerListeners.length > 0 ? [`controller on ${addresses(controllerListeners)}`] : []),
     `data in       ${folders}${broker.isNewlyFormatted ? ' (new)' : ''}`,
     ...(monitoring?.listeners ?? []).map(({ host, port }) => `metrics on    http://${addressOf(host, port)}/metrics`),
-    ...companionLines,
+    ...moreLines,
     ...firstCommandsOf(listeners, config).map((command) => `try           ${command}`),
     `ready in      ${Math.round(performance.now() - launchMs())} ms`,
     '',

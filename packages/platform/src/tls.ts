@@ -30,6 +30,8 @@ export interface TlsServerOptions extends Omit<TlsClientOptions, 'isHostChecked'
   readonly identity: TlsIdentity
   /** With `requested`, a client may omit its certificate, but an invalid one is rejected. */
   readonly clientAuth: 'none' | 'requested' | 'required'
+  /** The 48 bytes that protect session tickets. By default, each thread draws its own. */
+  readonly ticketKeys?: Uint8Array
 }
 
 export type TlsVersion = 'TLSv1.2' | 'TLSv1.3'

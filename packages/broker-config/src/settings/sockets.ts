@@ -109,7 +109,7 @@ export const socketsSettings = {
   'num.network.threads': setting(
     int32().min(1).default('3'),
     'cluster-wide',
-    'The number of threads for TLS, large requests and their validation, which all listeners share. It is limited by the cores, and a change applies to new connections. See network.threads.mode.',
+    'The number of threads for TLS, large requests and their validation, which all listeners of the broker role share. It is limited by the cores, and a change applies to new connections. See network.threads.mode.',
     { importance: 'high' },
   ),
   'network.threads.mode': setting(

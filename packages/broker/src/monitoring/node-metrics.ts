@@ -62,6 +62,21 @@ export const processMetrics = defineMetrics({
     'Time that the event loop was idle. Its rate is the idle ratio, from 0 to 1.',
     'kafka.server:type=KafkaRequestHandlerPool,name=RequestHandlerAvgIdlePercent',
   ),
+  networkThreadConnections: gauge(
+    'kafka_network_thread_connections',
+    ['thread'],
+    'Connections of each running network thread. A thread starts when it is first needed.',
+  ),
+  networkThreadBusySeconds: counter(
+    'kafka_network_thread_busy_seconds_total',
+    ['thread'],
+    'Time that a network thread was not idle. Its rate is the load, from 0 to 1.',
+  ),
+  networkThreadDeaths: counter(
+    'kafka_network_thread_deaths_total',
+    [],
+    'Network threads that have died or could not start. The connections of a dead thread close.',
+  ),
   diskReadBytes: ioCounter('read_bytes', 'Bytes that the process read from disks and not from the page cache'),
   diskWriteBytes: ioCounter('write_bytes', 'Bytes that the process wrote to disks'),
   diskReadChars: ioCounter('rchar', 'Bytes that the process read, including those from the page cache and sockets'),

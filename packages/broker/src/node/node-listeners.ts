@@ -65,7 +65,8 @@ export class NodeListeners {
       broker: services as BrokerServices,
       router: new Router(apis, services.logger, accounting, parts.options.intercept),
       pool: parts.pool,
-      threadCount: () => config().numNetworkThreads,
+      // A controller's requests are small, and must not wait on a network thread for those of clients.
+      threadCount: broker && (() => config().numNetworkThreads),
       endWaits,
       onClosed,
       onRequestEnded: (request) => meter.onRequestEnded(request),

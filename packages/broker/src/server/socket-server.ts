@@ -44,8 +44,8 @@ export interface SocketServerOptions {
   /** The memory limit for responses. By default the server creates its own. */
   readonly responses?: ResponseMemory | undefined
   readonly router: Router
-  /** Returns the current `num.network.threads`. */
-  readonly threadCount?: () => number
+  /** Returns the current `num.network.threads`. Without it, the main thread serves the connections. */
+  readonly threadCount?: (() => number) | undefined
   /** The pool of receive buffers for large requests. */
   readonly pool: MemoryPool
   /** Completes the waiting requests of a connection that will send no more requests. */
@@ -130,7 +130,7 @@ export class SocketServer {
     const onConnection = (socket: Socket) => this.#onConnection(name, socket, security)
     try {
       const { platform, settings, pool, threadCount } = this.#options
-      const framing = { frameBytesMax: settings.requestBytesMax, pool }
+      const framing = threadCount && { frameBytesMax: settings.requestBytesMax, pool }
       const listener = await platform.network.listen({
         host,
         port,

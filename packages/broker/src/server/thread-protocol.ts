@@ -5,6 +5,8 @@ import { fetchApi, produceApi } from '@ottla/protocol/messages'
 import { findCorruption, type Precheck, precheckBatch } from '@ottla/storage'
 import { decodeBody, requestReader } from './message-limits.ts'
 
+type Inspected = (Precheck | undefined)[] | (() => Inspected)
+
 /** What a network thread knows of Kafka's protocol: the frames, and where Produce and Fetch have their batches. */
 export const threadProtocol = {
   createSplitter: (options: ConstructorParameters<typeof FrameReceiver>[0]) => new FrameReceiver(options),
@@ -14,8 +16,8 @@ export const threadProtocol = {
     throw error
   },
 
-  /** Returns the `RequestContext.prechecks` of a Produce request. */
-  inspect(frame: Uint8Array, pool: MemoryPool): (Precheck | undefined)[] | undefined {
+  /** Returns the `RequestContext.prechecks` of a Produce request, or a function that continues to collect them. */
+  inspect(frame: Uint8Array, pool: MemoryPool, isSliceOver: () => boolean = () => false): Inspected | undefined {
     try {
       const reader = requestReader(frame)
       if (reader.int16() !== produceApi.key) return undefined
@@ -23,12 +25,17 @@ export const threadProtocol = {
       if (version < BATCHES_FROM || version > produceApi.latestStable) return undefined
       reader.position = 0
       decodeRequestHeader(reader)
+      const all = decodeBody(produceApi, reader, version).topicData.flatMap(({ partitionData }) => partitionData)
       const prechecks: (Precheck | undefined)[] = []
-      for (const { partitionData } of decodeBody(produceApi, reader, version).topicData) {
-        for (const { records } of partitionData)
+      const proceed = (): Inspected => {
+        while (prechecks.length < all.length) {
+          if (isSliceOver()) return proceed
+          const { records } = all[prechecks.length]!
           prechecks.push(records === null ? undefined : precheckBatch(records, pool))
+        }
+        return prechecks
       }
-      return prechecks
+      return proceed()
     } catch (error) {
       // The main thread meets the same error, and reports it.
       if (error instanceof DecodeError) return undefined

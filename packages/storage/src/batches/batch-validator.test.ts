@@ -28,7 +28,7 @@ function contextOf(
     options: { leaderEpoch: 0, origin },
     config: { ...testLogConfig, ...config },
     nowMs,
-    clock: { afterTurn: setImmediate },
+    clock: { afterTurn: setImmediate, monotonicMs: () => 0 },
     codecs: synchronousCodecs,
     pool: new MemoryPool(1_000_000),
   }
@@ -674,4 +674,12 @@ test('keeps the records of an lz4 batch while it is recompressed and the next on
     return [...new BatchView(bytes).decodedRecordsSync(1_000_000)][0]!.value
   })
   expect(await Promise.all(stored)).toEqual(values)
+})
+
+test('lets other work run between the compressed batches of a large request', async () => {
+  let nowMs = 0
+  const context = { ...contextOf(), clock: { afterTurn: setImmediate, monotonicMs: () => (nowMs += 6) } }
+  const results = [1, 2, 3].map(() => validateRecords(testBatch(10, { compression: 'gzip' }), context))
+  expect(results.map((result) => result instanceof Promise)).toEqual([false, false, true])
+  expect(await Promise.all(results)).toMatchObject(Array(3).fill({ isValid: true }))
 })

@@ -1,4 +1,4 @@
-import { assert, type Clock, letGo, type MemoryPool, nextTurn } from '@ottla/platform'
+import { assert, type Clock, letGo, type MemoryPool, nextTurn, paced } from '@ottla/platform'
 import type { ErrorName } from '@ottla/protocol'
 import {
   type CompressionType,
@@ -52,7 +52,7 @@ export interface ValidationContext {
   readonly options: AppendOptions
   readonly config: LogConfig
   readonly nowMs: number
-  readonly clock: Pick<Clock, 'afterTurn' | 'hasSpareTime'>
+  readonly clock: Pick<Clock, 'afterTurn' | 'hasSpareTime' | 'monotonicMs'>
   readonly codecs: Codecs
   /** Provides temporary buffers for decompressing records during validation. */
   readonly pool: MemoryPool
@@ -187,7 +187,8 @@ function validateBatch(view: BatchView, context: ValidationContext): MaybePromis
     return rejected('UNKNOWN_SERVER_ERROR', `codec ${view.attributes & CODEC_BITS} is unknown`)
   if (compression === 'none') return checkRecords(view, view.recordCursor(), context)
   if (view.hasLinkedBlocks) return linkedBlocks()
-  return validateCompressed(view, context)
+  // One request can have hundreds of batches, and their decompression must not silence the other connections.
+  return paced(context.clock, () => validateCompressed(view, context))
 }
 
 function validateCompressed(view: BatchView, context: ValidationContext): MaybePromise<Validated> {

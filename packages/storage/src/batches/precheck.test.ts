@@ -46,7 +46,7 @@ test('a precheck changes neither the verdict on a batch nor its stored bytes', {
         options: { leaderEpoch: 0, origin: 'client', precheck: given },
         config,
         nowMs,
-        clock: { afterTurn: setImmediate },
+        clock: { afterTurn: setImmediate, monotonicMs: () => 0 },
         codecs: synchronousCodecs,
         pool,
       })

@@ -12,6 +12,14 @@ export type Command =
   | [kind: 'credit', id: number, sizeBytes: number]
   | [kind: 'bulk' | 'pause' | 'resume' | 'end' | 'destroy', id: number]
 
+/** Cells of shared memory, which only the network thread writes. */
+export interface SharedState {
+  /** The thread closes the descriptors that it has adopted, even if it dies. The others are still the main thread's. */
+  readonly lastAdoptedId: Float64Array
+  /** 1 once the thread has loaded the code that reads a `Loan`. */
+  readonly canBorrow: Uint8Array
+}
+
 export type ReadReport = [
   kind: 'read',
   id: number,

@@ -15,6 +15,11 @@ const nativeMemory = fromLibc(({ address, func }) => ({
   memcpy: func('void memcpy(uint8_t *, uint64_t, size_t)'),
 }))
 
+/** Loads `koffi`. That fails on a thread that starts after an upgrade has removed the program's files. */
+export function canReadLoans(): boolean {
+  return nativeMemory() !== undefined
+}
+
 /** Returns `undefined` if the bytes must be copied. */
 export function lend(bytes: Uint8Array): Loan | undefined {
   const memory = bytes.length < LENT_BYTES_MIN ? undefined : nativeMemory()
@@ -24,7 +29,7 @@ export function lend(bytes: Uint8Array): Loan | undefined {
 /** Fills `target` with the lent bytes from `start`. A view would count as this thread's memory, and cause collections. */
 export function readLoan([address, sizeBytes]: Loan, start: number, target: Uint8Array): void {
   const memory = nativeMemory()
-  assert(memory !== undefined, 'a network thread can load koffi if the main thread can')
+  assert(memory !== undefined, 'only a thread that has loaded koffi gets a loan')
   assert(start + target.length <= sizeBytes, 'a read stays inside its loan')
   memory.memcpy(target, address + BigInt(start), target.length)
 }

@@ -5,7 +5,7 @@ import type { ConnectOptions, Socket } from '../../network.ts'
 import type { TlsServerOptions } from '../../tls.ts'
 import { LOAD_SCRIPT_SOURCE, type TaskScript } from '../workers.ts'
 import { Channel } from './channel.ts'
-import type { Command, Report } from './events.ts'
+import type { Command, Report, SharedState } from './events.ts'
 import { ThreadSocket } from './thread-socket.ts'
 
 /** The name lets `top -H` and benchmarks tell the threads apart. A sandbox may forbid setting it, which does no harm. */
@@ -21,16 +21,18 @@ export class NetworkThread {
   readonly #channel: Channel<Command, Report>
   readonly #sockets = new Map<number, { readonly socket: ThreadSocket; readonly descriptor?: number }>()
   readonly #sentTls = new Map<number, TlsServerOptions>()
+  readonly #shared: SharedState = {
+    lastAdoptedId: new Float64Array(new SharedArrayBuffer(8)),
+    canBorrow: new Uint8Array(new SharedArrayBuffer(1)),
+  }
   #lastId = 0
 
   constructor(script: TaskScript, pool: MemoryPool, onLost: (error: Error) => void) {
-    // The thread closes the descriptors that it has adopted, even if it dies. The others are still this thread's.
-    const lastAdoptedId = new Float64Array(new SharedArrayBuffer(8))
     let failure = new Error('the network thread has ended')
     this.#worker = new Worker(threadSource, {
       eval: true,
       execArgv: [],
-      workerData: { script, lastAdoptedId },
+      workerData: { script, ...this.#shared },
       resourceLimits: { maxYoungGenerationSizeMb: 3 },
     })
     this.#channel = new Channel(this.#worker, pool, (report) => this.#receive(report))
@@ -40,7 +42,7 @@ export class NetworkThread {
     this.#worker.on('exit', () => {
       onLost(failure)
       for (const [id, { descriptor }] of this.#sockets) {
-        if (descriptor !== undefined && id > lastAdoptedId[0]!) closeSync(descriptor)
+        if (descriptor !== undefined && id > this.#shared.lastAdoptedId[0]!) closeSync(descriptor)
         this.#receive(['closed', id, { kind: 'reset', message: failure.message, code: undefined }])
       }
     })
@@ -48,6 +50,11 @@ export class NetworkThread {
 
   get socketCount(): number {
     return this.#sockets.size
+  }
+
+  /** The time that the thread's event loop was not idle. */
+  get busyMs(): number {
+    return this.#worker.performance.eventLoopUtilization().active
   }
 
   /** Makes the thread use these options for a listener's next handshakes. */
@@ -64,7 +71,7 @@ export class NetworkThread {
     tlsListenerId?: number,
   ): Socket {
     const id = ++this.#lastId
-    const socket = new ThreadSocket(id, this.#channel, addresses)
+    const socket = new ThreadSocket(id, this.#channel, this.#shared, addresses)
     this.#sockets.set(id, { socket, descriptor })
     this.#channel.send(['adopt', id, frameBytesMax, descriptor, tlsListenerId])
     return socket
@@ -73,7 +80,7 @@ export class NetworkThread {
   connect(options: ConnectOptions, frameBytesMax: number): Promise<Socket> {
     const id = ++this.#lastId
     const remote = { host: options.host, port: options.port }
-    const socket = new ThreadSocket(id, this.#channel, { remote, local: remote })
+    const socket = new ThreadSocket(id, this.#channel, this.#shared, { remote, local: remote })
     this.#sockets.set(id, { socket })
     this.#channel.send(['connect', id, frameBytesMax, options])
     return socket.whenConnected()

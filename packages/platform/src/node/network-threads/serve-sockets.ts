@@ -9,7 +9,15 @@ import { NodeNetwork } from '../network/network.ts'
 import { networkError } from '../network/network-error.ts'
 import { type Handshake, NodeSocket } from '../network/socket.ts'
 import { Channel } from './channel.ts'
-import { BULK_WINDOW_BYTES, type Command, type ReadReport, type Report, WINDOW_BYTES } from './events.ts'
+import {
+  BULK_WINDOW_BYTES,
+  type Command,
+  type ReadReport,
+  type Report,
+  type SharedState,
+  WINDOW_BYTES,
+} from './events.ts'
+import { canReadLoans } from './loans.ts'
 import { type Part, WriteQueue } from './write-queue.ts'
 
 /** The part of a protocol that runs on a network thread. It has no state beyond a partly received frame. */
@@ -17,8 +25,11 @@ export interface ThreadProtocol {
   createSplitter(options: { frameBytesMax: number; scratch: Uint8Array; pool: MemoryPool }): Splitter
   /** Returns the length that made a splitter throw, and rethrows any other error. */
   invalidLengthOf(error: unknown): number
-  /** Returns the notes on a frame of a socket whose owner has called `expectBulk`. */
-  inspect(frame: Uint8Array, pool: MemoryPool): unknown
+  /**
+   * Returns the notes on a frame of a socket whose owner has called `expectBulk`. Once `isSliceOver` is true, it may
+   * return a function instead, which continues the work in a later turn and returns the same kinds of result.
+   */
+  inspect(frame: Uint8Array, pool: MemoryPool, isSliceOver: () => boolean): unknown
   /** Returns the notes on a frame of an outgoing connection. */
   inspectResponse?(frame: Uint8Array): unknown
 }
@@ -48,10 +59,15 @@ const TRIM_INTERVAL_MS = 10_000
 /** Nothing on the main thread waits for the flush of fewer bytes. */
 const AWAITED_WRITE_BYTES = 256 * 1024
 
+/** How long the frames of one socket are inspected before the other sockets get a turn. */
+const SLICE_MS = 5
+
 /** Runs a network thread of a `ThreadedNetwork`. The thread's script calls it once. */
 export function serveSockets(protocol: ThreadProtocol): void {
   assert(parentPort !== null, 'sockets are served on a worker thread')
-  const { lastAdoptedId } = workerData as { lastAdoptedId: Float64Array }
+  const { lastAdoptedId, canBorrow } = workerData as SharedState
+  // An upgrade may remove the program's files at any time, so nothing is loaded after this point.
+  canBorrow[0] = Number(canReadLoans())
   const network = new NodeNetwork()
   const pool = new MemoryPool(POOL_BYTES_MAX, POOL_PIECE_BYTES_MIN)
   const sockets = new Map<number, ServedSocket>()
@@ -109,6 +125,12 @@ class ServedSocket {
   readonly #around: Surroundings
   readonly #splitter: Splitter
   readonly #writes: WriteQueue
+  /** The whole frames that are not reported yet. There are some only while an inspection is unfinished. */
+  readonly #frames: Uint8Array[] = []
+  /** Continues the inspection of the first frame. */
+  #unfinished: (() => unknown) | undefined
+  #sliceEndMs = 0
+  #invalidLength: number | undefined
   #windowBytes = WINDOW_BYTES
   #uncreditedBytes = 0
   #lazilyFlushedBytes = 0
@@ -118,7 +140,6 @@ class ServedSocket {
   #isPaused = false
   #isStopped = false
   #isEnding = false
-  #hasInvalidFrame = false
 
   constructor(id: number, socket: Socket, frameBytesMax: number, around: Surroundings) {
     const { protocol, channel, scratch, pool, onClosed } = around
@@ -131,8 +152,12 @@ class ServedSocket {
       receiveInto: () => this.#splitter.memory,
       onData: (chunk) => this.#onData(chunk),
       onSecured: (certificate) => channel.send(['secured', id, certificate && new Uint8Array(certificate)]),
-      onEnd: () => channel.send(['ended', id]),
+      onEnd: () => {
+        this.#skipInspection()
+        channel.send(['ended', id])
+      },
       onClose: (error) => {
+        this.#skipInspection()
         this.#splitter.close()
         this.#writes.close()
         onClosed(id, error)
@@ -189,42 +214,80 @@ class ServedSocket {
   }
 
   #onData(chunk: Uint8Array): void {
-    if (this.#hasInvalidFrame || this.#isEnding) return
-    const { channel, protocol, pool } = this.#around
+    if (this.#invalidLength !== undefined || this.#isEnding) return
     const splitter = this.#splitter
+    let costBytes = chunk.length
+    try {
+      splitter.push(chunk)
+      for (let frame = splitter.next(); frame !== undefined; frame = splitter.next()) {
+        this.#frames.push(frame)
+        costBytes += FRAME_COST_BYTES
+      }
+    } catch (error) {
+      this.#invalidLength = this.#around.protocol.invalidLengthOf(error)
+    }
+    this.#report(costBytes, this.#unfinished === undefined)
+  }
+
+  /** Reports the bytes that were read, and the frames that one slice of inspection finishes. */
+  #report(costBytes: number, startsSlice: boolean): void {
+    const { channel } = this.#around
     // TLS delivers 16 KB at a time, so consecutive reads share a report.
     if (this.#lastRead === undefined || !channel.isLast(this.#lastRead)) {
       this.#lastRead = ['read', this.#id, [], [], 0, 0, -1, undefined]
       channel.send(this.#lastRead, true)
     }
     const report = this.#lastRead
-    const [, , frames, notes] = report
-    let costBytes = chunk.length
-    try {
-      splitter.push(chunk)
-      for (let frame = splitter.next(); frame !== undefined; frame = splitter.next()) {
-        if (this.#inspect !== undefined) notes[frames.length] = this.#inspect(frame, pool)
-        frames.push(channel.move(frame))
-        costBytes += FRAME_COST_BYTES
-      }
-    } catch (error) {
-      report[7] = protocol.invalidLengthOf(error)
-      this.#hasInvalidFrame = true
-    }
+    if (startsSlice && this.#frames.length > 0) this.#inspectFrames(report)
+    const [waiting] = this.#frames
     report[4] += costBytes
-    report[5] = splitter.heldBytes
-    report[6] = splitter.announcedBytes
+    report[5] = this.#frames.reduce(addLength, this.#splitter.heldBytes)
+    report[6] = waiting?.length ?? this.#splitter.announcedBytes
+    if (waiting === undefined) report[7] = this.#invalidLength
     this.#uncreditedBytes += costBytes
     this.#updateReading()
-    if (frames.length > 0 || this.#isStopped) channel.hurry()
+    if (report[2].length > 0 || this.#isStopped) channel.hurry()
+  }
+
+  #inspectFrames([, , frames, notes]: ReadReport): void {
+    const { channel, pool } = this.#around
+    this.#sliceEndMs = performance.now() + SLICE_MS
+    let count = 0
+    for (const frame of this.#frames) {
+      const result = this.#unfinished ? this.#unfinished() : this.#inspect?.(frame, pool, this.#isSliceOver)
+      this.#unfinished = typeof result === 'function' ? (result as () => unknown) : undefined
+      if (this.#unfinished !== undefined) {
+        setImmediate(() => this.#unfinished && this.#report(0, true))
+        break
+      }
+      if (result !== undefined) notes[frames.length] = result
+      frames.push(channel.move(frame))
+      count += 1
+    }
+    this.#frames.splice(0, count)
+  }
+
+  readonly #isSliceOver = (): boolean => performance.now() >= this.#sliceEndMs
+
+  /** Reports the waiting frames without notes, because they must arrive before the end of their connection. */
+  #skipInspection(): void {
+    if (this.#unfinished === undefined) return
+    this.#unfinished = undefined
+    this.#inspect = undefined
+    this.#report(0, true)
   }
 
   #updateReading(): void {
-    const isStopped = this.#isPaused || this.#hasInvalidFrame || this.#uncreditedBytes >= this.#windowBytes
+    const isBusy = this.#unfinished !== undefined || this.#uncreditedBytes >= this.#windowBytes
+    const isStopped = this.#isPaused || this.#invalidLength !== undefined || isBusy
     // An ending socket must keep reading to see the peer close.
     if (isStopped === this.#isStopped || this.#isEnding) return
     this.#isStopped = isStopped
     if (isStopped) this.#socket.pause()
     else this.#socket.resume()
   }
+}
+
+function addLength(sum: number, { length }: Uint8Array): number {
+  return sum + length
 }

@@ -1,6 +1,13 @@
 import { type Endpoint, NetworkError, type Socket, type SocketHandlers } from '../../network.ts'
 import type { Channel, Payload } from './channel.ts'
-import { BULK_WINDOW_BYTES, type Command, type ReadReport, type Report, WINDOW_BYTES } from './events.ts'
+import {
+  BULK_WINDOW_BYTES,
+  type Command,
+  type ReadReport,
+  type Report,
+  type SharedState,
+  WINDOW_BYTES,
+} from './events.ts'
 import { type Loan, lend } from './loans.ts'
 
 /** Above this backlog `writeNow` declines, so that the owner notices a peer that does not read. */
@@ -21,6 +28,7 @@ export class ThreadSocket implements Socket {
   readonly writeAheadBytes = 8 * 1024 * 1024
   readonly #id: number
   readonly #channel: Channel<Command, Report>
+  readonly #canBorrow: Uint8Array
   readonly #writes: Write[] = []
   /** The reports that arrive together with the connection itself, before its owner has set the handlers. */
   readonly #early: (() => void)[] = []
@@ -32,7 +40,13 @@ export class ThreadSocket implements Socket {
   #flushedBytes = 0
   #state: 'open' | 'ending' | 'destroying' | 'closed' = 'open'
 
-  constructor(id: number, channel: Channel<Command, Report>, { remote, local }: Pick<Socket, 'remote' | 'local'>) {
+  constructor(
+    id: number,
+    channel: Channel<Command, Report>,
+    { canBorrow }: SharedState,
+    { remote, local }: Pick<Socket, 'remote' | 'local'>,
+  ) {
+    this.#canBorrow = canBorrow
     this.#id = id
     this.#channel = channel
     this.remote = remote
@@ -52,7 +66,7 @@ export class ThreadSocket implements Socket {
   }
 
   write(chunks: readonly Uint8Array[], onFlushed?: () => void): void {
-    if (this.#state === 'open') this.#write(chunks, true, onFlushed)
+    if (this.#state === 'open') this.#write(chunks, this.#canBorrow[0] === 1, onFlushed)
   }
 
   writeNow(chunks: readonly Uint8Array[]): boolean {

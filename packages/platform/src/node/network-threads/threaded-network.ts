@@ -1,6 +1,8 @@
+import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import type { Logger } from '../../logger.ts'
 import type { ConnectOptions, Framing, ListenOptions, Socket } from '../../network.ts'
+import type { TlsServerOptions } from '../../tls.ts'
 import { NodeNetwork } from '../network/network.ts'
 import { type Handshake, NodeSocket } from '../network/socket.ts'
 import { socketCalls } from '../network/socket-calls.ts'
@@ -18,6 +20,7 @@ export interface ThreadedNetworkOptions {
 
 /** After a thread has died, none starts for this long. Without any thread, new connections use the main thread. */
 const RESTART_AFTER_MS = 10_000
+const TICKET_KEYS_BYTES = 48
 
 /** A network that serves connections with `framing` on worker threads (docs/internals/network-threads.md). */
 export class ThreadedNetwork extends NodeNetwork {
@@ -27,13 +30,30 @@ export class ThreadedNetwork extends NodeNetwork {
   #threadCount = () => 1
   #startsAfterMs = 0
   #hasWarned = false
+  #deathCount = 0
 
   constructor(options: ThreadedNetworkOptions) {
     super({ logger: options.logger })
     this.#options = options
   }
 
-  override listen(options: ListenOptions): ReturnType<NodeNetwork['listen']> {
+  /** The most threads that new connections may use. */
+  get threadsMax(): number {
+    return Math.min(this.#threadCount(), this.#options.threadsMax)
+  }
+
+  /** The threads that are running. */
+  get threads(): readonly Pick<NetworkThread, 'socketCount' | 'busyMs'>[] {
+    return this.#threads
+  }
+
+  /** The number of threads that have died or could not start. */
+  get deathCount(): number {
+    return this.#deathCount
+  }
+
+  override listen(given: ListenOptions): ReturnType<NodeNetwork['listen']> {
+    const options = { ...given, tls: given.tls && withTicketKeys(given.tls) }
     this.#threadCount = options.threadCount ?? this.#threadCount
     this.#listenerIds.set(options, this.#listenerIds.size)
     return super.listen(options)
@@ -80,13 +100,14 @@ export class ThreadedNetwork extends NodeNetwork {
 
   /** Returns the thread with the fewest sockets. A thread starts only if the others are in use. */
   #chooseThread({ pool }: Framing): NetworkThread | undefined {
-    const { script, threadsMax, logger } = this.#options
-    const count = Math.min(this.#threadCount(), threadsMax)
+    const { script, logger } = this.#options
+    const count = this.threadsMax
     const [least] = this.#threads.slice(0, count).sort((left, right) => left.socketCount - right.socketCount)
     if (least?.socketCount === 0 || this.#threads.length >= count || performance.now() < this.#startsAfterMs)
       return least
     const onFailed = (error: unknown) => {
       this.#startsAfterMs = performance.now() + RESTART_AFTER_MS
+      this.#deathCount += 1
       logger.error({ error }, 'a network thread has failed; its clients will connect again')
     }
     try {
@@ -100,5 +121,15 @@ export class ThreadedNetwork extends NodeNetwork {
       onFailed(error)
       return least
     }
+  }
+}
+
+/** Gives all threads the same keys, so that a TLS session can resume on any of them. New options get new keys. */
+function withTicketKeys(current: () => TlsServerOptions): () => TlsServerOptions {
+  let last: { readonly given: TlsServerOptions; readonly options: TlsServerOptions } | undefined
+  return () => {
+    const given = current()
+    if (last?.given !== given) last = { given, options: { ...given, ticketKeys: randomBytes(TICKET_KEYS_BYTES) } }
+    return last.options
   }
 }

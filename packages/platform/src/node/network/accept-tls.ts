@@ -61,6 +61,7 @@ export function serverContextOf(options: TlsServerOptions): tls.SecureContext {
       // Bun's BoringSSL has no DHE ciphers, and rejects this option.
       ...(process.versions.bun === undefined && { dhparam: 'auto' }),
       sessionIdContext: 'ottla',
+      ...(options.ticketKeys !== undefined && { ticketKeys: Buffer.from(options.ticketKeys) }),
       secureOptions: constants.SSL_OP_NO_RENEGOTIATION | resumption,
     })
     contexts.set(options, context)
