@@ -49,6 +49,7 @@ export {
 } from './partition/read.ts'
 export type { RemoteBase } from './partition/truncation.ts'
 export { partitionKey } from './partition-key.ts'
+export { AbortAudit } from './producers/abort-audit.ts'
 export { decodeProducerSnapshot, encodeProducerSnapshot } from './producers/producer-snapshot.ts'
 export { type PromotionMarker, promotionMarkerBatch, promotionMarkerOf } from './producers/promotion-marker.ts'
 export { findUnlistedAbort } from './producers/seen-aborts.ts'

@@ -1,7 +1,6 @@
 // @ts-nocheck
 
 import { endTransactionBatch, RecordBatchBuilder } from '@ottla/protocol/record'
-import { encodeProducerSnapshot } from '@ottla/storage'
 import { expect, it, vi } from 'vitest'
 import { RemoteStorageError } from './errors.ts'
 import { parseChunkIndex, variableChunkIndex } from './layouts/aiven/chunk-index.ts'
@@ -402,31 +401,13 @@ async function copyWithoutTransactionIndex(result, markerProducerId = 7) {
   return { storage, segment }
 }
 
-it('reports a lost transaction index until it is put back, and scans the segment only once', async () => {
+it.each([
+  [undefined, [{ problem: 'corrupt', detail: expect.stringContaining('lacks the abort at offset 11') }]],
+  [Buffer.alloc(34).fill(7, 9, 10).fill(10, 17, 18).fill(11, 25, 26).fill(12, 33), []],
+])('reports a transaction index only if it lacks an abort (%#)', async (index, findings) => {
   const { storage, segment } = await copyWithoutTransactionIndex('ABORT')
-  const fetchIndex = () => storage.fetchIndex(segment, 'transaction')
-  const { findings } = await verify(storage, [segment], { localStartOffset: 12 })
-  expect(findings).toMatchObject([{ problem: 'corrupt' }])
-  const openLog = vi.spyOn(storage.layout, 'openLog')
-  await expect(fetchIndex()).rejects.toMatchObject(corrupt('lacks the abort at offset 11'))
-  expect(openLog).not.toHaveBeenCalled()
-
-  const index = Buffer.alloc(34).fill(7, 9, 10).fill(10, 17, 18).fill(11, 25, 26).fill(12, 33)
-  await storage.objects.put(storage.layout.keysOf(segment).at(-1), index)
-  expect(Buffer.from(await fetchIndex())).toEqual(index)
-})
-
-it('reports a lost transaction index if the aborted records are in the previous segment', async () => {
-  const { storage, segment } = await copyWithoutTransactionIndex('ABORT', 8)
-  const fetchAfter = async (currentTxnFirstOffset) => {
-    const producer = { producerId: 8, producerEpoch: 0, coordinatorEpoch: 0, lastTimestamp: 1, batches: [] }
-    const producerSnapshot = encodeProducerSnapshot([{ ...producer, currentTxnFirstOffset }], 1)
-    const previous = testSegment(0, 9)
-    await storage.copySegment(previous.segment, { ...previous.data, producerSnapshot })
-    return storage.fetchIndex(segment, 'transaction', previous.segment)
-  }
-  expect(await fetchAfter(-1)).toHaveLength(0)
-  await expect(fetchAfter(4)).rejects.toMatchObject(corrupt('lacks the abort at offset 11'))
+  if (index !== undefined) await storage.objects.put(storage.layout.keysOf(segment).at(-1), index)
+  expect(await verify(storage, [segment], { localStartOffset: 12 })).toMatchObject({ findings })
 })
 
 it.each([
@@ -434,7 +415,7 @@ it.each([
   ['an abort without records', 'ABORT', 8],
 ])('needs no transaction index for a segment of Kafka 3 with %s', async (_, result, producerId) => {
   const { storage, segment } = await copyWithoutTransactionIndex(result, producerId)
-  expect(await storage.fetchIndex(segment, 'transaction')).toHaveLength(0)
+  expect((await verify(storage, [segment], { localStartOffset: 12 })).findings).toEqual([])
 })
 
 it.each([

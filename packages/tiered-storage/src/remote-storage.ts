@@ -128,12 +128,9 @@ export class RemoteStorage {
     return this.#reader.findTimestamp(segment, timestampMs, fromOffset)
   }
 
-  /**
-   * Returns the content of an index file, which must not be modified. A missing transaction index is empty, unless the
-   * segment aborts its own records, or a transaction that is open at the end of `previous`.
-   */
-  fetchIndex(segment: RemoteSegment, kind: IndexKind, previous?: RemoteSegment): Promise<Uint8Array> {
-    return this.#reader.fetchIndex(segment, kind, previous)
+  /** Returns the content of an index file, which must not be modified. A missing transaction index may be read as empty. */
+  fetchIndex(segment: RemoteSegment, kind: IndexKind): Promise<Uint8Array> {
+    return this.#reader.fetchIndex(segment, kind)
   }
 
   /** Deletes all objects of a segment, even of an incomplete one. Succeeds if they do not exist. */

@@ -1,6 +1,6 @@
-import type { Clock } from '@ottla/platform'
+import type { Clock, Logger } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
-import type { ClosedSegment, PartitionLog } from '@ottla/storage'
+import { AbortAudit, type ClosedSegment, type PartitionLog } from '@ottla/storage'
 import {
   epochRangeIn,
   type RemotePartition,
@@ -28,6 +28,7 @@ export class RemoteLog {
   readonly partition: Partition
   readonly id: TopicIdPartition
   readonly chase: FollowerChase
+  readonly abortAudit: AbortAudit
   /**
    * Whether this follower may delete local segments that the metadata lists as copied. It is false for a while after
    * tiering was turned off and on, because the leader may have deleted those copies in between.
@@ -42,7 +43,7 @@ export class RemoteLog {
   /** `condemned` has the ids of the segments that this broker has decided to delete. */
   constructor(
     partition: Partition,
-    { metadata, clock }: { metadata: MetadataTopic; clock: Clock },
+    { metadata, clock, failureLogger }: { metadata: MetadataTopic; clock: Clock; failureLogger: Logger },
     condemned: Pick<ReadonlySet<Uuid>, 'has'>,
   ) {
     this.partition = partition
@@ -50,6 +51,9 @@ export class RemoteLog {
     this.#metadata = metadata
     this.#condemned = condemned
     this.chase = new FollowerChase(clock)
+    this.abortAudit = new AbortAudit((markerOffset) =>
+      failureLogger.warn({ ...this.id, markerOffset }, 'the transaction index lacks an abort; taken from the batches'),
+    )
     const mayDeleteLocal = () => (partition.isLeader ? !this.chase.keepsLocalSegments : this.isTrusted)
     partition.log.copiedEndOffset = () => (mayDeleteLocal() ? this.copiedEndOffset : 0)
   }

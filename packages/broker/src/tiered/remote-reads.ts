@@ -1,11 +1,10 @@
 import type { SharedMemory } from '@ottla/platform'
 import { joinBytes, KafkaError } from '@ottla/protocol'
-import { BatchCursor, readInt32 } from '@ottla/protocol/record'
+import { BatchCursor, type BatchView, readInt32 } from '@ottla/protocol/record'
 import {
   type AbortedTransaction,
   type Codecs,
   decodeProducerSnapshot,
-  findUnlistedAbort,
   type ReadOptions,
   ReadResult,
   TransactionIndex,
@@ -23,6 +22,9 @@ export interface ReadParts {
 const OFFSET_ENTRY_BYTES = 8
 /** The search for aborted transactions looks at a producer snapshot after skipping this many segments. */
 const SKIPS_PER_SNAPSHOT = 16
+/** A transaction's marker is usually near, so the reads that look for it start small. */
+const SCAN_BYTES_MIN = 64 * 1024
+const SCAN_BYTES_MAX = 1024 * 1024
 
 /** The metadata lists no segment for an offset that is between the log start offset and the local start. */
 export class MissingSegment extends RemoteStorageError {
@@ -54,8 +56,12 @@ export async function readRemote(parts: ReadParts, remote: RemoteLog, options: R
     const { bytes, baseOffset, nextOffset, hasLinkedBlocks } = takeBelow(read.bytes, limit)
     if (bytes.length > 0) {
       const range = { fromOffset: baseOffset, nextOffset }
-      const abortedTransactions = upTo === 'last-stable' ? await findAborted(parts.storage, remote, found, range) : []
-      if (upTo === 'last-stable') requireListedAborts(found.segment, bytes, abortedTransactions)
+      let abortedTransactions: readonly AbortedTransaction[] = []
+      if (upTo === 'last-stable') {
+        const listed = await findAborted(parts.storage, remote, found, range)
+        const scan = (from: number, visit: Visit) => scanAhead(parts, remote, from, visit)
+        abortedTransactions = await remote.abortAudit.complete([bytes], listed, { version: log.cutCount, scan })
+      }
       const chunk = hasLinkedBlocks ? await withoutLinkedBlocks(bytes, parts.codecs) : bytes
       const result = new ReadResult(log, { chunks: [chunk], sizeBytes: chunk.length, abortedTransactions })
       return Object.assign(result, { buffer: read.memory })
@@ -75,14 +81,25 @@ export async function readRemote(parts: ReadParts, remote: RemoteLog, options: R
   return new ReadResult(log, { chunks, sizeBytes: local.sizeBytes, abortedTransactions: local.abortedTransactions })
 }
 
-function requireListedAborts(segment: RemoteSegment, bytes: Uint8Array, listed: readonly AbortedTransaction[]): void {
-  const offset = findUnlistedAbort([bytes], listed)
-  if (offset === undefined) return
-  throw new RemoteStorageError(
-    'corrupt',
-    `the transaction index of the remote segment ${segment.id} lacks the abort at offset ${offset}. ` +
-      `Put its .txnindex back and restart the broker, or move the group to offset ${segment.endOffset + 1}`,
-  )
+type Visit = (batch: BatchView) => false | undefined
+
+/** Visits the batches from an offset. Damage ends the scan, which leaves the transaction index as the only evidence. */
+async function scanAhead(parts: ReadParts, remote: RemoteLog, fromOffset: number, visit: Visit): Promise<void> {
+  try {
+    for (let offset = fromOffset, maxBytes = SCAN_BYTES_MIN; ; maxBytes = Math.min(2 * maxBytes, SCAN_BYTES_MAX)) {
+      const read = await readRemote(parts, remote, { offset, maxBytes, minOneBatch: true, upTo: 'high-watermark' })
+      if (read.sizeBytes === 0) return
+      let isDone = false
+      for (const cursor = new BatchCursor(read.chunks[0]!); !isDone && cursor.moveNext(); ) {
+        isDone = visit(cursor.view) === false
+        offset = cursor.view.lastOffset + 1
+      }
+      read.buffer?.release()
+      if (isDone) return
+    }
+  } catch (error) {
+    if (!(error instanceof RemoteStorageError) || error.kind !== 'corrupt') throw error
+  }
 }
 
 /** Keeps the batches that end below an offset. */
@@ -114,7 +131,6 @@ async function findAborted(
   const toOffset = Math.min(await findSearchEnd(storage, first.segment, range.nextOffset), first.endOffset)
   const aborted: AbortedTransaction[] = []
   let offset = range.fromOffset
-  let previous: RemoteSegment | undefined
   for (let found: MatchingSegment | undefined = first, skipCount = 0; ; skipCount += 1) {
     if (found === undefined && offset >= log.logStartOffset) {
       const local = await log.abortedIn(offset, toOffset)
@@ -122,7 +138,7 @@ async function findAborted(
     }
     const { segment, endOffset } = found ?? requireSegment(remote, offset)
     if (!segment.isTxnIndexEmpty) {
-      const bytes = await storage.fetchIndex(segment, 'transaction', previous)
+      const bytes = await storage.fetchIndex(segment, 'transaction')
       const index = TransactionIndex.decode(bytes, segment.startOffset)
       if (index === undefined) {
         throw new RemoteStorageError('corrupt', `the transaction index of the remote segment ${segment.id} is invalid`)
@@ -134,7 +150,6 @@ async function findAborted(
       endOffset > segment.endOffset && (!segment.isTxnIndexEmpty || skipCount % SKIPS_PER_SNAPSHOT === 0)
     if (isChecked && !(await hasOpenTransaction(storage, segment, toOffset))) return aborted
     offset = endOffset
-    previous = endOffset > segment.endOffset ? segment : undefined
     found = undefined
   }
 }

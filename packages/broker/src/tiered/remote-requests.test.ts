@@ -434,12 +434,20 @@ it('does not serve aborted records as committed if their transaction index is lo
       timestampMs: 1,
     })
     const stored = [builder.buildSync(), marker]
-    storage.readBatches = async (_, { offset }) => ({ bytes: Buffer.concat(stored.slice(offset - 8)) })
+    storage.readBatches = async (_, { offset, maxBytes }) => ({
+      bytes: Buffer.concat(stored.slice(offset - 8, maxBytes > 1 ? 2 : 1)),
+    })
     storage.fetchIndex = async () => encodeProducerSnapshot([], 0)
-    const read = (offset, upTo) => readRemote({ storage }, remote, { offset, maxBytes: 999, minOneBatch: true, upTo })
-    await expect(read(8, 'last-stable')).rejects.toThrow('lacks the abort at offset 9')
-    expect((await read(8, 'high-watermark')).sizeBytes).toBeGreaterThan(marker.length)
-    expect((await read(9, 'last-stable')).sizeBytes).toBe(marker.length)
+    for (const maxBytes of [1, 999]) {
+      const read = await readRemote({ storage }, remote, {
+        offset: 8,
+        maxBytes,
+        minOneBatch: true,
+        upTo: 'last-stable',
+      })
+      expect(read.abortedTransactions).toMatchObject([{ producerId: 7, firstOffset: 8 }])
+    }
+    expect(scene.logged[0]).toMatchObject({ level: 'warn', topic: 'orders', markerOffset: 9 })
   }))
 
 it('does not use a late read that exceeds the limit of its partition, or a shared one that is empty', () =>

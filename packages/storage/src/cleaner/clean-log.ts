@@ -124,8 +124,10 @@ class Round {
     const { endOffset } = this.#range
     // Otherwise a power loss could leave a log that ends with a gap.
     if (this.#isFollowed) await this.#log.flush?.()
-    const isMapFull = await this.#indexDirtyPart()
+    const { isMapFull, committed } = await this.#indexDirtyPart()
     const cleanEnd = this.#map.latestOffset + 1
+    // Otherwise aborted records whose marker comes later would replace the committed values of their keys.
+    if (cleanEnd > 0 && committed.size > 0) await this.#log.requireListedAborts?.(committed, cleanEnd)
     // An empty offset map is an error only if the very first batch did not fit into it. Otherwise the dirty section
     // simply has no batches.
     if (cleanEnd === 0 && isMapFull) throw new MapTooSmallError(this.#log.path, this.#map.countMax)
@@ -164,8 +166,8 @@ class Round {
     }
   }
 
-  /** Builds the offset map. Returns true if it filled up before the end of the dirty section. */
-  async #indexDirtyPart(): Promise<boolean> {
+  /** Builds the offset map. `committed` has the producers whose open transactions it has taken as committed. */
+  async #indexDirtyPart(): Promise<{ isMapFull: boolean; committed: ReadonlySet<number> }> {
     const { firstDirtyOffset } = this.#range
     const { work, throttle, signal } = this.#options
     let transactions = emptyTransactionWalk()
@@ -187,13 +189,13 @@ class Round {
           transactions = done.transactions
           this.#memory.give(done.memory)
           transactions.kept.length = 0
-          if (done.isFull) return true
+          if (done.isFull) return { isMapFull: true, committed: transactions.committed }
         }
       } finally {
         await reader.close()
       }
     }
-    return false
+    return { isMapFull: false, committed: transactions.committed }
   }
 
   /**

@@ -70,6 +70,8 @@ export interface CleanableLog {
    * Returns the aborted transactions that overlap the range from `fromOffset` (inclusive) to `toOffset` (exclusive).
    */
   abortedIn(fromOffset: number, toOffset: number): Promise<readonly AbortedTransaction[]>
+  /** Rejects if the transaction index lacks the abort of a transaction of these producers that is open at the offset. */
+  requireListedAborts?(producerIds: ReadonlySet<number>, offset: number): Promise<void>
   /** Encodes aborted transactions in the transaction index file format. */
   encodeAborted(transactions: readonly AbortedTransaction[]): Uint8Array | Promise<Uint8Array>
   /**

@@ -1,6 +1,10 @@
 import { assert } from '@ottla/platform'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
+import type { ScanAhead } from '../producers/abort-audit.ts'
+import { scanFrom } from '../recovery/producer-recovery.ts'
 import type { LogState } from './log-state.ts'
+
+const SCAN_AHEAD_BYTES = 128 * 1024
 
 export const NONE_ABORTED: readonly AbortedTransaction[] = Object.freeze([])
 
@@ -86,5 +90,17 @@ export async function abortedIn(
       // A segment that was removed from the log rejects reads, so retry if the segments changed.
       if (segments.version === version) throw error
     }
+  }
+}
+
+/**
+ * Scans the batches whose transaction index this process has not built. Damage ends the scan, which leaves the index as
+ * the only evidence.
+ */
+export function scanInherited({ segments, inheritedEndOffset }: LogState): ScanAhead {
+  return async (fromOffset, visit) => {
+    if (fromOffset >= inheritedEndOffset) return
+    const visitInherited: typeof visit = (batch) => (batch.baseOffset < inheritedEndOffset ? visit(batch) : false)
+    await scanFrom([...segments], fromOffset, visitInherited, { chunkBytes: SCAN_AHEAD_BYTES })
   }
 }

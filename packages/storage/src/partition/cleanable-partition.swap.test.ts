@@ -177,29 +177,13 @@ it('keeps an emptied last batch only until a later one is stable and synced (KAF
 it.each<[string, (log: PartitionLog, node: SimulatedNode) => Promise<unknown>]>([
   ['compaction', (log, node) => clean(node, log)],
   ['an upload', (log) => log.readSegmentContents(log.closedSegmentsFrom(0)[0]!)],
-  [
-    'a read_committed consumer',
-    async (log) => {
-      const read = await log.read({ offset: 0, maxBytes: 10_000, minOneBatch: true, upTo: 'last-stable' })
-      if (read.errorName !== 'NONE') throw new Error(read.errorName)
-    },
-  ],
-  [
-    'a consumer that fetches a record and its marker separately',
-    async (log) => {
-      for (const offset of [0, 1, 2]) {
-        const read = await log.read({ offset, maxBytes: 1, minOneBatch: true, upTo: 'last-stable' })
-        if (read.errorName !== 'NONE') throw new Error(read.errorName)
-      }
-    },
-  ],
 ])('stops %s until a transaction index that was lost without a checksum is rebuilt', (_user, use) =>
   new World(1).runOn('a', async (node) => {
     const { disk } = node.platform
     await (await fill(node)).close()
     for (const path of [pathOf('txnindex'), '/logs/t-0/transaction-index-checksums']) await disk.remove(path)
     const damaged = await open(node, { recoveryPoint: 9 })
-    await expect(use(damaged, node)).rejects.toThrow(/lacks the abort at offset 2|KAFKA_STORAGE_ERROR/)
+    await expect(use(damaged, node)).rejects.toThrow('lacks the abort at offset 2')
     await damaged.close()
     await disk.remove(pathOf('index'))
     const repaired = await open(node, { recoveryPoint: 9 })
@@ -207,6 +191,40 @@ it.each<[string, (log: PartitionLog, node: SimulatedNode) => Promise<unknown>]>(
     expect(await readCommitted(repaired, 0, 10_000)).toEqual(COMMITTED)
   }),
 )
+
+it.each([
+  ['is lost', 0],
+  ['has lost its last entries', 34],
+])('hides aborted records from every read if a transaction index without a checksum %s', (_, keptBytes) =>
+  new World(1).runOn('a', async (node) => {
+    const { disk } = node.platform
+    await (await fill(node)).close()
+    await disk.remove('/logs/t-0/transaction-index-checksums')
+    if (keptBytes === 0) await disk.remove(pathOf('txnindex'))
+    else await (await disk.open(pathOf('txnindex'), 'read-write')).truncate(keptBytes)
+    const damaged = await open(node, { recoveryPoint: 9 })
+    for (const maxBytes of [1, 500, 10_000]) expect(await readCommitted(damaged, 0, maxBytes)).toEqual(COMMITTED)
+    expect(await readCommitted(damaged, 3, 1)).toEqual(COMMITTED.slice(1))
+  }),
+)
+
+it('does not let an aborted record replace a value if its marker is in a segment that has lost its index', () =>
+  new World(1).runOn('a', async (node) => {
+    const log = await open(node)
+    await log.append(testBatch(1), fromClient)
+    await log.append(
+      testBatch(1, { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true }),
+      fromClient,
+    )
+    await closeSegment(log)
+    await appendMarker(log, 'ABORT', 1)
+    await log.close()
+    for (const name of [segmentFileName(2, 'txnindex'), 'transaction-index-checksums'])
+      await node.platform.disk.remove(`/logs/t-0/${name}`)
+    const damaged = await open(node, { recoveryPoint: 3 })
+    await expect(clean(node, damaged)).rejects.toThrow('lacks the abort at offset 2')
+    expect(await readCommitted(damaged, 0, 1)).toEqual(['-1/0'])
+  }))
 
 it('compacts on Windows, which cannot replace an open file', () => {
   const world = new World(1)

@@ -11,8 +11,10 @@ import { endSwap, promote, removeRetired, retire, SWAP_SUFFIX, settle } from '..
 import { type StorageError, storageErrorOf } from '../errors.ts'
 import { joinPath, segmentFileName } from '../files/disk-layout.ts'
 import { type AbortedTransaction, encodeTransactionsInTurns } from '../indexes/transaction-index.ts'
+import { findEndings } from '../producers/abort-audit.ts'
+import { unlistedAbortError } from '../producers/seen-aborts.ts'
 import { Segment } from '../segment/segment.ts'
-import { abortedIn } from './aborted-transactions.ts'
+import { abortedIn, scanInherited } from './aborted-transactions.ts'
 import type { LogState } from './log-state.ts'
 
 /** Adapts a partition's log to the interface that the cleaner uses. */
@@ -90,6 +92,15 @@ export class CleanablePartition implements CleanableLog {
 
   abortedIn(fromOffset: number, toOffset: number): Promise<readonly AbortedTransaction[]> {
     return abortedIn(this.#state, fromOffset, toOffset)
+  }
+
+  async requireListedAborts(producerIds: ReadonlySet<number>, offset: number): Promise<void> {
+    const { version } = this.#state.segments
+    const endings = await findEndings(producerIds, offset, scanInherited(this.#state)).catch((error: unknown) => {
+      throw this.#state.segments.version === version ? error : new SegmentsGoneError(this.path)
+    })
+    const abort = endings.find(({ isAbort }) => isAbort)
+    if (abort !== undefined) throw unlistedAbortError(abort.lastOffset)
   }
 
   encodeAborted(transactions: readonly AbortedTransaction[]): Promise<Uint8Array> {

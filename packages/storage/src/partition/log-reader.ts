@@ -5,10 +5,10 @@ import { withoutLinkedBlocks } from '../batches/lz4-linked-blocks.ts'
 import { batchesWithin, type RecentRead } from '../batches/recent-batches.ts'
 import { StorageError, storageErrorNames, storageErrorOf } from '../errors.ts'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
-import { findUnlistedAbort, SeenAborts, unlistedAbortError } from '../producers/seen-aborts.ts'
+import { AbortAudit } from '../producers/abort-audit.ts'
 import type { Segment } from '../segment/segment.ts'
 import { findDamagedHeader, HEADER_START_BYTES } from '../segment/segment-check.ts'
-import { AbortedSearch, NONE_ABORTED } from './aborted-transactions.ts'
+import { AbortedSearch, NONE_ABORTED, scanInherited } from './aborted-transactions.ts'
 import { findBatchBytes, findFreshRange, findRange } from './file-range.ts'
 import type { LogState } from './log-state.ts'
 import { type ReadLimit, type ReadOptions, ReadResult } from './read.ts'
@@ -36,8 +36,6 @@ interface ResumePoint {
   readonly position: number
 }
 
-const OPEN_READS_MAX = 8
-
 /**
  * Reads batches by offset, from the cache of recently written batches or from segment files. A file read goes into one
  * buffer that is not copied again.
@@ -51,11 +49,15 @@ export class LogReader {
   #resumeVersion = 0
   /** The last batch whose size was looked up, and the version of the segment list at that time. */
   #measured: { readonly offset: number; readonly sizeBytes: number; readonly version: number } | undefined
-  /** The last reads that ended inside a transaction, so that the read with its marker can check the index. */
-  #openReads: readonly { readonly nextOffset: number; readonly version: number; readonly seen: SeenAborts }[] = []
+  #audit: AbortAudit | undefined
+  /** Whether the inherited batches show any sign of a transaction. If not, they are sent without being read. */
+  #hasInheritedTransactions: boolean
 
   constructor(state: LogState) {
     this.#state = state
+    this.#hasInheritedTransactions =
+      [...state.segments].some((segment) => segment.hasTransactions) ||
+      [...state.producers.entries()].some((entry) => entry.coordinatorEpoch >= 0 || entry.currentTxnFirstOffset >= 0)
   }
 
   async read(options: ReadOptions): Promise<ReadResult> {
@@ -67,16 +69,21 @@ export class LogReader {
       if (found === undefined) return this.#failed('OFFSET_OUT_OF_RANGE')
       return this.#result(found, endOffset, found.aborted)
     } catch (error) {
-      const { path, environment } = this.#state
+      const { path } = this.#state
       const failure =
         error instanceof CorruptBatchError
           ? new StorageError('corrupt', `read ${path}: ${error.message}`, { cause: error })
           : storageErrorOf(error, `read ${path}`)
-      this.#failureLogger ??= rateLimited(environment.logger, environment.clock, FAILURE_LOG_INTERVAL_MS)
-      this.#failureLogger.warn({ path, kind: failure.kind, offset: options.offset, error }, 'read failed')
+      this.#logger.warn({ path, kind: failure.kind, offset: options.offset, error }, 'read failed')
       if (failure.kind === 'io') this.#state.fail(failure)
       return this.#failed(storageErrorNames[failure.kind])
     }
+  }
+
+  get #logger(): Logger {
+    const { logger, clock } = this.#state.environment
+    this.#failureLogger ??= rateLimited(logger, clock, FAILURE_LOG_INTERVAL_MS)
+    return this.#failureLogger
   }
 
   readFromMemory(options: ReadOptions): ReadResult | undefined {
@@ -139,6 +146,8 @@ export class LogReader {
   }
 
   #rangeFor(options: ReadOptions, endOffset: number): ReadResult | undefined {
+    const isInherited = options.upTo === 'last-stable' && options.offset < this.#state.inheritedEndOffset
+    if (isInherited && this.#hasInheritedTransactions) return undefined
     const maxBytes = Math.min(options.maxBytes, READ_BYTES_MAX)
     const found = findRange(this.#state, {
       offset: options.offset,
@@ -253,15 +262,16 @@ export class LogReader {
       await loading
       if (state.segments.version !== version) return undefined
     }
-    const before = this.#openReads.find((read) => read.nextOffset === offset && read.version === version)
-    const seen = new SeenAborts(before?.seen)
-    const unlisted = findUnlistedAbort(chunks, search.found, seen)
-    if (unlisted !== undefined) throw unlistedAbortError(unlisted)
-    if (seen.hasOpenTransaction) {
-      const others = this.#openReads.filter((read) => read !== before)
-      this.#openReads = [...others, { nextOffset, version, seen }].slice(-OPEN_READS_MAX)
-    }
-    return search.found
+    if (offset >= state.inheritedEndOffset) return search.found
+    this.#audit ??= new AbortAudit((markerOffset) => {
+      this.#hasInheritedTransactions = true
+      this.#logger.warn(
+        { path: state.path, markerOffset },
+        'the transaction index lacks an abort; taken from the batches',
+      )
+    })
+    const aborted = await this.#audit.complete(chunks, search.found, { version, scan: scanInherited(state) })
+    return state.segments.version === version ? aborted : undefined
   }
 
   /**

@@ -64,6 +64,8 @@ export class LogState {
   indexedOffset: number
   /** The offset after the last record whose write has completed. */
   logEndOffset: number
+  /** The log end offset when the log was opened. The transaction indexes are exact for the markers from there on. */
+  readonly inheritedEndOffset: number
   /** The next offset to assign. It includes appends that are still queued. */
   nextOffset: number
   /** The offsets of producer snapshots that are not synced yet. */
@@ -108,6 +110,7 @@ export class LogState {
     this.recoveryPoint = log.recoveryPoint
     this.indexedOffset = log.indexedOffset
     this.logEndOffset = log.logEndOffset
+    this.inheritedEndOffset = log.logEndOffset
     this.nextOffset = log.logEndOffset
     this.snapshotOffset = log.snapshotOffset
     this.writtenChecksums = log.writtenChecksums

@@ -3,6 +3,7 @@ import type { BatchView } from '@ottla/protocol/record'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { StorageError } from '../errors.ts'
+import type { ScanOptions } from '../files/batch-scan.ts'
 import { joinPath, segmentFileName } from '../files/disk-layout.ts'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import { noteProducer } from '../producers/producer-batch.ts'
@@ -148,10 +149,11 @@ async function replay({ segments }: ProducerSource, producers: ProducerState, fr
 }
 
 /** Visits the batches from an offset until `visit` returns false. Returns the damage that ended the scan, if any. */
-async function scanFrom(
+export async function scanFrom(
   segments: readonly Segment[],
   from: number,
   visit: (batch: BatchView) => false | undefined,
+  options: Pick<ScanOptions, 'chunkBytes'> = {},
 ): Promise<string | undefined> {
   const first = segments.findLastIndex((segment) => segment.baseOffset <= from)
   let isStopped = false
@@ -159,7 +161,7 @@ async function scanFrom(
     if (isStopped) break
     if (segment.sizeBytes === 0) continue
     const start = from <= segment.baseOffset ? 0 : await segment.withIndexes(() => segment.positionFor(from))
-    const { damage } = await segment.scan({ from: start, to: segment.sizeBytes }, (batch) => {
+    const { damage } = await segment.scan({ ...options, from: start, to: segment.sizeBytes }, (batch) => {
       isStopped = batch.lastOffset >= from && visit(batch) === false
       return isStopped ? false : undefined
     })

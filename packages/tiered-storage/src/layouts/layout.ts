@@ -37,8 +37,6 @@ export interface RemoteLog {
 export interface Layout {
   /** The prefix of all keys of the cluster, including those that only Ottla writes. */
   readonly prefix: string
-  /** True if a lost transaction index is read as an empty one. */
-  readonly hidesLostTransactionIndex?: boolean
   /** Writes a segment's objects, and returns its custom metadata. */
   write(segment: RemoteSegment, data: SegmentData, signal?: AbortSignal): Promise<Uint8Array | null>
   openLog(segment: RemoteSegment): Promise<RemoteLog>

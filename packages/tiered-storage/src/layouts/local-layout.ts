@@ -32,7 +32,6 @@ const KEY = /^(?<topic>[\w.-]+)-(?<partition>\d+)-(?<topicId>[\w-]{22})\/(?<offs
 /** The layout of Kafka's `LocalTieredStorage`: the files of a segment, unchanged, each as an object. */
 export class LocalLayout implements Layout {
   readonly prefix: string
-  readonly hidesLostTransactionIndex = true
   readonly #objects: ObjectStore
 
   constructor(objects: ObjectStore, prefix: string) {

@@ -1,8 +1,7 @@
 import { type Clock, type Logger, RecentMap, SharedMemory } from '@ottla/platform'
 import { DECOMPRESSED_BYTES_MAX } from '@ottla/protocol/compression'
 import { BATCH_HEADER_BYTES, BatchView, batches, batchSizeAt, CorruptBatchError } from '@ottla/protocol/record'
-import { decodeProducerSnapshot, findUnlistedAbort, type TimestampedOffset } from '@ottla/storage'
-import { SeenAborts } from '@ottla/storage/inspect'
+import type { TimestampedOffset } from '@ottla/storage'
 import { corruptObject, hasKind, type RemoteStorageError } from '../errors.ts'
 import { formatFileName, INDEX_KINDS, type IndexKind, type Layout } from '../layouts/layout.ts'
 import type { RemoteSegment } from '../metadata/remote-segment.ts'
@@ -55,8 +54,6 @@ export class SegmentReader {
   /** The position at which each recent read ended. A read that continues there needs no index, and starts a prefetch. */
   readonly #resumePositions = new RecentMap<number>({ sizeMax: 4096, idleMsMax: 60_000 })
   readonly #corruptions = new RecentMap<Corruption>({ sizeMax: 1024, idleMsMax: 60_000 })
-  /** The offset of the first abort in each scanned segment, or -1. */
-  readonly #firstAborts = new RecentMap<number>({ sizeMax: 4096, idleMsMax: 3_600_000 })
 
   constructor(
     { clock, logger }: { clock: Clock; logger: Logger },
@@ -80,48 +77,15 @@ export class SegmentReader {
     )
   }
 
-  fetchIndex(segment: RemoteSegment, kind: IndexKind, previous?: RemoteSegment): Promise<Uint8Array> {
+  fetchIndex(segment: RemoteSegment, kind: IndexKind): Promise<Uint8Array> {
     const load = async (signal: AbortSignal) => {
       const index = await this.#layout.readIndex(segment, kind, signal)
       const damage = findIndexDamage(index, kind, segment)
       if (damage !== undefined) throw corruptObject(this.#indexKeyOf(segment, kind), `the index ${damage}`)
       return index
     }
-    const mayBeLost = kind === 'transaction' && !segment.isTxnIndexEmpty && this.#layout.hidesLostTransactionIndex
     const get = () => this.#indexes.get(this.#indexKeyOf(segment, kind), (index) => index.length + ENTRY_BYTES, load)
-    const getChecked = async () => {
-      const index = await get()
-      if (index.length === 0) await this.#requireNoAbort(segment, previous)
-      return index
-    }
-    return this.#forgetIfCorrupt(segment, mayBeLost ? getChecked : get)
-  }
-
-  /** Before Kafka 4.0 the metadata claimed a transaction index for every segment, so only the batches prove a loss. */
-  async #requireNoAbort(segment: RemoteSegment, previous?: RemoteSegment): Promise<void> {
-    const key = `${segment.id}:${previous?.id}`
-    const offset =
-      this.#firstAborts.get(key, this.#clock.monotonicMs()) ??
-      this.#firstAborts.set(key, await this.#findFirstAbort(segment, previous), this.#clock.monotonicMs())
-    if (offset < 0) return
-    throw corruptObject(
-      this.#indexKeyOf(segment, 'transaction'),
-      `it lacks the abort at offset ${offset}. Put the .txnindex back, or move the group to offset ${segment.endOffset + 1}`,
-    )
-  }
-
-  async #findFirstAbort(segment: RemoteSegment, previous?: RemoteSegment): Promise<number> {
-    const seen = new SeenAborts()
-    const producers = previous && decodeProducerSnapshot(await this.fetchIndex(previous, 'producerSnapshot'))
-    for (const one of producers ?? []) if (one.currentTxnFirstOffset >= 0) seen.addOpen(one.producerId)
-    // The copies of different leaders overlap, and the snapshot is valid only at its own offset.
-    for (let offset = previous === undefined ? segment.startOffset : previous.endOffset + 1; ; ) {
-      const read = await this.readBatches(segment, { offset, maxBytes: SCAN_BYTES, minOneBatch: true })
-      const found = findUnlistedAbort([read.bytes], [], seen)
-      read.memory?.release()
-      if (found !== undefined || read.isAtEnd) return found ?? -1
-      offset = read.nextOffset
-    }
+    return this.#forgetIfCorrupt(segment, get)
   }
 
   /** A consumer retries a corrupt offset many times a second, and without a backoff each try would download it again. */

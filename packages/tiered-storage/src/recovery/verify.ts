@@ -1,5 +1,6 @@
-import { inParallel } from '@ottla/storage'
-import { producerSnapshotContent } from '@ottla/storage/inspect'
+import { batches } from '@ottla/protocol/record'
+import { type AbortedTransaction, inParallel, TransactionIndex } from '@ottla/storage'
+import { producerSnapshotContent, SeenAborts } from '@ottla/storage/inspect'
 import { corruptObject, hasKind, missingObject } from '../errors.ts'
 import { formatFileName, INDEX_KINDS } from '../layouts/layout.ts'
 import { parseEpochs } from '../metadata/lineage.ts'
@@ -135,12 +136,20 @@ async function checkContent(storage: RemoteStorage, segment: RemoteSegment): Pro
     if (damage !== undefined)
       throw corruptObject(formatFileName(segment), `its producer snapshot is invalid: ${damage}`)
   }
+  const seen = new SeenAborts()
   for (let offset = segment.startOffset, isAtEnd = false; !isAtEnd; ) {
     const read = await storage.readBatches(segment, { offset, maxBytes: READ_BYTES, minOneBatch: true })
+    for (const batch of batches(read.bytes)) seen.add(batch)
     read.memory?.release()
     offset = read.nextOffset
     isAtEnd = read.isAtEnd
   }
+  const listed: AbortedTransaction[] = []
+  const index = TransactionIndex.decode(await storage.fetchIndex(segment, 'transaction'), segment.startOffset)
+  index?.collect(0, Number.POSITIVE_INFINITY, listed)
+  const unlisted = seen.findUnlisted(listed)
+  if (unlisted !== undefined)
+    throw corruptObject(formatFileName(segment), `its transaction index lacks the abort at offset ${unlisted}`)
 }
 
 function* findGaps(metadata: RemoteMetadata, range: RemoteRange, end: number): Generator<string> {
