@@ -48,8 +48,8 @@ const finders: Readonly<Record<SchemaTypeName, (text: string) => Iterable<string
     return used.filter((candidates) => !candidates.some((name) => defined.has(name))).map(([name]) => name!)
   },
   PROTOBUF: (text) => {
-    const { imports, publicImports } = parseProto(text)
-    return [...publicImports, ...imports].filter((name) => wellKnownFile(name) === undefined)
+    const { imports, publicImports, optionImports } = parseProto(text)
+    return [...publicImports, ...imports, ...optionImports].filter((name) => wellKnownFile(name) === undefined)
   },
   JSON: (text) => {
     const documents = new Documents()

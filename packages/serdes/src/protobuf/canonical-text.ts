@@ -26,6 +26,7 @@ export function canonicalText(file: ProtoFile): string {
   const imports = [
     ...file.imports.map((name) => `import ${quoted(name)};\n`),
     ...file.publicImports.map((name) => `import public ${quoted(name)};\n`),
+    ...file.optionImports.map((name) => `import option ${quoted(name)};\n`),
   ]
   const types = [...file.messages.map(messageText), ...file.enums.map(enumText)]
   const sections = [
@@ -40,7 +41,11 @@ export function canonicalText(file: ProtoFile): string {
 }
 
 function messageText(message: Message): string {
-  return `message ${message.name}${bodyText(message)}`
+  return `${visibilityText(message)}message ${message.name}${bodyText(message)}`
+}
+
+function visibilityText({ visibility }: Message | Enum): string {
+  return visibility === undefined ? '' : `${visibility} `
 }
 
 function bodyText(message: Message): string {
@@ -66,7 +71,8 @@ function indented(text: string): string {
   return text.replace(/^.*\n/gm, (line) => `  ${line}`)
 }
 
-function fieldText({ label, type, name, number, options }: Field): string {
+function fieldText({ label, type, name, number, options, group }: Field): string {
+  if (group !== undefined) return groupText({ label, number, options, message: group })
   const typeName = typeof type === 'string' ? type : `map<${type.key}, ${type.value}>`
   return `${label === undefined ? '' : `${label} `}${typeName} ${name} = ${number}${optionList(options)};\n`
 }
@@ -82,9 +88,10 @@ function groupText({ label, number, options, message, messageIndex }: Group): st
   return `${start}${optionList(options)}${body.replace(/^ \{\n?/, ` { // message index ${messageIndex}\n`)}`
 }
 
-function enumText({ name, reserved, options, constants }: Enum): string {
+function enumText(type: Enum): string {
+  const { name, reserved, options, constants } = type
   const lines = constants.map((one) => `${one.name} = ${one.number}${optionList(one.options)};\n`)
-  return `enum ${name}${block([[...reserved.map(reservedText), ...options.map(optionLine), ...lines]])}`
+  return `${visibilityText(type)}enum ${name}${block([[...reserved.map(reservedText), ...options.map(optionLine), ...lines]])}`
 }
 
 function extendText({ type, fields }: Extend): string {

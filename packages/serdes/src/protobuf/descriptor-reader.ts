@@ -16,6 +16,7 @@ import {
   MethodOptionsSchema,
   OneofOptionsSchema,
   ServiceOptionsSchema,
+  SymbolVisibility,
 } from '@bufbuild/protobuf/wkt'
 import { InvalidSchemaError } from '../schema.ts'
 import { readOptions } from './descriptor-options.ts'
@@ -54,6 +55,7 @@ class Reader {
       packageName: descriptor.package || undefined,
       imports: descriptor.dependency.filter((_name, index) => !isPublic.has(index)),
       publicImports: descriptor.dependency.filter((_name, index) => isPublic.has(index)),
+      optionImports: descriptor.optionDependency,
       options: readOptions(FileOptionsSchema, descriptor.options, this.#registry),
       messages: descriptor.messageType.map((one) => this.#message(one, 0)),
       enums: descriptor.enumType.map((one) => this.#enum(one)),
@@ -101,6 +103,7 @@ class Reader {
       groups: groupsIn(index),
     }))
     const message: Message = {
+      ...visibilityOf(descriptor),
       name: descriptor.name,
       reserved: this.#reserved(descriptor.reservedRange.map(closed), descriptor.reservedName),
       options: readOptions(MessageOptionsSchema, descriptor.options, this.#registry),
@@ -144,6 +147,7 @@ class Reader {
       start === end ? start : { from: start, to: end === 0x7fff_ffff ? 'max' : end },
     )
     return {
+      ...visibilityOf(descriptor),
       name: descriptor.name,
       reserved: this.#reserved(ranges, descriptor.reservedName),
       options: readOptions(EnumOptionsSchema, descriptor.options, this.#registry),
@@ -183,6 +187,11 @@ function withGroupIndexes(message: Message, { nestedType }: DescriptorProto): Me
     groups: owner.groups.map((group) => ({ ...group, messageIndex: indexes.get(group.message.name)! })),
   })
   return indexed({ ...message, oneofs: message.oneofs.map(indexed) })
+}
+
+function visibilityOf({ visibility }: DescriptorProto | EnumDescriptorProto): Pick<Message, 'visibility'> {
+  if (visibility === SymbolVisibility.VISIBILITY_UNSET) return {}
+  return { visibility: visibility === SymbolVisibility.VISIBILITY_EXPORT ? 'export' : 'local' }
 }
 
 function closed({ start, end }: { readonly start: number; readonly end: number }): Range | number {

@@ -26,10 +26,11 @@ import {
   OneofOptionsSchema,
   ServiceDescriptorProtoSchema,
   ServiceOptionsSchema,
+  SymbolVisibility,
 } from '@bufbuild/protobuf/wkt'
-import { writeOptions } from './descriptor-options.ts'
 import type { Enum, Extend, Field, Group, Message, Option, Range } from './file.ts'
-import { allFields, allGroups, groupField, inScope, type LinkedFile } from './linked-file.ts'
+import { allFields, allGroups, extensionGroups, groupField, inScope, type LinkedFile } from './linked-file.ts'
+import { parseInteger, writeOptions } from './option-writer.ts'
 import { FIELD_NUMBER_MAX } from './parser.ts'
 import { isScalar } from './scalar.ts'
 
@@ -62,7 +63,8 @@ class Writer {
       ...(file.packageName !== undefined && { package: file.packageName }),
       dependency: [...file.imports, ...file.publicImports],
       publicDependency: file.publicImports.map((_name, index) => file.imports.length + index),
-      messageType: file.messages.map((message) => this.#message(message, scope)),
+      optionDependency: [...file.optionImports],
+      messageType: [...file.messages, ...extensionGroups(file)].map((message) => this.#message(message, scope)),
       enumType: file.enums.map((one) => this.#enum(one)),
       service: file.services.map(({ name, options, methods }) =>
         create(ServiceDescriptorProtoSchema, {
@@ -120,10 +122,11 @@ class Writer {
     const ranges = message.reserved.flatMap(({ values }) => values.filter((one) => typeof one !== 'string'))
     return create(DescriptorProtoSchema, {
       name: message.name,
+      ...visibilityOf(message),
       field: [...fields, ...groupFields],
       // Clients identify a message by its index here, so map entries, which are not in the .proto text, come last.
       nestedType: [
-        ...inIndexOrder(message).map((one) => this.#message(one, scope)),
+        ...[...inIndexOrder(message), ...extensionGroups(message)].map((one) => this.#message(one, scope)),
         ...allFields(message).flatMap((field) => this.#mapEntry(field, scope)),
       ],
       enumType: message.enums.map((one) => this.#enum(one)),
@@ -139,7 +142,7 @@ class Writer {
       oneofDecl: oneofs,
       reservedRange: ranges.map((range) => create(DescriptorProto_ReservedRangeSchema, halfOpen(range))),
       reservedName: message.reserved.flatMap(({ values }) => values.filter((one) => typeof one === 'string')),
-      ...this.#options(MessageOptionsSchema, message.options),
+      ...this.#options(MessageOptionsSchema, message.options, scope),
     })
   }
 
@@ -159,8 +162,12 @@ class Writer {
         ? { type: FieldDescriptorProto_Type.MESSAGE, typeName: `.${scope}.${entryName(name)}` }
         : this.#type(type, scope)),
       ...(jsonName !== undefined && { jsonName }),
-      ...(defaultValue !== undefined && { defaultValue }),
-      ...this.#options(FieldOptionsSchema, own),
+      ...(defaultValue !== undefined && {
+        defaultValue: /^[us]?(?:int|fixed)\d\d$/.test(String(type))
+          ? String(parseInteger(defaultValue) ?? defaultValue)
+          : defaultValue,
+      }),
+      ...this.#options(FieldOptionsSchema, own, scope),
     })
   }
 
@@ -185,10 +192,12 @@ class Writer {
     return [create(DescriptorProtoSchema, { name: entryName(name), field, options: { mapEntry: true } })]
   }
 
-  #enum({ name, reserved, options, constants }: Enum): EnumDescriptorProto {
+  #enum(type: Enum): EnumDescriptorProto {
+    const { name, reserved, options, constants } = type
     const values = reserved.flatMap((one) => one.values)
     return create(EnumDescriptorProtoSchema, {
       name,
+      ...visibilityOf(type),
       value: constants.map((one) => ({
         name: one.name,
         number: one.number,
@@ -214,13 +223,23 @@ class Writer {
       return fields.map((field) => {
         const written = this.#field(field, scope)
         written.extendee = extendee
+        if (field.group !== undefined) written.type = FieldDescriptorProto_Type.GROUP
         return written
       })
     })
   }
 
-  #options<Desc extends DescMessage>(desc: Desc, options: readonly Option[]): { options?: MessageShape<Desc> } {
-    const written = writeOptions(desc, options, this.#registry)
+  #options<Desc extends DescMessage>(
+    desc: Desc,
+    options: readonly Option[],
+    scope = this.#linked.file.packageName ?? '',
+  ): { options?: MessageShape<Desc> } {
+    const written = writeOptions(
+      desc,
+      options,
+      this.#registry,
+      (name) => this.#linked.findExtension(name, scope)?.fullName,
+    )
     return written === undefined ? {} : { options: written }
   }
 }
@@ -236,6 +255,11 @@ function inIndexOrder(message: Message): readonly Message[] {
     ordered.splice(indexOf(group), 0, group.message)
   }
   return ordered
+}
+
+function visibilityOf({ visibility }: Message | Enum): { visibility?: SymbolVisibility } {
+  const { VISIBILITY_EXPORT, VISIBILITY_LOCAL } = SymbolVisibility
+  return visibility === undefined ? {} : { visibility: visibility === 'export' ? VISIBILITY_EXPORT : VISIBILITY_LOCAL }
 }
 
 /** Converts an inclusive range to a descriptor range, whose end is exclusive. */

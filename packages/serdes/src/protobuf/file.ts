@@ -7,6 +7,8 @@ export interface ProtoFile {
   readonly packageName: string | undefined
   readonly imports: readonly string[]
   readonly publicImports: readonly string[]
+  /** The files of `import option`, which only define options. */
+  readonly optionImports: readonly string[]
   readonly options: readonly Option[]
   readonly messages: readonly Message[]
   readonly enums: readonly Enum[]
@@ -17,7 +19,10 @@ export interface ProtoFile {
 export type Syntax = 'proto2' | 'proto3' | 'editions'
 export type Label = 'optional' | 'required' | 'repeated'
 
+export type Visibility = 'export' | 'local'
+
 export interface Message {
+  readonly visibility?: Visibility
   readonly name: string
   readonly reserved: readonly Reserved[]
   readonly options: readonly Option[]
@@ -36,6 +41,8 @@ export interface Field {
   readonly name: string
   readonly number: number
   readonly options: readonly Option[]
+  /** The body of an extension that is a group. */
+  readonly group?: Message
 }
 
 /** A type name as written in the file, or the key and value types of a map. */
@@ -63,6 +70,7 @@ export interface Group {
 }
 
 export interface Enum {
+  readonly visibility?: Visibility
   readonly name: string
   readonly reserved: readonly Reserved[]
   readonly options: readonly Option[]

@@ -8,6 +8,7 @@ import {
   toBinary,
 } from '@bufbuild/protobuf'
 import { type DescriptorProto, type FileDescriptorProto, FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
+import { pushAll } from '@ottla/platform'
 import { InvalidSchemaError } from '../schema.ts'
 import { fromDescriptor } from './descriptor-reader.ts'
 import { toDescriptor } from './descriptor-writer.ts'
@@ -44,7 +45,14 @@ export class Files {
   }
 
   #descriptor(linked: LinkedFile): FileDescriptorProto {
-    return toDescriptor(linked, this.#registry(toDescriptor(linked, NOTHING)))
+    return toDescriptor(linked, this.#optionRegistry(linked))
+  }
+
+  /** Builds a registry with the definitions of all options that a file may use. */
+  #optionRegistry(linked: LinkedFile): FileRegistry {
+    const descriptor = toDescriptor(linked, NOTHING)
+    pushAll(descriptor.dependency, descriptor.optionDependency)
+    return this.#registry(descriptor)
   }
 
   #addDescriptor(name: string, text: string): LinkedFile {
@@ -58,11 +66,11 @@ export class Files {
     // The first pass validates the file and links its imports. The second reads the options, whose definitions are then
     // known.
     const linked = this.#link(name, fromDescriptor(descriptor, NOTHING))
-    return this.#link(name, fromDescriptor(descriptor, this.#registry(toDescriptor(linked, NOTHING))))
+    return this.#link(name, fromDescriptor(descriptor, this.#optionRegistry(linked)))
   }
 
   #link(name: string, file: ProtoFile): LinkedFile {
-    for (const one of [...file.imports, ...file.publicImports]) {
+    for (const one of [...file.imports, ...file.publicImports, ...file.optionImports]) {
       if (this.#linked.has(one)) continue
       const known = wellKnownFile(one)
       if (known === undefined) {

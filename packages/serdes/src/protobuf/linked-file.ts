@@ -46,7 +46,7 @@ export class LinkedFile {
     this.name = name
     this.file = file
     this.#known = known
-    this.#define(file, file.packageName ?? '')
+    this.#define({ ...file, messages: [...file.messages, ...extensionGroups(file)] }, file.packageName ?? '')
     for (const [fullName, type] of this.#own) known.types.set(fullName, type)
     this.#defineExtensions(file.extends, file.packageName ?? '')
     this.#check()
@@ -76,7 +76,7 @@ export class LinkedFile {
     for (const message of messages) {
       const fullName = inScope(message.name, scope)
       this.#add({ kind: 'message', fullName, message, file: this })
-      this.#define({ messages: allMessages(message), enums: message.enums }, fullName)
+      this.#define({ messages: [...allMessages(message), ...extensionGroups(message)], enums: message.enums }, fullName)
       this.#defineExtensions(message.extends, fullName)
     }
   }
@@ -153,6 +153,11 @@ export function allGroups({ groups, oneofs }: Message): readonly Group[] {
 /** Returns the nested messages, including those that groups define. */
 export function allMessages(message: Message): readonly Message[] {
   return [...message.messages, ...allGroups(message).map((group) => group.message)]
+}
+
+/** Returns the messages that the groups in `extend` blocks define. */
+export function extensionGroups(owner: Pick<Message, 'extends'>): readonly Message[] {
+  return owner.extends.flatMap(({ fields }) => fields.flatMap(({ group }) => group ?? []))
 }
 
 /** Returns the field that a group declares. */

@@ -26,6 +26,7 @@ class Normalizer {
       ...file,
       imports: [...new Set(file.imports)].sort(),
       publicImports: [...new Set(file.publicImports)].sort(),
+      optionImports: [...new Set(file.optionImports)].sort(),
       options: this.#options(file.options, scope),
       messages: file.messages.map((message) => this.#message(message, scope)),
       enums: file.enums.map((one) => this.#enum(one, scope)),

@@ -69,7 +69,7 @@ function parseMessage(lexer: Lexer, end: string, depth: number): OptionValue {
       lexer.expect(']')
     } else name = lexer.takeWord('the name of a field')
     const hasColon = lexer.takeIf(':')
-    if (!hasColon && lexer.next.text !== '{' && lexer.next.text !== '<') lexer.expect(':')
+    if (!hasColon && !['{', '<', '['].includes(lexer.next.text)) lexer.expect(':')
     const value = parseValue(lexer, depth + 1)
     const known = fields.get(name)
     // A repeated field name appends another value.

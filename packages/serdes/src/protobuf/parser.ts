@@ -18,6 +18,7 @@ import type {
   Syntax,
 } from './file.ts'
 import { Lexer } from './lexer.ts'
+import { groupField } from './linked-file.ts'
 import { parseOption, parseOptionList } from './option-parser.ts'
 
 /** The maximum nesting depth of messages, so that no schema can overflow the stack of the code that walks it. */
@@ -34,6 +35,7 @@ export function parseProto(text: string): ProtoFile {
 class Parser {
   readonly #lexer: Lexer
   #syntax: Syntax = 'proto2'
+  #isEdition2024 = false
 
   constructor(text: string) {
     this.#lexer = new Lexer(text)
@@ -48,6 +50,7 @@ class Parser {
       packageName: undefined,
       imports: [],
       publicImports: [],
+      optionImports: [],
       options: [],
       messages: [],
       enums: [],
@@ -58,6 +61,7 @@ class Parser {
     while (lexer.next.kind !== 'end') {
       const { at } = lexer.next
       if (lexer.takeIf(';')) continue
+      const visibility = this.#visibility()
       const what = lexer.takeWord('a message, an enum, an import or an option')
       switch (what) {
         case 'package':
@@ -66,7 +70,8 @@ class Parser {
           lexer.expect(';')
           break
         case 'import': {
-          const list = lexer.takeIf('public') ? file.publicImports : file.imports
+          const isOption = this.#isEdition2024 && lexer.takeIf('option')
+          const list = isOption ? file.optionImports : lexer.takeIf('public') ? file.publicImports : file.imports
           lexer.takeIf('weak')
           list.push(lexer.takeText('the name of a file'))
           lexer.expect(';')
@@ -76,13 +81,13 @@ class Parser {
           file.options.push(parseOption(lexer))
           break
         case 'message':
-          file.messages.push(this.#message(0))
+          file.messages.push({ ...visibility, ...this.#message(0) })
           break
         case 'enum':
-          file.enums.push(this.#enum())
+          file.enums.push({ ...visibility, ...this.#enum() })
           break
         case 'extend':
-          file.extends.push(this.#extend())
+          file.extends.push(this.#extend(0))
           break
         case 'service':
           file.services.push(this.#service())
@@ -107,11 +112,22 @@ class Parser {
     if (isEdition) {
       if (name !== '2023' && name !== '2024') throw lexer.error(`edition ${name} is not known; use 2023 or 2024`, at)
       file.edition = name
+      this.#isEdition2024 = name === '2024'
       this.#syntax = 'editions'
     } else if (name === 'proto2' || name === 'proto3') this.#syntax = name
     else throw lexer.error(`the syntax ${JSON.stringify(name)} is not known; use proto2 or proto3`, at)
     file.syntax = this.#syntax
     file.hasSyntax = !isEdition
+  }
+
+  /** Consumes `export` or `local` before a message or an enum. */
+  #visibility(): Pick<Message, 'visibility'> {
+    const lexer = this.#lexer
+    const visibility = (['export', 'local'] as const).find((word) => lexer.next.text === word)
+    if (!this.#isEdition2024 || visibility === undefined || !lexer.matchAfterNext(/\s+(?:message|enum)\s+\w/y))
+      return {}
+    lexer.take()
+    return { visibility }
   }
 
   #message(depth: number): Message {
@@ -145,6 +161,7 @@ class Parser {
   /** Parses a statement in a message body that starts with a keyword. Returns false if a field comes next. */
   #statement(message: Mutable<Message>, depth: number): boolean {
     const lexer = this.#lexer
+    const visibility = this.#visibility()
     const what = lexer.next.text
     if (
       lexer.next.kind !== 'word' ||
@@ -155,16 +172,16 @@ class Parser {
     lexer.take()
     switch (what) {
       case 'message':
-        message.messages.push(this.#message(depth + 1))
+        message.messages.push({ ...visibility, ...this.#message(depth + 1) })
         break
       case 'enum':
-        message.enums.push(this.#enum())
+        message.enums.push({ ...visibility, ...this.#enum() })
         break
       case 'oneof':
         message.oneofs.push(this.#oneof(depth))
         break
       case 'extend':
-        message.extends.push(this.#extend())
+        message.extends.push(this.#extend(depth))
         break
       case 'extensions':
         message.extensions.push(this.#extensions())
@@ -310,16 +327,16 @@ class Parser {
     return { from, to }
   }
 
-  #extend(): Extend {
+  #extend(depth: number): Extend {
     const lexer = this.#lexer
     const type = this.#lexer.takeDottedName()
     const body = { fields: [] as Field[], groups: [] as Group[] }
     lexer.expect('{')
     while (!lexer.takeIf('}')) {
       if (lexer.takeIf(';')) continue
-      const { at } = lexer.next
-      this.#field(body, 0, this.#label())
-      if (body.groups.length > 0) throw lexer.error('groups in "extend" are not supported; use a message', at)
+      this.#field(body, depth, this.#label())
+      const group = body.groups.pop()
+      if (group !== undefined) body.fields.push({ ...groupField(group), group: group.message })
     }
     return { type, fields: body.fields }
   }
