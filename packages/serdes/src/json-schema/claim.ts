@@ -24,6 +24,8 @@ export interface Oracle {
   accepts(writer: SchemaNode, reader: SchemaNode): boolean
   /** Whether a property name matches a key of `patternProperties`. */
   matches(pattern: string, name: string): boolean
+  /** Counts work towards the limit of the comparison. */
+  spend(steps: number): void
 }
 
 export function difference(kind: DifferenceKind, path = '', subject?: string): Difference {

@@ -30,6 +30,12 @@ const UNNAMED = `keep them as they were, or ${LENIENT}`
 
 const added = breaks('data may break this new limit', 'leave it out', 'keep the limit in the new schema')
 const tighter = breaks('data may exceed the new limit', 'keep the old one', 'keep the old one')
+/** A TYPE_CHANGED between combined schemas, for which no single cause is known. */
+const unmatched = breaks(
+  'none of the combined schemas accepts all of the data on its own',
+  'keep the old schema as an alternative in "anyOf"',
+  'keep the old schema',
+)
 
 /** The kinds of difference. The names are Confluent's, because tools parse them. */
 const kinds = {
@@ -216,7 +222,7 @@ const kinds = {
 
   ENUM_ARRAY_EXTENDED: fits,
   ENUM_ARRAY_NARROWED: breaks(
-    'data may have values that are gone from the list',
+    'data may have listed values that are no longer allowed',
     'keep them',
     'leave the new values out',
   ),
@@ -267,7 +273,7 @@ export function verdictOf({ kind }: Difference): Verdict {
 
 /** Explains an incompatibility, with advice for the author of the newer schema. */
 export function explain({ kind, subject }: Difference, newer: Newer): string {
-  const explanation: Explanation = kinds[kind]
+  const explanation: Explanation = kind === 'TYPE_CHANGED' && subject === undefined ? unmatched : kinds[kind]
   const values = subject === undefined ? '' : ` (${subject})`
   return `${explanation.problem}${values}; ${explanation[newer]}`
 }

@@ -71,7 +71,7 @@ export class JsonSchema implements Schema {
   findingsFor(writer: JsonSchema, { newer, policy }: Comparison): readonly SchemaFinding[] {
     const graph = new PairGraph(writer.#node, this.#node, policy)
     return graph
-      .differences()
+      .differences(true)
       .filter((difference) => !graph.isTolerated(difference))
       .slice(0, FINDINGS_MAX)
       .map((difference) => {

@@ -118,6 +118,8 @@ function optional<Keyword extends string, Value extends string | JsonNumber>(
   const show = (value: Value | undefined) => (typeof value === 'object' ? value.text : (value ?? 'none'))
   return ({ [keyword]: before }, { [keyword]: now }) => {
     if (before === now) return []
+    // A count is never negative.
+    if (before === undefined && /^min[A-Z]/.test(keyword) && show(now) === '0') return []
     const change = before === undefined ? 'ADDED' : now === undefined ? 'REMOVED' : changeOf(before, now)
     if (change === undefined) return []
     return [difference(`${prefix}_${change}` as DifferenceKind, `/${keyword}`, `${show(before)}, now ${show(now)}`)]

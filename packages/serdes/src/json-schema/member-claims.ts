@@ -30,7 +30,10 @@ export function propertyClaims(writer: ObjectNode, reader: ObjectNode, oracle: O
     const required = wasRequired === isRequired ? [] : [difference(kind, `/required/${escaped(name)}`, name)]
     return [{ writer: before, reader: now, path }, ...required]
   })
-  return [...declared, ...patternClaims(writer, reader, oracle), ...restClaims(writer.rest, reader.rest)]
+  const undeclared = [...reader.required]
+    .filter((name) => !reader.properties.has(name) && !writer.required.has(name))
+    .map((name) => difference('REQUIRED_ATTRIBUTE_ADDED', `/required/${escaped(name)}`, name))
+  return [...declared, ...undeclared, ...patternClaims(writer, reader, oracle), ...restClaims(writer.rest, reader.rest)]
 }
 
 export function itemClaims(writer: ArrayNode, reader: ArrayNode, oracle: Oracle): Claim[] {

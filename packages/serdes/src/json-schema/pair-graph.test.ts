@@ -238,7 +238,8 @@ const table: [original: Json, update: Json, there: string[], back: string[]][] =
   ],
   [string, { type: ['null', 'string'] }, ['SUM_TYPE_EXTENDED '], ['SUM_TYPE_NARROWED ']],
   [{ allOf: [string, { enum: ['a'] }] }, { allOf: [string] }, ['PRODUCT_TYPE_NARROWED '], ['PRODUCT_TYPE_EXTENDED ']],
-  [{ oneOf: [string, number] }, { anyOf: [string, number] }, ['COMBINED_TYPE_EXTENDED '], ['COMBINED_TYPE_CHANGED ']],
+  [{ oneOf: [string, number] }, { anyOf: [string, number] }, ['COMBINED_TYPE_EXTENDED '], []],
+  [{ oneOf: [integer, number] }, { anyOf: [integer, number] }, ['COMBINED_TYPE_EXTENDED '], ['COMBINED_TYPE_CHANGED ']],
   [
     { oneOf: [string, number] },
     { oneOf: [string, { type: 'null' }] },

@@ -1,5 +1,6 @@
 import { InvalidPatternError, Pattern, SlowPatternError } from '../json-validator/pattern.ts'
 import { type CompatibilityPolicy, TooManyTypesError } from '../schema.ts'
+import { causesOf } from './causes.ts'
 import type { Claim, Oracle } from './claim.ts'
 import { type Difference, verdictOf } from './difference.ts'
 import { claimsAbout } from './keyword-claims.ts'
@@ -10,6 +11,8 @@ interface Pair {
   readonly writer: ResolvedNode
   readonly reader: ResolvedNode
   claims: readonly Claim[]
+  /** More precise claims, which decide if the first ones do not hold. */
+  causes?: readonly Claim[] | undefined
   isBroken: boolean
   /** The pairs of subschemas whose comparison assumed that this pair is compatible. */
   readonly dependents: Set<Pair>
@@ -65,9 +68,9 @@ export class PairGraph {
 
   /**
    * Returns the differences between the two schemas and all their subschemas, with full paths, in the order in which
-   * the comparison lists them.
+   * the comparison lists them. With `showsCauses`, a mismatch of combined schemas is replaced with its causes.
    */
-  differences(): Difference[] {
+  differences(showsCauses = false): Difference[] {
     const found: Difference[] = []
     /**
      * The pairs of subschemas not to visit again: those on the path being traversed, and those that have no more
@@ -77,7 +80,8 @@ export class PairGraph {
     const stack = [{ pair: this.#root, path: '', next: 0, foundBefore: 0 }]
     for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
       this.#spend(1)
-      const claim = top.pair.claims[top.next++]
+      const { claims, causes = claims, isBroken } = top.pair
+      const claim = (showsCauses || !isBroken ? causes : claims)[top.next++]
       if (claim === undefined) {
         if (found.length > top.foundBefore && found.length < REPEATED_DIFFERENCES_MAX) closed.delete(top.pair)
         stack.pop()
@@ -108,14 +112,18 @@ export class PairGraph {
         return !other.isBroken
       },
       matches: (pattern, name) => this.#matches(pattern, name),
+      spend: (steps) => this.#spend(steps),
     }
     pair.claims = claimsAbout(pair.writer, pair.reader, oracle)
     this.#spend(pair.claims.length)
     // Check every pair of subschemas instead of stopping at the first failure, because the report of differences visits
     // them all.
-    const failures = pair.claims.filter((claim) =>
-      'kind' in claim ? !this.isTolerated(claim) : !oracle.accepts(claim.writer, claim.reader),
-    )
+    const isFailure = (claim: Claim) =>
+      'kind' in claim ? !this.isTolerated(claim) : !oracle.accepts(claim.writer, claim.reader)
+    let failures = pair.claims.filter(isFailure)
+    pair.causes = failures.length > 0 ? causesOf(pair.writer, pair.reader, oracle) : undefined
+    if (pair.causes !== undefined) failures = pair.causes.filter(isFailure)
+    if (pair.isBroken && failures.length === 0) pair.causes = undefined
     if (pair.isBroken || failures.length === 0) return
     pair.isBroken = true
     for (const dependent of pair.dependents) this.#stale.add(dependent)

@@ -46,15 +46,19 @@ export function replayRecorded(folder: string, tell: (line: string) => void): bo
             .map((line) => JSON.parse(line))
         : JSON.parse(text)
     ) as never[]
-    const problems = cases.flatMap((one) => judge.problem(one) ?? [])
+    const differing = cases.flatMap((one) => judge.problem(one) ?? [])
+    const problems = differing.filter((problem) => !problem.startsWith(INTENDED))
     for (const problem of problems) tell(`FAIL  ${problem}`)
-    tell(`${cases.length - problems.length} of ${cases.length} agree in ${name}`)
+    tell(`${cases.length - differing.length} of ${cases.length} agree in ${name}`)
     count += cases.length
     failed += problems.length
   }
   if (count === 0) tell(`${folder} has no recorded verdicts: json-schema*.jsonl, protobuf*.jsonl or avro*.json`)
   return count > 0 && failed === 0
 }
+
+/** The recorded registry accepts a newly required name that `properties` lacks, although old data then becomes invalid. */
+const INTENDED = 'Detect required array to be changed:'
 
 const judges: readonly { readonly file: RegExp; problem(recorded: never): string | undefined }[] = [
   { file: /^json-schema.*\.jsonl$/, problem: (change: Change) => changeProblem(change, parseJsonSchema) },
