@@ -1,4 +1,5 @@
 import { copyData } from './copy-data.ts'
+import { jsonLossListeners, stringifyChecked } from './json-loss.ts'
 import type { Serde } from './serde.ts'
 
 const decoder = new TextDecoder()
@@ -35,11 +36,18 @@ export function string(): Serde<string> {
   }
 }
 
-/** A serde for JSON. `T` is only a compile-time type: values are not validated against it. */
-export function json<T>(): Serde<T> {
+/**
+ * A serde for JSON. `T` is only a compile-time type: values are not validated against it. With `strict`, writing rejects
+ * a value that JSON cannot hold, such as `NaN` or a `Map`, which would otherwise become `null` or `{}`.
+ */
+export function json<T>({ strict = false }: { readonly strict?: boolean } = {}): Serde<T> {
+  const report = (problem: string) => {
+    if (strict) throw new TypeError(problem)
+    for (const listener of jsonLossListeners) listener(problem)
+  }
   return {
     serialize: (value) => {
-      const text = JSON.stringify(value) as string | undefined
+      const text = strict || jsonLossListeners.size > 0 ? stringifyChecked(value, report) : JSON.stringify(value)
       if (text === undefined) throw new TypeError(`a ${typeof value} cannot be serialized as JSON`)
       return text
     },

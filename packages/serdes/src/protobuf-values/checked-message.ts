@@ -2,6 +2,7 @@ import { types } from 'node:util'
 import { create, type DescField, type DescMessage, type DescOneof, type Message, ScalarType } from '@bufbuild/protobuf'
 import { timestampFromDate } from '@bufbuild/protobuf/wkt'
 import { hasHiddenContent } from '../hidden-content.ts'
+import type { PropertyWatch } from '../unknown-properties.ts'
 import { cached, isImplicit, scalarOf } from './field.ts'
 import { inheritedNames, isPlainStruct, isUnwrapped, type Members } from './message-shape.ts'
 
@@ -31,6 +32,22 @@ export function toCheckedMessage(type: DescMessage, value: unknown): Message {
   if (!allowsOthers) rejectUnknownNames(type, value)
   if (isMessage && value.$unknown !== undefined) (message as Members).$unknown = value.$unknown
   return message
+}
+
+/** Reports the properties, at any depth, that `toCheckedMessage` has accepted and left out. */
+export function reportDropped(type: DescMessage, value: unknown, watch: PropertyWatch): void {
+  if (!hasMembers(value)) return
+  for (const name of Object.keys(value))
+    if (!namesOf(type).has(name) && !name.startsWith('$')) watch.report(type.typeName, name, value[name])
+  for (const field of type.fields) {
+    const { message, oneof, localName, fieldKind } = field
+    const given = value[oneof?.localName ?? localName] as Members | undefined
+    if (message === undefined || !given || isPlainStruct(field)) continue
+    let items: Iterable<unknown> = oneof === undefined ? [given] : given.case === localName ? [given.value] : []
+    if (fieldKind === 'list') items = given as unknown as Iterable<unknown>
+    if (fieldKind === 'map') items = types.isMap(given) ? given.values() : Object.values(given)
+    for (const item of items) reportDropped(message, item, watch)
+  }
 }
 
 function rejectUnknownNames(type: DescMessage, value: Members): void {

@@ -2,6 +2,7 @@ import { type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf
 import { WireType } from '@bufbuild/protobuf/wire'
 import { FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt'
 import { hasHiddenContent } from '../hidden-content.ts'
+import type { PropertyWatch } from '../unknown-properties.ts'
 import { cached, DEPTH_MAX, isGroup, isImplicit, isZero, scalarOf, wireTypeOf } from './field.ts'
 import { isPlainStruct, isUnwrapped, type Members, reachesInheritedNames } from './message-shape.ts'
 import { scalarWriters, UNSUPPORTED, type WriteScalar, writeLength, writeVarint } from './scalar-writers.ts'
@@ -11,26 +12,29 @@ interface Parent {
   readonly depth: number
   /** True for a plain object. Unlike a message from `create`, it may omit fields and contain other plain objects. */
   readonly isPlain: boolean
+  /** While it is active, a message with a property that is not a field is unsupported, so that the caller reports it. */
+  readonly watch: PropertyWatch | undefined
 }
 
 type Write = (bytes: Buffer, position: number, value: unknown, parent: Parent) => number
 
-const ROOT: Parent = { depth: 0, isPlain: true }
 const unsupported = () => UNSUPPORTED
 
 /**
  * Returns a function that writes a message or a plain object with the same bytes as `toBinary` of Protobuf-ES. It does
  * not support invalid values, values that need a conversion, unknown fields, groups or `Struct`.
  */
-export function directWriter(type: DescMessage): WriteScalar {
+export function directWriter(type: DescMessage, watch?: PropertyWatch): WriteScalar {
   if (reachesInheritedNames(type)) return unsupported
   const write = messageWriter(type)
-  return (bytes, position, value) => write(bytes, position, value, ROOT)
+  const root: Parent = { depth: 0, isPlain: true, watch }
+  return (bytes, position, value) => write(bytes, position, value, root)
 }
 
 const messageWriter = cached((type: DescMessage): Write => {
   const { typeName } = type
   const names = new Set(type.members.map(({ localName }) => localName))
+  const order = ['$typeName', ...names]
   const fields = type.fields
     .toSorted((one, other) => one.number - other.number)
     .map((field) => ({
@@ -44,7 +48,9 @@ const messageWriter = cached((type: DescMessage): Write => {
     if (!isMembers(value) || parent.depth > DEPTH_MAX) return UNSUPPORTED
     const isPlain = value.$typeName !== typeName
     if (isPlain ? !parent.isPlain || !hasOnly(value, names) : value.$unknown !== undefined) return UNSUPPORTED
-    const self = { depth: parent.depth + 1, isPlain }
+    const { watch } = parent
+    if (!isPlain && watch?.isActive && hasOthers(value, order, names)) return UNSUPPORTED
+    const self = { depth: parent.depth + 1, isPlain, watch }
     let position = start
     for (let index = 0; index < fields.length && position !== UNSUPPORTED; index++) {
       const { name, isExplicit, isRequired, write } = fields[index]!
@@ -77,6 +83,13 @@ function hasOnly(value: Members, names: ReadonlySet<string>): boolean {
     isEmpty = false
   }
   return !('$typeName' in value || (isEmpty && hasHiddenContent(value)))
+}
+
+/** Most messages have their properties in the usual order, which saves the lookups. */
+function hasOthers(value: Members, order: readonly string[], names: ReadonlySet<string>): boolean {
+  let index = 0
+  for (const name in value) if (name !== order[index++] && !names.has(name) && name !== '$typeName') return true
+  return false
 }
 
 function fieldWriter(field: DescField): Write {

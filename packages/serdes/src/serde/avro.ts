@@ -4,6 +4,7 @@ import { AvroOutput } from '../avro/codec/output.ts'
 import type { ReadForm } from '../avro/codec/reader.ts'
 import { convertedTypeOf, type ValueForm } from '../avro/codec/value-form.ts'
 import { type AvroType, fullName, isNamed } from '../avro/type.ts'
+import { PropertyWatch } from '../unknown-properties.ts'
 import { avroFields } from './avro-fields.ts'
 import { addLength, loadAvroType, removeLength } from './avro-type.ts'
 import type { Decoder, Encoder, Format, GivenSchema, ReadTarget } from './format.ts'
@@ -14,7 +15,12 @@ import { givenText, rejectMisspeltOptions, type SchemaOptions } from './schema-o
 import { SchemaSerde } from './schema-serde.ts'
 
 /** Options of `avro`. */
-export interface AvroOptions extends SchemaOptions, ValueForm {}
+export interface AvroOptions extends SchemaOptions, ValueForm {
+  /**
+   * What writing does with a property that is not a field. The default is to drop it and warn once.
+   */
+  readonly unknownProperties?: 'warn' | 'reject' | 'ignore'
+}
 
 /**
  * Creates a serde for Avro keys or values whose schemas are in a registry. Records of other schema versions are
@@ -49,6 +55,7 @@ class AvroFormat implements Format {
    */
   readonly #ruleForm: ValueForm
   readonly #output = new AvroOutput()
+  readonly #watch: PropertyWatch
   readonly #given: GivenSchema | undefined
   readonly #givenType: (() => Promise<AvroType>) | undefined
 
@@ -56,6 +63,7 @@ class AvroFormat implements Format {
     const { registry, longs = 'number', logicalTypes = false } = options
     if (longs !== 'number' && longs !== 'bigint') throw new TypeError(`longs is ${longs}; use 'number' or 'bigint'`)
     this.#registry = registry
+    this.#watch = new PropertyWatch(options.unknownProperties)
     this.#form = { longs, logicalTypes }
     this.#ruleForm = { longs }
     const text = givenText(options, 'AVRO')
@@ -89,7 +97,7 @@ class AvroFormat implements Format {
   }
 
   #encoder(type: AvroType, form: ValueForm): Encoder {
-    const encode = compileAvroEncoder(type, form, this.#output)
+    const encode = compileAvroEncoder(type, form, this.#output, this.#watch)
     const encoder: Encoder = {
       path: NO_PATH,
       encode:
@@ -101,7 +109,7 @@ class AvroFormat implements Format {
     if (!form.logicalTypes) return encoder
     const forRules = cached(() => ({
       encoder: this.#encoder(type, this.#ruleForm),
-      convert: converter({ type, form }, { type, form: this.#ruleForm }),
+      convert: converter({ type, form }, { type, form: this.#ruleForm }, this.#watch),
     }))
     return { ...encoder, forRules }
   }
@@ -153,8 +161,8 @@ function payloadDecoder(written: AvroType, reader: AvroType, form: ReadForm): De
  * Creates a function that converts a value between two JavaScript representations by encoding and decoding it, which
  * also validates the value.
  */
-function converter(from: Representation, to: Representation): (value: unknown) => unknown {
-  const encode = compileAvroEncoder(from.type, from.form)
+function converter(from: Representation, to: Representation, watch?: PropertyWatch): (value: unknown) => unknown {
+  const encode = compileAvroEncoder(from.type, from.form, undefined, watch)
   const decode = compileAvroDecoder(from.type, { ...to.form, reader: to.type })
   return (value) => decode(encode(value))
 }

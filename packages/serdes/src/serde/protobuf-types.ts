@@ -3,13 +3,14 @@ import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
 import { type Json, JsonNumber } from '@ottla/java-compat/json'
 import { ProtobufSchema } from '../protobuf/protobuf-schema.ts'
 import { wellKnownFile } from '../protobuf/well-known.ts'
-import { toCheckedMessage } from '../protobuf-values/checked-message.ts'
+import { reportDropped, toCheckedMessage } from '../protobuf-values/checked-message.ts'
 import { protobufFromJson } from '../protobuf-values/json-encoder.ts'
 import { protobufToJson } from '../protobuf-values/json-printer.ts'
 import { pathOf } from '../protobuf-values/message-index.ts'
 import { idiomaticReader } from '../protobuf-values/message-reader.ts'
 import { directWriter } from '../protobuf-values/message-writer.ts'
 import type { ReferencedSchema } from '../schema.ts'
+import type { PropertyWatch } from '../unknown-properties.ts'
 import type { Decoder, Encoder } from './format.ts'
 import { writeMessagePath } from './message-path.ts'
 import { protobufFields } from './protobuf-fields.ts'
@@ -77,17 +78,22 @@ async function versionOf(
  * Creates a Protobuf encoder. Values are encoded with the descriptor `message`. `registered` describes the same message
  * type in the registry's copy of the schema, and determines the message indexes that are written before the payload.
  */
-export function encoderOf(message: DescMessage, registered: DescMessage): Encoder {
-  const write = directWriter(message)
+export function encoderOf(message: DescMessage, registered: DescMessage, watch?: PropertyWatch): Encoder {
+  const write = directWriter(message, watch)
+  const check = (value: unknown) => {
+    const checked = toCheckedMessage(message, value)
+    if (watch?.isActive) reportDropped(message, value, watch)
+    return checked
+  }
   return {
     path: writeMessagePath(pathOf(registered)),
     message,
     fields: (tags) => {
       const map = protobufFields(message, tags)
-      return (value, visit) => map(toCheckedMessage(message, value), visit)
+      return (value, visit) => map(check(value), visit)
     },
     encode: (value, output, prefix) =>
-      output.write(prefix, value, write) ?? output.copy(prefix, encodeWithLibrary(message, value)),
+      output.write(prefix, value, write) ?? output.copy(prefix, toBinary(message, check(value))),
   }
 }
 

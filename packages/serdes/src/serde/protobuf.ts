@@ -1,5 +1,6 @@
 import type { DescFile, DescMessage, Message, MessageShape } from '@bufbuild/protobuf'
 import type { Serde } from '@ottla/client'
+import { PropertyWatch } from '../unknown-properties.ts'
 import type { Decoder, Encoder, Format, GivenSchema, ReadTarget } from './format.ts'
 import type { MessagePath } from './message-path.ts'
 import type { SchemaReference, SchemaText } from './registry-client.ts'
@@ -20,6 +21,10 @@ export interface ProtobufOptions extends SerdeOptions {
   readonly references?: readonly SchemaReference[]
   /** The subject of an imported file such as `shop/money.proto`: its name (`Default`) or `shop.money` (`Qualified`). */
   readonly importSubjects?: 'Default' | 'Qualified'
+  /**
+   * What writing does with a property of a message with `$typeName` that is not a field. The default is to drop it and warn once.
+   */
+  readonly unknownProperties?: 'warn' | 'reject' | 'ignore'
 }
 
 /**
@@ -54,11 +59,13 @@ class ProtobufFormat implements Format {
   readonly #options: ProtobufOptions
   readonly #generated: ReadonlyMap<string, DescMessage>
   readonly #text: SchemaText | undefined
+  readonly #watch: PropertyWatch
   #file: Promise<DescFile> | undefined
 
   constructor(options: ProtobufOptions) {
     const { schema, references = [] } = options
     this.#options = options
+    this.#watch = new PropertyWatch(options.unknownProperties)
     this.#text = typeof schema === 'string' ? { schema, schemaType: 'PROTOBUF', references } : undefined
     const generated = schema === undefined || typeof schema === 'string' ? [] : [schema].flat()
     this.#generated = new Map((generated as DescMessage[]).map((message) => [message.typeName, message]))
@@ -84,7 +91,7 @@ class ProtobufFormat implements Format {
       importSubjects === 'Default' ? name : name.replace(/\.proto$/, '').replaceAll('/', '.')
     return {
       recordName: async () => message.typeName,
-      encoder: async () => (await types()).encoderOf(message, message),
+      encoder: async () => (await types()).encoderOf(message, message, this.#watch),
       text: async () => (await types()).textOfFile(message.file, { registry, autoRegister, subjectOf }),
     }
   }
@@ -94,7 +101,7 @@ class ProtobufFormat implements Format {
     const given = this.#generated.size === 0 ? undefined : this.#generatedNamed(typeName)
     const name = given?.typeName ?? (typeName || this.#options.message)
     const registered = messageNamed(await compileProtobuf(schema, this.#options.registry), name)
-    return encoderOf(given ?? registered, registered)
+    return encoderOf(given ?? registered, registered, this.#watch)
   }
 
   async decoder(schema: SchemaText, path: MessagePath, target?: ReadTarget): Promise<Decoder> {
@@ -116,7 +123,7 @@ class ProtobufFormat implements Format {
     }
     return {
       recordName: async () => (await message()).typeName,
-      encoder: async () => (await types()).encoderOf(await message(), await message()),
+      encoder: async () => (await types()).encoderOf(await message(), await message(), this.#watch),
       text: async () => text,
     }
   }

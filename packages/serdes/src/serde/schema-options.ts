@@ -62,7 +62,7 @@ const optionNames = [
   ...['registry', 'autoRegister', 'useLatest', 'latestWith', 'schemaId', 'schemaGuid', 'latestTtlMs', 'normalize'],
   ...['isChecked', 'schemaIdIn', 'rules', 'schema', 'references', 'subjects', 'subjectsOtherwise', 'kafkaClusterId'],
   // The options of all formats are accepted, because one object may configure several serdes.
-  ...['longs', 'logicalTypes', 'message', 'importSubjects', 'isValidated', 'isFormatChecked'],
+  ...['longs', 'logicalTypes', 'message', 'importSubjects', 'isValidated', 'isFormatChecked', 'unknownProperties'],
 ]
 
 /** Throws a `TypeError` for an option whose name resembles a known one, because it would be ignored. */

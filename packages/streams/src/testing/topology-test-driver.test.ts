@@ -1,5 +1,5 @@
-import { string, topic } from '@ottla/client'
-import { describe, expect, test } from 'vitest'
+import { json, string, topic } from '@ottla/client'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import {
   JoinWindows,
   type KGroupedStream,
@@ -70,4 +70,18 @@ describe('a restart between any two records changes no result', () => {
     expect(uninterrupted.length).toBeGreaterThan(2)
     expect(await results(build, true)).toEqual(uninterrupted)
   })
+})
+
+test('warns once if json() changes a value of the topology', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  const builder = new StreamsBuilder()
+  builder
+    .stream(input)
+    .mapValues((value) => ({ seen: new Set([value]) }))
+    .to(topic('sets', { key: string(), value: json() }))
+  const source = new TopologyTestDriver(builder.build()).createInputTopic(input)
+  json().serialize(Number.NaN, { topic: 'other', part: 'value' }, [])
+  for (const value of ['a', 'b']) await source.pipeInput('key', value)
+  expect(warn.mock.calls.map(([message]) => message)).toEqual([expect.stringContaining('Set (at "seen")')])
 })

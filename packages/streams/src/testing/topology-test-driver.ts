@@ -1,4 +1,5 @@
 import type { Topic } from '@ottla/client'
+import { jsonLossListeners } from '@ottla/client/parts'
 import { StreamsError } from '../errors.ts'
 import { inOrder, isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import { rejectMisspelt } from '../option-names.ts'
@@ -65,6 +66,7 @@ export class TopologyTestDriver extends Queryable {
   #now: number
   #isPrepared = false
   #isClosed = false
+  #hasWarned = false
 
   constructor(topology: Topology, { applicationId = 'test', startMs = 0, ...settings }: TestDriverOptions = {}) {
     super()
@@ -136,19 +138,19 @@ export class TopologyTestDriver extends Queryable {
   /** Processes a serialized record and everything that results from it. Commits afterwards unless `commit` is false. */
   async pipe(record: RecordToPipe, { commit = true }: { readonly commit?: boolean } = {}): Promise<void> {
     this.#enqueue(record)
-    return whenReady(this.prepare(), () => this.#processWaiting(commit))
+    return this.#watchJson(() => whenReady(this.prepare(), () => this.#processWaiting(commit)))
   }
 
   /** Advances the wall-clock time and runs the punctuations that are due. */
   async advanceWallClockTime(ms: number): Promise<void> {
     this.#now += ms
-    const punctuated = whenReady(this.prepare(), () => this.#task.punctuateByWallClock())
+    const punctuated = this.#watchJson(() => whenReady(this.prepare(), () => this.#task.punctuateByWallClock()))
     return whenReady(punctuated, () => this.commit())
   }
 
   /** Flushes caches and buffers. By default this happens after every record. */
   async commit(): Promise<void> {
-    return whenReady(this.#task.flush(), () => this.#processWaiting(true))
+    return this.#watchJson(() => whenReady(this.#task.flush(), () => this.#processWaiting(true)))
   }
 
   /**
@@ -204,6 +206,25 @@ export class TopologyTestDriver extends Queryable {
     this.#isClosed = true
     this.#task.close()
     this.#globals?.close()
+  }
+
+  /** Warns once if `json()` changes a value while the topology runs. A cache can hide that until a restart. */
+  #watchJson(run: () => MaybePromise<void>): MaybePromise<void> {
+    const warn = (problem: string) => {
+      if (this.#hasWarned) return
+      this.#hasWarned = true
+      const advice = 'Convert it before it is written, or use json({ strict: true }) to reject it.'
+      process.emitWarning(`${problem}, so json() has changed a value. ${advice}`, { code: 'OTTLA_JSON_CHANGED' })
+    }
+    const stop = () => void jsonLossListeners.delete(warn)
+    jsonLossListeners.add(warn)
+    let result: MaybePromise<void> | undefined
+    try {
+      result = run()
+      return isPromise(result) ? result.finally(stop) : result
+    } finally {
+      if (!isPromise(result)) stop()
+    }
   }
 
   #localStore(name: string): LocalStore {

@@ -1,3 +1,4 @@
+import type { PropertyWatch } from '../../unknown-properties.ts'
 import type { AvroType } from '../type.ts'
 import { AvroInput } from './input.ts'
 import { AvroOutput } from './output.ts'
@@ -54,8 +55,9 @@ export function compileAvroEncoder(
   type: AvroType,
   form: ValueForm = {},
   output = new AvroOutput(),
+  watch?: PropertyWatch,
 ): (value: unknown, prefix?: Uint8Array) => Buffer {
-  const write = compileWriter(type, form)
+  const write = compileWriter(type, form, watch)
   return (value, prefix) => {
     // Discard any partial output of a previously rejected value.
     output.truncate(0)

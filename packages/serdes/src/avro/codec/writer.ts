@@ -1,6 +1,7 @@
 import { inspect } from 'node:util'
 import { hasHiddenContent } from '../../hidden-content.ts'
-import type { AvroType, Field, RecordType, UnionType } from '../type.ts'
+import type { PropertyWatch } from '../../unknown-properties.ts'
+import { type AvroType, type Field, fullName, type RecordType, type UnionType } from '../type.ts'
 import { describeDecimal, parseDecimal } from './decimal.ts'
 import { defaultBytes } from './from-json.ts'
 import { DEPTH_MAX, TOO_DEEP } from './limits.ts'
@@ -27,8 +28,8 @@ import {
 export type WriteValue = (value: unknown, output: AvroOutput) => void
 
 /** Compiles a function that validates and writes a value in one pass. It throws a `TypeError` that names the invalid field. */
-export function compileWriter(type: AvroType, form: ValueForm = {}): WriteValue {
-  const write = new WriterCompiler(form).compile(type)
+export function compileWriter(type: AvroType, form: ValueForm = {}, watch?: PropertyWatch): WriteValue {
+  const write = new WriterCompiler(form, watch).compile(type)
   return (value, output) => {
     try {
       write(value, output, 0)
@@ -61,8 +62,10 @@ class WriterCompiler {
   readonly #program = new Program()
   readonly #form: ValueForm
   readonly #functions = new Map<AvroType, string>()
+  readonly #watch: PropertyWatch | undefined
 
-  constructor(form: ValueForm) {
+  constructor(form: ValueForm, watch: PropertyWatch | undefined) {
+    this.#watch = watch
     this.#form = form
   }
 
@@ -143,8 +146,18 @@ class WriterCompiler {
       : ''
     return this.#container(
       `if (typeof value !== "object" || value === null || Array.isArray(value)${orHidden}) ${this.#reject(type)};`,
-      type.fields.map((field) => this.#field(field)).join('\n'),
+      [...type.fields.map((field) => this.#field(field)), this.#unknownCheck(type)].join('\n'),
     )
+  }
+
+  /** Most values have their properties in the order of the fields, which saves the lookups. */
+  #unknownCheck(type: RecordType): string {
+    if (this.#watch === undefined) return ''
+    const names = type.fields.map(({ name }) => name)
+    const [watch, list, set] = [this.#watch, names, new Set(names)].map((one) => this.#constant(one))
+    return `let index = 0;
+      if (${watch}.isActive) for (const key in parent)
+        if (key !== ${list}[index++] && !${set}.has(key)) ${watch}.report(${literal(fullName(type))}, key, parent[key]);`
   }
 
   #field(field: Field): string {

@@ -1,0 +1,28 @@
+/** What a serde does when it writes a value with a property that its schema lacks. */
+export type UnknownProperties = 'warn' | 'reject' | 'ignore'
+
+/** Applies a serde's `unknownProperties`. */
+export class PropertyWatch {
+  /** False if writers need not look for unknown properties, as after the only warning. */
+  isActive: boolean
+  readonly #rejects: boolean
+
+  constructor(policy: UnknownProperties = 'warn') {
+    if (!['warn', 'reject', 'ignore'].includes(policy))
+      throw new TypeError(`unknownProperties is ${policy}; use 'warn', 'reject' or 'ignore'`)
+    this.isActive = policy !== 'ignore'
+    this.#rejects = policy === 'reject'
+  }
+
+  /** Reports a property that the type has no field for. */
+  report(typeName: string, name: string, value: unknown): void {
+    if (!this.isActive || value === undefined || typeof value === 'function') return
+    if (this.#rejects) throw new TypeError(`${typeName} has no field ${name}`)
+    this.isActive = false
+    process.emitWarning(
+      `${typeName} has no field ${name}, so that property is not written. Add the field to the schema, or set the ` +
+        "serde's unknownProperties to 'reject' or 'ignore'.",
+      { code: 'OTTLA_PROPERTY_DROPPED' },
+    )
+  }
+}
