@@ -144,6 +144,71 @@ it('checks and registers a directory, including the files that reference a chang
   ])
 })
 
+it('checks a referenced file under its own subject too, and names the files that it skips', async () => {
+  const args = ['--folder', join(folder, 'own')]
+  save('own/clients-value.avsc', record('Client', id))
+  await run('register', ...args)
+  save('own/clients-value.avsc', record('Client', { ...id, type: 'string' }))
+  save('own/visits-value.avsc', record('Visit', { name: 'client', type: 'Client' }))
+  const skipped = [save('own/old/visits-value.avsc', record('Visit')), save('own/settings.json', { port: 1 })]
+  const { code, out, err } = await run('check', ...args)
+  expect([code, out]).toEqual([1, expect.stringMatching(/^clients-value: .* breaks/m)])
+  expect(err).toBe(`skipped ${skipped[0]}, which is in a subdirectory\nskipped ${skipped[1]}, which is not a schema\n`)
+})
+
+it("keeps two teams' common.json apart, and leaves the subject of a registered reference as it is", async () => {
+  const subjectsOf = async (team: string, type: string, ...more: string[]) => {
+    save(`${team}/common.json`, { type })
+    const rows = await json(
+      'register',
+      `${team}-value`,
+      save(`${team}/event.json`, { items: { $ref: 'common.json' } }),
+      ...more,
+    )
+    return rows.map(({ subject }: { subject: string }) => subject)
+  }
+  expect(await subjectsOf('red', 'string')).toEqual(['red-value/common.json', 'red-value'])
+  expect(await subjectsOf('blue', 'integer')).toEqual(['blue-value/common.json', 'blue-value'])
+  await run('register', 'common.json', save('green/common.json', { type: 'integer' }))
+  await subjectsOf('green', 'integer', '--reference', 'common.json=common.json')
+  expect(await subjectsOf('green', 'number')).toEqual(['common.json', 'green-value'])
+})
+
+it.each([
+  [
+    'lib/geo/point.proto',
+    'syntax = "proto3"; message Point {}',
+    'a.proto',
+    'syntax = "proto3"; import "geo/point.proto"; message A { Point p = 1; }',
+  ],
+  ['lib/geo/point.avsc', record('Point'), 'a.avsc', record('A', { name: 'p', type: 'Point' })],
+  ['lib/geo/p.json', { $id: 'https://example.com/point' }, 'a.json', { items: { $ref: 'https://example.com/point' } }],
+])('finds %s in an include path', async (path, used, name, schema) => {
+  save(path, used)
+  const args = ['register', `${name}-value`, save(`app/${name}`, schema)]
+  expect(await run(...args)).toMatchObject({ code: 1, err: expect.stringContaining('--include') })
+  expect(await json(...args, '--include', join(folder, 'lib'))).toHaveLength(2)
+})
+
+it('decodes Protobuf without a schema id, given a file or a subject', async () => {
+  const file = save('bare/reading.proto', 'syntax = "proto3"; message Other {} message Reading { int32 celsius = 1; }')
+  await run('register', 'reading.proto', file)
+  await client.produce('bare', [{ value: Buffer.of(8, 21) }])
+  const consume = ['consume', '-b', kafka.bootstrap, 'bare', '--from', 'earliest', '-e', '--value-message', 'Reading']
+  for (const schema of [file, 'reading.proto'])
+    expect((await ottla(...consume, '--value-schema', schema)).out).toBe('{"celsius":21}\n')
+  expect(await ottla(...consume)).toMatchObject({ code: 2, err: '--value-message needs --value-schema' })
+})
+
+it('generates no TypeScript for an invalid type', async () => {
+  const file = save('bad/type.json', { properties: { a: { type: 'int' } } })
+  expect(await run('types', file)).toMatchObject({
+    code: 1,
+    out: '',
+    err: expect.stringContaining('"int" is not a type'),
+  })
+})
+
 it('shows what changed between files, and between versions', async () => {
   const one = save('d/one.proto', 'syntax = "proto3"; message A { int32 a = 1; }')
   const other = save('d/two.proto', 'syntax = "proto3"; message A { string a = 1; }')

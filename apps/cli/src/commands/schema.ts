@@ -2,7 +2,7 @@ import { Command, Option } from 'commander'
 import { assignments, integerAtLeast } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import { confirmOptions, withConfirmation } from '../prompts/confirm.ts'
-import { registryOptions } from '../schema/registry-option.ts'
+import { includeOption, registryOptions } from '../schema/registry-option.ts'
 
 const levels = 'BACKWARD BACKWARD_TRANSITIVE FORWARD FORWARD_TRANSITIVE FULL FULL_TRANSITIVE NONE'.split(' ')
 
@@ -15,6 +15,7 @@ export function schemaCommand(): Command {
       .argument('[subject]', 'for example orders-value, for the values of the topic orders')
       .argument('[file]', 'an .avsc, .proto or .json file; referenced schemas are looked up in neighbouring files')
       .option('--folder <path>', "use all files in this directory instead; each file's name is its subject")
+      .addOption(includeOption())
       .addOption(
         new Option('--type <type>', 'the schema type, if it cannot be detected from the file').choices([
           'avro',
@@ -66,6 +67,7 @@ Examples:
   add('diff', 'Show the differences between two schemas, and which consumers they break.')
     .argument('<older>', 'a file, a subject for its latest version, or a subject and version such as orders-value:3')
     .argument('<newer>', 'a file or a subject, as for <older>')
+    .addOption(includeOption())
     .addOption(outputOption())
     .addHelpText(
       'after',
@@ -80,6 +82,7 @@ Examples:
 
   add('types', 'Generate TypeScript types for the values that the serdes of @ottla/serdes read and write.')
     .argument('<schemas...>', 'subjects, files and directories')
+    .addOption(includeOption())
     .addOption(
       new Option('--longs <type>', 'the type of an Avro long, as in the longs option of the serde')
         .choices(['number', 'bigint'])

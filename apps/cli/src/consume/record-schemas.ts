@@ -1,16 +1,51 @@
+import { existsSync } from 'node:fs'
 import type { ConsumedRecord } from '@ottla/client'
 import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
-import { JsonRecords, type JsonStyle } from '@ottla/serdes/schemas'
+import { JsonRecords, type JsonStyle, MessageTypeError, ProtobufSchema } from '@ottla/serdes/schemas'
+import { UsageError } from '../errors/report.ts'
 import { printNotice } from '../output/status-line.ts'
+import { referencesOf } from '../schema/diff-schemas.ts'
+import { findNamedVersion } from '../schema/registered-schema.ts'
+import { inFile, SchemaFiles } from '../schema/schema-file.ts'
 import type { ShownRecord } from './record-text.ts'
+
+/** The Protobuf schemas of keys and values that have no schema id: a file, or a subject with an optional version. */
+export interface BareSchemas {
+  readonly keySchema?: string
+  readonly valueSchema?: string
+  readonly keyMessage?: string
+  readonly valueMessage?: string
+  readonly include?: readonly string[]
+}
 
 /** Decodes record keys and values to JSON if they have a schema in the registry. */
 export class RecordSchemas {
   readonly #json: JsonRecords
+  readonly #registry: RegistryClient
   #hasWarned = false
 
   constructor(registry: RegistryClient) {
     this.#json = new JsonRecords(registry)
+    this.#registry = registry
+  }
+
+  async assume(given: BareSchemas): Promise<void> {
+    for (const part of ['key', 'value'] as const) {
+      const [named, message, option] = [given[`${part}Schema`], given[`${part}Message`], `--${part}-schema`]
+      if (named === undefined && message !== undefined) throw new UsageError(`--${part}-message needs ${option}`)
+      if (named === undefined) continue
+      const file = existsSync(named) ? new SchemaFiles([], given.include).read(named) : undefined
+      if (file !== undefined && file.schemaType !== 'PROTOBUF')
+        throw new UsageError(
+          `${option}: ${named} is not a .proto file, and only Protobuf can be read without a schema id`,
+        )
+      const schema = file
+        ? inFile(named, () => ProtobufSchema.parse(file.text, referencesOf(file)).descriptor())
+        : await findNamedVersion(this.#registry, named, option)
+      await this.#json.assumeProtobuf(part, schema, message).catch((cause: unknown) => {
+        throw cause instanceof MessageTypeError ? new UsageError(`${option}: ${cause.message}`, { cause }) : cause
+      })
+    }
   }
 
   async read(records: readonly ShownRecord[], avroStyle: JsonStyle): Promise<readonly ShownRecord[]> {

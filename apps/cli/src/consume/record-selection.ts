@@ -5,10 +5,11 @@ import { counted } from '../output/amounts.ts'
 import { printable } from '../output/printable.ts'
 import { printNotice } from '../output/status-line.ts'
 import { bufferOf } from '../output/terminal-text.ts'
+import type { BareSchemas } from './record-schemas.ts'
 import type { ShownRecord } from './record-text.ts'
 
 /** The options that filter and decode records. */
-export interface SelectionOptions extends ClusterAccess {
+export interface SelectionOptions extends ClusterAccess, BareSchemas {
   readonly key?: Buffer
   readonly grep?: Buffer
   readonly filter?: string
@@ -41,13 +42,16 @@ export async function withSelection<T>(options: SelectionOptions, work: (select:
     (filter === undefined || filter.matches(record))
   const chosen = (records: readonly ShownRecord[]) => (isSelective(options) ? records.filter(matches) : records)
   try {
-    if (registry === undefined) return await work(async (records) => chosen(records.map(decode)))
+    const { keySchema, valueSchema, keyMessage, valueMessage } = options
+    if ((registry ?? keySchema ?? valueSchema ?? keyMessage ?? valueMessage) === undefined)
+      return await work(async (records) => chosen(records.map(decode)))
     const [{ withRegistry }, { RecordSchemas }] = await Promise.all([
       import('../schema/registry-access.ts'),
       import('./record-schemas.ts'),
     ])
-    return await withRegistry({ ...options, registry }, (client) => {
+    return await withRegistry({ ...options, registry: registry ?? null }, async (client) => {
       const schemas = new RecordSchemas(client)
+      await schemas.assume(options)
       return work(async (raw) => {
         const records = raw.map(decode)
         if (readable || options.isAvroReadable) return chosen(await schemas.read(records, 'readable'))

@@ -2,10 +2,9 @@ import { existsSync } from 'node:fs'
 import type { Encode, Encoders } from '@ottla/record-io'
 import type { RegistryClient } from '@ottla/serdes'
 import { InvalidJsonError, JsonRecords, JsonValueError, MessageTypeError } from '@ottla/serdes/schemas'
-import { InputError, UsageError } from '../errors/report.ts'
+import { UsageError } from '../errors/report.ts'
 import { Registration } from '../schema/register-schema.ts'
-import { findVersion, parseSubjectVersion, type SchemaVersion } from '../schema/registered-schema.ts'
-import { isRegistryError } from '../schema/registry-access.ts'
+import { findNamedVersion, findVersion, type SchemaVersion } from '../schema/registered-schema.ts'
 import { SchemaFiles } from '../schema/schema-file.ts'
 
 /** The key and value schemas as the user gave them: a file, a subject with an optional version, or the schema text. */
@@ -15,6 +14,7 @@ export interface NamedSchemas {
   /** Message types of Protobuf schemas. */
   readonly keyMessage?: string
   readonly valueMessage?: string
+  readonly include?: readonly string[]
 }
 
 /**
@@ -46,7 +46,11 @@ export async function encodersFor(topic: string, registry: RegistryClient, named
   for (const part of ['key', 'value'] as const) {
     const schema = named[`${part}Schema`]
     if (schema === undefined) continue
-    const found = await schemaNamed(schema, registry, { subject: `${topic}-${part}`, option: `--${part}-schema` })
+    const found = await schemaNamed(schema, registry, {
+      subject: `${topic}-${part}`,
+      option: `--${part}-schema`,
+      files: new SchemaFiles([], named.include),
+    })
     const write = await new JsonRecords(registry).writer(found, named[`${part}Message`]).catch((error: unknown) => {
       throw error instanceof MessageTypeError
         ? new UsageError(`--${part}-message: ${error.message}`, { cause: error })
@@ -60,9 +64,8 @@ export async function encodersFor(topic: string, registry: RegistryClient, named
 async function schemaNamed(
   named: string,
   registry: RegistryClient,
-  { subject, option }: { readonly subject: string; readonly option: string },
+  { subject, option, files }: { readonly subject: string; readonly option: string; readonly files: SchemaFiles },
 ): Promise<SchemaVersion> {
-  const files = new SchemaFiles()
   const isText = /^\s*["[{]/.test(named)
   if (isText || existsSync(named)) {
     const file = isText ? files.ofText(option, named) : files.read(named)
@@ -70,11 +73,5 @@ async function schemaNamed(
     if (isNew) process.stderr.write(`registered ${isText ? 'the schema' : named} as version ${version} of ${subject}\n`)
     return findVersion(registry, subject, version)
   }
-  try {
-    const place = parseSubjectVersion(named)
-    return await findVersion(registry, place.subject, place.version)
-  } catch (error) {
-    if (!isRegistryError(error, 404, 40401, 40402)) throw error
-    throw new InputError(`${option}: ${named} is neither a file nor a subject of the registry`, { cause: error })
-  }
+  return findNamedVersion(registry, named, option)
 }

@@ -12,10 +12,11 @@ import type { RegistryAccess } from './registry-option.ts'
 import { inFile, type SchemaFile } from './schema-file.ts'
 import {
   type FileOptions,
+  placeReferences,
   registeredReferences,
   type SubjectFile,
   subjectFiles,
-  subjectOfReference,
+  withoutMereReferences,
 } from './subject-files.ts'
 
 export interface CheckOptions extends RegistryAccess, FileOptions {
@@ -50,7 +51,7 @@ export async function checkSchemas(
   const wanted = subjectFiles(subject, path, options)
   const verdicts = await withRegistry(options, async (registry) => {
     const check = new Check(registry, options)
-    for (const one of wanted) await check.check(one)
+    for (const one of await withoutMereReferences(registry, wanted)) await check.check(one)
     return check.verdicts
   })
   process.stdout.write(
@@ -82,19 +83,20 @@ class Check {
    * Checks a schema and, first, the schemas that it references, since a change in one of them can break its consumers
    * too.
    */
-  async check({ subject, file }: SubjectFile): Promise<Checked> {
+  async check(given: SubjectFile): Promise<Checked> {
+    const { subject, file } = given
     const key = `${subject} ${file.path}`
     const known = this.#checked.get(key)
     if (known !== undefined) return known
     const references: SchemaReference[] = []
     const referenced = new Map<string, ReferencedSchema>()
     let isKnown = true
-    for (const { name, file: other } of file.references) {
-      const inner = await this.check({ subject: subjectOfReference(name, subject), file: other })
-      const reference = { name, subject: name, version: inner.version ?? 0 }
+    for (const { target, ...place } of await placeReferences(this.#registry, given)) {
+      const inner = await this.check(target)
+      const reference = { ...place, version: inner.version ?? 0 }
       isKnown &&= inner.version !== undefined
       references.push(reference)
-      for (const one of [...inner.referenced, { ...reference, text: other.text }]) referenced.set(one.name, one)
+      for (const one of [...inner.referenced, { ...reference, text: target.file.text }]) referenced.set(one.name, one)
     }
     const registered = await registeredReferences(this.#registry, { subject, file }, this.#options.reference)
     for (const one of await referencedBy(this.#registry, registered)) referenced.set(one.name, one)

@@ -12,6 +12,7 @@ import { inFile, type SchemaFile, SchemaFiles } from './schema-file.ts'
 import { readableSchema } from './schema-text.ts'
 
 export interface DiffOptions extends RegistryAccess {
+  readonly include?: readonly string[]
   readonly output: OutputFormat
 }
 
@@ -26,7 +27,7 @@ interface Side {
 
 /** Runs `ottla schema diff`, which prints the differences between two schemas and their incompatibilities. */
 export async function diffSchemas(older: string, newer: string, options: DiffOptions): Promise<void> {
-  const files = new SchemaFiles()
+  const files = new SchemaFiles([], options.include)
   const isFile = (name: string) => existsSync(name)
   const sides = (registry?: RegistryClient) =>
     Promise.all(
@@ -70,7 +71,9 @@ function sideOfFile(file: SchemaFile): Side {
 /** Returns all schemas that a file references through neighbouring files, in dependency order. */
 export function referencesOf({ references, missing, path }: SchemaFile): readonly ReferencedSchema[] {
   if (missing.length > 0) {
-    throw new InputError(`${path} refers to ${missing.join(', ')}, which no neighbouring file defines`)
+    throw new InputError(
+      `${path} refers to ${missing.join(', ')}, which no neighbouring file defines; --include DIRECTORY looks there too`,
+    )
   }
   const all = references.flatMap(({ name, file }) => [
     ...referencesOf(file),

@@ -13,6 +13,7 @@ import { inFile, SchemaFiles, schemaFilesIn } from './schema-file.ts'
 interface TypesOptions extends RegistryAccess {
   readonly longs: 'number' | 'bigint'
   readonly logicalTypes?: boolean
+  readonly include?: readonly string[]
   readonly out?: string
   readonly output: OutputFormat
 }
@@ -21,7 +22,7 @@ const NOTE = '// Written by `ottla schema types` from the schemas: change those,
 
 /** Runs `ottla schema types`, which generates one module for all the given subjects, files and directories. */
 export async function printTypes(names: readonly string[], options: TypesOptions): Promise<void> {
-  const files = new SchemaFiles()
+  const files = new SchemaFiles([], options.include)
   const sources: { readonly place: string; readonly source: TypeSource }[] = []
   const subjects: string[] = []
   for (const name of names) {

@@ -7,7 +7,14 @@ import { pathOf, type SchemaVersion } from './registered-schema.ts'
 import { isRegistryError, withRegistry } from './registry-access.ts'
 import type { RegistryAccess } from './registry-option.ts'
 import type { SchemaFile } from './schema-file.ts'
-import { type FileOptions, registeredReferences, subjectFiles, subjectOfReference } from './subject-files.ts'
+import {
+  type FileOptions,
+  placeReferences,
+  registeredReferences,
+  type SubjectFile,
+  subjectFiles,
+  withoutMereReferences,
+} from './subject-files.ts'
 
 export interface RegisterOptions extends RegistryAccess, FileOptions {
   readonly normalize?: boolean
@@ -34,7 +41,7 @@ export async function registerSchemas(
   await withRegistry(options, async (registry) => {
     const registration = new Registration(registry, options)
     try {
-      for (const { subject, file } of wanted) {
+      for (const { subject, file } of await withoutMereReferences(registry, wanted)) {
         await registration.register(subject, file)
         warnAboutBareTopicName(subject, file)
       }
@@ -67,13 +74,13 @@ export class Registration {
     this.#options = options
   }
 
-  async register(subject: string, file: SchemaFile): Promise<Registered> {
+  async register(subject: string, file: SchemaFile, root: SubjectFile = { subject, file }): Promise<Registered> {
     const known = this.rows.find((row) => row.subject === subject && row.file === file.path)
     if (known !== undefined) return known
     const references: SchemaReference[] = []
-    for (const { name, file: other } of file.references) {
-      const { version } = await this.register(subjectOfReference(name, subject), other)
-      references.push({ name, subject: name, version })
+    for (const { target, ...reference } of await placeReferences(this.#registry, { subject, file, root })) {
+      const { version } = await this.register(target.subject, target.file, root)
+      references.push({ ...reference, version })
     }
     pushAll(references, await registeredReferences(this.#registry, { subject, file }, this.#options.reference))
     const { schemaType, text } = file

@@ -2,6 +2,7 @@ import { pushAll } from '@ottla/platform'
 import type { RegistryClient, SchemaReference, SchemaText } from '@ottla/serdes'
 import { isSchemaType, type ReferencedSchema, type Schema, schemaTypes } from '@ottla/serdes/schemas'
 import { InputError } from '../errors/report.ts'
+import { isRegistryError } from './registry-access.ts'
 import { inFile } from './schema-file.ts'
 
 /** A version of a subject, with the fields that every registry returns. */
@@ -58,4 +59,19 @@ export async function referencedBy(
     pushAll(found, [...(await referencedBy(registry, inner, seen)), { ...reference, text: schema }])
   }
   return found
+}
+
+/** Returns the version that an option names as `subject` or `subject:version`. */
+export async function findNamedVersion(
+  registry: RegistryClient,
+  named: string,
+  option: string,
+): Promise<SchemaVersion> {
+  try {
+    const place = parseSubjectVersion(named)
+    return await findVersion(registry, place.subject, place.version)
+  } catch (error) {
+    if (!isRegistryError(error, 404, 40401, 40402)) throw error
+    throw new InputError(`${option}: ${named} is neither a file nor a subject of the registry`, { cause: error })
+  }
 }

@@ -22,3 +22,11 @@ export function registryOptions(command: Command): Command {
   )
   return command.addOption(registryOption()).addOption(config.env('OTTLA_COMMAND_CONFIG'))
 }
+
+/** `--include`, for the commands that read schema files. */
+export function includeOption(): Option {
+  return new Option(
+    '--include <directory>',
+    'also look for referenced schema files in this directory; can be repeated',
+  ).argParser((directory, earlier: string[] = []) => [...earlier, directory])
+}

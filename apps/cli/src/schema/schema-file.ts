@@ -9,6 +9,7 @@ import {
   type SchemaTypeName,
 } from '@ottla/serdes/schemas'
 import { InputError } from '../errors/report.ts'
+import { IncludePaths, isFile, listFiles } from './include-paths.ts'
 
 /** A schema file, with the neighbouring files that it references. */
 export interface SchemaFile {
@@ -36,12 +37,14 @@ export class SchemaFiles {
   /** Files whose references are being resolved, for detecting cycles. */
   readonly #resolving = new Set<string>()
   readonly #elsewhere: ReadonlySet<string>
+  readonly #includes: IncludePaths
 
   /**
    * `elsewhere` lists the reference names that the schema registry resolves. These names are not looked up in local
-   * files.
+   * files. `includes` are further directories in which references are looked up.
    */
-  constructor(elsewhere: Iterable<string> = []) {
+  constructor(elsewhere: Iterable<string> = [], includes: readonly string[] = []) {
+    this.#includes = new IncludePaths(includes)
     this.#elsewhere = new Set(elsewhere)
   }
 
@@ -65,7 +68,8 @@ export class SchemaFiles {
     const found = new Map<string, FileReference>()
     const missing: string[] = []
     for (const name of names) {
-      const beside = this.#elsewhere.has(name) ? undefined : findReferencedFile(name, { path, schemaType: type, text })
+      const from = { path, schemaType: type, text }
+      const beside = this.#elsewhere.has(name) ? undefined : findReferencedFile(name, from, this.#includes)
       if (beside === undefined) missing.push(name)
       // One file may define several of the types that an Avro schema references.
       else if (!found.has(beside)) found.set(beside, this.#reference(name, this.read(beside, type)))
@@ -116,18 +120,11 @@ const jsonTypes = ['null', 'boolean', 'number', 'integer', 'string', 'object', '
 
 /** Lists a directory's schema files by extension. A .json file is included only if its content looks like a schema. */
 export function schemaFilesIn(folder: string, { recursive }: { readonly recursive: boolean }): readonly string[] {
-  let names: string[]
-  try {
-    names = readdirSync(folder, { recursive, encoding: 'utf8' }).sort()
-  } catch (error) {
-    throw new InputError(`${folder} cannot be read: ${(error as Error).message}`, { cause: error })
-  }
-  const own = names.filter((name) => !/(?:^|\/)(?:node_modules|\.[^/]*)(?:\/|$)/.test(name))
-  const found = own.filter((name) => {
-    const extension = extname(name).toLowerCase()
-    return extension in extensions || (extension === '.json' && looksLikeSchema(join(folder, name)))
+  const found = listFiles(folder, recursive).filter((path) => {
+    const extension = extname(path).toLowerCase()
+    return extension in extensions || (extension === '.json' && looksLikeSchema(path))
   })
-  if (found.length > 0) return found.map((name) => join(folder, name))
+  if (found.length > 0) return found
   throw new InputError(`${folder} has no schema: no .avsc or .proto, and no .json with a schema in it`)
 }
 
@@ -151,14 +148,25 @@ function looksLikeSchema(path: string): boolean {
   }
 }
 
-/** Finds the file that defines a referenced name, by the schema language's rules or else in the same directory. */
-function findReferencedFile(name: string, from: Pick<SchemaFile, 'path' | 'schemaType' | 'text'>): string | undefined {
+/** Finds the file that defines a referenced name, by the schema language's rules, in the same directory, or in an include path. */
+function findReferencedFile(
+  name: string,
+  from: Pick<SchemaFile, 'path' | 'schemaType' | 'text'>,
+  includes: IncludePaths,
+): string | undefined {
   const folder = dirname(from.path)
-  if (from.schemaType === 'PROTOBUF') return inFoldersAbove(folder, name)
+  if (from.schemaType === 'PROTOBUF') return includes.findPath(name) ?? inFoldersAbove(folder, name)
   if (from.schemaType === 'JSON') {
     const address = addressOf(name, from.text)
     const file = join(folder, decoded(relativeTo(from.text, address) ?? name))
-    return existsSync(file) ? file : othersIn(folder, from.path, ['.json']).find((other) => idOf(other) === address)
+    if (isFile(file)) return file
+    const path = decoded(URL.canParse(address) ? new URL(address).pathname : name)
+    return (
+      othersIn(folder, from.path, ['.json']).find((other) => idOf(other) === address) ??
+      includes.findDefinition(address, from.path, idsOf) ??
+      includes.findPath(path) ??
+      includes.findPath(`${path}.json`)
+    )
   }
   const others = othersIn(folder, from.path, ofAvro)
   const own = others.filter((other) => avroNamesOf(other)[0] === name)
@@ -166,7 +174,9 @@ function findReferencedFile(name: string, from: Pick<SchemaFile, 'path' | 'schem
     throw new InputError(`${from.path}: ${name} is defined in ${own.join(' and in ')}; remove one of them`)
   }
   const inner = () => others.find((other) => avroNamesOf(other).includes(name))
-  return own[0] ?? inner() ?? inFoldersAbove(folder, `${name.replaceAll('.', '/')}.avsc`)
+  const included = () =>
+    includes.findDefinition(name, from.path, ownAvroNameOf) ?? includes.findDefinition(name, from.path, avroNamesOf)
+  return own[0] ?? inner() ?? included() ?? inFoldersAbove(folder, `${name.replaceAll('.', '/')}.avsc`)
 }
 
 /**
@@ -193,6 +203,14 @@ function avroNamesOf(path: string): readonly string[] {
     // An unreadable file in the directory cannot provide a reference, so it is skipped.
     return []
   }
+}
+
+function ownAvroNameOf(path: string): readonly string[] {
+  return avroNamesOf(path).slice(0, 1)
+}
+
+function idsOf(path: string): readonly string[] {
+  return [idOf(path) ?? []].flat()
 }
 
 function decoded(path: string): string {

@@ -1,15 +1,17 @@
-import { parse } from 'node:path'
+import { dirname, parse, relative, resolve, sep } from 'node:path'
 import type { RegistryClient, SchemaReference } from '@ottla/serdes'
 import type { SchemaTypeName } from '@ottla/serdes/schemas'
 import { InputError, UsageError } from '../errors/report.ts'
+import { listFiles, mayBeSchema } from './include-paths.ts'
 import { findVersion, parseSubjectVersion } from './registered-schema.ts'
 import { isRegistryError } from './registry-access.ts'
-import { type SchemaFile, SchemaFiles, schemaFilesIn } from './schema-file.ts'
+import { type FileReference, type SchemaFile, SchemaFiles, schemaFilesIn } from './schema-file.ts'
 
 export interface FileOptions {
   /** A directory to use instead of a subject and a file. */
   readonly folder?: string
   readonly type?: string
+  readonly include?: readonly string[]
   /** Maps a referenced name to its subject, with an optional version. */
   readonly reference?: Readonly<Record<string, string>>
 }
@@ -17,8 +19,13 @@ export interface FileOptions {
 export interface SubjectFile {
   readonly subject: string
   readonly file: SchemaFile
+  /** The file that the command names, if this one is a reference of it. */
+  readonly root?: SubjectFile
+  /** Whether another file of the folder references it. */
+  readonly isReferenced?: boolean
 }
 
+const CONTEXT = /^:[^:]*:/
 const NOT_THERE = [404, 40401, 40402]
 
 /**
@@ -30,7 +37,7 @@ export function subjectFiles(
   options: FileOptions,
 ): SubjectFile[] {
   const { folder, type, reference = {} } = options
-  const files = new SchemaFiles(Object.keys(reference))
+  const files = new SchemaFiles(Object.keys(reference), options.include)
   const schemaType = type === undefined ? undefined : (type.toUpperCase() as SchemaTypeName)
   if (folder === undefined) {
     if (subject === undefined || path === undefined) {
@@ -46,22 +53,78 @@ export function subjectFiles(
   if (subject !== undefined) throw new UsageError('--folder cannot be combined with a subject and a file')
   const paths = schemaFilesIn(folder, { recursive: false })
   const found = paths.map((path) => ({ subject: parse(path).name, file: files.read(path, schemaType) }))
-  // Leave out the files that other schema files reference. They are registered as references of those files, under the
-  // reference name.
+  for (const { subject, file } of found) {
+    const first = found.find((one) => one.subject === subject)!.file
+    if (first !== file) throw new InputError(`${first.path} and ${file.path} would both be the subject ${subject}`)
+  }
   const referenced = new Set(found.flatMap(({ file }) => file.references.map((one) => one.file)))
-  return found.filter(({ file }) => !referenced.has(file))
+  for (const file of referenced) for (const one of file.references) referenced.add(one.file)
+  const used = new Set([...paths, ...[...referenced].map(({ path }) => path)].map((path) => resolve(path)))
+  for (const path of listFiles(folder, true).filter((one) => mayBeSchema(one) && !used.has(resolve(one)))) {
+    const reason = resolve(dirname(path)) === resolve(folder) ? 'is not a schema' : 'is in a subdirectory'
+    process.stderr.write(`skipped ${path}, which ${reason}\n`)
+  }
+  return found.map((one) => ({ ...one, isReferenced: referenced.has(one.file) }))
+}
+
+/**
+ * Leaves out the files of a folder that are only references of others, and get their subjects from those. A file that
+ * is named after a topic's subject, or after one that exists, is always used.
+ */
+export async function withoutMereReferences(
+  registry: RegistryClient,
+  files: readonly SubjectFile[],
+): Promise<SubjectFile[]> {
+  const kept: SubjectFile[] = []
+  for (const one of files)
+    if (!one.isReferenced || /-(?:key|value)$/.test(one.subject) || (await findLatest(registry, one.subject)))
+      kept.push(one)
+  return kept
+}
+
+/**
+ * Returns the subjects of the files that a schema references, without their context. Avro's names, Protobuf's imports and
+ * URLs are their own subjects, as in Confluent's clients. A relative `$ref` is not unique, so its subject starts with
+ * that of the root, unless the schema's latest version has another one for it.
+ */
+export async function placeReferences(
+  registry: RegistryClient,
+  parent: SubjectFile,
+): Promise<{ readonly name: string; readonly subject: string; readonly target: SubjectFile }[]> {
+  const { root = parent, file } = parent
+  const isRelative = ({ name }: FileReference) => file.schemaType === 'JSON' && !URL.canParse(name)
+  const latest = file.references.some(isRelative) ? await findLatest(registry, parent.subject) : undefined
+  return file.references.map((reference) => {
+    const { name } = reference
+    const path = relative(dirname(root.file.path), reference.file.path).replaceAll(sep, '/')
+    const subject = isRelative(reference)
+      ? (latest?.references?.find((one) => one.name === name)?.subject ??
+        `${root.subject.replace(CONTEXT, '')}/${path}`)
+      : name
+    return {
+      name,
+      subject,
+      target: { subject: subjectOfReference(subject, parent.subject), file: reference.file, root },
+    }
+  })
+}
+
+async function findLatest(registry: RegistryClient, subject: string) {
+  try {
+    return await findVersion(registry, subject, 'latest')
+  } catch (error) {
+    if (isRegistryError(error, ...NOT_THERE)) return undefined
+    throw error
+  }
 }
 
 function namesMissingIn({ missing, references }: SchemaFile): readonly string[] {
   return [...missing, ...references.flatMap(({ file }) => namesMissingIn(file))]
 }
 
-/**
- * Returns the subject for a referenced schema. As in Confluent's clients it is the reference name, in the context of
- * the parent subject.
- */
-export function subjectOfReference(name: string, parent: string): string {
-  const [context = ''] = /^:[^:]*:/.exec(parent) ?? []
+/** Puts the subject of a referenced schema in the context of its parent's subject. */
+function subjectOfReference(name: string, parent: string): string {
+  const [context = ''] = CONTEXT.exec(parent) ?? []
   return name.startsWith(':') ? name : `${context}${name}`
 }
 
@@ -88,7 +151,7 @@ export async function registeredReferences(
         const problem = isGiven
           ? `--reference ${name}: the registry has no ${given[name]}`
           : `${file.path} refers to ${name}, which is neither in a neighbouring file nor a subject of the registry; ` +
-            `--reference ${name}=SUBJECT sets its subject`
+            `--include DIRECTORY looks for its file there, and --reference ${name}=SUBJECT sets its subject`
         throw new InputError(problem, { cause: error })
       }
     }),

@@ -108,5 +108,10 @@ function neededFor(operation: Operation, resource: string): NeededRight | undefi
     return { operation: isRead ? 'DESCRIBE_CONFIGS' : 'ALTER_CONFIGS', type: 'CLUSTER', name: CLUSTER_NAME }
   }
   const change = kind === 'Config' ? 'ALTER_CONFIGS' : 'WRITE'
-  return { operation: isRead ? 'DESCRIBE' : change, type: 'TOPIC', name: subject.replace(/-(key|value)$/, '') }
+  // A file that a topic's JSON Schema references has a subject such as `orders-value/common.json`.
+  return {
+    operation: isRead ? 'DESCRIBE' : change,
+    type: 'TOPIC',
+    name: subject.replace(/-(key|value)(\/.+\.json)?$/, ''),
+  }
 }

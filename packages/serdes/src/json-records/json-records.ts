@@ -1,8 +1,10 @@
+import type { DescFile, DescMessage } from '@bufbuild/protobuf'
 import type { SerdeContext } from '@ottla/client'
 import { stringifyJson } from '@ottla/java-compat/json'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { JsonStyle } from '../avro/codec/to-json.ts'
 import { parseJson } from '../json.ts'
+import { protobufToJson } from '../protobuf-values/json-printer.ts'
 import { loadAvroType } from '../serde/avro-type.ts'
 import { compileJsonSchema } from '../serde/json-check.ts'
 import { Lookups } from '../serde/lookups.ts'
@@ -16,7 +18,7 @@ import {
   type SchemaText,
 } from '../serde/registry-client.ts'
 import { avroJson, JsonValueError } from './avro-json.ts'
-import { MessageTypeError, protobufCodec } from './protobuf-codec.ts'
+import { findMessage, MessageTypeError, protobufCodec } from './protobuf-codec.ts'
 
 /** Converts the data of one schema to JSON and back. */
 interface JsonCodec {
@@ -63,6 +65,7 @@ export class JsonRecords {
   readonly #codecs: Lookups<number | string, JsonCodec | 'none'>
 
   readonly #hasDeclaredNames: boolean
+  readonly #bare: Partial<Record<SerdeContext['part'], DescMessage>> = {}
 
   /** With `hasDeclaredNames`, Protobuf's fields keep the names of the schema instead of their JSON names. */
   constructor(registry: RegistryClient, { hasDeclaredNames = false } = {}) {
@@ -71,6 +74,18 @@ export class JsonRecords {
     this.#registry = registry
     const ttlMs = (codec: JsonCodec | 'none') => (codec === 'none' ? MISSING_TTL_MS : Number.POSITIVE_INFINITY)
     this.#codecs = new Lookups({ clock, failureTtlMs, ttlMs, countMax: SCHEMAS_MAX })
+  }
+
+  /**
+   * Lets `read` decode the keys or values that have no schema id as a message of this file: `message`, or else its first.
+   * Throws a `MessageTypeError` if there is no such message.
+   */
+  async assumeProtobuf(part: SerdeContext['part'], schema: SchemaText | DescFile, message?: string): Promise<void> {
+    if ('schema' in schema && schema.schemaType !== 'PROTOBUF')
+      throw new MessageTypeError(
+        `the schema is ${schema.schemaType ?? 'AVRO'}, and only Protobuf can be read without a schema id`,
+      )
+    this.#bare[part] = findMessage('schema' in schema ? await compileProtobuf(schema, this.#registry) : schema, message)
   }
 
   /**
@@ -84,7 +99,10 @@ export class JsonRecords {
     avroStyle: JsonStyle = 'standard',
   ): string | undefined | Promise<string | undefined> {
     const header = schemaHeaderIn(headers, context.part)
-    if (header === undefined && (bytes.length < PREFIX_BYTES || bytes[0] !== 0)) return undefined
+    if (header === undefined && !hasPrefix(bytes)) {
+      const type = this.#bare[context.part]
+      return type && protobufToJson(type, bytes, { hasDefaults: true, hasDeclaredNames: this.#hasDeclaredNames })
+    }
     const id = header === undefined ? schemaIdOf(bytes) : guidOf(header)
     const codec = this.#codecs.known(id)
     if (codec !== undefined) return decodeToJson(bytes, header, codec, avroStyle)
@@ -96,6 +114,7 @@ export class JsonRecords {
   /** Returns the Protobuf message type of a value that `read` has already decoded, or `undefined` for other formats. */
   messageTypeOf(bytes: Uint8Array, { part }: SerdeContext, headers: readonly RecordHeader[]): string | undefined {
     const header = schemaHeaderIn(headers, part)
+    if (header === undefined && !hasPrefix(bytes)) return this.#bare[part]?.typeName
     const codec = this.#codecs.known(header === undefined ? schemaIdOf(bytes) : guidOf(header))
     if (codec === undefined || codec === 'none' || !codec.hasPath) return undefined
     return codec.messageType?.(
@@ -114,6 +133,7 @@ export class JsonRecords {
       if (bytes === null || decoded[`${part}Json`] === undefined || record[`${part}Json`] !== undefined)
         return undefined
       const header = schemaHeaderIn(record.headers, part)
+      if (header === undefined && !hasPrefix(bytes)) return undefined
       const codec = this.#codecs.known(header === undefined ? schemaIdOf(bytes) : guidOf(header))
       if (codec === 'none' || codec?.unwrappedBranches === undefined) return undefined
       return { branches: codec.unwrappedBranches(), standardJson: () => decodeToJson(bytes, header, codec, 'standard') }
@@ -157,6 +177,11 @@ export class JsonRecords {
     }
     return (schema.schemaType === 'JSON' ? jsonCodec : avroCodec)(schema, this.#registry)
   }
+}
+
+/** A Protobuf message never starts with a zero byte. */
+function hasPrefix(bytes: Uint8Array): boolean {
+  return bytes.length >= PREFIX_BYTES && bytes[0] === 0
 }
 
 function decodeToJson(

@@ -28,7 +28,7 @@ export function protobufCodec(file: DescFile, message: string | undefined, hasDe
   }
 }
 
-function findMessage(file: DescFile, message: string | undefined) {
+export function findMessage(file: DescFile, message: string | undefined) {
   try {
     return messageNamed(file, message)
   } catch (error) {

@@ -1,5 +1,5 @@
 import { isJsonObject, type Json, JsonNumber, type JsonObject, stringifyJson } from '@ottla/java-compat/json'
-import type { Documents, Place, Target } from '../json-schema/documents.ts'
+import { type Documents, type Place, schemaError, type Target } from '../json-schema/documents.ts'
 import {
   bracketed,
   capitalized,
@@ -94,7 +94,9 @@ export class JsonTypes {
       types.map((type) => {
         if (type === 'object') return this.#object(json, place)
         if (type === 'array') return this.#array(json, place)
-        return type === 'integer' ? 'number' : type
+        if (type === 'integer') return 'number'
+        if (['null', 'boolean', 'string', 'number'].includes(type)) return type
+        throw schemaError(place, `${JSON.stringify(type)} is not a type of JSON Schema`)
       }),
     )
   }

@@ -6,6 +6,7 @@ import { recordFormats } from '../../consume/record-text.ts'
 import { runConsume } from '../../consume/run-consume.ts'
 import { TOPIC_OPTION, withTopicArguments } from '../../flags/topic-argument.ts'
 import { integerAtLeast } from '../../flags/value-parsers.ts'
+import { includeOption } from '../../schema/registry-option.ts'
 
 /** `ottla consume TOPIC...` */
 export function consumeCommand(): Command {
@@ -69,6 +70,16 @@ export function consumeCommand(): Command {
       ),
     )
     .addOption(new Option('--value-type <type>', 'decode binary values as this type').choices(primitiveTypes))
+    .addOption(
+      new Option(
+        '--value-schema <schema>',
+        'decode Protobuf values that have no schema id with this .proto file or subject',
+      ).conflicts('valueType'),
+    )
+    .addOption(new Option('--key-schema <schema>', 'like --value-schema, for keys').conflicts('keyType'))
+    .option('--value-message <name>', 'the message type for --value-schema; defaults to the first in the schema')
+    .option('--key-message <name>', 'like --value-message, for keys')
+    .addOption(includeOption())
     .option(
       '--readable',
       'show Avro decimals, times and nullable fields in human-readable form, and decode records of internal topics; ' +

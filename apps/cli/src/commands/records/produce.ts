@@ -5,7 +5,7 @@ import { TOPIC_OPTION, withTopicArgument } from '../../flags/topic-argument.ts'
 import { bytes, collectValues, integerAtLeast } from '../../flags/value-parsers.ts'
 import { runProduce } from '../../produce/run-produce.ts'
 import { writeOptions } from '../../produce/write-options.ts'
-import { registryOption } from '../../schema/registry-option.ts'
+import { includeOption, registryOption } from '../../schema/registry-option.ts'
 
 /** `ottla produce TOPIC`, which reads records from standard input or a file. */
 export function produceCommand(): Command {
@@ -45,6 +45,7 @@ export function produceCommand(): Command {
     .option('--key-schema <schema>', 'like --value-schema, for keys')
     .option('--value-message <name>', 'the Protobuf message type of the values; defaults to the first in the schema')
     .option('--key-message <name>', 'like --value-message, for keys')
+    .addOption(includeOption())
     .addOption(registryOption())
     .option('-f, --file <path>', 'read this file instead of standard input')
     .addOption(
