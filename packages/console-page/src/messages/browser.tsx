@@ -8,10 +8,10 @@ import { type Column, Table, Toggle } from '../parts/table.tsx'
 import { isPermitted } from '../permissions.ts'
 import { state } from '../state.ts'
 import { Detail, placeText } from './detail.tsx'
-import { primitiveChoices } from './part-types.ts'
+import { PART_FIELDS, primitiveChoices } from './part-types.ts'
 import { useSearch } from './use-search.ts'
 
-const FIELDS = ['from', 'at', 'until', 'partition', 'key', 'text', 'filter', 'keyType', 'valueType']
+const FIELDS = ['from', 'at', 'until', 'partition', 'key', 'text', 'filter', ...PART_FIELDS]
 const QUERY = [...FIELDS, 'control', 'committed']
 
 const starts = [
@@ -132,6 +132,31 @@ function progressText(search: ReturnType<typeof useSearch>, isLive: boolean): st
   return [...parts, skipped > 0 && `${exact(skipped)} left out to keep up`].filter(Boolean).join(' · ')
 }
 
+/** Chooses how keys or values without a schema id are read. Protobuf needs a subject, and is applied with the search. */
+function PartType({ part, label, apply }: { part: string; label: string; apply: (changes: Values) => void }) {
+  const [type, subject, message] = [`${part}Type`, `${part}Subject`, `${part}Message`]
+  const [isProtobuf, setProtobuf] = useState(param(subject) !== '')
+  const pick = (picked: string) => {
+    setProtobuf(picked === 'protobuf')
+    if (picked !== 'protobuf') apply({ [type]: picked, [subject]: '', [message]: '' })
+  }
+  return (
+    <>
+      <Choice
+        label={`${label} type`}
+        name={type}
+        of={state.session?.hasRegistry ? [...types, ['protobuf', 'Protobuf without id']] : types}
+        initial={isProtobuf ? 'protobuf' : param(type)}
+        onPick={pick}
+      />
+      {isProtobuf && <Field label={`${label} subject`} name={subject} defaultValue={param(subject)} required />}
+      {isProtobuf && (
+        <Field label={`${label} message`} name={message} placeholder="the first" defaultValue={param(message)} />
+      )}
+    </>
+  )
+}
+
 function QueryForm({ onSearch }: { onSearch: () => void }) {
   const [from, setFrom] = useState(param('from'))
   const at = param('from') === from ? param('at') : ''
@@ -140,9 +165,12 @@ function QueryForm({ onSearch }: { onSearch: () => void }) {
   // The form is filled again from the URL, so every change of the URL must carry all that was typed.
   const apply = (changes: Values) => {
     const { time, end, ...values } = valuesOf(form.current!)
+    const protobuf = Object.fromEntries(
+      ['keyType', 'valueType'].flatMap((type) => (values[type] === 'protobuf' ? [[type, '']] : [])),
+    )
     // The input has whole seconds, and the last one is included.
     const until = end && values.from !== 'live' ? new Date(end).getTime() + 999 : ''
-    go(here({ at: time && new Date(time).getTime(), until, ...values, ...changes }))
+    go(here({ at: time && new Date(time).getTime(), until, ...values, ...protobuf, ...changes }))
   }
   const pick = (picked: string) => {
     setFrom(picked)
@@ -181,20 +209,8 @@ function QueryForm({ onSearch }: { onSearch: () => void }) {
         defaultValue={param('partition')}
       />
       <Field label="Key" name="key" placeholder="equals" defaultValue={param('key')} />
-      <Choice
-        label="Key type"
-        name="keyType"
-        of={types}
-        initial={param('keyType')}
-        onPick={(keyType) => apply({ keyType })}
-      />
-      <Choice
-        label="Value type"
-        name="valueType"
-        of={types}
-        initial={param('valueType')}
-        onPick={(valueType) => apply({ valueType })}
-      />
+      <PartType part="key" label="Key" apply={apply} />
+      <PartType part="value" label="Value" apply={apply} />
       <Field label="Text" name="text" type="search" placeholder="contains" defaultValue={param('text')} />
       <Field
         label="JavaScript filter"

@@ -8,7 +8,9 @@ export const primitiveChoices = [
   ['uuid', 'UUID'],
 ] as const
 
-/** The binary key and value types selected in the URL. */
+export const PART_FIELDS = ['keyType', 'valueType', 'keySubject', 'valueSubject', 'keyMessage', 'valueMessage']
+
+/** The key and value types selected in the URL. */
 export function chosenTypes(): Record<string, string> {
-  return Object.fromEntries(Object.entries(params('keyType', 'valueType')).filter(([, type]) => type !== ''))
+  return Object.fromEntries(Object.entries(params(...PART_FIELDS)).filter(([, type]) => type !== ''))
 }

@@ -1,21 +1,22 @@
 import { diffLines } from 'diff'
 import { useMemo } from 'preact/hooks'
 import { indentedJson, jsonTokens } from './json-layout.ts'
+import { protoTokens } from './proto-tokens.ts'
 
-/** JSON longer than this is shown without syntax highlighting, because each highlighted token needs a DOM element. */
+/** Code longer than this is shown without syntax highlighting, because each highlighted token needs a DOM element. */
 const COLORED_MAX = 50_000
 const DIFF_WITHIN_MS = 1_000
 
-export function Code({ text, isJson }: { text: string; isJson?: boolean }) {
+export function Code({ text, isJson, isProto }: { text: string; isJson?: boolean; isProto?: boolean }) {
   const content = useMemo(() => {
-    if (!isJson) return text
-    if (text.length > COLORED_MAX) return indentedJson(text)
-    return jsonTokens(text).map(({ text, kind }, index) => (
+    if (!isJson && !isProto) return text
+    if (text.length > COLORED_MAX) return isJson ? indentedJson(text) : text
+    return (isJson ? jsonTokens : protoTokens)(text).map(({ text, kind }, index) => (
       <span key={index} class={kind}>
         {text}
       </span>
     ))
-  }, [text, isJson])
+  }, [text, isJson, isProto])
   return <pre>{content}</pre>
 }
 

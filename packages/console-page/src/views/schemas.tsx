@@ -1,5 +1,5 @@
 import type { InputOf, ResultOf } from '@ottla/console/api'
-import { go, here, href, param, params } from '../address.ts'
+import { go, here, href, param, params, topicHref } from '../address.ts'
 import { Code, Difference } from '../parts/code.tsx'
 import { Action, Area, Choice, Confirm, Field, pairsOf, type Values } from '../parts/form.tsx'
 import { indentedJson } from '../parts/json-layout.ts'
@@ -169,6 +169,25 @@ function SubjectList() {
 const textOf = ({ schema, schemaType }: ResultOf<'subject'>['shown']) =>
   schemaType === 'PROTOBUF' ? schema.trimEnd() : indentedJson(schema)
 
+function versionLink({ subject, version }: { subject: string; version: number }): [string, string] {
+  return [`${subject}:${version}`, href('/subject', { name: subject, version })]
+}
+
+function Links({ title, to }: { title: string; to: readonly (readonly [text: string, address: string])[] }) {
+  if (to.length === 0) return null
+  return (
+    <p>
+      <span class="faint">{title}: </span>
+      {to.map(([text, address], index) => (
+        <span key={address}>
+          {index > 0 && ', '}
+          <Name of={text} to={address} />
+        </span>
+      ))}
+    </p>
+  )
+}
+
 export function Subject() {
   const reading = useRead('subject', params('name', 'version', 'against'), false)
   const { shown, versions = [], compatibilityLevel } = reading.data ?? {}
@@ -184,7 +203,7 @@ export function Subject() {
         {shown && <DeleteSchemas subject={param('name')} version={shown.version} count={versions.length} />}
       </Heading>
       <Loaded reading={reading}>
-        {({ versions, shown, before }) => (
+        {({ versions, shown, before, referencedBy, topics }) => (
           <>
             <div class="query" key={`${shown.version}/${before?.version}`}>
               <Choice
@@ -202,10 +221,17 @@ export function Subject() {
                 onPick={(against) => go(here({ against }))}
               />
             </div>
+            <Links title="Topics" to={topics.map((name) => [name, topicHref(name)])} />
+            <Links title="References" to={shown.references.map(versionLink)} />
+            <Links title="Referenced by" to={referencedBy.map(versionLink)} />
             {before ? (
               <Difference before={textOf(before)} after={textOf(shown)} />
             ) : (
-              <Code text={shown.schema} isJson={shown.schemaType !== 'PROTOBUF'} />
+              <Code
+                text={shown.schema}
+                isJson={shown.schemaType !== 'PROTOBUF'}
+                isProto={shown.schemaType === 'PROTOBUF'}
+              />
             )}
           </>
         )}

@@ -308,7 +308,28 @@ it('registers schemas with references, and explains why the registry rejects one
     'no default; give it one"',
   )
   await rejected('register-schema', { ...money, schema: '{' }, 'Invalid schema')
-  expect((await served.read('subject', { name: 'shop/money' })).versions).toEqual([1])
+  await change('register-schema', { ...order, subject: 'credits-key' })
+  await create('credits')
+  const used = await served.read('subject', { name: 'shop/money' })
+  expect(used).toMatchObject({ versions: [1], topics: expect.arrayContaining(['credits']) })
+  expect(used.referencedBy).toContainEqual({ subject: 'orders-value', version: 1 })
+})
+
+it('reads Protobuf that has no schema id with a subject', async () => {
+  await create('bare')
+  const schema = 'syntax = "proto3"; message Other {} message Reading { int32 celsius = 1; }'
+  await change('register-schema', { subject: 'readings.proto', schemaType: 'PROTOBUF', schema, references: [] })
+  const [key, value] = [
+    { format: 'null', text: '' },
+    { format: 'hex', text: '0815' },
+  ]
+  await change('write-message', { topic: 'bare', key, value, headers: [] }, { topic: 'bare' })
+  const place = { topic: 'bare', partition: '0', offset: '0', valueSubject: 'readings.proto' }
+  expect((await served.read('message', { ...place, valueMessage: 'Reading' })).value).toMatchObject({
+    text: '{"celsius":21}',
+    messageType: 'Reading',
+  })
+  await expect(served.read('message', { ...place, valueMessage: 'Missing' })).rejects.toThrow('400')
 })
 
 it('changes compatibility levels, and deletes a version and a subject', async () => {

@@ -60,8 +60,28 @@ export const schemaReads = {
       against ? schemaAt(against) : undefined,
       ask<{ compatibilityLevel?: string }>(`/config/${subject}?defaultToGlobal=true`),
     ])
-    return { versions, shown, before, compatibilityLevel }
+    return { versions, shown, before, compatibilityLevel, ...(await findUses(context, query.name, version)) }
   }),
+}
+
+const REFERRERS_MAX = 100
+
+/** Returns the versions that reference a version, and the topics that it or they are named after. */
+async function findUses(context: CallContext, subject: string, version: number) {
+  const ask = <T>(path: string) => registryOf(context).request<T>('GET', path)
+  const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}/referencedby`
+  const ids = (await ask<number[]>(path)).slice(-REFERRERS_MAX)
+  const found = await Promise.all(
+    ids.map((id) => ask<{ subject: string; version: number }[]>(`/schemas/ids/${id}/versions`)),
+  )
+  const all = found.flat()
+  const readable = await filterReadable(context.client, [...new Set(all.map((one) => one.subject))])
+  const names = new Set([subject, ...readable].flatMap((one) => /^([\w.-]{1,249})-(?:key|value)$/.exec(one)?.[1] ?? []))
+  const described = names.size === 0 ? [] : await context.client.admin.topics.describe([...names])
+  return {
+    referencedBy: all.filter((one) => readable.includes(one.subject)),
+    topics: [...names].filter((_, index) => described[index]!.error === undefined),
+  }
 }
 
 export const schemaChanges = {

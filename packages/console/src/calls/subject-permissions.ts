@@ -6,7 +6,7 @@ import type { Client, Operation } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
 import { clusterPermissions } from './cluster-permissions.ts'
 
-const topicOf = (subject: string) => subject.replace(/-(key|value)$/, '')
+const topicOf = (subject: string) => subject.replace(/-(key|value)(\/.+\.json)?$/, '')
 
 /**
  * Returns the subjects whose topic the user may describe. If a subject does not end in `-key` or `-value`, its whole

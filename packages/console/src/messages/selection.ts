@@ -12,16 +12,24 @@ import {
 } from '@ottla/record-io'
 import { GuardedFilter } from '@ottla/record-io/guarded-filter'
 import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
-import { JsonRecords, type JsonStyle } from '@ottla/serdes/schemas'
+import { JsonRecords, type JsonStyle, MessageTypeError } from '@ottla/serdes/schemas'
 import { z } from 'zod'
+import { requireReadable } from '../calls/subject-permissions.ts'
 import { requireNoSecrets } from '../service-topic-guard.ts'
 import { type MaskedRecord, type Masks, masked } from './masks.ts'
 
 const flag = z.stringbool().default(false)
 const text = z.string().max(10_000).optional()
 
-/** The binary types of keys and values that have no schema. */
-export const partTypes = { keyType: z.enum(primitiveTypes).optional(), valueType: z.enum(primitiveTypes).optional() }
+/** How to read keys and values that have no schema id: as a binary type, or as a message of a Protobuf subject. */
+export const partTypes = {
+  keyType: z.enum(primitiveTypes).optional(),
+  valueType: z.enum(primitiveTypes).optional(),
+  keySubject: text,
+  valueSubject: text,
+  keyMessage: text,
+  valueMessage: text,
+}
 
 /** A message query. Its fields are parsed from strings, as in the page's URL. */
 export const messageQuery = z.object({
@@ -80,6 +88,7 @@ export class Selection {
     }
     const decoder = await createBuiltInDecoder({ keyType, valueType, internalTopics: topic.startsWith('__') })
     const selection = new Selection(query, sources, decoder)
+    for (const part of ['key', 'value'] as const) await selection.#assumeProtobuf(part, sources)
     if (query.filter) {
       const options = { limits: FILTER_LIMITS, label: 'The filter', clock: sources.client.clock, signal }
       selection.#filter = await GuardedFilter.compile(query.filter, options)
@@ -95,6 +104,23 @@ export class Selection {
     this.#fields = masks.fieldsOf(query.topic)
     this.#json = registry && new JsonRecords(registry)
     this.#text = query.text ? new RegExp(query.text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i') : undefined
+  }
+
+  async #assumeProtobuf(part: 'key' | 'value', { client, registry }: SelectionSources): Promise<void> {
+    const { [`${part}Subject` as const]: subject, [`${part}Message` as const]: message } = this.#query
+    if (!subject && message) throw new UsageError(`The ${part}'s message type needs a Protobuf subject`)
+    if (!subject) return
+    if (registry === undefined) throw new UsageError('The console was started without a schema registry')
+    if (this.#fields.size > 0)
+      throw new UsageError('A topic with masked fields cannot be read with another schema, which could rename them')
+    await requireReadable(client, [subject])
+    try {
+      await this.#json?.assumeProtobuf(part, await registry.latest(subject), message || undefined)
+    } catch (cause) {
+      if (!(cause instanceof MessageTypeError || (cause instanceof RegistryClientError && cause.status === 404)))
+        throw cause
+      throw new UsageError(`The ${part} cannot be read with ${subject}: ${cause.message}`, { cause })
+    }
   }
 
   close(): void {
