@@ -2507,6 +2507,9 @@ importers:
       '@ottla/connect':
         specifier: workspace:*
         version: link:../../packages/connect
+      '@ottla/connect-mirror':
+        specifier: workspace:*
+        version: link:../../packages/connect-mirror
       '@ottla/coordinator':
         specifier: workspace:*
         version: link:../../packages/coordinator

@@ -58,16 +58,23 @@ export class ReplicationTask implements SourceTask {
     this.#flow = flow
     for (const partition of partitions) this.#add(partition)
     this.#syncs = flow.config['emit.offset-syncs.enabled'] ? new OffsetSyncWriter(flow) : undefined
+    const given = flow.settings('source', 'consumer').consumer
     this.#consumer = flow.client('source', 'consumer').consumer({
       'auto.offset.reset': 'earliest',
       'max.poll.records': 2_000,
       'allow.auto.create.topics': false,
-      ...(flow.settings('source', 'consumer').consumer as ConsumerOptions),
+      ...(given as ConsumerOptions),
       'enable.auto.commit': false,
       signal: flow.signal,
       onPositionLost: (lost) => this.#positions.noteLost(lost),
     })
-    this.#positions = new SourcePositions(flow.client('source', 'consumer'), this.#consumer, context, this.#byName)
+    this.#positions = new SourcePositions(
+      flow.client('source', 'consumer'),
+      this.#consumer,
+      context,
+      this.#byName,
+      /earliest/i.test(String(given['auto.offset.reset'] ?? 'earliest')),
+    )
   }
 
   async poll(): Promise<readonly SourceRecordInput[]> {

@@ -1,7 +1,7 @@
 import type { Client, ConsumedRecord, Consumer, TopicPartition, Verdict } from '@ottla/client'
 import { checkPositions, gapOf, isReplaced, onVerdict } from '@ottla/client/parts'
 import type { SourceContext, SourcePosition } from '@ottla/connect'
-import { TombstoneWatch, withTruncation } from '@ottla/connect/parts'
+import { rereadTruncated, TombstoneWatch, withTruncation } from '@ottla/connect/parts'
 
 const INSPECT_EVERY_MS = 15_000
 
@@ -28,11 +28,20 @@ export class SourcePositions {
   /** The places that need a verdict, with the offset to which the consumer has found their logs truncated. */
   readonly #doubted = new Map<SourcePlace, number | undefined>()
   readonly #storedMs = new Map<SourcePlace, number>()
+  readonly #resetsToStart: boolean
+  #hasSkipped = false
   #isAssigned = false
   #checkedMetadata: unknown
   #inspectAtMs = 0
 
-  constructor(client: Client, consumer: Consumer, context: SourceContext, places: ReadonlyMap<string, SourcePlace>) {
+  constructor(
+    client: Client,
+    consumer: Consumer,
+    context: SourceContext,
+    places: ReadonlyMap<string, SourcePlace>,
+    resetsToStart: boolean,
+  ) {
+    this.#resetsToStart = resetsToStart
     this.#client = client
     this.#consumer = consumer
     this.#context = context
@@ -91,7 +100,8 @@ export class SourcePositions {
         return { ...nameOf(place), offset: nextOffset, topicId, restoreEpoch }
       })
       const found = await checkPositions(this.#client.cluster, positions, { signal: this.#context.signal })
-      const verdicts = found.map((verdict, at) => withTruncation(verdict, doubted[at]![1]))
+      const reset = this.#resetsToStart ? await rereadTruncated(this.#client, found) : found
+      const verdicts = reset.map((verdict, at) => withTruncation(verdict, doubted[at]![1]))
       // A task that stops here must find the truncation again, even if the log has grown by then.
       for (const { kind, before, next } of verdicts)
         if (kind === 'truncated')
@@ -102,11 +112,11 @@ export class SourcePositions {
       // Nothing is lost in a partition of which nothing was copied.
       const copied = verdicts.filter((_, at) => doubted[at]![0].nextOffset !== undefined)
       this.#context.reportGap?.(copied.flatMap((verdict) => gapOf(verdict) ?? []))
-      await Promise.all(verdicts.map((verdict, at) => this.#follow(...doubted[at]!, verdict)))
+      await Promise.all(verdicts.map((verdict, at) => this.#follow(doubted[at]![0], verdict)))
     }
   }
 
-  async #follow(place: SourcePlace, truncatedTo: number | undefined, verdict: Verdict): Promise<void> {
+  async #follow(place: SourcePlace, verdict: Verdict): Promise<void> {
     const { next } = verdict
     const isFinal = onVerdict(verdict, {
       continues: () => true,
@@ -125,11 +135,6 @@ export class SourcePositions {
     if (isFinal) this.#doubted.delete(place)
     else this.#doubted.set(place, undefined)
     if (verdict.kind === 'truncated') await this.#storeNote(place)
-    if (verdict.kind === 'truncated' && truncatedTo === undefined) {
-      // The log may differ from any offset on, so it is copied again, as in Kafka.
-      place.nextOffset = undefined
-      return this.#consumer.seek(nameOf(place), 'earliest')
-    }
     if (!isStarted) return
     place.nextOffset = next.offset
     await this.#consumer.seek(nameOf(place), next.offset)
@@ -146,9 +151,12 @@ export class SourcePositions {
   /** Looks for lost tombstones, and stores when the compacted partitions last had no unread records. */
   async #inspect(): Promise<void> {
     const { platform, reportGap } = this.#context
-    if (platform.clock.monotonicMs() < this.#inspectAtMs) return
-    const places = [...this.#places.values()].filter(({ nextOffset }) => nextOffset !== undefined)
+    const places = [...this.#places.values()]
     const skipping = places.filter(({ skippedFrom }) => skippedFrom !== undefined)
+    // After a long stop, the first records show the gap. It must be reported before their offsets are stored.
+    const isFirstSkip = skipping.length > 0 && !this.#hasSkipped
+    if (platform.clock.monotonicMs() < this.#inspectAtMs && !isFirstSkip) return
+    this.#hasSkipped ||= isFirstSkip
     const gaps = await this.#tombstones.findGaps(skipping.map((one) => ({ ...nameOf(one), offset: one.skippedFrom! })))
     reportGap?.(gaps)
     for (const place of skipping) place.skippedFrom = undefined

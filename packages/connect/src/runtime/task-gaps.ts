@@ -36,7 +36,7 @@ export function redactGap(gap: Gap, secrets: readonly string[]): Gap {
 
 export function stopError(message: string, hasOwnSetting = false): ConnectError {
   return new ConnectError(
-    `${message}. The task has stopped at this gap. To let it pass, acknowledge the gap with ottla gaps${hasOwnSetting ? '' : ', or set task.on.gap=continue'}`,
+    `${message}. The task has stopped at this gap. To let it pass, run ottla gaps, and acknowledge the gap${hasOwnSetting ? '' : ', or set task.on.gap=continue'}`,
   )
 }
 

@@ -40,6 +40,13 @@ export function adminRoutes(admin: TableAdmin, findAccess: (origin: string) => R
       body: z.strictObject({ advice: z.string().optional() }),
       handle: ({ user, params, body }) => admin.retry(user, params.name!, body.advice),
     }),
+    { method: 'GET', path: '/gaps', handle: async ({ user }) => ({ gaps: await admin.listGaps(user) }) },
+    {
+      method: 'POST',
+      path: '/tables/{name}/gaps/{id}/acknowledge',
+      status: 204,
+      handle: ({ user, params }) => admin.acknowledgeGap(user, params.name!, params.id!),
+    },
     route({
       method: 'DELETE',
       path: '/tables/{name}',

@@ -1,5 +1,6 @@
 import { HttpError } from '@ottla/http-server'
 import { messageOf, splitList } from '@ottla/platform'
+import type { GapListing } from '@ottla/platform/gaps'
 import { BuiltInCatalog } from '../catalog/built-in-catalog.ts'
 import type { Catalog, TableName } from '../catalog/catalog.ts'
 import type { StringMap, TableMetadata } from '../format/metadata.ts'
@@ -91,6 +92,30 @@ export class TableAdmin {
     await this.#checkName(name, settings, { all: await this.#connectors.list(user) })
     await this.#connectors.reconfigure(user, writer, settings)
     return { name }
+  }
+
+  /** A connector's gaps can name any of its topics, so they need the permission to see connectors too. */
+  async listGaps(user: Viewer): Promise<(GapListing & { readonly table: string })[]> {
+    if (!(await user.mayOnCluster('describe-configs')))
+      throw new HttpError(403, 'gaps need the permission DescribeConfigs on the cluster, together with Describe')
+    const gaps = []
+    const writers = new Set<string>()
+    for await (const { name: table, connector, connectProblem } of this.list(user)) {
+      if (connectProblem !== undefined) throw new HttpError(503, connectProblem)
+      const writer = connector?.info.name
+      if (writer === undefined || writers.has(writer)) continue
+      writers.add(writer)
+      for (const gap of await this.#connectors.listGaps(user, writer)) gaps.push({ ...gap, table })
+    }
+    return gaps
+  }
+
+  async acknowledgeGap(user: Viewer, given: string, id: string): Promise<void> {
+    await user.requireManager()
+    const { name, connector, connectProblem } = await this.find(user, given)
+    if (connectProblem !== undefined) throw new HttpError(503, connectProblem)
+    if (connector === undefined) throw new HttpError(404, `${name} has no connector, and so no gaps`)
+    await this.#connectors.acknowledgeGap(user, connector.info.name, id)
   }
 
   async delete(user: Viewer, given: string, purges: boolean) {

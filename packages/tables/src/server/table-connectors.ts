@@ -1,5 +1,6 @@
 import { HttpError } from '@ottla/http-server'
 import { type Clock, maskUrlPasswords, messageOf, sleepOn } from '@ottla/platform'
+import type { GapListing } from '@ottla/platform/gaps'
 import { readResponseText } from '@ottla/security'
 import type { StringMap } from '../format/metadata.ts'
 import type { Viewer } from './viewer.ts'
@@ -55,6 +56,14 @@ export class TableConnectors {
 
   async restartFailed(user: Viewer, name: string): Promise<void> {
     await this.#call(user, 'POST', `/${encodeURIComponent(name)}/restart?includeTasks=true&onlyFailed=true`)
+  }
+
+  async listGaps(user: Viewer, name: string): Promise<GapListing[]> {
+    return (await this.#call<{ gaps: GapListing[] }>(user, 'GET', `/${encodeURIComponent(name)}/gaps`)).gaps
+  }
+
+  async acknowledgeGap(user: Viewer, name: string, id: string): Promise<void> {
+    await this.#call(user, 'POST', `/${encodeURIComponent(name)}/gaps/${encodeURIComponent(id)}/acknowledge`)
   }
 
   /** Connect restarts the tasks with the new settings. */

@@ -63,7 +63,7 @@ function selectRead(history: readonly Progress[], records: readonly TopicRecord[
       gaps.some((gap) => gap.message.includes(words) && !known.has(JSON.stringify(gap)))
     demand(!reports('truncated'), () => 'the table reports a truncation, but there was none')
     if (before.topicId !== after.topicId) {
-      demand(reports('re-created'), () => 'the table does not report that its topic was re-created')
+      demand(reports('created again'), () => 'the table does not report that its topic was re-created')
       return []
     }
     return Object.entries(after.offsets).flatMap(([partition, end]) => {

@@ -109,7 +109,7 @@ async function play(world: World, broker: SimulatedBroker, plan: TablesPlan): Pr
   for (const each of samples) checkTable(each, input.records, plan.isUpsert)
   if (plan.retentionChance === 0)
     demand(
-      !history.some(({ gaps }) => gaps?.some(({ message }) => message.includes('deleted'))),
+      !history.some(({ gaps }) => gaps?.some(({ message }) => message.includes('deleted before'))),
       () => 'the table reports deleted records, but there were none',
     )
   return {

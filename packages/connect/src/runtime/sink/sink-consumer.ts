@@ -26,6 +26,7 @@ export interface SinkConsumerOptions extends Record<'onAssigned' | 'onRevoked' |
 export class SinkConsumer {
   readonly consumer: Consumer
   readonly log: SinkLog
+  readonly resetsToStart: boolean
   readonly #scope: TaskScope
   readonly #partitions: SinkPartitions
   /** Partitions that the consumer has begun to give up since they were last assigned. */
@@ -47,6 +48,7 @@ export class SinkConsumer {
       ...(lease.consumer as ConsumerOptions),
       ...options.fixed,
     }
+    this.resetsToStart = /earliest/i.test(String(settings['auto.offset.reset']))
     this.log = new SinkLog(lease.client, /read.committed/i.test(String(settings['isolation.level'])))
     this.consumer = lease.client.consumer({
       ...settings,

@@ -8,7 +8,7 @@ import { keyOf, nameOf, parseOrigin, type SinkPartition } from '../sink-partitio
 import { loadIncarnations } from './incarnations.ts'
 import type { SinkParts, SinkPositions } from './sink-positions.ts'
 import { TombstoneWatch } from './tombstone-watch.ts'
-import { withTruncation } from './truncation.ts'
+import { rereadTruncated, withTruncation } from './truncation.ts'
 
 /** The fields of a position that the group does not keep. Its offsets even vanish with their topic. */
 interface Note extends Pick<Position, 'clusterId' | 'topicId' | 'restoreEpoch' | 'caughtUpMs'> {
@@ -55,7 +55,7 @@ export class GroupPositions implements SinkPositions {
       state.identity = { clusterId, topicId, restoreEpoch }
       if (note !== undefined) this.#notes.set(keyOf(state), note)
       this.#tombstones!.open(state, verdict.kind === 'recreated' ? undefined : note?.caughtUpMs)
-      if (!isForeign && offset !== state.read && mustSeekAtOpen(verdict, found[at]!)) state.seekTo = offset
+      if (!isForeign && offset !== state.read && mustSeekAtOpen(verdict)) state.seekTo = offset
       return verdict
     })
     await this.#report(verdicts)
@@ -121,7 +121,11 @@ export class GroupPositions implements SinkPositions {
 
   #check(positions: readonly Position[]): Promise<Verdict[]> {
     const { scope, input } = this.#parts
-    return scope.retrying(() => checkPositions(input.log.client.cluster, positions, { signal: scope.signal }))
+    const { client } = input.log
+    return scope.retrying(async () => {
+      const verdicts = await checkPositions(client.cluster, positions, { signal: scope.signal })
+      return input.resetsToStart ? rereadTruncated(client, verdicts) : verdicts
+    })
   }
 
   /** The consumer knows the leader epochs, so it also notices a log that has grown again. */
@@ -189,13 +193,13 @@ function ofForeignOffset(verdict: Verdict): Verdict {
 }
 
 /** Otherwise the consumer applies `auto.offset.reset` if it has to, as in Kafka. */
-function mustSeekAtOpen(verdict: Verdict, found: Verdict): boolean {
+function mustSeekAtOpen(verdict: Verdict): boolean {
   return onVerdict(verdict, {
     continues: () => false,
     partitionsAdded: () => false,
     tombstonesLost: () => false,
     overtaken: () => false,
-    truncated: () => verdict !== found,
+    truncated: () => true,
     moved: () => true,
     // Offsets are committed by name, so a task can commit one just after its topic was replaced.
     recreated: () => true,

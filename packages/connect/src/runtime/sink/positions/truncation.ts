@@ -1,4 +1,4 @@
-import type { Verdict } from '@ottla/client'
+import type { Client, Verdict } from '@ottla/client'
 import { isSameLog } from '@ottla/client/parts'
 
 /**
@@ -9,4 +9,18 @@ export function withTruncation(verdict: Verdict, truncatedTo = Infinity): Verdic
   const { before, next } = verdict
   if (truncatedTo >= before.offset || verdict.kind === 'overtaken' || !isSameLog(before, next)) return verdict
   return { kind: 'truncated', before, next: { ...next, offset: truncatedTo } }
+}
+
+/**
+ * Makes the truncations that `checkPositions` has found continue at the log's start, as `auto.offset.reset=earliest`
+ * does. A log that is too short may differ from any offset on.
+ */
+export function rereadTruncated({ admin }: Client, verdicts: readonly Verdict[]): Promise<Verdict[]> {
+  return Promise.all(
+    verdicts.map(async (verdict) => {
+      if (verdict.kind !== 'truncated') return verdict
+      const { topic, partition } = verdict.before
+      return withTruncation(verdict, await admin.partitions.offsetAt({ topic, partition }, 'earliest'))
+    }),
+  )
 }
