@@ -24,8 +24,8 @@ async function setUp({ stub }, handlers = {}) {
   const partition = assignment.get(t0)
   partition.moveTo(5)
   const begin = () => {
-    partition.progress.begin(4)
-    return { partition, progress: partition.progress, offset: 4 }
+    partition.position.progress.begin(4)
+    return { partition, progress: partition.position.progress, offset: 4 }
   }
   return { assignment, partition, begin, fetcher, source, committer, onRevoked }
 }
@@ -38,7 +38,7 @@ it.each([
   play(async (scene) => {
     const { timers, sleep } = scene
     const { assignment, partition, begin, committer, onRevoked, fetcher, source } = await setUp(scene)
-    committer.commitHandled.mockImplementation(async ([one]) => one?.handledOffset)
+    committer.commitHandled.mockImplementation(async ([one]) => one?.position.handledOffset)
     const taken = begin()
     void assignment.revoke([t0, t1])
     await sleep(10)
@@ -46,7 +46,7 @@ it.each([
     assignment[action](taken)
     await sleep(2_000)
     expect([committer.commitHandled.mock.settledResults[0].value, onRevoked.mock.calls]).toEqual([offset, [[[t0]]]])
-    expect([fetcher.size, source.size, timers.size, partition.isLost, partition.position]).toEqual([
+    expect([fetcher.size, source.size, timers.size, partition.isLost, partition.position.offset]).toEqual([
       0,
       0,
       0,
@@ -61,13 +61,9 @@ it('waits for a record from before a seek, and keeps the new position if that re
     const { assignment, partition, begin, fetcher } = await setUp(scene)
     const taken = begin()
     for (const offset of [8, 9]) partition.seek(offset)
-    partition.isBusy = true
-    expect(partition.isProcessing).toBe(true)
+    expect(partition.position.isProcessing).toBe(true)
     assignment.giveBack(taken)
-    expect([partition, fetcher.pump.mock.calls]).toMatchObject([
-      { isProcessing: false, isBusy: false, position: 9 },
-      [[]],
-    ])
+    expect([partition, fetcher.pump.mock.calls]).toMatchObject([{ position: { isProcessing: false, offset: 9 } }, [[]]])
   }))
 
 it('neither commits nor revokes a partition that is lost during its revocation', () =>
@@ -79,7 +75,7 @@ it('neither commits nor revokes a partition that is lost during its revocation',
     begin()
     const revoking = assignment.revoke([t0])
     assignment.stopAll()
-    expect(partition).toMatchObject({ isLost: true, position: undefined })
+    expect(partition).toMatchObject({ state: 'lost', position: { offset: undefined } })
     await Promise.all([assignment.loseAll(), revoking])
     expect([committer.commitHandled, onRevoked, onLost, onLeaving].map(({ mock }) => mock.calls.flat(2))).toEqual([
       [],

@@ -6,6 +6,7 @@ import { ClientError } from '../errors.ts'
 import type { consumerSettings } from './consumer-settings.ts'
 import { AssignedPartition } from './fetch/assigned-partition.ts'
 import type { Fetcher } from './fetch/fetcher.ts'
+import type { ReadPosition } from './fetch/read-position.ts'
 import type { RecordSource, Taken } from './fetch/record-source.ts'
 import type { AssignmentOwner } from './group/membership.ts'
 import type { OffsetCommitter } from './offsets/offset-committer.ts'
@@ -65,7 +66,7 @@ export class Assignment implements AssignmentOwner {
   /** The `onRevoked` call of each partition. A rebalance, `close` and `assign` can revoke it at the same time. */
   readonly #revocations = new WeakMap<AssignedPartition, Promise<unknown>>()
   /** How far partitions had been read when they were removed. The application may commit those offsets later. */
-  readonly #former = new Map<string, AssignedPartition['replaced']>()
+  readonly #former = new Map<string, ReadPosition['replaced']>()
   #commits: Timer | undefined
 
   constructor(options: AssignmentOptions) {
@@ -90,7 +91,7 @@ export class Assignment implements AssignmentOwner {
 
   /** Returns the id of the topic from which an offset to commit was read, if it is known. */
   topicIdAt(partition: TopicPartition, offset: number): string | undefined {
-    if (this.has(partition)) return this.get(partition).topicIdAt(offset)
+    if (this.has(partition)) return this.get(partition).position.topicIdAt(offset)
     const former = this.#former.get(partitionKey(partition))
     return former !== undefined && offset > 0 && offset <= former.endOffset ? former.topicId : undefined
   }
@@ -104,7 +105,7 @@ export class Assignment implements AssignmentOwner {
     const assigned = given?.map((one) => this.get(one)) ?? this.partitions
     if (partitions === undefined) this.#pauses.addAll(assigned, options)
     else this.#pauses.add(partitions, options)
-    for (const partition of assigned) partition.isPaused = true
+    for (const partition of assigned) partition.setHold('paused', true)
   }
 
   /**
@@ -113,23 +114,23 @@ export class Assignment implements AssignmentOwner {
   resume(partitions: readonly TopicPartition[] | undefined): void {
     if (partitions === undefined) this.#pauses.clear()
     else this.#pauses.remove(partitions)
-    for (const partition of partitions ?? this.partitions) if (this.has(partition)) this.get(partition).isPaused = false
+    for (const partition of partitions ?? this.partitions)
+      if (this.has(partition)) this.get(partition).setHold('paused', false)
   }
 
   /** Stops or resumes the delivery of assigned partitions according to the subscription. */
   applySubscription(): void {
     for (const partition of this.#partitions.values())
-      partition.isSubscribed = this.#options.isSubscribed(partition.topic)
+      partition.setHold('unsubscribed', !this.#options.isSubscribed(partition.topic))
   }
 
   /** Adds partitions. With `isSought`, positions are not looked up yet, so that the application can seek first. */
   async take(partitions: readonly TopicPartition[], { isSought = false, isManual = false } = {}): Promise<void> {
     if (this.isLeavingGroup && !isManual) return
     const { handlers, fetcher, source, finder } = this.#options
-    const taken = partitions.map(({ topic, partition }) => new AssignedPartition(topic, partition))
+    const taken = partitions.map(({ topic, partition }) => new AssignedPartition(topic, partition, 'arriving'))
     for (const partition of taken) {
-      partition.isArriving = true
-      partition.replaced = this.#former.get(partitionKey(partition))
+      partition.position.replaced = this.#former.get(partitionKey(partition))
       this.#partitions.set(partitionKey(partition), partition)
     }
     this.#pauses.apply(this.#partitions)
@@ -138,7 +139,7 @@ export class Assignment implements AssignmentOwner {
     await this.#notify(taken, () => handlers.onAssigned?.(partitions))
     for (const partition of taken) {
       if (!this.#isCurrent(partition)) continue
-      partition.isArriving = false
+      partition.advance('owned')
       source.add(partition)
       fetcher.add(partition)
     }
@@ -154,7 +155,7 @@ export class Assignment implements AssignmentOwner {
     const { handlers, config, committer, cluster } = this.#options
     const leaving = partitions.flatMap((one) => this.#partitions.get(partitionKey(one)) ?? [])
     if (leaving.length === 0) return
-    for (const partition of leaving) partition.isLeaving = true
+    for (const partition of leaving) partition.advance('leaving')
     handlers.onLeaving?.(leaving.map(toTopicPartition))
     if (!skipsProcessing) await this.#finished(leaving)
     // The partitions may have been lost while their last records were processed.
@@ -184,8 +185,7 @@ export class Assignment implements AssignmentOwner {
 
   stopAll(): void {
     for (const partition of this.#partitions.values()) {
-      partition.isLeaving = true
-      partition.isLost = true
+      partition.advance('lost')
       // The records that are still being processed no longer belong to this consumer. Reset the partition's position,
       // so that no caller keeps waiting for those records to finish.
       this.#dropPosition(partition)
@@ -206,7 +206,7 @@ export class Assignment implements AssignmentOwner {
   /** Marks a delivered record or batch as processed. */
   finish({ progress, offset, partition }: Taken<unknown>): void {
     progress.finish(offset)
-    if (this.#waiting.size > 0 && !partition.isProcessing) this.#wake()
+    if (this.#waiting.size > 0 && !partition.position.isProcessing) this.#wake()
   }
 
   /**
@@ -214,9 +214,10 @@ export class Assignment implements AssignmentOwner {
    * seek or a rebalance has happened since the application received the record.
    */
   giveBack({ progress, partition }: Taken<unknown>): void {
-    partition.isBusy = false
-    partition.superseded = []
-    if (partition.progress === progress) partition.moveTo(partition.handledOffset, -1, progress.topicId)
+    partition.setHold('busy', false)
+    partition.position.forgetSuperseded()
+    if (partition.position.progress === progress)
+      partition.moveTo(partition.position.handledOffset, -1, progress.topicId)
     this.#options.fetcher.pump()
     this.#wake()
   }
@@ -224,7 +225,7 @@ export class Assignment implements AssignmentOwner {
   /** Records that the application stopped working on a record or batch without finishing it. */
   abandon({ progress, partition }: Taken<unknown>): void {
     progress.abandon()
-    if (this.#waiting.size > 0 && !partition.isProcessing) this.#wake()
+    if (this.#waiting.size > 0 && !partition.position.isProcessing) this.#wake()
   }
 
   /** Waits until no record is being processed. */
@@ -234,7 +235,7 @@ export class Assignment implements AssignmentOwner {
 
   /** Waits until no record of these partitions is being processed, or until they are lost. */
   async #finished(partitions: readonly AssignedPartition[]): Promise<void> {
-    while (partitions.some(({ isProcessing }) => isProcessing)) {
+    while (partitions.some(({ position }) => position.isProcessing)) {
       await new Promise<void>((resolve) => {
         this.#waiting.add(resolve)
       })
@@ -283,7 +284,7 @@ export class Assignment implements AssignmentOwner {
   #remove(partitions: readonly AssignedPartition[]): void {
     const { fetcher, source } = this.#options
     for (const partition of partitions) {
-      partition.isLost = true
+      partition.advance('lost')
       this.#dropPosition(partition)
       this.#partitions.delete(partitionKey(partition))
       fetcher.delete(partition)
@@ -292,7 +293,7 @@ export class Assignment implements AssignmentOwner {
   }
 
   #dropPosition(partition: AssignedPartition): void {
-    const { fetchedTopicId: topicId, position: endOffset, replaced } = partition
+    const { topicId, offset: endOffset, replaced } = partition.position
     partition.moveTo(undefined)
     if (endOffset === undefined && this.#former.get(partitionKey(partition))) return
     this.#former.set(partitionKey(partition), topicId !== undefined && endOffset ? { topicId, endOffset } : replaced)

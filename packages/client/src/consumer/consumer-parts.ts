@@ -1,9 +1,11 @@
+import { endsWithin } from '@ottla/platform'
 import type { Cluster } from '../cluster.ts'
 import { ClientError } from '../errors.ts'
 import { Assignment, type AssignmentOptions } from './assignment.ts'
 import type { Assignor } from './assignors/index.ts'
 import { type ConsumerConfig, type ConsumerOptions, parseConsumerOptions } from './consumer-options.ts'
 import type { SendRecord } from './failed-records.ts'
+import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import { Fetcher, fetcherSettings } from './fetch/fetcher.ts'
 import { RecordSource } from './fetch/record-source.ts'
 import { retryLater } from './fetch/retry-later.ts'
@@ -32,6 +34,8 @@ let consumerCount = 0
 /** Connects a consumer's components, and keeps its subscription. */
 export class ConsumerParts {
   readonly config: ConsumerConfig
+  /** The option `redeliverUnprocessed`. */
+  readonly redelivers: boolean
   readonly assignment: Assignment
   // biome-ignore lint/suspicious/noExplicitAny: each topic has its own record type
   readonly source: RecordSource<any, any>
@@ -62,6 +66,7 @@ export class ConsumerParts {
     const group = groupId === undefined ? undefined : { link: coordinatorLink(cluster, groupId, name), groupId }
     const decoders = new TopicDecoders(options, { clock: cluster.clock, send })
     this.config = config
+    this.redelivers = options.redeliverUnprocessed === true
     this.group = group
     this.#cluster = cluster
     this.#options = options
@@ -132,6 +137,13 @@ export class ConsumerParts {
     if (options.topics !== undefined) this.subscribe(options.topics)
   }
 
+  /** Applies `default.api.timeout.ms` to a call, even if the broker never responds. */
+  async withinApiTimeout<T>(call: string, work: Promise<T>): Promise<T> {
+    const { defaultApiTimeoutMs: timeoutMs } = this.config
+    if (timeoutMs === 0 || (await endsWithin(this.#cluster.clock, timeoutMs, work))) return work
+    throw new ClientError('timeout', `${call} did not complete within ${timeoutMs} ms (default.api.timeout.ms)`)
+  }
+
   /** Returns the consumer's group membership, or `undefined` while partitions are assigned manually. */
   readonly membership = (): Membership | undefined => this.#membership
 
@@ -176,7 +188,15 @@ export class ConsumerParts {
   deadLetterUndecodable(topic: string | undefined): void {
     if (!this.#decoders.setDeadLetterTopic(topic)) return
     // A partly read batch still uses the previous decoder, so fetch it again.
-    for (const partition of this.assignment.partitions) if (partition.reading !== undefined) partition.rewind()
+    for (const partition of this.assignment.partitions) if (partition.buffer.reading !== undefined) partition.rewind()
+    this.fetcher.pump()
+  }
+
+  /** Delivers the records again that the application has received without confirming them. */
+  rewindUnconfirmed(partition: AssignedPartition): void {
+    const { unconfirmedOffset, topicId } = partition.position
+    if (unconfirmedOffset === undefined) return
+    partition.seek(unconfirmedOffset, topicId)
     this.fetcher.pump()
   }
 

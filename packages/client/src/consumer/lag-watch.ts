@@ -49,9 +49,10 @@ export class LagWatch {
   }
 
   recentLag(partition: AssignedPartition, ageMsMax = REPORTED_MS): number | undefined {
-    const { position, endKnownMs } = partition
-    const end = this.#isCommittedOnly ? partition.lastStableOffset : partition.highWatermark
-    const isRecent = this.#cluster.clock.monotonicMs() - endKnownMs <= this.#parts.config.fetchMaxWaitMs + ageMsMax
+    const { offset: position } = partition.position
+    const { knownMs } = partition.buffer.ends
+    const end = this.#isCommittedOnly ? partition.buffer.ends.lastStableOffset : partition.buffer.ends.highWatermark
+    const isRecent = this.#cluster.clock.monotonicMs() - knownMs <= this.#parts.config.fetchMaxWaitMs + ageMsMax
     return isRecent && position !== undefined && end >= 0 ? consumerLag(position, end) : undefined
   }
 }

@@ -36,7 +36,7 @@ export function measuredConsumer(parts: ConsumerParts, waiter: RecordWaiter, lag
       return assignment.partitions.map((one) => ({
         tags: { group: config.groupId ?? '', topic: one.topic, partition: String(one.partition) },
         lag: lags.recentLag(one),
-        recordCount: one.recordCount,
+        recordCount: one.buffer.recordCount,
       }))
     },
   }

@@ -1,6 +1,6 @@
 import { type Clock, nextTurn } from '@ottla/platform'
 
-type CallSite = NodeJS.CallSite & { getEnclosingLineNumber?(): number; getEnclosingColumnNumber?(): number }
+export type CallSite = NodeJS.CallSite & { getEnclosingLineNumber?(): number; getEnclosingColumnNumber?(): number }
 
 /** The maximum number of stack frames to inspect. It exceeds the length of any real chain of awaits. */
 const FRAMES_MAX = 200
@@ -38,23 +38,13 @@ export class OwnCaller {
     Object.defineProperty(this.awaitHandler, 'name', { value: this.#handlerFrame })
   }
 
-  /**
-   * Remembers the function that has called `method`, which is the one with the `for await` loop. It belongs to Node.js
-   * if the consumer was passed to `Readable.from` or `pipeline`.
-   */
-  beginLoop(method: object): Record<'isStream' | 'isPipeline' | 'isGeneratorStage', boolean> {
-    const [first, caller, outer] = captureCallSites(method, 3)
+  /** Remembers the function that has called `method`, which is the one with the `for await` loop. Returns its top frames. */
+  beginLoop(method: object): CallSite[] {
+    const sites = captureCallSites(method, 3)
     // Bun drops the frame of `method` if it has made a tail call to the caller of this function.
-    const site = first ?? captureCallSites(this.beginLoop, 2)[1]
-    this.#loopFunction = site === undefined ? undefined : identifyFunction(site)
-    const module = findStreamModule(site)
-    const isGeneratorStage = caller?.getFunctionName() === 'next' && findStreamModule(outer) !== undefined
-    return { isStream: module !== undefined, isPipeline: module === 'pipeline', isGeneratorStage }
-  }
-
-  /** Whether the function with the loop has made, or awaits, the current call. */
-  isInLoop(): boolean {
-    return captureCallSites(captureCallSites, FRAMES_MAX).some((site) => identifyFunction(site) === this.#loopFunction)
+    const site = sites[0] ?? captureCallSites(this.beginLoop, 2)[1]
+    this.#loopFunction = site && identifyFunction(site)
+    return site === undefined ? [] : [site, ...sites.slice(1)]
   }
 
   /**
@@ -65,22 +55,18 @@ export class OwnCaller {
     // Wait for one iteration of the event loop. By then the callers are awaiting their promises, and so appear in the
     // async stack trace.
     await nextTurn(clock)
-    const sites = captureCallSites(captureCallSites, FRAMES_MAX)
+    const sites = captureCallSites(captureCallSites)
     if (sites.some((site) => site.getFunctionName() === this.#handlerFrame)) return 'handler'
     return sites.some((site) => identifyFunction(site) === this.#loopFunction) ? 'loop' : undefined
   }
 }
 
-function findStreamModule(site: CallSite | undefined): string | undefined {
-  return /^(?:node:)?internal[/:]streams\/(\w+)/.exec(site?.getFileName() ?? '')?.[1]
-}
-
-function identifyFunction(site: CallSite): string {
+export function identifyFunction(site: CallSite): string {
   const start = `${site.getEnclosingLineNumber?.()}:${site.getEnclosingColumnNumber?.()}`
   return `${site.getFileName()}:${start} ${site.getFunctionName()}`
 }
 
-function captureCallSites(above: object, limit: number): CallSite[] {
+export function captureCallSites(above: object, limit = FRAMES_MAX): CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error
   // `Reflect.set` does not throw if the intrinsics are frozen.
   Reflect.set(Error, 'prepareStackTrace', (_error: Error, sites: CallSite[]) => sites)

@@ -47,6 +47,6 @@ export class Pauses {
   apply(assigned: ReadonlyMap<string, AssignedPartition>): void {
     for (const [place, { isSticky }] of this.#places) if (!isSticky && !assigned.has(place)) this.#places.delete(place)
     if (this.#isAll) this.add([...assigned.values()], {})
-    for (const [place, partition] of assigned) partition.isPaused = this.#places.has(place)
+    for (const [place, partition] of assigned) partition.setHold('paused', this.#places.has(place))
   }
 }

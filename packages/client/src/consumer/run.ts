@@ -188,7 +188,7 @@ class Run<Item> {
         const ready = take()
         const taken = ready === undefined || isPromise(ready) ? await this.#takeWhenReady(ready, take) : ready
         if (taken === undefined) break
-        if (taken.progress === taken.partition.progress) this.#dispatch(taken)
+        if (taken.progress === taken.partition.position.progress) this.#dispatch(taken)
         else reader.finish(taken)
       }
     } catch (error) {
@@ -214,7 +214,7 @@ class Run<Item> {
    */
   #postpone(taken: Taken<Item>, delayMs: number): void {
     const { partition, progress } = taken
-    partition.isBusy = true
+    partition.setHold('busy', true)
     progress.abandon()
     const timer = this.#reader.clock.setTimer(delayMs, () => {
       this.#postponed.delete(taken)
@@ -231,15 +231,15 @@ class Run<Item> {
     if (index < 0 || this.#reader.isEnding()) return undefined
     const [taken] = this.#due.splice(index, 1)
     const { partition, progress } = taken!
-    partition.isBusy = false
-    if (partition.progress !== progress || partition.isLeaving) return this.#takeDue()
+    partition.setHold('busy', false)
+    if (partition.position.progress !== progress || partition.isLeaving) return this.#takeDue()
     progress.undoAbandon()
     return taken
   }
 
   #begin(taken: Taken<Item>): void {
     const orderingKey = this.#orderingKeyOf?.(taken.item)
-    if (this.#orderingKeyOf === undefined) taken.partition.isBusy = true
+    if (this.#orderingKeyOf === undefined) taken.partition.setHold('busy', true)
     else if (orderingKey !== undefined) {
       const key = `${taken.partition} ${orderingKey}`
       const waiting = this.#queues.get(key)
@@ -300,7 +300,7 @@ class Run<Item> {
   #done(taken: Taken<Item>, orderingKey: string | undefined): void {
     this.#active.delete(taken)
     // With ordering keys, only a postponed record blocks its partition.
-    if (this.#orderingKeyOf === undefined) taken.partition.isBusy = false
+    if (this.#orderingKeyOf === undefined) taken.partition.setHold('busy', false)
     this.#reader.finish(taken)
     if (orderingKey !== undefined && this.#failure === undefined) this.#startNext(orderingKey)
     this.#wake()
@@ -312,7 +312,7 @@ class Run<Item> {
     const queue = this.#queues.get(orderingKey)!
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
       this.#waitingCount -= 1
-      if (next.partition.isLost || next.progress !== next.partition.progress) {
+      if (next.partition.isLost || next.progress !== next.partition.position.progress) {
         if (!next.partition.isLost) this.#reader.finish(next)
         continue
       }

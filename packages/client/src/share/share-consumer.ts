@@ -5,6 +5,7 @@ import { warnOfCloseOptions } from '../config/unknown-options.ts'
 import { CloseWait, type ConsumerCloseOptions, SHORT_CLOSE_MS, STEP_CLOSE_MS } from '../consumer/close-wait.ts'
 import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import type { PollOptions } from '../consumer/consumer.ts'
+import { findStreamModule } from '../consumer/deprecated-stream-guesses.ts'
 import { coordinatorLink } from '../consumer/group/coordinator-link.ts'
 import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import { isPromise } from '../consumer/record-decoder.ts'
@@ -271,7 +272,8 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
 
   #beginLoop(method: object): void {
     const { groupId, shareAcknowledgementMode } = this.#config
-    if (!this.#closeWait.ownCaller.beginLoop(method).isStream || shareAcknowledgementMode !== 'implicit') return
+    const [site] = this.#closeWait.ownCaller.beginLoop(method)
+    if (findStreamModule(site) === undefined || shareAcknowledgementMode !== 'implicit') return
     this.#cluster.logger?.warn(
       { groupId },
       "records are accepted while they still wait in a stream: set shareAcknowledgementMode: 'explicit', and accept them in the last stage",

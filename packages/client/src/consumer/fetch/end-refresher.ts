@@ -47,7 +47,7 @@ export class EndRefresher {
       const { responseCount } = fetcher
       await this.#lookUp(partitions)
       for (const partition of partitions) {
-        partition.responsesBeforeEnd = Math.max(partition.responsesBeforeEnd, responseCount)
+        partition.buffer.ends.responsesBefore = Math.max(partition.buffer.ends.responsesBefore, responseCount)
         this.#wanted.delete(partition)
       }
       onRefreshed()
@@ -63,8 +63,8 @@ export class EndRefresher {
       const options = { isCommittedOnly, timeoutMs: LOOKUP_TIMEOUT_MS, signal: this.#closing.signal }
       const found = await listOffsets(cluster, wanted, options)
       for (const one of partitions) {
-        one[field] = Math.max(one[field], found.get(partitionKey(one))?.offset ?? -1)
-        one.endKnownMs = cluster.clock.monotonicMs()
+        one.buffer.ends[field] = Math.max(one.buffer.ends[field], found.get(partitionKey(one))?.offset ?? -1)
+        one.buffer.ends.knownMs = cluster.clock.monotonicMs()
       }
     } catch (error) {
       // The fetcher meets the same failure, and reports it if it is permanent.

@@ -105,10 +105,13 @@ it('ends a backoff at a seek, and uses at most two connections to a broker', () 
     expect(asked).toEqual(['1@0', '1@20', '1@40'])
   }))
 
-it.each(['isPaused', 'isLeaving'] as const)('does not fetch a partition that %s', (flag) =>
+it.each([
+  ['paused', (partition) => partition.setHold('paused', true)],
+  ['leaving', (partition) => partition.advance('leaving')],
+])('does not fetch a partition that is %s', (_, change) =>
   play(async (scene) => {
     const { asked, partition } = fetchFrom(scene)
-    partition[flag] = true
+    change(partition)
     await scene.sleep(1)
     expect(asked).toEqual([])
   }),
@@ -121,7 +124,7 @@ it.each(['close', 'delete'] as const)('ignores a response that arrives after %s'
     await scene.sleep(1)
     fetcher[method](partition)
     await scene.sleep(1_000)
-    expect([partition.highWatermark, asked]).toEqual([-1, ['1@0']])
+    expect([partition.buffer.ends.highWatermark, asked]).toEqual([-1, ['1@0']])
   }),
 )
 

@@ -51,18 +51,18 @@ const answerOnce = (partition, more = {}) => {
 it('prefetches up to a limit and continues when there is room', async () => {
   stub.append('t', 0, ['a'])
   const { fetcher, partition } = reading()
-  await world.until(() => partition.chunks.length === 1)
+  await world.until(() => partition.buffer.chunks.length === 1)
   for (const value of ['b', 'c', 'd']) {
     stub.append('t', 0, [value])
     await world.advance(50)
   }
-  expect(partition.chunks).toHaveLength(3)
+  expect(partition.buffer.chunks).toHaveLength(3)
   const count = requests().length
   await world.advance(2_000)
   expect(requests()).toHaveLength(count)
-  partition.shiftChunk()
+  partition.buffer.shift()
   fetcher.pump()
-  await world.until(() => partition.fetchOffset === 4)
+  await world.until(() => partition.buffer.fetchOffset === 4)
   void fetcher.close()
 })
 
@@ -74,8 +74,8 @@ it('resets its position in a recreated topic and discards the records fetched fr
       lost.moveTo(undefined)
     },
   })
-  await world.until(() => partition.fetchOffset === 1)
-  partition.shiftChunk()
+  await world.until(() => partition.buffer.fetchOffset === 1)
+  partition.buffer.shift()
   stub.createTopic('t')
   await world.advance(1_000)
   for (const value of ['first', 'second']) stub.append('t', 0, [value])
@@ -87,10 +87,10 @@ it('resets its position in a recreated topic and discards the records fetched fr
 it('does not fetch while its buffer is full', async () => {
   stub.append('t', 0, ['x'.repeat(2_000)])
   const { partition, fetcher } = reading()
-  await world.until(() => partition.chunks.length === 1)
+  await world.until(() => partition.buffer.chunks.length === 1)
   stub.append('t', 0, ['y'])
   await world.advance(1_000)
-  expect(partition.chunks).toHaveLength(1)
+  expect(partition.buffer.chunks).toHaveLength(1)
   void fetcher.close()
 })
 
@@ -99,7 +99,7 @@ it('discards a response for a position that has since moved', async () => {
   await world.until(() => requests().length === 1)
   partition.moveTo(1)
   stub.append('t', 0, ['a', 'b'])
-  await world.until(() => partition.chunks.length === 1)
+  await world.until(() => partition.buffer.chunks.length === 1)
   expect(requests()[1].topics[0].partitions[0].fetchOffset).toBe(1)
   void fetcher.close()
 })
@@ -128,10 +128,10 @@ it('reports the offset at which the log diverges (KIP-320)', async () => {
 it('does not skip buffered records if the log diverges after them', async () => {
   stub.append('t', 0, ['a', 'b', 'c'])
   const { partition, fetcher } = reading()
-  await world.until(() => partition.chunks.length === 1)
+  await world.until(() => partition.buffer.chunks.length === 1)
   answerOnce({ divergingEpoch: { epoch: 0, endOffset: 2 } })
   await world.advance(2_000)
-  expect([events, partition.position, partition.chunks.length]).toEqual([['data', 'data'], 0, 1])
+  expect([events, partition.position.offset, partition.buffer.chunks.length]).toEqual([['data', 'data'], 0, 1])
   void fetcher.close()
 })
 
@@ -139,11 +139,11 @@ it('continues after retriable errors and after the broker evicts the session', a
   stub.append('t', 0, ['a'])
   answerOnce({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
   const { partition, fetcher } = reading()
-  await world.until(() => partition.chunks.length === 1)
+  await world.until(() => partition.buffer.chunks.length === 1)
   answerOnce({}, { responses: [], errorCode: errorCodes.FETCH_SESSION_ID_NOT_FOUND })
   stub.append('t', 0, ['b'])
   fetcher.pump()
-  await world.until(() => partition.chunks.length === 2)
+  await world.until(() => partition.buffer.chunks.length === 2)
   expect(events).toEqual(['data', 'data'])
   void fetcher.close()
 })
@@ -151,12 +151,12 @@ it('continues after retriable errors and after the broker evicts the session', a
 it('returns to the leader if a follower lacks consumed records, without consuming them again', async () => {
   stub.append('t', 0, ['a'])
   const { partition, fetcher } = reading({ rackId: 'here' })
-  await world.until(() => partition.chunks.length === 1)
+  await world.until(() => partition.buffer.chunks.length === 1)
   answerOnce({ preferredReadReplica: 1 })
-  await world.until(() => partition.preferredReplica !== undefined)
+  await world.until(() => partition.buffer.preferredReplica !== undefined)
   answerOnce({ divergingEpoch: { epoch: 0, endOffset: 0 } })
-  await world.until(() => partition.preferredReplica === undefined)
-  expect([events, partition.fetchOffset]).toEqual([['data'], 1])
+  await world.until(() => partition.buffer.preferredReplica === undefined)
+  expect([events, partition.buffer.fetchOffset]).toEqual([['data'], 1])
   void fetcher.close()
 })
 
@@ -176,11 +176,11 @@ it('refreshes metadata and backs off if the preferred replica is unknown', async
 it('fetches from the preferred replica until it returns an error (KIP-392)', async () => {
   answerOnce({ preferredReadReplica: 1 })
   const { partition, fetcher } = reading({ rackId: 'here' })
-  await world.until(() => partition.preferredReplica !== undefined)
+  await world.until(() => partition.buffer.preferredReplica !== undefined)
   expect(requests()[0].rackId).toBe('here')
   await world.until(() => requests().length > 1)
   answerOnce({ errorCode: errorCodes.OFFSET_OUT_OF_RANGE })
-  await world.until(() => partition.preferredReplica === undefined)
+  await world.until(() => partition.buffer.preferredReplica === undefined)
   expect(events).toEqual([])
   void fetcher.close()
 })
@@ -188,8 +188,8 @@ it('fetches from the preferred replica until it returns an error (KIP-392)', asy
 it("keeps its position after a follower's error, even if the preferred replica was cleared during the request", async () => {
   const { partition, fetcher } = reading({ rackId: 'here' })
   stub.answers.set(fetchApi.key, ({ topics }) => {
-    const isOfFollower = partition.preferredReplica !== undefined
-    partition.preferredReplica = undefined
+    const isOfFollower = partition.buffer.preferredReplica !== undefined
+    partition.buffer.preferredReplica = undefined
     const result = isOfFollower ? { errorCode: errorCodes.OFFSET_OUT_OF_RANGE } : { preferredReadReplica: 1 }
     return { responses: [{ topicId: topics[0].topicId, partitions: [{ partitionIndex: 0, ...result }] }] }
   })
@@ -203,8 +203,8 @@ it('waits longer while no records arrive, and briefly again after the next one',
   await world.advance(3_000)
   expect([requests()[0].maxWaitMs, requests().at(-1).maxWaitMs]).toEqual([100, 1_000])
   stub.append('t', 0, ['a'])
-  await world.until(() => partition.chunks.length === 1)
-  partition.shiftChunk()
+  await world.until(() => partition.buffer.chunks.length === 1)
+  partition.buffer.shift()
   await world.advance(300)
   expect(requests().at(-1).maxWaitMs).toBe(100)
   void fetcher.close()
@@ -226,7 +226,7 @@ it('fetches idle partitions in one long request, and a new partition over the ot
   stub.append('v', 0, ['a'])
   const added = add('v')
   await world.advance(50)
-  expect(added.chunks).toHaveLength(1)
+  expect(added.buffer.chunks).toHaveLength(1)
   void fetcher.close()
 })
 

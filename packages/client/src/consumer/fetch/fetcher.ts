@@ -170,7 +170,7 @@ export class Fetcher {
 
   get #bufferedBytes(): number {
     let sum = 0
-    for (const partition of this.#partitions) sum += partition.bufferedBytes
+    for (const partition of this.#partitions) sum += partition.buffer.sizeBytes
     return sum
   }
 
@@ -179,18 +179,19 @@ export class Fetcher {
     const freeBytes = maxBytes - this.#bufferedBytes
     const isFull = freeBytes <= 0
     // The records of paused partitions may stay in the buffer for good, and must not starve the other partitions.
-    const isStarved = isFull && [...this.#partitions].every(({ isPaused, chunks }) => isPaused || chunks.length === 0)
+    const isStarved =
+      isFull && [...this.#partitions].every(({ isPaused, buffer }) => isPaused || buffer.chunks.length === 0)
     const room = isFull ? partitionMaxBytes : freeBytes
     const now = cluster.clock.monotonicMs()
     const byNode = new Map<number, AssignedPartition[]>()
     const leaderless = new Set<string>()
     let retryAtMs = Number.POSITIVE_INFINITY
     for (const partition of this.#partitions) {
-      const isWanted = partition.fetchOffset !== undefined && !partition.isPaused && !partition.isLeaving
-      if (!isWanted || partition.chunks.length > CHUNKS_AHEAD) continue
-      if (isFull && !isStarved && (!partition.isDemanded || partition.chunks.length > 0)) continue
-      if (partition.retryAtMs > now) {
-        retryAtMs = Math.min(retryAtMs, partition.retryAtMs)
+      const isWanted = partition.buffer.fetchOffset !== undefined && !partition.isPaused && !partition.isLeaving
+      if (!isWanted || partition.buffer.chunks.length > CHUNKS_AHEAD) continue
+      if (isFull && !isStarved && (!partition.buffer.isDemanded || partition.buffer.chunks.length > 0)) continue
+      if (partition.buffer.retryAtMs > now) {
+        retryAtMs = Math.min(retryAtMs, partition.buffer.retryAtMs)
         continue
       }
       const nodeId = this.#nodeFor(partition, now)
@@ -225,11 +226,11 @@ export class Fetcher {
 
   #nodeFor(partition: AssignedPartition, nowMs: number): number {
     const { metadata } = this.#options.cluster
-    const { preferredReplica } = partition
+    const { preferredReplica } = partition.buffer
     if (preferredReplica !== undefined) {
       if (preferredReplica.untilMs > nowMs && metadata.brokers.has(preferredReplica.nodeId))
         return preferredReplica.nodeId
-      partition.preferredReplica = undefined
+      partition.buffer.preferredReplica = undefined
     }
     const leader = metadata.partition(partition.topic, partition.partition)?.leader ?? -1
     return metadata.brokers.has(leader) ? leader : -1
@@ -258,7 +259,7 @@ export class Fetcher {
     const asked = new Map<AssignedPartition, RequestedPartition>()
     for (const partition of partitions) {
       const wanted = this.#wantedOf(partition)
-      const isOfFollower = partition.preferredReplica !== undefined
+      const isOfFollower = partition.buffer.preferredReplica !== undefined
       if (wanted !== undefined) asked.set(partition, { version: partition.version, wanted, isOfFollower })
     }
     channel.waitMs = this.#chooseWaitMs(channel.nodeId)
@@ -283,7 +284,7 @@ export class Fetcher {
       channel.failureCount += 1
       // The broker may be gone, and its partitions may have new leaders.
       this.#refresh(new Set(partitions.map(({ topic }) => topic)))
-      for (const partition of partitions) partition.preferredReplica = undefined
+      for (const partition of partitions) partition.buffer.preferredReplica = undefined
       await this.#options.cluster.clock.sleep(backoffAfter(channel.failureCount, this.#options.cluster.backoff))
     } finally {
       channel.asked = undefined
@@ -329,10 +330,10 @@ export class Fetcher {
       const nowMs = cluster.clock.monotonicMs()
       // A fetch session omits a partition from the response if its end offsets have not changed.
       for (const [partition, { version }] of asked) {
-        if (partition.version !== version || partition.failureCount > 0) continue
-        partition.endKnownMs = nowMs
-        partition.endResponse = this.responseCount
-        partition.responsesBeforeEnd = responsesBefore
+        if (partition.version !== version || partition.buffer.failureCount > 0) continue
+        partition.buffer.ends.knownMs = nowMs
+        partition.buffer.ends.response = this.responseCount
+        partition.buffer.ends.responsesBefore = responsesBefore
       }
     } else this.#sessionFailed(channel, errorNameOf(response.errorCode))
   }
@@ -363,14 +364,14 @@ export class Fetcher {
   #wantedOf(partition: AssignedPartition): WantedPartition | undefined {
     const { cluster, partitionMaxBytes } = this.#options
     const topic = cluster.metadata.topic(partition.topic)
-    if (topic === undefined || partition.fetchOffset === undefined) return undefined
+    if (topic === undefined || partition.buffer.fetchOffset === undefined) return undefined
     return {
       topic: partition.topic,
       topicId: topic.id,
       partition: partition.partition,
-      fetchOffset: partition.fetchOffset,
+      fetchOffset: partition.buffer.fetchOffset,
       currentLeaderEpoch: topic.partitions[partition.partition]?.leaderEpoch ?? -1,
-      lastFetchedEpoch: partition.fetchedEpoch,
+      lastFetchedEpoch: partition.buffer.fetchedEpoch,
       partitionMaxBytes,
     }
   }
@@ -401,9 +402,9 @@ export class Fetcher {
         const { version, wanted, isOfFollower } = asked.get(partition)!
         if (partition.version !== version) continue
         // The old position may be valid in a new log, and would skip the records before it.
-        if (!isSameId(partition.fetchedTopicId, wanted.topicId)) {
-          const endOffset = Math.max(partition.highWatermark, partition.replaced?.endOffset ?? 0)
-          partition.replaced = { topicId: partition.fetchedTopicId, endOffset }
+        if (!isSameId(partition.position.topicId, wanted.topicId)) {
+          const endOffset = Math.max(partition.buffer.ends.highWatermark, partition.position.replaced?.endOffset ?? 0)
+          partition.position.replaced = { topicId: partition.position.topicId, endOffset }
           this.#options.onLostPosition(partition)
           continue
         }
@@ -415,7 +416,7 @@ export class Fetcher {
           continue
         }
         // Even without records, any offset but 0 is now known to belong to this topic.
-        if (partition.fetchOffset !== 0) this.#identify(partition, wanted)
+        if (partition.buffer.fetchOffset !== 0) this.#identify(partition, wanted)
         if (result.records !== null) memory ??= new SharedMemory(responseMemory, result.records, 0)
         if (!this.#handlePartition(partition, result, memory, isOfFollower)) continue
         this.#identify(partition, wanted)
@@ -429,15 +430,15 @@ export class Fetcher {
     this.#options.onData()
   }
 
-  #identify({ progress }: AssignedPartition, { topicId }: WantedPartition): void {
+  #identify({ position: { progress } }: AssignedPartition, { topicId }: WantedPartition): void {
     progress.topicId = topicId
     progress.clusterId = this.#options.cluster.metadata.clusterId ?? undefined
   }
 
   /** The fetch offset is ahead of the position while records are buffered, so the position may still be in the log. */
   #loseFetchOffset(partition: AssignedPartition, truncatedTo?: number): void {
-    const position = partition.position!
-    if (position < partition.fetchOffset! && position <= (truncatedTo ?? position)) partition.rewind()
+    const position = partition.position.offset!
+    if (position < partition.buffer.fetchOffset! && position <= (truncatedTo ?? position)) partition.rewind()
     else this.#options.onLostPosition(partition, truncatedTo)
   }
 
@@ -448,22 +449,21 @@ export class Fetcher {
     isOfFollower: boolean,
   ): boolean {
     const { isCommittedOnly, isCrcChecked, cluster, followerMaxAgeMs } = this.#options
-    const offset = partition.fetchOffset as number
+    const offset = partition.buffer.fetchOffset as number
     const { divergingEpoch, preferredReadReplica, records } = result
-    partition.failureCount = 0
+    partition.buffer.failureCount = 0
     if (divergingEpoch.epoch >= 0) {
       this.#backOff(partition)
       // A follower that lost the end of its log also reports divergence, but the leader still has the consumed records.
-      if (isOfFollower) partition.preferredReplica = undefined
+      if (isOfFollower) partition.buffer.preferredReplica = undefined
       else if (divergingEpoch.endOffset < offset) this.#loseFetchOffset(partition, divergingEpoch.endOffset)
-      else partition.fetchedEpoch = divergingEpoch.epoch
+      else partition.buffer.fetchedEpoch = divergingEpoch.epoch
       return false
     }
-    partition.highWatermark = result.highWatermark
-    partition.lastStableOffset = result.lastStableOffset
-    partition.logStartOffset = result.logStartOffset
+    partition.buffer.ends.highWatermark = result.highWatermark
+    partition.buffer.ends.lastStableOffset = result.lastStableOffset
     if (preferredReadReplica >= 0) {
-      partition.preferredReplica = {
+      partition.buffer.preferredReplica = {
         nodeId: preferredReadReplica,
         untilMs: cluster.clock.monotonicMs() + followerMaxAgeMs,
       }
@@ -489,11 +489,11 @@ export class Fetcher {
       memory: memory?.share(),
       codecs: cluster.codecs,
     }
-    partition.add(new FetchedChunk(records, options))
-    partition.recordsResponse = this.responseCount
+    partition.buffer.add(new FetchedChunk(records, options))
+    partition.buffer.recordsResponse = this.responseCount
     this.fetchedBytes += records.length
-    partition.fetchOffset = Math.max(end.offset, offset)
-    partition.fetchedEpoch = end.leaderEpoch
+    partition.buffer.fetchOffset = Math.max(end.offset, offset)
+    partition.buffer.fetchedEpoch = end.leaderEpoch
     // Move the partition to the end of the next request, for fairness on brokers that do not rotate partitions.
     this.#partitions.delete(partition)
     this.#partitions.add(partition)
@@ -503,7 +503,7 @@ export class Fetcher {
   /** Handles a partition error. Returns whether a metadata refresh may help. */
   #onPartitionError(partition: AssignedPartition, errorName: ErrorName, isOfFollower: boolean): boolean {
     this.#backOff(partition)
-    partition.preferredReplica = undefined
+    partition.buffer.preferredReplica = undefined
     if (errorName === 'OFFSET_OUT_OF_RANGE') {
       noteSituation('follower-reports-offset-out-of-range', isOfFollower)
       // A follower's log may be out of date, so only the leader's response resets the position.
@@ -520,8 +520,8 @@ export class Fetcher {
   /** Delays the partition's next fetch. A seek cancels the delay. */
   #backOff(partition: AssignedPartition): void {
     const { clock, backoff } = this.#options.cluster
-    partition.failureCount += 1
-    partition.retryAtMs = clock.monotonicMs() + backoffAfter(partition.failureCount, backoff)
+    partition.buffer.failureCount += 1
+    partition.buffer.retryAtMs = clock.monotonicMs() + backoffAfter(partition.buffer.failureCount, backoff)
   }
 
   #refresh(topics: ReadonlySet<string>): void {

@@ -11,6 +11,7 @@ import { isPromise, RecordDecoder } from '../record-decoder.ts'
 import { AssignedPartition } from './assigned-partition.ts'
 import { EndRefresher } from './end-refresher.ts'
 import { Fetcher, fetcherSettings } from './fetcher.ts'
+import type { ReadPosition } from './read-position.ts'
 import { RecordSource, type Taken } from './record-source.ts'
 
 export interface PartitionFeedsOptions {
@@ -143,7 +144,7 @@ export class PartitionFeed {
   /**
    * The next batch, which is being decompressed or is ready to take, and the partition's position before that batch.
    */
-  #pending: (Pick<AssignedPartition, 'position' | 'fetchedTopicId'> & { taken?: Taken<ConsumedBatch> }) | undefined
+  #pending: (Pick<ReadPosition, 'offset' | 'topicId'> & { taken?: Taken<ConsumedBatch> }) | undefined
 
   constructor(partition: AssignedPartition, owner: FeedOwner) {
     this.#partition = partition
@@ -155,22 +156,22 @@ export class PartitionFeed {
 
   /** The offset after the batches that were taken, and after transaction markers that follow them. */
   get position(): number | undefined {
-    return (this.#pending ?? this.#partition).position
+    return (this.#pending ?? this.#partition.position).offset
   }
 
   /** The id of the topic that `position` and the next batch belong to, once a fetch has succeeded. */
   get topicId(): string | undefined {
-    return (this.#pending ?? this.#partition).fetchedTopicId
+    return (this.#pending ?? this.#partition.position).topicId
   }
 
   /** The leader epoch at `position`, which may be that of a transaction marker, or -1 while more batches wait. */
   get leaderEpoch(): number {
-    return this.position === this.#partition.fetchOffset ? this.#partition.fetchedEpoch : -1
+    return this.position === this.#partition.buffer.fetchOffset ? this.#partition.buffer.fetchedEpoch : -1
   }
 
   /** The end of the readable records as of the last fetch; -1 until a broker has reported it. */
   get endOffset(): number {
-    const { lastStableOffset, highWatermark } = this.#partition
+    const { lastStableOffset, highWatermark } = this.#partition.buffer.ends
     return this.#owner.config.isolationLevel === 'read_committed' ? lastStableOffset : highWatermark
   }
 
@@ -179,16 +180,16 @@ export class PartitionFeed {
     const taken = this.#pending === undefined ? this.#takeFetched() : this.#pending.taken
     if (taken === undefined) return undefined
     this.#pending = undefined
-    this.#partition.isDemanded = false
-    this.arrival = this.#partition.recordsResponse
+    this.#partition.buffer.isDemanded = false
+    this.arrival = this.#partition.buffer.recordsResponse
     taken.progress.finish(taken.offset)
     return taken.item
   }
 
   /** Fetches the next batch even if other partitions fill the buffer, because the caller needs this partition first. */
   demand(): void {
-    if (this.#partition.isDemanded) return
-    this.#partition.isDemanded = true
+    if (this.#partition.buffer.isDemanded) return
+    this.#partition.buffer.isDemanded = true
     this.#owner.fetcher.pump()
   }
 
@@ -199,7 +200,7 @@ export class PartitionFeed {
    */
   confirmEnd(arrival: number): boolean {
     const partition = this.#partition
-    if (arrival <= partition.responsesBeforeEnd || arrival === partition.endResponse) return true
+    if (arrival <= partition.buffer.ends.responsesBefore || arrival === partition.buffer.ends.response) return true
     this.#owner.ends.request(partition)
     return false
   }
@@ -213,12 +214,12 @@ export class PartitionFeed {
   }
 
   #takeFetched(): Taken<ConsumedBatch> | undefined {
-    const { position, fetchedTopicId } = this.#partition
+    const { offset, topicId } = this.#partition.position
     const next = this.#source.takeBatch()
     if (!isPromise(next)) return next
-    this.#pending = { position, fetchedTopicId }
+    this.#pending = { offset, topicId }
     next.then((taken) => {
-      this.#pending = taken === undefined ? undefined : { position, fetchedTopicId, taken }
+      this.#pending = taken === undefined ? undefined : { offset, topicId, taken }
       this.#owner.onData()
     }, this.#owner.onFailed)
     return undefined

@@ -34,7 +34,7 @@ function setUp(chunks, { value = bytes(), offset = 0, ...options } = {}) {
   partition.moveTo(offset)
   const [onRoom, release] = [vi.fn(), vi.fn()]
   for (const chunk of chunks)
-    partition.add(new FetchedChunk(Buffer.concat(chunk), { ...t0, offset, memory: { release }, ...options }))
+    partition.buffer.add(new FetchedChunk(Buffer.concat(chunk), { ...t0, offset, memory: { release }, ...options }))
   const source = new RecordSource({
     decoderOf: () => new RecordDecoder('t', { key: bytes(), value, undecodable: 'stop' }),
     turnRecords: 9,
@@ -65,12 +65,12 @@ it.each([
     })
     expect([await source[take](), partition]).toMatchObject([
       { offset: 3, bytes: undefined },
-      { position: 4, positionEpoch: 3 },
+      { position: { offset: 4, leaderEpoch: 3 } },
     ])
     expect([
       await source[take](),
-      partition.position,
-      partition.bufferedBytes,
+      partition.position.offset,
+      partition.buffer.sizeBytes,
       source.recordCount,
       onRoom.mock.calls.length,
     ]).toEqual([undefined, 5, 0, 1, 4])
@@ -83,17 +83,18 @@ it.each(['takeRecord', 'takeBatch'])(
     const { source, partition } = setUp([[await batchOf(0), await batchOf(1)]], { value: later })
     const taking = source[take]()
     expect(source[take]()).toBeUndefined()
-    partition.isLeaving = true
+    partition.advance('leaving')
     expect([await taking, partition]).toMatchObject([
       undefined,
-      { position: 0, fetchOffset: 0, chunks: [], bufferedBytes: 0, reading: undefined },
+      { position: { offset: 0 }, buffer: { fetchOffset: 0, chunks: [], sizeBytes: 0, reading: undefined } },
     ])
   },
 )
 
-it.each(['isPaused', 'isLeaving', 'isBusy'])('delivers nothing while the partition %s', async (flag) => {
+it.each(['paused', 'leaving', 'busy'])('delivers nothing while the partition is %s', async (reason) => {
   const { source, partition } = setUp([[await batchOf(0)]])
-  partition[flag] = true
+  if (reason === 'leaving') partition.advance(reason)
+  else partition.setHold(reason, true)
   expect(source.takeRecord()).toBeUndefined()
 })
 
@@ -140,7 +141,7 @@ it.each([
     cause: expect.any(Error),
   })
   expect([partition, onRoom.mock.calls, endOfBatches(damaged)]).toMatchObject([
-    { fetchOffset: 1, fetchedEpoch: 3, chunks: [] },
+    { buffer: { fetchOffset: 1, fetchedEpoch: 3, chunks: [] } },
     [[]],
     start === 8 ? { offset: -1, leaderEpoch: -1 } : { offset: 2 },
   ])

@@ -26,7 +26,7 @@ function answered() {
     assigned.moveTo(0)
     const place = answer.subarray(partition * 1_000, partition * 1_000 + records.length)
     const options = { topic: 't', partition, offset: 0, aborted: undefined, isCrcChecked: true }
-    assigned.add(new FetchedChunk(place, { ...options, memory: memory.share() }))
+    assigned.buffer.add(new FetchedChunk(place, { ...options, memory: memory.share() }))
     source.add(assigned)
   }
   const nextBatch = () => (source.takeBatch() as Taken<ConsumedBatch>).item
@@ -82,7 +82,7 @@ it('handles an undecodable record once if its batch is retried, and again after 
     const builder = new RecordBatchBuilder()
     for (const value of ['bad', 'good']) builder.append(1, null, Buffer.from(value))
     const options = { topic: 't', partition: 0, offset: 0, aborted: undefined, isCrcChecked: true }
-    assigned.add(new FetchedChunk(builder.buildSync(), options))
+    assigned.buffer.add(new FetchedChunk(builder.buildSync(), options))
     return (await source.takeBatch())?.item.records.map(({ value }) => value)
   }
   expect(await fetchAndTake()).toBeUndefined()

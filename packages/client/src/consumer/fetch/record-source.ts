@@ -67,7 +67,7 @@ export class RecordSource<K, V> {
     for (;;) {
       const partition = this.#choose()
       if (partition === undefined) return undefined
-      const { reading } = partition
+      const { reading } = partition.buffer
       if (reading === undefined) {
         const opening = this.#open(partition)
         if (isPromise(opening)) return opening.then(() => this.takeRecord())
@@ -76,18 +76,16 @@ export class RecordSource<K, V> {
       const { cursor, batch, origin, decoder } = reading
       try {
         if (!cursor.moveNext()) {
-          partition.position = Math.max(partition.position!, batch.nextOffset)
-          partition.positionEpoch = batch.leaderEpoch
-          partition.reading = undefined
+          partition.pass(batch.nextOffset, batch.leaderEpoch)
+          partition.buffer.reading = undefined
           continue
         }
         const { offset } = cursor
-        if (offset < partition.position!) continue
+        if (offset < partition.position.offset!) continue
         const record = decoder.decode(cursor, origin)
         const bytes = this.keepsBytes ? { key: cursor.key, value: cursor.value } : undefined
         if (isPromise(record)) return this.#takeLater(partition, offset, record, bytes)
-        partition.position = offset + 1
-        partition.positionEpoch = batch.leaderEpoch
+        partition.pass(offset + 1, batch.leaderEpoch)
         if (record !== undefined) return this.#taken(partition, offset, record, bytes)
       } catch (error) {
         this.#recover(partition, partition.version, error)
@@ -100,7 +98,7 @@ export class RecordSource<K, V> {
     const partition = this.#choose()
     if (partition === undefined) return undefined
     this.#turnCount = this.#options.turnRecords
-    const opened = partition.reading === undefined ? [] : [partition.reading.batch]
+    const opened = partition.buffer.reading === undefined ? [] : [partition.buffer.reading.batch]
     return this.#fill(partition, opened)
   }
 
@@ -122,7 +120,7 @@ export class RecordSource<K, V> {
   }
 
   #taken<Item>(partition: AssignedPartition, offset: number, item: Item, bytes?: RecordBytes): Taken<Item> {
-    const { progress } = partition
+    const { progress } = partition.position
     progress.begin(offset)
     this.#turnCount += 1
     return { item, partition, progress, offset, bytes }
@@ -134,8 +132,9 @@ export class RecordSource<K, V> {
     decoding: Promise<ConsumedRecord<K, V> | undefined>,
     bytes: RecordBytes | undefined,
   ): Promise<Taken<ConsumedRecord<K, V>> | undefined> {
-    const { version, reading } = partition
-    partition.isOpening = true
+    const { version } = partition
+    const { reading } = partition.buffer
+    partition.setHold('opening', true)
     let record: ConsumedRecord<K, V> | undefined
     try {
       record = await decoding
@@ -143,15 +142,14 @@ export class RecordSource<K, V> {
       this.#recover(partition, version, error)
       return this.takeRecord()
     }
-    partition.isOpening = false
+    partition.setHold('opening', false)
     // A seek or a rebalance happened during deserialization, so discard the record.
     if (version !== partition.version) return this.takeRecord()
     if (partition.isLeaving || partition.isPaused) {
       partition.rewind()
       return this.takeRecord()
     }
-    partition.position = offset + 1
-    partition.positionEpoch = reading!.batch.leaderEpoch
+    partition.pass(offset + 1, reading!.batch.leaderEpoch)
     return record === undefined ? this.takeRecord() : this.#taken(partition, offset, record, bytes)
   }
 
@@ -159,7 +157,7 @@ export class RecordSource<K, V> {
   #recover(partition: AssignedPartition, version: number, error: unknown): void {
     const { onUnavailable, onRoom } = this.#options
     const isCurrent = version === partition.version
-    partition.isOpening = false
+    partition.setHold('opening', false)
     if (isCurrent) partition.rewind()
     onRoom()
     if (onUnavailable === undefined || !(error instanceof DeserializerUnavailableError)) throw error
@@ -173,31 +171,36 @@ export class RecordSource<K, V> {
       else {
         this.#count(partition, batch)
         const origin = {
-          topicId: partition.fetchedTopicId,
+          topicId: partition.position.topicId,
           partition: partition.partition,
           timestampType: batch.timestampType,
         }
-        partition.reading = { batch, cursor: batch.read(), origin, decoder: this.#options.decoderOf(partition.topic) }
+        partition.buffer.reading = {
+          batch,
+          cursor: batch.read(),
+          origin,
+          decoder: this.#options.decoderOf(partition.topic),
+        }
       }
     }
-    const chunk = partition.chunks[0]!
+    const chunk = partition.buffer.chunks[0]!
     chunk.isPartlyTaken = true
     return this.#guarded(partition, () => chunk.open(), begin)
   }
 
   #count(partition: AssignedPartition, { recordCount }: OpenBatch): void {
     this.recordCount += Math.max(recordCount, 0)
-    partition.recordCount += Math.max(recordCount, 0)
+    partition.buffer.recordCount += Math.max(recordCount, 0)
   }
 
   #endChunk(partition: AssignedPartition): void {
-    partition.position = Math.max(partition.position!, partition.chunks[0]!.nextOffset)
-    partition.shiftChunk()
+    partition.pass(partition.buffer.chunks[0]!.nextOffset)
+    partition.buffer.shift()
     this.#options.onRoom()
   }
 
   #fill(partition: AssignedPartition, opened: OpenBatch[]): MaybeTaken<ConsumedBatch<K, V>> {
-    const chunk = partition.chunks[0]!
+    const chunk = partition.buffer.chunks[0]!
     let inflatedBytes = 0
     const addAll = (next: OpenBatch | undefined): MaybeTaken<ConsumedBatch<K, V>> => {
       for (let batch = next; ; ) {
@@ -219,30 +222,30 @@ export class RecordSource<K, V> {
     opened: readonly OpenBatch[],
     isWholeChunk: boolean,
   ): MaybeTaken<ConsumedBatch<K, V>> {
-    const firstOffset = partition.position!
+    const firstOffset = partition.position.offset!
     const last = opened.at(-1)
-    const nextOffset = Math.max(firstOffset, isWholeChunk ? partition.chunks[0]!.nextOffset : last!.nextOffset)
+    const nextOffset = Math.max(firstOffset, isWholeChunk ? partition.buffer.chunks[0]!.nextOffset : last!.nextOffset)
     const decoder = this.#options.decoderOf(partition.topic)
-    const chunk = partition.chunks[0]!
+    const chunk = partition.buffer.chunks[0]!
     if (!isWholeChunk) chunk.isPartlyTaken = true
     const options = {
       partition: partition.partition,
-      topicId: partition.fetchedTopicId,
-      highWatermark: partition.highWatermark,
+      topicId: partition.position.topicId,
+      highWatermark: partition.buffer.ends.highWatermark,
       firstOffset,
       nextOffset,
     }
     const hand = (decoded: readonly ConsumedRecord<K, V>[] | undefined): Taken<ConsumedBatch<K, V>> => {
-      partition.reading = undefined
-      partition.position = nextOffset
+      partition.buffer.reading = undefined
+      partition.pass(nextOffset, last!.leaderEpoch)
       // Remove from `skippedOffsets` only the offsets that this batch covers, because a batch that is fetched again may
       // end earlier than it did the first time.
-      for (const offset of partition.skippedOffsets) if (offset < nextOffset) partition.skippedOffsets.delete(offset)
-      partition.positionEpoch = last!.leaderEpoch
+      for (const offset of partition.buffer.skippedOffsets)
+        if (offset < nextOffset) partition.buffer.skippedOffsets.delete(offset)
       const batch = new ConsumedBatch({ ...options, opened, decoder, decoded, memory: chunk.memory })
       const taken = this.#taken(partition, firstOffset, batch)
       if (isWholeChunk) {
-        partition.shiftChunk()
+        partition.buffer.shift()
         this.#options.onRoom()
       }
       return taken
@@ -252,7 +255,11 @@ export class RecordSource<K, V> {
       return this.takeBatch()
     }
     if (decoder.isImmediate) return hand(undefined)
-    return this.#guarded(partition, () => decodeAll(decoder, { ...options, opened }, partition.skippedOffsets), hand)
+    return this.#guarded(
+      partition,
+      () => decodeAll(decoder, { ...options, opened }, partition.buffer.skippedOffsets),
+      hand,
+    )
   }
 
   /**
@@ -276,9 +283,9 @@ export class RecordSource<K, V> {
     } catch (error) {
       return failed(error)
     }
-    partition.isOpening = true
+    partition.setHold('opening', true)
     return value.then((done) => {
-      partition.isOpening = false
+      partition.setHold('opening', false)
       const isWanted = version === partition.version && !partition.isLeaving && !partition.isPaused
       if (isWanted) return then(done)
       if (version === partition.version) partition.rewind()

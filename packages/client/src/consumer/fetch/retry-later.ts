@@ -9,10 +9,11 @@ export function retryLater(
   assigned: AssignedPartition,
   error: DeserializerUnavailableError,
 ): void {
-  const { topic, partition, stall } = assigned
+  const { topic, partition } = assigned
+  const { stall } = assigned.buffer
   const { offset } = error
   const attemptCount = stall?.offset === offset ? stall.attemptCount + 1 : 1
-  assigned.stall = { offset, attemptCount }
-  assigned.retryAtMs = clock.monotonicMs() + backoffAfter(attemptCount, { ...OUTAGE_BACKOFF, random })
+  assigned.buffer.stall = { offset, attemptCount }
+  assigned.buffer.retryAtMs = clock.monotonicMs() + backoffAfter(attemptCount, { ...OUTAGE_BACKOFF, random })
   logger?.warn({ topic, partition, offset, attemptCount, error }, 'a deserializer is unavailable; retrying the record')
 }

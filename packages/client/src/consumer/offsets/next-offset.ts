@@ -26,7 +26,7 @@ export function findNextOffset(given: Given, current: readonly Taken<unknown>[],
  * unfinished. `finished` are the records whose handlers are still running but have declared them processed.
  */
 export function findOffsetByKey(
-  { progress, position }: AssignedPartition,
+  { position: { progress, offset: position } }: AssignedPartition,
   finished: readonly Taken<unknown>[],
 ): number {
   const offsets = finished.filter((taken) => taken.progress === progress).map(({ offset }) => offset)

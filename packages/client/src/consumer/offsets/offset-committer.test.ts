@@ -10,7 +10,7 @@ function commit(errorName: ErrorName, { isJoining = true, losesPartition = false
   const { cluster } = new StubCluster(world.node('consumer').platform)
   const member = { isJoining, committer: { generationId: 1 }, learn: () => undefined }
   const place = { topic: 'orders', partition: 0 }
-  let partition = { ...place }
+  let partition = { ...place, position: {} }
   const generations: number[] = []
   const send = async () => {
     generations.push(member.committer.generationId)
@@ -26,7 +26,7 @@ function commit(errorName: ErrorName, { isJoining = true, losesPartition = false
     )
     await world.sleep(1)
     Object.assign(member, { isJoining: false, committer: { generationId: 2 } })
-    if (losesPartition) partition = { ...place }
+    if (losesPartition) partition = { ...place, position: {} }
     return [await outcome, generations]
   })
 }

@@ -47,17 +47,18 @@ export class OffsetCommitter {
       // Read the offsets inside the mutex, because more records may have been processed while waiting.
       const limits = findLimits?.()
       const changed = partitions.flatMap((partition) => {
-        const { committableOffset, committedOffset, topic, position, positionEpoch, fetchedTopicId } = partition
+        const { topic, position } = partition
+        const { committableOffset, committedOffset, topicId: fetchedTopicId } = position
         const offset = committableOffset && Math.min(committableOffset, limits?.get(partition) ?? committableOffset)
         if (offset === undefined || offset === committedOffset) return []
-        const leaderEpoch = offset === position ? positionEpoch : -1
+        const leaderEpoch = offset === position.offset ? position.leaderEpoch : -1
         return [{ topic, partition: partition.partition, offset, leaderEpoch, metadata: '', fetchedTopicId }]
       })
       if (changed.length === 0) return
       const deleted = await this.#commit(changed)
       for (const one of changed) {
         const partition = deleted.has(one) ? undefined : this.#options.assigned(one)
-        if (partition !== undefined) partition.committedOffset = one.offset
+        if (partition !== undefined) partition.position.committedOffset = one.offset
       }
       this.#reportSkipped(deleted)
     })
@@ -73,8 +74,8 @@ export class OffsetCommitter {
       // If the application commits ahead of the processed offset, the next auto-commit must not move it back.
       const covered = offsets.flatMap((one) => {
         const partition = this.#options.assigned(one)
-        if (partition?.committableOffset === undefined) return []
-        return [{ one, partition, offset: Math.min(partition.committableOffset, one.offset) }]
+        if (partition?.position.committableOffset === undefined) return []
+        return [{ one, partition, offset: Math.min(partition.position.committableOffset, one.offset) }]
       })
       const deleted = await this.#commit(offsets)
       const { cluster } = this.#options
@@ -82,7 +83,8 @@ export class OffsetCommitter {
       // The offsets of a replaced topic are no longer needed, and no retry could commit them.
       const missing = [...deleted].find((one) => !isOfReplacedTopic(cluster, one))
       if (missing !== undefined) throw this.#errorOf(missing, 'UNKNOWN_TOPIC_OR_PARTITION')
-      for (const { one, partition, offset } of covered) if (!deleted.has(one)) partition.committedOffset = offset
+      for (const { one, partition, offset } of covered)
+        if (!deleted.has(one)) partition.position.committedOffset = offset
       this.#reportSkipped(deleted)
     })
   }

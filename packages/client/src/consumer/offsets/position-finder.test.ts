@@ -44,8 +44,8 @@ it.each([
     stub.committed.set('1 t', 0)
     await Promise.all([finder.find(), finder.find()])
     expect(partitions).toMatchObject([
-      { position, positionEpoch, committedOffset: undefined },
-      { position: 0, committedOffset: 0 },
+      { position: { offset: position, leaderEpoch: positionEpoch, committedOffset: undefined } },
+      { position: { offset: 0, committedOffset: 0 } },
     ])
     expect(sent('ListOffsets')[0]).toEqual({
       replicaId: -1,
@@ -62,7 +62,7 @@ it('starts at the log start if the wanted offset was deleted', () =>
     const { finder, first } = setUp(scene, { kind: 'offset', offset: 1 })
     respond(listOffsetsApi, listed({ offset: 2 }, { offset: 2 }))
     await finder.find()
-    expect(first.position).toBe(2)
+    expect(first.position.offset).toBe(2)
   }))
 
 it('does not return to a committed offset that is out of range', () =>
@@ -73,7 +73,7 @@ it('does not return to a committed offset that is out of range', () =>
     await finder.find()
     finder.reset(first)
     await sleep(10)
-    expect([first.position, sent('OffsetFetch').length]).toEqual([3, 1])
+    expect([first.position.offset, sent('OffsetFetch').length]).toEqual([3, 1])
     expect(warnings).toMatchObject([{ ...t0, offset: 50, reset: 'latest' }])
   }))
 
@@ -82,7 +82,7 @@ it('continues where a truncated log diverges', () =>
     const { finder, first, onFound } = setUp(scene, { kind: 'latest' })
     first.moveTo(3)
     finder.reset(first, 2)
-    expect([first.position, onFound.mock.calls.length]).toEqual([2, 1])
+    expect([first.position.offset, onFound.mock.calls.length]).toEqual([2, 1])
   }))
 
 it.each([
@@ -120,7 +120,7 @@ it('asks again only for the partition that failed, with fresh metadata', () =>
     const refresh = vi.spyOn(stub, 'refresh')
     respond(listOffsetsApi, listed({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }, { oldStyleOffsets: [8] }))
     await finder.find()
-    expect(partitions).toMatchObject([{ position: 3 }, { position: 8 }])
+    expect(partitions).toMatchObject([{ position: { offset: 3 } }, { position: { offset: 8 } }])
     expect(refresh.mock.calls).toEqual([[{ topics: new Set(['t']) }]])
   }))
 
@@ -133,7 +133,7 @@ it.each([
     const { finder, onFailed, first } = setUp(scene, { kind: 'latest' })
     respond(listOffsetsApi, listed(...names.map((name) => ({ errorCode: errorCodes[name] }))))
     await finder.find()
-    expect([onFailed.mock.calls, first.position]).toMatchObject([
+    expect([onFailed.mock.calls, first.position.offset]).toMatchObject([
       [[{ errorName: 'TOPIC_AUTHORIZATION_FAILED' }]],
       undefined,
     ])
@@ -152,7 +152,7 @@ it('waits for a coordinator and for pending transactional offsets, instead of re
       listed({ errorCode: errorCodes.UNSTABLE_OFFSET_COMMIT, committedOffset: -1 }),
     )
     await finder.find()
-    expect([first.position, Math.round(world.nowMs)]).toEqual([1, 300])
+    expect([first.position.offset, Math.round(world.nowMs)]).toEqual([1, 300])
     expect(stub.forgetCoordinator).toHaveBeenCalledWith('group', 'g')
   }))
 
@@ -161,11 +161,11 @@ it('keeps a position that was set during the search, and skips a partition that 
     const { stub } = scene
     const { finder, partitions, first } = setUp(scene, { kind: 'latest' })
     stub.committed.set('0 t', 1)
-    partitions[1].isLeaving = true
+    partitions[1].advance('leaving')
     const finding = finder.find()
     first.seek(2)
     await finding
-    expect(partitions).toMatchObject([{ position: 2 }, { position: undefined }])
+    expect(partitions).toMatchObject([{ position: { offset: 2 } }, { position: { offset: undefined } }])
   }))
 
 it('serves other topics while one is deleted, and backs off until it is closed', () =>
@@ -181,7 +181,7 @@ it('serves other topics while one is deleted, and backs off until it is closed',
     await sleep(500)
     finder.close()
     await finding
-    expect([first.position, sent('OffsetFetch').length, onFailed.mock.calls]).toEqual([3, 3, []])
+    expect([first.position.offset, sent('OffsetFetch').length, onFailed.mock.calls]).toEqual([3, 3, []])
   }))
 
 it('names a partition without a leader', () =>

@@ -78,10 +78,11 @@ export class PositionFinder {
 
   /** Handles a position that is out of range or from another topic, or a log that was truncated below the position. */
   reset(partition: AssignedPartition, truncatedTo?: number): void {
-    const { topic, partition: number, position: offset = 0, progress, committableOffset = offset } = partition
+    const { topic, partition: number } = partition
+    const { offset = 0, progress, committableOffset = offset } = partition.position
     const position = { topic, partition: number, offset, topicId: progress.topicId, clusterId: progress.clusterId }
     // The topic may have been deleted with its committed offsets, and created again.
-    partition.committedOffset = undefined
+    partition.position.committedOffset = undefined
     partition.moveTo(undefined)
     const { version } = partition
     this.#lost.set(partition, { position, unfinishedOffset: committableOffset, version, truncatedTo, isJudged: false })
@@ -185,8 +186,8 @@ export class PositionFinder {
   }
 
   #needsPosition(partition: AssignedPartition): boolean {
-    if (partition.position !== undefined) return false
-    return !(partition.isArriving || partition.isLeaving) || (this.#requested.has(partition) && !partition.isLost)
+    if (partition.position.offset !== undefined) return false
+    return partition.state === 'owned' || (this.#requested.has(partition) && !partition.isLost)
   }
 
   async #run(): Promise<void> {
@@ -227,7 +228,7 @@ export class PositionFinder {
         const found = committed.get(partitionKey(partition))
         if (found === undefined) continue
         place(partition, found.offset, found.leaderEpoch)
-        partition.committedOffset = found.offset
+        partition.position.committedOffset = found.offset
       }
       onFound()
     }

@@ -1,8 +1,14 @@
+/**
+ * Deprecated: guesses which records still wait in a Node.js stream, for programs that pass a consumer to `Readable.from`
+ * or `pipeline` without marking their records. Nothing else lets a stack trace affect an offset. With `autoCommitMarks`,
+ * this module is not used.
+ */
 import type { Logger } from '@ottla/platform'
 import type { ConsumerParts } from './consumer-parts.ts'
 import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import type { Taken } from './fetch/record-source.ts'
 import type { TopicPartition } from './offsets/topic-partition.ts'
+import { type CallSite, captureCallSites, identifyFunction } from './own-caller.ts'
 import type { RecordWaiter } from './record-waiter.ts'
 
 /** How many records a failed stream is assumed to have buffered at most: twice as many as `createWriteStream` does. */
@@ -11,15 +17,21 @@ const BUFFERED_MAX = 2_000
 /** Returns how many records are known to have reached a stream's last stage, or 'all' if no buffer is visible. */
 export type CountArrived = () => number | 'all'
 
-/**
- * Tracks the records for which a request for more does not prove that they were processed: those at which a loop has
- * exited, and those that were passed to a Node.js stream. Only an explicit commit confirms them.
- */
-export class UnconfirmedRecords {
+type Loop<Item> = AsyncIterator<Item, undefined>
+
+interface LoopState {
+  /** Whether this loop is still the consumer's reader. */
+  isActive(): boolean
+  /** Whether the consumer has no reader. */
+  isIdle(): boolean
+  countDelivered(): number
+}
+
+/** Tracks the records that were passed to a stream. Its request for more does not prove that they were processed. */
+export class StreamGuesses {
   readonly #parts: ConsumerParts
   readonly #waiter: RecordWaiter
   readonly #logger: Logger | undefined
-  readonly #redelivers: boolean
   readonly #streamedFrom = new WeakMap<object, AssignedPartition>()
   #stream: { readonly countArrived: CountArrived; deliveredCount: number; hasWarned?: true } | undefined
   /** The latest deliveries to the current stream, oldest first. */
@@ -28,17 +40,25 @@ export class UnconfirmedRecords {
   #isCommittedBlindly = false
   /** Whether the loop itself has called `commit` since the last delivery, as it should before a `break`. */
   #hasLoopCommitted = false
+  #loopFunction: string | undefined
 
-  constructor(parts: ConsumerParts, waiter: RecordWaiter, logger: Logger | undefined, redelivers: boolean) {
+  constructor(parts: ConsumerParts, waiter: RecordWaiter, logger: Logger | undefined) {
     this.#parts = parts
     this.#waiter = waiter
     this.#logger = logger
-    this.#redelivers = redelivers
   }
 
   /** Whether the latest reader is a stream. Its last stage may still be working after the stream has ended. */
   get isStreamed(): boolean {
     return this.#stream !== undefined
+  }
+
+  /** Returns the loop to give to its caller, whose stack frames are `sites`. */
+  watch<Item>(loop: Loop<Item>, sites: readonly CallSite[], state: LoopState): Loop<Item> {
+    const { streamModule, isGeneratorStage } = classify(sites)
+    this.#loopFunction = sites[0] && identifyFunction(sites[0])
+    if (isGeneratorStage) return this.#feedGenerator(loop, state)
+    return streamModule === undefined ? loop : this.#feedStream(loop, state, streamModule === 'pipeline')
   }
 
   /** Declares the current reader a stream. */
@@ -57,7 +77,7 @@ export class UnconfirmedRecords {
   }
 
   /** Declares the current reader a generator that passes its results to a stream. */
-  beginGenerator(): void {
+  #beginGenerator(): void {
     const { groupId, enableAutoCommit } = this.#parts.config
     if (groupId === undefined) return
     this.#recent = []
@@ -76,8 +96,8 @@ export class UnconfirmedRecords {
     const sinceMs = this.#waiter.idleMs - this.#parts.config.maxPollIntervalMs
     const first = new Map<AssignedPartition, number>()
     for (const { partition, progress, offset, idleMs } of this.#recent?.slice(-BUFFERED_MAX) ?? []) {
-      if (idleMs <= sinceMs || progress !== partition.progress || first.has(partition)) continue
-      first.set(partition, Math.max(offset, progress.confirmedOffset, partition.committedOffset ?? 0))
+      if (idleMs <= sinceMs || progress !== partition.position.progress || first.has(partition)) continue
+      first.set(partition, Math.max(offset, progress.confirmedOffset, partition.position.committedOffset ?? 0))
     }
     return first
   }
@@ -87,7 +107,7 @@ export class UnconfirmedRecords {
     this.#recent = undefined
     if (this.#stream === undefined) return
     this.#stream = undefined
-    for (const partition of this.#parts.assignment.partitions) this.#rewind(partition)
+    for (const partition of this.#parts.assignment.partitions) this.#parts.rewindUnconfirmed(partition)
   }
 
   addDelivered(taken: readonly Taken<unknown>[]): void {
@@ -99,7 +119,7 @@ export class UnconfirmedRecords {
       if (this.#stream === undefined) continue
       this.#stream.deliveredCount += 1
       this.#streamedFrom.set(item as object, partition)
-      if (progress === partition.progress) partition.holdFrom(offset)
+      if (progress === partition.position.progress) partition.position.holdFrom(offset)
     }
   }
 
@@ -110,13 +130,13 @@ export class UnconfirmedRecords {
     const { groupId } = config
     const dropped = this.#recent
       .slice(-count)
-      .filter(({ partition, progress }) => !partition.isLost && progress === partition.progress)
+      .filter(({ partition, progress }) => !partition.isLost && progress === partition.position.progress)
     // Only a stream with manual commits still needs the list.
     if (!this.isStreamed) this.#recent = undefined
     if (dropped.length === 0) return
-    for (const { partition, offset } of dropped) partition.holdFrom(offset)
-    if (mayBeBreak ? this.#redelivers : !this.isStreamed)
-      for (const partition of new Set(dropped.map((one) => one.partition))) this.#rewind(partition)
+    for (const { partition, offset } of dropped) partition.position.holdFrom(offset)
+    if (mayBeBreak ? this.#parts.redelivers : !this.isStreamed)
+      for (const partition of new Set(dropped.map((one) => one.partition))) this.#parts.rewindUnconfirmed(partition)
     this.#logger?.warn(
       { groupId, count: dropped.length },
       'a stream was destroyed, and its latest records will be delivered again: to repeat only unprocessed ones, call commit(record) in the last stage',
@@ -140,24 +160,12 @@ export class UnconfirmedRecords {
     return membership() !== undefined && (this.isRevoked(given) || !assignment.has(given))
   }
 
-  /** Called when the application continues after a loop that has exited at this record or batch. */
-  addAbandoned({ partition, progress, offset }: Taken<unknown>): void {
-    if (progress !== partition.progress || this.isStreamed) return
-    const { groupId } = this.#parts.config
-    const wasHeld = partition.unconfirmed !== undefined
-    partition.holdFrom(offset)
-    if (this.#redelivers) this.#rewind(partition)
-    else if (groupId !== undefined && !wasHeld && partition.unconfirmed !== undefined) {
-      this.#logger?.warn(
-        { groupId, topic: partition.topic, partition: partition.partition, offset },
-        'continuing after the record at which a loop exited; auto-commit will not pass it. Call commit() if it was processed, or set redeliverUnprocessed: true to get it again',
-      )
-    }
-  }
-
   /** Called for a `commit` without offsets, which cannot speak for records that the application has not seen yet. */
-  confirmAll(isInLoop: () => boolean): void {
-    if (this.#recent !== undefined && !this.isStreamed) this.#hasLoopCommitted ||= isInLoop()
+  confirmAll(): void {
+    if (this.#recent !== undefined && !this.isStreamed)
+      this.#hasLoopCommitted ||= captureCallSites(captureCallSites).some(
+        (site) => identifyFunction(site) === this.#loopFunction,
+      )
     const { assignment, config } = this.#parts
     if (this.#stream !== undefined && !this.#stream.hasWarned) {
       this.#stream.hasWarned = true
@@ -169,19 +177,72 @@ export class UnconfirmedRecords {
     const arrived = this.#stream?.countArrived() ?? 'all'
     if (arrived === 'all') {
       this.#isCommittedBlindly = true
-      for (const partition of assignment.partitions) partition.unconfirmed = undefined
+      for (const partition of assignment.partitions) partition.position.release()
       return
     }
     const recent = this.#recent!
     const waitingCount = this.#stream!.deliveredCount - arrived
     for (const { partition, progress, offset } of recent.splice(0, recent.length - waitingCount)) {
-      if (progress === partition.progress) partition.confirm(offset + 1)
+      if (progress === partition.position.progress) partition.position.confirm(offset + 1)
     }
   }
 
-  #rewind(partition: AssignedPartition): void {
-    if (partition.unconfirmed === undefined) return
-    partition.seek(partition.unconfirmed.from, partition.fetchedTopicId)
-    this.#parts.fetcher.pump()
+  /**
+   * A generator ends its loop by its own `break`, or because a later stage has failed. It is a `break` if the generator
+   * has just received a record, or has just been asked for the next. Otherwise it can be either.
+   */
+  #feedGenerator<Item>(loop: Loop<Item>, state: LoopState): Loop<Item> {
+    let hasJustReceived = false
+    const onReceived = () => {
+      hasJustReceived = true
+      queueMicrotask(() => {
+        hasJustReceived = false
+      })
+    }
+    const next = () => {
+      const result = loop.next()
+      // The generator gets the same promise, and with it any error.
+      result.then(onReceived, onReceived)
+      return result
+    }
+    const end = () => {
+      const mayHaveFailed = state.isActive() && !hasJustReceived && !classify(captureCallSites(end, 3)).isGeneratorStage
+      const ending = loop.return!()
+      if (mayHaveFailed) this.takeBack({ mayBeBreak: true })
+      return ending
+    }
+    this.#beginGenerator()
+    return { next, return: end }
   }
+
+  /** `Readable.from` passes its error to `throw`, while `pipeline` calls `return` only after an error. */
+  #feedStream<Item>(loop: Loop<Item>, state: LoopState, isPipeline: boolean): Loop<Item> {
+    const { groupId, enableAutoCommit } = this.#parts.config
+    const commitsAutomatically = groupId !== undefined && enableAutoCommit
+    this.beginStream(() => (this.#waiter.isEnding ? 'all' : 0))
+    const stop = (hasFailed: boolean) => {
+      const isActive = state.isActive()
+      const ending = loop.return!()
+      // The consumer's own error has ended the loop already, and also discards the stream's buffers.
+      if (hasFailed && (isActive || (commitsAutomatically && state.isIdle()))) this.takeBack()
+      // A loop over the Readable has exited, one record behind this one.
+      else if (isActive && commitsAutomatically) this.takeBack({ count: state.countDelivered() + 1 })
+      return ending
+    }
+    return { next: loop.next, return: () => stop(isPipeline), throw: (error) => stop(!isLoopExit(error)) }
+  }
+}
+
+function classify([site, caller, outer]: readonly CallSite[]) {
+  const isGeneratorStage = caller?.getFunctionName() === 'next' && findStreamModule(outer) !== undefined
+  return { streamModule: findStreamModule(site), isGeneratorStage }
+}
+
+export function findStreamModule(site: CallSite | undefined): string | undefined {
+  return /^(?:node:)?internal[/:]streams\/(\w+)/.exec(site?.getFileName() ?? '')?.[1]
+}
+
+/** Node.js destroys a stream with an AbortError when a loop over it exits. That of an aborted signal has a cause. */
+function isLoopExit(error: Error | undefined): boolean {
+  return error?.name === 'AbortError' && !('cause' in error)
 }
