@@ -7,7 +7,6 @@ const consumer = client.consumer({
   groupId: 'shipping',
   topics: [orders],
   autoOffsetReset: 'earliest',
-  redeliverUnprocessed: true,
 })
 for await (const { key, value } of consumer) {
   if (value !== null) console.log(`shipping order ${value.id} to ${key} in ${value.country}`)

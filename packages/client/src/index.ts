@@ -121,6 +121,7 @@ export type {
   JoinedMember,
   Round,
 } from './consumer/group/group-protocol.ts'
+export type { Markable } from './consumer/marks.ts'
 export type { TopicPartition } from './consumer/offsets/topic-partition.ts'
 export type { ReadOptions, StartPosition } from './consumer/partition-reader.ts'
 export { PartitionReader } from './consumer/partition-reader.ts'

@@ -9,8 +9,8 @@ import type { Topic } from './serde/topic.ts'
 
 /**
  * Returns a consumer's records as a stream in object mode. Streams buffer records, so the consumer cannot know when one
- * is processed: a member of a group needs `enableAutoCommit: false`, and the last stage commits. The stream ends when the
- * consumer closes or its signal aborts. If it fails, the consumer's next stream or loop starts at the uncommitted records.
+ * is processed: a member of a group needs `autoCommitMarks: true`, and the last stage marks each record. The stream ends when the
+ * consumer closes or its signal aborts. If it fails, the consumer's next stream or loop starts at the first unmarked record.
  * The consumer prefetches, so by default the stream itself buffers nothing.
  *
  * @example
@@ -19,9 +19,9 @@ import type { Topic } from './serde/topic.ts'
  * import { type Client, createReadStream } from '@ottla/client'
  *
  * declare const client: Client
- * const consumer = client.consumer({ groupId: 'audit', topics: ['orders'], enableAutoCommit: false })
+ * const consumer = client.consumer({ groupId: 'audit', topics: ['orders'], autoCommitMarks: true })
  * await pipeline(createReadStream(consumer), async (records) => {
- *   for await (const record of records) await consumer.commit(record)
+ *   for await (const record of records) consumer.markProcessed(record)
  * })
  * ```
  */
@@ -31,7 +31,10 @@ export function createReadStream<R extends ConsumedRecord<unknown, unknown>>(
 ): Readable {
   if (consumer.commitsAutomatically) {
     const reason = 'auto-commit would commit records that are still buffered in the stream'
-    throw new ClientError('invalid-argument', `createReadStream needs enableAutoCommit: false, because ${reason}`)
+    throw new ClientError(
+      'invalid-argument',
+      `createReadStream needs autoCommitMarks: true or enableAutoCommit: false, because ${reason}`,
+    )
   }
   const stream = Readable.from(consumer, { highWaterMark })
   // JavaScript callers also pass share consumers, which commit no offsets.

@@ -42,6 +42,8 @@ export interface AssignmentOptions {
   readonly source: RecordSource<any, any>
   readonly finder: PositionFinder
   readonly committer: OffsetCommitter | undefined
+  /** It is set if only marked records count as processed. */
+  readonly unmarkedMax?: number | undefined
   readonly isSubscribed: (topic: string) => boolean
   /** Returns the offsets that the periodic commit must not pass. */
   readonly commitLimits: () => ReadonlyMap<AssignedPartition, number>
@@ -49,6 +51,8 @@ export interface AssignmentOptions {
 
 /** How long a revocation waits for the `onRevoked` of an earlier one, which may itself be awaiting `close` or `assign`. */
 const EARLIER_CALLBACK_MS = 10_000
+/** How long a revocation waits for the marks of records that are still in a stream's buffers. */
+const LAST_MARKS_MS = 5_000
 const FORMER_PARTITIONS_MAX = 10_000
 
 /** A consumer's current partitions, and the steps of assigning, revoking and losing them. */
@@ -83,6 +87,10 @@ export class Assignment implements AssignmentOwner {
     const found = this.#partitions.get(partitionKey(partition))
     if (found !== undefined) return found
     throw new ClientError('invalid-state', `${partition.topic}-${partition.partition} is not assigned to this consumer`)
+  }
+
+  find(partition: TopicPartition): AssignedPartition | undefined {
+    return this.#partitions.get(partitionKey(partition))
   }
 
   has(partition: TopicPartition): boolean {
@@ -128,7 +136,9 @@ export class Assignment implements AssignmentOwner {
   async take(partitions: readonly TopicPartition[], { isSought = false, isManual = false } = {}): Promise<void> {
     if (this.isLeavingGroup && !isManual) return
     const { handlers, fetcher, source, finder } = this.#options
-    const taken = partitions.map(({ topic, partition }) => new AssignedPartition(topic, partition, 'arriving'))
+    const taken = partitions.map(
+      ({ topic, partition }) => new AssignedPartition(topic, partition, 'arriving', this.#options.unmarkedMax),
+    )
     for (const partition of taken) {
       partition.position.replaced = this.#former.get(partitionKey(partition))
       this.#partitions.set(partitionKey(partition), partition)
@@ -152,29 +162,43 @@ export class Assignment implements AssignmentOwner {
    * again.
    */
   async revoke(partitions: readonly TopicPartition[], { skipsProcessing = false } = {}): Promise<void> {
-    const { handlers, config, committer, cluster } = this.#options
+    const { handlers, cluster, unmarkedMax } = this.#options
     const leaving = partitions.flatMap((one) => this.#partitions.get(partitionKey(one)) ?? [])
     if (leaving.length === 0) return
     for (const partition of leaving) partition.advance('leaving')
     handlers.onLeaving?.(leaving.map(toTopicPartition))
     if (!skipsProcessing) await this.#finished(leaving)
+    if (!skipsProcessing && leaving.some(hasUnmarked))
+      await endsWithin(cluster.clock, LAST_MARKS_MS, this.#finished(leaving, hasUnmarked))
     // The partitions may have been lost while their last records were processed.
     const left = leaving.filter((partition) => this.#isCurrent(partition))
     if (left.length === 0) return
-    if (config.enableAutoCommit && committer !== undefined) {
-      try {
-        await committer.commitHandled(left)
-      } catch (error) {
-        // The next owner starts at the last successful commit and processes some records again.
-        cluster.logger?.warn({ error, partitions: left.map(String) }, 'could not commit before partitions were revoked')
-      }
-    }
+    if (this.#commitsAutomatically) await this.#commitLast(left)
     // `onRevoked` promises that no other member has the partitions yet, which may have changed during the commit.
     const held = left.filter((partition) => this.#isCurrent(partition))
     if (held.every(({ isLost }) => isLost)) return this.#lose(held)
     await this.#notifyRevoked(held, skipsProcessing)
+    // `onRevoked` may have flushed and marked more records.
+    if (this.#commitsAutomatically && unmarkedMax !== undefined) await this.#commitLast(held)
     // The application may have assigned them again meanwhile.
     this.#remove(held.filter((partition) => this.#isCurrent(partition)))
+  }
+
+  get #commitsAutomatically(): boolean {
+    return this.#options.config.enableAutoCommit && this.#options.committer !== undefined
+  }
+
+  async #commitLast(partitions: readonly AssignedPartition[]): Promise<void> {
+    const { committer, cluster } = this.#options
+    try {
+      await committer!.commitHandled(partitions)
+    } catch (error) {
+      // The next owner starts at the last successful commit and processes some records again.
+      cluster.logger?.warn(
+        { error, partitions: partitions.map(String) },
+        'could not commit before partitions were revoked',
+      )
+    }
   }
 
   /** Revokes all other partitions, and those that a failed callback has left half assigned or half revoked. */
@@ -228,14 +252,19 @@ export class Assignment implements AssignmentOwner {
     if (this.#waiting.size > 0 && !partition.position.isProcessing) this.#wake()
   }
 
-  /** Waits until no record is being processed. */
-  settled(): Promise<void> {
-    return this.#finished(this.partitions)
+  /** Called when a partition has no unmarked record left. */
+  onMarked(): void {
+    if (this.#waiting.size > 0) this.#wake()
   }
 
-  /** Waits until no record of these partitions is being processed, or until they are lost. */
-  async #finished(partitions: readonly AssignedPartition[]): Promise<void> {
-    while (partitions.some(({ position }) => position.isProcessing)) {
+  /** Waits until no record is being processed, and with `needsMarks` until all are marked. */
+  settled({ needsMarks = false } = {}): Promise<void> {
+    return this.#finished(this.partitions, (one) => isProcessing(one) || (needsMarks && hasUnmarked(one)))
+  }
+
+  /** Waits until none of these partitions is busy. A lost partition is not. */
+  async #finished(partitions: readonly AssignedPartition[], isBusy = isProcessing): Promise<void> {
+    while (partitions.some(isBusy)) {
       await new Promise<void>((resolve) => {
         this.#waiting.add(resolve)
       })
@@ -325,6 +354,9 @@ export function isCausedByRebalance(error: unknown): boolean {
   if (error instanceof ClientError) return error.kind === 'invalid-state'
   return error instanceof KafkaError && rebalanceErrors.includes(error.errorName)
 }
+
+const isProcessing = ({ position }: AssignedPartition) => position.isProcessing
+const hasUnmarked = ({ position }: AssignedPartition) => position.unmarkedCount > 0
 
 function toTopicPartition({ topic, partition }: AssignedPartition): TopicPartition {
   return { topic, partition }

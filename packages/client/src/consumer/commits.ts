@@ -12,6 +12,7 @@ import type { Committer } from './offsets/group-offsets.ts'
 import { findNextOffset, findOffsetByKey } from './offsets/next-offset.ts'
 import type { TopicPartition } from './offsets/topic-partition.ts'
 import type { ConsumerContext, Reading } from './reading.ts'
+import type { RecordWaiter } from './record-waiter.ts'
 import { TopicIdStamp } from './topic-id-stamp.ts'
 
 /**
@@ -25,12 +26,14 @@ export class Commits {
   readonly #parts: ConsumerParts
   readonly #guesses: StreamGuesses
   readonly #reading: Reading
+  readonly #waiter: RecordWaiter
 
-  constructor({ cluster, parts, guesses }: ConsumerContext, reading: Reading) {
+  constructor({ cluster, parts, guesses, waiter }: ConsumerContext, reading: Reading) {
     this.#cluster = cluster
     this.#parts = parts
     this.#guesses = guesses
     this.#reading = reading
+    this.#waiter = waiter
   }
 
   get groupMember(): { readonly groupId: string } & Committer {
@@ -67,8 +70,10 @@ export class Commits {
   confirmOffsets(offsets: readonly OffsetToSend[]): void {
     const { assignment } = this.#parts
     for (const one of offsets)
-      if (assignment.has(one) && !isOfReplacedTopic(this.#cluster, one))
-        assignment.get(one).position.confirm(one.offset)
+      if (assignment.has(one) && !isOfReplacedTopic(this.#cluster, one)) assignment.get(one).confirm(one.offset)
+    if (this.#parts.unmarkedMax === undefined) return
+    this.#waiter.wake()
+    assignment.onMarked()
   }
 
   /** Returns the id of the topic from which a record or offset was read. `offset` is the one to commit. */

@@ -34,6 +34,13 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
    * loop, `poll` or `run`. By default they continue after it, and auto-commit stays before it until `commit` is called.
    */
   readonly redeliverUnprocessed?: boolean | undefined
+  /**
+   * Commits only the records that were passed to `markProcessed`, and never past an unmarked one. Use it if records are
+   * still being processed after the next one was requested, as in a stream.
+   */
+  readonly autoCommitMarks?: boolean | undefined
+  /** With `autoCommitMarks`, a partition with this many unmarked records or batches delivers no more. Defaults to 100,000. */
+  readonly unmarkedRecordsMax?: number | undefined
   /** Chooses the offset reset policy per topic, overriding `auto.offset.reset`. */
   readonly offsetResetOf?: ((topic: string) => OffsetResetText) | undefined
   /**
@@ -52,6 +59,7 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
 const ownOptions = [
   ...['topics', 'key', 'value', 'undecodable', 'signal', 'onAssigned', 'onLeaving', 'onRevoked', 'onLost'],
   ...['offsetResetOf', 'onPositionLost', 'rebalanceTimeoutMs', 'redeliverUnprocessed'],
+  ...['autoCommitMarks', 'unmarkedRecordsMax'],
 ]
 
 export type ConsumerConfig = ConfigOf<typeof consumerSettings>
@@ -66,11 +74,16 @@ export function parseConsumerOptions(
     others: ownOptions,
     withoutEffect: isWithoutEffect,
   })
-  const { redeliverUnprocessed = false } = options
-  if (typeof redeliverUnprocessed !== 'boolean') {
-    const given = JSON.stringify(redeliverUnprocessed)
-    throw new ClientError('invalid-config', `redeliverUnprocessed=${given}: expected a boolean`)
-  }
+  for (const name of ['redeliverUnprocessed', 'autoCommitMarks'] as const)
+    if (typeof (options[name] ?? false) !== 'boolean')
+      throw new ClientError('invalid-config', `${name}=${JSON.stringify(options[name])}: expected a boolean`)
   warnOfIneffectiveSettings(logger, options, config)
   return config
+}
+
+/** Returns undefined without `autoCommitMarks`. */
+export function parseUnmarkedMax({ autoCommitMarks, unmarkedRecordsMax: max }: ConsumerOptions<unknown, unknown>) {
+  if (max === undefined) return autoCommitMarks ? 100_000 : undefined
+  if (autoCommitMarks && Number.isSafeInteger(max) && max > 0) return max
+  throw new ClientError('invalid-config', `unmarkedRecordsMax=${max}: expected a positive integer, and autoCommitMarks`)
 }

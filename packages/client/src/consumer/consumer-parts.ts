@@ -3,7 +3,12 @@ import type { Cluster } from '../cluster.ts'
 import { ClientError } from '../errors.ts'
 import { Assignment, type AssignmentOptions } from './assignment.ts'
 import type { Assignor } from './assignors/index.ts'
-import { type ConsumerConfig, type ConsumerOptions, parseConsumerOptions } from './consumer-options.ts'
+import {
+  type ConsumerConfig,
+  type ConsumerOptions,
+  parseConsumerOptions,
+  parseUnmarkedMax,
+} from './consumer-options.ts'
 import type { SendRecord } from './failed-records.ts'
 import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import { Fetcher, fetcherSettings } from './fetch/fetcher.ts'
@@ -36,6 +41,8 @@ export class ConsumerParts {
   readonly config: ConsumerConfig
   /** The option `redeliverUnprocessed`. */
   readonly redelivers: boolean
+  /** The limit of unmarked records in a partition. It is undefined without `autoCommitMarks`. */
+  readonly unmarkedMax: number | undefined
   readonly assignment: Assignment
   // biome-ignore lint/suspicious/noExplicitAny: each topic has its own record type
   readonly source: RecordSource<any, any>
@@ -66,6 +73,7 @@ export class ConsumerParts {
     const group = groupId === undefined ? undefined : { link: coordinatorLink(cluster, groupId, name), groupId }
     const decoders = new TopicDecoders(options, { clock: cluster.clock, send })
     this.config = config
+    this.unmarkedMax = parseUnmarkedMax(options)
     this.redelivers = options.redeliverUnprocessed === true
     this.group = group
     this.#cluster = cluster
@@ -126,6 +134,7 @@ export class ConsumerParts {
       finder,
       committer,
       commitLimits,
+      unmarkedMax: this.unmarkedMax,
       isSubscribed: (topic) => this.#membership === undefined || this.#subscription!.mayInclude(topic),
     })
     this.#lookup = new TopicLookup({

@@ -15,6 +15,7 @@ import type { RetryTopic, SendRecord } from './failed-records.ts'
 import type { MaybeTaken } from './fetch/record-source.ts'
 import { LagWatch } from './lag-watch.ts'
 import { Lifecycle } from './lifecycle.ts'
+import { type Markable, Marks } from './marks.ts'
 import { measuredConsumer } from './measured-consumer.ts'
 import { type Committer, fetchGroupOffsets } from './offsets/group-offsets.ts'
 import { listOffsets, timestampOfPosition } from './offsets/list-offsets.ts'
@@ -50,7 +51,7 @@ export interface ConsumerOwner {
  *
  * declare const client: Client
  * const orders = topic('orders', { value: json<{ total: number }>() })
- * const consumer = client.consumer({ groupId: 'billing', topics: [orders], redeliverUnprocessed: true })
+ * const consumer = client.consumer({ groupId: 'billing', topics: [orders] })
  * for await (const { value } of consumer) console.log(value?.total)
  * ```
  */
@@ -63,6 +64,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   readonly #reading: Reading
   readonly #commits: Commits
   readonly #lifecycle: Lifecycle
+  readonly #marks: Marks
 
   constructor(cluster: Cluster, options: ConsumerOptions<unknown, unknown>, { send, onClosed }: ConsumerOwner = {}) {
     const waiter = new RecordWaiter(cluster.clock)
@@ -87,11 +89,13 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
         if (this.#lifecycle.isClosing) throw new ClientError('closed', 'the consumer was closed')
       },
     })
+    this.#marks = new Marks(cluster, parts, waiter)
     this.#commits = new Commits(context, this.#reading)
     const stopMeasuring = cluster.metrics.addConsumer(measuredConsumer(parts, waiter, this.#lags))
     const stopWatching = () => {
       stopMeasuring()
       this.#lags.stop()
+      this.#marks.stop()
     }
     this.#lifecycle = new Lifecycle(context, this.#reading, { stopWatching, done: () => onClosed?.() })
     options.signal?.addEventListener('abort', () => this.#waiter.end(), { once: true })
@@ -164,7 +168,11 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
 
   /** @internal Whether records are committed once the application has requested later ones. */
   get commitsAutomatically(): boolean {
-    return this.#parts.committer !== undefined && this.#parts.config.enableAutoCommit
+    return (
+      this.#parts.committer !== undefined &&
+      this.#parts.config.enableAutoCommit &&
+      this.#parts.unmarkedMax === undefined
+    )
   }
 
   /** @internal Whether recent responses show that no partition has records left to deliver. */
@@ -174,7 +182,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
 
   /** @internal Declares that a stream reads the current loop. */
   beginStream(countArrived: CountArrived): void {
-    this.#guesses.beginStream(countArrived)
+    if (this.#parts.unmarkedMax === undefined) this.#guesses.beginStream(countArrived)
   }
 
   /** The currently assigned partitions. */
@@ -312,7 +320,26 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   }
 
   /**
-   * Commits the given offsets, or by default everything delivered so far, including the current record of a loop. A
+   * With `autoCommitMarks`, declares a record or a whole batch processed. Marks may come in any order, and are committed
+   * in the background. The mark of a record whose partition has moved to another member has no effect.
+   *
+   * @example
+   * ```ts
+   * import type { Client, ConsumedRecord } from '@ottla/client'
+   *
+   * declare const client: Client
+   * declare const queue: { add(record: ConsumedRecord, onDone: () => void): void }
+   * const consumer = client.consumer({ groupId: 'billing', topics: ['orders'], autoCommitMarks: true })
+   * for await (const record of consumer) queue.add(record, () => consumer.markProcessed(record))
+   * ```
+   */
+  markProcessed(record: Markable): void {
+    this.#marks.mark(record)
+  }
+
+  /**
+   * Commits the given offsets, or by default everything delivered so far, including the current record of a loop.
+   * With `autoCommitMarks`, the default is what has been marked. A
    * handler of `run` must pass its record, which otherwise counts only after the handler has returned. Rejects with
    * the `KafkaError` of the first partition that fails, or with a `ClientError` if the consumer is closed. The commits of
    * a stream do not fail because of a rebalance: the partition's next owner receives those records again.

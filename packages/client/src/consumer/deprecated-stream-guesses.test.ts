@@ -257,13 +257,13 @@ describe('a read stream', () => {
       )
       await sleep(100)
       await Promise.all([consumer.close(), reading])
-      expect(warnings).toMatchObject([{ message: expect.stringContaining('createReadStream(consumer)') }])
+      expect(warnings).toMatchObject([{ message: expect.stringContaining('autoCommitMarks') }])
     }))
 
   it('warns if Node.js reads a consumer with auto-commit', () =>
     play(async ({ consume, warnings }) => {
       Readable.from(consume())
-      expect(warnings).toMatchObject([{ message: expect.stringContaining('enableAutoCommit: false') }])
+      expect(warnings).toMatchObject([{ message: expect.stringContaining('autoCommitMarks') }])
     }))
 })
 

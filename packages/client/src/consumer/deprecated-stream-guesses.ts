@@ -71,7 +71,7 @@ export class StreamGuesses {
     else {
       this.#logger?.warn(
         { groupId },
-        'auto-commit can lose records that wait in a stream: set enableAutoCommit: false, and call commit(record) in the last stage',
+        'auto-commit can lose records that wait in a stream: set autoCommitMarks: true, and call markProcessed(record) in the last stage',
       )
     }
   }
@@ -84,7 +84,7 @@ export class StreamGuesses {
     this.#isCommittedBlindly = enableAutoCommit
     this.#logger?.warn(
       { groupId },
-      'the consumer cannot see which records of a generator still wait in a stream: read from createReadStream(consumer), and call commit(record) in the last stage',
+      'the consumer cannot see which records of a generator still wait in a stream: set autoCommitMarks: true, and call markProcessed(record) in the last stage',
     )
   }
 
@@ -139,7 +139,7 @@ export class StreamGuesses {
       for (const partition of new Set(dropped.map((one) => one.partition))) this.#parts.rewindUnconfirmed(partition)
     this.#logger?.warn(
       { groupId, count: dropped.length },
-      'a stream was destroyed, and its latest records will be delivered again: to repeat only unprocessed ones, call commit(record) in the last stage',
+      'a stream was destroyed, and its latest records will be delivered again: to repeat only unprocessed ones, set autoCommitMarks: true, and call markProcessed(record) in the last stage',
     )
     committer?.commitHandled(assignment.partitions).catch((error: unknown) => {
       this.#logger?.warn(
@@ -171,7 +171,7 @@ export class StreamGuesses {
       this.#stream.hasWarned = true
       this.#logger?.warn(
         { groupId: config.groupId },
-        'commit() cannot always tell which records still wait in a stream, and may commit none: call commit(record) in the last stage',
+        'commit() cannot always tell which records still wait in a stream, and may commit none: set autoCommitMarks: true, and call markProcessed(record) in the last stage',
       )
     }
     const arrived = this.#stream?.countArrived() ?? 'all'

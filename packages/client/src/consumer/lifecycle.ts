@@ -117,7 +117,7 @@ export class Lifecycle {
     this.#waiter.end()
     this.#pollTimer?.cancel()
     const isHandling = this.#reading.isActive
-    const isSettled = await this.#closeWait.wait(assignment.settled(), timeoutMs)
+    const isSettled = await this.#closeWait.wait(assignment.settled({ needsMarks: isHandling }), timeoutMs)
     // A stream that requests no more records has full buffers.
     if (!isSettled && isHandling) this.#guesses.takeBack()
     if (!isSettled && isHandling && timeoutMs > 0) {

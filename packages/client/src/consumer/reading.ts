@@ -103,10 +103,17 @@ export class Reading {
   /** Starts a loop. `method` is the function that the application called, which locates the loop in stack traces. */
   loop<Item>(take: () => MaybeTaken<Item>, method: object): AsyncIterator<Item, undefined> {
     const iterator = this.#iterator(take)
+    const { assignment, unmarkedMax } = this.#parts
     const reader = this.#reader
     const sites = this.#closeWait.ownCaller.beginLoop(method)
     const traced = this.#tracedReader
-    return this.#guesses.watch(traced === undefined ? iterator : tracedIterator(iterator, traced), sites, {
+    const loop = traced === undefined ? iterator : tracedIterator(iterator, traced)
+    if (unmarkedMax !== undefined) {
+      // An earlier loop or stream has ended, and may have dropped the records that it did not mark.
+      for (const partition of assignment.partitions) this.#parts.rewindUnconfirmed(partition)
+      return loop
+    }
+    return this.#guesses.watch(loop, sites, {
       isActive: () => this.#reader === reader,
       isIdle: () => this.#reader === undefined,
       countDelivered: () => this.#delivered.length,
@@ -155,7 +162,12 @@ export class Reading {
   }
 
   async run<R extends ConsumedRecord<unknown, unknown>>(options: RunOptions<R, BatchOf<R>>): Promise<void> {
-    const { source, assignment } = this.#parts
+    const { source, assignment, unmarkedMax } = this.#parts
+    if (unmarkedMax !== undefined)
+      throw new ClientError(
+        'invalid-state',
+        'run commits a record when its handler has returned: remove autoCommitMarks',
+      )
     const reader = {}
     this.#beginReading(reader)
     try {
@@ -336,7 +348,8 @@ export class Reading {
 
   /** Called when the application continues after a loop that has exited at this record or batch. */
   #holdAbandoned({ partition, progress, offset }: Taken<unknown>): void {
-    if (progress !== partition.position.progress || this.#guesses.isStreamed) return
+    if (progress !== partition.position.progress || this.#guesses.isStreamed || this.#parts.unmarkedMax !== undefined)
+      return
     const { groupId } = this.#parts.config
     const wasHeld = partition.position.unconfirmedOffset !== undefined
     partition.position.holdFrom(offset)

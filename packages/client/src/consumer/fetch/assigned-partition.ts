@@ -1,4 +1,5 @@
 import { assert } from '@ottla/platform'
+import { ClientError } from '../../errors.ts'
 import { FetchBuffer } from './fetch-buffer.ts'
 import { ReadPosition } from './read-position.ts'
 
@@ -23,6 +24,8 @@ const HOLDS = {
   opening: 4,
   /** The delivered records must be processed before more are delivered. */
   busy: 8,
+  /** It has `unmarkedRecordsMax` deliveries that the application has not marked. */
+  unmarked: 16,
 }
 
 /** One assigned partition: its buffered records, its position and its state. */
@@ -30,12 +33,16 @@ export class AssignedPartition {
   readonly topic: string
   readonly partition: number
   readonly buffer = new FetchBuffer()
-  readonly position = new ReadPosition()
+  readonly position: ReadPosition
+  readonly #unmarkedMax: number
   #state: PartitionState
   #holds = 0
   #version = 0
 
-  constructor(topic: string, partition: number, state: 'arriving' | 'owned' = 'owned') {
+  /** With `unmarkedMax`, only marked records count as processed. */
+  constructor(topic: string, partition: number, state: 'arriving' | 'owned' = 'owned', unmarkedMax?: number) {
+    this.position = new ReadPosition(unmarkedMax !== undefined)
+    this.#unmarkedMax = unmarkedMax ?? Number.POSITIVE_INFINITY
     this.topic = topic
     this.partition = partition
     this.#state = state
@@ -104,11 +111,33 @@ export class AssignedPartition {
     position.leaderEpoch = leaderEpoch
   }
 
+  deliver(offset: number, isBatch: boolean): void {
+    this.position.begin(offset, isBatch)
+    this.#limitUnmarked()
+  }
+
+  mark(offset: number, isBatch: boolean): void {
+    if (!this.position.mark(offset, isBatch))
+      throw new ClientError('invalid-argument', `offset ${offset} of ${this} was delivered in a batch: mark the batch`)
+    this.#limitUnmarked()
+  }
+
+  /** Notes that the application has declared all records before this offset processed. */
+  confirm(offset: number): void {
+    this.position.confirm(offset)
+    this.#limitUnmarked()
+  }
+
   toString(): string {
     return `${this.topic}-${this.partition}`
   }
 
+  #limitUnmarked(): void {
+    this.setHold('unmarked', this.position.unmarkedCount >= this.#unmarkedMax)
+  }
+
   #startOver(): void {
+    this.#limitUnmarked()
     this.buffer.skippedOffsets = new Set()
     this.buffer.failureCount = 0
     this.buffer.retryAtMs = 0

@@ -14,6 +14,20 @@ export class ReadPosition {
   /** The progress from before a seek, while the application may still be processing its records. */
   #superseded: readonly Progress[] = []
   #unconfirmed: { from: number; readonly to: number } | undefined
+  /** With `autoCommitMarks`, the first offset of each delivery that is not marked, ascending, and whether it is a batch. */
+  readonly #unmarked: Map<number, boolean> | undefined
+
+  constructor(tracksMarks: boolean) {
+    this.#unmarked = tracksMarks ? new Map() : undefined
+  }
+
+  get oldestUnmarked(): number | undefined {
+    return this.#unmarked?.keys().next().value
+  }
+
+  get unmarkedCount(): number {
+    return this.#unmarked?.size ?? 0
+  }
 
   /** A new object after every move, so that records from before it cannot advance the commit. */
   get progress(): Progress {
@@ -27,7 +41,7 @@ export class ReadPosition {
 
   /** The first delivered offset that may be unprocessed, although the application has requested later ones. */
   get unconfirmedOffset(): number | undefined {
-    return this.#unconfirmed?.from
+    return this.#unconfirmed?.from ?? this.oldestUnmarked
   }
 
   /** The offset before which all records are processed. */
@@ -37,6 +51,7 @@ export class ReadPosition {
 
   /** The offset to commit if the application names none. */
   get committableOffset(): number | undefined {
+    if (this.#unmarked !== undefined) return this.oldestUnmarked ?? this.offset
     const { handledOffset } = this
     return handledOffset && Math.min(handledOffset, this.#unconfirmed?.from ?? handledOffset)
   }
@@ -52,6 +67,19 @@ export class ReadPosition {
     return replaced && offset > position && offset <= replaced.endOffset ? replaced.topicId : this.topicId
   }
 
+  /** Notes the delivery of a record or batch that starts at this offset. */
+  begin(offset: number, isBatch: boolean): void {
+    this.#progress.begin(offset)
+    this.#unmarked?.set(offset, isBatch)
+  }
+
+  /** Returns false for a record that was delivered as part of a batch, whose mark would count for all of it. */
+  mark(offset: number, isBatch: boolean): boolean {
+    if (this.#unmarked?.get(offset) === true && !isBatch) return false
+    this.#unmarked?.delete(offset)
+    return true
+  }
+
   /** Keeps `committableOffset` from passing the records that were delivered from this offset on. */
   holdFrom(offset: number): void {
     const from = Math.max(offset, this.#progress.confirmedOffset)
@@ -62,6 +90,10 @@ export class ReadPosition {
   /** Notes that the application has declared all records before this offset processed. */
   confirm(offset: number): void {
     this.#progress.confirmedOffset = offset
+    for (const unmarked of this.#unmarked?.keys() ?? []) {
+      if (unmarked >= offset) break
+      this.#unmarked!.delete(unmarked)
+    }
     if (this.#unconfirmed === undefined) return
     if (offset >= this.#unconfirmed.to) this.#unconfirmed = undefined
     else this.#unconfirmed.from = Math.max(this.#unconfirmed.from, offset)
@@ -81,6 +113,8 @@ export class ReadPosition {
   move(offset: number | undefined, leaderEpoch: number, topicId: string | undefined, isSeek: boolean): void {
     if (offset === undefined || offset <= (this.#unconfirmed?.from ?? -1)) this.#unconfirmed = undefined
     this.#superseded = isSeek ? [...this.#superseded, this.#progress].filter(({ activeCount }) => activeCount > 0) : []
+    // The records from the new offset on are delivered again, and the earlier ones still need their marks.
+    for (const unmarked of this.#unmarked?.keys() ?? []) if (unmarked >= (offset ?? 0)) this.#unmarked!.delete(unmarked)
     if (isSeek) this.committedOffset = undefined
     this.offset = offset
     this.leaderEpoch = leaderEpoch

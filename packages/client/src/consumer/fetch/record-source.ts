@@ -121,7 +121,7 @@ export class RecordSource<K, V> {
 
   #taken<Item>(partition: AssignedPartition, offset: number, item: Item, bytes?: RecordBytes): Taken<Item> {
     const { progress } = partition.position
-    progress.begin(offset)
+    partition.deliver(offset, item instanceof ConsumedBatch)
     this.#turnCount += 1
     return { item, partition, progress, offset, bytes }
   }
