@@ -1,7 +1,7 @@
 import type { Client, ConsumedRecord, Consumer, TopicPartition, Verdict } from '@ottla/client'
-import { checkPositions, gapOf, isReplaced, onVerdict } from '@ottla/client/parts'
+import { gapOf, isReplaced, onVerdict } from '@ottla/client/parts'
 import type { SourceContext, SourcePosition } from '@ottla/connect'
-import { rereadTruncated, TombstoneWatch, withTruncation } from '@ottla/connect/parts'
+import { checkOnline, TombstoneWatch, withTruncation } from '@ottla/connect/parts'
 
 const INSPECT_EVERY_MS = 15_000
 
@@ -99,9 +99,9 @@ export class SourcePositions {
         const { topicId, restoreEpoch, nextOffset = 0 } = place
         return { ...nameOf(place), offset: nextOffset, topicId, restoreEpoch }
       })
-      const found = await checkPositions(this.#client.cluster, positions, { signal: this.#context.signal })
-      const reset = this.#resetsToStart ? await rereadTruncated(this.#client, found) : found
-      const verdicts = reset.map((verdict, at) => withTruncation(verdict, doubted[at]![1]))
+      const options = { signal: this.#context.signal, resetsToStart: this.#resetsToStart }
+      const found = await checkOnline(this.#client, positions, options)
+      const verdicts = found.map((verdict, at) => withTruncation(verdict, doubted[at]![1]))
       // A task that stops here must find the truncation again, even if the log has grown by then.
       for (const { kind, before, next } of verdicts)
         if (kind === 'truncated')
@@ -161,7 +161,7 @@ export class SourcePositions {
     reportGap?.(gaps)
     for (const place of skipping) place.skippedFrom = undefined
     this.#inspectAtMs = platform.clock.monotonicMs() + INSPECT_EVERY_MS
-    // The consumer's position is after transaction markers. An offline partition must not hold up the others.
+    // The consumer's position is after transaction markers, but a partition without a leader may have none.
     const online = places.filter(
       ({ topic, partition }) => (this.#client.metadata.snapshot.partition(topic, partition)?.leader ?? -1) >= 0,
     )

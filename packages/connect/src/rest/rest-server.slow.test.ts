@@ -49,6 +49,15 @@ const ported = defineSink({
   },
   start: () => ({ put: () => {} }),
 })
+const lossy = defineSource({
+  name: 'Lossy',
+  version: '1',
+  settings: { url: z.string().describe('Holds a password.') },
+  start: ({ url }, { reportGap }) => {
+    reportGap!({ code: 'ROWS_SKIPPED', subject: url })
+    return { poll: async () => [] }
+  },
+})
 let broker: DiskBroker
 let leader: RunningWorker
 let follower: RunningWorker
@@ -58,7 +67,11 @@ function start(properties: Properties): Promise<RunningWorker> {
     defineLogger({ isEnabled: () => true, write: (...line) => log.push(inspect(line, { depth: 9 })) }),
   )
   const common = { 'bootstrap.servers': broker.bootstrap, listeners: 'http://127.0.0.1:0', ...textConverters }
-  return startWorker({ plugins: [counting.plugin, leaky, ported], platform, properties: { ...common, ...properties } })
+  return startWorker({
+    plugins: [counting.plugin, leaky, lossy, ported],
+    platform,
+    properties: { ...common, ...properties },
+  })
 }
 
 beforeAll(async () => {
@@ -303,4 +316,21 @@ test('a standalone worker runs a connector with unsupported settings, unless it 
   } finally {
     await worker.stop()
   }
+})
+
+test('lists a gap without its secrets, and any worker takes its acknowledgement', async () => {
+  const config = {
+    'connector.class': 'Lossy',
+    url: `\${file:${join(folder, 'secrets')}:password}`,
+    'task.on.gap': 'stop',
+  }
+  await ask(leader, 'PUT /connectors/lossy/config', config)
+  const list = async (path: string) => JSON.parse((await ask(follower, `GET ${path}`)).text).gaps
+  const state = () => leader.herder.status('lossy')?.tasks[0]?.state
+  await waitFor(async () => expect([state(), await list('/gaps')]).toMatchObject(['FAILED', [{ subject: '[hidden]' }]]))
+  const acknowledge = `POST /connectors/lossy/gaps/${(await list('/connectors/lossy/gaps'))[0].id}/acknowledge`
+  expect(await statusOf(follower, acknowledge, undefined, { authorization: '' })).toBe(401)
+  expect(await statusOf(follower, 'POST /connectors/lossy/gaps/other/acknowledge')).toBe(404)
+  expect(await statusOf(follower, acknowledge)).toBe(204)
+  await waitFor(async () => expect([state(), await list('/gaps')]).toEqual(['RUNNING', []]))
 })

@@ -50,6 +50,14 @@ export class ConnectorGaps {
     return this.#listOf(task).filter(({ hasStopped }) => hasStopped)
   }
 
+  /** Notes that a task goes on after the gaps at which it had stopped. They stay open. */
+  async release(task: number): Promise<void> {
+    const { notes } = this.#parts
+    const reported = notes.all<Reported>('gap', this.#connector)
+    const changes = this.listStopping(task).map(({ id }) => [id, { ...reported.get(id), hasStopped: false }])
+    if (changes.length > 0) await notes.put('gap', this.#connector, Object.fromEntries(changes))
+  }
+
   isAcknowledged(gap: Gap): boolean {
     return this.#ledger().isAcknowledged(gap)
   }
@@ -66,7 +74,11 @@ export class ConnectorGaps {
       )
       if (entry === null) writes.push(notes.put('acknowledged', this.#connector, { [id]: null }))
     }
-    new GapLedger({ clock: platform.clock, entries: this.entries, logger, save }).report(gap, policy)
+    // The ledger does not save a recent gap again, but this one has to show that it has stopped its task.
+    const entries = this.entries.map((entry) =>
+      policy === 'stop' && !entry.hasStopped ? { ...entry, lastMs: 0 } : entry,
+    )
+    new GapLedger({ clock: platform.clock, entries, logger, save }).report(gap, policy)
     await Promise.all(writes).catch((error: unknown) => logger.warn({ error }, 'could not store a gap'))
   }
 

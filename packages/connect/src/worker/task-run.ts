@@ -104,11 +104,10 @@ export class TaskRun extends JobRun {
     if (policyOf(spec.worker, spec.connector) === 'stop') await this.#rejectOpenGaps()
     const offsets = await openOffsets(parts, spec.connector)
     this.#offsets = offsets
-    this.#gaps
-      .adoptEarlier(this.taskId)
-      .catch((error: unknown) =>
-        parts.platform.logger.warn({ ...this.fields, error }, "could not read a task's earlier gaps"),
-      )
+    // The task does not wait for these, because a source's open transaction can delay the store.
+    Promise.all([this.#gaps.release(this.taskId), this.#gaps.adoptEarlier(this.taskId)]).catch((error: unknown) =>
+      parts.platform.logger.warn({ ...this.fields, error }, "could not update a task's earlier gaps"),
+    )
     try {
       signal.throwIfAborted()
       const { logger } = contextOf(parts, { properties: spec.connector, secrets: spec.secrets }, signal)

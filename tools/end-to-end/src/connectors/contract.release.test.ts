@@ -285,21 +285,6 @@ describe.skipIf(isMissing)(
       await trial.expectCopies()
     })
 
-    test('after retention overtook the sinks, which all say so', async () => {
-      const trial = await new Trial('expired').createTopic(1)
-      await trial.write('before')
-      await trial.start()
-      await trial.expectCopies()
-      await trial.stop()
-      await client.produce('expired', [encode({ id: 'lost', version: 'expired' })])
-      await trial.write('after')
-      await client.admin.topics.deleteRecords([{ topic: 'expired', partition: 0, offset: IDS.length + 1 }])
-      await trial.command('PUT', 'resume')
-      for (const name of destinations.keys()) await trial.expectTrace(name, 'deleted before they were read')
-      await trial.configure('table', { 'tables.on.gap': 'continue' })
-      await trial.expectCopies()
-    })
-
     test.each(['linked', 'restored'])('after the topic was %s into another cluster', async (topic) => {
       const trial = await new Trial(topic).createTopic(1, { 'remote.storage.enable': 'true', 'segment.ms': '1000' })
       await trial.write('first')

@@ -54,9 +54,14 @@ export function connectorProject(
       'build.mjs': BUILD_SCRIPT,
       'src/index.ts': source,
       'src/index.test.ts': test,
-      'connector.properties': [`name=${folder}`, `connector.class=${className}`, ...settings, ...converters, ''].join(
-        '\n',
-      ),
+      'connector.properties': [
+        `name=${folder}`,
+        `connector.class=${className}`,
+        'task.on.gap=stop',
+        ...settings,
+        ...converters,
+        '',
+      ].join('\n'),
       '.gitignore': 'node_modules/\nbuild/\ndist/\n',
       'README.md': `# ${packageName}
 

@@ -1,11 +1,14 @@
-import { type Partitioner, succeeded } from '@ottla/client'
+import { SimulatedCluster } from '@ottla/broker/testing'
+import { Client, type Partitioner, succeeded } from '@ottla/client'
 import { RetriableError } from '@ottla/connect-data'
+import { World } from '@ottla/platform/simulated'
 import { partitionForKey } from '@ottla/protocol'
 import { expect, test } from 'vitest'
 import type { SinkTask } from '../../define/connector.ts'
 import { defineSink } from '../../define/define.ts'
 import { uniqueTopicOf } from '../../record.ts'
-import { type SimulatedConnect, simulateConnect } from '../../testing/simulated-connect.ts'
+import { type SimulatedConnect, simulateConnect, smallBroker, textConverters } from '../../testing/simulated-connect.ts'
+import { startWorker } from '../../worker/start-worker.ts'
 
 async function startSink({ start, world }: SimulatedConnect, task: SinkTask, settings = {}) {
   const tasks = (_settings: unknown, length: number) => Array.from({ length }, () => ({}))
@@ -362,6 +365,10 @@ test('stops at a gap with task.on.gap=stop, also after a restart, until the gap 
     expect(seen).toEqual([])
     await herder.putConnector('s', { 'connector.class': 'Own', topics: 'in', 'task.on.gap': 'continue' })
     await eventually(() => expect(seen).toEqual(['c']))
+    await herder.putConnector('s', { 'connector.class': 'Own', topics: 'in', 'task.on.gap': 'stop' })
+    await client.produce('in', [{ value: 'd' }])
+    await eventually(() => expect(seen).toEqual(['c', 'd']))
+    expect(await herder.gaps()).toMatchObject([{ code: 'READER_OVERTAKEN', hasStopped: false }])
   }))
 
 test.each([
@@ -430,3 +437,39 @@ test('tells a sink that holds its commits when all tasks wait for them', { tags:
     await eventually(() => expect(seen).toEqual([0, 1]))
   }),
 )
+
+test('opens its other partitions while one is offline', { tags: 'slow' }, async () => {
+  const world = new World(1)
+  const settings = { ...smallBroker, 'offsets.topic.replication.factor': '2' }
+  const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1], brokerIds: [1, 2], settings })
+  await world.run(async () => {
+    await cluster.start()
+    const client = new Client({ bootstrapServers: 'node-1:9092', platform: world.node('test').platform })
+    succeeded(await client.admin.topics.create([{ name: 'in', assignment: [[1], [2]] }]))
+    await client.produce(
+      'in',
+      [0, 1].map((partition) => ({ partition, value: 'a' })),
+    )
+    await client.admin.groups.commit(
+      'connect-s',
+      [0, 1].map((partition) => ({ topic: 'in', partition, offset: 0 })),
+    )
+    await cluster.stop([2])
+    const seen: unknown[] = []
+    const put: SinkTask['put'] = (records) => {
+      for (const { partition } of records) seen.push(partition)
+    }
+    const { herder } = await startWorker({
+      plugins: [defineSink({ name: 'Own', version: '1', settings: {}, start: () => ({ put, needsKeyOrder: false }) })],
+      platform: world.node('worker').platform,
+      rest: false,
+      properties: { 'bootstrap.servers': 'node-1:9092', ...textConverters },
+    })
+    await herder.putConnector('s', { 'connector.class': 'Own', topics: 'in' })
+    await world.sleep(20_000)
+    expect(seen).toEqual([0])
+    await cluster.start([2])
+    await world.sleep(20_000)
+    expect([seen, await herder.gaps()]).toEqual([[0, 1], []])
+  })
+})

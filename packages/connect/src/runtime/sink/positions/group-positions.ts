@@ -1,5 +1,5 @@
 import type { Position, Verdict } from '@ottla/client'
-import { checkPositions, gapOf, isReplaced, onVerdict } from '@ottla/client/parts'
+import { gapOf, isReplaced, onVerdict } from '@ottla/client/parts'
 import { minOf } from '@ottla/platform'
 import type { PartitionOffset } from '../../../define/connector.ts'
 import type { Pipeline } from '../../pipeline.ts'
@@ -8,7 +8,7 @@ import { keyOf, nameOf, parseOrigin, type SinkPartition } from '../sink-partitio
 import { loadIncarnations } from './incarnations.ts'
 import type { SinkParts, SinkPositions } from './sink-positions.ts'
 import { TombstoneWatch } from './tombstone-watch.ts'
-import { rereadTruncated, withTruncation } from './truncation.ts'
+import { checkOnline, withTruncation } from './verdicts.ts'
 
 /** The fields of a position that the group does not keep. Its offsets even vanish with their topic. */
 interface Note extends Pick<Position, 'clusterId' | 'topicId' | 'restoreEpoch' | 'caughtUpMs'> {
@@ -121,11 +121,9 @@ export class GroupPositions implements SinkPositions {
 
   #check(positions: readonly Position[]): Promise<Verdict[]> {
     const { scope, input } = this.#parts
-    const { client } = input.log
-    return scope.retrying(async () => {
-      const verdicts = await checkPositions(client.cluster, positions, { signal: scope.signal })
-      return input.resetsToStart ? rereadTruncated(client, verdicts) : verdicts
-    })
+    return scope.retrying(() =>
+      checkOnline(input.log.client, positions, { signal: scope.signal, resetsToStart: input.resetsToStart }),
+    )
   }
 
   /** The consumer knows the leader epochs, so it also notices a log that has grown again. */

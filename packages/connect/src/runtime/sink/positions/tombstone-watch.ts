@@ -53,7 +53,9 @@ export class TombstoneWatch {
 
   /** Notes the positions of a commit. */
   async measure(positions: readonly PartitionOffset[]): Promise<void> {
-    const compacted = await this.#selectCompacted(positions)
+    const { snapshot } = this.#client.metadata
+    const online = positions.filter(({ topic, partition }) => snapshot.partition(topic, partition)?.leader !== -1)
+    const compacted = await this.#selectCompacted(online)
     if (compacted.length === 0) return
     const nowMs = this.#context.platform.clock.now()
     const ends = await this.#client.admin.partitions.offsetsAt(compacted.map(nameOf), 'latest', 'read-committed')
