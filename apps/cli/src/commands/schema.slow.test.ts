@@ -175,6 +175,7 @@ it("keeps two teams' common.json apart, and leaves the subject of a registered r
 })
 
 it.each([
+  ['lib/unit.json', { type: 'string' }, 'b.json', { items: { $ref: 'file://unit.json' } }],
   [
     'lib/geo/point.proto',
     'syntax = "proto3"; message Point {}',

@@ -158,9 +158,11 @@ function findReferencedFile(
   if (from.schemaType === 'PROTOBUF') return includes.findPath(name) ?? inFoldersAbove(folder, name)
   if (from.schemaType === 'JSON') {
     const address = addressOf(name, from.text)
-    const file = join(folder, decoded(relativeTo(from.text, address) ?? name))
+    // `file://common.json` is not a valid URL of a file, but some teams use it for a relative path.
+    const local = name.replace(/^file:(?:\/\/)?(?!\/)/, '')
+    const file = join(folder, decoded(relativeTo(from.text, address) ?? local))
     if (isFile(file)) return file
-    const path = decoded(URL.canParse(address) ? new URL(address).pathname : name)
+    const path = decoded(local === name && URL.canParse(address) ? new URL(address).pathname : local)
     return (
       othersIn(folder, from.path, ['.json']).find((other) => idOf(other) === address) ??
       includes.findDefinition(address, from.path, idsOf) ??

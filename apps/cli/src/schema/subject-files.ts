@@ -92,7 +92,8 @@ export async function placeReferences(
   parent: SubjectFile,
 ): Promise<{ readonly name: string; readonly subject: string; readonly target: SubjectFile }[]> {
   const { root = parent, file } = parent
-  const isRelative = ({ name }: FileReference) => file.schemaType === 'JSON' && !URL.canParse(name)
+  const isRelative = ({ name }: FileReference) =>
+    file.schemaType === 'JSON' && (!URL.canParse(name) || name.startsWith('file:'))
   const latest = file.references.some(isRelative) ? await findLatest(registry, parent.subject) : undefined
   return file.references.map((reference) => {
     const { name } = reference

@@ -316,6 +316,25 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await expect.poll(() => textOf('ins'), WITHIN).toContain('"coupon"')
     })
 
+    test('reads Protobuf that has no schema id, and follows a subject to its topic', async () => {
+      await create('readings')
+      await client.produce('readings', [{ value: Buffer.of(8, 21) }])
+      await open('/schemas')
+      await press('Register schema')
+      await dialog().getByLabel('Format').selectOption('PROTOBUF')
+      await dialog().getByLabel('Subject').fill('readings-value')
+      await dialog().locator('[name=schema]').fill('syntax = "proto3"; message Reading { int32 celsius = 1; }')
+      await dialog().locator('[type=submit]').click()
+      await page.locator('pre .name', { hasText: 'message' }).waitFor()
+      await follow('readings')
+      await page.getByLabel('Value type').selectOption('protobuf')
+      await page.getByLabel('Value subject').fill('readings-value')
+      await press('Search')
+      await expectRows('{"celsius":21}')
+      await page.getByLabel('Value type').selectOption('')
+      await expectRows('0x0815')
+    })
+
     test('sees a binary key as a number, and keeps the key and line endings when editing a message', async () => {
       await create('letters')
       const key = Buffer.from('0020000000000001', 'hex')
