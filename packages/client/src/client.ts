@@ -537,12 +537,6 @@ function configOf(options: ClientOptions) {
   return parseSettings(settings, options, {
     owner: 'client',
     others: ownOptions,
-    elsewhere: {
-      brokers: 'bootstrapServers',
-      bootstrapBrokers: 'bootstrapServers',
-      ssl: "securityProtocol: 'SSL' or 'SASL_SSL'",
-      tls: "securityProtocol: 'SSL' or 'SASL_SSL'",
-    },
     withoutEffect: isWithoutEffect,
   })
 }

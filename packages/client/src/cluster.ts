@@ -12,9 +12,9 @@ import type { LeaderHint, MetadataSnapshot, NodeEndpoint, TopicMetadata } from '
 import { ClientMetrics } from './metrics/client-metrics.ts'
 import type { OwnCodecs } from './own-codecs.ts'
 import { retrying } from './retry.ts'
+/** The dependencies and settings of a `Cluster`. */ import { SetupWarnings } from './setup-warnings.ts'
 import type { Tracing } from './tracing/tracing.ts'
 
-/** The dependencies and settings of a `Cluster`. */
 export interface ClusterOptions {
   readonly clock: Clock
   readonly random: Random
@@ -67,6 +67,7 @@ export class Cluster {
   /** `retry.backoff.ms` and `retry.backoff.max.ms`. */
   readonly backoff: BackoffOptions
   readonly requestTimeoutMs: number
+  readonly setupWarnings = new SetupWarnings(this)
   readonly #options: ClusterOptions
   readonly #pool: ConnectionPool
   readonly #refresher: MetadataRefresher
@@ -79,6 +80,7 @@ export class Cluster {
     this.#options = options
     this.clock = options.clock
     this.metadataHolder = new ClusterMetadata(options.clock, options.logger)
+    this.metadataHolder.listen((metadata) => this.setupWarnings.onMetadata(metadata))
     this.random = options.random
     this.logger = options.logger
     this.backoff = {
@@ -254,6 +256,7 @@ export class Cluster {
   /** Closes all connections and rejects the requests in flight. */
   async close(): Promise<void> {
     this.#isClosed = true
+    this.setupWarnings.stop()
     this.#keeping?.cancel()
     await this.#pool.close()
   }
@@ -275,8 +278,13 @@ export class Cluster {
     const isChecked =
       this.#options.checksCluster && this.#options.isRebootstrapping && id !== undefined && clusterId !== null
     try {
-      return await this.#pool.get(host, port, purpose, isChecked ? { clusterId, nodeId: id } : undefined)
+      const connection = await this.#pool.get(host, port, purpose, isChecked ? { clusterId, nodeId: id } : undefined)
+      if (id !== undefined) this.setupWarnings.onAdvertised({ host, port }, true)
+      return connection
     } catch (error) {
+      const isBootstrap = this.#options.bootstrap.some((one) => one.host === host && one.port === port)
+      if (id !== undefined && !isBootstrap && error instanceof ConnectionError && error.kind === 'unreachable')
+        this.setupWarnings.onAdvertised({ host, port }, false)
       if (isMisrouted(error) && this.metadata.brokers.size > 0) {
         this.logger?.warn({ error }, 'reached the wrong broker; returning to the bootstrap servers')
         this.metadataHolder.replace(this.metadata.withoutBrokers())

@@ -1,6 +1,7 @@
 import { measureEditDistance } from '@ottla/platform'
 import type { CamelCase } from '@ottla/platform/config'
 import { ClientError } from '../errors.ts'
+import { replacements, unneeded } from './other-clients.ts'
 import type { ClientSetting, ClientSettingTable } from './setting.ts'
 
 type ValueOf<One> = One extends ClientSetting<infer Value> ? Value : never
@@ -53,8 +54,9 @@ export function parseSettings<Table extends ClientSettingTable>(
     const name = names.get(option)
     if (name === undefined && withoutEffect(option)) continue
     if (name === undefined) {
-      const near = elsewhere[option] ?? nearest(option, [...names.keys(), ...others])
-      problems.push(`${option} is not a ${owner} setting${near === undefined ? '' : `; did you mean ${near}?`}`)
+      const near = elsewhere[option] ?? replacements.get(option) ?? nearest(option, [...names.keys(), ...others])
+      const hint = unneeded.has(option) ? '; remove it' : near === undefined ? '' : `; did you mean ${near}?`
+      problems.push(`${option} is not a ${owner} setting${hint}`)
       continue
     }
     const before = given.get(name)

@@ -17,7 +17,7 @@ async function setUp({ stub }, handlers = {}) {
     fetcher,
     source,
     committer,
-    finder: { find: vi.fn() },
+    finder: { noteEnds: vi.fn(), find: vi.fn() },
     isSubscribed: () => true,
   })
   await assignment.take([t0])

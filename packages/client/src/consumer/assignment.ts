@@ -146,6 +146,7 @@ export class Assignment implements AssignmentOwner {
     this.#pauses.apply(this.#partitions)
     this.applySubscription()
     // Fetching starts only after `onAssigned`, so that the application can seek first.
+    if (handlers.onAssigned !== undefined && !isManual) await finder.noteEnds(taken)
     await this.#notify(taken, () => handlers.onAssigned?.(partitions))
     for (const partition of taken) {
       if (!this.#isCurrent(partition)) continue

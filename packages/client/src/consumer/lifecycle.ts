@@ -79,6 +79,9 @@ export class Lifecycle {
 
   async assign(partitions: readonly TopicPartition[]): Promise<void> {
     const { assignment } = this.#parts
+    // A record may only serve to name its partition.
+    if (partitions.some((one) => 'offset' in one && !('timestampMs' in one)))
+      this.#cluster.logger?.warn({}, 'assign ignores offsets: call seek(partition, offset) after it')
     this.#reading.passAbandoned()
     this.#reading.finishDelivered()
     await this.#parts.switchToManualAssignment()

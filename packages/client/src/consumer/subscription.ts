@@ -1,4 +1,5 @@
 import type { MetadataSnapshot } from '../metadata-snapshot.ts'
+import { joinPatterns } from './topics.ts'
 
 /** Syntax that RE2 reads differently: POSIX classes, a class that starts with `]`, and escapes such as `\pL`. */
 const DIALECT_SYNTAX = /\[:|\[\^?]|\\(?![bdsw])[a-z]/i
@@ -23,8 +24,7 @@ export class Subscription {
     const { pattern } = this
     const options = { excludesInternal: this.#excludesInternal }
     if (pattern === undefined) return new Subscription([...this.names, ...names], options)
-    const quoted = names.map((name) => name.replaceAll('.', '\\.')).join('|')
-    return new Subscription(new RegExp(`${pattern.source}|^(?:${quoted})$`, pattern.flags), options)
+    return new Subscription(joinPatterns([pattern], names), options)
   }
 
   /** A pattern may match any topic if the coordinator, which uses RE2, could read it differently. */

@@ -32,6 +32,11 @@ export class TopicLookup {
     this.#stopListening ??= cluster.onMetadata((now, before) => this.#check(now, before))
     const topics = names.filter((topic) => cluster.metadata.topic(topic) === undefined)
     if (topics.length > 0) void this.#lookUp(topics)
+    for (const topic of topics)
+      cluster.setupWarnings.awaitTopic(
+        topic,
+        () => this.#stopListening !== undefined && [...this.#options.topics()].includes(topic),
+      )
   }
 
   stop(): void {

@@ -1,11 +1,12 @@
+import { ClientError } from '../errors.ts'
 import type { Deserializer, Topic } from '../serde/index.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
 
 // biome-ignore lint/suspicious/noExplicitAny: the key and value types are inferred from each topic
 type AnyTopic = Topic<any, any>
 
-/** What a consumer subscribes to: typed topics, topic names, or a pattern. */
-export type TopicSelection = string | AnyTopic | RegExp | readonly (string | AnyTopic)[]
+/** What a consumer subscribes to: typed topics, topic names and patterns. */
+export type TopicSelection = string | AnyTopic | RegExp | readonly (string | AnyTopic | RegExp)[]
 
 type RecordOfOne<One, K, V> =
   One extends Topic<infer TopicKey, infer TopicValue> ? ConsumedRecord<TopicKey, TopicValue> : ConsumedRecord<K, V>
@@ -36,10 +37,21 @@ export function readSelection(selection: TopicSelection): {
   readonly wanted: readonly string[] | RegExp
   readonly deserializers: ReadonlyMap<string, TopicDeserializers>
 } {
-  if (selection instanceof RegExp) return { wanted: selection, deserializers: new Map() }
-  const list = (Array.isArray(selection) ? selection : [selection]) as readonly (string | AnyTopic)[]
+  const all = (Array.isArray(selection) ? selection : [selection]) as readonly (string | AnyTopic | RegExp)[]
+  const patterns = all.filter((one) => one instanceof RegExp)
+  const list = all.filter((one): one is string | AnyTopic => !(one instanceof RegExp))
+  const names = list.map((one) => (typeof one === 'string' ? one : one.name))
   return {
-    wanted: list.map((one) => (typeof one === 'string' ? one : one.name)),
+    wanted: patterns.length === 0 ? names : joinPatterns(patterns, names),
     deserializers: new Map(list.flatMap((one) => (typeof one === 'string' ? [] : [[one.name, one] as const]))),
   }
+}
+
+/** Returns one pattern for all of these, because a group member can have only one. */
+export function joinPatterns(patterns: readonly RegExp[], names: readonly string[]): RegExp {
+  const flags = new Set(patterns.map((one) => one.flags.replace(/[gy]/g, '')))
+  if (flags.size > 1)
+    throw new ClientError('invalid-argument', `the patterns ${patterns.join(', ')} must have the same flags`)
+  const quoted = names.length === 0 ? [] : [`^(?:${names.map((name) => name.replaceAll('.', '\\.')).join('|')})$`]
+  return new RegExp([...patterns.map(({ source }) => source), ...quoted].join('|'), [...flags][0])
 }

@@ -28,6 +28,10 @@ export interface RecordToPlace {
 export type Partitioner =
   'default' | 'round-robin' | 'consistent-random' | ((record: RecordToPlace) => number | undefined)
 
+export function isPartitioner(value: unknown): value is Partitioner {
+  return typeof value === 'function' || ['default', 'round-robin', 'consistent-random'].includes(value as string)
+}
+
 export interface PartitionerOptions {
   readonly partitioner: Partitioner
   readonly ignoresKeys: boolean

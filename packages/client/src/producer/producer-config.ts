@@ -1,7 +1,9 @@
+import type { Logger } from '@ottla/platform'
 import { isWithoutEffect } from '../config/client-settings.ts'
 import { type ConfigOf, type OptionsOf, parseSettings } from '../config/parse-settings.ts'
 import { producerSettings } from '../config/producer-settings.ts'
 import { ClientError } from '../errors.ts'
+import { isPartitioner } from './partitioner.ts'
 
 export type ProducerConfig = ConfigOf<typeof producerSettings>
 export type ProducerSettingOptions = OptionsOf<typeof producerSettings>
@@ -65,4 +67,20 @@ export function parseProducerOptions(options: ProducerSettingOptions): ProducerC
     enableIdempotence: config.enableIdempotence && obstacles.length === 0,
     deliveryTimeoutMs: Math.max(config.deliveryTimeoutMs, shortest),
   })
+}
+
+/** Released programs pass these, and honouring a partitioner now would move their keys. */
+export function warnOfIneffectiveOptions(logger: Logger | undefined, options: object, config: ProducerConfig): void {
+  const given = options as Readonly<Record<string, unknown>>
+  const warn = (setting: string, reason: string) => logger?.warn({ setting }, `a setting has no effect: ${reason}`)
+  if (config.compressionLz4Level !== producerSettings['compression.lz4.level'].defaultValue)
+    warn('compression.lz4.level', 'the lz4 codec has one level')
+  // That is librdkafka's name for the default.
+  if (given.partitioner != null && given.partitioner !== 'murmur2_random' && !isPartitioner(given.partitioner))
+    warn(
+      'partitioner',
+      "keys are placed by murmur2, as in Java. The partitioner can be a function, 'round-robin', or 'consistent-random', which places keys as librdkafka's default does",
+    )
+  if (given['partitioner.class']) warn('partitioner.class', 'use the partitioner option')
+  if (given['interceptor.classes']) warn('interceptor.classes', 'use the interceptors option')
 }

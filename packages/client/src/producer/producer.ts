@@ -2,7 +2,6 @@ import { KafkaError } from '@ottla/protocol'
 import type { CompressionType } from '@ottla/protocol/compression'
 import { abortable } from '../abortable.ts'
 import type { Cluster } from '../cluster.ts'
-import { producerSettings } from '../config/producer-settings.ts'
 import { warnOfCloseOptions, warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { checkOffsets } from '../consumer/offsets/check-offsets.ts'
 import { ClientError } from '../errors.ts'
@@ -11,9 +10,14 @@ import { Accumulator } from './batching/accumulator.ts'
 import { NO_IDENTITY, ProducerIdentity } from './identity.ts'
 import type { ProducerInterceptor } from './interceptor.ts'
 import { PartialSendError } from './partial-send-error.ts'
-import type { Partitioner } from './partitioner.ts'
+import { isPartitioner, type Partitioner } from './partitioner.ts'
 import type { ProducedBatch, ProducedRecord } from './produced-record.ts'
-import { type ProducerConfig, type ProducerSettingOptions, parseProducerOptions } from './producer-config.ts'
+import {
+  type ProducerConfig,
+  type ProducerSettingOptions,
+  parseProducerOptions,
+  warnOfIneffectiveOptions,
+} from './producer-config.ts'
 import type { RecordToSend } from './queued-send.ts'
 import { warnOfMisspeltFields } from './record-fields.ts'
 import { Sender } from './sender.ts'
@@ -93,16 +97,14 @@ export class Producer {
   /** `onClosed` tells the client that created this producer that it has closed. */
   constructor(cluster: Cluster, options: ProducerOptions = {}, onClosed: () => void = () => undefined) {
     const config = parseProducerOptions(options)
-    if (config.compressionLz4Level !== producerSettings['compression.lz4.level'].defaultValue) {
-      cluster.logger?.warn({ setting: 'compression.lz4.level' }, 'a setting has no effect: the lz4 codec has one level')
-    }
+    warnOfIneffectiveOptions(cluster.logger, options, config)
     this.#cluster = cluster
     this.#config = config
     this.#interceptors = options.interceptors ?? []
     this.#accumulator = new Accumulator({
       cluster,
       config,
-      partitioner: options.partitioner ?? 'default',
+      partitioner: isPartitioner(options.partitioner) ? options.partitioner : 'default',
       onDue: (queue) => this.#sender.due(queue),
       onUnsendable: (batch, error) => this.#sender.drop(batch, error),
       onGivenUp: (error) => this.#transactions?.onBatchFailed(error),

@@ -120,6 +120,8 @@ export class StubCluster {
     return this.metadataHolder.listen(listener)
   }
 
+  readonly setupWarnings = { awaitTopic: () => undefined }
+
   keepFresh(): () => void {
     return () => undefined
   }

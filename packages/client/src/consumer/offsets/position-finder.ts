@@ -1,4 +1,4 @@
-import { backoffAfter } from '@ottla/platform'
+import { backoffAfter, endsWithin } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import type { Cluster } from '../../cluster.ts'
 import { ClientError, isRetriableError } from '../../errors.ts'
@@ -8,7 +8,7 @@ import { describeVerdict, LostPositionError, onVerdict, type Verdict } from '../
 import type { AssignedPartition } from '../fetch/assigned-partition.ts'
 import type { CoordinatorLink } from '../group/group-protocol.ts'
 import { fetchGroupOffsets } from './group-offsets.ts'
-import { EARLIEST, LATEST, listOffsets } from './list-offsets.ts'
+import { EARLIEST, type FoundOffset, LATEST, listOffsets } from './list-offsets.ts'
 import type { OffsetReset } from './offset-reset.ts'
 import { partitionKey } from './topic-partition.ts'
 
@@ -30,6 +30,9 @@ export interface PositionFinderOptions {
   readonly onFailed: (error: unknown) => void
 }
 
+/** An offline partition must not hold up a rebalance for longer. */
+const NOTE_ENDS_MS = 2_000
+
 /** A position that a broker has rejected, or whose topic has another ID now. */
 interface Loss {
   readonly position: Position
@@ -49,6 +52,7 @@ export class PositionFinder {
   readonly #options: PositionFinderOptions
   /** Partitions whose position was out of range. They skip the committed offset, which would be out of range too. */
   readonly #lost = new WeakMap<AssignedPartition, Loss>()
+  readonly #ends = new WeakMap<AssignedPartition, FoundOffset>()
   readonly #requested = new WeakSet<AssignedPartition>()
   /** The number of partitions that each subscribed topic had when the consumer began to read it. */
   #firstCounts = new Map<string, number>()
@@ -74,6 +78,24 @@ export class PositionFinder {
       if (this.#isDue && !this.#isClosed) void this.find()
     })
     return this.#search
+  }
+
+  /**
+   * Notes the end offsets of partitions that may start at `latest`. `onAssigned` may announce that the consumer is ready,
+   * and the records that follow must not be skipped. It never rejects.
+   */
+  async noteEnds(arriving: readonly AssignedPartition[]): Promise<void> {
+    const { cluster, resetOf, isCommittedOnly } = this.#options
+    const latest = arriving.filter(({ topic }) => resetOf(topic).kind === 'latest')
+    if (latest.length === 0) return
+    const wanted = latest.map(({ topic, partition }) => ({ topic, partition, timestamp: LATEST }))
+    const noting = listOffsets(cluster, wanted, { timeoutMs: NOTE_ENDS_MS, isCommittedOnly }).then(
+      (found) => {
+        for (const one of latest) if (one.state === 'arriving') this.#ends.set(one, found.get(partitionKey(one))!)
+      },
+      (error: unknown) => cluster.logger?.debug({ error }, 'could not look up end offsets before onAssigned'),
+    )
+    await endsWithin(cluster.clock, NOTE_ENDS_MS, noting)
   }
 
   /** Handles a position that is out of range or from another topic, or a log that was truncated below the position. */
@@ -300,8 +322,11 @@ export class PositionFinder {
     for (const partition of without) {
       const { offset, leaderEpoch } = ends.get(partitionKey(partition)) ?? found.get(partitionKey(partition))!
       const wantedOffset = ends.has(partitionKey(partition)) ? wantedOffsetOf(partition) : -1
-      if (wantedOffset >= 0 && wantedOffset < offset) place(partition, wantedOffset, -1)
+      const noted = this.#lossOf(partition) ? undefined : this.#ends.get(partition)
+      if (noted !== undefined && noted.offset < offset) place(partition, noted.offset, -1)
+      else if (wantedOffset >= 0 && wantedOffset < offset) place(partition, wantedOffset, -1)
       else place(partition, offset, leaderEpoch)
+      this.#ends.delete(partition)
     }
     // These may have been added while the group was stopped, but Kafka does not store when a partition was created.
     const skipping = late.filter((one) => !added.has(one) && found.get(partitionKey(one))!.offset > 0)

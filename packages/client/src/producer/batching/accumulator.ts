@@ -335,6 +335,7 @@ export class Accumulator {
     if (queued.isSuspended) return false
     if (topic.queues.length === 0) {
       this.#refreshMetadata(topic)
+      this.#options.cluster.setupWarnings.awaitTopic(topic.name, () => !send.isDone)
       return false
     }
     try {
@@ -539,7 +540,9 @@ export class Accumulator {
         cause,
       })
     }
-    if (queued.ready === undefined || queued.isSuspended) {
+    // A send also waits for whatever holds up the first one.
+    const first = topic.blocked[0] ?? queued
+    if (first.ready === undefined || first.isSuspended) {
       return new ClientError(
         'timeout',
         `a metadata request, a serializer or a send before it took longer than ${maxBlockMs} ms (max.block.ms)`,

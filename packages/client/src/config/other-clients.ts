@@ -1,0 +1,78 @@
+const DELIVERY_REPORTS = 'the promise that send returns'
+const EVENTS = 'the logger option, and the errors that calls throw'
+const SECURE = "securityProtocol: 'SSL' or 'SASL_SSL'"
+
+/** What to use in place of a setting of librdkafka, Platformatic's client or KafkaJS. `docs/migrate/librdkafka.md` has the main ones. */
+export const replacements: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    'metadata.broker.list': 'bootstrapServers',
+    brokers: 'bootstrapServers',
+    bootstrapBrokers: 'bootstrapServers',
+    ssl: SECURE,
+    tls: SECURE,
+    'sasl.mechanisms': 'sasl.mechanism',
+    'sasl.username': 'sasl: { mechanism, username, password }',
+    'sasl.password': 'sasl: { mechanism, username, password }',
+    'sasl.oauthbearer.client.id': 'sasl.oauthbearer.client.credentials.client.id',
+    'sasl.oauthbearer.client.secret': 'sasl.oauthbearer.client.credentials.client.secret',
+    'ssl.ca.location': 'ssl.truststore.location',
+    'ssl.ca.pem': 'ssl.truststore.certificates',
+    'ssl.certificate.location': 'ssl.keystore.location, with the key and the certificate in one PEM file',
+    'ssl.key.location': 'ssl.keystore.location, with the key and the certificate in one PEM file',
+    'ssl.certificate.pem': 'ssl.keystore.certificate.chain',
+    'ssl.key.pem': 'ssl.keystore.key',
+    'socket.timeout.ms': 'request.timeout.ms',
+    timeout: 'request.timeout.ms',
+    connectTimeout: 'socket.connection.setup.timeout.ms',
+    'topic.metadata.refresh.interval.ms': 'metadata.max.age.ms',
+    retryDelay: 'retry.backoff.ms',
+    debug: 'the logger option',
+    log_level: 'the logger option',
+    event_cb: EVENTS,
+    'statistics.interval.ms': 'client.metrics()',
+
+    'request.required.acks': 'acks',
+    'compression.codec': 'compression.type',
+    compression: 'compression.type',
+    'compression.level': 'compression.gzip.level or compression.zstd.level',
+    'queue.buffering.max.ms': 'linger.ms',
+    'queue.buffering.max.kbytes': 'buffer.memory, in bytes',
+    'queue.buffering.max.messages': 'buffer.memory, in bytes',
+    'batch.num.messages': 'batch.size, in bytes',
+    'message.max.bytes': 'max.request.size',
+    'message.timeout.ms': 'delivery.timeout.ms',
+    'message.send.max.retries': 'retries',
+    'max.in.flight': 'max.in.flight.requests.per.connection',
+    idempotent: 'enable.idempotence',
+    dr_cb: DELIVERY_REPORTS,
+    dr_msg_cb: DELIVERY_REPORTS,
+    serializers: 'topic(name, { key, value })',
+
+    deserializers: 'key and value, or topic(name, { key, value })',
+    'fetch.wait.max.ms': 'fetch.max.wait.ms',
+    maxWaitTime: 'fetch.max.wait.ms',
+    'fetch.message.max.bytes': 'max.partition.fetch.bytes',
+    'queued.max.messages.kbytes': 'fetch.max.bytes, in bytes',
+    'queued.min.messages': 'fetch.max.bytes, in bytes',
+    'auto.commit.enable': 'enable.auto.commit',
+    autocommit: 'enable.auto.commit',
+    'enable.auto.offset.store': 'autoCommitMarks: true, with markProcessed(record)',
+    'enable.partition.eof': "consumer.lag(), or client.read({ until: 'end' })",
+    mode: 'auto.offset.reset',
+    fallbackMode: 'auto.offset.reset',
+    fromBeginning: "autoOffsetReset: 'earliest'",
+    rebalance_cb: 'onAssigned, onRevoked and onLost',
+    offset_commit_cb: 'the promise that commit returns',
+  }),
+)
+
+/** The settings of librdkafka whose choice this client makes by itself. */
+export const unneeded: ReadonlySet<string> = new Set([
+  'api.version.request',
+  'api.version.fallback.ms',
+  'broker.version.fallback',
+  'broker.address.family',
+  'log.connection.close',
+  'socket.keepalive.enable',
+  'socket.nagle.disable',
+])
