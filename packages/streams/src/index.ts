@@ -63,6 +63,7 @@ export type { InPlaceSerde } from './runtime/input-record.ts'
 export type { HostInfo } from './runtime/instance-view.ts'
 export type {
   DeadLetter,
+  DroppedRecord,
   FailedRecord,
   FailureDecision,
   FailureHandler,

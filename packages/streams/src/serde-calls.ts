@@ -8,6 +8,29 @@ export function toBytes(data: Uint8Array | string): Uint8Array {
   return typeof data === 'string' ? Buffer.from(data) : data
 }
 
+/**
+ * The one place where Streams takes a serializer's result. Types cannot check it: a number that falls back to the default
+ * string serde compiles, and would corrupt the buffers into which it is copied.
+ */
+export function callSerializer<T>(
+  serde: Serde<T>,
+  value: T,
+  context: SerdeContext,
+  headers: RecordHeader[],
+): MaybePromise<Uint8Array | string | null> {
+  const data = serde.serialize(value, context, headers)
+  return isPromise(data) ? data.then((later) => checkData(later, context)) : checkData(data, context)
+}
+
+function checkData(data: unknown, { topic, part }: SerdeContext): Uint8Array | string | null {
+  // Jest runs code in a context with its own `Uint8Array`.
+  if (typeof data === 'string' || data === null || ArrayBuffer.isView(data)) return data as Uint8Array | string | null
+  throw new StreamsError(
+    'serde',
+    `the serde for the ${part}s of ${topic} returned a value of the type ${typeof data}, not a string or bytes: give this step a serde for the type of its ${part}s`,
+  )
+}
+
 /** Serializes a value where a promise cannot be awaited, and throws if the serde returns one. Null stays null. */
 export function serializeNow<T>(
   serde: Serde<T>,
@@ -16,7 +39,7 @@ export function serializeNow<T>(
   headers: RecordHeader[] = [],
 ): Uint8Array | null {
   if (value === null || value === undefined) return null
-  const data = serde.serialize(value, context, headers)
+  const data = callSerializer(serde, value, context, headers)
   if (isPromise(data)) throw asyncSerdeError(data, context)
   return data === null ? null : toBytes(data)
 }
@@ -40,7 +63,7 @@ export function serialize<T>(
   headers: RecordHeader[],
 ): MaybePromise<Uint8Array | null> {
   if (value === null || value === undefined) return null
-  return whenReady(serde.serialize(value, context, headers), toBytesOrNull)
+  return whenReady(callSerializer(serde, value, context, headers), toBytesOrNull)
 }
 
 function toBytesOrNull(data: Uint8Array | string | null): Uint8Array | null {

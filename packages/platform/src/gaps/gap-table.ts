@@ -63,6 +63,11 @@ const positions = {
     'Input may be skipped or counted again. A new input, or a crash before the first commit, looks the same.',
     'Reset the application if it has read the topic before',
   ),
+  STORE_ORPHANED: possible(
+    'the application has a changelog that belongs to none of its stores',
+    'If a change of the topology has renamed the store, its state starts again from nothing.',
+    'Give the store its old name, which is in the name of the changelog, or reset the application. If it was removed on purpose, delete the changelog',
+  ),
   HISTORY_COMPACTED: possible(
     'the history of a versioned store is older than min.compaction.lag.ms',
     'A store that is restored now can lack old versions.',

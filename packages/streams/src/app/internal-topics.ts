@@ -52,3 +52,19 @@ async function makeTopics(
     })
   }
 }
+
+/** An unnamed store is numbered by its place in the topology, so adding a step before it gives it a new, empty changelog. */
+export async function reportOrphanedChangelogs({ client, planner, settings, gaps }: Instance): Promise<void> {
+  const prefix = `${settings.applicationId}-`
+  const used = new Set(planner.subtopologies.flatMap((one) => planner.changelogsOf(one)).map(({ topic }) => topic))
+  const orphans = [...client.metadata.snapshot.topics.keys()].filter(
+    (name) =>
+      name.startsWith(prefix) && name.endsWith('-changelog') && !used.has(name) && !planner.sources.nodeOf(name),
+  )
+  if (orphans.length === 0) return
+  // The topics of the application `orders-eu` also begin with `orders-`.
+  const groups = await client.admin.groups.list()
+  const others = groups.flatMap(({ groupId }) => (groupId.startsWith(prefix) ? `${groupId}-` : []))
+  for (const subject of orphans)
+    if (!others.some((other) => subject.startsWith(other))) gaps.report({ code: 'STORE_ORPHANED', subject })
+}

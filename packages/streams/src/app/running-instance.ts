@@ -8,7 +8,7 @@ import { InstanceGaps } from './gaps.ts'
 import { GLOBAL_TASK_ID, GlobalStores } from './global-stores.ts'
 import { checkStreamsGroupUse } from './group/group-topology.ts'
 import type { Instance } from './instance.ts'
-import { prepareTopics } from './internal-topics.ts'
+import { prepareTopics, reportOrphanedChangelogs } from './internal-topics.ts'
 import type { StreamsListeners } from './listeners.ts'
 import type { AppSettings, StreamsOptions } from './settings.ts'
 import { type PoolEvents, ThreadPool } from './thread/thread-pool.ts'
@@ -93,6 +93,10 @@ export class RunningInstance {
     if (settings.stateCleanupDirMaxAgeMs >= 0)
       await this.instance.directory?.removeOutdatedTasks(settings.stateCleanupDirMaxAgeMs)
     await client.retrying(() => prepareTopics(this.instance))
+    // It may have to wait for a broker that is down, which must not delay the start.
+    reportOrphanedChangelogs(this.instance).catch((error: unknown) => {
+      if (!this.#isStopping) this.instance.logger.warn({ error }, 'could not look for changelogs without a store')
+    })
     if (this.#isStopping) return
     this.#threadCount = planner.subtopologies.length === 0 ? 0 : settings.numStreamThreads
     this.#scheduleCleanup()

@@ -57,7 +57,7 @@ export class Aggregate<K, V, A> implements TableOperator<K, A> {
         added.then((aggregate) => save(record, found, aggregate))
       return (record) => {
         const { key, value } = record
-        if (key === null || value === null) return
+        if (key === null || value === null) return context.dropIncomplete(record)
         const found = store.read(key)
         const before = found === null ? this.#begin(value) : found.value
         const added = before === undefined ? (value as unknown as A) : this.#add(key, value, before)

@@ -67,6 +67,8 @@ export interface OperatorContext<K, V> extends ProcessorContext<K, V> {
   retryDuringOutage<T>(act: () => MaybePromise<T>): MaybePromise<T>
   /** Logs a wrong result that is kept because Kafka Streams has it too. A step logs each message once. */
   warnOnce(message: string): void
+  /** Counts and reports a record that the operator cannot use, because its key or value is null. */
+  dropIncomplete(record: StreamRecord<unknown, unknown>): void
   /** Counts and logs a record that was skipped because its window had closed. */
   dropLate(timestamp: number, record?: StreamRecord<unknown, unknown>): void
   /** Like `dropLate`, for a record that is in some results although it was too late for others. */

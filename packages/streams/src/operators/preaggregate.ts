@@ -44,7 +44,7 @@ export function preaggregating<K, V, A>(
     }
     return (record) => {
       const { key, value, timestamp } = record
-      if (key === null || value === null) return
+      if (key === null || value === null) return context.dropIncomplete(record)
       if (typeof key === 'object') throw new TypeError('preaggregate needs keys that are strings, numbers or bigints')
       const found = open.get(key)
       const aggregate = add(key, value, found === undefined ? begin() : found.aggregate)

@@ -63,7 +63,7 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
       const clock = context.streamClock(context.name, store.latestTime)
       const process = (record: StreamRecord<K, V>) => {
         const { key, value, timestamp } = record
-        if (key === null) return
+        if (key === null) return context.dropIncomplete(record)
         clock.advance(timestamp)
         const closeTime = clock.time - graceMs - gapMs
         const near = [...store.findSessions(key, timestamp - gapMs, timestamp + gapMs)]

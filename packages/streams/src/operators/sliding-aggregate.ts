@@ -51,7 +51,7 @@ export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
   ): (record: StreamRecord<K, V>) => MaybePromise<void> {
     const { differenceMs, graceMs } = this.#windows
     return (record) => {
-      if (record.key === null || record.value === null) return
+      if (record.key === null || record.value === null) return updates.context.dropIncomplete(record)
       clock.advance(record.timestamp)
       const closeTime = clock.time - graceMs
       const isLate = record.timestamp + 1 + differenceMs <= closeTime

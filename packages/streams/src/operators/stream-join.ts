@@ -82,8 +82,8 @@ export function joiningStreams<K>(options: StreamJoinSideOptions<K>): Processor<
 
     return (record) => {
       const isNewest = unmatched?.advanceTo(record.timestamp)
-      if (record.value === null) return
-      if (record.key === null) return isOuter ? forwardAlone(record) : undefined
+      if (record.value === null) return context.dropIncomplete(record)
+      if (record.key === null) return isOuter ? forwardAlone(record) : context.dropIncomplete(record)
       return isNewest ? continueWith(unmatched!.emitClosed(record.headers), record, meet) : meet(record)
     }
   })
@@ -100,7 +100,7 @@ export function joiningSelf<K>(
     const clock = context.streamClock(storeName)
     return (record) => {
       const { key, value, timestamp } = record
-      if (key === null || value === null) return
+      if (key === null || value === null) return context.dropIncomplete(record)
       clock.advance(timestamp)
       const rights = [...store.fetch(key, timestamp - beforeMs, timestamp + afterMs)]
       const lefts = [...store.fetch(key, timestamp - afterMs, timestamp + beforeMs)]

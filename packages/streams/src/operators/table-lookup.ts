@@ -59,7 +59,7 @@ export function lookingUp<K, V, KT, VT, J>(options: TableLookupOptions<K, V, KT,
     }
     context.onWatermark({ emitDue: joinDue, oldestHeld: () => buffer.earliestTime })
     return (record) => {
-      if (record.value === null || (record.key === null && !isLeft)) return
+      if (record.value === null || (record.key === null && !isLeft)) return context.dropIncomplete(record)
       // Records with a null key, and those older than the grace period, bypass the buffer.
       if (record.key === null || record.timestamp < clock.time - waiting.graceMs) return joined(record)
       clock.advance(record.timestamp)

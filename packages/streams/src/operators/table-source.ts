@@ -33,7 +33,7 @@ export class TableSource<K, V> implements TableOperator<K, V> {
   make(): Processor<K, V | null, K, Change<V>> {
     if (!this.hasStore) {
       return operator((context) => (record) => {
-        if (record.key === null) return
+        if (record.key === null) return context.dropIncomplete(record)
         return context.forward(record.withValue({ newValue: record.value, oldValue: null, isLatest: true }))
       })
     }
@@ -43,7 +43,7 @@ export class TableSource<K, V> implements TableOperator<K, V> {
       const lookups = RecentLookups.of(context, this.store)
       return (record) => {
         const { key, value, timestamp } = record
-        if (key === null) return
+        if (key === null) return context.dropIncomplete(record)
         if (lookups.hasMissed(key, timestamp))
           context.warnOnce(
             'a record was joined before an older update of its table row had arrived, so its result lacks that update; in Streams, give the table a history and the join a grace; in SQL, rebuild the query to correct its results',

@@ -109,14 +109,14 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
 
 /** Updates the aggregate of one window in the store and forwards the change. */
 export class WindowUpdates<K, V, A> {
-  readonly context: Pick<OperatorContext<never, never>, 'dropLate' | 'reportPartlyLate'>
+  readonly context: Pick<OperatorContext<never, never>, 'dropLate' | 'dropIncomplete' | 'reportPartlyLate'>
 
   readonly store: AggregateStore<K, A>
   readonly options: WindowAggregateOptions<K, V, A>
   readonly #forwarder: WindowForwarder<K, A>
 
   constructor(
-    context: Pick<OperatorContext<never, never>, 'dropLate' | 'reportPartlyLate'>,
+    context: Pick<OperatorContext<never, never>, 'dropLate' | 'dropIncomplete' | 'reportPartlyLate'>,
     store: AggregateStore<K, A>,
     forwarder: WindowForwarder<K, A>,
     options: WindowAggregateOptions<K, V, A>,
@@ -207,7 +207,7 @@ export class FixedWindowAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     const emit = (record: StreamRecord<K, V>) => results?.emit(closeTime, record.headers)
     return (record) => {
       const { key, timestamp } = record
-      if (key === null) return
+      if (key === null) return updates.context.dropIncomplete(record)
       clock.advance(timestamp)
       closeTime = clock.time - windows.graceMs
       const sinceMs = current.length === 0 ? -1 : timestamp - current[current.length - 1]!.startMs

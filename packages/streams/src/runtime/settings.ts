@@ -75,8 +75,20 @@ export interface TaskSettings {
   readonly lateRecordTopic?: string | undefined
   /** Called for each such record. If it returns a string, `lateRecordTopic` gets that value instead of the input record. */
   readonly untimelyRecordHandler?: ((record: UntimelyRecord) => string | undefined) | undefined
+  /** Called for each record that a table, aggregate or join drops because its key or value is null. */
+  readonly droppedRecordHandler?: ((record: DroppedRecord & { readonly value: unknown }) => void) | undefined
   /** How often, in wall-clock time, operators scan for closed windows and unmatched join records. Default: 1000. */
   readonly emitIntervalMs: number
+}
+
+/** A record that a step could not use. The position is that of the input record, unless a punctuation produced it. */
+export interface DroppedRecord {
+  readonly taskId: string
+  readonly step: string
+  readonly missing: 'key' | 'value'
+  readonly topic: string | undefined
+  readonly partition: number | undefined
+  readonly offset: number | undefined
 }
 
 /** The exception handler that fails the thread. This is the default. */
@@ -84,7 +96,12 @@ export const fail: FailureHandler = () => 'fail'
 /** The exception handler that logs a warning and skips the record. */
 export const logAndContinue: FailureHandler = () => 'continue'
 
-export const optionalTaskSettings = ['deadLetterTopic', 'lateRecordTopic', 'untimelyRecordHandler']
+export const optionalTaskSettings = [
+  'deadLetterTopic',
+  'lateRecordTopic',
+  'untimelyRecordHandler',
+  'droppedRecordHandler',
+]
 
 export const defaultTaskSettings: TaskSettings = {
   cacheMaxBytes: 10 * 1024 * 1024,

@@ -7,7 +7,7 @@ import { notSynchronous } from '../operators/synchronous.ts'
 import type { Processor } from '../processor.ts'
 import type { StreamRecord } from '../record.ts'
 import type { WindowedSerde } from '../serde/windowed-serde.ts'
-import { serialize, toBytes } from '../serde-calls.ts'
+import { callSerializer, serialize, toBytes } from '../serde-calls.ts'
 import type { SinkNode } from '../topology/topology-node.ts'
 import type { Windowed } from '../windowed.ts'
 import { retryAfter } from './outages.ts'
@@ -47,8 +47,8 @@ export class Sink implements Processor<unknown, unknown> {
     let key: MaybePromise<Serialized> = null
     let value: MaybePromise<Serialized> = null
     try {
-      if (isPresent(record.key)) key = node.key.serialize(record.key, target.keyContext, headers)
-      if (isPresent(record.value)) value = node.value.serialize(record.value, target.valueContext, headers)
+      if (isPresent(record.key)) key = callSerializer(node.key, record.key, target.keyContext, headers)
+      if (isPresent(record.value)) value = callSerializer(node.value, record.value, target.valueContext, headers)
     } catch (error) {
       if (!isPromise(key) && !isTransientFailure(error)) return this.#task.notWritten(node.name, target.topic, error)
       value = Promise.reject(error)

@@ -161,6 +161,22 @@ export class Step implements OperatorContext<unknown, unknown> {
     this.#reportLate(timestamp, record, this.task.sourceRecord)
   }
 
+  dropIncomplete({ key, value }: AnyRecord): void {
+    const { task } = this
+    const { topic, partition, offset } = task.sourceRecord ?? {}
+    const dropped = {
+      taskId: task.id,
+      step: this.name,
+      missing: key === null ? 'key' : 'value',
+      topic,
+      partition,
+      offset,
+    } as const
+    task.droppedCount++
+    task.host.reportDropped?.(dropped)
+    task.settings.droppedRecordHandler?.({ ...dropped, value })
+  }
+
   warnOnce(message: string): void {
     if (this.#warnings.has(message)) return
     this.#warnings.add(message)

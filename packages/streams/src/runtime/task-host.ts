@@ -1,6 +1,7 @@
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { MaybePromise } from '../maybe-promise.ts'
 import type { StoreHost } from '../state/store-builder.ts'
+import type { DroppedRecord } from './settings.ts'
 
 /** A serialized record, as it is read from or written to a broker. */
 export interface BareRecord {
@@ -78,4 +79,6 @@ export interface TaskHost extends StoreHost {
   reportLate?(record: LateRecord): void
   /** Like `reportLate`, for a record that is too far ahead of the wall clock. */
   reportAhead?(reason: string): void
+  /** Like `reportLate`, for a record without the key or value that its step needs. */
+  reportDropped?(record: DroppedRecord): void
 }

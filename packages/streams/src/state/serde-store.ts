@@ -2,7 +2,7 @@ import type { Serde } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
-import { asyncSerdeError, deserializeNow, prepareSerdes, toBytes } from '../serde-calls.ts'
+import { asyncSerdeError, callSerializer, deserializeNow, prepareSerdes, toBytes } from '../serde-calls.ts'
 import { checkKeySchema } from './key-schema-check.ts'
 import { recentRowKey, rememberNumberedKeys } from './recent-keys.ts'
 import { withCurrentHeaders, withoutSchemaIds } from './record-context.ts'
@@ -258,7 +258,7 @@ const ascii = /^[\0-\x7f]*$/
 export function rowKeyOf<K>(serde: Serde<K>, key: K, topic: string, headers: RecordHeader[] = []): RowKey {
   if (key === null || key === undefined)
     throw new StreamsError('state', `${topic}: a store has no entry for a null key`)
-  const data = serde.serialize(key, { topic, part: 'key' }, headers)
+  const data = callSerializer(serde, key, { topic, part: 'key' }, headers)
   if (typeof data === 'string' && ascii.test(data)) return data
   if (isPromise(data)) throw asyncSerdeError(data, { topic, part: 'key' })
   if (data === null) throw new StreamsError('serde', `${topic}: the key serde returned null`)

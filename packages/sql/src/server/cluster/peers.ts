@@ -47,6 +47,7 @@ export interface QueryStatus {
   readonly failedRecordCount: number
   /** The rows that were skipped as late since the server started. A server of an earlier release does not report it. */
   readonly lateRecordCount?: number
+  readonly keylessRecordCount?: number
   /** Likewise for the records of a stream for which a joined table had only a newer row. */
   readonly newerRowCount?: number
   /** Likewise for the rows that were out of time order in a step that chooses by order of arrival. */

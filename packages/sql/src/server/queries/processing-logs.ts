@@ -1,7 +1,7 @@
 import type { Client, Producer } from '@ottla/client'
 import { parseProducerOptions } from '@ottla/client/parts'
 import { type Logger, messageOf, rateLimited } from '@ottla/platform'
-import { type FailedRecord, StreamsError } from '@ottla/streams'
+import { type DroppedRecord, type FailedRecord, StreamsError } from '@ottla/streams'
 import { TABLES_FIRST_SETTING } from '../../catalog/command.ts'
 import type { RunEnvironment } from '../../run/environment.ts'
 import { SqlDecimal } from '../../types/decimal.ts'
@@ -121,6 +121,7 @@ export class ProcessingLogs {
 export class QueryLog {
   failedRecordCount = 0
   lateRecordCount = 0
+  keylessRecordCount = 0
   newerRowCount = 0
   reorderedRowCount = 0
   readonly #logs: ProcessingLogs
@@ -153,6 +154,16 @@ export class QueryLog {
 
   warn(message: string): void {
     this.#logs.warn(this.#queryId, message)
+  }
+
+  /** A record without a value is a tombstone, which a stream ignores by design. */
+  droppedRecord({ missing, topic, partition, offset }: DroppedRecord): void {
+    if (missing !== 'key') return
+    this.keylessRecordCount++
+    const error = new Error(
+      `Skipped the record at ${topic}-${partition}, offset ${offset}: a table, join or aggregate needs a key. Declare the topic as a stream, and give it a key with GROUP BY or PARTITION BY.`,
+    )
+    this.#logs.write(this.#queryId, 'recordProcessingError', error, () => ({ record: null }))
   }
 
   newerRow(): void {

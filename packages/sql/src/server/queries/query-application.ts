@@ -111,6 +111,7 @@ export function toStreamsOptions(
     maxTaskIdleMs,
     lateRecordTopic,
     untimelyRecordHandler,
+    droppedRecordHandler: (record) => log.droppedRecord(record),
     maxTimestampAheadMs: maxTimestampAheadOf(settings),
     watermarkIdleTimeoutMs: settings.get('ksql.streams.watermark.idle.timeout.ms'),
     taskTimeAlignment: settings.get('ksql.streams.task.time.alignment') && maxTaskIdleMs >= 0 && needsTimeOrder,

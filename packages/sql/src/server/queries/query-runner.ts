@@ -138,6 +138,7 @@ export class QueryRunner {
       recordsPerSecond: tasks.reduce((sum, task) => sum + task.recordsPerSecond, 0),
       failedRecordCount: this.log.failedRecordCount,
       lateRecordCount: this.log.lateRecordCount,
+      keylessRecordCount: this.log.keylessRecordCount,
       newerRowCount: this.log.newerRowCount,
       reorderedRowCount: this.log.reorderedRowCount,
       watermark: slowestWatermark(tasks.map(({ watermark, heldBy }) => ({ timestamp: watermark, heldBy }))),

@@ -165,7 +165,9 @@ export class Descriptions {
     const lateRecords = statuses.reduce((sum, { lateRecordCount = 0 }) => sum + lateRecordCount, 0)
     const newerTableRows = statuses.reduce((sum, { newerRowCount = 0 }) => sum + newerRowCount, 0)
     const reorderedRows = statuses.reduce((sum, { reorderedRowCount = 0 }) => sum + reorderedRowCount, 0)
+    const keylessRecords = statuses.reduce((sum, { keylessRecordCount = 0 }) => sum + keylessRecordCount, 0)
     return {
+      ...(keylessRecords > 0 && { keylessRecords }),
       ...(watermark && { watermark, lateRecords }),
       ...(newerTableRows > 0 && { newerTableRows }),
       ...(reorderedRows > 0 && { reorderedRows }),

@@ -53,6 +53,11 @@ export function instanceHost(
         { applicationId: settings.applicationId, reason },
         'skipped a record whose timestamp is in the future',
       ),
+    reportDropped: (record) =>
+      limited.warn(
+        { applicationId: settings.applicationId, ...record },
+        record.missing === 'key' ? 'skipped a record without a key' : 'skipped a record without a value',
+      ),
     reportLate: (record) =>
       limited.warn(
         { applicationId: settings.applicationId, ...record },
