@@ -7,6 +7,7 @@ import { gapsPage } from './gaps-page.ts'
 import { remoteStoragePage } from './remote-storage-page.ts'
 import { sqlSettingsPage } from './sql-settings-page.ts'
 import { toolsPage } from './tools-page.ts'
+import { valueTypesPage } from './value-types-page.ts'
 
 /** Writes the reference pages, or with `--check` verifies that they are current. Returns the exit code. */
 export function main(root: string, args: readonly string[]): number {
@@ -19,6 +20,7 @@ export function main(root: string, args: readonly string[]): number {
     { path: 'docs/reference/mirror-maker.md', content: mirrorPage() },
     { path: 'docs/reference/remote-storage.md', content: remoteStoragePage() },
     { path: 'docs/reference/sql-settings.md', content: sqlSettingsPage() },
+    { path: 'docs/reference/value-types.md', content: valueTypesPage() },
   ]
   return Math.max(...pages.map((page) => update(root, page, args)))
 }

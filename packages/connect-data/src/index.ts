@@ -2,8 +2,24 @@ export { ConfigError, ConnectError, DataError, RetriableError, SchemaError } fro
 export { isObject, type JsonNode, Numeral } from './json/json-node.ts'
 export { JsonParser } from './json/json-parser.ts'
 export { type Exactness, jsonText, parseJson, parsePlain, parseWholeJson, utf8Text } from './json/json-reader.ts'
+export { findDoubleMisfit } from './json/json-scalars.ts'
 export { exactnessFor, JsonValueReader } from './json/json-value-reader.ts'
 export { JsonWriter } from './json/json-writer.ts'
+export { type LossCode, lossIn, nullReplacedIn, type OnLoss } from './loss.ts'
+export { listScalarTypes } from './scalars/catalog.ts'
+export { type Conversion, type Misfit, type Numeric, planConversion } from './scalars/conversion.ts'
+export { fitsFloat } from './scalars/exact-float.ts'
+export {
+  decimalType,
+  durationType,
+  isTimeType,
+  nanosPerUnit,
+  type ScalarType,
+  scalarTypeOf,
+  scalarTypes,
+  type TimeUnit,
+  timestampType,
+} from './scalars/scalar-type.ts'
 export type { SchemaMapping, ValueWriter } from './schema-mapping.ts'
 export { keepName, type Rename, renamedFullName, scrubbedForAvro, scrubbedForProtobuf } from './scrubbed-name.ts'
 export { Decimal } from './values/decimal.ts'
@@ -18,6 +34,7 @@ export { bytesOfDecimal, decimalOf, decimalOfBytes, numberOfDate, scaleOf } from
 export { numberCheck } from './values/number-check.ts'
 export { plain } from './values/plain.ts'
 export { recursiveStructs, sharedFields } from './values/recursion.ts'
+export { losesNull, watchNulls } from './values/replaced-nulls.ts'
 export { isSameSchema } from './values/same-schema.ts'
 export {
   type ConnectSchema,

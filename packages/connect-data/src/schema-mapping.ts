@@ -1,5 +1,6 @@
 import type { RegistryClient, SchemaText } from '@ottla/serdes'
 import type { MessagePath, StoredSchema } from '@ottla/serdes/formats'
+import type { OnLoss } from './loss.ts'
 import type { ConnectSchema, SchemaAndValue } from './values/schema.ts'
 import type { ConnectValue } from './values/value.ts'
 
@@ -12,8 +13,11 @@ export interface SchemaMapping {
   /** Creates a writer that encodes values of a Connect schema with a registered schema. */
   writer(text: SchemaText, schema: ConnectSchema | null, registry: RegistryClient): Promise<ValueWriter>
   reader(text: StoredSchema, path: MessagePath, registry: RegistryClient): Promise<ValueReader>
-  /** Applies a converter's `watchLosses` to later readers. */
-  watchLosses?(onLoss: (problem: string) => void, keepsDigits?: boolean, onUndeclared?: () => void): void
+  /**
+   * Applies a converter's `watchLosses` to later readers and writers. With `readsDetails`, a value is not lost if the
+   * details of its schema or of itself have the rest.
+   */
+  watchLosses?(onLoss: OnLoss, keepsDigits?: boolean, readsDetails?: boolean): void
 }
 
 export interface ValueWriter {

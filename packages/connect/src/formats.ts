@@ -3,24 +3,38 @@
 export {
   bytesOf,
   decimalOf,
+  decimalType,
   described,
   detailsOf,
+  fitsFloat,
   getOwn,
   isObject as isJsonObject,
   isPlainObject,
   isSameSchema,
+  isTimeType,
   type JsonNode,
   JsonParser,
   JsonWriter,
   javaText,
+  listScalarTypes,
   logicalTypeOf,
+  lossIn,
   Numeral,
+  type Numeric,
+  nanosPerUnit,
   numberCheck,
   numberOfDate,
+  type OnLoss,
+  planConversion,
+  type ScalarType,
+  scalarTypeOf,
+  scalarTypes,
   scaleOf,
   schemaTypes,
   setOwn,
   structOf,
+  type TimeUnit,
+  timestampType,
 } from '@ottla/connect-data'
 export { AvroInput, avroReader, avroText, avroWriter, connectSchemaOf } from '@ottla/connect-data/avro'
 export type { PatternField } from '@ottla/java-compat/dates'
@@ -30,7 +44,6 @@ export { replaceOutsideStrings } from '@ottla/java-compat/raw-json'
 export { AvroOutput } from '@ottla/serdes/formats'
 export { withPrefix } from './config/properties.ts'
 export { guessOtherEpochUnit } from './epoch-unit.ts'
-export { fitsFloat } from './exact-float.ts'
 export { JavaPattern, parsePattern } from './java-formats.ts'
 export { RENAME_HEADER } from './record.ts'
 export { tlsSource } from './rest/rest-tls.ts'

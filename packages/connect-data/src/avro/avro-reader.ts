@@ -1,5 +1,6 @@
 import { type AvroType, compileJsonPrinter, type RecordType } from '@ottla/serdes/formats'
 import { DataError } from '../errors.ts'
+import { inField } from '../loss.ts'
 import { isJsonText } from '../values/json-text.ts'
 import { dateOfNumber, decimalOfBytes } from '../values/logical-value.ts'
 import { numberCheck } from '../values/number-check.ts'
@@ -118,7 +119,13 @@ function structReader({ fields }: RecordType, schema: ConnectSchema): ReadAvro {
     // Pass a depth of 0, because StructCompiler already limits the nesting depth.
     input.enter(0, readers.length)
     const struct = {}
-    for (const { name, read } of readers) setOwn(struct, name, read(input))
+    for (const { name, read } of readers) {
+      try {
+        setOwn(struct, name, read(input))
+      } catch (error) {
+        throw inField(error, name)
+      }
+    }
     return struct
   }
 }

@@ -86,6 +86,7 @@ function schemaOf(type: AvroType, context: Context, place: Place): ConnectSchema
     ...(value !== null && { default: value }),
     ...((place.optional || type.kind === 'null') && { optional: true }),
   }
+  if (type.kind === 'fixed') withDetails(result, { fixed: { name: fullName(type), size: type.size } })
   return typeof logicalType === 'string' ? withDetails(result, { logicalType }) : result
 }
 

@@ -1,6 +1,8 @@
 import { quoteJsonUtf8 } from '@ottla/java-compat/json'
 import { DataError } from '../errors.ts'
+import { int64Types, isTimeType } from '../scalars/scalar-type.ts'
 import { keepName, type Rename, renamedFullName } from '../scrubbed-name.ts'
+import { detailsOf } from '../values/details.ts'
 import { scaleOf } from '../values/logical-value.ts'
 import { isSameSchema } from '../values/same-schema.ts'
 import { type ConnectSchema, type Field, logicalTypeOf, type SchemaType } from '../values/schema.ts'
@@ -27,6 +29,8 @@ export interface AvroTextOptions {
   readonly hasMetadata: boolean
   /** Whether strings that were read from enums are written back as enums. */
   readonly keepsEnums: boolean
+  /** Whether `fixed`, and the logical types that Connect does not have, are written back as they were read. */
+  readonly keepsTypes?: boolean
   /** Maps record and field names to their Avro names. */
   readonly rename?: Rename
 }
@@ -89,6 +93,7 @@ class AvroWriter {
       case 'struct':
         return this.#record(schema)
       case 'bytes':
+        if (this.#options.keepsTypes && detailsOf(schema)?.fixed !== undefined) return this.#fixed(schema)
         return this.#object(schema, '"type":"bytes"', ...decimalParts(schema))
       default:
         if (this.#options.keepsEnums && schema.parameters?.[ENUM] !== undefined) return this.#enum(schema)
@@ -146,7 +151,10 @@ class AvroWriter {
   }
 
   #fixed(schema: ConnectSchema): string {
-    const { [FIXED]: name = '', [FIXED_SIZE]: size } = schema.parameters!
+    const { name, size } = detailsOf(schema)?.fixed ?? {
+      name: schema.parameters![FIXED]!,
+      size: schema.parameters![FIXED_SIZE],
+    }
     const { namespace, short } = splitName(name)
     const parts = ['"type":"fixed"', `"name":${quoteJsonUtf8(short)}`, `"namespace":${quoteJsonUtf8(namespace)}`]
     return this.#once(name, this.#object(schema, ...parts, `"size":${Number(size)}`, ...decimalParts(schema)))
@@ -176,11 +184,24 @@ class AvroWriter {
     const all = [...parts, ...(this.#options.hasMetadata ? metadataOf(schema) : [])]
     const logical = logicalTypeOf(schema)
     if (logical !== undefined) all.push(`"logicalType":"${logicalNames[logical]}"`)
+    const other = logical === undefined && this.#options.keepsTypes ? otherLogicalTypeOf(schema) : undefined
+    if (other !== undefined) all.push(`"logicalType":${quoteJsonUtf8(other)}`)
     for (const [name, value] of Object.entries(schema.parameters ?? {})) {
       if (name.startsWith('avro')) all.push(`${quoteJsonUtf8(name)}:${quoteJsonUtf8(value)}`)
     }
     return `{${all.join(',')}}`
   }
+}
+
+/** Returns a logical type of Avro's that Connect does not have. The same detail also holds other formats' types. */
+function otherLogicalTypeOf(schema: ConnectSchema): string | undefined {
+  const { logicalType, fixed } = detailsOf(schema) ?? {}
+  const isAvro =
+    fixed !== undefined ||
+    logicalType === 'uuid' ||
+    logicalType === 'big-decimal' ||
+    isTimeType(int64Types.get(logicalType))
+  return isAvro ? logicalType : undefined
 }
 
 function decimalParts(schema: ConnectSchema): readonly string[] {

@@ -7,7 +7,10 @@ import {
   writeAvroJson,
 } from '@ottla/serdes/formats'
 import { DataError } from '../errors.ts'
+import { inField, lossIn, type OnLoss, SET_EXACT } from '../loss.ts'
+import { int64Types, isTimeType } from '../scalars/scalar-type.ts'
 import { scrubbedForAvro } from '../scrubbed-name.ts'
+import { detailsOf } from '../values/details.ts'
 import { isJsonText, parseJsonText } from '../values/json-text.ts'
 import { numberOfDate } from '../values/logical-value.ts'
 import { numberCheck } from '../values/number-check.ts'
@@ -24,21 +27,35 @@ import { decimalEncoder, timeScaler } from './avro-units.ts'
 
 export type WriteAvro = (value: ConnectValue, output: AvroOutput) => void
 
-const replacingStructs = new StructCompiler<WriteAvro>()
-const keepingStructs = new StructCompiler<WriteAvro>()
+interface Writing {
+  readonly keepsNull: boolean
+  readonly onLoss: OnLoss | undefined
+  readonly structs: StructCompiler<WriteAvro>
+  /** The record and the field that are being compiled, such as `Order.total`. */
+  readonly field: string
+}
 
 /**
  * Compiles a function that encodes values of a Connect schema with an Avro schema, which may be an older or newer
  * version. With `keepsNull`, a null in an optional field is not replaced with the field's default.
  */
-export function avroWriter(type: AvroType, schema: ConnectSchema | null, keepsNull = false): WriteAvro {
+export function avroWriter(
+  type: AvroType,
+  schema: ConnectSchema | null,
+  keepsNull = false,
+  onLoss?: OnLoss,
+): WriteAvro {
+  return valueWriter(type, schema, { keepsNull, onLoss, structs: new StructCompiler(), field: '' })
+}
+
+function valueWriter(type: AvroType, schema: ConnectSchema | null, writing: Writing): WriteAvro {
   if (schema === null || isAnything(type)) return writeAnything
   if (type.kind === 'null') return writeNull
   if (type.kind === 'union')
     return schema.name === UNION
-      ? unionWriter(type.branches, schema, keepsNull)
-      : optionalWriter(type.branches, schema, keepsNull)
-  const write = requiredWriter(type, schema, keepsNull)
+      ? unionWriter(type.branches, schema, writing)
+      : optionalWriter(type.branches, schema, writing)
+  const write = requiredWriter(type, schema, writing)
   return (value, output) => {
     const given = value ?? schema.default ?? null
     if (given === null) throw new DataError(`null is not a valid ${schema.type}: the schema is not optional`)
@@ -50,14 +67,14 @@ function writeNull(value: ConnectValue): void {
   if ((value ?? null) !== null) throw new DataError(`${described(value)} cannot be written as the Avro type null`)
 }
 
-function optionalWriter(branches: readonly AvroType[], schema: ConnectSchema, keepsNull: boolean): WriteAvro {
+function optionalWriter(branches: readonly AvroType[], schema: ConnectSchema, writing: Writing): WriteAvro {
   const nullAt = branches.findIndex(({ kind }) => kind === 'null')
   const valueAt = branches.findIndex(
     (branch) => branch.kind !== 'null' && (branches.length === 2 || fits(branch, schema)),
   )
   if (valueAt < 0) throw new DataError(`the Avro schema has no branch for data of the type ${schema.type}`)
-  const write = requiredWriter(branches[valueAt]!, schema, keepsNull)
-  const fallback = keepsNull && schema.optional && nullAt >= 0 ? null : (schema.default ?? null)
+  const write = requiredWriter(branches[valueAt]!, schema, writing)
+  const fallback = writing.keepsNull && schema.optional && nullAt >= 0 ? null : (schema.default ?? null)
   return (value, output) => {
     const given = value ?? fallback
     if (given === null && nullAt < 0) throw new DataError(`null is not a valid ${schema.type}`)
@@ -67,13 +84,13 @@ function optionalWriter(branches: readonly AvroType[], schema: ConnectSchema, ke
 }
 
 /** Writes a union, which Connect represents as a struct in which one branch's field is set. */
-function unionWriter(branches: readonly AvroType[], schema: ConnectSchema, keepsNull: boolean): WriteAvro {
+function unionWriter(branches: readonly AvroType[], schema: ConnectSchema, writing: Writing): WriteAvro {
   const names = branches.map((branch) => (branch.kind === 'null' ? undefined : branchName(branch, branches)))
   const writers = (schema.fields ?? []).map(({ name, schema: field }) => {
     // An enum or a fixed may have become the union's string or bytes branch, which has another name.
     const isFree = (branch: AvroType, at: number) => fits(branch, field) && fieldOf(schema, names[at]!) === undefined
     const index = names.includes(name) ? names.indexOf(name) : branches.findIndex(isFree)
-    return { name, index, write: index < 0 ? undefined : requiredWriter(branches[index]!, field, keepsNull) }
+    return { name, index, write: index < 0 ? undefined : requiredWriter(branches[index]!, field, writing) }
   })
   const nullAt = names.indexOf(undefined)
   return (value, output) => {
@@ -110,7 +127,7 @@ const kinds: Partial<Record<string, readonly string[]>> = {
   struct: ['record'],
 }
 
-function requiredWriter(type: AvroType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
+function requiredWriter(type: AvroType, schema: ConnectSchema, writing: Writing): WriteAvro {
   if (type.kind === 'record' && isJsonText(schema)) {
     return (value, output) => {
       const problem = writeAvroJson(type, parseJsonText(value, type.name), output)
@@ -120,12 +137,15 @@ function requiredWriter(type: AvroType, schema: ConnectSchema, keepsNull: boolea
   if (!kinds[schema.type]?.includes(type.kind)) {
     throw new DataError(`data of the type ${schema.type} cannot be written as ${type.kind}, which the Avro schema has`)
   }
+  const { onLoss, field } = writing
   const logical = logicalTypeOf(schema)
   if (logical === 'decimal') {
     const encode = decimalEncoder(type, schema)
     return (value, output) => writeBytes(type, signExtended(encode(value), type), output)
   }
-  const scale = timeScaler(type, schema)
+  const scale = timeScaler(type, schema, () =>
+    onLoss?.(lossIn(field, 'PRECISION_LOST', 'a time was cut to the unit of the registered schema')),
+  )
   if (scale !== undefined) {
     const count = logical === undefined ? numberCheck('int64')! : (value: ConnectValue) => numberOfDate(logical, value)
     return (value, output) => output.long(scale(count(value) ?? reject(value, schema)))
@@ -135,7 +155,15 @@ function requiredWriter(type: AvroType, schema: ConnectSchema, keepsNull: boolea
     case 'int':
     case 'long': {
       const check = numberCheck(schema.type)!
-      return (value, output) => output.long(check(value) ?? reject(value, schema))
+      const write: WriteAvro = (value, output) => output.long(check(value) ?? reject(value, schema))
+      const losesUnit =
+        isTimeType(int64Types.get(detailsOf(schema)?.logicalType)) && !type.properties.has('logicalType')
+      if (!losesUnit || onLoss === undefined) return write
+      const loss = lossIn(field, 'VALUE_REPLACED', 'a time was written as a plain number', SET_EXACT)
+      return (value, output) => {
+        onLoss(loss)
+        write(value, output)
+      }
     }
     case 'float': {
       const check = numberCheck('float32')!
@@ -160,14 +188,12 @@ function requiredWriter(type: AvroType, schema: ConnectSchema, keepsNull: boolea
       return (value, output) => writeBytes(type, bytesOf(value) ?? reject(value, schema), output)
     case 'array':
       return schema.type === 'map'
-        ? entriesWriter(type.items as RecordType, schema, keepsNull)
-        : arrayWriter(type.items, schema, keepsNull)
+        ? entriesWriter(type.items as RecordType, schema, writing)
+        : arrayWriter(type.items, schema, writing)
     case 'map':
-      return mapWriter(type.values, schema, keepsNull)
+      return mapWriter(type.values, schema, writing)
     case 'record':
-      return (keepsNull ? keepingStructs : replacingStructs).compile(type, schema, () =>
-        structWriter(type, schema, keepsNull),
-      )
+      return writing.structs.compile(type, schema, () => structWriter(type, schema, writing))
     default:
       return (value) => reject(value, schema)
   }
@@ -185,8 +211,8 @@ function signExtended(bytes: Buffer, type: AvroType): Buffer {
   return Buffer.concat([Buffer.alloc(type.size - bytes.length, bytes[0]! < 0x80 ? 0 : 0xff), bytes])
 }
 
-function arrayWriter(items: AvroType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
-  const write = avroWriter(items, schema.valueSchema ?? null, keepsNull)
+function arrayWriter(items: AvroType, schema: ConnectSchema, writing: Writing): WriteAvro {
+  const write = valueWriter(items, schema.valueSchema ?? null, writing)
   return (value, output) => {
     if (!Array.isArray(value)) return reject(value, schema)
     if (value.length > 0) output.long(value.length)
@@ -195,8 +221,8 @@ function arrayWriter(items: AvroType, schema: ConnectSchema, keepsNull: boolean)
   }
 }
 
-function mapWriter(values: AvroType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
-  const write = avroWriter(values, schema.valueSchema ?? null, keepsNull)
+function mapWriter(values: AvroType, schema: ConnectSchema, writing: Writing): WriteAvro {
+  const write = valueWriter(values, schema.valueSchema ?? null, writing)
   return (value, output) => {
     const entries = entriesOf(value, schema)
     if (entries.length > 0) output.long(entries.length)
@@ -209,13 +235,13 @@ function mapWriter(values: AvroType, schema: ConnectSchema, keepsNull: boolean):
 }
 
 /** Writes a map as an array of entry records, because Avro maps allow only string keys. */
-function entriesWriter(entry: RecordType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
+function entriesWriter(entry: RecordType, schema: ConnectSchema, writing: Writing): WriteAvro {
   const [key, item] = entry.fields
   if (!isMapEntry(entry) || key === undefined || item === undefined) {
     throw new DataError('the Avro schema has an array, but the data are a map')
   }
-  const writeKey = avroWriter(key.type, schema.keySchema ?? null, keepsNull)
-  const writeItem = avroWriter(item.type, schema.valueSchema ?? null, keepsNull)
+  const writeKey = valueWriter(key.type, schema.keySchema ?? null, writing)
+  const writeItem = valueWriter(item.type, schema.valueSchema ?? null, writing)
   return (value, output) => {
     const entries = entriesOf(value, schema)
     if (entries.length > 0) output.long(entries.length)
@@ -232,7 +258,7 @@ function entriesOf(value: ConnectValue, schema: ConnectSchema): readonly (readon
   return isPlainObject(value) ? Object.entries(value) : reject(value, schema)
 }
 
-function structWriter(type: RecordType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
+function structWriter(type: RecordType, schema: ConnectSchema, writing: Writing): WriteAvro {
   const fields = type.fields.map((avroField) => {
     const { name, type: fieldType } = avroField
     const field = fieldOf(schema, name) ?? schema.fields?.find((own) => scrubbedForAvro(own.name) === name)
@@ -240,16 +266,35 @@ function structWriter(type: RecordType, schema: ConnectSchema, keepsNull: boolea
       return {
         name: field.name,
         isInherited: field.name in Object.prototype,
-        write: avroWriter(fieldType, field.schema, keepsNull),
+        write: valueWriter(fieldType, field.schema, { ...writing, field: `${type.name}.${name}` }),
       }
     }
     const nullAt = fieldType.kind === 'union' ? fieldType.branches.findIndex(({ kind }) => kind === 'null') : -1
     const write: WriteAvro = nullAt < 0 ? defaultWriter(avroField) : (_value, output) => output.long(nullAt)
     return { name, isInherited: true, write }
   })
+  const { onLoss } = writing
+  const dropped = (schema.fields ?? []).filter(
+    (own) => onLoss !== undefined && !fields.some(({ name }) => name === own.name),
+  )
   return (value, output) => {
     if (!isPlainObject(value)) return reject(value, schema)
-    for (const { name, isInherited, write } of fields) write(isInherited ? getOwn(value, name) : value[name], output)
+    for (const { name, isInherited, write } of fields) {
+      try {
+        write(isInherited ? getOwn(value, name) : value[name], output)
+      } catch (error) {
+        throw inField(error, name)
+      }
+    }
+    for (const { name } of dropped)
+      if ((getOwn(value, name) ?? null) !== null)
+        onLoss!(
+          lossIn(
+            `${type.name}.${name}`,
+            'FIELD_DROPPED',
+            'a value was dropped, because the registered schema lacks it',
+          ),
+        )
   }
 }
 

@@ -22,6 +22,12 @@ export class JsonSchemaReferences {
 
   /** Returns the schema that `reference`, which is the `$ref` of `node`, points to. */
   find(reference: string, node: JsonNode): JsonNode {
+    const found = this.lookUp(reference, node)
+    if (found === undefined) throw new DataError(`the JSON Schema refers to ${reference}, which does not exist`)
+    return found
+  }
+
+  lookUp(reference: string, node: JsonNode): JsonNode | undefined {
     const [address = '', fragment = ''] = reference.split('#')
     const uri = resolve(address, this.#bases.get(node) ?? ROOT)
     const isAnchor = fragment !== '' && !fragment.startsWith('/')
@@ -31,7 +37,6 @@ export class JsonSchemaReferences {
       const parent = isObject(found) || Array.isArray(found) ? (found as Record<string, JsonNode>) : {}
       found = Object.hasOwn(parent, name) ? parent[name] : undefined
     }
-    if (found === undefined) throw new DataError(`the JSON Schema refers to ${reference}, which does not exist`)
     return found
   }
 

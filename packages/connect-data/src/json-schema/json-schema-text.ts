@@ -1,7 +1,11 @@
 import { quoteJsonUtf8 } from '@ottla/java-compat/json'
-import { recursiveStructs } from '../values/recursion.ts'
+import { detailsOf } from '../values/details.ts'
+import { expandedSize, recursiveStructs, structsIn } from '../values/recursion.ts'
 import { type ConnectSchema, DECIMAL, type Field } from '../values/schema.ts'
 import { ENUM, NAMESPACE, ONE_OF } from './json-schema-names.ts'
+
+/** A struct is repeated wherever it is used, which can take exponential space. A larger schema defines each one once. */
+const INLINED_FIELDS_MAX = 5000
 
 type WriteDefault = (schema: ConnectSchema) => string
 
@@ -23,7 +27,8 @@ export function jsonSchemaText(
   closesObjects = false,
 ): string {
   if (schema === null) return '{}'
-  const names = new Map([...recursiveStructs(schema)].map((fields, index) => [fields, `struct${index}`]))
+  const shared = expandedSize(schema) > INLINED_FIELDS_MAX ? structsIn(schema) : recursiveStructs(schema)
+  const names = new Map([...shared].map((fields, index) => [fields, `struct${index}`]))
   const writing = { writeDefault, names, root: schema, closesObjects }
   const text = textOf(schema, writing, undefined)
   if (names.size === 0) return text
@@ -33,6 +38,7 @@ export function jsonSchemaText(
 
 function textOf(schema: ConnectSchema, writing: Writing, index: number | undefined): string {
   const place = index === undefined ? [] : [`"connect.index":${index}`]
+  if (detailsOf(schema)?.json === 'text') return objectText(place)
   if (schema.type === 'struct' && schema.name === ONE_OF) {
     const types = schema.fields!.map(({ schema: field }, at) =>
       objectText(partsOf(field, writing), [`"connect.index":${at}`]),
@@ -96,7 +102,10 @@ function typeParts(schema: ConnectSchema, writing: Writing): readonly string[] {
 }
 
 function structParts(fields: readonly Field[], writing: Writing): readonly string[] {
-  const properties = fields.map(({ name, schema }, index) => `${quoteJsonUtf8(name)}:${textOf(schema, writing, index)}`)
-  const closed = writing.closesObjects ? ['"additionalProperties":false'] : []
+  const declared = fields.filter(({ schema }) => detailsOf(schema)?.json !== 'rest')
+  const properties = declared.map(
+    ({ name, schema }, index) => `${quoteJsonUtf8(name)}:${textOf(schema, writing, index)}`,
+  )
+  const closed = writing.closesObjects && declared.length === fields.length ? ['"additionalProperties":false'] : []
   return ['"type":"object"', ...closed, `"properties":${objectText(properties)}`]
 }

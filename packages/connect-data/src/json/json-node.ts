@@ -30,6 +30,16 @@ export function isObject(node: JsonNode | undefined): node is { readonly [name: 
   return typeof node === 'object' && node !== null && !Array.isArray(node) && !(node instanceof Numeral)
 }
 
+/** Formats a node as compact JSON, in which numbers keep their digits. */
+export function formatNode(node: JsonNode | undefined): string {
+  if (node instanceof Numeral) return node.text
+  if (Array.isArray(node)) return `[${node.map(formatNode).join(',')}]`
+  if (!isObject(node)) return JSON.stringify(node ?? null)
+  return `{${Object.entries(node)
+    .map(([name, item]) => `${JSON.stringify(name)}:${formatNode(item)}`)
+    .join(',')}}`
+}
+
 export function kindOf(node: JsonNode | undefined): string {
   if (node === undefined) return 'nothing'
   if (node === null) return 'null'

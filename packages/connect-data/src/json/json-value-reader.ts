@@ -1,30 +1,34 @@
+import { shorten } from '@ottla/platform'
 import { DataError } from '../errors.ts'
-import type { Decimal } from '../values/decimal.ts'
-import { withDetails } from '../values/details.ts'
-import { dateOfNumber, decimalOfBytes } from '../values/logical-value.ts'
+import { inField, type LossCode, lossIn, nullReplacedIn, type OnLoss, SET_EXACT } from '../loss.ts'
+import { planConversion } from '../scalars/conversion.ts'
+import { scalarTypes } from '../scalars/scalar-type.ts'
+import { detailsOf, withDetails } from '../values/details.ts'
 import { StructCompiler } from '../values/recursion.ts'
-import { type ConnectSchema, logicalTypeOf } from '../values/schema.ts'
-import { float64, int64, TypedNumber } from '../values/typed-number.ts'
+import { losesNull } from '../values/replaced-nulls.ts'
+import { type ConnectSchema, type Field, logicalTypeOf } from '../values/schema.ts'
+import { float64, TypedNumber } from '../values/typed-number.ts'
 import { type ConnectValue, getOwn, setOwn } from '../values/value.ts'
-import { alterValue, isPreserved, isSameNumber } from './json-loss.ts'
-import { isObject, type JsonNode, kindOf, Numeral } from './json-node.ts'
+import { formatNode, isObject, type JsonNode, kindOf, Numeral } from './json-node.ts'
 import type { Exactness } from './json-reader.ts'
+import { alterValue, findDoubleMisfit, isSameNumber, type ReadScalar, scalarReader } from './json-scalars.ts'
 import type { JsonWriterOptions } from './json-writer.ts'
 
 export type ReadValue = (node: JsonNode | undefined) => ConnectValue
 
-interface ReaderOptions extends Omit<JsonWriterOptions, 'writesNumericDecimals'> {
+export interface ReaderOptions extends Omit<JsonWriterOptions, 'writesNumericDecimals'> {
   /** Whether a schemaless integer outside int64 becomes a Decimal. Java keeps only its lowest 64 bits. */
   readonly keepsLargeIntegers?: boolean
   /** Whether a schemaless number that a double rounds keeps its digits as a detail. */
   readonly keepsDigits?: boolean
-  /** Called for each value that is wrapped or replaced. It may throw to reject the value, or `alter` it further. */
-  readonly onLoss?: (problem: string, alter: () => void) => void
-  /** Called for each property that is dropped because its struct has no such field. */
-  readonly onUndeclared?: (() => void) | undefined
+  /** Whether every schemaless number that an int64 or a double does not hold becomes a Decimal. */
+  readonly keepsNumbers?: boolean
+  readonly onLoss?: OnLoss | undefined
   /** Whether `1.0` counts as an integer, as it does in JSON Schema. */
   readonly ignoresZeroFraction?: boolean
 }
+
+const toInt64 = planConversion(scalarTypes.number, scalarTypes.int64)
 
 /**
  * Converts parsed JSON to Connect values according to a schema. It is as lenient as Java: a string in a numeric field
@@ -37,10 +41,14 @@ export class JsonValueReader {
   readonly #keepsLargeIntegers: boolean
   readonly #keepsDigits: boolean
   readonly #onLoss: ReaderOptions['onLoss']
-  readonly #onUndeclared: ReaderOptions['onUndeclared']
+  readonly #keepsNumbers: boolean
   readonly #normalize: (node: JsonNode | undefined) => JsonNode | undefined
   readonly #readers = new WeakMap<ConnectSchema, ReadValue>()
+  readonly #scalars = new WeakMap<ConnectSchema, ReadScalar | undefined>()
   readonly #structs = new StructCompiler<ReadValue>()
+  /** The first `#depth` names are the path of the field that is being read. */
+  readonly #path: string[] = []
+  #depth = 0
 
   constructor({
     replacesNull,
@@ -48,8 +56,8 @@ export class JsonValueReader {
     hasNamedEntries = false,
     keepsLargeIntegers = false,
     keepsDigits = false,
+    keepsNumbers = false,
     onLoss,
-    onUndeclared,
     ignoresZeroFraction,
   }: ReaderOptions) {
     this.#normalize = ignoresZeroFraction ? dropZeroFraction : (node) => node
@@ -57,7 +65,7 @@ export class JsonValueReader {
     this.#replacesNull = replacesNull
     this.#keepsDigits = keepsDigits
     this.#onLoss = onLoss
-    this.#onUndeclared = onUndeclared
+    this.#keepsNumbers = keepsNumbers
     this.#oneOf = oneOf
     this.#hasNamedEntries = hasNamedEntries
   }
@@ -66,45 +74,73 @@ export class JsonValueReader {
     if (schema === null) return (node) => readUntyped(node, this.#readNumeral)
     let reader = this.#readers.get(schema)
     if (reader === undefined) {
-      reader = this.#withNull(schema, this.#withLossCheck(schema, this.#typedReader(schema)))
+      reader = this.#withNull(schema, this.#typedReader(schema))
       this.#readers.set(schema, reader)
     }
     return reader
   }
 
+  /**
+   * Whether a node has the structure of a schema, so that reading it does not fail for a missing or mismatched part. A
+   * schema that promises exact values must also hold its numbers.
+   */
+  accepts(node: JsonNode | undefined, schema: ConnectSchema | null | undefined): boolean {
+    if (!schema) return true
+    if (node === null || node === undefined) return schema.optional === true || (schema.default ?? null) !== null
+    const { type, fields, valueSchema } = schema
+    if (fields === undefined) {
+      if (node instanceof Numeral && detailsOf(schema)?.json === 'typed') return this.#keeps(node, schema)
+      if (type === 'map' && schema.keySchema?.type === 'string' && !isObject(node)) return false
+      if (type === 'array' ? !Array.isArray(node) : type !== 'map' || !isObject(node)) return true
+      return (Array.isArray(node) ? node : Object.values(node)).every((item) => this.accepts(item, valueSchema))
+    }
+    if (schema.name === this.#oneOf) {
+      const member = this.#findMember(node, fields)
+      return member !== undefined && this.accepts(node, member.schema)
+    }
+    if (!isObject(node)) return false
+    for (const field of fields)
+      if (!this.accepts(getOwn(node as never, field.name) as JsonNode, field.schema)) return false
+    return true
+  }
+
   readonly #readNumeral = (node: Numeral): ConnectValue => {
     if (node.isWhole) {
-      const long = node.toInt64()
-      if (isSameNumber(node, long)) return int64(long)
-      const exact = this.#keepsLargeIntegers ? node.toDecimal() : undefined
-      return exact ?? this.#reportLoss('a JSON integer is outside the range of int64', int64(long), 'int64')
-    }
-    const double = node.toNumber()
-    if (!Number.isFinite(double) || (double === 0 && !isSameNumber(node, 0)))
-      return this.#reportLoss('a JSON number is outside the range of float64', float64(double), 'float64')
-    if (this.#keepsDigits && !isSameNumber(node, double))
-      return withDetails(new TypedNumber('float64', double), { digits: node.text })
-    return float64(double)
-  }
-
-  #withLossCheck(schema: ConnectSchema, read: ReadValue): ReadValue {
-    if (this.#onLoss === undefined) return read
-    return (node) => {
-      const value = read(node)
-      if (value === node || isPreserved(node, value, schema)) return value
-      return this.#reportLoss(
-        `${kindOf(node)} in the JSON does not fit its schema's type ${schema.type}`,
-        value,
-        schema.type,
+      const decimal = node.toDecimal()
+      const long =
+        toInt64.exact(decimal ?? Number.NaN) ?? (this.#keepsLargeIntegers || this.#keepsNumbers ? decimal : undefined)
+      return (
+        long ??
+        this.#reportMisfit('VALUE_OUT_OF_RANGE', node, toInt64.convert(decimal ?? Number.NaN), 'int64', SET_EXACT)
       )
     }
+    const double = node.toNumber()
+    const misfit = findDoubleMisfit(node, double)
+    if (this.#keepsDigits && misfit !== 'VALUE_OUT_OF_RANGE' && !isSameNumber(node, double))
+      return withDetails(new TypedNumber('float64', double), { digits: node.text })
+    if (misfit === undefined) return float64(double)
+    const decimal = this.#keepsNumbers ? node.toDecimal() : undefined
+    return decimal ?? this.#reportMisfit(misfit, node, float64(double), 'float64', SET_EXACT)
   }
 
-  #reportLoss(problem: string, value: ConnectValue, type: ConnectSchema['type']): ConnectValue {
+  #field(): string {
+    return this.#path.slice(0, this.#depth).join('.')
+  }
+
+  #reportMisfit(
+    code: LossCode,
+    node: JsonNode | undefined,
+    value: ConnectValue,
+    type: ConnectSchema['type'],
+    remedy?: string,
+  ): ConnectValue {
     let result = value
-    this.#onLoss?.(problem, () => {
-      result = alterValue(value, type)
-    })
+    this.#onLoss?.(
+      lossIn(this.#field(), code, `${kindOf(node)} in the JSON does not fit the type ${type}`, remedy),
+      () => {
+        result = alterValue(value, type)
+      },
+    )
     return result
   }
 
@@ -120,40 +156,33 @@ export class JsonValueReader {
     }
   }
 
-  #typedReader(schema: ConnectSchema): ReadValue {
-    const logical = logicalTypeOf(schema)
-    if (logical === 'decimal') return (node) => readDecimal(node, schema)
-    if (logical !== undefined) return (node) => dateOfNumber(logical, wholeNumberOf(this.#normalize(node), logical))
-    switch (schema.type) {
-      case 'int8':
-        return (node) => (lowBitsOf(node) << 24) >> 24
-      case 'int16':
-        return (node) => (lowBitsOf(node) << 16) >> 16
-      case 'int32':
-        return lowBitsOf
-      case 'int64':
-        return (node) => {
-          if (typeof node === 'number') return Math.trunc(node) + 0
-          return node instanceof Numeral ? int64(node.toInt64()) : 0
-        }
-      case 'float32':
-        return (node) => Math.fround(numberOf(node))
-      case 'float64':
-        return numberOf
-      case 'boolean':
-        return (node) => node === true
-      case 'string':
-        return (node) => (typeof node === 'string' ? node : null)
-      case 'bytes':
-        return (node) => (typeof node === 'string' ? base64Of(node) : null)
-      case 'array':
-        return this.#arrayReader(schema)
-      case 'map':
-        return this.#mapReader(schema)
-      case 'struct':
-        if (schema.name !== undefined && schema.name === this.#oneOf) return this.#oneOfReader(schema)
-        return this.#structs.compile(this, schema, () => this.#structReader(schema))
+  #scalarReader(schema: ConnectSchema): ReadScalar | undefined {
+    if (!this.#scalars.has(schema)) {
+      const read = scalarReader(schema)
+      const isTime = (logicalTypeOf(schema) ?? 'decimal') !== 'decimal'
+      this.#scalars.set(schema, isTime ? (node, onMisfit) => read!(this.#normalize(node), onMisfit) : read)
     }
+    return this.#scalars.get(schema)
+  }
+
+  #typedReader(schema: ConnectSchema): ReadValue {
+    if (detailsOf(schema)?.json === 'text') return formatNode
+    const read = this.#scalarReader(schema)
+    if (read !== undefined) {
+      let misfit: LossCode | undefined
+      const onMisfit = (code: LossCode) => {
+        misfit = code
+      }
+      return (node) => {
+        misfit = undefined
+        const value = read(node, onMisfit)
+        return misfit === undefined ? value : this.#reportMisfit(misfit, node, value, schema.type)
+      }
+    }
+    if (schema.type === 'array') return this.#arrayReader(schema)
+    if (schema.type === 'map') return this.#mapReader(schema)
+    if (schema.name !== undefined && schema.name === this.#oneOf) return this.#oneOfReader(schema)
+    return this.#structs.compile(this, schema, () => this.#structReader(schema))
   }
 
   #arrayReader(schema: ConnectSchema): ReadValue {
@@ -161,7 +190,8 @@ export class JsonValueReader {
     return (node) => {
       if (Array.isArray(node)) return node.map((item) => readItem(item))
       // A scalar in an array field is read as an empty array.
-      return isObject(node) ? Object.values(node).map((item) => readItem(item)) : []
+      const items = isObject(node) ? Object.values(node).map((item) => readItem(item)) : []
+      return this.#reportMisfit('VALUE_REPLACED', node, items, 'array')
     }
   }
 
@@ -193,16 +223,20 @@ export class JsonValueReader {
     }
   }
 
-  /** Reads a union value as the first member that keeps all of it, or else as the first member of its kind. */
   #oneOfReader(schema: ConnectSchema): ReadValue {
-    const fields = (schema.fields ?? []).map(({ name, schema: field }) => ({ name, field, read: this.readerOf(field) }))
+    const fields = (schema.fields ?? []).map((field) => ({ ...field, read: this.readerOf(field.schema) }))
     return (node) => {
-      const similar = fields.filter(({ field }) => fits(this.#normalize(node), field))
-      const found = (similar.length > 1 && similar.find(({ field }) => this.#keeps(node, field))) || similar[0]
+      const found = this.#findMember(node, fields)
       if (found === undefined)
         throw new DataError(`${kindOf(node)} does not match any of the types that the schema allows`)
       return Object.fromEntries(fields.map((each) => [each.name, each === found ? found.read(node) : null]))
     }
+  }
+
+  /** Returns the first member of a union that keeps all of a value, or else the first member of its kind. */
+  #findMember<Member extends Field>(node: JsonNode | undefined, members: readonly Member[]): Member | undefined {
+    const similar = members.filter(({ schema }) => fits(this.#normalize(node), schema))
+    return (similar.length > 1 && similar.find(({ schema }) => this.#keeps(node, schema))) || similar[0]
   }
 
   /** Whether a schema can hold everything in a node. It does not descend into unions, which would take exponential time. */
@@ -222,34 +256,61 @@ export class JsonValueReader {
     if (type === 'array') return Array.isArray(node) && node.every((item) => this.#keeps(item, valueSchema))
     if (type === 'bytes' && typeof node === 'string') return true
     if (logicalTypeOf(schema) !== undefined) return isSimilar(schema)
-    const value = this.#typedReader(schema)(node)
-    return value === node || isPreserved(node, value, schema)
+    let isKept = true
+    this.#scalarReader(schema)!(node, () => {
+      isKept = false
+    })
+    return isKept
   }
 
   #structReader(schema: ConnectSchema): ReadValue {
-    const fields = (schema.fields ?? []).map(({ name, schema: field }) => ({
-      name,
-      isInherited: name in Object.prototype,
-      isRequired: field.optional !== true,
-      read: this.readerOf(field),
-    }))
+    const rest = schema.fields?.find((field) => detailsOf(field.schema)?.json === 'rest')
+    const fields = (schema.fields ?? [])
+      .filter((field) => field !== rest)
+      .map((field) => ({
+        name: field.name,
+        isInherited: field.name in Object.prototype,
+        isRequired: field.schema.optional !== true,
+        mayBeAbsent: field.schema.optional === true && detailsOf(field.schema)?.json !== undefined,
+        reportsNull: this.#replacesNull === true && losesNull(field, schema),
+        read: this.readerOf(field.schema),
+      }))
     const names = new Set(fields.map(({ name }) => name))
-    const onUndeclared = this.#onUndeclared
+    const path = this.#path
+    const onLoss = this.#onLoss
     return (node) => {
       if (!isObject(node)) throw new DataError(`a struct has to be an object, not ${kindOf(node)}`)
-      if (onUndeclared !== undefined)
-        for (const name in node) if (!names.has(name) && node[name] !== null) onUndeclared()
       const struct: Record<string, ConnectValue> = {}
-      for (const { name, isInherited, isRequired, read } of fields) {
-        const value = read(isInherited ? (getOwn(node as never, name) as JsonNode | undefined) : node[name])
-        if (value === null && isRequired) {
-          throw new DataError(`the field ${JSON.stringify(name)} is ${kindOf(node[name])}, which is not valid for it`)
+      const depth = this.#depth++
+      let foundCount = 0
+      try {
+        for (const { name, isInherited, isRequired, mayBeAbsent, reportsNull, read } of fields) {
+          path[depth] = name
+          const item = isInherited ? (getOwn(node as never, name) as JsonNode | undefined) : node[name]
+          if (item !== undefined) foundCount += 1
+          else if (mayBeAbsent) continue
+          if (reportsNull && item === null) onLoss?.(nullReplacedIn(this.#field()))
+          const value = read(item)
+          if (value === null && isRequired) throw new DataError(`${kindOf(item)} is not valid`)
+          if (isInherited) setOwn(struct, name, value)
+          else struct[name] = value
         }
-        if (isInherited) setOwn(struct, name, value)
-        else struct[name] = value
+      } catch (error) {
+        throw inField(error, path[depth]!)
+      } finally {
+        this.#depth = depth
       }
+      if ((rest === undefined && onLoss === undefined) || Object.keys(node).length === foundCount) return struct
+      const others = Object.entries(node).filter(([name]) => !names.has(name))
+      if (rest !== undefined) struct[rest.name] = formatNode(Object.fromEntries(others))
+      else for (const [name, item] of others) if (item !== null) onLoss!(this.#dropped(name))
       return struct
     }
+  }
+
+  #dropped(name: string) {
+    const field = [...this.#path.slice(0, this.#depth), shorten(name, 100)].join('.')
+    return lossIn(field, 'FIELD_DROPPED', 'a value was dropped, because the schema does not list it')
   }
 }
 
@@ -272,42 +333,6 @@ function dropZeroFraction(node: JsonNode | undefined): JsonNode | undefined {
   return isExact ? node.toNumber() : node
 }
 
-function lowBitsOf(node: JsonNode | undefined): number {
-  if (typeof node === 'number') return node | 0
-  return node instanceof Numeral ? Number(BigInt.asIntN(32, node.toInt64())) : 0
-}
-
-function numberOf(node: JsonNode | undefined): number {
-  // Java parses -0.0 as a BigDecimal first, which has no negative zero.
-  if (typeof node === 'number') return node + 0
-  // Java writes these as strings too, but reads them back as 0.
-  if (node === 'NaN' || node === 'Infinity' || node === '-Infinity') return Number(node)
-  return node instanceof Numeral ? node.toNumber() : 0
-}
-
-function wholeNumberOf(node: JsonNode | undefined, type: string): number | bigint {
-  const value = node instanceof Numeral && node.isWhole ? int64(node.toInt64()) : node
-  if (typeof value !== 'bigint' && !(typeof value === 'number' && Number.isInteger(value))) {
-    throw new DataError(`${kindOf(node)} is not a valid ${type}: it has to be an integer`)
-  }
-  if (type === 'date' && Number(value) !== (Number(value) | 0)) {
-    throw new DataError(`${value} is not a valid date: expected the days since 1970 as an int32`)
-  }
-  return value
-}
-
-function readDecimal(node: JsonNode | undefined, schema: ConnectSchema): Decimal {
-  if (typeof node === 'string') return decimalOfBytes(base64Of(node), schema)
-  const decimal = (node instanceof Numeral ? node : new Numeral(String(node))).toDecimal()
-  if (decimal !== undefined) return decimal
-  throw new DataError(`${kindOf(node)} is not a valid decimal: it has to be a number, or bytes in base64`)
-}
-
-function base64Of(text: string): Buffer {
-  if (text.length % 4 === 0 && /^[\w+/-]*={0,2}$/.test(text) && !/[-_]/.test(text)) return Buffer.from(text, 'base64')
-  throw new DataError('the string in a bytes field is not valid base64')
-}
-
 function readUntyped(node: JsonNode | undefined, readNumeral: (node: Numeral) => ConnectValue): ConnectValue {
   if (node === null || node === undefined) return null
   if (node instanceof Numeral) return readNumeral(node)
@@ -322,6 +347,7 @@ function readUntyped(node: JsonNode | undefined, readNumeral: (node: Numeral) =>
 export function exactnessFor(schema: ConnectSchema | null | undefined, seen = new Set<unknown>()): Exactness {
   if (schema === null || schema === undefined) return 'type'
   if (logicalTypeOf(schema) === 'decimal') return 'every digit'
+  if ((detailsOf(schema)?.json ?? 'typed') !== 'typed') return 'type'
   // Java rejects a timestamp of `1.0`, which JSON.parse would turn into an integer.
   if (logicalTypeOf(schema) !== undefined) return 'type'
   if (seen.has(schema.fields)) return 'value'

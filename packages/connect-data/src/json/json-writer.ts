@@ -1,6 +1,9 @@
 import { quoteJsonUtf8 } from '@ottla/java-compat/json'
 import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
 import { DataError } from '../errors.ts'
+import { inField } from '../loss.ts'
+import { Decimal } from '../values/decimal.ts'
+import { detailsOf } from '../values/details.ts'
 import { bytesOfDecimal, decimalOf, numberOfDate } from '../values/logical-value.ts'
 import { numberCheck } from '../values/number-check.ts'
 import { StructCompiler } from '../values/recursion.ts'
@@ -11,6 +14,7 @@ import { TypedNumber } from '../values/typed-number.ts'
 import { type ConnectValue, getOwn } from '../values/value.ts'
 import { bytesOf } from '../values/value-bytes.ts'
 import { described, kindOfValue } from '../values/value-kind.ts'
+import { parseWholeJson } from './json-reader.ts'
 
 type WriteJson = (value: ConnectValue) => string
 
@@ -24,6 +28,10 @@ export interface JsonWriterOptions {
   readonly oneOf?: string
   /** Whether entries of maps with non-string keys are written as `{key, value}` objects instead of pairs. */
   readonly hasNamedEntries?: boolean
+  /** Whether the JSON goes with its Connect schema, so that fields with JSON text must stay strings. */
+  readonly hasEnvelope?: boolean
+  /** Whether a Decimal without a schema is an error, as in Java, instead of a number. */
+  readonly rejectsUntypedDecimals?: boolean
 }
 
 type WriteFields = (struct: Readonly<Record<string, ConnectValue>>) => string
@@ -46,13 +54,23 @@ export class JsonWriter {
    * match.
    */
   writerOf(schema: ConnectSchema | null): WriteJson {
-    if (schema === null) return writeUntyped
+    if (schema === null) return this.#writeUntyped
     let writer = this.#writers.get(schema)
     if (writer === undefined) {
       writer = this.#withNull(schema, this.#typedWriter(schema))
       this.#writers.set(schema, writer)
     }
     return writer
+  }
+
+  readonly #writeUntyped: WriteJson = (value) =>
+    typeof value === 'object' && value instanceof Decimal && !this.#options.rejectsUntypedDecimals
+      ? value.toString()
+      : writeUntyped(value, this.#writeUntyped)
+
+  /** Returns the role of a schema whose values came from JSON, and are written back as they were. */
+  #jsonRoleOf(schema: ConnectSchema) {
+    return this.#options.hasEnvelope ? undefined : detailsOf(schema)?.json
   }
 
   #withNull(schema: ConnectSchema, write: WriteJson): WriteJson {
@@ -73,6 +91,7 @@ export class JsonWriter {
     if (logical !== undefined) return (value) => String(numberOfDate(logical, value))
     switch (schema.type) {
       case 'string':
+        if ((this.#jsonRoleOf(schema) ?? 'typed') !== 'typed') return writeJsonText
         return (value) => (typeof value === 'string' ? quoteJsonUtf8(value) : reject(value, schema))
       case 'boolean':
         return (value) => (typeof value === 'boolean' ? String(value) : reject(value, schema))
@@ -90,7 +109,7 @@ export class JsonWriter {
   }
 
   #decimalWriter(schema: ConnectSchema): WriteJson {
-    if (this.#options.writesNumericDecimals) return (value) => decimalOf(value).toString()
+    if (this.#options.writesNumericDecimals || this.#jsonRoleOf(schema)) return (value) => decimalOf(value).toString()
     return (value) => `"${bytesOfDecimal(decimalOf(value), schema).toString('base64')}"`
   }
 
@@ -120,7 +139,11 @@ export class JsonWriter {
 
   #structWriter(schema: ConnectSchema): WriteJson {
     if (schema.name !== undefined && schema.name === this.#options.oneOf) return this.#oneOfWriter(schema)
-    const write = this.#structs.compile(this, schema, () => this.#fieldsWriter(schema))
+    const write = this.#structs.compile(this, schema, () =>
+      schema.fields?.some((field) => this.#jsonRoleOf(field.schema))
+        ? this.#propertiesWriter(schema)
+        : this.#fieldsWriter(schema),
+    )
     return (value) => {
       if (!isPlainObject(value)) return reject(value, schema)
       const own = schemaOfStruct(value)
@@ -128,6 +151,27 @@ export class JsonWriter {
         throw new DataError("the struct's schema differs from the schema that it is being written with")
       }
       return write(value)
+    }
+  }
+
+  /** Leaves out absent fields, and puts the undeclared properties back among the others. */
+  #propertiesWriter(schema: ConnectSchema): WriteFields {
+    const fields = schema.fields!.map(({ name, schema: field }) => ({
+      name,
+      prefix: this.#jsonRoleOf(field) === 'rest' ? undefined : `${quoteJsonUtf8(name)}:`,
+      mayBeAbsent: field.optional === true,
+      write: this.writerOf(field),
+    }))
+    return (struct) => {
+      const members: string[] = []
+      for (const { name, prefix, mayBeAbsent, write } of fields) {
+        const value = getOwn(struct, name)
+        if (value === undefined && mayBeAbsent) continue
+        const text = writeField(name, write, value)
+        if (prefix !== undefined) members.push(prefix + text)
+        else if (/^\{\s*"/.test(text)) members.push(text.trimEnd().slice(1, -1))
+      }
+      return `{${members.join(',')}}`
     }
   }
 
@@ -171,7 +215,7 @@ export class JsonWriter {
         text += unchangedText(start, index, changedAt)
         start = index + 1
         changedAt = 0
-        const fieldText = field.prefix + field.write(value)
+        const fieldText = field.prefix + writeField(field.name, field.write, value)
         text += fieldText
         // An object may have changed by the next record, and a long string should not stay in memory.
         if ((typeof value === 'object' && value !== null) || fieldText.length > REMEMBERED_LENGTH_MAX) continue
@@ -182,6 +226,20 @@ export class JsonWriter {
       return `${text}${unchangedText(start, fields.length, changedAt)}}`
     }
   }
+}
+
+function writeField(name: string, write: WriteJson, value: ConnectValue): string {
+  try {
+    return write(value)
+  } catch (error) {
+    throw inField(error, name)
+  }
+}
+
+/** A transform, such as MaskField, may have replaced the JSON text with a plain string. */
+function writeJsonText(value: ConnectValue): string {
+  if (typeof value !== 'string') return reject(value, { type: 'string' })
+  return parseWholeJson(value, 'value') === undefined ? quoteJsonUtf8(value) : value
 }
 
 function numberWriter(schema: ConnectSchema): WriteJson {
@@ -201,7 +259,7 @@ function reject(value: ConnectValue, schema: ConnectSchema): never {
   throw new DataError(`${described(value)} is not a valid ${schema.type}`)
 }
 
-function writeUntyped(value: ConnectValue): string {
+function writeUntyped(value: ConnectValue, writeItem: WriteJson): string {
   switch (kindOfValue(value)) {
     case 'null':
       return 'null'
@@ -220,11 +278,11 @@ function writeUntyped(value: ConnectValue): string {
     case 'bytes':
       return `"${bytesOf(value)!.toString('base64')}"`
     case 'array':
-      return `[${(value as readonly ConnectValue[]).map(writeUntyped).join(',')}]`
+      return `[${(value as readonly ConnectValue[]).map(writeItem).join(',')}]`
     case 'map': {
       const entries = entriesOf(value)!
       const isObject = entries.every(([key]) => typeof key === 'string')
-      return isObject ? objectText(entries, writeUntyped) : pairsText(entries, writeUntyped, writeUntyped)
+      return isObject ? objectText(entries, writeItem) : pairsText(entries, writeItem, writeItem)
     }
     case 'struct':
       throw new DataError('a struct can only be written with its schema')

@@ -1,2 +1,3 @@
+export { readMessage } from './protobuf-reader.ts'
 export { connectSchemaOfMessage } from './protobuf-schema.ts'
-export { readMessage, writeMessage } from './protobuf-value.ts'
+export { writeMessage } from './protobuf-writer.ts'

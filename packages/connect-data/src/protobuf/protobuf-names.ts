@@ -5,6 +5,10 @@ export const ENUM = `${NAMESPACE}.Enum`
 export const UNION = `${NAMESPACE}.Union.`
 /** The schema parameter that holds a Protobuf field number. */
 export const TAG = `${NAMESPACE}.Tag`
+/** The schema parameter that holds the original type: a scalar's name, a message's full name, or `map`. */
+export const TYPE = `${NAMESPACE}.Type`
+/** The schema parameter that holds the file of a well-known message, which is imported instead of defined. */
+export const IMPORT = `${NAMESPACE}.Import`
 export const PRECISION = 'connect.decimal.precision'
 export const MAP_ENTRY = 'Entry'
 

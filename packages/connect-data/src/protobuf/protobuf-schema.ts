@@ -5,13 +5,14 @@ import {
   getExtension,
   hasExtension,
   type Message,
-  ScalarType,
+  type ScalarType,
 } from '@bufbuild/protobuf'
 import { Edition, FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt'
 import { withDetails } from '../values/details.ts'
 import { sharedFields } from '../values/recursion.ts'
 import { type ConnectSchema, type Field, schemas, structOf } from '../values/schema.ts'
-import { ENUM, LOGICAL_NAME, MAP_ENTRY, PRECISION, TAG, UNION } from './protobuf-names.ts'
+import { ENUM, IMPORT, LOGICAL_NAME, MAP_ENTRY, PRECISION, TAG, TYPE, UNION } from './protobuf-names.ts'
+import { protobufScalars } from './protobuf-scalars.ts'
 
 export interface ProtobufSchemaOptions {
   /** Whether struct names include the Protobuf package. */
@@ -22,7 +23,16 @@ export interface ProtobufSchemaOptions {
   readonly hasProto2Nulls?: boolean
   /** Whether Google's dates and times, and lists of messages that look like map entries, are structs like any other. */
   readonly isLiteral?: boolean
+  /** Whether to choose types that hold every value, and to record the original types in parameters. */
+  readonly isExact?: boolean
 }
+
+/** Connect's own dates and times would lose nanoseconds, and the dates that lack a year or a day. */
+const exactTimes: ReadonlyMap<string, ConnectSchema> = new Map([
+  ['google.protobuf.Timestamp', schemas.string({ name: 'io.debezium.time.ZonedTimestamp' })],
+  ['google.type.Date', schemas.string({ name: 'io.debezium.time.IsoDate' })],
+  ['google.type.TimeOfDay', schemas.int64({ name: 'io.debezium.time.NanoTime' })],
+])
 
 /** Converts a Protobuf message type to a Connect schema. */
 export function connectSchemaOfMessage(
@@ -39,6 +49,10 @@ export function mayBeUnset(field: DescField, hasProto2Nulls = true): boolean {
   if (field.fieldKind === 'message' || field.proto.proto3Optional) return true
   const isProto2 = field.parent.file.edition === Edition.EDITION_PROTO2
   return field.presence === FeatureSet_FieldPresence.EXPLICIT && (hasProto2Nulls || !isProto2)
+}
+
+export function pathOf({ parent, name }: DescField): string {
+  return `${parent.name}.${name}`
 }
 
 export function unionName({ name, parent }: DescOneof): string {
@@ -60,7 +74,14 @@ class MessageReader {
 
   message(message: DescMessage): ConnectSchema {
     const fields = sharedFields(this.#messages, message, () => this.#fieldsOf(message))
-    return structOf(fields, { name: this.#options.hasFullNames ? message.typeName : message.name })
+    return structOf(fields, {
+      name: this.#options.hasFullNames ? message.typeName : message.name,
+      ...this.#original(message.typeName),
+    })
+  }
+
+  #original(type: string, more = {}) {
+    return this.#options.isExact && { parameters: { ...more, [TYPE]: type } }
   }
 
   #fieldsOf(message: DescMessage): Field[] {
@@ -76,7 +97,9 @@ class MessageReader {
 
   #field(field: DescField): ConnectSchema {
     const base = this.#type(field)
-    const isOptional = !this.#options.keepsNull || base.optional || mayBeUnset(field, this.#options.hasProto2Nulls)
+    const isOptional = this.#options.isExact
+      ? field.presence !== FeatureSet_FieldPresence.IMPLICIT || field.fieldKind === 'list' || field.fieldKind === 'map'
+      : !this.#options.keepsNull || base.optional || mayBeUnset(field, this.#options.hasProto2Nulls)
     const { optional: _optional, ...schema } = base
     const parameters = { ...schema.parameters, [TAG]: String(field.number) }
     const result = markUnsigned({ ...schema, parameters, ...(isOptional && { optional: true }) }, field.scalar)
@@ -85,15 +108,21 @@ class MessageReader {
 
   #type(field: DescField): ConnectSchema {
     if (field.fieldKind === 'map') {
-      const key = { type: typeOfScalar(field.mapKey), optional: true }
+      const key = { ...this.#scalar(field.mapKey), ...(!this.#options.isExact && { optional: true }) }
       const value = this.#single(field, field.scalar)
       return schemas.map(markUnsigned(key, field.mapKey), markUnsigned({ ...value, optional: true }, field.scalar), {
         name: field.name,
         optional: true,
+        ...this.#original('map'),
       })
     }
     if (field.fieldKind !== 'list') return this.#single(field, field.scalar)
-    if (field.message !== undefined && isMapEntry(field.message) && !this.#options.isLiteral) {
+    if (
+      field.message !== undefined &&
+      isMapEntry(field.message) &&
+      !this.#options.isLiteral &&
+      !this.#options.isExact
+    ) {
       const [key, value] = field.message.fields.map((part) => this.#field(part))
       const name = field.message.name.slice(0, -MAP_ENTRY.length)
       return schemas.map(key!, value!, { name, optional: true })
@@ -112,15 +141,33 @@ class MessageReader {
     const name = parametersOf(field)[LOGICAL_NAME]
     const named = name === undefined ? {} : { name }
     if (field.message !== undefined) return { ...this.#messageField(field, field.message), ...named }
-    const type = typeOfScalar(scalar!)
-    const given = type === 'int32' ? parametersOf(field)['connect.type'] : undefined
-    return { type: given === 'int8' || given === 'int16' ? given : type, ...named }
+    const base = this.#scalar(scalar!)
+    const given = base.type === 'int32' ? parametersOf(field)['connect.type'] : undefined
+    return { ...base, ...((given === 'int8' || given === 'int16') && { type: given }), ...named }
+  }
+
+  #scalar(scalar: ScalarType): ConnectSchema {
+    const { name, type } = protobufScalars[scalar]
+    if (type === 'uint64' && this.#options.isExact)
+      return schemas.decimal(0, { ...this.#original(name, { [PRECISION]: '20' }) })
+    return {
+      type: type === 'uint32' || type === 'uint64' ? 'int64' : type,
+      ...(/32|64/.test(name) && !name.startsWith('int') && this.#original(name)),
+    }
   }
 
   #messageField(field: DescField, message: DescMessage): ConnectSchema {
     if (this.#options.isLiteral && message.typeName.startsWith('google.'))
       return { ...this.message(message), optional: true }
-    switch (message.typeName) {
+    const { typeName, file } = message
+    const time = exactTimes.get(typeName)
+    if (this.#options.isExact && (time !== undefined || typeName.startsWith('google.protobuf.')))
+      return {
+        ...(time ?? this.message(message)),
+        optional: true,
+        ...this.#original(typeName, { [IMPORT]: `${file.name}.proto` }),
+      }
+    switch (typeName) {
       case 'confluent.type.Decimal': {
         const { precision, scale = '0' } = parametersOf(field)
         const parameters = precision === undefined ? {} : { [PRECISION]: precision }
@@ -139,29 +186,8 @@ class MessageReader {
 }
 
 function markUnsigned(schema: ConnectSchema, scalar: ScalarType | undefined): ConnectSchema {
-  const isUnsigned = schema.type === 'int64' && (scalar === ScalarType.UINT64 || scalar === ScalarType.FIXED64)
+  const isUnsigned = schema.type === 'int64' && scalar !== undefined && protobufScalars[scalar].type === 'uint64'
   return isUnsigned ? withDetails(schema, { logicalType: 'uint64' }) : schema
-}
-
-function typeOfScalar(scalar: ScalarType): ConnectSchema['type'] {
-  switch (scalar) {
-    case ScalarType.INT32:
-    case ScalarType.SINT32:
-    case ScalarType.SFIXED32:
-      return 'int32'
-    case ScalarType.FLOAT:
-      return 'float32'
-    case ScalarType.DOUBLE:
-      return 'float64'
-    case ScalarType.BOOL:
-      return 'boolean'
-    case ScalarType.STRING:
-      return 'string'
-    case ScalarType.BYTES:
-      return 'bytes'
-    default:
-      return 'int64'
-  }
 }
 
 /** Returns the parameters in a field's `confluent.field_meta` option. */

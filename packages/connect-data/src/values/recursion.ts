@@ -49,6 +49,32 @@ export function recursiveStructs(schema: ConnectSchema): Set<readonly Field[]> {
   return found
 }
 
+/** Returns the `fields` array of each struct in a schema. */
+export function structsIn(schema: ConnectSchema | null | undefined, found = new Set<readonly Field[]>()) {
+  if (!schema || found.has(schema.fields!)) return found
+  if (schema.fields !== undefined) found.add(schema.fields)
+  for (const part of partsOf(schema)) structsIn(part, found)
+  return found
+}
+
+/** Counts a schema's parts as if each use of a struct repeated it, except within itself. */
+export function expandedSize(schema: ConnectSchema | null | undefined, sizes = new Map<unknown, number>()): number {
+  if (!schema) return 0
+  const key = schema.fields ?? schema
+  if (!sizes.has(key)) {
+    sizes.set(key, 1)
+    sizes.set(
+      key,
+      partsOf(schema).reduce((sum, part) => sum + expandedSize(part, sizes), 1),
+    )
+  }
+  return sizes.get(key)!
+}
+
+function partsOf({ keySchema, valueSchema, fields }: ConnectSchema) {
+  return fields?.map(({ schema }) => schema) ?? [keySchema, valueSchema]
+}
+
 /**
  * Compiles and caches one reader or writer function for each combination of a serialization format's type and a Connect
  * struct schema.

@@ -30,7 +30,7 @@ export const detectingConverter: ConverterPlugin & { readonly kind: 'converter' 
   create: (properties, isKey = false) => new DetectingConverter(properties, isKey),
 }
 
-/** With their own defaults, the converters replace a null, or reject a missing field that the schema allows. */
+/** With their own defaults, the converters replace a null, and change the schema when a field is missing. */
 const KEEP_NULLS = {
   'replace.null.with.default': 'false',
   'ignore.default.for.nullables': 'true',
@@ -74,8 +74,8 @@ class DetectingConverter implements Converter {
     return translated(() => (this.#isKey ? this.#readKey(topic, bytes, headers) : this.#read(topic, bytes, headers)))
   }
 
-  watchLosses(onLoss: (problem: Gap | string) => void, keepsDigits: boolean, onUndeclared?: () => void): void {
-    this.#watch = (converter) => converter.watchLosses?.(onLoss, keepsDigits, onUndeclared)
+  watchLosses(onLoss: (problem: Gap | string) => void, keepsDigits: boolean): void {
+    this.#watch = (converter) => converter.watchLosses?.(onLoss, keepsDigits)
     for (const converter of [this.#plain, this.#enveloped]) this.#watch(converter)
   }
 

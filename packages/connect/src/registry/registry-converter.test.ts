@@ -610,30 +610,26 @@ it.each([jsonSchemaConverter, detectingConverter])('$className reports a value t
   const schema = '{"type":"object","properties":{"price":{"type":"number"}}}'
   const { id } = await registry.register('prices-value', { schemaType: 'JSON', schema })
   const converter = converterWith({}, plugin)
-  const losses: string[] = []
+  const losses: unknown[] = []
   converter.watchLosses?.((loss) => void losses.push(loss), false)
   for (const price of ['12.50', '0.0', '"12.50"']) {
     const bytes = Buffer.from(`\0\0\0\0\0{"price":${price}}`)
     bytes.writeInt32BE(id, 1)
     await converter.toConnectData('prices', bytes)
   }
-  expect(losses).toEqual([expect.stringContaining('does not fit')])
+  expect(losses).toEqual([expect.objectContaining({ code: 'VALUE_REPLACED', subject: 'price' })])
 })
 
 it.each([jsonSchemaConverter, detectingConverter])('$className reports a property that it drops', async (plugin) => {
   const schema = '{"type":"object","properties":{"id":{"type":"integer"}}}'
   const { id } = await registry.register('open-value', { schemaType: 'JSON', schema })
   const converter = converterWith({}, plugin)
-  let count = 0
-  converter.watchLosses?.(
-    (loss) => expect.fail(loss),
-    true,
-    () => void count++,
-  )
+  const losses: unknown[] = []
+  converter.watchLosses?.((loss) => void losses.push(loss), true)
   for (const json of ['{"id":1}', '{"id":1,"note":null}', '{"id":1,"note":"gift"}']) {
     const bytes = Buffer.from(`\0\0\0\0\0${json}`)
     bytes.writeInt32BE(id, 1)
     await converter.toConnectData('open', bytes)
   }
-  expect(count).toBe(1)
+  expect(losses).toMatchObject([{ code: 'FIELD_DROPPED', subject: 'note' }])
 })

@@ -1,6 +1,13 @@
 import { isTransientFailure } from '@ottla/client'
 import type { ConnectSchema, ConnectValue, SchemaAndValue } from '@ottla/connect-data'
-import { ConnectError, DataError, RetriableError, type SchemaMapping } from '@ottla/connect-data'
+import {
+  ConnectError,
+  DataError,
+  type OnLoss,
+  RetriableError,
+  type SchemaMapping,
+  watchNulls,
+} from '@ottla/connect-data'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { SerdeOptions } from '@ottla/serdes'
 import { SchemaSerde } from '@ottla/serdes/formats'
@@ -30,7 +37,8 @@ export function registryConverterPlugin<Def extends ConfigDef & typeof registryS
     original,
     create: (properties, isKey = false) => {
       const config = parseConfig(settings, properties)
-      return new RegistryConverter(mappingOf(config), serdeOptions(properties, isKey), isKey)
+      const keepsNull = Boolean(config['exact.values'] || config['ignore.default.for.nullables'])
+      return new RegistryConverter(mappingOf(config), serdeOptions(properties, isKey), isKey, keepsNull)
     },
   }
 }
@@ -44,8 +52,11 @@ class RegistryConverter implements Converter {
   readonly #mapping: SchemaMapping
   readonly #options: SerdeOptions
   readonly #part: 'key' | 'value'
+  readonly #keepsNull: boolean
+  #checkNulls: ReturnType<typeof watchNulls> | undefined
 
-  constructor(mapping: SchemaMapping, options: SerdeOptions, isKey: boolean) {
+  constructor(mapping: SchemaMapping, options: SerdeOptions, isKey: boolean, keepsNull: boolean) {
+    this.#keepsNull = keepsNull
     this.#serde = new SchemaSerde(new ConnectFormat(mapping, options.registry), options)
     this.#mapping = mapping
     this.#options = options
@@ -62,7 +73,10 @@ class RegistryConverter implements Converter {
       if (schema === null || schema.optional) return null
       throw new DataError(`null is not a valid ${schema.type}: the schema is not optional`)
     }
-    return translated(() => this.#serde.serialize({ schema, value }, { topic, part: this.#part }, headers))
+    return translated(() => {
+      this.#checkNulls?.(schema, value)
+      return this.#serde.serialize({ schema, value }, { topic, part: this.#part }, headers)
+    })
   }
 
   toConnectData(
@@ -74,9 +88,10 @@ class RegistryConverter implements Converter {
     return translated(() => this.#serde.deserialize(bytes, { topic, part: this.#part }, headers))
   }
 
-  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean, onUndeclared?: () => void): void {
+  watchLosses(onLoss: OnLoss, keepsDigits: boolean): void {
+    if (!this.#keepsNull) this.#checkNulls = watchNulls(onLoss)
     // With more digits, a key would no longer match the one in a table's stored row.
-    this.#mapping.watchLosses?.(onLoss, keepsDigits && this.#part === 'value', onUndeclared)
+    this.#mapping.watchLosses?.(onLoss, keepsDigits && this.#part === 'value', keepsDigits)
   }
 
   close(): void {

@@ -3,6 +3,7 @@ import { RegistryClient, type RegistryClientOptions, type SerdeOptions, type Sub
 import { type ConfigDef, type ConfigKey, type Properties, parseConfig } from '../config/config-def.ts'
 import { type Original, originalSetting } from '../config/original-settings.ts'
 import { withPrefix } from '../config/properties.ts'
+import { exactValues } from '../converters/json/json-settings.ts'
 import { defaultPlatform } from '../define/context.ts'
 import { tlsSource } from '../rest/rest-tls.ts'
 
@@ -99,6 +100,7 @@ export const registrySettings = {
     importance: 'MEDIUM',
     doc: "Whether a null in an optional field stays null, instead of being replaced with the field's default.",
   },
+  'exact.values': exactValues,
   'key.subject.name.strategy': strategy('key'),
   'value.subject.name.strategy': strategy('value'),
   'basic.auth.credentials.source': {

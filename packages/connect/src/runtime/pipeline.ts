@@ -108,6 +108,7 @@ export class Pipeline {
   watchConverters(onLoss: (loss: Gap, alter?: () => void) => void, keepsDigits: boolean): void {
     const listener = (loss: Gap | string, alter?: () => void) =>
       onLoss(typeof loss === 'string' ? { code: 'VALUE_REPLACED', subject: loss, detail: loss } : loss, alter)
+    // Ottla's own converters name each dropped field instead.
     const onUndeclared = () => onLoss({ code: 'FIELD_DROPPED', subject: 'JSON properties that their schema lacks' })
     for (const { instance } of [this.#key, this.#value]) instance.watchLosses?.(listener, keepsDigits, onUndeclared)
   }

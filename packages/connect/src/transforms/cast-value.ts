@@ -2,25 +2,33 @@ import type { ConnectValue } from '@ottla/connect-data'
 import {
   bytesOf,
   type ConnectSchema,
+  type Conversion,
   DataError,
   Decimal,
   described,
   float64,
-  int64,
   isoText,
   javaText,
   kindOfValue,
   logicalTypeOf,
+  lossIn,
+  type Numeric,
   numberOfDate,
+  planConversion,
   type SchemaType,
+  scalarTypes,
   TypedNumber,
 } from '@ottla/connect-data'
-import { floatToInteger, narrowed, parseFloatLikeJava, parseInteger } from './java-cast.ts'
+import { floatToInteger, parseFloatLikeJava, parseInteger } from './java-cast.ts'
 import type { OnLoss } from './side.ts'
 
 /** The types that a value can be cast to. */
 export const castTypes = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'boolean', 'string'] as const
 export type CastType = (typeof castTypes)[number]
+
+const conversions = Object.fromEntries(
+  castTypes.map((type) => [type, planConversion(scalarTypes.number, scalarTypes[type])]),
+) as Record<CastType, Conversion>
 
 /** Casts a value by Java's rules: numbers are narrowed to fit, and every string except "true" is false. */
 export function castValue(
@@ -28,6 +36,7 @@ export function castValue(
   schema: ConnectSchema | null,
   type: CastType,
   onLoss?: OnLoss,
+  field = '',
 ): ConnectValue {
   if (value === null || value === undefined) return null
   const source = schema?.type ?? kindOfValue(value)
@@ -38,14 +47,26 @@ export function castValue(
   const cast = type === 'boolean' ? booleanOf(plain) : numberOf(plain, source, type)
   if (cast === undefined) throw new DataError(`${described(value)} cannot be cast to ${type}`)
   if (cast === false && typeof plain === 'string' && /^(1|t|y|yes|on)$/i.test(plain))
-    onLoss?.('Cast turns every string except "true" into false, even "1" or "yes". Keep such a field as a string')
+    onLoss?.(
+      lossIn(
+        field,
+        'VALUE_REPLACED',
+        'Cast turned a string such as "1" or "yes" into false',
+        'Keep the field as a string, and send the records again',
+      ),
+    )
+  // The loss of finer digits is the purpose of a cast.
   if (
+    onLoss !== undefined &&
     cast !== plain &&
-    type[0] === 'i' &&
+    type !== 'boolean' &&
     typeof plain !== 'string' &&
-    !(Math.abs(floatOf(plain)! - Number(cast)) <= 1)
+    typeof plain !== 'boolean'
   )
-    onLoss?.(`Cast has changed a number that is outside the range of ${type}. Cast it to a wider type or to a string`)
+    conversions[type].convert(plain instanceof TypedNumber ? Number(plain) : (plain as Numeric), (misfit) => {
+      if (misfit === 'VALUE_OUT_OF_RANGE')
+        onLoss(lossIn(field, misfit, `Cast changed a number that does not fit ${type}`))
+    })
   if (typeof cast === 'boolean' || schema !== null) return cast
   if (type === 'int64') return cast
   return type === 'float64' ? float64(Number(cast)) : new TypedNumber(type as 'int8', Number(cast))
@@ -72,10 +93,12 @@ function numberOf(value: ConnectValue, source: SchemaType | string, type: CastTy
     const float = floatOf(value)
     return float === undefined ? undefined : type === 'float32' ? Math.fround(float) : float
   }
-  const bits = Number(type.slice(3))
-  const isText = typeof value === 'string'
-  const whole = isText ? parseInteger(value, bits) : wholeOf(value, bits === 64 ? 64 : 32, source)
-  return whole === undefined ? undefined : int64(narrowed(whole, bits))
+  if (typeof value === 'string') {
+    const whole = parseInteger(value)
+    return whole === undefined ? undefined : (conversions[type].exact(whole) as number | bigint | undefined)
+  }
+  const whole = wholeOf(value, type === 'int64' ? 64 : 32, source)
+  return whole === undefined ? undefined : (conversions[type].convert(whole) as number | bigint)
 }
 
 function floatOf(value: ConnectValue): number | undefined {

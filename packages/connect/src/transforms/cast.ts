@@ -59,18 +59,18 @@ export const cast = keyAndValueTransforms('Cast', settings, ({ spec, 'replace.nu
     if (schema === null) {
       const map = requireMap(value)
       const entries = [...types].map(
-        ([name, type]) => [name, castValue(entryOf(map, name), null, type, onLoss)] as const,
+        ([name, type]) => [name, castValue(entryOf(map, name), null, type, onLoss, name)] as const,
       )
       return { schema, value: withEntries(map, entries) }
     }
     const struct = requireStruct(value)
     const newSchema = schemaWith(schema)
     const fields = fieldsOf(schema).map((field, index) => {
-      const before = fieldValue(struct, field, takesDefault)
+      const before = fieldValue(struct, field, takesDefault, onLoss)
       const type = types.get(field.name)
       return [
         newSchema.fields![index]!,
-        type === undefined ? before : castValue(before, field.schema, type, onLoss),
+        type === undefined ? before : castValue(before, field.schema, type, onLoss, field.name),
       ] as const
     })
     return { schema: newSchema, value: newStruct(fields) }

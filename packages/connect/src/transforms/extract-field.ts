@@ -14,7 +14,7 @@ const settings = {
 export const extractField = keyAndValueTransforms('ExtractField', settings, (config) => {
   const path = fieldPath(config.field, config['field.syntax.version'])
   const takesDefault = config['replace.null.with.default']
-  return (schema, value) => {
+  return (schema, value, _record, onLoss) => {
     if (schema === null) return { schema, value: value === null ? null : path.valueInMap(requireMap(value)) }
     const struct = value === null ? null : requireStruct(value)
     const field = path.fieldOf(schema)
@@ -22,6 +22,9 @@ export const extractField = keyAndValueTransforms('ExtractField', settings, (con
       const message = `there is no field ${JSON.stringify(config.field)} in the schema of the data`
       throw new ConnectError(message, { javaClass: 'java.lang.IllegalArgumentException' })
     }
-    return { schema: field.schema, value: struct === null ? null : path.valueInStruct(schema, struct, takesDefault) }
+    return {
+      schema: field.schema,
+      value: struct === null ? null : path.valueInStruct(schema, struct, takesDefault, onLoss),
+    }
   }
 })

@@ -2,6 +2,7 @@ import type { ConnectValue } from '@ottla/connect-data'
 import { ConfigError, ConnectError, type ConnectSchema, type Field, fieldOf, isPlainObject } from '@ottla/connect-data'
 import type { ConfigDef } from '../config/config-def.ts'
 import { entryOf, fieldsOf, fieldValue, type MapValue, requireMap, requireStruct, type StructValue } from './fields.ts'
+import type { OnLoss } from './side.ts'
 
 export const pathSettings = {
   'field.syntax.version': {
@@ -18,7 +19,7 @@ export const pathSettings = {
 export interface FieldPath {
   readonly steps: readonly string[]
   fieldOf(schema: ConnectSchema): Field | undefined
-  valueInStruct(schema: ConnectSchema, struct: StructValue, takesDefault: boolean): ConnectValue
+  valueInStruct(schema: ConnectSchema, struct: StructValue, takesDefault: boolean, onLoss?: OnLoss): ConnectValue
   valueInMap(map: MapValue): ConnectValue
 }
 
@@ -35,13 +36,13 @@ export function fieldPath(path: string, version: string): FieldPath {
       }
       return found
     },
-    valueInStruct: (schema, struct, takesDefault) => {
+    valueInStruct: (schema, struct, takesDefault, onLoss) => {
       let inside = schema
       let value: ConnectValue = struct
       for (const step of steps) {
         const field = fieldOf(inside, step)
         if (value === null || field === undefined) return null
-        value = fieldValue(requireStruct(value), field, takesDefault)
+        value = fieldValue(requireStruct(value), field, takesDefault, onLoss)
         inside = field.schema
       }
       return value

@@ -6,11 +6,13 @@ import {
   type Field,
   getOwn,
   isPlainObject,
+  nullReplacedIn,
   schemaOfStruct,
   setOwn,
   structOf,
 } from '@ottla/connect-data'
 import type { ConfigKey } from '../config/config-def.ts'
+import type { OnLoss } from './side.ts'
 
 /** Every transform that rebuilds a struct has this setting. */
 export const replaceNull = {
@@ -59,9 +61,20 @@ export function mapOf(entries: readonly (readonly [ConnectValue, ConnectValue])[
 }
 
 /** Returns a field's value. With `takesDefault`, null is replaced with the field's default. */
-export function fieldValue(struct: StructValue, { name, schema }: Field, takesDefault: boolean): ConnectValue {
-  const value = (name in Object.prototype ? getOwn(struct, name) : struct[name]) ?? null
-  return value === null && takesDefault ? (schema.default ?? null) : value
+export function fieldValue(
+  struct: StructValue,
+  { name, schema }: Field,
+  takesDefault: boolean,
+  onLoss?: OnLoss,
+): ConnectValue {
+  const value = name in Object.prototype ? getOwn(struct, name) : struct[name]
+  if ((value !== null && value !== undefined) || !takesDefault) return value ?? null
+  if (value === null && schema.optional && (schema.default ?? null) !== null)
+    onLoss?.({
+      ...nullReplacedIn(name),
+      remedy: "Set the transform's replace.null.with.default=false, and send the records again",
+    })
+  return schema.default ?? null
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { ConnectSchema, ConnectValue, Field } from '@ottla/connect-data'
-import { DataError, isPlainObject, kindOfValue } from '@ottla/connect-data'
+import { DataError, isPlainObject, kindOfValue, losesNull, lossIn, nullReplacedIn } from '@ottla/connect-data'
 import type { ConfigDef } from '../config/config-def.ts'
 import {
   entriesOf,
@@ -33,7 +33,14 @@ export const flatten = keyAndValueTransforms('Flatten', settings, ({ delimiter }
       const entries = flatEntries(requireMap(value), '', delimiter)
       const map = mapOf(entries)
       if (Object.keys(map).length < entries.length)
-        onLoss?.('Flatten gives two fields the same name, and keeps only one. Set another delimiter')
+        onLoss?.(
+          lossIn(
+            findRepeated(entries),
+            'FIELD_DROPPED',
+            'Flatten kept only one of two fields with this name',
+            'Set another delimiter, and send the records again',
+          ),
+        )
       return { schema, value: map }
     }
     const flat = schemaOf(schema)
@@ -41,6 +48,11 @@ export const flatten = keyAndValueTransforms('Flatten', settings, ({ delimiter }
     return { schema: flat, value: newStruct(flat.fields!.map((field, index) => [field, values[index]!])) }
   }
 })
+
+function findRepeated(entries: readonly (readonly [string, ConnectValue])[]): string {
+  const names = new Set<string>()
+  return entries.find(([name]) => names.size === names.add(name).size)![0]
+}
 
 function flatFields(schema: ConnectSchema, prefix: string, delimiter: string, isOptional: boolean): readonly Field[] {
   return fieldsOf(schema).flatMap(({ name, schema: field }): readonly Field[] => {
@@ -73,16 +85,8 @@ function flatValues(
 ): readonly ConnectValue[] {
   return fieldsOf(schema).flatMap((field): readonly ConnectValue[] => {
     const value = struct === null ? null : fieldValue(struct, field, true)
-    // In the `source` of a change event, a null does mean the default.
-    if (
-      value !== null &&
-      field.schema.optional &&
-      struct?.[field.name] === null &&
-      !schema.name?.startsWith('io.debezium.connector.')
-    )
-      onLoss?.(
-        `Flatten replaces a null in ${field.name} with its default. To keep nulls, remove the default or Flatten`,
-      )
+    if (struct?.[field.name] === null && losesNull(field, schema))
+      onLoss?.({ ...nullReplacedIn(field.name), remedy: 'Remove the default or Flatten, and send the records again' })
     return field.schema.type === 'struct'
       ? flatValues(field.schema, value === null ? null : requireStruct(value), onLoss)
       : [value]

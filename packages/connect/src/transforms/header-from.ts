@@ -16,6 +16,7 @@ import {
   requireStruct,
   withFields,
 } from './fields.ts'
+import { type OnLoss, watchedTransform } from './side.ts'
 
 const settings = {
   fields: { type: 'LIST', importance: 'HIGH', doc: 'The fields that become headers.', check: notEmpty },
@@ -46,12 +47,10 @@ export const headerFrom: readonly Plugin<Transformation>[] = [
     config: settings,
     create: (properties) => {
       const split = splitterFor(parseConfig(settings, properties))
-      return {
-        apply: (record) => {
-          const { headers, rest } = split(record.keySchema, record.key)
-          return { ...withHeaders(record, headers), keySchema: rest.schema, key: rest.value }
-        },
-      }
+      return watchedTransform((record, onLoss) => {
+        const { headers, rest } = split(record.keySchema, record.key, onLoss)
+        return { ...withHeaders(record, headers), keySchema: rest.schema, key: rest.value }
+      })
     },
   },
   {
@@ -59,12 +58,10 @@ export const headerFrom: readonly Plugin<Transformation>[] = [
     config: settings,
     create: (properties) => {
       const split = splitterFor(parseConfig(settings, properties))
-      return {
-        apply: (record) => {
-          const { headers, rest } = split(record.valueSchema, record.value)
-          return { ...withHeaders(record, headers), valueSchema: rest.schema, value: rest.value }
-        },
-      }
+      return watchedTransform((record, onLoss) => {
+        const { headers, rest } = split(record.valueSchema, record.value, onLoss)
+        return { ...withHeaders(record, headers), valueSchema: rest.schema, value: rest.value }
+      })
     },
   },
 ]
@@ -76,6 +73,7 @@ function withHeaders<R extends ConnectRecord>(record: R, headers: readonly Conne
 type Split = (
   schema: ConnectSchema | null,
   value: ConnectValue,
+  onLoss: OnLoss | undefined,
 ) => { readonly headers: readonly ConnectHeader[]; readonly rest: SchemaAndValue }
 
 function splitterFor(config: ConfigOf<typeof settings>): Split {
@@ -93,7 +91,7 @@ function splitterFor(config: ConfigOf<typeof settings>): Split {
       false,
     ),
   )
-  return (schema, value) => {
+  return (schema, value, onLoss) => {
     if (schema === null) {
       const map = requireMap(value)
       const made = fields.map((name, index) => ({ key: headers[index]!, schema: null, value: entryOf(map, name) }))
@@ -104,14 +102,14 @@ function splitterFor(config: ConfigOf<typeof settings>): Split {
     const made = fields.map((name, index) => {
       const field = fieldOf(schema, name)
       if (field !== undefined) {
-        return { key: headers[index]!, schema: field.schema, value: fieldValue(struct, field, takesDefault) }
+        return { key: headers[index]!, schema: field.schema, value: fieldValue(struct, field, takesDefault, onLoss) }
       }
       const message = `there is no field ${JSON.stringify(name)} in the schema of the data`
       throw new ConnectError(message, { javaClass: 'java.lang.NullPointerException' })
     })
     if (moved.size === 0) return { headers: made, rest: { schema, value } }
     const rest = restOf(schema)
-    const values = rest.fields!.map((field) => [field, fieldValue(struct, field, takesDefault)] as const)
+    const values = rest.fields!.map((field) => [field, fieldValue(struct, field, takesDefault, onLoss)] as const)
     return { headers: made, rest: { schema: rest, value: newStruct(values) } }
   }
 }

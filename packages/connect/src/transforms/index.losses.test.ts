@@ -13,7 +13,8 @@ it.each<[string, Properties, ConnectValue, ConnectValue]>([
   ['Flatten', { delimiter: '_' }, { id: 1, user: { id: 2 } }, { user_id: 1, user: { id: 2 } }],
   ['TimestampConverter', time, '10:00:00.500', '10:00:00.5'],
   ['TimestampConverter', { ...time, format: 'HH:mm:ss.SSSSSS' }, '10:00:00.000123', '10:00:00.123456'],
-  ['TimestampConverter', time, 1_700_000_000_000, 1_700_000_000_000_000],
+  ['TimestampConverter', { ...time, 'unix.precision': 'microseconds' }, -1000, -1001],
+  ['TimestampConverter', { ...time, 'unix.precision': 'nanoseconds', 'target.type': 'unix' }, 1_000_000, 1_000_001],
 ])('%s with %j accepts %j, and reports %j', (name, settings, kept, changed) => {
   const transform = transformations.get(`org.apache.kafka.connect.transforms.${name}$Value`)!.create(settings)
   const losses: ConnectValue[] = []
@@ -29,9 +30,26 @@ it('Flatten reports a null that becomes its default, except in the metadata of a
   const source = schemas.struct({ snapshot: text }, { name: 'io.debezium.connector.mysql.Source' })
   const valueSchema = schemas.struct({ source, after: schemas.struct({ paid: text, sent: text }) })
   const flatten = transformations.get('org.apache.kafka.connect.transforms.Flatten$Value')!.create({})
-  const losses: string[] = []
+  const losses: unknown[] = []
   flatten.watchLosses?.((problem) => void losses.push(problem))
   const value = { source: { snapshot: null }, after: { paid: null, sent: 'true' } }
   flatten.apply(sourceRecord({ topic: 'orders', valueSchema, value }))
-  expect(losses).toEqual([expect.stringContaining('null in paid')])
+  expect(losses).toMatchObject([{ code: 'VALUE_REPLACED', subject: 'paid' }])
+})
+
+it.each<[string, Properties, string[]]>([
+  ['ReplaceField$Value', { exclude: 'at' }, ['paid']],
+  ['ReplaceField$Value', { exclude: 'paid' }, []],
+  ['MaskField$Value', { fields: 'at', 'replace.null.with.default': 'false' }, []],
+  ['ValueToKey', { fields: 'paid' }, ['paid']],
+  ['HeaderFrom$Value', { fields: 'at', headers: 'at', operation: 'move' }, ['paid']],
+  ['TimestampConverter$Value', { field: 'at', 'target.type': 'Timestamp' }, ['paid', 'at']],
+])('%s with %j reports replaced values in %j', (name, settings, expected) => {
+  const at = schemas.int64({ name: 'io.debezium.time.MicroTimestamp' })
+  const valueSchema = schemas.struct({ paid: schemas.boolean({ optional: true, default: true }), at })
+  const transform = transformations.get(`org.apache.kafka.connect.transforms.${name}`)!.create(settings)
+  const losses: unknown[] = []
+  transform.watchLosses?.((loss) => void losses.push(loss))
+  transform.apply(sourceRecord({ topic: 'orders', valueSchema, value: { paid: null, at: 1000 } }))
+  expect(losses).toMatchObject(expected.map((subject) => ({ code: 'VALUE_REPLACED', subject })))
 })

@@ -76,7 +76,7 @@ export const insertField = keyAndValueTransforms('InsertField', settings, (confi
   const schemaWith = memoizeBySchema((schema) =>
     withFields(schema, [...fieldsOf(schema), ...insertions.map((each) => each.field)], false),
   )
-  return (schema, value, record) => {
+  return (schema, value, record, onLoss) => {
     if (value === null) return undefined
     if (schema === null) {
       const map = requireMap(value)
@@ -90,7 +90,7 @@ export const insertField = keyAndValueTransforms('InsertField', settings, (confi
       }
     }
     const struct = requireStruct(value)
-    const fields = fieldsOf(schema).map((each) => [each, fieldValue(struct, each, takesDefault)] as const)
+    const fields = fieldsOf(schema).map((each) => [each, fieldValue(struct, each, takesDefault, onLoss)] as const)
     const inserted = insertions.map((each) => [each.field, each.valueFor(record, true)] as const)
     return { schema: schemaWith(schema), value: newStruct([...fields, ...inserted]) }
   }

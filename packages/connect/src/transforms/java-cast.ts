@@ -1,14 +1,9 @@
 import { withAsciiDigits } from '@ottla/connect-data'
 
-/**
- * Parses an integer as Java does: an optional sign and digits, without whitespace. Returns undefined if it is invalid
- * or out of range.
- */
-export function parseInteger(text: string, bits: number): bigint | undefined {
+/** Parses an integer as Java does: an optional sign and digits, without whitespace. Returns undefined if it is invalid. */
+export function parseInteger(text: string): bigint | undefined {
   const digits = withAsciiDigits(text)
-  if (!/^[+-]?\d+$/.test(digits)) return undefined
-  const value = BigInt(digits.replace('+', ''))
-  return BigInt.asIntN(bits, value) === value ? value : undefined
+  return /^[+-]?\d+$/.test(digits) ? BigInt(digits.replace('+', '')) : undefined
 }
 
 /** Parses a float as Java does, allowing surrounding whitespace and an `f` or `d` suffix. */
@@ -17,11 +12,6 @@ export function parseFloatLikeJava(text: string): number | undefined {
     /^\s*(?:([+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)[fFdD]?|([+-]?(?:NaN|Infinity)))\s*$/.exec(text) ?? []
   if (word !== undefined) return word.endsWith('NaN') ? Number.NaN : Number(word)
   return digits === undefined ? undefined : Number(digits)
-}
-
-/** Keeps the lowest bits of an integer, like Java's narrowing conversion. */
-export function narrowed(value: bigint, bits: number): bigint {
-  return BigInt.asIntN(bits, value)
 }
 
 /** Converts a float to an int32 or int64 as Java does: out-of-range values saturate, and NaN becomes 0. */

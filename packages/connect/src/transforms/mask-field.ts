@@ -50,7 +50,7 @@ export const maskField = keyAndValueTransforms('MaskField', settings, (config) =
       : config.replacement === null
         ? emptied(value, schema)
         : replaced(value, schema, config.replacement)
-  return (schema, value) => {
+  return (schema, value, _record, onLoss) => {
     if (schema === null) {
       const map = requireMap(value)
       return {
@@ -63,7 +63,7 @@ export const maskField = keyAndValueTransforms('MaskField', settings, (config) =
     }
     const struct = requireStruct(value)
     const fields = fieldsOf(schema).map((field) => {
-      const before = fieldValue(struct, field, config['replace.null.with.default'])
+      const before = fieldValue(struct, field, config['replace.null.with.default'], onLoss)
       return [field, masked.has(field.name) ? mask(before, field.schema) : before] as const
     })
     return { schema, value: newStruct(fields) }

@@ -69,12 +69,12 @@ export const replaceField = keyAndValueTransforms('ReplaceField', settings, (con
     for (const name of Object.keys(map)) if (isKept(name)) setOwn(object, newName(name), (map as StructValue)[name])
     return object
   }
-  return (schema, value) => {
+  return (schema, value, _record, onLoss) => {
     if (value === null) return undefined
     if (schema === null) return { schema, value: changeMap(requireMap(value)) }
     const struct = requireStruct(value)
     const { fields, schema: newSchema } = changed(schema)
-    const values = fields.map(({ before, after }) => [after, fieldValue(struct, before, takesDefault)] as const)
+    const values = fields.map(({ before, after }) => [after, fieldValue(struct, before, takesDefault, onLoss)] as const)
     return { schema: newSchema, value: newStruct(values) }
   }
 })

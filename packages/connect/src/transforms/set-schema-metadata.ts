@@ -19,7 +19,7 @@ export const setSchemaMetadata = keyAndValueTransforms('SetSchemaMetadata', sett
     ...(name !== null && { name }),
     ...(version !== null && { version }),
   }))
-  return (schema, value) => {
+  return (schema, value, _record, onLoss) => {
     if (schema === null) {
       if (value === null) return undefined
       throw new DataError('cannot set a schema name or version, because the data have no schema')
@@ -29,7 +29,7 @@ export const setSchemaMetadata = keyAndValueTransforms('SetSchemaMetadata', sett
     const struct = requireStruct(value)
     return {
       schema: updated,
-      value: newStruct(updated.fields.map((field) => [field, fieldValue(struct, field, takesDefault)])),
+      value: newStruct(updated.fields.map((field) => [field, fieldValue(struct, field, takesDefault, onLoss)])),
     }
   }
 })

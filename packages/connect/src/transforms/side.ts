@@ -1,9 +1,10 @@
 import type { ConnectSchema, ConnectValue, SchemaAndValue } from '@ottla/connect-data'
+import type { Gap } from '@ottla/platform/gaps'
 import { type ConfigDef, type ConfigOf, parseConfig } from '../config/config-def.ts'
 import type { Plugin, Transformation } from '../plugin.ts'
 import type { ConnectRecord } from '../record.ts'
 
-export type OnLoss = (problem: string) => void
+export type OnLoss = (loss: Gap) => void
 
 /** Transforms a record's key or value. Returning undefined leaves the record unchanged. */
 export type Change = (
@@ -33,28 +34,29 @@ export function keyAndValueTransforms<Def extends ConfigDef>(
   ]
 }
 
-function onKey(change: Change): Transformation {
+/** Creates a transform from a function that takes the listener of `watchLosses`. */
+export function watchedTransform(
+  apply: <R extends ConnectRecord>(record: R, onLoss: OnLoss | undefined) => R,
+): Transformation {
   let onLoss: OnLoss | undefined
   return {
     watchLosses: (given) => {
       onLoss = given
     },
-    apply: (record) => {
-      const changed = change(record.keySchema, record.key, record, onLoss)
-      return changed === undefined ? record : { ...record, keySchema: changed.schema, key: changed.value }
-    },
+    apply: (record) => apply(record, onLoss),
   }
 }
 
+function onKey(change: Change): Transformation {
+  return watchedTransform((record, onLoss) => {
+    const changed = change(record.keySchema, record.key, record, onLoss)
+    return changed === undefined ? record : { ...record, keySchema: changed.schema, key: changed.value }
+  })
+}
+
 function onValue(change: Change): Transformation {
-  let onLoss: OnLoss | undefined
-  return {
-    watchLosses: (given) => {
-      onLoss = given
-    },
-    apply: (record) => {
-      const changed = change(record.valueSchema, record.value, record, onLoss)
-      return changed === undefined ? record : { ...record, valueSchema: changed.schema, value: changed.value }
-    },
-  }
+  return watchedTransform((record, onLoss) => {
+    const changed = change(record.valueSchema, record.value, record, onLoss)
+    return changed === undefined ? record : { ...record, valueSchema: changed.schema, value: changed.value }
+  })
 }

@@ -3,19 +3,26 @@ import {
   ConfigError,
   ConnectError,
   type ConnectSchema,
+  type Conversion,
   DataError,
   dateOf,
   described,
   int64,
+  isTimeType,
   kindOfValue,
   logicalTypeOf,
+  lossIn,
+  type Misfit,
   millisecondsOf,
+  planConversion,
+  scalarTypeOf,
+  scalarTypes,
   schemas,
+  timestampType,
 } from '@ottla/connect-data'
 import { DAY_MS, SimpleDateFormat } from '@ottla/java-compat/dates'
 import { NodeClock } from '@ottla/platform/node'
 import type { ConfigDef } from '../config/config-def.ts'
-import { guessOtherEpochUnit } from '../epoch-unit.ts'
 import {
   entryOf,
   fieldsOf,
@@ -30,6 +37,7 @@ import {
 } from './fields.ts'
 import { keyAndValueTransforms, type OnLoss } from './side.ts'
 
+const KEEP_FIELD = 'Leave the field as it is, and send the records again'
 const targets = ['string', 'unix', 'Date', 'Time', 'Timestamp'] as const
 const precisions = ['nanoseconds', 'microseconds', 'milliseconds', 'seconds'] as const
 
@@ -78,24 +86,50 @@ export const timestampConverter = keyAndValueTransforms('TimestampConverter', se
   const typeFor = ({ optional }: ConnectSchema) =>
     targetSchemas[target as (typeof targets)[number]](optional ? { optional } : {})
   const fractionDigits = /:ss[.,](S+)/.exec(config.format)?.[1]?.length
-  const findLoss = (value: ConnectValue): string | undefined => {
-    if (typeof value === 'string')
-      return fractionDigits !== undefined && isMisread(value, fractionDigits)
-        ? 'TimestampConverter reads a fraction as a count of milliseconds, so .123456 adds two minutes. Send three digits, or end the format at ss'
-        : undefined
-    const isCount = precision === 'milliseconds' && target !== 'unix' && !(value instanceof Date)
-    const unit = isCount ? guessOtherEpochUnit(Number(value)) : undefined
-    return (
-      unit && `TimestampConverter reads a time as milliseconds that seems to count ${unit}. Set unix.precision=${unit}`
-    )
+  const toMilliseconds = planConversion(timestampType(precision), timestampType('milliseconds'))
+  const fromMilliseconds = planConversion(timestampType('milliseconds'), timestampType(precision))
+  const unitOf = memoizeBySchema((schema) => {
+    const type = scalarTypeOf(schema)
+    return isTimeType(type) ? type.unit : precision
+  })
+  const readCount = (count: number | bigint, schema: ConnectSchema | null, onLoss: OnLoss | undefined) => {
+    const unit = schema === null ? precision : unitOf(schema)
+    if (unit !== precision && target !== 'unix')
+      onLoss?.(
+        lossIn(
+          name,
+          'VALUE_REPLACED',
+          `TimestampConverter read ${unit} as ${precision}`,
+          `Set unix.precision=${unit}, and send the records again`,
+        ),
+      )
+    return convertLikeJava(toMilliseconds, count, (misfit) => {
+      // A date or a format says itself which digits are wanted.
+      if (misfit === 'VALUE_OUT_OF_RANGE' || (target !== 'Date' && target !== 'string'))
+        onLoss?.(lossIn(name, misfit, `TimestampConverter changed a time that does not fit milliseconds`, KEEP_FIELD))
+    })
   }
   const convert = (value: ConnectValue, schema: ConnectSchema | null, onLoss: OnLoss | undefined) => {
     if (schema !== null) checkSchema(schema)
     if (value === null || value === undefined) return null
-    const milliseconds = readMilliseconds(value, format, precision)
-    const loss = findLoss(value)
-    if (loss !== undefined) onLoss?.(loss)
-    return written(milliseconds, target, format, precision)
+    const milliseconds =
+      kindOfValue(value) === 'int64'
+        ? readCount(value as number | bigint, schema, onLoss)
+        : readMilliseconds(value, format)
+    if (typeof value === 'string' && fractionDigits !== undefined && isMisread(value, fractionDigits))
+      onLoss?.(
+        lossIn(
+          name,
+          'VALUE_REPLACED',
+          'TimestampConverter read a fraction as a count of milliseconds, so .123456 adds two minutes',
+          'Send three digits, or end the format at ss',
+        ),
+      )
+    if (target !== 'unix') return written(milliseconds, target, format)
+    return convertLikeJava(fromMilliseconds, milliseconds, (misfit) => {
+      if (misfit === 'VALUE_OUT_OF_RANGE')
+        onLoss?.(lossIn(name, misfit, `a time does not fit an int64 of ${precision}`))
+    })
   }
   const schemaWith = memoizeBySchema((schema) => {
     if (name === '') return typeFor(schema)
@@ -114,7 +148,7 @@ export const timestampConverter = keyAndValueTransforms('TimestampConverter', se
     if (value === null) return { schema: newSchema, value }
     const struct = requireStruct(value)
     const fields = fieldsOf(schema).map((field, index) => {
-      const before = fieldValue(struct, field, takesDefault)
+      const before = fieldValue(struct, field, takesDefault, onLoss)
       return [newSchema.fields![index]!, field.name === name ? convert(before, field.schema, onLoss) : before] as const
     })
     return { schema: newSchema, value: newStruct(fields) }
@@ -150,13 +184,8 @@ function checkSchema(schema: ConnectSchema): void {
   throw new ConnectError(`data of the type ${schema.type} are not a timestamp`)
 }
 
-function readMilliseconds(
-  value: ConnectValue,
-  format: SimpleDateFormat | undefined,
-  precision: (typeof precisions)[number],
-): number | bigint {
+function readMilliseconds(value: ConnectValue, format: SimpleDateFormat | undefined): number | bigint {
   if (value instanceof Date) return millisecondsOf(value)
-  if (kindOfValue(value) === 'int64') return toMilliseconds(value as number | bigint, precision)
   if (typeof value !== 'string') throw new DataError(`${described(value)} is not a timestamp`)
   if (format === undefined) {
     throw new ConnectError('a string can only be read as a timestamp if the setting format is set', {
@@ -168,40 +197,26 @@ function readMilliseconds(
   throw new DataError(`${JSON.stringify(value.slice(0, 100))} does not match the timestamp format`)
 }
 
-function written(
-  milliseconds: number | bigint,
-  target: string,
-  format: SimpleDateFormat | undefined,
-  precision: (typeof precisions)[number],
-): ConnectValue {
+function written(milliseconds: number | bigint, target: string, format: SimpleDateFormat | undefined): ConnectValue {
   if (target === 'string') return format!.format(milliseconds)
-  if (target === 'unix') return fromMilliseconds(milliseconds, precision)
   if (target === 'Timestamp') return dateOf(milliseconds)
   const day = BigInt(DAY_MS)
   const timeOfDay = ((BigInt(milliseconds) % day) + day) % day
   return dateOf(target === 'Time' ? timeOfDay : int64(BigInt(milliseconds) - timeOfDay))
 }
 
-/** The conversion factors between each unit and milliseconds. */
-const units = {
-  nanoseconds: { perMillisecond: 1_000_000n, milliseconds: 1n },
-  microseconds: { perMillisecond: 1000n, milliseconds: 1n },
-  milliseconds: { perMillisecond: 1n, milliseconds: 1n },
-  seconds: { perMillisecond: 1n, milliseconds: 1000n },
-} as const
-
-function toMilliseconds(value: number | bigint, precision: (typeof precisions)[number]): number | bigint {
-  const { perMillisecond, milliseconds } = units[precision]
-  return precision === 'milliseconds' ? value : limited((BigInt(value) * milliseconds) / perMillisecond)
-}
-
-function fromMilliseconds(value: number | bigint, precision: (typeof precisions)[number]): number | bigint {
-  const { perMillisecond, milliseconds } = units[precision]
-  return precision === 'milliseconds' ? value : limited((BigInt(value) * perMillisecond) / milliseconds)
-}
-
-/** Clamps an integer to the int64 range. */
-function limited(value: bigint): number | bigint {
-  const limit = 2n ** 63n
-  return int64(value >= limit ? limit - 1n : value < -limit ? -limit : value)
+/** Java's TimeUnit rounds towards zero, and returns the nearest int64 instead of wrapping around. */
+function convertLikeJava(
+  { exact, convert }: Conversion<number | bigint>,
+  count: number | bigint,
+  onMisfit: (misfit: Misfit) => void,
+): number | bigint {
+  let limit: bigint | undefined
+  const same = exact(count)
+  if (same !== undefined) return same
+  const floor = convert(count, (misfit) => {
+    if (misfit === 'VALUE_OUT_OF_RANGE') limit = count < 0 ? scalarTypes.int64.min : scalarTypes.int64.max
+    onMisfit(misfit)
+  })
+  return limit ?? (count < 0 ? int64(BigInt(floor) + 1n) : floor)
 }

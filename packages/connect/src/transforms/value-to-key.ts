@@ -3,6 +3,7 @@ import { type ConfigDef, parseConfig } from '../config/config-def.ts'
 import type { Plugin, Transformation } from '../plugin.ts'
 import { fieldPath, pathSettings } from './field-path.ts'
 import { mapOf, memoizeBySchema, newStruct, replaceNull, requireMap, requireStruct } from './fields.ts'
+import { watchedTransform } from './side.ts'
 
 const settings = {
   fields: {
@@ -39,27 +40,25 @@ export const valueToKey: Plugin<Transformation> = {
         }),
       ),
     )
-    return {
-      apply: (record) => {
-        const { valueSchema, value } = record
-        if (valueSchema === null) {
-          const map = requireMap(value)
-          return {
-            ...record,
-            keySchema: null,
-            key: mapOf(fields.map((name, index) => [name, paths[index]!.valueInMap(map)])),
-          }
+    return watchedTransform((record, onLoss) => {
+      const { valueSchema, value } = record
+      if (valueSchema === null) {
+        const map = requireMap(value)
+        return {
+          ...record,
+          keySchema: null,
+          key: mapOf(fields.map((name, index) => [name, paths[index]!.valueInMap(map)])),
         }
-        const struct = requireStruct(value)
-        const keySchema = keySchemaOf(valueSchema)
-        const key = newStruct(
-          keySchema.fields!.map((field, index) => [
-            field,
-            paths[index]!.valueInStruct(valueSchema, struct, takesDefault),
-          ]),
-        )
-        return { ...record, keySchema, key }
-      },
-    }
+      }
+      const struct = requireStruct(value)
+      const keySchema = keySchemaOf(valueSchema)
+      const key = newStruct(
+        keySchema.fields!.map((field, index) => [
+          field,
+          paths[index]!.valueInStruct(valueSchema, struct, takesDefault, onLoss),
+        ]),
+      )
+      return { ...record, keySchema, key }
+    })
   },
 }

@@ -9,10 +9,12 @@ import {
   JsonValueReader,
   JsonWriter,
   jsonText,
+  type OnLoss,
   parseJson,
   parsePlain,
   parseWholeJson,
   utf8Text,
+  watchNulls,
 } from '@ottla/connect-data'
 import { LayoutReader } from '@ottla/serdes/json-values'
 import { type ConfigOf, type Properties, parseConfig } from '../../config/config-def.ts'
@@ -32,7 +34,8 @@ interface KnownSchema {
 export class JsonConverter extends DataAndHeaderConverter {
   readonly #settings: ConfigOf<typeof jsonSettings>
   readonly #writer: JsonWriter
-  readonly #keepsLargeIntegers: boolean
+  readonly #options: { replacesNull: boolean | 'required'; keepsLargeIntegers: boolean; keepsNumbers: boolean }
+  #checkNulls: ReturnType<typeof watchNulls> | undefined
   /** Stays lenient, because a bad default must not reject records that never use it. */
   readonly #defaultsReader: JsonValueReader
   #reader: JsonValueReader
@@ -47,11 +50,16 @@ export class JsonConverter extends DataAndHeaderConverter {
   constructor(properties: Properties, { keepsLargeIntegers = false } = {}) {
     super()
     this.#settings = parseConfig(jsonSettings, properties)
-    const replacesNull = this.#settings['replace.null.with.default']
-    const writesNumericDecimals = /numeric/i.test(this.#settings['decimal.format'])
-    this.#writer = new JsonWriter({ writesNumericDecimals, replacesNull })
-    this.#keepsLargeIntegers = keepsLargeIntegers
-    this.#defaultsReader = new JsonValueReader({ replacesNull, keepsLargeIntegers })
+    const isExact = this.#settings['exact.values']
+    const replacesNull = this.#settings['replace.null.with.default'] && (isExact ? 'required' : true)
+    this.#writer = new JsonWriter({
+      writesNumericDecimals: /numeric/i.test(this.#settings['decimal.format']),
+      replacesNull,
+      hasEnvelope: this.#settings['schemas.enable'],
+      rejectsUntypedDecimals: !isExact,
+    })
+    this.#options = { replacesNull, keepsLargeIntegers, keepsNumbers: isExact }
+    this.#defaultsReader = new JsonValueReader(this.#options)
     this.#reader = this.#defaultsReader
     const content = this.#settings['schema.content']
     const schema = content === null || content === '' ? null : this.#readSchema(parseJson(content, 'every digit'))
@@ -62,6 +70,7 @@ export class JsonConverter extends DataAndHeaderConverter {
     const isNull = value === null || value === undefined
     if (schema === null && isNull) return null
     const payload = this.#writer.writerOf(schema)(value)
+    this.#checkNulls?.(schema, value)
     if (!this.#settings['schemas.enable']) return Buffer.from(payload)
     const start = this.#envelopeOf(schema)
     const bytes = Buffer.allocUnsafe(start.length + Buffer.byteLength(payload) + 1)
@@ -71,10 +80,10 @@ export class JsonConverter extends DataAndHeaderConverter {
     return bytes
   }
 
-  watchLosses(onLoss: (problem: string) => void, keepsDigits: boolean, onUndeclared?: () => void): void {
-    const replacesNull = this.#settings['replace.null.with.default']
-    const keepsLargeIntegers = keepsDigits || this.#keepsLargeIntegers
-    this.#reader = new JsonValueReader({ replacesNull, keepsLargeIntegers, keepsDigits, onLoss, onUndeclared })
+  watchLosses(onLoss: OnLoss, keepsDigits: boolean): void {
+    const keepsLargeIntegers = keepsDigits || this.#options.keepsLargeIntegers
+    this.#reader = new JsonValueReader({ ...this.#options, keepsLargeIntegers, keepsDigits, onLoss })
+    if (this.#options.replacesNull === true) this.#checkNulls = watchNulls(onLoss)
   }
 
   isPlainJson(): boolean {

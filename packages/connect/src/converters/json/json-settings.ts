@@ -1,4 +1,11 @@
-import type { ConfigDef } from '../../config/config-def.ts'
+import type { ConfigDef, ConfigKey } from '../../config/config-def.ts'
+
+export const exactValues = {
+  type: 'BOOLEAN',
+  default: false,
+  importance: 'HIGH',
+  doc: "Whether to use types that keep every value, instead of the types that Java's converter uses. Nulls stay null. Recommended for new connectors.",
+} as const satisfies ConfigKey
 
 export const jsonSettings = {
   'schemas.enable': {
@@ -53,4 +60,5 @@ export const jsonSettings = {
     orderInGroup: 3,
     width: 'MEDIUM',
   },
+  'exact.values': exactValues,
 } as const satisfies ConfigDef

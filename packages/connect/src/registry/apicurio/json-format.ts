@@ -9,7 +9,7 @@ const START_BYTES_MAX = 100
 
 /** JsonConverter's envelope, with the schema's global ID in place of the schema. */
 export function jsonFormat({ 'replace.null.with.default': replacesNull }: ApicurioConfig): ApicurioFormat {
-  const writer = new JsonWriter({ writesNumericDecimals: false, replacesNull })
+  const writer = new JsonWriter({ writesNumericDecimals: false, replacesNull, hasEnvelope: true })
   return {
     artifactType: 'KCONNECT',
     idKind: 'globalId',

@@ -5,6 +5,7 @@ import {
   decimalOfBytes,
   keepName,
   logicalTypeOf,
+  type OnLoss,
   renamedFullName,
   type SchemaMapping,
   scrubbedForAvro,
@@ -61,8 +62,9 @@ export const avroConverter: ConverterPlugin = registryConverterPlugin({
   mappingOf: (config) =>
     new AvroMapping({
       hasMetadata: config['connect.meta.data'],
-      keepsEnums: config['enhanced.avro.schema.support'],
-      keepsNull: config['ignore.default.for.nullables'],
+      keepsTypes: config['exact.values'],
+      keepsEnums: config['exact.values'] || config['enhanced.avro.schema.support'],
+      keepsNull: config['exact.values'] || config['ignore.default.for.nullables'],
       rename: config['scrub.invalid.names'] ? scrubbedForAvro : keepName,
     }),
 })
@@ -75,9 +77,14 @@ class AvroMapping implements SchemaMapping {
   readonly schemaType = 'AVRO'
   readonly #options: AvroOptions
   readonly #output = new AvroOutput()
+  #onLoss: OnLoss | undefined
 
   constructor(options: AvroOptions) {
     this.#options = options
+  }
+
+  watchLosses(onLoss: OnLoss): void {
+    this.#onLoss = onLoss
   }
 
   textOf(schema: ConnectSchema | null): string {
@@ -91,7 +98,7 @@ class AvroMapping implements SchemaMapping {
   async writer(text: SchemaText, schema: ConnectSchema | null, registry: RegistryClient) {
     const type = await loadAvroType(text, registry)
     const raw = rawEncoder(type, schema)
-    const write = avroWriter(type, schema, this.#options.keepsNull)
+    const write = avroWriter(type, schema, this.#options.keepsNull, this.#onLoss)
     return {
       path: new Uint8Array(0),
       write: (value: ConnectValue) => raw?.(value) ?? this.#output.collect((output) => write(value, output)),

@@ -13,7 +13,7 @@ const settings = {
     type: 'BOOLEAN',
     default: false,
     importance: 'MEDIUM',
-    doc: 'Whether properties that the schema does not require may be missing from the data.',
+    doc: 'Whether properties that the schema does not require are optional in all records, instead of only in the records that lack one.',
   },
   'object.additional.properties': {
     type: 'BOOLEAN',
@@ -37,8 +37,10 @@ export const jsonSchemaConverter: ConverterPlugin = registryConverterPlugin({
     'json.indent.output': fixed('false'),
     'json.schema.spec.version': fixed('draft_7'),
     'json.oneof.for.nullables': fixed('true'),
-    'json.fail.unknown.properties': noEffect('Properties that the schema does not list are left out of a struct.'),
+    'json.fail.unknown.properties': noEffect(
+      'A property that the schema does not list causes a gap, unless exact.values is true.',
+    ),
     'json.write.dates.iso8601': noEffect("Connect's dates are written as numbers."),
   },
-  mappingOf: (config) => new JsonSchemaMapping(config),
+  mappingOf: (config) => new JsonSchemaMapping(config, { widens: true }),
 })

@@ -3,6 +3,7 @@ import type { ConnectSchema } from '@ottla/connect-data'
 import {
   DataError,
   keepName,
+  type OnLoss,
   type Rename,
   renamedFullName,
   type SchemaMapping,
@@ -77,14 +78,21 @@ class ProtobufMapping implements SchemaMapping {
   readonly #ignoresDefaults: boolean
   readonly #hasProto2Nulls: boolean
   readonly #rename: Rename
+  readonly #isExact: boolean
+  #losses: { readonly onLoss?: OnLoss; readonly readsDetails?: boolean } = {}
 
   constructor(config: ConfigOf<typeof settings>) {
-    this.#hasFullNames = config['enhanced.protobuf.schema.support']
-    this.#keepsNull = config['optional.for.nullables']
-    this.#keepsNames = config['logical.names.enabled']
-    this.#ignoresDefaults = config['ignore.default.for.nullables']
-    this.#hasProto2Nulls = config['optional.for.proto2']
+    this.#isExact = config['exact.values']
+    this.#hasFullNames = this.#isExact || config['enhanced.protobuf.schema.support']
+    this.#keepsNull = this.#isExact || config['optional.for.nullables']
+    this.#keepsNames = this.#isExact || config['logical.names.enabled']
+    this.#ignoresDefaults = this.#isExact || config['ignore.default.for.nullables']
+    this.#hasProto2Nulls = this.#isExact || config['optional.for.proto2']
     this.#rename = config['scrub.invalid.names'] ? scrubbedForProtobuf : keepName
+  }
+
+  watchLosses(onLoss: OnLoss, _keepsDigits?: boolean, readsDetails = false): void {
+    this.#losses = { onLoss, readsDetails }
   }
 
   textOf(schema: ConnectSchema | null): string {
@@ -105,7 +113,10 @@ class ProtobufMapping implements SchemaMapping {
       messages.find(({ typeName }) => typeName === schema.name) ??
       messages.find(({ name }) => name === schema.name) ??
       types.messageNamed(file, undefined)
-    return { path: types.encoderOf(message, message).path, write: writeMessage(message, schema, this.#ignoresDefaults) }
+    return {
+      path: types.encoderOf(message, message).path,
+      write: writeMessage(message, schema, this.#ignoresDefaults, this.#losses.onLoss),
+    }
   }
 
   async reader(text: SchemaText & { readonly version?: number }, path: MessagePath, registry: RegistryClient) {
@@ -118,9 +129,10 @@ class ProtobufMapping implements SchemaMapping {
       hasFullNames: this.#hasFullNames,
       keepsNull: this.#keepsNull,
       hasProto2Nulls: this.#hasProto2Nulls,
+      isExact: this.#isExact,
     }
     const schema = connectSchemaOfMessage(message, text.version, options)
-    const read = readMessage(message, schema, this.#hasProto2Nulls)
+    const read = readMessage(message, schema, this.#hasProto2Nulls, this.#losses)
     return { recordName: message.typeName, read: (bytes: Buffer) => ({ schema, value: read(bytes) }) }
   }
 }

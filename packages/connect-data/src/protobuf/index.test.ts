@@ -3,9 +3,9 @@ import { expect, it } from 'vitest'
 import { Decimal } from '../values/decimal.ts'
 import { type ConnectSchema, schemas } from '../values/schema.ts'
 import type { ConnectValue } from '../values/value.ts'
+import { readMessage, writeMessage } from './index.ts'
 import { connectSchemaOfMessage } from './protobuf-schema.ts'
 import { protobufText } from './protobuf-text.ts'
-import { readMessage, writeMessage } from './protobuf-value.ts'
 
 const options = { hasFullNames: true, keepsNull: false }
 const messageOf = (text: string) => ProtobufSchema.parse(text).descriptor().messages[0]!
