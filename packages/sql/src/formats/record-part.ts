@@ -1,3 +1,4 @@
+import type { OnLoss } from '@ottla/connect-data'
 import type { Field } from '../types/sql-type.ts'
 
 export type FormatName = 'KAFKA' | 'DELIMITED' | 'JSON' | 'JSON_SR' | 'AVRO' | 'PROTOBUF' | 'PROTOBUF_NOSR' | 'NONE'
@@ -24,6 +25,10 @@ export interface RecordPart {
   readonly part: 'key' | 'value'
   readonly format: Format
   readonly columns: readonly Field[]
-  /** Called if a record is read although the columns cannot hold all of its meaning. */
-  readonly warn?: ((message: string) => void) | undefined
+  /** Called for each value that is changed or dropped. It may throw to stop the query. */
+  readonly onLoss?: OnLoss | undefined
+  /** Whether the key identifies a row, so that all of its fields need columns. */
+  readonly isPrimaryKey?: boolean
+  /** The positions of the columns that the query does not read. */
+  readonly unused?: readonly number[] | undefined
 }

@@ -340,3 +340,41 @@ test('a JSON_SR column reads a timestamp in microseconds', async () => {
   const bytes = [0, 0, 0, 0, id, ...Buffer.from('{"a":1790000000123999}')]
   expect(await read(partOf({ name: 'JSON_SR' }, 'TIMESTAMP'), bytes, registry)).toBe('2026-09-21T14:13:20.123')
 })
+
+test.each<[string, string | object, string, string, string[]]>([
+  ['PROTOBUF', 'uint64 a = 1;', 'BIGINT', '08ffffffffffffffffff01', ['VALUE_OUT_OF_RANGE A']],
+  ['PROTOBUF', 'uint64 a = 1;', 'DECIMAL(20, 0)', '08ffffffffffffffffff01', []],
+  ['PROTOBUF', 'google.protobuf.Timestamp a = 1;', 'TIMESTAMP', '0a0310e807', ['PRECISION_LOST A']],
+  ['PROTOBUF', 'google.protobuf.Timestamp a = 1;', 'TIMESTAMP', '0a021001', ['PRECISION_LOST M.a']],
+  ['PROTOBUF', 'int32 a = 1;', 'INT', '08011001', ['FIELD_DROPPED M.2']],
+  ['AVRO', { type: 'long', logicalType: 'timestamp-micros' }, 'TIMESTAMP', '02', ['PRECISION_LOST A']],
+  ['AVRO', { type: 'long', logicalType: 'timestamp-micros' }, 'TIMESTAMP', 'd00f', []],
+  ['AVRO', { type: 'long' }, 'DOUBLE', '8280808080808020', ['PRECISION_LOST A']],
+  ['JSON_SR', { type: 'integer' }, 'INT', '{"a":2147483648}', ['VALUE_OUT_OF_RANGE A']],
+  ['JSON_SR', { type: 'number' }, 'DOUBLE', '{"a":9007199254740993}', ['PRECISION_LOST A']],
+  ['JSON_SR', { type: 'number' }, 'DOUBLE', '{"a":19.989999999999998}', []],
+  ['JSON_SR', { type: 'integer' }, 'INT', '{"a":1,"b":2}', ['FIELD_DROPPED b']],
+  ['JSON_SR', { type: ['integer', 'null'], default: 1 }, 'INT', '{"a":null}', ['VALUE_REPLACED a']],
+])(
+  'reads %s with %j as %s, and reports only changes of a column in use (case %#)',
+  async (name, field, type, data, gaps) => {
+    const registry = createMemoryRegistry()
+    const [schemaType, schema] =
+      name === 'PROTOBUF'
+        ? (['PROTOBUF', `syntax = "proto3"; import "google/protobuf/timestamp.proto"; message M { ${field} }`] as const)
+        : name === 'AVRO'
+          ? (['AVRO', JSON.stringify({ type: 'record', name: 'R', fields: [{ name: 'a', type: field }] })] as const)
+          : (['JSON', JSON.stringify({ type: 'object', properties: { a: field } })] as const)
+    const { id } = await registry.register('t-value', { schemaType, schema })
+    const prefix = Buffer.alloc(name === 'PROTOBUF' ? 6 : 5)
+    prefix.writeInt32BE(id, 1)
+    const bytes = Buffer.concat([prefix, Buffer.from(data, name === 'JSON_SR' ? 'utf8' : 'hex')])
+    for (const unused of [[], [0]]) {
+      const found = new Set<string>()
+      const part = partOf({ name } as Format, type)
+      const onLoss: RecordPart['onLoss'] = ({ code, subject }) => void found.add(`${code} ${subject}`)
+      await createRowSerde({ ...part, onLoss }, 't', registry, unused).deserialize(bytes, context, [])
+      expect([...found]).toEqual(unused.length === 0 ? gaps : [])
+    }
+  },
+)

@@ -18,7 +18,6 @@ import type { RowCodec } from './row-codec.ts'
  * the last column. AVRO, JSON_SR and both Protobuf formats return promises while they load their code or a schema.
  *
  * `unused` has the positions of the columns that the caller does not read. They are checked, but may come back as null.
-
  */
 export function createRowSerde(
   part: RecordPart,
@@ -34,12 +33,16 @@ export function createRowSerde(
     case 'DELIMITED':
       return toSerde(createDelimitedCodec(columns, format.delimiter))
     case 'JSON':
-      return toSerde(new JsonCodec(columns, isUnwrapped(part), unused, part.warn))
+      return toSerde(new JsonCodec(columns, isUnwrapped(part), unused, part))
     case 'PROTOBUF_NOSR':
-      return loadLazily(async () => toSerde((await import('./schemas/protobuf.ts')).createProtobufCodec(part)))
+      return loadLazily(async () =>
+        toSerde((await import('./schemas/protobuf.ts')).createProtobufCodec({ ...part, unused })),
+      )
     default: {
       const client = requireRegistry(registry, format)
-      return loadLazily(async () => new (await import('./registry-serde.ts')).RegistrySerde(part, topic, client))
+      return loadLazily(
+        async () => new (await import('./registry-serde.ts')).RegistrySerde({ ...part, unused }, topic, client),
+      )
     }
   }
 }

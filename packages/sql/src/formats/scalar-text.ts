@@ -1,15 +1,20 @@
 /** Parses the strings that stand for numbers, times and bytes in JSON and DELIMITED records, by Java's rules. */
 
+import { type Conversion, Decimal, decimalType, planConversion, scalarTypes } from '@ottla/connect-data'
 import { DAY_MS } from '@ottla/java-compat/dates'
 import { type DecimalParts, parseDecimal } from '@ottla/java-compat/decimal'
 import { SqlDecimal } from '../types/decimal.ts'
-import { type DecimalType, powerOfTen } from '../types/decimal-math.ts'
+import type { DecimalType } from '../types/decimal-math.ts'
 import { formatType, type SqlType } from '../types/sql-type.ts'
-import { toBigintValue, type Value } from '../types/value.ts'
+import type { Value } from '../types/value.ts'
 import { ColumnError, mismatchError } from './column-error.ts'
 
 /** Longer numbers are rejected, because the time to convert them grows faster than their length. */
 const NUMBER_LENGTH_MAX = 1000
+
+const toInteger = planConversion(scalarTypes.int64, scalarTypes.int32)
+const toBigint = planConversion(scalarTypes.number, scalarTypes.int64)
+const decimalConversions = new WeakMap<DecimalType, Conversion<Decimal>>()
 
 const INTEGER = /^[+-]?0*\d{1,19}$/
 const DOUBLE = /^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?[dDfF]?)$/
@@ -20,8 +25,8 @@ export function parseScalar(text: string, type: SqlType): Value {
   switch (type.kind) {
     case 'INTEGER':
     case 'DATE': {
-      const integer = parseInteger(text, type)
-      if (typeof integer === 'number' && integer === (integer | 0)) return integer
+      const integer = toInteger.exact(parseInteger(text, type))
+      if (integer !== undefined) return integer
       throw mismatchError('an integer of more than 32 bits', type)
     }
     case 'BIGINT':
@@ -52,9 +57,9 @@ function parseInteger(text: string, type: SqlType): number | bigint {
     )
   }
   if (text.length < 16) return Number(text) + 0
-  const integer = BigInt(text)
-  if (BigInt.asIntN(64, integer) !== integer) throw mismatchError('an integer of more than 64 bits', type)
-  return toBigintValue(integer)
+  const integer = toBigint.exact(BigInt(text))
+  if (integer === undefined) throw mismatchError('an integer of more than 64 bits', type)
+  return integer
 }
 
 /** Parses a decimal number of limited length and magnitude. */
@@ -75,23 +80,14 @@ export function checkTime(timeMs: number | bigint, type: SqlType): number {
 
 /** Converts a number to the scale of a DECIMAL type. Throws if that would lose a digit. */
 export function fitDecimal({ unscaled, scale }: DecimalParts, type: DecimalType): SqlDecimal {
-  if (Math.abs(scale - type.scale) > 2 * NUMBER_LENGTH_MAX) throw mismatchError(`a number of scale ${scale}`, type)
-  let digits = unscaled
-  if (scale < type.scale) digits *= powerOfTen(type.scale - scale)
-  else if (scale > type.scale) {
-    const divisor = powerOfTen(scale - type.scale)
-    if (digits % divisor !== 0n) {
-      throw new ColumnError(`the number has more digits after the point than ${formatType(type)} holds.`)
-    }
-    digits /= divisor
+  let conversion = decimalConversions.get(type)
+  if (conversion === undefined) {
+    conversion = planConversion(scalarTypes.number, decimalType(type.scale, type.precision))
+    decimalConversions.set(type, conversion)
   }
-  if ((digits < 0n ? -digits : digits) >= powerOfTen(type.precision)) {
-    throw new ColumnError(`the number has more digits before the point than ${formatType(type)} holds.`)
-  }
-  return new SqlDecimal(digits, type.scale)
-}
-
-/** Cuts the fraction off a number, and wraps the result around to 64 bits. */
-export function truncateToBigint({ unscaled, scale }: DecimalParts): number | bigint {
-  return toBigintValue(scale > 0 ? unscaled / powerOfTen(scale) : unscaled * powerOfTen(-scale))
+  const fitted = conversion.convert(new Decimal(unscaled, scale), (misfit) => {
+    const side = misfit === 'PRECISION_LOST' ? 'after' : 'before'
+    throw new ColumnError(`the number has more digits ${side} the point than ${formatType(type)} holds.`)
+  })
+  return new SqlDecimal(fitted.unscaled, type.scale)
 }

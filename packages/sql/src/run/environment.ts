@@ -1,3 +1,4 @@
+import type { Gap } from '@ottla/platform/gaps'
 import type { RegistryClient } from '@ottla/serdes'
 import type { ExpressionEnvironment } from '../expressions/compile.ts'
 
@@ -12,8 +13,8 @@ export interface RunEnvironment extends ExpressionEnvironment {
   readonly onNewerRow?: (() => void) | undefined
   /** Called when a step that chooses by order of arrival gets a row that is older than an earlier one of its key. */
   readonly onReorderedRow?: (() => void) | undefined
-  /** Called once for each way in which the records of a source do not fit its columns, although they can be read. */
-  readonly onWarning?: ((message: string) => void) | undefined
+  /** Called once for each way in which a format changes the values of a field. It may throw to stop the query. */
+  readonly onGap?: ((gap: Gap) => void) | undefined
   /** Returns whether a query writes or has written the topic. */
   readonly isWrittenTopic?: ((topic: string) => boolean) | undefined
   /** If it is set, an aggregate whose changelog record would be larger becomes null instead of failing the query. */

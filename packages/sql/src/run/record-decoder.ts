@@ -1,4 +1,5 @@
 import type { Serde } from '@ottla/client'
+import type { Gap } from '@ottla/platform/gaps'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { MaybePromise } from '@ottla/streams'
 import { recordPartOf, type Source } from '../catalog/source.ts'
@@ -20,23 +21,29 @@ export interface RawRecord {
   readonly headers: readonly RecordHeader[]
 }
 
+/** Records can choose the names of dropped fields, and each gap is stored. */
+const GAPS_MAX = 20
+
 /** Creates the serdes for the topic of a stream or table. */
 export function createTopicSerdes(
   source: Source,
   registry: RunEnvironment['registry'],
   unusedValues?: readonly number[],
-  onWarning?: RunEnvironment['onWarning'],
+  onGap?: RunEnvironment['onGap'],
 ): { key: Serde<RecordKey>; value: Serde<Row> } {
-  const warned = new Set<string>()
-  const warn = (message: string) => {
-    if (!warned.has(message)) onWarning?.(`${source.name}: ${message}`)
-    warned.add(message)
+  const reported = new Set<string>()
+  const report = (loss: Gap) => {
+    const id = `${loss.code} ${loss.subject}`
+    if (reported.has(id) || (reported.size >= GAPS_MAX && loss.code === 'FIELD_DROPPED')) return
+    onGap!({ ...loss, subject: `${source.name}.${loss.subject}`, detail: `${source.name}: ${loss.detail}` })
+    reported.add(id)
   }
+  const onLoss = onGap && report
   // A stream may declare only a part of its key.
-  const key = { ...recordPartOf(source, 'key'), warn: source.type === 'TABLE' ? warn : undefined }
+  const key = { ...recordPartOf(source, 'key'), onLoss, isPrimaryKey: source.type === 'TABLE' }
   return {
     key: markKeyErrors(withWindow(createRowSerde(key, source.topic, registry), source.window)),
-    value: createRowSerde({ ...recordPartOf(source, 'value'), warn }, source.topic, registry, unusedValues),
+    value: createRowSerde({ ...recordPartOf(source, 'value'), onLoss }, source.topic, registry, unusedValues),
   }
 }
 

@@ -74,3 +74,23 @@ test('a gap stops its query until it is acknowledged, which a restart does not f
     expect([await readResults(), await listGaps()]).toEqual([['1', '3'], []])
   }),
 )
+
+test('a value that does not fit its column stops the query until the gap is acknowledged', { tags: 'slow' }, () =>
+  SimulatedService.run(async (sql) => {
+    const readResults = async () => {
+      await sql.world.sleep(30_000)
+      return (await sql.query('SELECT n FROM r;')).slice(0, -1)
+    }
+    await sql.execute("SET 'task.on.gap'='stop'; CREATE STREAM r AS SELECT * FROM s;")
+    await sql.write('s', rows(1))
+    expect(await readResults()).toEqual(['1'])
+    await sql.write('s', rows(2.5, 3))
+    expect(await readResults()).toEqual(['1'])
+    const gaps = await sql.service.listGaps(sql.service.ownCaller)
+    expect(gaps).toMatchObject([
+      { code: 'VALUE_OUT_OF_RANGE', subject: 'S.N', message: expect.stringContaining('wider type') },
+    ])
+    await sql.service.acknowledgeGap(gaps[0]!.query, gaps[0]!.id, sql.service.ownCaller)
+    expect(await readResults()).toEqual(['1', '2', '3'])
+  }),
+)

@@ -1,37 +1,55 @@
+import {
+  Decimal,
+  findDoubleMisfit,
+  type LossCode,
+  lossIn,
+  type OnLoss,
+  planConversion,
+  scalarTypes,
+} from '@ottla/connect-data'
 import { formatDecimal } from '@ottla/java-compat/decimal'
 import { isJsonObject, type Json, JsonNumber, type JsonObject, stringifyJson } from '@ottla/java-compat/json'
+import { shorten } from '@ottla/platform'
 import { type Field, jsonRoleOf, type SqlType, STRING } from '../../types/sql-type.ts'
 import type { Value } from '../../types/value.ts'
 import { ColumnError, mismatchError } from '../column-error.ts'
-import { checkTime, fitDecimal, parseNumber, parseScalar, truncateToBigint } from '../scalar-text.ts'
+import { SET_EXACT_TYPES } from '../losses.ts'
+import { checkTime, fitDecimal, parseNumber, parseScalar } from '../scalar-text.ts'
 
-interface Options {
+export interface Listeners {
+  readonly onLoss?: OnLoss | undefined
+  /** Whether a property without a column is a loss. */
+  readonly reportsOthers?: boolean
+}
+
+const toInteger = planConversion(scalarTypes.number, scalarTypes.int32)
+const toBigint = planConversion(scalarTypes.number, scalarTypes.int64)
+
+interface Options extends Listeners {
   /** Converts a JSON string to a type other than STRING. */
   readonly parseString?: (text: string, type: SqlType) => Value
-  /** Called if an integer column changes a number. */
-  readonly warn?: ((message: string) => void) | undefined
   /** Whether a STRING that was inferred as JSON text gets exactly that, also for a string or an array. */
   readonly keepsJson?: boolean
 }
 
 /** Converts a JSON value to a SQL type with ksqlDB's coercions, or throws a `ColumnError`. */
-export function convertJson(json: Json, type: SqlType, options: Options = {}): Value {
+export function convertJson(json: Json, type: SqlType, options: Options = {}, path = ''): Value {
   if (json === null) return null
   if (type.kind === 'STRING')
     return options.keepsJson && jsonRoleOf(type) ? stringifyJson(json, ({ text }) => text) : convertToString(json)
   if (typeof json === 'string') return (options.parseString ?? parseScalar)(json, type)
-  if (json instanceof JsonNumber) return convertNumber(json.text, type, options)
+  if (json instanceof JsonNumber) return convertNumber(json.text, type, options, path)
   if (typeof json === 'boolean') {
     if (type.kind === 'BOOLEAN') return json
     throw mismatchError('a boolean', type)
   }
   if (isJsonObject(json)) {
-    if (type.kind === 'STRUCT') return convertFields(json, type.fields, options)
+    if (type.kind === 'STRUCT') return convertFields(json, type.fields, options, path)
     if (type.kind !== 'MAP') throw mismatchError('a JSON object', type)
     const map = new Map<Value, Value>()
     for (const [key, value] of json) {
       try {
-        map.set(convertJson(key, type.key, options), convertJson(value, type.value, options))
+        map.set(convertJson(key, type.key, options), convertJson(value, type.value, options, path))
       } catch (error) {
         throw ColumnError.within(error, { key })
       }
@@ -41,7 +59,7 @@ export function convertJson(json: Json, type: SqlType, options: Options = {}): V
   if (type.kind !== 'ARRAY') throw mismatchError('a JSON array', type)
   return json.map((element, index) => {
     try {
-      return convertJson(element, type.element, options)
+      return convertJson(element, type.element, options, path)
     } catch (error) {
       throw ColumnError.within(error, { index })
     }
@@ -49,7 +67,9 @@ export function convertJson(json: Json, type: SqlType, options: Options = {}): V
 }
 
 /** A field takes the property with exactly its name, or else a property whose name in upper case is the field's. */
-function convertFields(object: JsonObject, fields: readonly Field[], options: Options): Value[] {
+function convertFields(object: JsonObject, fields: readonly Field[], options: Options, path: string): Value[] {
+  const others = options.reportsOthers ? findOthers(object, fields) : null
+  if (isJsonObject(others)) for (const name of others.keys()) reportOther(options, path, name)
   let byUpperCase: Map<string, Json> | undefined
   return fields.map(({ name, type }) => {
     let json = options.keepsJson && jsonRoleOf(type) === 'others' ? findOthers(object, fields) : object.get(name)
@@ -58,7 +78,7 @@ function convertFields(object: JsonObject, fields: readonly Field[], options: Op
       json = byUpperCase.get(name) ?? null
     }
     try {
-      return convertJson(json, type, options)
+      return convertJson(json, type, options, pathIn(path, name))
     } catch (error) {
       throw ColumnError.within(error, { field: name })
     }
@@ -74,27 +94,53 @@ function findOthers(object: JsonObject, fields: readonly Field[]): Json {
   return others.size > 0 ? others : null
 }
 
-function convertNumber(text: string, type: SqlType, { warn }: Options): Value {
+export function pathIn(path: string, name: string): string {
+  return path === '' ? name : `${path}.${name}`
+}
+
+export function reportOther({ onLoss }: Listeners, path: string, name: string): void {
+  onLoss?.(
+    lossIn(
+      pathIn(path, shorten(name, 100)),
+      'FIELD_DROPPED',
+      'a value was dropped, because it has no column',
+      SET_EXACT_TYPES,
+    ),
+  )
+}
+
+function convertNumber(text: string, type: SqlType, { onLoss }: Options, path: string): Value {
+  const report = (code: LossCode) =>
+    onLoss?.(
+      lossIn(
+        path,
+        code,
+        `a JSON number does not fit the type ${type.kind}`,
+        'Declare a wider type, such as BIGINT or DECIMAL',
+      ),
+    )
+  const parse = () => {
+    const { unscaled, scale } = parseNumber(text, type)
+    return new Decimal(unscaled, scale)
+  }
   switch (type.kind) {
-    case 'DOUBLE':
+    case 'DOUBLE': {
       // ksqlDB reads JSON numbers as decimals, which have no negative zero.
-      return Number(text) + 0
+      const double = Number(text) + 0
+      const misfit = onLoss && findDoubleMisfit({ text }, double)
+      if (misfit !== undefined) report(misfit)
+      return double
+    }
     case 'DECIMAL':
       return fitDecimal(parseNumber(text, type), type)
     case 'INTEGER':
     case 'DATE':
-    case 'BIGINT': {
-      const wide = truncateToBigint(parseNumber(text, type))
-      const integer = type.kind === 'BIGINT' ? wide : Number(BigInt.asIntN(32, BigInt(wide)))
-      if (warn !== undefined && Number(integer) !== Number(text))
-        warn(
-          'a JSON number does not fit in its integer column, and has lost its fraction or wrapped around; declare a wider type, such as BIGINT or DECIMAL, and rebuild the query',
-        )
-      return integer
-    }
+      return toInteger.convert(parse(), () => report('VALUE_OUT_OF_RANGE'))
+    case 'BIGINT':
+      return toBigint.convert(parse(), () => report('VALUE_OUT_OF_RANGE'))
     case 'TIME':
     case 'TIMESTAMP':
-      return checkTime(truncateToBigint(parseNumber(text, type)), type)
+      return checkTime(toBigint.convert(parse(), report), type)
     default:
       throw mismatchError('a number', type)
   }

@@ -1,11 +1,11 @@
 import { InvalidJsonError, type Json, JsonReader } from '@ottla/java-compat/json'
 import { bufferOf } from '@ottla/platform'
+import type { Gap } from '@ottla/platform/gaps'
 import { type Field, structType } from '../../types/sql-type.ts'
 import type { Row, Value } from '../../types/value.ts'
 import { ColumnError } from '../column-error.ts'
-import type { RecordPart } from '../record-part.ts'
 import type { RowCodec } from '../row-codec.ts'
-import { convertJson } from './convert-json.ts'
+import { convertJson, type Listeners } from './convert-json.ts'
 import { JsonScanner } from './json-scanner.ts'
 import { JsonShape } from './json-shape.ts'
 import { JsonWriter } from './json-writer.ts'
@@ -18,15 +18,19 @@ const writer = new JsonWriter()
 export class JsonCodec implements RowCodec {
   readonly #shape: JsonShape
   readonly #bareColumn: Field | undefined
+  readonly #options: Listeners
 
   constructor(
     columns: readonly Field[],
     isUnwrapped: boolean,
     unused: readonly number[] = [],
-    warn?: RecordPart['warn'],
+    listeners: Listeners = {},
   ) {
+    const isUsed = ({ subject }: Gap) => !unused.some((index) => subject.split('.')[0] === columns[index]!.name)
+    const { onLoss: given, reportsOthers = false } = listeners
+    this.#options = { reportsOthers, onLoss: given && ((loss) => void (isUsed(loss) && given(loss))) }
     this.#bareColumn = isUnwrapped ? columns[0] : undefined
-    this.#shape = new JsonShape(this.#bareColumn?.type ?? structType(columns), warn)
+    this.#shape = new JsonShape(this.#bareColumn?.type ?? structType(columns), this.#options, this.#bareColumn?.name)
     if (!isUnwrapped) for (const index of unused) this.#shape.children[index]!.isUnused = true
   }
 
@@ -56,7 +60,7 @@ export class JsonCodec implements RowCodec {
       throw new ColumnError('The record is not a JSON object. To read a bare value, set WRAP_SINGLE_VALUE=false.')
     }
     try {
-      return convertJson(json, this.#shape.type, this.#shape)
+      return convertJson(json, this.#shape.type, this.#options, this.#shape.name)
     } catch (error) {
       throw this.#bareColumn === undefined ? error : ColumnError.within(error, { field: this.#bareColumn.name })
     }

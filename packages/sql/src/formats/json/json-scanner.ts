@@ -4,7 +4,7 @@ import { EXACT_DIGITS, JsonCursor, JsonToken, POWERS_OF_TEN } from '@ottla/java-
 import { SqlDecimal } from '../../types/decimal.ts'
 import type { SqlType } from '../../types/sql-type.ts'
 import { toBigintValue, type Value } from '../../types/value.ts'
-import { convertJson } from './convert-json.ts'
+import { convertJson, reportOther } from './convert-json.ts'
 import * as Kind from './json-kind.ts'
 import { compileLayout } from './json-layout.ts'
 import type { JsonShape } from './json-shape.ts'
@@ -102,6 +102,9 @@ export class JsonScanner {
   }
 }
 
+/** A fraction with this many digits is a printed double, such as 0.00012345678901234567. */
+const DOUBLE_DIGITS_MAX = 21
+
 function readValue(cursor: JsonCursor, shape: JsonShape): Value {
   const first = cursor.peek()
   const { kind } = shape
@@ -163,7 +166,7 @@ function readStruct(cursor: JsonCursor, shape: JsonShape): Value[] {
  */
 function readProperty(
   cursor: JsonCursor,
-  { indexes, properties, knownProperties }: JsonShape,
+  { indexes, properties, knownProperties, listeners, name: path }: JsonShape,
   ordinal: number,
 ): number {
   const start = cursor.position
@@ -176,6 +179,7 @@ function readProperty(
     // The property belongs to two fields, such as `id` and `ID`.
     if (exact !== undefined && folded !== undefined && exact !== folded) throw UNUSUAL
     const index = exact ?? folded ?? -1
+    if (index < 0 && listeners.reportsOthers) reportOther(listeners, path, name)
     if (knownProperties.size >= REMEMBERED_PROPERTIES_MAX || cursor.position - start > REMEMBERED_NAME_BYTES_MAX) {
       return index
     }
@@ -211,7 +215,7 @@ function readArray(cursor: JsonCursor, elementShape: JsonShape): Value {
 }
 
 function coerceNumber(text: string, shape: JsonShape): Value {
-  return convertJson(new JsonNumber(text), shape.type, shape.isUnused ? undefined : shape)
+  return convertJson(new JsonNumber(text), shape.type, shape.listeners, shape.name)
 }
 
 function readNumber(cursor: JsonCursor, shape: JsonShape): Value {
@@ -231,8 +235,9 @@ function readNumber(cursor: JsonCursor, shape: JsonShape): Value {
       if (unscaled >= shape.min && unscaled <= shape.max)
         return shape.isUnused ? null : new SqlDecimal(BigInt(unscaled), shape.scale)
     }
-  } else if (kind === Kind.DOUBLE) return Number(cursor.sliceAscii(start, position)) + 0
-  else if (kind === Kind.BIGINT && scale === 0 && integerDigits <= 19) {
+  } else if (kind === Kind.DOUBLE) {
+    if (scale > 0 && digitCount <= DOUBLE_DIGITS_MAX) return Number(cursor.sliceAscii(start, position)) + 0
+  } else if (kind === Kind.BIGINT && scale === 0 && integerDigits <= 19) {
     if (shape.isUnused && Math.abs(digits) < 9e18) return null
     return Number.isSafeInteger(digits) ? digits : toBigintValue(BigInt(cursor.sliceAscii(start, position)))
   }

@@ -3,7 +3,7 @@ import { quoteJsonUtf8 } from '@ottla/java-compat/json'
 import { type JsonToken, toJsonToken } from '@ottla/java-compat/json-core'
 import type { SqlType } from '../../types/sql-type.ts'
 import type { Value } from '../../types/value.ts'
-import type { RecordPart } from '../record-part.ts'
+import { type Listeners, pathIn } from './convert-json.ts'
 import * as Kind from './json-kind.ts'
 
 const KINDS: Readonly<Record<SqlType['kind'], number>> = {
@@ -42,7 +42,9 @@ const FIRST_LAYOUT_AFTER = 500
  */
 export class JsonShape {
   readonly type: SqlType
-  readonly warn: RecordPart['warn']
+  readonly listeners: Listeners
+  /** The path of the column or field. */
+  readonly name: string
   readonly kind: number
   /** The range of an integer or a time, or of the unscaled value of a decimal. */
   readonly min: number
@@ -68,16 +70,17 @@ export class JsonShape {
   /** Whether nobody reads the value. It is still checked, but the scanner may return null in its place. */
   isUnused = false
 
-  constructor(type: SqlType, warn?: RecordPart['warn']) {
-    this.warn = warn
+  constructor(type: SqlType, listeners: Listeners = {}, name = '') {
+    this.listeners = listeners
+    this.name = name
     const fields = type.kind === 'STRUCT' ? type.fields : []
     this.type = type
     this.kind = type.kind === 'MAP' && type.key.kind !== 'STRING' ? Kind.OTHER_MAP : KINDS[type.kind]
     ;[this.min, this.max] = findRange(type)
     this.scale = type.kind === 'DECIMAL' ? type.scale : 0
-    if (type.kind === 'ARRAY') this.children = [new JsonShape(type.element, warn)]
-    else if (type.kind === 'MAP') this.children = [new JsonShape(type.value, warn)]
-    else this.children = fields.map((field) => new JsonShape(field.type, warn))
+    if (type.kind === 'ARRAY') this.children = [new JsonShape(type.element, listeners, name)]
+    else if (type.kind === 'MAP') this.children = [new JsonShape(type.value, listeners, name)]
+    else this.children = fields.map((field) => new JsonShape(field.type, listeners, pathIn(name, field.name)))
     this.labels = fields.map(({ name }, index) => toJsonToken(`${index > 0 ? ',' : ''}${quoteJsonUtf8(name)}:`))
     this.indexes = new Map(fields.map(({ name }, index) => [name, index]))
     this.blank = fields.map(() => undefined)

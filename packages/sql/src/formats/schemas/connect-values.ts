@@ -4,9 +4,13 @@ import {
   type ConnectSchema,
   type ConnectValue,
   dateOf,
+  detailsOf,
   getOwn,
   logicalTypeOf,
   millisecondsOf,
+  type OnLoss,
+  planConversion,
+  scalarTypes,
   setOwn,
 } from '@ottla/connect-data'
 import { DAY_MS } from '@ottla/java-compat/dates'
@@ -18,6 +22,8 @@ import { formatType, type SqlType } from '../../types/sql-type.ts'
 import type { MapValue, Row, Value } from '../../types/value.ts'
 import { ColumnError, mismatchError } from '../column-error.ts'
 import { isUnwrapped } from '../formats.ts'
+import { pathIn } from '../json/convert-json.ts'
+import { type Report, reporterOf } from '../losses.ts'
 import type { RecordPart } from '../record-part.ts'
 import { checkTime, fitDecimal, parseNumber, parseScalar } from '../scalar-text.ts'
 import { findWrappedSchema, isUnsigned, toScalarType, typeOfPart } from './connect-types.ts'
@@ -28,6 +34,19 @@ type Read = (value: ConnectValue) => Value
 type Write = (value: Value) => ConnectValue
 type Struct = Readonly<Record<string, ConnectValue>>
 
+/** The column or field that is being read, and the listener for its losses. */
+interface Place {
+  readonly path: string
+  readonly onLoss?: OnLoss | undefined
+  readonly unused?: readonly number[] | undefined
+}
+
+const toInteger = planConversion(scalarTypes.int64, scalarTypes.int32)
+const toDouble = planConversion(scalarTypes.int64, scalarTypes.float64)
+/** Connect has an unsigned integer of 2^63 or more as a negative int64, so both of these wrap around. */
+const toUint64 = planConversion(scalarTypes.number, scalarTypes.uint64)
+const toInt64 = planConversion(scalarTypes.uint64, scalarTypes.int64)
+
 const INTEGER_KINDS: readonly SqlType['kind'][] = ['INTEGER', 'DATE', 'TIME', 'BIGINT', 'TIMESTAMP']
 
 /** Creates the conversion from a value of this schema to a row. A column without a field has its default in `versions`, or is null. */
@@ -37,7 +56,14 @@ export function createRowReader(
   versions: Versions = [],
 ): (value: ConnectValue) => Value[] | null {
   checkKeyFields(part, schema, versions)
-  const read = createReader(typeOfPart(part), schema, versions)
+  const read = createReader(
+    typeOfPart(part),
+    schema,
+    isUnwrapped(part)
+      ? { path: part.columns[0]!.name, onLoss: part.unused?.length ? undefined : part.onLoss }
+      : { ...part, path: '' },
+    versions,
+  )
   if (!isUnwrapped(part)) return read as (value: ConnectValue) => Value[] | null
   return (value) => {
     try {
@@ -51,13 +77,15 @@ export function createRowReader(
 /** Reports the fields of a key that no column reads. */
 export function checkKeyFields(part: RecordPart, schema: ConnectSchema | null, versions: Versions = []): void {
   const type = typeOfPart(part)
-  if (part.warn === undefined || part.part !== 'key' || type.kind !== 'STRUCT') return
+  if (!part.isPrimaryKey || type.kind !== 'STRUCT') return
   const read = new Set(type.fields.map((column) => traceField([schema, ...versions], column)[0]))
   const names = schema?.fields?.filter((field) => !read.has(field)).map(({ name }) => name) ?? []
-  if (names.length > 0)
-    part.warn(
-      `keys have fields without a column (${names.join(', ')}), so rows that differ only in those replace each other; declare the table with its whole key, and rebuild the query`,
-    )
+  for (const name of names)
+    reporterOf(
+      part.onLoss,
+      name,
+      'Declare the table with its whole key',
+    )?.('FIELD_DROPPED', 'a part of the key has no column, so rows that differ only in it replace each other')
 }
 
 /** Creates the conversion from a row to a value of this schema. A field without a column gets its default, or null. */
@@ -66,8 +94,16 @@ export function createRowWriter(part: RecordPart, schema: ConnectSchema | null):
   return isUnwrapped(part) ? (row) => write(row[0] as Value) : write
 }
 
-function createReader(type: SqlType, schema: ConnectSchema | null | undefined, versions: Versions = []): Read {
-  const read = schema ? (createContainerReader(type, schema, versions) ?? createScalarReader(type, schema)) : undefined
+function createReader(
+  type: SqlType,
+  schema: ConnectSchema | null | undefined,
+  place: Place,
+  versions: Versions = [],
+): Read {
+  const read = schema
+    ? (createContainerReader(type, schema, place, versions) ??
+      createScalarReader(type, schema, reporterOf(place.onLoss, place.path)))
+    : undefined
   return (value) => {
     if (value === null || value === undefined) return null
     if (read === undefined) throw mismatchError(`a value of the schema's type ${describeSchema(schema)}`, type)
@@ -75,15 +111,20 @@ function createReader(type: SqlType, schema: ConnectSchema | null | undefined, v
   }
 }
 
-function createContainerReader(type: SqlType, schema: ConnectSchema, versions: Versions): Read | undefined {
+function createContainerReader(
+  type: SqlType,
+  schema: ConnectSchema,
+  place: Place,
+  versions: Versions,
+): Read | undefined {
   const itemVersions = versions.map((version) => version?.valueSchema)
   if (type.kind === 'ARRAY' && schema.type === 'array') {
-    const read = createReader(type.element, schema.valueSchema, itemVersions)
+    const read = createReader(type.element, schema.valueSchema, place, itemVersions)
     return (value) => (value as readonly ConnectValue[]).map(read)
   }
   if (type.kind === 'MAP' && schema.type === 'map') {
-    const readKey = createReader(type.key, schema.keySchema)
-    const read = createReader(type.value, schema.valueSchema, itemVersions)
+    const readKey = createReader(type.key, schema.keySchema, place)
+    const read = createReader(type.value, schema.valueSchema, place, itemVersions)
     return (value) => {
       const map = new Map<Value, Value>()
       for (const [key, item] of value instanceof Map ? value : Object.entries(value as Struct)) {
@@ -95,16 +136,17 @@ function createContainerReader(type: SqlType, schema: ConnectSchema, versions: V
   if (schema.type !== 'struct') return undefined
   if (type.kind !== 'STRUCT') {
     const wrapped = findWrappedSchema(schema)
-    const read = wrapped && createReader(type, wrapped)
+    const read = wrapped && createReader(type, wrapped, place)
     return read && ((value) => read((value as Struct).value))
   }
-  const readers = type.fields.map((column): Read => {
+  const readers = type.fields.map((column, index): Read => {
     const [field, ...others] = traceField([schema, ...versions], column)
     const known = field ?? others.find((other) => other !== undefined && defaultOf(other) !== undefined)
     if (known === undefined) return () => null
     const read = createReader(
       column.type,
       known.schema,
+      { path: pathIn(place.path, column.name), onLoss: place.unused?.includes(index) ? undefined : place.onLoss },
       others.map((other) => other?.schema),
     )
     return field === undefined ? () => read(defaultOf(known)) : (value) => read(getOwn(value as Struct, field.name))
@@ -120,25 +162,39 @@ function createContainerReader(type: SqlType, schema: ConnectSchema, versions: V
 }
 
 /** As in ksqlDB, integers widen, times and integers convert to each other, and a STRING takes numbers and booleans. */
-function createScalarReader(type: SqlType, schema: ConnectSchema): Read | undefined {
+function createScalarReader(type: SqlType, schema: ConnectSchema, report: Report | undefined): Read | undefined {
   const logical = logicalTypeOf(schema)
   if (logical === 'decimal') {
     return type.kind === 'DECIMAL' ? (value) => fitDecimal(value as ConnectDecimal, type) : undefined
   }
   if (schema.type.startsWith('int')) {
+    const onCut = () => report?.('PRECISION_LOST', 'a time was cut to milliseconds')
     let read = (value: ConnectValue) => value as number | bigint
     if (logical === 'date') read = (value) => Number(millisecondsOf(value as Date)) / DAY_MS
-    else if (logical !== undefined) read = (value) => checkTime(millisecondsOf(value as Date), { kind: 'TIMESTAMP' })
+    else if (logical !== undefined)
+      read = (value) => {
+        if (detailsOf(value as Date)?.micros !== undefined) onCut()
+        return checkTime(millisecondsOf(value as Date), { kind: 'TIMESTAMP' })
+      }
     if (isUnsigned(schema) && (type.kind === 'DECIMAL' || type.kind === 'STRING'))
-      read = (value) => BigInt.asUintN(64, BigInt(value as number | bigint))
+      read = (value) => toUint64.convert(value as number | bigint)
+    else if (isUnsigned(schema))
+      read = (value) => {
+        if ((value as number) < 0)
+          report?.('VALUE_OUT_OF_RANGE', 'a uint64 of 2^63 or more was read as a negative number')
+        return value as number | bigint
+      }
     if (type.kind === 'STRING') return (value) => String(read(value))
     if (type.kind === 'DECIMAL' && isUnsigned(schema))
       return (value) => fitDecimal({ unscaled: BigInt(read(value)), scale: 0 }, type)
     const toMs = findTimeConversion(type, schema)
-    if (toMs !== undefined) return (value) => checkTime(toMs(read(value)), type)
+    if (toMs !== undefined) return (value) => checkTime(toMs.convert(read(value), onCut), type)
     if (type.kind === 'TIME' || type.kind === 'TIMESTAMP') return (value) => checkTime(read(value), type)
     // A compatible schema may widen an `int` to a `long`, and either to a `double`.
-    if (logical === undefined && type.kind === 'DOUBLE') return Number
+    if (logical === undefined && type.kind === 'DOUBLE') {
+      const onRounded = () => report?.('PRECISION_LOST', 'an integer was rounded to a DOUBLE')
+      return (value) => toDouble.convert(read(value), onRounded)
+    }
     if (logical === undefined && type.kind === 'INTEGER' && schema.type === 'int64') return narrowToInteger
     return type.kind === 'BIGINT' || (INTEGER_KINDS.includes(type.kind) && schema.type !== 'int64') ? read : undefined
   }
@@ -153,7 +209,8 @@ function createScalarReader(type: SqlType, schema: ConnectSchema): Read | undefi
 }
 
 function narrowToInteger(value: ConnectValue): number {
-  if (Number(value) === (Number(value) | 0)) return Number(value)
+  const integer = toInteger.exact(value as number | bigint)
+  if (integer !== undefined) return integer as number
   throw new ColumnError(`${value} does not fit in an INTEGER. Declare the column as BIGINT.`)
 }
 
@@ -241,12 +298,10 @@ function createKeyWriter(type: SqlType, schema: ConnectSchema | null | undefined
   return (key) => write(parseScalar(String(key), keyType))
 }
 
-/** Connect has an unsigned integer of 2^63 or more as a negative int64. */
-function toUnsigned(number: DecimalParts): bigint {
-  const { unscaled } = fitDecimal(number, { kind: 'DECIMAL', precision: 20, scale: 0 })
-  if (BigInt.asUintN(64, unscaled) !== unscaled)
-    throw new ColumnError("the number does not fit in the schema's uint64.")
-  return BigInt.asIntN(64, unscaled)
+function toUnsigned({ unscaled, scale }: DecimalParts): number | bigint {
+  const unsigned = toUint64.exact(new ConnectDecimal(unscaled, scale))
+  if (unsigned === undefined) throw new ColumnError("the number does not fit in the schema's uint64.")
+  return toInt64.convert(unsigned)
 }
 
 function describeSchema(schema: ConnectSchema | null | undefined): string {

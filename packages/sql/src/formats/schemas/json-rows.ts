@@ -1,5 +1,5 @@
 /** Reads and writes the JSON_SR records whose columns follow `findJsonStructure`. Nothing gets a default. */
-import type { ConnectSchema } from '@ottla/connect-data'
+import type { ConnectSchema, OnLoss } from '@ottla/connect-data'
 import {
   formatJsonDouble,
   InvalidJsonError,
@@ -27,10 +27,12 @@ type Write = (value: Value) => string
 export function createJsonRowReader(part: RecordPart): (payload: Buffer) => Value[] | null {
   const type = typeOfPart(part)
   const isBare = isUnwrapped(part)
-  const options = { warn: part.format.isExact ? rejectChange : part.warn, keepsJson: true }
+  const onLoss: OnLoss = (loss) =>
+    part.format.isExact && loss.code === 'VALUE_OUT_OF_RANGE' ? rejectChange() : part.onLoss?.(loss)
+  const options = { onLoss, keepsJson: true }
   return (payload) => {
     try {
-      const value = convertJson(parseRecord(payload), type, options)
+      const value = convertJson(parseRecord(payload), type, options, isBare ? part.columns[0]!.name : '')
       return isBare && value !== null ? [value] : (value as Value[] | null)
     } catch (error) {
       throw isBare ? ColumnError.within(error, { field: part.columns[0]!.name }) : error
@@ -39,7 +41,7 @@ export function createJsonRowReader(part: RecordPart): (payload: Buffer) => Valu
 }
 
 function rejectChange(): never {
-  throw new ColumnError('the number does not fit in its integer type. Declare the column as a DECIMAL.')
+  throw new ColumnError('the number does not fit in its type. Declare the column as a DECIMAL.')
 }
 
 export function createJsonRowWriter(part: RecordPart, structure: ConnectSchema): (row: Row) => Uint8Array {

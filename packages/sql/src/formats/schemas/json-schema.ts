@@ -6,10 +6,11 @@ import { SqlError } from '../../errors.ts'
 import { containsType, jsonRoleOf, type SqlType } from '../../types/sql-type.ts'
 import { isUnwrapped } from '../formats.ts'
 import { JsonCodec } from '../json/json-codec.ts'
+import { isInUsedColumn, listenerForAll } from '../losses.ts'
 import type { RecordPart } from '../record-part.ts'
 import { inferConnectColumns, toConnectSchema, typeOfPart, unwrapIfBare } from './connect-types.ts'
 import { checkKeyFields, createRowReader, createRowWriter } from './connect-values.ts'
-import { hasMatch } from './field-matching.ts'
+import { findField, hasMatch } from './field-matching.ts'
 import { createJsonRowReader, createJsonRowWriter } from './json-rows.ts'
 import { findJsonStructure } from './json-structure.ts'
 import type { SchemaLanguage } from './schema-language.ts'
@@ -61,17 +62,24 @@ export const jsonSchemaLanguage: SchemaLanguage = {
         format.isExact || !isTyped ? unwrapIfBare(findStructure(), { ...format, isExact: true }) : format,
       inferColumns: (part, format) =>
         inferConnectColumns(format.isExact || !isTyped ? findStructure() : schema, part, format),
-      createReader(part) {
+      async createReader(part) {
         if (hasOwnTypes(part)) return createJsonRowReader(part)
         const needsSchema =
           needsSchemaToRead(schema, new Set()) || hasMatch(typeOfPart(part), schema, findTimeConversion)
+        const onAnyLoss = listenerForAll(part, schema)
         if (reader === undefined || !needsSchema) {
           checkKeyFields(part, schema)
-          const codec = new JsonCodec(part.columns, isUnwrapped(part), [], part.warn)
+          const codec = new JsonCodec(part.columns, isUnwrapped(part), part.unused, {
+            onLoss: part.onLoss,
+            reportsOthers: onAnyLoss !== undefined && isInferred(part, schema),
+          })
           return (payload) => codec.deserialize(payload)
         }
-        const toRow = createRowReader(part, reader.schema)
-        return (payload) => toRow(reader.read(payload).value)
+        const watched = createMapping()
+        watched.watchLosses((loss) => (onAnyLoss ?? (isInUsedColumn(part, loss) ? part.onLoss : undefined))?.(loss))
+        const { schema: own, read } = await watched.reader(text, undefined, registry)
+        const toRow = createRowReader(part, own)
+        return (payload) => toRow(read(payload).value)
       },
       async createWriter(part) {
         if (hasOwnTypes(part)) return createJsonRowWriter(part, findStructure())
@@ -91,6 +99,20 @@ export const jsonSchemaLanguage: SchemaLanguage = {
 /** Returns whether the columns have types that Connect's converter would not give them. Keys keep the bytes of a STRING. */
 function hasOwnTypes(part: RecordPart): boolean {
   return part.part === 'value' && (part.format.isExact === true || hasJsonText(typeOfPart(part)))
+}
+
+/** Returns whether the columns are those of the schema, so that a property without a column is one that it does not list. */
+function isInferred(part: RecordPart, schema: ConnectSchema | null): boolean {
+  const covers = (type: SqlType, own: ConnectSchema | null | undefined): boolean => {
+    if (type.kind === 'ARRAY' || type.kind === 'MAP')
+      return covers(type.kind === 'MAP' ? type.value : type.element, own?.valueSchema)
+    if (type.kind !== 'STRUCT') return true
+    return (
+      type.fields.length === own?.fields?.length &&
+      type.fields.every((field) => covers(field.type, findField(own, field)?.schema))
+    )
+  }
+  return covers(typeOfPart(part), schema)
 }
 
 function hasJsonText(type: SqlType): boolean {

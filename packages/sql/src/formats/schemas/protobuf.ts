@@ -5,6 +5,7 @@ import { protobufTypes } from '@ottla/serdes/formats'
 import { ProtobufSchema } from '@ottla/serdes/schemas'
 import { SqlError } from '../../errors.ts'
 import type { Row, Value } from '../../types/value.ts'
+import { listenerForAll } from '../losses.ts'
 import type { RecordPart } from '../record-part.ts'
 import { inferConnectColumns, toConnectSchema, typeOfPart } from './connect-types.ts'
 import { createRowReader, createRowWriter } from './connect-values.ts'
@@ -96,7 +97,7 @@ function createMessageReader(
   versions: readonly Message[] = [],
 ): (payload: Buffer) => Value[] | null {
   const schema = describeFor(message, part)
-  const read = readMessage(message, schema)
+  const read = readMessage(message, schema, true, { onLoss: listenerForAll(part, schema), readsDetails: true })
   const toRow = createRowReader(
     part,
     schema,
@@ -107,7 +108,9 @@ function createMessageReader(
 
 function createMessageWriter(message: Message, part: RecordPart): (row: Row) => Uint8Array {
   const schema = describeFor(message, part)
-  const write = writeMessage(message, schema)
+  const { onLoss } = part
+  const remedy = `Set ${part.part.toUpperCase()}_PROTOBUF_NULLABLE_REPRESENTATION='OPTIONAL', or use another format`
+  const write = writeMessage(message, schema, false, onLoss && ((loss) => onLoss({ ...loss, remedy })))
   const fromRow = createRowWriter(part, schema)
   return (row) => write(fromRow(row))
 }

@@ -137,7 +137,7 @@ export class StepBuilder {
     const reset = chooseReset(this.#steps.filter((step) => readsTopic(step, source.topic)))
     const unused = this.#environment.reportsRows ? [] : findUnusedValues(this.#steps, source)
     const stream = this.streams.stream(source.topic, {
-      ...createTopicSerdes(source, this.#environment.registry, unused, this.#environment.onWarning),
+      ...createTopicSerdes(source, this.#environment.registry, unused, this.#environment.onGap),
       timestamps,
       reset,
       tombstones: 'keep',

@@ -25,7 +25,7 @@ export function buildPersistentTopology(
   const builder = new StepBuilder(step, environment)
   if (plan.writesTopic) {
     const rows = withTimestamps(withKeyCopy(builder.stream(step), target), target, environment)
-    rows.to(target.topic, createTopicSerdes(target, environment.registry) as never)
+    rows.to(target.topic, createTopicSerdes(target, environment.registry, undefined, environment.onGap) as never)
   } else builder.build(step)
   return {
     topology: builder.streams.build(),

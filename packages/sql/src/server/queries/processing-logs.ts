@@ -1,6 +1,7 @@
 import type { Client, Producer } from '@ottla/client'
 import { parseProducerOptions } from '@ottla/client/parts'
 import { type Logger, messageOf, rateLimited } from '@ottla/platform'
+import { formatGap } from '@ottla/platform/gaps'
 import { type DroppedRecord, type FailedRecord, StreamsError } from '@ottla/streams'
 import { TABLES_FIRST_SETTING } from '../../catalog/command.ts'
 import type { RunEnvironment } from '../../run/environment.ts'
@@ -218,7 +219,7 @@ export function toRunEnvironment(
     onNewerRow: settings.get(TABLES_FIRST_SETTING) ? undefined : () => log.newerRow(),
     isWrittenTopic,
     onReorderedRow: () => log.reorderedRow(),
-    onWarning: (message) => log.warn(message),
+    onGap: (gap) => log.warn(formatGap(gap)),
     onError: (error, row) => log.processingError(error, row),
   }
 }

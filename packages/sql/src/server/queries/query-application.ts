@@ -12,6 +12,7 @@ import type { ServiceContext } from '../service-context.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
 import { formatJson, maxTimestampAheadOf, type QueryLog } from './processing-logs.ts'
 import { hasWindow } from './query-chain.ts'
+import { isStopAtGap } from './query-gaps.ts'
 
 const COMMIT_INTERVAL_MS = 2000
 /** Records wake a query at once, so this only sets how often an idle query runs its timers. */
@@ -64,10 +65,12 @@ export function toStreamsOptions(
   const failsOnInput = settings.get('ksql.fail.on.deserialization.error')
 
   const deserializationExceptionHandler: FailureHandler = (failed, error) => {
+    if (isStopAtGap(error)) return 'fail'
     log.deserializationError(failed, error)
     return failsOnInput ? 'fail' : 'continue'
   }
   const productionExceptionHandler: FailureHandler = (_failed, error) => {
+    if (isStopAtGap(error)) return 'fail'
     log.productionError(error)
     return 'continue'
   }

@@ -2,12 +2,21 @@ import type { Client } from '@ottla/client'
 import { checkPositions, gapOf, isReplaced } from '@ottla/client/parts'
 import type { Logger } from '@ottla/platform'
 import { type Gap, type GapListing, type GapPolicy, gapKinds } from '@ottla/platform/gaps'
+import { StreamsError } from '@ottla/streams'
 import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
 import type { CommandStore } from '../commands/command-state.ts'
 import { type GapEvent, toGapCommand } from '../commands/gap-commands.ts'
 
 export const REBUILD = 'Create the stream or table under another name, and switch to it with ALTER ... SWAP WITH'
 export const REPARTITION = `Run SET '${REPARTITION_SETTING}'='always'; SET 'auto.offset.reset'='earliest'; first`
+
+/** The gaps of a query's formats, whose own remedy names the type or the property to change. */
+const VALUE_CODES = new Set(['VALUE_OUT_OF_RANGE', 'PRECISION_LOST', 'VALUE_REPLACED', 'FIELD_DROPPED'])
+
+/** Returns whether an error, or one of its causes, is the stop at a gap. */
+export function isStopAtGap(error: unknown): boolean {
+  return error instanceof Error && ((error instanceof StreamsError && error.kind === 'gap') || isStopAtGap(error.cause))
+}
 
 interface QueryGapsParts {
   readonly client: Client
@@ -40,7 +49,8 @@ export class QueryGaps {
     const { client, logger } = this.#parts
     if (this.#ledgerOf(queryId).isAcknowledged(found)) return 'continue'
     const decision = gapKinds[found.code].isCertain ? policy : 'continue'
-    const remedy = found.code === 'KEY_MISPLACED' ? `${REPARTITION}. ${REBUILD}` : REBUILD
+    const first = found.code === 'KEY_MISPLACED' ? REPARTITION : VALUE_CODES.has(found.code) ? found.remedy : undefined
+    const remedy = first === undefined ? REBUILD : `${first}. ${REBUILD}`
     const gap = found.code === 'READER_OVERTAKEN' ? found : { ...found, remedy }
     const event = { queryId, gap, policy: decision, timeMs: client.clock.now() }
     // The command topic is kept forever, so a gap that is still open is not stored again.

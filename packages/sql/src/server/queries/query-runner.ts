@@ -1,6 +1,6 @@
 import { ClientError } from '@ottla/client'
 import { AssertionError, backoffAfter, messageOf } from '@ottla/platform'
-import type { Gap, GapListing, GapPolicy } from '@ottla/platform/gaps'
+import { formatGap, type Gap, type GapListing, type GapPolicy } from '@ottla/platform/gaps'
 import { KafkaError } from '@ottla/protocol'
 import { KafkaStreams, type Pipeline, StreamsError, type TaskReport, type Topology } from '@ottla/streams'
 import type { PersistentQuery } from '../../catalog/command.ts'
@@ -12,7 +12,7 @@ import type { ServiceContext } from '../service-context.ts'
 import { type QueryLog, toRunEnvironment } from './processing-logs.ts'
 import { applicationIdOf, inputTopicsOf, toStreamsOptions } from './query-application.ts'
 import { NO_CHAIN, type QueryChain } from './query-chain.ts'
-import { REBUILD, REPARTITION } from './query-gaps.ts'
+import { isStopAtGap, REBUILD, REPARTITION } from './query-gaps.ts'
 
 /** A query that has run this long without a failure restarts after the shortest delay again. */
 const STABLE_AFTER_MS = 300_000
@@ -20,11 +20,21 @@ const STABLE_AFTER_MS = 300_000
 const PLACEMENT_CACHE_MS = 1000
 
 /** Builds the topology of a persistent query, and the options of its application. */
-export function buildQuery(context: ServiceContext, query: PersistentQuery, log = context.logs.open(query.id)) {
+export function buildQuery(
+  context: ServiceContext,
+  query: PersistentQuery,
+  log = context.logs.open(query.id),
+  onGap?: (gap: Gap) => GapPolicy,
+) {
   const settings = context.settings.withStored(query.settings)
   const { step } = query.plan
   const application = { applicationId: applicationIdOf(settings, query.id), settings, log, step, isPersistent: true }
-  return { ...buildPersistentTopology(query, toRunEnvironment(context, settings, log)), application }
+  const environment = toRunEnvironment(context, settings, log)
+  const onValueGap = (gap: Gap) => {
+    environment.onGap?.(gap)
+    if (onGap?.(gap) === 'stop') throw new StreamsError('gap', formatGap(gap))
+  }
+  return { ...buildPersistentTopology(query, { ...environment, onGap: onValueGap }), application }
 }
 
 /** Describes the queries of a chain as Streams applications. */
@@ -200,7 +210,7 @@ export class QueryRunner {
       } catch (error) {
         this.current = undefined
         // If the gap could not be stored, the query restarts as after any failure, and meets it again.
-        if (error instanceof StreamsError && error.kind === 'gap' && (await this.#waitForAcknowledgements())) continue
+        if (isStopAtGap(error) && (await this.#waitForAcknowledgements())) continue
         failureCount = clock.monotonicMs() - startMs > STABLE_AFTER_MS ? 1 : failureCount + 1
         const delayMs = Math.round(backoffAfter(failureCount, backoff))
         this.#recordFailure(withRemedy(error), delayMs)
@@ -228,7 +238,7 @@ export class QueryRunner {
       if (onGap(gap) === 'stop') throw new StreamsError('gap', gap.detail!)
     }
     if (this.#stopping.signal.aborted) return
-    const { topology, table, application } = buildQuery(this.#context, this.#query, this.log)
+    const { topology, table, application } = buildQuery(this.#context, this.#query, this.log, onGap)
     const onStateChange = (state: string) => {
       if (state === 'running') this.#isFailed = false
     }
