@@ -1,4 +1,5 @@
-import { type ConnectSchema, type ConnectValue, DataError, Decimal, int64, type SchemaOptions } from '@ottla/connect'
+import { type ConnectSchema, type ConnectValue, DataError, Decimal, type SchemaOptions } from '@ottla/connect'
+import { planConversion, scalarTypes } from '@ottla/connect/formats'
 import { parseArray } from '../postgres/postgres-text.ts'
 import type { SqlValue } from './database.ts'
 import { shown } from './sql-time.ts'
@@ -85,11 +86,14 @@ export function arrayReader({ schema, read }: FieldReader): FieldReader {
   }
 }
 
+const toInt64 = planConversion(scalarTypes.number, scalarTypes.int64).exact
+
 export function readInt64(value: NonNullable<SqlValue>): number | bigint {
   const number = typeof value === 'object' || value === '' ? Number.NaN : Number(value)
   if (Number.isSafeInteger(number)) return number
   const exact = typeof value !== 'number' && /^-?\d{1,19}$/.test(String(value)) ? BigInt(String(value)) : undefined
-  if (exact !== undefined && exact === BigInt.asIntN(64, exact)) return int64(exact)
+  const integer = exact === undefined ? undefined : toInt64(exact)
+  if (integer !== undefined) return integer
   throw new DataError(`${shown(value)} is not a valid int64`)
 }
 

@@ -1,10 +1,12 @@
 /** Parses and formats SQL dates and times in the proleptic Gregorian calendar. */
 
 import { DataError } from '@ottla/connect'
+import { nanosPerUnit, type TimeUnit } from '@ottla/connect/formats'
 import type { TimeZone } from '@ottla/java-compat/time-zone'
 import { shorten } from '@ottla/platform'
 
 export const DAY_MS = 86_400_000
+const MS_NANOS = nanosPerUnit.milliseconds
 
 /** The millisecond values that JDBC drivers return for PostgreSQL's `infinity` and `-infinity`. */
 export const INFINITIES: ReadonlyMap<unknown, bigint> = new Map([
@@ -103,15 +105,15 @@ function pad(value: number, length: number): string {
   return String(value).padStart(length, '0')
 }
 
-/** Converts a count of units since the Unix epoch to an instant. `perMs` is the number of units per millisecond. */
-export function instantOfUnits(count: number | bigint, perMs: bigint): Instant {
-  const units = BigInt(count)
-  const rest = ((units % perMs) + perMs) % perMs
-  return { ms: Number((units - rest) / perMs), nanos: Number(rest * (1_000_000n / perMs)) }
+/** Converts a count of units since the Unix epoch to an instant. */
+export function instantOfUnits(count: number | bigint, unit: TimeUnit): Instant {
+  const nanos = BigInt(count) * nanosPerUnit[unit]
+  const rest = ((nanos % MS_NANOS) + MS_NANOS) % MS_NANOS
+  return { ms: Number((nanos - rest) / MS_NANOS), nanos: Number(rest) }
 }
 
-export function unitsOfInstant({ ms, nanos }: Instant, perMs: bigint): bigint {
-  return BigInt(ms) * perMs + BigInt(nanos) / (1_000_000n / perMs)
+export function unitsOfInstant({ ms, nanos }: Instant, unit: TimeUnit): bigint {
+  return (BigInt(ms) * MS_NANOS + BigInt(nanos - (nanos % Number(nanosPerUnit[unit])))) / nanosPerUnit[unit]
 }
 
 /** Quotes and truncates a value for an error message. */

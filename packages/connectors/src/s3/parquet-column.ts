@@ -2,12 +2,15 @@ import { type ConnectSchema, type ConnectValue, DataError } from '@ottla/connect
 import {
   bytesOf,
   decimalOf,
+  decimalType,
   described,
   getOwn,
   isPlainObject,
   logicalTypeOf,
   numberCheck,
   numberOfDate,
+  planConversion,
+  scalarTypes,
   scaleOf,
 } from '@ottla/connect/formats'
 import type { SchemaElement } from 'hyparquet-writer'
@@ -68,13 +71,12 @@ function decimalColumn(name: string, schema: ConnectSchema): ParquetColumn {
   if (scale > PRECISION_MAX) throw new DataError(`${name} has more than ${PRECISION_MAX} decimal places`)
   const declared = Number(schema.parameters?.['connect.decimal.precision'])
   const precision = declared >= Math.max(1, scale) && declared <= PRECISION_MAX ? Math.floor(declared) : PRECISION_MAX
-  const limit = 10n ** BigInt(precision)
+  const { exact } = planConversion(scalarTypes.number, decimalType(scale, precision))
   return {
     elements: [{ name, type: 'FIXED_LEN_BYTE_ARRAY', type_length: 16, converted_type: 'DECIMAL', scale, precision }],
     convert: (value) => {
-      const decimal = decimalOf(value)
-      const unscaled = Math.abs(decimal.scale) > 2 * PRECISION_MAX ? undefined : decimal.withScale(scale)?.unscaled
-      if (unscaled !== undefined && unscaled < limit && unscaled > -limit) return unscaled
+      const decimal = exact(decimalOf(value))
+      if (decimal !== undefined) return decimal.unscaled
       throw new DataError(`${name} does not fit into a Parquet decimal(${precision}, ${scale})`)
     },
   }

@@ -1,5 +1,5 @@
-import { type ConnectSchema, type ConnectValue, DataError, Decimal, int64 } from '@ottla/connect'
-import { logicalTypeOf, scaleOf } from '@ottla/connect/formats'
+import { type ConnectSchema, type ConnectValue, DataError, Decimal } from '@ottla/connect'
+import { logicalTypeOf, planConversion, scalarTypes, scaleOf } from '@ottla/connect/formats'
 import { shorten } from '@ottla/platform'
 import type { DateReader } from './date-reader.ts'
 
@@ -61,13 +61,14 @@ function typedReader(schema: ConnectSchema, { dates, decimalSeparator }: Spellin
 }
 
 function integerReader(bits: number, separator: Spelling['decimalSeparator']): (text: string) => ConnectValue {
-  const limit = 2 ** (bits - 1)
+  const { exact } = planConversion(scalarTypes.number, scalarTypes[`int${bits}` as 'int8'])
   return (text) => {
-    if (/^\d{1,15}$/.test(text) && Number(text) < limit) return Number(text)
+    const small = /^\d{1,15}$/.test(text) ? exact(Number(text)) : undefined
+    if (small !== undefined) return small
     // Reject exponents: a spreadsheet writes a long ID as 1.23457E+12, which has lost its last digits.
     if (/e/i.test(text)) reject(text, `is not a valid int${bits}`)
     const whole = exactNumber(text, separator, 0)?.unscaled ?? reject(text, 'is not an integer')
-    return BigInt.asIntN(bits, whole) === whole ? int64(whole) : reject(text, `does not fit into an int${bits}`)
+    return exact(whole) ?? reject(text, `does not fit into an int${bits}`)
   }
 }
 

@@ -1,5 +1,5 @@
 import { type ConnectSchema, type ConnectValue, DataError } from '@ottla/connect'
-import { isPlainObject } from '@ottla/connect/formats'
+import { isPlainObject, lossIn, type OnLoss } from '@ottla/connect/formats'
 import type { Cell, Row } from '../format/cells.ts'
 import { childrenOf } from '../format/columns.ts'
 import type { StructField } from '../format/metadata.ts'
@@ -9,6 +9,8 @@ import { findShape, hasFraction, type Shape } from './shape.ts'
 
 export type Fields = Readonly<Record<string, ConnectValue>>
 type ToCell = (value: ConnectValue) => Cell
+
+const KEEP_NANOS = 'Tables keep microseconds. To keep more, cast the field to a string'
 
 /** A required column has no value. */
 export class MissingValueError extends DataError {
@@ -51,12 +53,15 @@ export class RowConverter {
   readonly #matcher: ColumnMatcher
   readonly #ignoresUnknown: boolean
   readonly #splitsTypes: boolean
+  readonly #onLoss: OnLoss | undefined
 
   /** With `splitsTypes`, any schemaless value of another type gets a second column, and otherwise only a number does. */
   constructor(
     matcher: ColumnMatcher,
     { ignoresUnknown, splitsTypes }: Record<'ignoresUnknown' | 'splitsTypes', boolean>,
+    onLoss?: OnLoss,
   ) {
+    this.#onLoss = onLoss
     this.#splitsTypes = splitsTypes
     this.#matcher = matcher
     this.#ignoresUnknown = ignoresUnknown
@@ -82,7 +87,9 @@ export class RowConverter {
     const name = prefix + column.name
     const convert =
       typeof type === 'string'
-        ? compileScalar(type, source?.schema ?? null)
+        ? compileScalar(type, source?.schema ?? null, () =>
+            this.#onLoss?.(lossIn(name, 'PRECISION_LOST', 'a time lost its nanoseconds', KEEP_NANOS)),
+          )
         : this.#compileNested(type, source, `${name}.`)
     // A retyped column's "007" is not the number 7.
     const keepsStrings = this.#splitsTypes && (type === 'long' || type === 'double')

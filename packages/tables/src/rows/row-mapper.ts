@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { type ConnectSchema, type ConnectValue, DataError, type SinkRecord, schemas } from '@ottla/connect'
-import { hstorePlaceholder, isPlainObject, placeholderTest, uuidPlaceholder } from '@ottla/connect/formats'
+import { hstorePlaceholder, isPlainObject, type OnLoss, placeholderTest, uuidPlaceholder } from '@ottla/connect/formats'
 import type { Row } from '../format/cells.ts'
 import { type Column, selectColumns } from '../format/columns.ts'
 import type { TableSchema } from '../format/metadata.ts'
@@ -18,6 +18,7 @@ export interface MappingOptions {
   readonly metadataColumn: string
   readonly evolves: boolean
   readonly isCaseInsensitive: boolean
+  readonly onLoss?: OnLoss | undefined
   /** The type of new columns for a time of day. */
   readonly timeType?: string
   /** Whether the table's columns are in the order of one source table, so that a position identifies a column. */
@@ -154,10 +155,14 @@ export class RowMapper {
       index === metadataIndex ? { ...column, required: false } : column,
     )
     const source = sourceOf(schema)
-    const convert = new RowConverter(this.#matcher, {
-      ignoresUnknown: !evolves,
-      splitsTypes: splitsTypes && evolves,
-    }).compileStruct(columns, source)
+    const convert = new RowConverter(
+      this.#matcher,
+      {
+        ignoresUnknown: !evolves,
+        splitsTypes: splitsTypes && evolves,
+      },
+      this.#options.onLoss,
+    ).compileStruct(columns, source)
     const convertMetadata =
       metadataIndex < 0 ? undefined : this.#converter.compileColumn(columns[metadataIndex]!, sourceOf(METADATA))
     const findUnchanged = placeholder && compilePlaceholderSearch(schema, placeholder)

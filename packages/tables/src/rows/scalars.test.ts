@@ -1,4 +1,4 @@
-import { converters, findPlugin } from '@ottla/connect'
+import { converters, findPlugin, schemas } from '@ottla/connect'
 import { expect, it } from 'vitest'
 import { compileScalar } from './scalars.ts'
 
@@ -13,4 +13,13 @@ it.each([
   converter.watchLosses?.(expect.unreachable, true)
   const { value } = await converter.toConnectData('', Buffer.from(json))
   expect(compileScalar(type, null)(value)).toBe(expected)
+})
+
+it.each([
+  [schemas.int64({ name: 'io.debezium.time.NanoTimestamp' }), -1000, -999],
+  [null, '1969-12-31T23:59:59.999999000Z', '1969-12-31T23:59:59.999999001Z'],
+])('reports a time that loses its nanoseconds (case %#)', (schema, kept, cut) => {
+  let count = 0
+  const convert = compileScalar('timestamptz', schema, () => void count++)
+  expect([convert(kept), count, convert(cut), count]).toEqual([-1, 0, -1, 1])
 })

@@ -1,13 +1,30 @@
 import { type ConnectSchema, type ConnectValue, Decimal, int64, millisecondsOf, TypedNumber } from '@ottla/connect'
-import { bytesOf, detailsOf, fitsFloat, isPlainObject } from '@ottla/connect/formats'
+import {
+  bytesOf,
+  decimalType,
+  detailsOf,
+  fitsFloat,
+  isPlainObject,
+  planConversion,
+  scalarTypeOf,
+  scalarTypes,
+  type TimeUnit,
+  timestampType,
+} from '@ottla/connect/formats'
 import { DAY_MS } from '@ottla/java-compat/dates'
 import { bigintFromBytes } from '@ottla/java-compat/decimal'
 import { type Primitive, parsePrimitive, type Scalar } from '../format/cells.ts'
-import { isTimeOfDay, unitNanosOf, VARIABLE_DECIMAL } from './shape.ts'
+import { VARIABLE_DECIMAL } from './shape.ts'
 
 /** Returns undefined if the column cannot hold the value. */
 type ToScalar = (value: ConnectValue) => Scalar | undefined
 type Integer = number | bigint
+type ToMicros = (value: ConnectValue) => Integer | undefined
+
+const toInt32 = planConversion(scalarTypes.int64, scalarTypes.int32)
+const toInt64 = planConversion(scalarTypes.number, scalarTypes.int64)
+/** Wraps a negative int64 around to the uint64 that it stands for. */
+const toUint64 = planConversion(scalarTypes.int64, scalarTypes.uint64)
 
 /** Rescaling takes time in proportion to the scale, which a record can choose. */
 const SCALE_MAX = 1000
@@ -29,20 +46,26 @@ function digitsOf(value: ConnectValue): string | undefined {
   return value instanceof TypedNumber ? detailsOf(value)?.digits : undefined
 }
 
-export function compileScalar(type: string, schema: ConnectSchema | null): ToScalar {
-  if (type === 'string' && isTimeOfDay(schema)) return (value) => formatTime(toMicros(value, unitNanosOf(schema)))
-  const convert = compilePlain(parsePrimitive(type), unitNanosOf(schema))
+/** `onCut` is called for a time that loses its nanoseconds. */
+export function compileScalar(type: string, schema: ConnectSchema | null, onCut?: () => void): ToScalar {
+  const from = schema === null ? undefined : scalarTypeOf(schema)
+  // As in Apache's sink, a number without a logical type is milliseconds.
+  const toMicros = compileMicros(
+    from?.kind === 'time' || from?.kind === 'timestamp' ? from.unit : 'milliseconds',
+    onCut,
+  )
+  if (type === 'string' && from?.kind === 'time') return (value) => formatTime(toMicros(value))
+  const convert = compilePlain(parsePrimitive(type), toMicros)
   if (schema?.name === VARIABLE_DECIMAL)
     return (struct) => {
       const { value, scale } = struct as { value: unknown; scale: number }
       return value instanceof Uint8Array ? convert(new Decimal(bigintFromBytes(value), scale | 0)) : undefined
     }
-  if (schema?.type === 'int64' && detailsOf(schema)?.logicalType === 'uint64')
-    return (value) => convert(int64(BigInt.asUintN(64, BigInt(value as Integer))))
+  if (from === scalarTypes.uint64) return (value) => convert(toUint64.convert(value as Integer))
   return convert
 }
 
-function compilePlain(type: Primitive, unitNanos: number): ToScalar {
+function compilePlain(type: Primitive, toMicros: ToMicros): ToScalar {
   switch (type.name) {
     case 'string':
       return toText
@@ -69,7 +92,7 @@ function compilePlain(type: Primitive, unitNanos: number): ToScalar {
       }
     case 'time':
       return (value) => {
-        const micros = toMicros(typeof value === 'string' ? `1970-01-01T${value}` : value, unitNanos)
+        const micros = toMicros(typeof value === 'string' ? `1970-01-01T${value}` : value)
         // PostgreSQL has the time 24:00, on which Java's reader would fail.
         return typeof micros === 'number' && micros >= 0 && micros <= DAY_MS * 1000
           ? Math.min(micros, DAY_MS * 1000 - 1)
@@ -77,7 +100,7 @@ function compilePlain(type: Primitive, unitNanos: number): ToScalar {
       }
     case 'timestamp':
     case 'timestamptz':
-      return (value) => toMicros(value, unitNanos)
+      return toMicros
     default:
       return (value) => toBytes(value, type)
   }
@@ -85,14 +108,14 @@ function compilePlain(type: Primitive, unitNanos: number): ToScalar {
 
 function toLong(value: ConnectValue): Integer | undefined {
   if (typeof value === 'number') return Number.isSafeInteger(value) ? value + 0 : undefined
-  if (typeof value === 'bigint') return BigInt.asIntN(64, value) === value ? int64(value) : undefined
+  if (typeof value === 'bigint') return toInt64.exact(value)
   if (value instanceof TypedNumber) return toLong(digitsOf(value) ?? Number(value))
   return typeof value === 'string' && /^-?\d{1,19}$/.test(value) ? toLong(BigInt(value)) : undefined
 }
 
 function toInt(value: ConnectValue): number | undefined {
   const long = toLong(value)
-  return typeof long === 'number' && long === (long | 0) ? long : undefined
+  return long === undefined ? undefined : (toInt32.exact(long) as number | undefined)
 }
 
 function toDouble(value: ConnectValue): number | undefined {
@@ -119,12 +142,11 @@ function toDecimal(value: ConnectValue): Decimal | undefined {
 }
 
 function compileDecimal({ precision, scale }: Primitive): ToScalar {
-  const above = 10n ** BigInt(precision)
-  const below = -above
+  const { exact } = planConversion(scalarTypes.number, decimalType(scale, precision))
   const convert: ToScalar = (value) => {
     const decimal = toDecimal(value)
-    const unscaled = decimal && Math.abs(decimal.scale) <= SCALE_MAX ? decimal.withScale(scale)?.unscaled : undefined
-    return unscaled !== undefined && unscaled < above && unscaled > below ? int64(unscaled) : undefined
+    const fitted = decimal && exact(decimal)
+    return fitted && int64(fitted.unscaled)
   }
   // Some producers print every double with 17 digits, so 19.989999999999998 means 19.99.
   const isPrintedDouble = (value: ConnectValue) =>
@@ -132,14 +154,16 @@ function compileDecimal({ precision, scale }: Primitive): ToScalar {
   return (value) => convert(value) ?? (isPrintedDouble(value) ? convert(Number(value)) : undefined)
 }
 
-function toMicros(value: ConnectValue, unitNanos: number): Integer | undefined {
-  if (value instanceof Date) return addMicros(millisecondsOf(value), detailsOf(value)?.micros ?? 0)
-  if (typeof value !== 'number' && INFINITIES.has(value)) return INFINITIES.get(value)
-  if (typeof value === 'string') return parseTimestamp(value)
-  const count = toLong(value)
-  if (count === undefined || unitNanos === 1000) return count
-  if (unitNanos > 1000) return addMicros(count, 0)
-  return int64((BigInt(count) - (count < 0 ? 999n : 0n)) / 1000n)
+function compileMicros(unit: TimeUnit, onCut: (() => void) | undefined): ToMicros {
+  const { exact, convert } = planConversion(timestampType(unit), timestampType('microseconds'))
+  return (value) => {
+    if (value instanceof Date) return addMicros(millisecondsOf(value), detailsOf(value)?.micros ?? 0)
+    if (typeof value !== 'number' && INFINITIES.has(value)) return INFINITIES.get(value)
+    if (typeof value === 'string') return parseTimestamp(value, onCut)
+    const count = toLong(value)
+    if (count === undefined) return undefined
+    return unit === 'nanoseconds' ? convert(count, onCut) : exact(count)
+  }
 }
 
 function addMicros(ms: Integer, micros: number): Integer | undefined {
@@ -152,12 +176,13 @@ const TIMESTAMP =
   /^([+-]?\d{4,6})-(\d\d)-(\d\d)(?:[T ]([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d|60)(?:\.(\d+))?)?(?:Z|([+-])(\d\d):?(\d\d)?)?)?$/i
 
 /** Parses ISO 8601 with microseconds. A timestamp without an offset is in UTC. */
-function parseTimestamp(text: string): Integer | undefined {
+function parseTimestamp(text: string, onCut?: () => void): Integer | undefined {
   const [, year, month, day, hour = 0, minute = 0, second = 0, fraction = '', sign, zoneHours = 0, zoneMinutes = 0] =
     TIMESTAMP.exec(text) ?? []
   const date = new Date(0)
   date.setUTCFullYear(Number(year), Number(month) - 1, Number(day))
   if (date.getUTCMonth() !== Number(month) - 1) return undefined
+  if (fraction.length > 6 && Number(fraction.slice(6)) > 0) onCut?.()
   const offsetMinutes = (sign === '-' ? -1 : 1) * (Number(zoneHours) * 60 + Number(zoneMinutes))
   return addMicros(
     date.setUTCHours(Number(hour), Number(minute) - offsetMinutes, Number(second)),

@@ -1,5 +1,5 @@
 import { type ConnectSchema, type ConnectValue, DataError, Decimal, type Field, TypedNumber } from '@ottla/connect'
-import { detailsOf, isPlainObject, logicalTypeOf, scaleOf } from '@ottla/connect/formats'
+import { detailsOf, isPlainObject, logicalTypeOf, scalarTypeOf, scalarTypes, scaleOf } from '@ottla/connect/formats'
 import { maxOf } from '@ottla/platform'
 
 /** The Iceberg type that a value asks for, without IDs. It is declared by a schema, or inferred from the value. */
@@ -20,29 +20,12 @@ export const VARIABLE_DECIMAL = 'io.debezium.data.VariableScaleDecimal'
 const DEPTH_MAX = 16
 const NO_CHILDREN: ReadonlyMap<string, Shape> = new Map()
 
-/** The Iceberg type of each logical type, and the nanoseconds in one unit of its values. */
-const logicalTypes = new Map<string | undefined, readonly [type: string, unitNanos?: number]>([
-  ['org.apache.kafka.connect.data.Date', ['date']],
-  ['org.apache.kafka.connect.data.Time', ['time']],
-  ['org.apache.kafka.connect.data.Timestamp', ['timestamptz']],
-  ['io.debezium.time.Date', ['date']],
-  ['io.debezium.time.Time', ['time']],
-  ['io.debezium.time.MicroTime', ['time', 1000]],
-  ['io.debezium.time.NanoTime', ['time', 1]],
-  ['io.debezium.time.Timestamp', ['timestamp']],
-  ['io.debezium.time.MicroTimestamp', ['timestamp', 1000]],
-  ['io.debezium.time.NanoTimestamp', ['timestamp', 1]],
-  ['io.debezium.time.ZonedTimestamp', ['timestamptz']],
-  [VARIABLE_DECIMAL, ['string']],
-  ['int64 time-micros', ['time', 1000]],
-  ['int64 timestamp-micros', ['timestamptz', 1000]],
-  ['int64 timestamp-nanos', ['timestamptz', 1]],
-  ['int64 local-timestamp-millis', ['timestamp']],
-  ['int64 local-timestamp-micros', ['timestamp', 1000]],
-  ['int64 local-timestamp-nanos', ['timestamp', 1]],
-  ['int64 uint64', ['decimal(20, 0)']],
-  ['string date-time', ['timestamptz']],
-  ['string date', ['date']],
+/** The Iceberg types of the strings and structs that stand for a time or a number. */
+const textTypes: ReadonlyMap<string | undefined, string> = new Map([
+  ['io.debezium.time.ZonedTimestamp', 'timestamptz'],
+  [VARIABLE_DECIMAL, 'string'],
+  ['string date-time', 'timestamptz'],
+  ['string date', 'date'],
 ])
 
 const plainTypes: Readonly<Record<string, string>> = {
@@ -57,17 +40,12 @@ const plainTypes: Readonly<Record<string, string>> = {
   bytes: 'binary',
 }
 
-function findLogicalType(schema: ConnectSchema) {
-  return logicalTypes.get(schema.name) ?? logicalTypes.get(`${schema.type} ${detailsOf(schema)?.logicalType}`)
-}
-
-export function isTimeOfDay(schema: ConnectSchema | null): boolean {
-  return schema !== null && findLogicalType(schema)?.[0] === 'time'
-}
-
-/** As in Apache's sink, a number without a logical type is milliseconds. */
-export function unitNanosOf(schema: ConnectSchema | null): number {
-  return (schema && findLogicalType(schema)?.[1]) ?? 1_000_000
+function findLogicalType(schema: ConnectSchema): string | undefined {
+  const type = scalarTypeOf(schema)
+  if (type === scalarTypes.uint64) return 'decimal(20, 0)'
+  if (type?.kind === 'timestamp') return type.zone === 'utc' ? 'timestamptz' : 'timestamp'
+  if (type?.kind === 'date' || type?.kind === 'time') return type.kind
+  return textTypes.get(schema.name) ?? textTypes.get(`${schema.type} ${detailsOf(schema)?.logicalType}`)
 }
 
 /** Returns undefined if a schemaless value reveals no type: null, or an array or object with nothing else in it. */
@@ -86,7 +64,7 @@ function declareShape(schema: ConnectSchema, around: readonly (readonly Field[])
   })
   if (logicalTypeOf(schema) === 'decimal')
     return declare(decimalType(schema.parameters?.['connect.decimal.precision'], scaleOf(schema)))
-  const primitive = findLogicalType(schema)?.[0] ?? plainTypes[schema.type]
+  const primitive = findLogicalType(schema) ?? plainTypes[schema.type]
   if (primitive !== undefined) return declare(primitive)
   const { fields = [] } = schema
   if (around.length >= DEPTH_MAX || around.includes(fields) || (schema.type === 'struct' && fields.length === 0))

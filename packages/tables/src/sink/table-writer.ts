@@ -339,6 +339,7 @@ export class TableWriter {
       followsRenames: this.#hasOneTopic && this.#table?.metadata.properties?.[CREATOR_PROPERTY] !== undefined,
       metadataColumn: this.config.metadataColumn,
       evolves: this.config.evolves,
+      onLoss: (loss) => this.#host.context.reportGap?.(loss),
       isCaseInsensitive: settings['iceberg.tables.schema-case-insensitive'],
       placeholder: this.#mode === 'upsert' ? placeholderBytes(settings['unavailable.value.placeholder']) : undefined,
     }

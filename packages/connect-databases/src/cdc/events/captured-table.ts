@@ -1,6 +1,7 @@
 import { type ConnectorContext, type ConnectSchema, type ConnectValue, DataError, schemas } from '@ottla/connect'
 import { placeholderBytes, placeholderOf } from '@ottla/connect/formats'
 import { assert } from '@ottla/platform'
+import type { Gap } from '@ottla/platform/gaps'
 import type { RowValue } from '../../sql/row-struct.ts'
 import { nameFilter } from '../../sql/settings.ts'
 import { shown } from '../../sql/sql-time.ts'
@@ -149,7 +150,7 @@ export class CapturedTable<Cell = string> {
 
   #field(column: CapturedColumn<Cell>, index: number): StructField<Cell> {
     const { settings } = this.#capture
-    const { schema, read, zero = zeroOf(schema), unavailable } = column.type!
+    const { schema, read, findLoss, zero = zeroOf(schema), unavailable } = column.type!
     const { isNullable, default: defaultValue = null, comment } = column
     return {
       name: adjustFieldName(column.name, settings['field.name.adjustment.mode']),
@@ -160,7 +161,14 @@ export class CapturedTable<Cell = string> {
         ...(settings['include.schema.comments'] && comment !== undefined && { doc: comment }),
         ...(defaultValue !== null && { default: defaultValue }),
       },
-      read,
+      read:
+        findLoss === undefined
+          ? read
+          : (cell) => {
+              const loss = findLoss(cell)
+              if (loss !== undefined) this.#report(column.name, loss)
+              return read(cell)
+            },
       unknown: isNullable ? null : (defaultValue ?? zero),
       unavailable: unavailable ?? placeholderOf(schema, placeholderBytes(settings['unavailable.value.placeholder'])),
     }
@@ -195,10 +203,22 @@ export class CapturedTable<Cell = string> {
     const mode = this.#capture.settings['event.converting.failure.handling.mode']
     if (mode === 'fail') throw new DataError(`column ${field}: ${error.message}`)
     if (this.#reportedColumns.has(field)) return
-    this.#reportedColumns.add(field)
     this.#capture.context.logger[mode === 'warn' ? 'warn' : 'debug'](
       { table: this.name, column: field, error },
       'a column has values that its field cannot represent; they are written as null',
     )
+    this.#report(field, {
+      code: 'VALUE_REPLACED',
+      detail: 'a value that the field cannot represent was written as null',
+      remedy:
+        "Choose another handling mode for the column's type, such as decimal.handling.mode=string, and take a snapshot",
+    })
+  }
+
+  #report(column: string, loss: Pick<Gap, 'code' | 'detail' | 'remedy'>): void {
+    if (this.#reportedColumns.has(column)) return
+    const subject = `${this.name}.${column}`
+    this.#capture.context.reportGap?.({ ...loss, subject, detail: `in the column ${subject}, ${loss.detail}` })
+    this.#reportedColumns.add(column)
   }
 }

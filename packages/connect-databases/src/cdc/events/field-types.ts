@@ -1,5 +1,6 @@
 /** The description of a column's type, and the mappings that are the same for every database. */
 import { type ConnectSchema, type ConnectValue, Decimal, type SchemaType, schemas } from '@ottla/connect'
+import type { Gap } from '@ottla/platform/gaps'
 import { kindOfField } from '../../sql/field-kind.ts'
 import { readDecimal } from '../../sql/row-struct.ts'
 import type { CaptureSettings } from './capture-settings.ts'
@@ -10,6 +11,8 @@ export interface FieldType<Cell = string> {
   readonly schema: ConnectSchema
   /** Converts a value. Throws a DataError if the schema cannot represent it. */
   readonly read: (cell: Cell) => ConnectValue
+  /** Describes how `read` changes a value, if it does. */
+  readonly findLoss?: (cell: Cell) => Pick<Gap, 'code' | 'detail' | 'remedy'> | undefined
   /** The value of a required field whose old value is unknown, if it is not the usual zero of the schema. */
   readonly zero?: ConnectValue
   /** The value that marks an unchanged large value, if it is not the usual placeholder of the schema. */

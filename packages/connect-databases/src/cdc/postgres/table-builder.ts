@@ -128,6 +128,12 @@ export class TableBuilder {
 
   #reportUnmapped(column: string, type: string): void {
     if (this.#reportedColumns.has(column)) return
+    this.#context.reportGap?.({
+      code: 'FIELD_DROPPED',
+      subject: column,
+      detail: `the column ${column} is left out, because its type ${type} has no mapping`,
+      remedy: 'Set include.unknown.datatypes=true and take a snapshot, or add the column to column.exclude.list',
+    })
     this.#reportedColumns.add(column)
     this.#context.logger.warn(
       { column, type },

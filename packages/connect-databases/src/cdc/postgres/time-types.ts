@@ -45,7 +45,7 @@ export function timeType({ name, modifier }: ColumnType, settings: TimeSettings)
       return { schema: semanticSchema('string', 'time.ZonedTime'), read: readZonedTime }
     case 'interval':
       if (settings['interval.handling.mode'] === 'numeric')
-        return { schema: semanticSchema('int64', 'time.MicroDuration'), read: readDuration }
+        return { schema: semanticSchema('int64', 'time.MicroDuration'), read: readDuration, findLoss: findMonths }
       return { schema: semanticSchema('string', 'time.Interval'), read: readInterval, zero: readInterval('PT0S') }
     default:
       return undefined
@@ -53,7 +53,7 @@ export function timeType({ name, modifier }: ColumnType, settings: TimeSettings)
 }
 
 function microsOf(instant: Instant): number | bigint {
-  return int64(unitsOfInstant(instant, 1000n))
+  return int64(unitsOfInstant(instant, 'microseconds'))
 }
 
 function readDays(text: string): number {
@@ -106,6 +106,13 @@ function readInterval(text: string): string {
   if (INFINITIES.has(text)) return text
   const { years, months, days, hours, minutes, seconds } = partsOfInterval(text)
   return `P${years}Y${months}M${days}DT${hours}H${minutes}M${seconds}S`
+}
+
+function findMonths(text: string) {
+  const { years, months } = partsOfInterval(text)
+  const detail = `the months of an interval were written as ${MONTH_DAYS} days each`
+  const remedy = 'Set interval.handling.mode=string, and take a snapshot'
+  return years === 0 && months === 0 ? undefined : ({ code: 'VALUE_REPLACED', detail, remedy } as const)
 }
 
 function readDuration(text: string): number | bigint {

@@ -1,7 +1,7 @@
 /** Turns the JSON payload of an outbox event into a Connect value, with a schema that is inferred from the JSON. */
 
 import { type ConnectSchema, type ConnectValue, Decimal, int64, schemas } from '@ottla/connect'
-import { fitsFloat } from '@ottla/connect/formats'
+import { fitsFloat, planConversion, scalarTypes } from '@ottla/connect/formats'
 import { InvalidJsonError, isJsonObject, type Json, JsonNumber, parseJson } from '@ottla/java-compat/json'
 import type { Gap } from '@ottla/platform/gaps'
 import type { OnLoss } from './change-record.ts'
@@ -17,6 +17,10 @@ export interface ExpansionOptions {
 
 /** A double keeps every number with this many digits. */
 const EXACT_DIGITS = 15
+const toInteger = {
+  32: planConversion(scalarTypes.number, scalarTypes.int32),
+  64: planConversion(scalarTypes.number, scalarTypes.int64),
+}
 const optional = { optional: true }
 const KEEP_AS_STRING = 'set transforms.<alias>.table.expand.json.payload=false and use StringConverter'
 const DROPS_ARRAY: Gap = {
@@ -56,8 +60,8 @@ function inferSchema(json: Json, name: string, options: ExpansionOptions): Conne
   if (typeof json === 'string') return schemas.string(optional)
   if (typeof json === 'boolean') return schemas.boolean(optional)
   if (json instanceof JsonNumber) {
-    const fits = (bits: number) =>
-      json.isWhole && json.text.length <= 20 && BigInt.asIntN(bits, BigInt(json.text)) === BigInt(json.text)
+    const fits = (bits: 32 | 64) =>
+      json.isWhole && json.text.length <= 20 && toInteger[bits].exact(BigInt(json.text)) !== undefined
     return (fits(32) ? schemas.int32 : fits(64) ? schemas.int64 : schemas.float64)(optional)
   }
   if (!isJsonObject(json)) {

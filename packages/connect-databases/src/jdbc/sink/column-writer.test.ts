@@ -1,4 +1,5 @@
 import { type ConnectSchema, type ConnectValue, Decimal, dateOf, float64, schemas } from '@ottla/connect'
+import { connectSchemaOf } from '@ottla/connect/formats'
 import { TimeZone } from '@ottla/java-compat/time-zone'
 import { expect, it } from 'vitest'
 import { semanticSchema } from '../../cdc/events/field-types.ts'
@@ -166,8 +167,8 @@ it.each<[string, ConnectSchema, ConnectValue, unknown, Partial<ColumnType>?]>([
 
 it('writes a listed timestamp from a string in db.timezone, or from a count', () => {
   const target = targetOf('sqlite timestamp')
-  expect(listedTimestampWriter(string(), 1000n, target)('1970-01-01 09:00:01')).toBe(1000)
-  expect(listedTimestampWriter(long, 1000n, target)(2000)).toBe(2)
+  expect(listedTimestampWriter(string(), 'microseconds', target)('1970-01-01 09:00:01')).toBe(1000)
+  expect(listedTimestampWriter(long, 'microseconds', target)(2000)).toBe(2)
 })
 
 it('casts numbers, but not strings, for a money column', () => {
@@ -190,4 +191,16 @@ it.each<[SqlValue, ...string[]]>([
   [hex('ff'), "E'\\\\xff'", "x'ff'", "x'ff'"],
 ])('writes %j as a literal of each database', (value, ...expected) => {
   expect(Object.values(dialects).map((dialect) => dialect.literal(value))).toEqual(expected)
+})
+
+it("writes Avro's times in their own unit, and reports nanoseconds that it cuts", () => {
+  let cutCount = 0
+  const schema = connectSchemaOf(
+    { kind: 'long', properties: new Map([['logicalType', 'local-timestamp-nanos']]) },
+    undefined,
+    true,
+  )!
+  const write = columnWriter(schema, { ...targetOf('postgres timestamp'), onCut: () => void cutCount++ })
+  expect([write(1000), cutCount]).toEqual([expect.stringContaining('1970-01-01 00:00:00.000001'), 0])
+  expect([write(1001), cutCount]).toEqual([write(1000), 1])
 })

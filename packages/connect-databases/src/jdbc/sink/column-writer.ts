@@ -2,16 +2,15 @@
 
 import { isUtf8 } from 'node:buffer'
 import { type ConnectSchema, type ConnectValue, DataError, Decimal } from '@ottla/connect'
-import { fitsFloat, JsonWriter } from '@ottla/connect/formats'
+import { decimalType, JsonWriter, type Numeric, planConversion, scalarTypes } from '@ottla/connect/formats'
 import { bigintFromBytes } from '@ottla/java-compat/decimal'
-import { formatFloat } from '@ottla/java-compat/numbers'
 import { formatArray } from '../../postgres/postgres-text.ts'
 import type { ColumnType, Dialect, SqlValue } from '../../sql/database.ts'
 import { kindOfField } from '../../sql/field-kind.ts'
 import { shown } from '../../sql/sql-time.ts'
 import { debeziumDataWriter, formatHstore } from './debezium-data-writer.ts'
-import { dateWriter, debeziumTimeWriter } from './time-writer.ts'
-import { bytesOf, type ColumnWriter, integerOf, type WriterTarget } from './writer-target.ts'
+import { dateWriter, namedTimeWriter } from './time-writer.ts'
+import { bytesOf, type ColumnWriter, integerOf, toInt64, type WriterTarget } from './writer-target.ts'
 
 /**
  * The largest scale that any supported database stores. Without a limit, a large exponent could expand to gigabytes of
@@ -46,20 +45,19 @@ export function columnWriter(schema: ConnectSchema, target: WriterTarget): Colum
 
 /** Returns a test for the numbers that a column of another type keeps. Databases round the others without an error. */
 function roundingCheck(field: ColumnType['kind'] | undefined, { dialect, column: { kind, scale } }: WriterTarget) {
-  type Exact = number | bigint | Decimal
   if (field === kind) return undefined
-  if (kind === 'float32' || kind === 'float64')
-    return (number: Exact) => fitsFloat(number, kind === 'float32' ? 32 : 64)
   const digits = kind.startsWith('int') ? 0 : kind === 'decimal' ? scale : undefined
-  if (digits === undefined || dialect.name === 'SQLite' || !/^(string|float)/.test(field ?? '')) return undefined
-  return (number: Exact) => {
-    const decimal = Decimal.parse(field === 'float32' ? formatFloat(Number(number)) : String(number))
-    return decimal === undefined || (Math.abs(decimal.scale) <= SCALE_MAX && decimal.withScale(digits) !== undefined)
-  }
+  const isFloat = kind === 'float32' || kind === 'float64'
+  if (!isFloat && (digits === undefined || dialect.name === 'SQLite' || !/^(string|float)/.test(field ?? '')))
+    return undefined
+  const from = field === 'float32' ? scalarTypes.float32 : scalarTypes.number
+  const { exact } = planConversion(from, isFloat ? scalarTypes[kind] : decimalType(digits))
+  // The database itself rejects a number that is too large or not finite.
+  return (number: Numeric) => exact(number) !== undefined || (typeof number === 'number' && !Number.isFinite(number))
 }
 
 function plainWriter(schema: ConnectSchema, target: WriterTarget): ColumnWriter {
-  const logical = debeziumTimeWriter(schema, target) ?? debeziumDataWriter(schema, target)
+  const logical = namedTimeWriter(schema, target) ?? debeziumDataWriter(schema, target)
   if (logical !== undefined) return logical
   const kind = kindOfField(schema)
   const { dialect, column } = target
@@ -190,8 +188,8 @@ function decimalValue(decimal: Decimal, { dialect, column }: WriterTarget): SqlV
   // The JDBC source uses scale 127 for a numeric without a declared scale. The padding zeros are not part of the value.
   const text = scale === undefined && decimal.scale === 127 ? trimmed(decimal) : fitted.toPlainString()
   if (dialect.name !== 'SQLite' || column.kind === 'string') return text
-  const whole = fitted.withScale(0)?.unscaled
-  if (whole !== undefined && whole === BigInt.asIntN(64, whole)) return whole
+  const whole = toInt64(fitted)
+  if (whole !== undefined) return BigInt(whole)
   if (trimmed(fitted).replace(/\D/g, '').replace(/^0+/, '').length <= SQLITE_DIGITS_MAX) return text
   throw new DataError(
     `${shown(text)} would be rounded: SQLite keeps ${SQLITE_DIGITS_MAX} digits, except in a TEXT column`,

@@ -7,7 +7,7 @@ import {
   type SinkRecord,
   schemas,
 } from '@ottla/connect'
-import { placeholderBytes, placeholderTest } from '@ottla/connect/formats'
+import { lossIn, placeholderBytes, placeholderTest } from '@ottla/connect/formats'
 import { pushAll } from '@ottla/platform'
 import {
   type Column,
@@ -209,9 +209,11 @@ export class RowPlanner {
 
   #writer(field: RecordField, column: ColumnType): ColumnWriter {
     const { dialect, zone } = this.#database
-    if (!this.#isListedTimestamp(field)) return columnWriter(field.schema, { dialect, zone, column })
-    const perMs = this.#settings['timestamp.precision.mode'] === 'microseconds' ? 1000n : 1_000_000n
-    return listedTimestampWriter(field.schema, perMs, { dialect, zone, column })
+    const cut = lossIn(field.name, 'PRECISION_LOST', 'a time has finer digits than its column holds')
+    const target = { dialect, zone, column, onCut: () => this.#context.reportGap?.(cut) }
+    if (!this.#isListedTimestamp(field)) return columnWriter(field.schema, target)
+    const unit = this.#settings['timestamp.precision.mode'] === 'microseconds' ? 'microseconds' : 'nanoseconds'
+    return listedTimestampWriter(field.schema, unit, target)
   }
 
   #isListedTimestamp({ name, schema }: RecordField): boolean {

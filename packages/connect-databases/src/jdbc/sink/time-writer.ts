@@ -1,5 +1,6 @@
 /** Converts dates, times and durations, in Connect's and Debezium's representations, to SQL column values. */
 import { type ConnectSchema, DataError, FarDate } from '@ottla/connect'
+import { isTimeType, logicalTypeOf, scalarTypeOf, type TimeUnit } from '@ottla/connect/formats'
 import { TimeZone } from '@ottla/java-compat/time-zone'
 import type { SqlValue } from '../../sql/database.ts'
 import {
@@ -16,22 +17,6 @@ import { type ColumnWriter, integerOf, type WriterTarget } from './writer-target
 
 export type TimeKind = 'date' | 'time' | 'timestamp'
 
-/** Debezium's times of day and durations, each with its number of units per millisecond. */
-const durations: ReadonlyMap<string | undefined, bigint> = new Map([
-  ['io.debezium.time.Time', 1n],
-  ['io.debezium.time.MicroTime', 1000n],
-  ['io.debezium.time.NanoTime', 1_000_000n],
-  ['io.debezium.time.MicroDuration', 1000n],
-  ['io.debezium.time.NanoDuration', 1_000_000n],
-])
-
-/** Debezium's timestamps, each with its number of units per millisecond. */
-const timestamps: ReadonlyMap<string | undefined, bigint> = new Map([
-  ['io.debezium.time.Timestamp', 1n],
-  ['io.debezium.time.MicroTimestamp', 1000n],
-  ['io.debezium.time.NanoTimestamp', 1_000_000n],
-])
-
 /** The day counts that Debezium produces for the dates `infinity` and `-infinity`, through an integer overflow. */
 const infiniteDays: ReadonlyMap<number, number> = new Map([
   [-622_191_234, Infinity],
@@ -44,24 +29,27 @@ const DAYS_MAX = DATE_MS_MAX / DAY_MS
 const INFINITE_COUNT = 9.223372036e18
 
 /**
- * Creates a writer for one of Debezium's time types. Returns undefined for other schemas, and for columns that do not
- * store times, which receive the plain number or string.
+ * Creates a writer for one of Debezium's or Avro's time types. Returns undefined for other schemas, and for columns that
+ * do not store times, which receive the plain number or string.
  */
-export function debeziumTimeWriter({ name }: ConnectSchema, target: WriterTarget): ColumnWriter | undefined {
+export function namedTimeWriter(schema: ConnectSchema, target: WriterTarget): ColumnWriter | undefined {
   const { kind, typeName } = target.column
   const isInterval = typeName === 'interval'
   const hasDate = kind === 'date' || kind === 'timestamp'
-  if (!name?.startsWith('io.debezium.time.') || !(hasDate || kind === 'time' || isInterval)) return undefined
-  // Apart from ZonedTimestamp, these types encode a wall-clock time as if it were UTC.
+  const scalar = logicalTypeOf(schema) === undefined ? scalarTypeOf(schema) : undefined
+  const count = isTimeType(scalar) ? scalar : undefined
+  const type = /^io\.debezium\.time\.(.*)/.exec(schema.name ?? '')?.[1] ?? count?.kind
+  if (type === undefined || !(hasDate || kind === 'time' || isInterval)) return undefined
+  // Apart from instants, these types encode a wall-clock time as if it were UTC.
   const wallClock = { ...target, zone: TimeZone.utc }
-  const type = name.slice('io.debezium.time.'.length)
   if (hasDate) {
-    if (type === 'Date') return dayWriter(timeWriter(kind, wallClock))
-    if (timestamps.has(name)) return countWriter(timestamps.get(name)!, timeWriter(kind, wallClock))
+    if (count?.kind === 'date') return dayWriter(timeWriter(kind, wallClock))
+    if (count?.kind === 'timestamp')
+      return countWriter(count.unit, timeWriter(kind, count.zone === 'utc' ? target : wallClock))
     if (type === 'ZonedTimestamp') return textWriter(kind, target)
     if (type === 'IsoTimestamp' || type === 'IsoDate') return textWriter(kind, wallClock)
   } else {
-    if (durations.has(name)) return durationWriter(durations.get(name)!, target)
+    if (count?.kind === 'time' || count?.kind === 'duration') return durationWriter(count.unit, target)
     if (type === 'Interval' && isInterval) return String
     if (type === 'ZonedTime' && typeName === 'timetz') return String
     if (type === 'ZonedTime' || type === 'IsoTime') {
@@ -70,7 +58,9 @@ export function debeziumTimeWriter({ name }: ConnectSchema, target: WriterTarget
     }
   }
   // The database would read the plain number in some other unit.
-  throw new DataError(`a field of type ${name} cannot be written to a column of type ${typeName ?? kind}`)
+  throw new DataError(
+    `a field of type ${schema.name ?? type} cannot be written to a column of type ${typeName ?? kind}`,
+  )
 }
 
 /** Creates a writer for Connect's Date, Time and Timestamp. */
@@ -87,10 +77,10 @@ export function dateWriter(kind: TimeKind, target: WriterTarget): ColumnWriter {
  * Creates a writer for a field in `timestamp.fields.list`, whose value is a string or a count of units since the Unix
  * epoch.
  */
-export function listedTimestampWriter(schema: ConnectSchema, perMs: bigint, target: WriterTarget): ColumnWriter {
+export function listedTimestampWriter(schema: ConnectSchema, unit: TimeUnit, target: WriterTarget): ColumnWriter {
   if (schema.type === 'string') return textWriter('timestamp', target)
   const write = timeWriter('timestamp', target)
-  return (value) => write(instantOfUnits(integerOf(value), perMs))
+  return (value) => write(instantOfUnits(integerOf(value), unit))
 }
 
 type InstantWriter = (instant: Instant) => SqlValue
@@ -105,13 +95,13 @@ function dayWriter(write: InstantWriter): ColumnWriter {
   }
 }
 
-function countWriter(perMs: bigint, write: InstantWriter): ColumnWriter {
-  const limit = perMs === 1n ? INFINITE_COUNT / 1000 : INFINITE_COUNT
+function countWriter(unit: TimeUnit, write: InstantWriter): ColumnWriter {
+  const limit = unit === 'milliseconds' ? INFINITE_COUNT / 1000 : INFINITE_COUNT
   return (value) =>
     write(
       Math.abs(Number(value)) >= limit
         ? { ms: Number(value) * Infinity, nanos: 0 }
-        : instantOfUnits(integerOf(value), perMs),
+        : instantOfUnits(integerOf(value), unit),
     )
 }
 
@@ -125,22 +115,24 @@ function textWriter(kind: TimeKind, target: WriterTarget): ColumnWriter {
 }
 
 /** Writes hours, minutes and seconds. An interval, or MySQL's TIME, can be negative and longer than a day. */
-function durationWriter(perMs: bigint, target: WriterTarget): ColumnWriter {
+function durationWriter(unit: TimeUnit, target: WriterTarget): ColumnWriter {
   const write = timeWriter('time', target)
   return (value) => {
     const count = BigInt(integerOf(value))
-    if (count >= 0n || target.dialect.name === 'SQLite') return write(instantOfUnits(count, perMs))
-    return `-${write(instantOfUnits(-count, perMs))}`
+    if (count >= 0n || target.dialect.name === 'SQLite') return write(instantOfUnits(count, unit))
+    return `-${write(instantOfUnits(-count, unit))}`
   }
 }
 
-function timeWriter(kind: TimeKind, { dialect, zone, column }: WriterTarget): InstantWriter {
+function timeWriter(kind: TimeKind, { dialect, zone, column, onCut }: WriterTarget): InstantWriter {
   const isNumber = dialect.name === 'SQLite' && column.kind !== 'string'
   const ownZone = column.isUtc ? TimeZone.utc : zone
   // Without an offset, PostgreSQL would assume the session's time zone.
   const timeSuffix = column.typeName === 'timetz' ? '+00' : ''
   return (instant) => {
-    const { ms } = instant
+    const { ms, nanos } = instant
+    // Databases keep at most microseconds.
+    if (isNumber ? nanos !== 0 : nanos % 1000 !== 0) onCut?.()
     if (kind === 'time' && Number.isSafeInteger(ms)) return isNumber ? ms : formatTime(instant) + timeSuffix
     if (!(Math.abs(ms) <= DATE_MS_MAX)) {
       // Source connectors use these extreme values to represent PostgreSQL's infinities.

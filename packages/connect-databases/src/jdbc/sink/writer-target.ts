@@ -1,4 +1,5 @@
 import { type ConnectValue, DataError } from '@ottla/connect'
+import { planConversion, scalarTypes } from '@ottla/connect/formats'
 import type { TimeZone } from '@ottla/java-compat/time-zone'
 import { bufferOf } from '@ottla/platform'
 import type { ColumnType, Dialect, SqlValue } from '../../sql/database.ts'
@@ -11,11 +12,15 @@ export interface WriterTarget {
   readonly dialect: Dialect
   readonly zone: TimeZone
   readonly column: ColumnType
+  /** Called for a time that loses its finer digits. */
+  readonly onCut?: () => void
 }
 
+export const toInt64 = planConversion(scalarTypes.number, scalarTypes.int64).exact
+
 export function integerOf(value: ConnectValue): number | bigint {
-  if (typeof value === 'bigint' && value === BigInt.asIntN(64, value)) return value
-  if (Number.isSafeInteger(Number(value))) return Number(value)
+  const integer = typeof value === 'bigint' ? toInt64(value) : Number(value)
+  if (typeof value === 'bigint' ? integer !== undefined : Number.isSafeInteger(integer)) return integer!
   throw new DataError(`${shown(value)} is not a valid integer of 64 bits`)
 }
 

@@ -92,3 +92,16 @@ it.each([
   const { read } = readerOf({ kind: 'timestamp', isUtc: true }, { 'timestamp.granularity': granularity })
   expect(read('1970-01-01 00:00:00.001001002')).toBe(expected)
 })
+
+it.each([
+  ['timestamp', '2024-03-01 10:00:00.123'],
+  ['time', '10:00:00.123'],
+] as const)('reports a %s that loses its microseconds', (kind, text) => {
+  const gaps: unknown[] = []
+  const options = { dialect: sqlite, zone: TimeZone.utc, settings: settingsOf(sourceSettings, {}) }
+  const { read } = columnReader({ kind }, { ...options, reportGap: (gap) => void gaps.push(gap) }, 'orders.at')
+  read(text)
+  expect(gaps).toEqual([])
+  read(`${text}456`)
+  expect(gaps).toMatchObject([{ code: 'PRECISION_LOST', subject: 'orders.at' }])
+})

@@ -1,6 +1,8 @@
 /** Maps column types to schemas and values, following Confluent's JDBC source. */
 import { DataError, dateOf, schemas } from '@ottla/connect'
+import { lossIn } from '@ottla/connect/formats'
 import { TimeZone } from '@ottla/java-compat/time-zone'
+import type { Gap } from '@ottla/platform/gaps'
 import { parseBytes } from '../../postgres/postgres-text.ts'
 import type { ColumnType, Dialect, SqlValue } from '../../sql/database.ts'
 import { arrayReader, type FieldReader, readDecimal, readInt64 } from '../../sql/row-struct.ts'
@@ -23,14 +25,26 @@ export interface ReaderOptions {
   readonly dialect: Dialect
   readonly zone: TimeZone
   readonly settings: SourceSettings
+  readonly reportGap?: (gap: Gap) => void
 }
 
 /** The scale used for a column that declares none, as in Confluent's JDBC source. */
 const OPEN_SCALE = 127
 const JULIAN_DAY_OF_1970 = 2_440_587.5
 
-export function columnReader(column: ColumnType, options: ReaderOptions): FieldReader {
+export function columnReader(column: ColumnType, options: ReaderOptions, name = ''): FieldReader {
   const { kind } = column
+  let isReported = false
+  const cut = ({ ms, nanos }: Instant) => {
+    if (nanos === 0 || isReported) return ms
+    const remedy =
+      kind === 'time' ? 'Cast the column to text in a query' : 'Set timestamp.granularity=micros_iso_datetime_string'
+    options.reportGap?.(
+      lossIn(name, 'PRECISION_LOST', 'a time was cut to milliseconds', `${remedy}, and reset the offsets`),
+    )
+    isReported = true
+    return ms
+  }
   switch (kind) {
     case 'boolean':
       return { schema: schemas.boolean(), read: readBoolean }
@@ -55,11 +69,11 @@ export function columnReader(column: ColumnType, options: ReaderOptions): FieldR
     case 'date':
       return { schema: schemas.date(), read: readDate }
     case 'time':
-      return { schema: schemas.time(), read: readTime }
+      return { schema: schemas.time(), read: (value) => new Date(cut(readTime(value))) }
     case 'timestamp':
-      return timestampReader(column.isUtc ? TimeZone.utc : options.zone, options)
+      return timestampReader(column.isUtc ? TimeZone.utc : options.zone, options, cut)
     case 'array':
-      return arrayReader(columnReader(column.item!, options))
+      return arrayReader(columnReader(column.item!, options, name))
   }
 }
 
@@ -87,16 +101,20 @@ function decimalReader({ precision, scale = OPEN_SCALE }: ColumnType, dialect: D
   return { schema: schemas.decimal(scale, { parameters }), read: (value) => readDecimal(exact(value), scale) }
 }
 
-function timestampReader(zone: TimeZone, { settings, zone: shownZone }: ReaderOptions): FieldReader {
+function timestampReader(
+  zone: TimeZone,
+  { settings, zone: shownZone }: ReaderOptions,
+  cut: (instant: Instant) => number,
+): FieldReader {
   const granularity = settings['timestamp.granularity']
   if (granularity === 'connect_logical') {
     return {
       schema: schemas.timestamp(),
-      read: (value) => dateOf(INFINITIES.get(value) ?? readInstant(value, zone).ms),
+      read: (value) => dateOf(INFINITIES.get(value) ?? cut(readInstant(value, zone))),
     }
   }
   const isMicros = granularity.startsWith('micros')
-  const units = (value: Cell) => unitsOfInstant(readInstant(value, zone), isMicros ? 1000n : 1_000_000n)
+  const units = (value: Cell) => unitsOfInstant(readInstant(value, zone), isMicros ? 'microseconds' : 'nanoseconds')
   if (granularity.endsWith('_long')) return { schema: schemas.int64(), read: (value) => readInt64(units(value)) }
   if (!granularity.includes('iso')) return { schema: schemas.string(), read: (value) => String(units(value)) }
   const read = (value: Cell) => {
@@ -119,9 +137,9 @@ function readDate(value: Cell): Date {
   return dateOf(days * DAY_MS)
 }
 
-function readTime(value: Cell): Date {
+function readTime(value: Cell): Instant {
   const isMilliseconds = typeof value === 'bigint' && value >= 0 && value <= DAY_MS
-  return new Date(isMilliseconds ? Number(value) : parseTime(String(value)).ms)
+  return isMilliseconds ? { ms: Number(value), nanos: 0 } : parseTime(String(value))
 }
 
 function readBoolean(value: Cell): boolean {

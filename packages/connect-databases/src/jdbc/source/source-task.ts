@@ -5,6 +5,7 @@ import {
   type SourceRecordInput,
   type SourceTask,
 } from '@ottla/connect'
+import type { Gap } from '@ottla/platform/gaps'
 import { SqlError } from '../../sql/sql-error.ts'
 import { JdbcDatabase } from '../jdbc-database.ts'
 import type { SourceSettings } from './source-settings.ts'
@@ -38,7 +39,12 @@ export class JdbcSourceTask implements SourceTask {
     this.#database = new JdbcDatabase(settings, context, {
       isolation: level === 'DEFAULT' ? undefined : level.replace('_', ' '),
     })
-    const options = { dialect: this.#database.dialect, zone: this.#database.zone, settings }
+    const options = {
+      dialect: this.#database.dialect,
+      zone: this.#database.zone,
+      settings,
+      reportGap: (gap: Gap) => this.#context.reportGap?.(gap),
+    }
     this.#readers = (settings.query === '' ? parseTables(settings.tables) : [undefined]).map(
       (table) => new TableReader(table, options),
     )

@@ -240,7 +240,7 @@ export class TableReader {
   #structOf(columns: readonly Column[]): RowStruct {
     const hasOuterJoin = OUTER_JOIN.test(this.#options.settings.query)
     const fields = columns.map((column, index) => {
-      const { schema, read } = columnReader(column, this.#options)
+      const { schema, read } = columnReader(column, this.#options, `${this.name}.${column.name}`)
       return { name: column.name, index, read, schema: optional(schema, column.isNullable || hasOuterJoin) }
     })
     return new RowStruct(fields, this.table === undefined ? {} : { name: this.table.name })

@@ -1,6 +1,7 @@
 /** Maps MySQL's and MariaDB's column types to the Connect schemas and values that Debezium uses. */
 
 import { DataError, Decimal, int64, type Properties, schemas } from '@ottla/connect'
+import { planConversion, scalarTypes } from '@ottla/connect/formats'
 import { nameFilter } from '../../../sql/settings.ts'
 import { DAY_MS } from '../../../sql/sql-time.ts'
 import type { CapturedColumn } from '../../events/captured-table.ts'
@@ -116,13 +117,24 @@ function mapColumn(column: Column, settings: BinlogSettings): Mapping {
   }
 }
 
+const WRAPPED = {
+  code: 'VALUE_OUT_OF_RANGE',
+  detail: 'a value of 2^63 or more was written as a negative int64',
+  remedy: 'Set bigint.unsigned.handling.mode=precise, and take a snapshot',
+} as const
+
 function mapInteger({ typeName, jdbcType }: Column, settings: BinlogSettings): Mapping {
   const [name] = typeName.split(' ')
   const isUnsigned = typeName.includes('UNSIGNED')
   if (jdbcType === -5) {
     if (!isUnsigned || settings['bigint.unsigned.handling.mode'] === 'long') {
-      const wrap = (cell: number | bigint) => (typeof cell === 'number' ? cell : int64(BigInt.asIntN(64, cell)))
-      return { schema: schemas.int64(), read: wrap }
+      const { exact, convert } = planConversion(scalarTypes.uint64, scalarTypes.int64)
+      const findLoss = (cell: number | bigint) => (exact(cell) === undefined ? WRAPPED : undefined)
+      return {
+        schema: schemas.int64(),
+        read: (cell: number | bigint) => convert(cell),
+        ...(isUnsigned && { findLoss }),
+      }
     }
     return { schema: decimalSchema(0, 20), read: (cell: number | bigint) => new Decimal(BigInt(cell), 0) }
   }
