@@ -3,7 +3,7 @@ import { referencesOf } from '@ottla/serdes/formats'
 import { DataError } from '../errors.ts'
 import { isObject, type JsonNode } from '../json/json-node.ts'
 import { parseJson, utf8Text } from '../json/json-reader.ts'
-import { exactnessFor, JsonValueReader, type ReaderOptions } from '../json/json-value-reader.ts'
+import { exactnessFor, JsonValueReader, type ReaderOptions, type ReadValue } from '../json/json-value-reader.ts'
 import { JsonWriter } from '../json/json-writer.ts'
 import type { OnLoss } from '../loss.ts'
 import type { SchemaMapping } from '../schema-mapping.ts'
@@ -114,8 +114,12 @@ export class JsonSchemaMapping implements SchemaMapping {
       return (node) =>
         mayHaveOtherType && !isObject(node) ? { schema: null, value: readUntyped(node) } : { schema, value: read(node) }
     }
+    const readUnchanged = this.#unchangedReader(schema)
     let readWider: Read | undefined
     return (node) => {
+      // Until a record has needed a wider schema, trying to read is cheaper than checking first.
+      const value = readWider === undefined ? readUnchanged(node) : undefined
+      if (value !== undefined) return { schema, value }
       if (reader.accepts(node, schema)) return { schema, value: read(node) }
       if (readWider === undefined) {
         const next = deriveFirst(wider)
@@ -125,6 +129,25 @@ export class JsonSchemaMapping implements SchemaMapping {
       if (result.schema !== null && detailsOf(schema)?.wider === undefined)
         withDetails(schema, { wider: result.schema })
       return result
+    }
+  }
+
+  /** Returns a function that reports nothing, and returns undefined for a record that is rejected or changed. */
+  #unchangedReader(schema: ConnectSchema): ReadValue {
+    let isChanged = false
+    const onLoss = () => {
+      isChanged = true
+    }
+    const read = new JsonValueReader({ ...this.#options, onLoss }).readerOf(schema)
+    return (node) => {
+      isChanged = false
+      try {
+        const value = read(node)
+        return isChanged ? undefined : value
+      } catch (error) {
+        if (error instanceof DataError) return undefined
+        throw error
+      }
     }
   }
 }

@@ -310,7 +310,10 @@ export class JsonValueReader {
 
   #dropped(name: string) {
     const field = [...this.#path.slice(0, this.#depth), shorten(name, 100)].join('.')
-    return lossIn(field, 'FIELD_DROPPED', 'a value was dropped, because the schema does not list it')
+    // Only a JSON Schema, which is read with `oneOf`, can allow such a property.
+    const remedy =
+      this.#oneOf && "Add it to the schema or set the converter's exact.values=true, and send the records again"
+    return lossIn(field, 'FIELD_DROPPED', 'a value was dropped, because the schema does not list it', remedy)
   }
 }
 

@@ -203,6 +203,13 @@ function contentWriter(field: DescField, message: DescMessage, schema: ConnectSc
   if (isJsonText(schema))
     return (value, output) => output.raw(protobufFromJson(message, parseJsonText(value, message.typeName)))
   const toFields = knownMessageWriter(field, schema)
+  if (toFields !== undefined && message.typeName === 'google.protobuf.Timestamp')
+    // Most records have one, and this is several times faster than a message object.
+    return (value, output) => {
+      const { seconds, nanos } = toFields(value) as { seconds: bigint; nanos: number }
+      if (seconds !== 0n) output.tag(1, WireType.Varint).int64(seconds)
+      if (nanos !== 0) output.tag(2, WireType.Varint).int32(nanos)
+    }
   if (toFields !== undefined)
     return (value, output) => output.raw(toBinary(message, create(message, toFields(value) as never)))
   if (schema.type !== 'struct') return mismatch
@@ -216,7 +223,8 @@ function scalarWriter(field: DescField, scalar: ScalarType | undefined, schema: 
     scalar === undefined && schema.type === 'string'
       ? enumConverter(field, schema)
       : scalarConverter(field, type, schema, writing)
-  const put = (content: Content, output: BinaryWriter) => void output[name](content as never)
+  const method = BinaryWriter.prototype[name] as (content: Content) => unknown
+  const put = (content: Content, output: BinaryWriter) => void method.call(output, content)
   const tagged =
     (number: number): Write =>
     (value, output) =>
@@ -246,6 +254,7 @@ function scalarConverter(
   const read: ((value: ConnectValue) => Numeric | undefined) | undefined =
     logical === 'decimal' ? decimalOf : logical ? (value) => numberOfDate(logical, value) : numberCheck(schema.type)
   if (read === undefined) return mismatch
+  if (type === schema.type) return (value) => (read(value) as Content | undefined) ?? reject(value, schema)
   const { convert } = planConversion(
     schema.type === 'float32' ? scalarTypes.float32 : scalarTypes.number,
     scalarTypes[type],

@@ -100,7 +100,8 @@ function planInteger(from: NumberType, to: IntegerType): Plan<number | bigint> {
 
 function planDecimal(from: NumberType, { scale, precision }: DecimalType): Plan<Decimal> {
   const limit = precision === undefined ? undefined : 10n ** BigInt(precision)
-  const isInRange = ({ unscaled }: Decimal) => limit === undefined || (unscaled < limit && unscaled > -limit)
+  const lowerLimit = -(limit ?? 0n)
+  const isInRange = ({ unscaled }: Decimal) => limit === undefined || (unscaled < limit && unscaled > lowerLimit)
   const exact = (value: Numeric) => {
     const decimal = scale === undefined ? toDecimal(value, from) : rescale(toDecimal(value, from), scale)
     return decimal !== undefined && isInRange(decimal) ? decimal : undefined
@@ -151,7 +152,7 @@ function planTime(from: TimeType, to: TimeType): Plan<number | bigint> {
     isExact: divisor === 1n && contains(to, from.min * factor) && contains(to, from.max * factor),
     exact(value) {
       if (typeof value === 'number') {
-        if (value % per !== 0) return undefined
+        if (per === 1 ? !Number.isInteger(value) : value % per !== 0) return undefined
         const count = (value * times) / per
         if (Number.isSafeInteger(count)) return count >= min && count <= max ? count + 0 : undefined
       }
@@ -189,6 +190,7 @@ function toDecimal(value: Numeric, type: NumberType): Decimal | undefined {
 }
 
 function rescale(decimal: Decimal | undefined, scale: number): Decimal | undefined {
+  if (decimal?.scale === scale) return decimal
   if (decimal?.unscaled === 0n) return new Decimal(0n, scale)
   return decimal && Math.abs(decimal.scale - scale) <= RESCALING_MAX ? decimal.withScale(scale) : undefined
 }

@@ -65,7 +65,7 @@ it('shows that records have fields outside their schema, and continues', () =>
     expect(await tables.describe('orders')).toMatchObject({
       state: 'RUNNING',
       rows: 2,
-      errors: [expect.stringContaining('a field has no place')],
+      errors: [expect.stringContaining('in the field note, a value was dropped')],
     })
   }))
 

@@ -383,7 +383,7 @@ test.each([
     }
     const settings = { 'value.converter': 'JsonConverter', 'errors.tolerance': 'all', 'task.on.gap': onGap }
     const { traces } = await startSink(simulated, { put }, settings)
-    await simulated.eventually(() => expect(traces()).toMatch('outside the range of int64'))
+    await simulated.eventually(() => expect(traces()).toMatch('does not fit the type int64'))
     expect(seen).toEqual(expected)
   }),
 )
