@@ -3,6 +3,9 @@ import type { ConnectSchema, Field } from './schema.ts'
 import { isPlainObject } from './struct.ts'
 import type { ConnectValue } from './value.ts'
 
+/** In a struct that stands for a union, null marks the branches that are not chosen. */
+const UNION = /^io\.confluent\.connect\.\w+\.(OneOf|Union)\b/
+
 type Check = (value: ConnectValue) => void
 
 /** Whether replacing a null in this field with its default changes the data. In a change event's `source`, null means the default. */
@@ -51,7 +54,7 @@ function compileNullCheck(
   known.set(fields, checkStruct)
   for (const field of fields) {
     const { name } = field
-    if (losesNull(field, schema)) {
+    if (losesNull(field, schema) && !UNION.test(schema.name ?? '')) {
       const loss = nullReplacedIn(name)
       parts.push({ name, check: (value) => void (value === null && onLoss(loss)) })
     }

@@ -1,7 +1,10 @@
 import { DataError } from '@ottla/connect'
-import { replaceOutsideStrings } from '@ottla/connect/formats'
+import { planConversion, replaceOutsideStrings, scalarTypes } from '@ottla/connect/formats'
 import { InvalidJsonError, isJsonObject, type Json, JsonNumber, parseJson } from '@ottla/java-compat/json'
 import { type Bson, type BsonDocument, documentAt } from './bson.ts'
+
+const toInt32 = planConversion(scalarTypes.number, scalarTypes.int32)
+const toInt64 = planConversion(scalarTypes.number, scalarTypes.int64)
 
 /** Matches the start of a string, or what the Java driver accepts beyond JSON: single quotes, bare names, NaN and constructors. */
 const LENIENT =
@@ -38,7 +41,7 @@ function fromJson(json: Json): Bson {
   if (json === null || typeof json !== 'object') return json
   if (json instanceof JsonNumber) {
     const value = Number(json.text)
-    return json.isWhole && value === (value | 0) ? value | 0 : (parseLong(json.text) ?? { type: 'double', value })
+    return (json.isWhole ? toInt32.exact(value) : undefined) ?? parseLong(json.text) ?? { type: 'double', value }
   }
   if (!isJsonObject(json)) return json.map(fromJson)
   const document: BsonDocument = new Map()
@@ -66,7 +69,7 @@ export function unwrapType(document: BsonDocument): Bson {
     case '$numberDecimal':
       return { type: 'numberDecimal', value: text(first) }
     case '$numberInt':
-      return BigInt.asIntN(32, integer(first)) === integer(first) ? Number(first) : invalid()
+      return toInt32.exact(integer(first)) ?? invalid()
     case '$numberLong':
       return integer(first)
     case '$numberDouble':
@@ -116,5 +119,5 @@ export function looksLikeWrapper(document: BsonDocument): boolean {
 }
 
 function parseLong(text: string): bigint | undefined {
-  return /^-?\d{1,19}$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text) ? BigInt(text) : undefined
+  return /^-?\d{1,19}$/.test(text) && toInt64.exact(BigInt(text)) !== undefined ? BigInt(text) : undefined
 }

@@ -1,11 +1,11 @@
 import { open } from 'node:fs/promises'
-import { ConnectError, isPlainObject, schemas } from '@ottla/connect-data'
-import { stringifyExactJson } from '@ottla/java-compat/json'
+import { ConnectError, schemas } from '@ottla/connect-data'
 import { z } from 'zod'
 import type { SinkTask } from '../define/connector.ts'
 import { defineSink, defineSource } from '../define/define.ts'
 import type { SinkRecord } from '../record.ts'
 import { LineEncoder } from './line-encoder.ts'
+import { lineOf } from './line-format.ts'
 import { LineReader } from './line-reader.ts'
 
 const valueSchema = schemas.string()
@@ -92,8 +92,4 @@ async function appendTo(path: string): Promise<SinkTask> {
 function print(records: readonly SinkRecord[]): Promise<void> {
   const text = records.map((record) => `${lineOf(record)}\n`).join('')
   return new Promise((resolve, reject) => process.stdout.write(text, (error) => (error ? reject(error) : resolve())))
-}
-
-function lineOf({ value }: SinkRecord): string {
-  return isPlainObject(value) ? stringifyExactJson(value) : String(value)
 }

@@ -96,6 +96,7 @@ describe('JSON Schema', () => {
     ['a schemaless integer', {}, '[18446744073709551615]', ['VALUE_OUT_OF_RANGE value']],
     ['an untyped property', object({ a: {}, b: integer }), '{"a":{"x":"y"}}', []],
     ['a union of open objects', object({ a: { oneOf: [object({ b: integer }), string] } }), '{"a":{"b":1,"c":2}}', []],
+    ['a union with a default', object({ a: { type: ['integer', 'string'], default: 1 } }), '{"a":"x"}', []],
     ['recursive arrays', object({ a: { $ref: '#/definitions/list' } }, tree), '{"a":[[],[[]]]}', []],
     ['a property without a name', object({ a: string, '': string }), '{"a":"x","":"y"}', []],
   ])('keeps %s with exact.values, and otherwise keeps or reports it', async (_name, schema, json, gaps) => {
