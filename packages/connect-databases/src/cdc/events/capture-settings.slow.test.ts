@@ -390,6 +390,16 @@ describe.skipIf(isMissing('PostgreSQL'))('PostgreSQL', () => {
     ).toEqual(['t', 'u'])
   })
 
+  it('reports each column whose values it changes or leaves out, once', async () => {
+    await sql(`ALTER TABLE t ADD amount numeric(5, 2), ADD span interval, ADD exact interval, ADD words tsvector;
+      UPDATE t SET amount = 'NaN', span = '1 month', exact = '1 hour'`)
+    const worker = testWorker()
+    await (await start({ 'snapshot.mode': 'initial_only' }, null, worker)).take(2)
+    expect(worker.certainGaps).toEqual(
+      ['words', 'amount', 'span'].map((column) => expect.stringContaining(`.t.${column}`)),
+    )
+  })
+
   it('reports row-level security in a snapshot', async () => {
     await sql(`CREATE ROLE ${name}; GRANT USAGE ON SCHEMA ${name} TO ${name}; GRANT SELECT ON t TO ${name};
       ALTER TABLE t ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON t USING (id = 2)`)

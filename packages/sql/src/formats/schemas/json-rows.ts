@@ -1,5 +1,5 @@
 /** Reads and writes the JSON_SR records whose columns follow `findJsonStructure`. Nothing gets a default. */
-import type { ConnectSchema, OnLoss } from '@ottla/connect-data'
+import type { ConnectSchema } from '@ottla/connect-data'
 import {
   formatJsonDouble,
   InvalidJsonError,
@@ -27,9 +27,7 @@ type Write = (value: Value) => string
 export function createJsonRowReader(part: RecordPart): (payload: Buffer) => Value[] | null {
   const type = typeOfPart(part)
   const isBare = isUnwrapped(part)
-  const onLoss: OnLoss = (loss) =>
-    part.format.isExact && loss.code === 'VALUE_OUT_OF_RANGE' ? rejectChange() : part.onLoss?.(loss)
-  const options = { onLoss, keepsJson: true }
+  const options = { onLoss: part.format.isExact ? rejectChange : part.onLoss, keepsJson: true }
   return (payload) => {
     try {
       const value = convertJson(parseRecord(payload), type, options, isBare ? part.columns[0]!.name : '')
