@@ -85,10 +85,10 @@ export class HeadlessConsole {
   /** Runs a change and writes its audit line. Rejects in read-only mode. */
   async change<Name extends ChangeName>(action: Name, input: Input): Promise<ResultOf<Name>> {
     if (this.#options.isReadOnly) throw new HttpError(403, 'Changes are not allowed in read-only mode')
-    const { schema, run, audited = (asked: unknown) => asked }: Call = changes[action]
+    const { schema, run, audited }: Call = changes[action]
     const [context, parsed] = [await this.#context(action), schema.parse(input) as never]
     const who = { user: undefined, address: this.#options.auditAddress, action }
-    return (await this.#audit.record(who, audited(parsed), () => run(context, parsed))) as ResultOf<Name>
+    return (await this.#audit.recordCall(who, audited, parsed, () => run(context, parsed))) as ResultOf<Name>
   }
 
   /** Returns one page of decoded and masked messages. Pass its `rest` to get the next page. */

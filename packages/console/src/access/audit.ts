@@ -1,4 +1,6 @@
+import { HttpError } from '@ottla/http-server'
 import type { Clock, Logger } from '@ottla/platform'
+import { KafkaError } from '@ottla/protocol'
 
 export interface AuditEntry {
   readonly atMs: number
@@ -10,6 +12,8 @@ export interface AuditEntry {
   /** `done`, or the reason for the failure. */
   readonly outcome: string
 }
+
+type Who = Pick<AuditEntry, 'user' | 'address' | 'action'>
 
 const KEPT_MAX = 500
 const TEXT_MAX = 4_000
@@ -28,17 +32,23 @@ export class Audit {
     this.#logger = logger.withLevel?.('info') ?? logger
   }
 
+  /** Runs a change. If its input is not recorded whole, its error is not either, because that may quote the input. */
+  recordCall<Input, T>(who: Who, hide: ((input: Input) => unknown) | undefined, input: Input, work: () => Promise<T>) {
+    return this.record(who, hide === undefined ? input : hide(input), work, hide && describeWithoutInput)
+  }
+
   /** Runs `work` and records its outcome. */
   async record<T>(
-    { user, address, action }: Pick<AuditEntry, 'user' | 'address' | 'action'>,
+    { user, address, action }: Who,
     asked: unknown,
     work: () => Promise<T>,
+    describe = (error: Error) => error.message,
   ): Promise<T> {
     let outcome = 'done'
     try {
       return await work()
     } catch (error) {
-      outcome = `failed: ${(error as Error).message}`.slice(0, TEXT_MAX)
+      outcome = `failed: ${describe(error as Error)}`.slice(0, TEXT_MAX)
       throw error
     } finally {
       // A dual-stack listener reports IPv4 callers as mapped IPv6 addresses.
@@ -59,4 +69,11 @@ export class Audit {
   entriesOf(user: string | undefined): AuditEntry[] {
     return this.#entries.filter((entry) => entry.user === user)
   }
+}
+
+/** A denial names only resources. */
+function describeWithoutInput(error: Error): string {
+  if (error instanceof KafkaError) return error.errorName
+  if (!(error instanceof HttpError)) return error.name
+  return error.statusCode === 403 ? error.message : `status ${error.statusCode}`
 }

@@ -54,7 +54,7 @@ function readRoutes(gate: Gate): ConsoleRoute[] {
 }
 
 function changeRoutes(gate: Gate): Route[] {
-  return Object.entries<Call>(changes).map(([action, { schema, run, audited = (input: unknown) => input }]) => ({
+  return Object.entries<Call>(changes).map(([action, { schema, run, audited }]) => ({
     method: 'POST',
     path: `/api/${action}`,
     body: schema,
@@ -63,7 +63,7 @@ function changeRoutes(gate: Gate): Route[] {
       // The session may have ended during the upload.
       const context = gate.contextOf(request.headers)
       const who = { user: context.user, address: request.ip, action }
-      const result = await gate.audit.record(who, audited(body as never), () => run(context, body as never))
+      const result = await gate.audit.recordCall(who, audited, body as never, () => run(context, body as never))
       // A new sample would wait for a silent broker, and delay the response by up to a minute.
       if (context.watch.silentBrokers.length === 0) await context.watch.refresh()
       return jsonResponse(reply, result ?? {})
