@@ -6,6 +6,8 @@ import type { Endpoint, Platform } from '@ottla/platform'
 export interface Companion extends RunningServer {
   /** With `--with-auth`, the bearer token that the broker and the REST proxy use to read from the registry. */
   readonly readToken?: string | undefined
+  /** Likewise for the SQL server, which registers and deletes schemas for its callers. */
+  readonly writeToken?: string | undefined
 }
 
 /** The settings that a server started by `--with` needs to connect to the broker in its process. */

@@ -25,6 +25,7 @@ export async function startRegistryCompanion(context: CompanionContext): Promise
     return {
       url: `http://${reachableAddressOf(registry.listeners[0]!)}`,
       readToken: users?.readToken,
+      writeToken: users?.writeToken,
       async stop() {
         await registry.stop()
         await client.close()

@@ -29,9 +29,9 @@ export async function startSqlCompanion({
     ['ksql.streams.state.dir', join(dataFolder, 'sql-state')],
     ['ksql.connect.url', connect?.url ?? ''],
     ['ksql.schema.registry.url', registry?.url ?? ''],
-    ...(registry?.readToken === undefined || hasRegistryLogin
+    ...(registry?.writeToken === undefined || hasRegistryLogin
       ? []
-      : [['ksql.schema.registry.bearer.auth.token', registry.readToken] as const]),
+      : [['ksql.schema.registry.bearer.auth.token', registry.writeToken] as const]),
     ...given.map(([name, value]) => [toSqlName(name), value] as const),
     ['listeners', `http://${addressOf(listener.host, listener.port).replace('*', '')}`],
     ['shared.login', String(authorizer === undefined)],
