@@ -33,7 +33,7 @@ export class PartitionChecker {
   #syncedEnd = 0
   /**
    * Bounds of the log start offset: at most the highest offset requested in DeleteRecords, and at least the low
-   * watermark that a DeleteRecords response reported since the last unclean restart.
+   * watermark that a DeleteRecords response has reported.
    */
   #startOffsetMax = 0
   #startOffset = 0
@@ -143,12 +143,9 @@ export class PartitionChecker {
     this.#syncedEnd = Math.max(this.#syncedEnd, endOffset)
   }
 
-  /**
-   * Records a broker restart. The log start offset is checkpointed periodically, so an unclean restart may move it
-   * back.
-   */
-  beginProcessLife(wasCleanStop: boolean): void {
-    if (!wasCleanStop) this.#startOffset = 0
+  /** Records a restart on a failing disk, which may have rejected the checkpoint of the log start offset. */
+  loseStart(): void {
+    this.#startOffset = 0
   }
 
   /** Records that the log ends at `endOffset` after a power loss. */

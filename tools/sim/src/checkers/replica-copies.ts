@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { SimulatedNode } from '@ottla/platform/simulated'
 import { type BatchView, batches, type RecordView } from '@ottla/protocol/record'
 import { logDirectoriesOn } from './log/log-directories.ts'
@@ -12,8 +13,8 @@ export interface KeptRange {
    */
   readonly start: number
   /**
-   * The highest offset requested in DeleteRecords. It may be above the log start offset, because a kill can undo a
-   * deletion.
+   * The highest offset requested in DeleteRecords. It may be above the log start offset, because a request can
+   * fail.
    */
   readonly deletedBelow: number
   /** The high watermark before the brokers were stopped. */
@@ -76,11 +77,23 @@ export function checkCompactedCopies(folder: string, machines: readonly Simulate
       demand(before === told, () => `the copies of ${folder} differ: ${name} has ${told}, and another ${before}`)
     }
     // One replica may already have removed a tombstone.
-    const living = [...tableOf(records).values()].filter(({ value }) => value !== null)
+    const latest = tableOf(records)
+    const living = [...latest.values()].filter((record) => record.value !== null && !isPrunable(folder, record, latest))
     const table = JSON.stringify(living.sort((left, right) => left.offset - right.offset))
     expected ??= table
     demand(table === expected, () => `the tables of ${folder} differ: ${name} has ${table}, and another ${expected}`)
   }
+}
+
+/**
+ * Whether a record is a share update that a later snapshot has replaced. A leader that deletes it can be deposed before
+ * its followers do the same. The two keys differ only in their first field, the record's type.
+ */
+function isPrunable(folder: string, { key, offset }: KeyedRecord, latest: ReadonlyMap<unknown, KeyedRecord>): boolean {
+  if (!folder.startsWith('__share_group_state-') || !key?.startsWith('\0\x01')) return false
+  const isReplaced = (latest.get(`\0\0${key.slice(2)}`)?.offset ?? -1) > offset
+  noteSituation('replica-keeps-replaced-share-update', isReplaced)
+  return isReplaced
 }
 
 function keyedRecords(batch: BatchView): KeyedRecord[] {

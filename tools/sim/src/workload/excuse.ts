@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { ErrorName } from '@ottla/protocol'
 import { Violation } from '../checkers/violation.ts'
 import type { Session } from './actors/client-machine.ts'
@@ -9,7 +10,9 @@ export function demandExcuse(scene: Scene, session: Session, errorName: ErrorNam
   const { plan, lives } = scene
   if (hasDiskFaults(plan) && DISK_ERRORS.has(errorName)) return
   // A block of producer ids needs a write to the metadata log.
-  if (hasDiskFaults(plan) && what === 'InitProducerId' && errorName === 'COORDINATOR_LOAD_IN_PROGRESS') return
+  const lacksIds = hasDiskFaults(plan) && what === 'InitProducerId' && errorName === 'COORDINATOR_LOAD_IN_PROGRESS'
+  noteSituation('producer-ids-meet-failing-disk', lacksIds)
+  if (lacksIds) return
   const isGoingDown = lives.isStopping || session.processLife < lives.process
   if (isGoingDown && STOPPING_ERRORS.has(errorName)) return
   throw new Violation(`${what} was rejected with ${errorName}`)

@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import { coordinatorRecordType, decodeCoordinatorKey, decodeCoordinatorValue, type Uuid } from '@ottla/protocol'
 import type { BatchView } from '@ottla/protocol/record'
 import { groupMetadataKey, groupMetadataValue, offsetCommitKey, offsetCommitValue } from '@ottla/protocol/records'
@@ -26,6 +27,8 @@ export interface LoggedOffset {
   readonly topicId: Uuid
   readonly by: Committer
   readonly commitTimestampMs: number
+  /** Whether the member already had a later epoch when the commit was written, which KIP-1251 allows. */
+  readonly isLate?: boolean
 }
 
 export interface Committer {
@@ -195,7 +198,7 @@ export class GroupLog {
     const changes = this.#offsets.get(place) ?? []
     this.#offsets.set(place, changes)
     const before = changes.at(-1)?.value ?? null
-    const committed = value === null ? null : readOffset(value)
+    const committed = value === null ? null : this.#withLateness(groupId, readOffset(value))
     if (committed === null) {
       if (before !== null) this.#demandReasonToGo({ groupId, topic, place }, before)
     } else {
@@ -204,6 +207,12 @@ export class GroupLog {
       if (before !== null && !isOther) demandForward(place, before, committed)
     }
     changes.push({ atMs: this.#options.nowMs(), value: committed })
+  }
+
+  #withLateness(groupId: string, committed: LoggedOffset): LoggedOffset {
+    const { memberId, generation } = committed.by
+    const member = this.consumers.group(groupId)?.current.get(memberId)
+    return { ...committed, isLate: member !== undefined && generation < member.memberEpoch }
   }
 
   #demandMember(
@@ -270,9 +279,12 @@ const RECORDS_BYTES_MAX = 16 * 1024 * 1024
 
 function demandForward(place: string, before: LoggedOffset, after: LoggedOffset): void {
   if (after.offset >= before.offset || after.by.name === OPERATOR) return
-  const hasOvertaken = before.by.memberId === after.by.memberId && before.by.sequence > after.by.sequence
+  const isSameMember = before.by.memberId === after.by.memberId
+  // An eager member fetches its offsets again when it rejoins. Its delayed commit may be written after that fetch.
+  const wasUnseen = isSameMember && before.isLate === true && before.by.generation < after.by.generation
+  noteSituation('commit-lands-after-its-member-has-rejoined', wasUnseen)
   demand(
-    hasOvertaken,
+    wasUnseen || (isSameMember && before.by.sequence > after.by.sequence),
     () =>
       `${place} went back from ${before.offset} (${writeCommitter(before.by)}) to ${after.offset} (${writeCommitter(after.by)})`,
   )

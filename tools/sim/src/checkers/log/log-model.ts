@@ -425,7 +425,9 @@ export class LogModel {
       const isKnown = 'baseOffset' in batch
       if ((!isStamped || isKnown) && record.timestamp !== sent.timestampMs) return false
       // The last byte of a marker's key is its type.
-      if (isControl(batch) && record.key?.at(-1) !== (batch.marker === 'COMMIT' ? 1 : 0)) return false
+      const isOtherMarker = isControl(batch) && record.key?.at(-1) !== (batch.marker === 'COMMIT' ? 1 : 0)
+      noteSituation('markers-differ-only-in-type', isOtherMarker)
+      if (isOtherMarker) return false
       if (isControl(batch)) continue
       if (textOf(record.key) !== sent.key || textOf(record.value) !== sent.value) return false
     }

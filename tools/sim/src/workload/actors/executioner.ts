@@ -93,14 +93,14 @@ export class Executioner {
       this.#kill()
       return
     }
-    this.#beginProcessLife({ isClean: !hasDiskFaults(plan) })
+    this.#beginProcessLife()
     if (hasDiskFaults(plan)) return
     for (const { partition, endOffset } of ends) partition.synced(endOffset)
   }
 
   #kill(): void {
     this.#scene.broker.kill()
-    this.#beginProcessLife({ isClean: false })
+    this.#beginProcessLife()
   }
 
   #crash(): void {
@@ -114,14 +114,14 @@ export class Executioner {
     gate.close()
     lives.machine += 1
     broker.crash()
-    this.#beginProcessLife({ isClean: false })
+    this.#beginProcessLife()
   }
 
-  #beginProcessLife({ isClean }: { isClean: boolean }): void {
-    const { lives, topics } = this.#scene
+  #beginProcessLife(): void {
+    const { lives, topics, plan } = this.#scene
     lives.process += 1
     lives.isStopping = false
-    for (const partition of topics.partitions()) partition.beginProcessLife(isClean)
+    if (hasDiskFaults(plan)) for (const partition of topics.partitions()) partition.loseStart()
   }
 
   #flush(): void {

@@ -1,6 +1,7 @@
 import { type Client, recoveryOf, succeeded } from '@ottla/client'
 import type { SeededRandom } from '@ottla/platform/simulated'
 import { KafkaError } from '@ottla/protocol'
+import { demand } from '../../checkers/violation.ts'
 import type { ClusterStage } from './cluster-stage.ts'
 import { type ClusterWork, clientOn, isOfCluster, readFrom } from './cluster-work.ts'
 
@@ -16,6 +17,8 @@ export class TopicsWork implements ClusterWork {
   readonly #client: Client
   /** The acknowledged values of the current topic, by partition and offset. */
   #acknowledged = new Map<string, string>()
+  /** The offset of the last acknowledged DeleteRecords request for each partition of the current topic. */
+  #deletedBelow = new Map<number, number>()
   #generation = 0
   #writtenCount = 0
   #id = ''
@@ -49,6 +52,7 @@ export class TopicsWork implements ClusterWork {
     const { partitionCount, replicationFactor, tieredSettings: configs = {} } = this.#stage.plan
     this.#generation += 1
     this.#acknowledged = new Map()
+    this.#deletedBelow = new Map()
     const topic = { name: TOPIC, partitions: partitionCount, replicationFactor, configs }
     // An earlier attempt may have succeeded without a response.
     await this.#insist('TOPIC_ALREADY_EXISTS', () => this.#client.admin.topics.create([topic]).then(succeeded))
@@ -60,7 +64,7 @@ export class TopicsWork implements ClusterWork {
     }
   }
 
-  /** Deletes some of the oldest records. A kill may undo the deletion, but later records must never be removed. */
+  /** Deletes some of the oldest records. No fault may undo an acknowledged deletion, or remove later records. */
   async #trim(partition: number, random: SeededRandom): Promise<void> {
     const places = [...this.#acknowledged.keys()].filter((place) => place.startsWith(`${partition}@`))
     const offset = 1 + Number(random.pick(places)?.split('@')[1] ?? -1)
@@ -70,10 +74,11 @@ export class TopicsWork implements ClusterWork {
     const folder = `${TOPIC}-${partition}`
     deletedBelow.set(folder, Math.max(offset, deletedBelow.get(folder) ?? 0))
     try {
-      await this.#client.admin.topics.deleteRecords([{ topic: TOPIC, partition, offset }])
+      succeeded(await this.#client.admin.topics.deleteRecords([{ topic: TOPIC, partition, offset }]))
+      this.#deletedBelow.set(partition, Math.max(offset, this.#deletedBelow.get(partition) ?? 0))
     } catch (error) {
       // A failed deletion is acceptable.
-      if (!isOfCluster(error)) throw error
+      if (!isOfCluster(error) && !(error instanceof KafkaError)) throw error
     }
   }
 
@@ -129,6 +134,10 @@ export class TopicsWork implements ClusterWork {
         if (!value.startsWith(`${this.#generation}/`)) {
           return `${TOPIC}: ${place} is ${value}, from before creation number ${this.#generation}`
         }
+        demand(
+          offset >= (this.#deletedBelow.get(partition) ?? 0),
+          () => `${TOPIC}: ${place} is back after its deletion`,
+        )
         found.set(place, value)
       }
     }

@@ -1,4 +1,5 @@
 import { Client, type ConsumedRecord, type Consumer } from '@ottla/client'
+import { noteSituation } from '@ottla/platform'
 import type { SeededRandom, World } from '@ottla/platform/simulated'
 import type { ReaderPlan } from './consumers-plan.ts'
 import type { ReadingBook, ReadingLife } from './reading-book.ts'
@@ -63,7 +64,9 @@ export class GroupReader {
       if (isOver) return
       book.begin(life, partition, offset, plan.way !== 'run by key')
       // An application finishes its batch after the partition is lost, and may get those records again later.
-      if (plan.way === 'batches' && !life.owns(partition)) book.forgetPartition(life, partition)
+      const hasOutlived = plan.way === 'batches' && !life.owns(partition)
+      noteSituation('batch-outlives-its-partition', hasOutlived)
+      if (hasOutlived) book.forgetPartition(life, partition)
       const [least, most] = plan.workMs
       if (most > 0) await world.sleep(this.#random.between([least, most]))
       const isFailing = this.#failuresLeft > 0 && this.#random.chance(plan.failureProbability)

@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { SeededRandom } from '@ottla/platform/simulated'
 import type { PartitionLog } from '@ottla/storage'
 import type { LogModel } from '../../checkers/log/log-model.ts'
@@ -23,7 +24,6 @@ export class LogMoves {
     const path = this.#random.pick(plan.directories)
     const isAlone = run.running.size === 0 && model.pending.length === 0
     const before = whatMoves(log)
-    const { leaderEpoch } = log
     const { config } = model
     const { operations } = counts
     tell(this.#stage, 'move', model, { path })
@@ -39,10 +39,15 @@ export class LogMoves {
     demand(log.directory === path, () => `${model.name} is stored in ${log.directory}, not in ${path}`)
     // Skip the comparison if retention or producer expiration could change the state during the move.
     if (config.isDeleted || plan.config.producerIdExpirationMs < SHORT_EXPIRATION_MS) return
-    // A new epoch may have been waiting behind an earlier move.
-    if (leaderEpoch < model.leaderEpoch && log.leaderEpoch === model.leaderEpoch) return
-    const after = whatMoves(log)
-    demand(after === before, () => `${model.name} is not the same after a move: ${before} before, ${after} now`)
+    // A new epoch may have been waiting behind an earlier move. It replaces a last epoch that has no records.
+    const hasEpochBegun = before.leaderEpoch < model.leaderEpoch && log.leaderEpoch === model.leaderEpoch
+    noteSituation('epoch-begins-during-move', hasEpochBegun)
+    const describe = ({ leaderEpoch, epochs, ...rest }: typeof before) => {
+      const withRecords = epochs.filter(({ startOffset }) => startOffset < rest.logEndOffset)
+      return JSON.stringify(hasEpochBegun ? { ...rest, withRecords } : { ...rest, leaderEpoch, epochs })
+    }
+    const [was, is] = [describe(before), describe(whatMoves(log))]
+    demand(is === was, () => `${model.name} is not the same after a move: ${was} before, ${is} now`)
   }
 
   /** Occasionally sets a preferred log directory for a log that is about to be created. */
@@ -62,7 +67,7 @@ async function isMoving(run: StorageRun, { topicId, partition }: LogModel): Prom
   })
 }
 
-function whatMoves(log: PartitionLog): string {
+function whatMoves(log: PartitionLog) {
   const { logStartOffset, logEndOffset, highWatermark, lastStableOffset, leaderEpoch, epochs } = log
   const producers = log
     .producers()
@@ -72,5 +77,5 @@ function whatMoves(log: PartitionLog): string {
     })
     .sort((left, right) => left.producerId - right.producerId)
   const offsets = { logStartOffset, logEndOffset, highWatermark, lastStableOffset, leaderEpoch }
-  return JSON.stringify({ ...offsets, epochs, producers })
+  return { ...offsets, epochs: structuredClone(epochs), producers }
 }

@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { SeededRandom } from '@ottla/platform/simulated'
 import { LogManager, StorageError, synchronousCodecs } from '@ottla/storage'
 import { compareLog, readLog } from '../../checkers/log/log-comparison.ts'
@@ -299,13 +300,12 @@ export class StorageLives {
       .filter(({ message }) => !isLost || !message.startsWith('log truncated at its last valid batch before damage'))
     this.#errorsSeen = errors.length
     if (run.troubles.has('io') || run.troubles.has('sync')) return
-    const [line] = fresh
-    if (line === undefined) return
-    const isFullCopy = line.fields.kind === 'full' && String(line.fields.path).endsWith('-future')
-    if (run.troubles.has('full') && (FULL_DISK_ERRORS.has(line.message) || isFullCopy)) return
-    throw new Violation(`an error was logged: ${line.message} ${JSON.stringify(line.fields)}`, {
-      cause: line.fields.error,
-    })
+    for (const { message, fields } of fresh) {
+      const isFullCopy = fields.kind === 'full' && String(fields.path).endsWith('-future')
+      noteSituation('copy-of-log-meets-full-disk', isFullCopy)
+      if (run.troubles.has('full') && (FULL_DISK_ERRORS.has(message) || isFullCopy)) continue
+      throw new Violation(`an error was logged: ${message} ${JSON.stringify(fields)}`, { cause: fields.error })
+    }
   }
 
   /** Checks that no files are left over once delayed deletions and resumed moves have finished. */
