@@ -1,7 +1,7 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 import { MetadataError, type MetadataImage } from '@ottla/metadata'
 import { METADATA_BATCH_BYTES_MAX, type MetadataLoader, type MetadataQuorum } from '@ottla/metadata/log'
-import { AssertionError, type Clock, type Logger, type Metrics, type Random } from '@ottla/platform'
+import { AssertionError, type Clock, endsWithin, type Logger, type Metrics, minOf, type Random } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { AclIndex } from '../operations/acl-index.ts'
 import type { ControllerState, Operation } from '../operations/operation.ts'
@@ -24,6 +24,8 @@ export interface OperationRunnerOptions {
   readonly ignoresCase?: boolean | undefined
 }
 
+const PUBLISH_WAIT_MS_MIN = 1_000
+
 export interface RunOptions {
   /** The deadline on the monotonic clock. */
   readonly deadlineMs?: number | undefined
@@ -43,7 +45,8 @@ export interface RunOptions {
  *      latency determines how many operations share an fsync.
  *   3. `MetadataLoader` publishes the committed records, without delaying the next append.
  *   4. Only then are the responses sent. This includes operations that only read or that failed, because they may
- *      have seen changes of an earlier operation in the same group.
+ *      have seen changes of an earlier operation in the same group. If publishing takes half of the time until a
+ *      deadline, the responses no longer wait for it.
  *
  * Each group starts from the committed image, so nothing must be rolled back if an append fails.
  */
@@ -157,8 +160,13 @@ export class OperationRunner {
       this.#meter.commitLatencyMs.record(clock.monotonicMs() - appendedMs)
       countElections(this.#meter, prepared.image, prepared.delta)
     }
-    const published = loader.whenPublished()
-    this.#responding = this.#responding.then(() => published).then(() => group.end(end))
+    // Publishing creates this node's own logs. For thousands of them, callers must not time out on a committed change.
+    const deadlineMs = minOf(operations.map(({ deadlineMs }) => deadlineMs ?? Number.POSITIVE_INFINITY))
+    const waitMs = Math.max((deadlineMs - clock.monotonicMs()) / 2, PUBLISH_WAIT_MS_MIN)
+    const published = Number.isFinite(waitMs)
+      ? endsWithin(clock, waitMs, loader.whenPublished())
+      : loader.whenPublished()
+    this.#responding = this.#responding.then((): Promise<unknown> => published).then(() => group.end(end))
   }
 
   /** Rejects operations, but only after earlier operations have received their responses. */

@@ -6,7 +6,7 @@ export interface MetadataPublisher {
   /** The newest published image. */
   readonly image: MetadataImage
   /**
-   * Calls `listener` for each later image, in order. Publishing awaits the listener, so a metadata request gets its
+   * Calls `listener` for each later image, in order. Publishing awaits the listener, so a metadata request normally gets its
    * response only after every listener has acted on it, for example by creating the log of a new topic. Returns a
    * function that unsubscribes.
    */
