@@ -15,6 +15,7 @@ export {
 export {
   cutEpochs,
   epochRangeIn,
+  findSharedRange,
   isInLineage,
   type Lineage,
   parseEpochs,

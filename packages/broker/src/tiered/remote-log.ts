@@ -2,7 +2,7 @@ import type { Clock, Logger } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import { AbortAudit, type ClosedSegment, type PartitionLog } from '@ottla/storage'
 import {
-  epochRangeIn,
+  findSharedRange,
   type RemotePartition,
   type RemoteSegment,
   type SegmentFilter,
@@ -138,18 +138,7 @@ export class RemoteLog {
    * an offset in the same leader epoch are equal up to that offset, so only the last such offset matters.
    */
   matchingEndOf(segment: RemoteSegment): number {
-    const { epochs, logEndOffset } = this.log
-    // This replica, or the one that copied an empty segment, may have no leader epoch for a leading compaction gap.
-    const next = segment.sizeBytes === 0 && epochs.find(({ startOffset }) => startOffset === segment.endOffset + 1)
-    if (next && (next === epochs[0] || next.epoch === segment.epochs[0]?.epoch)) return next.startOffset
-    for (let at = segment.epochs.length - 1; at >= 0; at -= 1) {
-      const { epoch } = segment.epochs[at]!
-      const index = epochs.findIndex((entry) => entry.epoch === epoch)
-      if (index < 0) continue
-      const { first, last } = epochRangeIn(segment, epoch)!
-      const endOffset = Math.min(last + 1, epochs[index + 1]?.startOffset ?? logEndOffset)
-      if (endOffset > Math.max(first, epochs[index]!.startOffset)) return endOffset
-    }
-    return -1
+    const range = findSharedRange(segment, this.log.epochs, this.log.logEndOffset)
+    return range === undefined ? -1 : range.last + 1
   }
 }

@@ -45,6 +45,32 @@ export function epochRangeIn(segment: RemoteSegment, epoch: number): { first: nu
   }
 }
 
+/**
+ * Returns the offsets at which a segment has a log's records. A segment of a former leader may have others after them.
+ *
+ * A segment that compaction has emptied stands for the gap before the next batch. The log, or the replica that copied
+ * the segment, may have no leader epoch for that gap, so the epoch of the next batch decides.
+ */
+export function findSharedRange(
+  segment: RemoteSegment,
+  epochs: readonly EpochEntry[],
+  logEndOffset = Number.POSITIVE_INFINITY,
+): { first: number; last: number } | undefined {
+  const next = segment.sizeBytes === 0 && epochs.find(({ startOffset }) => startOffset === segment.endOffset + 1)
+  if (next && (next === epochs[0] || next.epoch === segment.epochs[0]?.epoch))
+    return { first: segment.startOffset, last: segment.endOffset }
+  let found: { first: number; last: number } | undefined
+  for (const { epoch } of segment.epochs) {
+    const index = epochs.findIndex((entry) => entry.epoch === epoch)
+    if (index < 0) continue
+    const own = epochRangeIn(segment, epoch)!
+    const first = Math.max(own.first, epochs[index]!.startOffset)
+    const last = Math.min(own.last, (epochs[index + 1]?.startOffset ?? logEndOffset) - 1)
+    if (first <= last) found = { first: found?.first ?? first, last }
+  }
+  return found
+}
+
 /** Parses the leader epoch checkpoint that is stored with a segment. */
 export function parseEpochs(bytes: Uint8Array, key: string): EpochEntry[] {
   const { rows, damage } = epochCheckpointLines(new TextDecoder().decode(bytes))

@@ -3,7 +3,7 @@ import { type EpochEntry, inParallel } from '@ottla/storage'
 import { hasKind } from '../errors.ts'
 import { formatFileName, type SegmentName } from '../layouts/layout.ts'
 import { type PartitionInfo, parsePartitionInfo, partitionInfoKey } from '../layouts/partition-info.ts'
-import { cutEpochs, epochRangeIn, parseEpochs } from '../metadata/lineage.ts'
+import { cutEpochs, findSharedRange, parseEpochs } from '../metadata/lineage.ts'
 import { RESTORED_BROKER_ID, type RemoteSegment, type TopicIdPartition } from '../metadata/remote-segment.ts'
 import type { RemoteStorage } from '../remote-storage.ts'
 
@@ -43,17 +43,17 @@ export async function planRestore(
   const highestEpoch = Math.max(lineage.at(-1)?.epoch ?? -1, info?.leaderEpochs.at(-1)?.epoch ?? -1)
   const savedStartOffset = info?.logStartOffset ?? 0
   const logStartOffset = Math.max(savedStartOffset, lineage[0]?.startOffset ?? 0)
-  const useful = stored
-    .flatMap((segment) => {
-      const range = rangeInLineage(segment, lineage)
-      return range === undefined || range.last < logStartOffset ? [] : [{ segment, ...range }]
-    })
+  const matching = stored.flatMap((segment) => {
+    const range = findSharedRange(segment, lineage)
+    return range === undefined ? [] : [{ segment, ...range }]
+  })
+  const useful = matching
+    .filter(({ last }) => last >= logStartOffset)
     .sort((a, b) => a.first - b.first || a.last - b.last || (a.segment.id < b.segment.id ? -1 : 1))
 
   // A cluster that is restored from a file backup uses offsets and leader epochs again.
-  const lastIn = (segment: RemoteSegment, epochs: readonly EpochEntry[]) => rangeInLineage(segment, epochs)?.last ?? -1
+  const lastIn = (segment: RemoteSegment, epochs: readonly EpochEntry[]) => findSharedRange(segment, epochs)?.last ?? -1
   const isOutranked = (segment: RemoteSegment) =>
-    segment.sizeBytes > 0 &&
     lastIn(segment, info?.leaderEpochs ?? []) > Math.max(lastIn(segment, lineage), logStartOffset - 1)
   const contradicted = stored.find(isOutranked) ?? (await findContradicted(storage, useful))
   if (contradicted !== undefined) damage.push(`the segments near offset ${contradicted.startOffset} ${TWO_HISTORIES}`)
@@ -81,9 +81,9 @@ export async function planRestore(
     savedStartOffset < startOffset &&
     (await hasNoRecordBefore(storage, segments[0], startOffset))
   ) {
-    const empty = stored.find((one) => one.sizeBytes === 0 && one.endOffset + 1 === startOffset)
-    if (empty !== undefined && empty.startOffset < segments[0].startOffset)
-      segments.unshift({ ...empty, brokerId: RESTORED_BROKER_ID })
+    const gap = matching.find(({ last }) => last + 1 === startOffset)?.segment
+    if (gap !== undefined && gap.startOffset < segments[0].startOffset)
+      segments.unshift({ ...gap, brokerId: RESTORED_BROKER_ID })
     startOffset = Math.max(savedStartOffset, segments[0].startOffset)
   }
   return { partition, info, startOffset, endOffset, epochs, highestEpoch, segments, gaps, damage }
@@ -172,21 +172,4 @@ async function findLineage(storage: RemoteStorage, stored: readonly RemoteSegmen
     if ((lastEpochOf(segment) - lastEpochOf(newest) || segment.endOffset - newest.endOffset) > 0) newest = segment
   }
   return parseEpochs(await storage.fetchIndex(newest, 'leaderEpoch'), formatFileName(newest))
-}
-
-/** Returns the offsets at which a segment has the lineage's records. A segment of a former leader may have others after them. */
-function rangeInLineage(
-  segment: RemoteSegment,
-  lineage: readonly EpochEntry[],
-): { first: number; last: number } | undefined {
-  let found: { first: number; last: number } | undefined
-  for (const { epoch } of segment.epochs) {
-    const index = lineage.findIndex((entry) => entry.epoch === epoch)
-    if (index < 0) continue
-    const own = epochRangeIn(segment, epoch)!
-    const first = Math.max(own.first, lineage[index]!.startOffset)
-    const last = Math.min(own.last, (lineage[index + 1]?.startOffset ?? Number.POSITIVE_INFINITY) - 1)
-    if (first <= last) found = { first: found?.first ?? first, last }
-  }
-  return found
 }
