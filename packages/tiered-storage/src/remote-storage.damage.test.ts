@@ -225,7 +225,7 @@ it('does not take an outage for damage or for a missing object', async () => {
   await expect(planRestore(storage, orders, [segment])).rejects.toBe(outage)
   const remove = vi.spyOn(objects, 'delete').mockResolvedValueOnce().mockRejectedValueOnce(outage)
   await expect(storage.deleteSegment(segment)).rejects.toBe(outage)
-  expect(remove).toHaveBeenCalledTimes(6)
+  expect(remove).toHaveBeenCalledTimes(7)
 })
 
 it.each([
@@ -443,4 +443,24 @@ it.each([
   const plan = await planRestore(storage, orders, names)
   expect(plan).toMatchObject({ startOffset, endOffset: 16, epochs, gaps: [], damage: [] })
   expect(plan.segments.map(({ id }) => id)).toEqual(names.map(({ id }) => id))
+})
+
+it.each([
+  ['an empty first segment', 0, '0\n1\n2 0\n'],
+  ['an empty segment before the first leader epoch', 0, '0\n1\n2 10\n'],
+  ['a segment that ends in a gap', 5, '0\n1\n2 0\n'],
+])("does not take %s for lost records in LocalTieredStorage's layout", async (_, recordCount, epochs) => {
+  const storage = await openTestStorage(LOCAL)
+  const [first, second] = [testSegment(0, Math.max(recordCount - 1, 0)), testSegment(10, 15)]
+  const none = new Uint8Array(0)
+  const gap = { ...first.segment, endOffset: 9, ...(recordCount === 0 && { sizeBytes: 0 }) }
+  const leaderEpochs = Buffer.from(epochs)
+  await storage.copySegment(gap, { ...first.data, offsetIndex: none, leaderEpochs, endsInGap: true })
+  await storage.copySegment(second.segment, { ...second.data, leaderEpochs })
+  const plan = await planRestore(storage, orders, [gap, second.segment])
+  expect(plan).toMatchObject({ startOffset: 0, endOffset: 16, gaps: [], damage: [] })
+  await storage.objects.put(storage.layout.keysOf(gap)[1], Buffer.from('nine'))
+  expect((await planRestore(storage, orders, [gap, second.segment])).damage).toHaveLength(1)
+  await storage.deleteSegment(gap)
+  await expect(storage.objects.get(storage.layout.keysOf(gap)[1])).rejects.toMatchObject({ kind: 'not-found' })
 })

@@ -25,6 +25,8 @@ export interface ClosedSegment {
 export interface SegmentContents extends ClosedSegment {
   /** The maximum record timestamp, or the file's modification time if no record has one. */
   readonly maxTimestampMs: number
+  /** Whether compaction has removed the last offsets of the segment, or all of them. */
+  readonly endsInGap: boolean
   /** The leader epochs within the segment. The first starts at the segment's base, or at the log start if later. */
   readonly epochs: readonly EpochEntry[]
   /** Reads the `.log` file. Rejects once the segment has left the log. */
@@ -79,10 +81,12 @@ export async function readContents(state: LogState, closed: ClosedSegment): Prom
   )
   indexes.startEmpty()
   let maxTimestampMs = -1
+  let nextOffset = baseOffset
   const seen = new SeenAborts()
   const damage = await findDamage(segment, { sizeBytes, endOffset, verifyCrc: true }, (batch, position) => {
     indexes.plan(batch, position)
     seen.add(batch)
+    nextOffset = batch.lastOffset + 1
     maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp)
   })
   if (damage !== undefined) throw state.damage.suspect(segment, damage.detail)
@@ -95,6 +99,7 @@ export async function readContents(state: LogState, closed: ClosedSegment): Prom
   const first = lineage.findLastIndex(({ startOffset }) => startOffset <= baseOffset)
   return {
     ...closed,
+    endsInGap: nextOffset < endOffset,
     maxTimestampMs: Math.min(Math.floor(maxTimestampMs), Number.MAX_SAFE_INTEGER),
     epochs: lineage
       .slice(Math.max(first, 0))

@@ -18,6 +18,8 @@ export interface SegmentData {
   /** A leader epoch checkpoint with the epochs from the log start offset to the end of the segment. */
   readonly leaderEpochs: Uint8Array
   readonly transactionIndex?: Uint8Array | undefined
+  /** Whether no record has the segment's end offset, so that the log file does not show that offset. */
+  readonly endsInGap?: boolean
 }
 
 /** The fields of a segment that determine the keys of its objects. */

@@ -27,6 +27,8 @@ const SUFFIXES: Readonly<Record<IndexKind, string>> = {
   leaderEpoch: '.leader_epoch_checkpoint',
   transaction: '.txnindex',
 }
+/** Ottla's addition: the end offset of a segment that ends in a gap. A restore would take that gap for lost records. */
+const END_SUFFIX = '.end'
 const KEY = /^(?<topic>[\w.-]+)-(?<partition>\d+)-(?<topicId>[\w-]{22})\/(?<offset>\d{20})-(?<id>[\w-]{22})\.[\w.]+$/
 
 /** The layout of Kafka's `LocalTieredStorage`: the files of a segment, unchanged, each as an object. */
@@ -46,6 +48,8 @@ export class LocalLayout implements Layout {
       const index = indexes[kind]
       if (index !== undefined) await this.#objects.put(stem + SUFFIXES[kind], index, signal)
     }
+    if (data.endsInGap === true)
+      await this.#objects.put(stem + END_SUFFIX, new TextEncoder().encode(`${segment.endOffset}\n`), signal)
     // The log comes last, so that a restore can take its presence as proof of a complete copy.
     await this.#objects.put(`${stem}.log`, readPieces(data, segment.sizeBytes, COPY_PIECE_BYTES), signal)
     return null
@@ -63,11 +67,12 @@ export class LocalLayout implements Layout {
   }
 
   keysOf(segment: SegmentName): string[] {
-    return ['.log', ...Object.values(SUFFIXES)].map((suffix) => this.#stemOf(segment) + suffix)
+    return ['.log', END_SUFFIX, ...Object.values(SUFFIXES)].map((suffix) => this.#stemOf(segment) + suffix)
   }
 
   async expectedObjects(segment: RemoteSegment): Promise<{ key: string; sizeBytes?: number }[]> {
-    const [log, ...indexes] = this.keysOf(segment).filter((key) => !key.endsWith(SUFFIXES.transaction))
+    const isOptional = (key: string) => key.endsWith(SUFFIXES.transaction) || key.endsWith(END_SUFFIX)
+    const [log, ...indexes] = this.keysOf(segment).filter((key) => !isOptional(key))
     return [{ key: log!, sizeBytes: segment.sizeBytes }, ...indexes.map((key) => ({ key }))]
   }
 
@@ -80,13 +85,17 @@ export class LocalLayout implements Layout {
     return this.prefix + ROOT + (topic === undefined ? '' : `${topic}-`)
   }
 
-  /** This layout has no manifest, so the end offset is that of the last record, even if compaction left a gap after it. */
+  /** This layout has no manifest, so the end offset is that of the last record unless it has an object of its own. */
   async describe(name: SegmentName): Promise<RemoteSegment> {
     const { partition, startOffset, id } = name
     const stem = this.#stemOf(name)
     const key = `${stem}.log`
     let log: { sizeBytes: number; modifiedMs: number } | undefined
-    for await (const entry of this.#objects.list(key)) if (entry.key === key) log = entry
+    let hasEnd = false
+    for await (const entry of this.#objects.list(stem)) {
+      if (entry.key === key) log = entry
+      hasEnd ||= entry.key === stem + END_SUFFIX
+    }
     if (log === undefined) throw missingObject(key)
     const read = (kind: IndexKind) => this.#objects.get(stem + SUFFIXES[kind])
     await read('producerSnapshot')
@@ -100,6 +109,13 @@ export class LocalLayout implements Layout {
       maxTimestampMs = Math.max(maxTimestampMs, tail.view.maxTimestamp)
     }
     if (tail.tornBytes > 0) throw corruptObject(key, 'it ends in the middle of a batch')
+    if (hasEnd) {
+      const stored = Number(
+        /^\d+(?=\n$)/.exec(new TextDecoder().decode(await this.#objects.get(stem + END_SUFFIX)))?.[0],
+      )
+      if (!(stored >= endOffset)) throw corruptObject(stem + END_SUFFIX, `it is not an offset of at least ${endOffset}`)
+      endOffset = stored
+    }
     const epochs = cutEpochs(
       parseEpochs(await read('leaderEpoch'), stem + SUFFIXES.leaderEpoch),
       startOffset,

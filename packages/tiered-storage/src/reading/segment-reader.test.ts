@@ -18,7 +18,7 @@ async function setUp(valueBytes = 50, settings = {}) {
   const { segment, data, log } = testSegment(0, 299, { valueBytes })
   await world.run(() => storage.copySegment(segment, data))
   const get = vi.spyOn(objects, 'get')
-  const [stored, index] = storage.layout.keysOf(segment).map((key) => objects.objects.get(key)?.bytes)
+  const [stored, , index] = storage.layout.keysOf(segment).map((key) => objects.objects.get(key)?.bytes)
   return {
     world,
     storage,
