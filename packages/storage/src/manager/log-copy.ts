@@ -7,6 +7,7 @@ import { StorageError, storageErrorOf } from '../errors.ts'
 import { writePartitionMetadata } from '../files/identity-files.ts'
 import { PartitionLog } from '../partition/partition-log.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
+import { syncedEndOf } from '../recovery/recovery-plan.ts'
 import type { LogDirectoryState } from './log-directory.ts'
 
 const CHUNK_BYTES = 1024 * 1024
@@ -74,7 +75,7 @@ export class LogCopy {
   async reopen(): Promise<void> {
     const { disk, logger } = this.#environment
     const { topic, partition } = this.#log
-    const { recoveryPoint } = this.#target.checkpointed(topic, partition)
+    const recoveryPoint = syncedEndOf(this.#target.checkpointed(topic, partition))
     try {
       await this.#open({ wasCleanShutdown: false, recoveryPoint })
       return
@@ -216,6 +217,7 @@ export class LogCopy {
       },
       ...found,
       logStartOffset: 0,
+      logStartWriter: 'unknown',
       highWatermark: 0,
     })
     this.#target.copies.add(this.#future)

@@ -27,8 +27,9 @@ import {
   writeCleanShutdownMark,
   writeMetaProperties,
 } from '../files/identity-files.ts'
-import type { OpenLogOptions, PartitionLog } from '../partition/partition-log.ts'
+import type { PartitionLog } from '../partition/partition-log.ts'
 import { partitionKey } from '../partition-key.ts'
+import type { Checkpoints } from '../recovery/recovery-plan.ts'
 
 export interface ClaimOptions {
   readonly disk: Disk
@@ -162,20 +163,8 @@ function checkOwner(
   }
 }
 
-/** A log's state at the last shutdown, according to its log directory's checkpoints. */
-export type CheckpointedLog = Pick<
-  OpenLogOptions,
-  | 'wasCleanShutdown'
-  | 'recoveryPoint'
-  | 'isRecoveryPointLost'
-  | 'logStartOffset'
-  | 'isLogStartLost'
-  | 'isLogStartDoubted'
-  | 'highWatermark'
->
-
 /** The checkpointed state of a newly created log. */
-export const NEW_LOG: CheckpointedLog = Object.freeze({
+export const NEW_LOG: Checkpoints = Object.freeze({
   wasCleanShutdown: true,
   recoveryPoint: 0,
   logStartOffset: 0,
@@ -189,7 +178,7 @@ export class LogDirectoryState {
   /** The broker epoch from the clean shutdown marker, or undefined if there was no marker. */
   readonly previousBrokerEpoch: number | undefined
   /** Returns a log's checkpointed offsets as they were at startup. */
-  readonly checkpointed: (topic: string, partition: number) => CheckpointedLog
+  readonly checkpointed: (topic: string, partition: number) => Checkpoints
   readonly logs = new Set<PartitionLog>()
   /** The future replicas that are being copied to this directory. */
   readonly copies = new Set<PartitionLog>()
@@ -252,16 +241,17 @@ export class LogDirectoryState {
     this.id = identity.id
     this.previousBrokerEpoch = identity.previousBrokerEpoch
     this.#properties = identity.properties
-    const isLogStartDoubted = !this.requires('tiered-storage')
+    const logStartWriter = this.requires('tiered-storage') ? 'tiering' : 'unknown'
     const { recoveryPoints, logStartOffsets, highWatermarks } = found
     this.checkpointed = (topic, partition) => ({
       wasCleanShutdown: this.wasCleanShutdown,
-      recoveryPoint: offsetIn(recoveryPoints, topic, partition),
       // The metadata log has no entry, and never a gap.
-      isRecoveryPointLost: recoveryPoints === LOST_CHECKPOINT && topic !== METADATA_TOPIC,
-      logStartOffset: offsetIn(logStartOffsets, topic, partition),
-      isLogStartLost: logStartOffsets === LOST_CHECKPOINT,
-      isLogStartDoubted,
+      recoveryPoint:
+        recoveryPoints === LOST_CHECKPOINT && topic !== METADATA_TOPIC
+          ? 'lost'
+          : offsetIn(recoveryPoints, topic, partition),
+      logStartOffset: logStartOffsets === LOST_CHECKPOINT ? 'lost' : offsetIn(logStartOffsets, topic, partition),
+      logStartWriter,
       highWatermark: offsetIn(highWatermarks, topic, partition),
     })
     this.recoveryPoints = this.#checkpoint(

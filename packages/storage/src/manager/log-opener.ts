@@ -17,8 +17,9 @@ import {
 import { readPartitionMetadata, syncPartitionMetadata, writePartitionMetadata } from '../files/identity-files.ts'
 import { PartitionLog } from '../partition/partition-log.ts'
 import { partitionKey } from '../partition-key.ts'
+import type { Checkpoints } from '../recovery/recovery-plan.ts'
 import type { BackgroundWork } from './background-work.ts'
-import { type CheckpointedLog, type LogDirectoryState, NEW_LOG } from './log-directory.ts'
+import { type LogDirectoryState, NEW_LOG } from './log-directory.ts'
 import type { NodeLogs } from './node-logs.ts'
 import { listSupersededMarkers, supersededMarkerName } from './superseded-logs.ts'
 
@@ -141,7 +142,7 @@ export class LogOpener {
   #openIn(
     directory: LogDirectoryState,
     identity: LogIdentity,
-    found: CheckpointedLog & { isIncomplete?: boolean },
+    found: Checkpoints & { isIncomplete?: boolean },
   ): Promise<PartitionLog> {
     const { topic, topicId, partition, config } = identity
     const path = directory.pathOf(partitionFolderName(topic, partition))
@@ -160,7 +161,7 @@ export class LogOpener {
       // The metadata log has no checkpoint entries, so it is recovered in full after an unclean shutdown.
       ...found,
       // Never truncate the metadata log at corruption, because all other logs depend on its records.
-      isRotRefused: topic === METADATA_TOPIC,
+      onDamage: topic === METADATA_TOPIC ? 'reject' : 'truncate',
     })
   }
 

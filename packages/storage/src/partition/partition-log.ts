@@ -13,7 +13,9 @@ import { LeaderEpochs } from '../indexes/leader-epochs.ts'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import type { ProducerEntry } from '../producers/producer-state.ts'
 import type { VerifiedProducer } from '../producers/verification-guards.ts'
+import type { LoadOptions } from '../recovery/found-log.ts'
 import { loadLog } from '../recovery/log-loader.ts'
+import { syncedEndOf } from '../recovery/recovery-plan.ts'
 import { TruncatedRecords } from '../recovery/truncated-records.ts'
 import { abortedIn } from './aborted-transactions.ts'
 import { AppendQueue } from './append-queue.ts'
@@ -44,34 +46,10 @@ import {
   truncateTo,
 } from './truncation.ts'
 
-export interface OpenLogOptions {
-  readonly topic: string
-  readonly partition: number
+export interface OpenLogOptions extends LoadOptions {
   readonly topicId: Uuid
-  /** The partition directory. `directory` is the log directory that contains it. */
-  readonly path: string
-  readonly directory: string
-  readonly config: LogConfig
-  readonly wasCleanShutdown: boolean
-  /**
-   * The checkpointed recovery point. Like `logStartOffset` and `highWatermark`, it is 0 if there is no checkpoint
-   * entry.
-   */
-  readonly recoveryPoint: number
-  readonly logStartOffset: number
-  readonly highWatermark: number
-  /** Whether the log start offset checkpoint was lost. `LoadOptions` documents this option and the next three. */
-  readonly isLogStartLost?: boolean
-  readonly isRecoveryPointLost?: boolean
-  readonly isLogStartDoubted?: boolean
-  readonly isRotRefused?: boolean
   /** Whether this is the copy from an unfinished move, which may lack committed records. */
   readonly isIncomplete?: boolean
-  /**
-   * Makes the partition directory, its entries and its topic ID durable. If provided, an empty log defers that until
-   * its first write, so thousands of empty partitions can be created, recovered and closed without an fsync.
-   */
-  readonly syncFolder?: () => Promise<void>
 }
 
 /**
@@ -115,7 +93,7 @@ export class PartitionLog {
       // Persist the indexes that recovery rebuilt, so that another crash does not repeat the work.
       if (!options.wasCleanShutdown) log.#flushInBackground()
       // The next checkpoint must be above the gaps that recovery has kept.
-      if (options.isRecoveryPointLost === true && !options.wasCleanShutdown) {
+      if (options.recoveryPoint === 'lost' && !options.wasCleanShutdown) {
         log.#flushInBackground(log.#flusher.flush())
         await log.#flusher.idle()
       }
@@ -132,7 +110,7 @@ export class PartitionLog {
     this.#environment = environment
     this.#state = state
     this.#uncertainEndOffset = options.wasCleanShutdown ? 0 : state.logEndOffset
-    this.hasLostRecords = options.isIncomplete === true || state.logEndOffset < options.recoveryPoint
+    this.hasLostRecords = options.isIncomplete === true || state.logEndOffset < syncedEndOf(options)
     // Recovery has removed synced records, which the other replicas may have compacted since.
     if (this.hasLostRecords) this.markOutdated()
     this.#flusher = new LogFlusher(state)

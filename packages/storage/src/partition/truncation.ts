@@ -5,9 +5,10 @@ import { joinPath, LEADER_EPOCH_CHECKPOINT, parseSegmentFileName, segmentFileNam
 import { preallocatedBytes } from '../files/preallocation.ts'
 import { LeaderEpochs } from '../indexes/leader-epochs.ts'
 import { decodeProducerSnapshot, syncProducerSnapshot } from '../producers/producer-snapshot.ts'
+import { createSegment } from '../recovery/found-log.ts'
 import { abortedInSegment, loadProducers } from '../recovery/producer-recovery.ts'
 import type { TruncatedRecords } from '../recovery/truncated-records.ts'
-import { randomJitterMs, Segment } from '../segment/segment.ts'
+import type { Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
 import { removeFiles } from './segment-removal.ts'
 
@@ -221,17 +222,6 @@ async function removeSnapshotsAbove(state: LogState, offset: number): Promise<nu
   return kept
 }
 
-function newSegment({ environment, path, config }: LogState, baseOffset: number, sizeBytes: number): Segment {
-  return new Segment({
-    disk: environment.disk,
-    files: environment.files,
-    loadedIndexes: environment.loadedIndexes,
-    folder: path,
-    baseOffset,
-    sizeBytes,
-    createdMs: environment.clock.now(),
-    indexIntervalBytes: config.indexIntervalBytes,
-    jitterMs: randomJitterMs(environment.random, config),
-    logger: environment.logger,
-  })
+function newSegment(state: LogState, baseOffset: number, sizeBytes: number): Segment {
+  return createSegment(state.environment, state, { baseOffset, sizeBytes, createdMs: state.environment.clock.now() })
 }

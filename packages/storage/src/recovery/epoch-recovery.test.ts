@@ -44,7 +44,7 @@ test.each([5, 8, 13])('infers a lost log start offset of %i from the epochs, unl
   withLog(start, async (node) => {
     // A log start offset at the start of an epoch cannot be inferred, because the leader epochs then look the same as
     // if no records had been deleted.
-    expect((await open(node, { isLogStartLost: true })).logStartOffset).toBe(start === 8 ? 0 : start)
+    expect((await open(node, { logStartOffset: 'lost' })).logStartOffset).toBe(start === 8 ? 0 : start)
     expect((await open(node)).logStartOffset).toBe(0)
   }),
 )
@@ -52,6 +52,6 @@ test.each([5, 8, 13])('infers a lost log start offset of %i from the epochs, unl
 test('starts at the first segment if both the epochs and the log start offset are lost', () =>
   withLog(5, async (node) => {
     await node.platform.disk.remove(checkpoint)
-    const log = await open(node, { isLogStartLost: true })
+    const log = await open(node, { logStartOffset: 'lost' })
     expect([log.logStartOffset, log.epochs]).toEqual([0, epochStarts])
   }))

@@ -390,7 +390,7 @@ describe('after an unclean shutdown', () => {
 })
 
 describe('a log that must not be truncated at corruption', () => {
-  const guarded = { ...unclean, isRotRefused: true }
+  const guarded = { ...unclean, onDamage: 'reject' as const }
   const contents = (node: SimulatedNode) =>
     [...node.disk.volume.files()].map(({ path }) => [path, node.disk.volume.content(path)])
 
@@ -434,7 +434,7 @@ describe('a log that must not be truncated at corruption', () => {
   test('is rejected after a clean shutdown, or if a snapshot extends beyond its end', () =>
     afterCleanStop(async (node) => {
       await overwrite(node, nameOf(72, 'log'), (bytes) => bytes.subarray(0, bytes.length - 5))
-      await expect(open(node, { isRotRefused: true })).rejects.toThrow('the last shutdown was clean')
+      await expect(open(node, { onDamage: 'reject' as const })).rejects.toThrow('the last shutdown was clean')
       await overwriteNew(node, `${folder}/00000000000000000078-0000000000.checkpoint`)
       const before = contents(node)
       await expect(open(node, guarded)).rejects.toThrow('a snapshot shows that it had records up to offset 78')

@@ -63,7 +63,7 @@ const open = (node: SimulatedNode, wasCleanShutdown: boolean): Promise<Partition
   openTestLog(testEnvironment(node.platform, { recentBytesMax: 0 }), {
     config: small,
     wasCleanShutdown,
-    isRotRefused: true,
+    onDamage: 'reject' as const,
   })
 
 async function start(node: SimulatedNode, wasCleanShutdown: boolean): Promise<PartitionLog> {
