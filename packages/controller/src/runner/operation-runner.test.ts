@@ -325,6 +325,6 @@ it('responds to a committed change before its deadline, even if publishing takes
   const { world, publisher, runner } = await setUp()
   publisher.subscribe(() => world.sleep(60_000))
   await world.run(() => runner.run('slow', finalise('a'), { deadlineMs: 30_000 }))
-  expect(world.nowMs).toBeGreaterThan(10_000)
-  expect(world.nowMs).toBeLessThan(20_000)
+  expect(world.nowMs).toBeGreaterThan(20_000)
+  expect(world.nowMs).toBeLessThan(25_000)
 })

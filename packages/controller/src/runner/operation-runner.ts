@@ -24,6 +24,7 @@ export interface OperationRunnerOptions {
   readonly ignoresCase?: boolean | undefined
 }
 
+const PUBLISH_WAIT_SHARE = 0.75
 const PUBLISH_WAIT_MS_MIN = 1_000
 
 export interface RunOptions {
@@ -45,7 +46,7 @@ export interface RunOptions {
  *      latency determines how many operations share an fsync.
  *   3. `MetadataLoader` publishes the committed records, without delaying the next append.
  *   4. Only then are the responses sent. This includes operations that only read or that failed, because they may
- *      have seen changes of an earlier operation in the same group. If publishing takes half of the time until a
+ *      have seen changes of an earlier operation in the same group. If publishing takes most of the time until a
  *      deadline, the responses no longer wait for it.
  *
  * Each group starts from the committed image, so nothing must be rolled back if an append fails.
@@ -162,7 +163,7 @@ export class OperationRunner {
     }
     // Publishing creates this node's own logs. For thousands of them, callers must not time out on a committed change.
     const deadlineMs = minOf(operations.map(({ deadlineMs }) => deadlineMs ?? Number.POSITIVE_INFINITY))
-    const waitMs = Math.max((deadlineMs - clock.monotonicMs()) / 2, PUBLISH_WAIT_MS_MIN)
+    const waitMs = Math.max((deadlineMs - clock.monotonicMs()) * PUBLISH_WAIT_SHARE, PUBLISH_WAIT_MS_MIN)
     const published = Number.isFinite(waitMs)
       ? endsWithin(clock, waitMs, loader.whenPublished())
       : loader.whenPublished()
