@@ -2,20 +2,22 @@ import { parseRestoreSource, type RestoreSource } from '@ottla/broker-config'
 import type { LinkedTopicImage, PartitionImage } from '@ottla/metadata'
 import { assert, type Clock, type SharedMemory } from '@ottla/platform'
 import type { ErrorName, Uuid } from '@ottla/protocol'
-import type { Precheck } from '@ottla/storage'
-import {
-  type AppendOrigin,
-  type AppendResult,
-  type PartitionLog,
-  type ReadLimit,
-  type ReadOptions,
+import type {
+  AppendOrigin,
+  AppendResult,
+  PartitionLog,
+  Precheck,
+  ReadLimit,
+  ReadOptions,
   ReadResult,
 } from '@ottla/storage'
 import { DeleteWaits } from './delete-waits.ts'
+import { DiskWaits } from './disk-waits.ts'
 import { failedProduce } from './failed-produce.ts'
 import { type BrokerStates, type IsrProposal, LeaderState } from './leader-state.ts'
 import { resultOfLinkedWrite } from './linked-writes.ts'
 import { ProduceWaits } from './produce-waits.ts'
+import { nextRole, type ReplicaRole, type RoleEvent } from './replica-role.ts'
 import type { DeleteRecordsResult, ProduceResult } from './replicas.ts'
 import { isThrottled } from './replication-quota.ts'
 
@@ -80,20 +82,14 @@ export class Partition {
   readonly #inSync: InSyncReplicas
   #image: PartitionImage
   #settings: PartitionSettings
-  /** The leader state, or `undefined` if this replica is not the leader. */
-  #leading: LeaderState | undefined
-  #isGone = false
+  /** Only `#onEvent` changes it. */
+  #role: ReplicaRole = { name: 'follower', isCopyCaughtUp: false }
   #failedWrite: { readonly message: string; readonly atMs: number; readonly logEndOffset: number } | undefined
-  #awaitsRestore = false
-  /** Whether a log that is being copied again has reached its leader's high watermark. */
-  #isCopyCaughtUp = false
   /** Fetches that wait for the high watermark or the last stable offset to advance. */
   readonly #consumers = new Set<PartitionWatcher>()
   /** Fetches that wait for the log end offset to advance. */
   readonly #followers = new Set<PartitionWatcher>()
-  /** The appends and reads that wait for the disk. Appends mostly end in order, so they need no costly `Set`. */
-  readonly #appends: { resolve: ((result: ProduceResult) => void) | undefined }[] = []
-  readonly #reads = new Set<(result: ReadResult) => void>()
+  readonly #diskWaits: DiskWaits
   readonly #produceWaits: ProduceWaits
   readonly #deleteWaits: DeleteWaits
   /** The bytes above the high watermark. */
@@ -116,6 +112,7 @@ export class Partition {
     this.#clock = options.clock
     this.#inSync = options.inSync
     this.#produceWaits = new ProduceWaits(options.clock, (result) => this.#replicated(result))
+    this.#diskWaits = new DiskWaits(options.log)
     this.#deleteWaits = new DeleteWaits(options.clock)
     this.#image = options.image
     this.#settings = options.settings
@@ -123,7 +120,11 @@ export class Partition {
   }
 
   get isLeader(): boolean {
-    return this.#leading !== undefined
+    return this.#role.name === 'leader'
+  }
+
+  get #leading(): LeaderState | undefined {
+    return this.#role.name === 'leader' ? this.#role.state : undefined
   }
 
   /** Whether this replica leads and can serve requests: it has not been removed, and its log is online. */
@@ -141,19 +142,13 @@ export class Partition {
     return this.#settings.remoteLogRestoreTakeover === true
   }
 
-  /**
-   * Whether this replica is elected, but does not lead until `finishRestore`. Its log is empty, so as a leader it would
-   * accept records at old offsets and would delete the old topic's remote segments as obsolete.
-   */
+  /** Whether this replica is elected, but does not lead until `finishRestore`. */
   get awaitsRestore(): boolean {
-    return this.#awaitsRestore && !this.#isGone
+    return this.#role.name === 'restoring'
   }
 
   finishRestore(): void {
-    if (!this.awaitsRestore) return
-    this.#awaitsRestore = false
-    this.#lead(this.#image)
-    this.#takeRole()
+    this.#onEvent('restore-finished')
   }
 
   get image(): PartitionImage {
@@ -208,8 +203,8 @@ export class Partition {
   update(image: PartitionImage): void {
     const before = this.#image
     this.#image = image
-    this.#takeRole()
     this.#finishCopy()
+    this.#takeRole()
     // A new leader always has a new epoch.
     if (before.leaderEpoch !== image.leaderEpoch) this.#notifyChange()
   }
@@ -221,7 +216,7 @@ export class Partition {
 
   /** Marks the replica as removed, because the topic was deleted or the replica was reassigned. */
   leave(): void {
-    this.#isGone = true
+    this.#onEvent('removed')
     this.#notifyChange()
   }
 
@@ -230,7 +225,7 @@ export class Partition {
    * With `mayUseFollower`, a follower may serve it too.
    */
   requestError(currentLeaderEpoch = -1, mayUseFollower = false): ErrorName | undefined {
-    if (this.#isGone) return 'UNKNOWN_TOPIC_OR_PARTITION'
+    if (this.#role.name === 'removed') return 'UNKNOWN_TOPIC_OR_PARTITION'
     if (this.log.failure !== undefined || this.log.isStalled) return 'KAFKA_STORAGE_ERROR'
     const { leaderEpoch } = this.#image
     if (currentLeaderEpoch !== -1 && currentLeaderEpoch !== leaderEpoch) {
@@ -274,13 +269,11 @@ export class Partition {
       precheck,
     })
     return new Promise((resolve, reject) => {
-      const waiting: { resolve: typeof resolve | undefined } = { resolve }
       // A coordinator must know the outcome of its write before it loads the log again.
-      if (origin === 'client') this.#appends.push(waiting)
+      const wait = origin === 'client' ? this.#diskWaits.addAppend(resolve) : undefined
       appending
         .then((result) => {
-          waiting.resolve = undefined
-          while (this.#appends.length > 0 && this.#appends[0]?.resolve === undefined) this.#appends.shift()
+          if (wait !== undefined) this.#diskWaits.endAppend(wait)
           if (result.errorName === 'KAFKA_STORAGE_ERROR') this.#onWriteFailed(result)
           if (result.errorName !== 'NONE') return resolve(result)
           if (!result.isDuplicate) this.#onAppended(result.lastOffset, sizeBytes)
@@ -340,23 +333,12 @@ export class Partition {
   }
 
   read(options: ReadOptions): Promise<ReadResult> {
-    return new Promise((resolve, reject) => {
-      this.#reads.add(resolve)
-      this.log
-        .read(options)
-        .then((result) => (this.#reads.delete(resolve) ? resolve(result) : result.release()), reject)
-    })
+    return this.#diskWaits.read(options)
   }
 
-  /**
-   * Called repeatedly while the log directory is stalled. A request that waits for it would hold its memory, and would
-   * block the later responses of its connection.
-   */
+  /** Called repeatedly while the log directory is stalled. */
   onStalled(): void {
-    // The write may still land, so the error must leave its outcome open.
-    for (const { resolve } of this.#appends.splice(0)) resolve?.(failedProduce('REQUEST_TIMED_OUT'))
-    for (const resolve of this.#reads) resolve(new ReadResult(this.log, { errorName: 'KAFKA_STORAGE_ERROR' }))
-    this.#reads.clear()
+    this.#diskWaits.failAll()
     this.#resign(1)
   }
 
@@ -423,7 +405,7 @@ export class Partition {
 
   /** Whether an ISR proposal is still pending, that is, no metadata with a newer partition epoch has arrived. */
   isOpen(proposal: IsrProposal): boolean {
-    return !this.#isGone && this.#leading?.proposal === proposal
+    return this.#leading?.proposal === proposal
   }
 
   /**
@@ -455,13 +437,14 @@ export class Partition {
     this.#uncommittedBytes += sizeBytes
     this.#moveHighWatermark(highWatermark)
     log.incrementLogStartOffset(Math.min(logStartOffset, log.highWatermark))
-    this.#isCopyCaughtUp = log.isCopying && log.logEndOffset >= highWatermark
+    if (this.#role.name === 'follower') this.#role.isCopyCaughtUp = log.isCopying && log.logEndOffset >= highWatermark
     this.#finishCopy()
   }
 
   #finishCopy(): void {
-    if (!this.#isCopyCaughtUp || !this.#image.isr.includes(this.#brokerId)) return
-    this.#isCopyCaughtUp = false
+    const role = this.#role
+    if (role.name !== 'follower' || !role.isCopyCaughtUp || !this.#image.isr.includes(this.#brokerId)) return
+    role.isCopyCaughtUp = false
     this.log.finishCopy()
   }
 
@@ -480,35 +463,37 @@ export class Partition {
   }
 
   #takeRole(): void {
-    const image = this.#image
-    if (image.leader !== this.#brokerId) {
-      this.#leading = undefined
-      this.#awaitsRestore = false
-      return
-    }
+    if (this.#image.leader !== this.#brokerId) this.#onEvent('not-elected')
+    else this.#onEvent(this.#isBlankRestore ? 'elected-blank' : 'elected')
+  }
+
+  get #isBlankRestore(): boolean {
     const { logEndOffset, retainedStartOffset, epochs, config } = this.log
     // A follower moves to its leader's log start offset before it learns of the remote records, and a crash during a
     // restore leaves the same state. Such a log is as empty as one at offset 0.
     const isBlank = logEndOffset === 0 || (logEndOffset === retainedStartOffset && epochs.length === 0)
-    this.#awaitsRestore ||= !this.isLeader && isBlank && config.tiering !== undefined && this.restoredFrom !== undefined
-    if (this.#awaitsRestore) return
-    if (this.#leading?.leaderEpoch === image.leaderEpoch) this.#leading.update(image)
-    else this.#lead(image)
-    assert(this.#leading !== undefined, 'a partition that this broker leads has leader state')
-    this.#advanceHighWatermark(this.#leading)
+    return isBlank && config.tiering !== undefined && this.restoredFrom !== undefined
   }
 
-  #lead(image: PartitionImage): void {
+  #onEvent(event: RoleEvent): void {
+    const name = nextRole(this.#role.name, event)
+    if (name !== 'leader') {
+      if (name !== this.#role.name) this.#role = name === 'follower' ? { name, isCopyCaughtUp: false } : { name }
+      return
+    }
+    let state = this.#leading
+    if (state?.leaderEpoch === this.leaderEpoch) state.update(this.#image)
+    else {
+      state = this.#beginEpoch(this.#image)
+      this.#role = { name, state }
+    }
+    this.#advanceHighWatermark(state)
+  }
+
+  #beginEpoch(image: PartitionImage): LeaderState {
     const { log } = this
     const clock = this.#clock
     const { lagMaxMs } = this.#inSync
-    this.#leading = new LeaderState({
-      brokerId: this.#brokerId,
-      image,
-      brokers: this.#inSync,
-      nowMs: () => clock.monotonicMs(),
-      lagMaxMs,
-    })
     // Record the epoch even if it never gets a record, because followers and consumers ask for its end offset
     // (KIP-101).
     log.beginLeaderEpoch(image.leaderEpoch)
@@ -516,6 +501,8 @@ export class Partition {
     // they were never counted, so that consumers are notified when they commit. It must be 0 if the counted bytes have
     // since been truncated.
     this.#uncommittedBytes = log.logEndOffset > log.highWatermark ? Math.max(1, this.#uncommittedBytes) : 0
+    const nowMs = () => clock.monotonicMs()
+    return new LeaderState({ brokerId: this.#brokerId, image, brokers: this.#inSync, nowMs, lagMaxMs })
   }
 
   #onWriteFailed(result: AppendResult): void {
@@ -608,7 +595,7 @@ export class Partition {
 
   #whenReplicated(result: AppendResult, timeoutMs: number): ProduceResult | Promise<ProduceResult> {
     if (this.log.highWatermark > result.lastOffset) return this.#replicated(result)
-    if (this.#isGone || !this.isLeader) return failedProduce('NOT_LEADER_OR_FOLLOWER')
+    if (!this.isLeader) return failedProduce('NOT_LEADER_OR_FOLLOWER')
     return this.#produceWaits.add(result, timeoutMs)
   }
 
