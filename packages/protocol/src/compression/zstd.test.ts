@@ -114,3 +114,14 @@ test("the WebAssembly fallback and the native library read each other's output",
     expect(Buffer.compare(await reader!.decompress(await writer!.compress(bytes, 3)), bytes)).toBe(0)
   }
 })
+
+test('shares the WebAssembly library with another copy of this module', async () => {
+  const content = new TextEncoder().encode('order '.repeat(1_000))
+  const compressed = await zstdByWasm().compress(content, 3)
+  const path = './zstd.ts?copy'
+  const copy: { zstdByWasm: typeof zstdByWasm } = await import(path)
+  for (let count = 0; count < 20; count += 1) {
+    expect(await copy.zstdByWasm().decompress(compressed)).toEqual(content)
+    await new Promise(setImmediate)
+  }
+})

@@ -177,8 +177,10 @@ export function zstdByWasm(): NativeZstd {
   }
 }
 
+const STARTED = Symbol.for('ottla.zstd.started')
+
 interface WasmZstd {
-  init(): Promise<void>
+  readonly init: (() => Promise<void>) & { [STARTED]?: Promise<void> }
   compress(bytes: Uint8Array, level: number): Uint8Array
   /**
    * For a frame that declares no content size, allocates `defaultHeapSize` bytes of output, and fails if the content is
@@ -202,7 +204,10 @@ async function loadWasm(): Promise<void> {
   if (wasm !== undefined) return
   const library = withFallback(() => requireLibrary<WasmZstd | undefined>('@bokuweb/zstd-wasm'), undefined)
   if (library === undefined) throw new MissingZstdError()
-  await library.init()
+  // A second call would resolve at once, and later swap the library's memory under its callers. The promise is kept on the
+  // library, because a bundle such as @ottla/testing has its own copy of this module.
+  library.init[STARTED] ??= library.init()
+  await library.init[STARTED]
   wasm = library
 }
 
