@@ -102,6 +102,7 @@ export class NodeIncarnation {
       rename: (from, to) => this.#onDisk(() => disk.rename(from, to)),
       remove: (path) => this.#onDisk(() => disk.remove(path)),
       stat: (path) => this.#onDisk(() => disk.stat(path)),
+      ignoresCase: (path) => this.#onDisk(async () => (await disk.ignoresCase?.(path)) === true),
       syncDirectory: (path) => this.#onDisk(() => disk.syncDirectory(path)),
       space: (path) =>
         this.#onDisk(async () => {
