@@ -56,3 +56,17 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm test
+
+  smoke-test-on-windows:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 24]
+    runs-on: windows-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+      - run: node tools/workspace/try-platform.mjs here

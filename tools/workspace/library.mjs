@@ -12,7 +12,7 @@
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { dirname, join, posix, relative } from 'node:path'
+import { dirname, join, posix, relative, sep } from 'node:path'
 import { build, transform } from 'esbuild'
 import { buildCachedLibrary } from './cached-library.mjs'
 import { buildPrebundle, findPrebundle } from './prebundle.mjs'
@@ -84,7 +84,7 @@ const { outputFiles, metafile } = await build({
 })
 if (prebundled !== undefined) for (const { path, text } of await buildPrebundle(library)) write(path, text)
 for (const { path, text: built } of outputFiles) {
-  const text = built.replaceAll(CJS_FOLDER, relative(dirname(path), join(dist, 'cjs')))
+  const text = built.replaceAll(CJS_FOLDER, relative(dirname(path), join(dist, 'cjs')).replaceAll(sep, '/'))
   write(path, text)
   write(path.replace(join(dist, 'esm'), join(dist, 'cjs')), await toCommonJs(text))
 }
@@ -140,7 +140,7 @@ async function toCommonJs(text) {
 function copyTypes(name) {
   const target = join(dist, 'esm', `${name}.d.ts`)
   if (written.has(target)) return
-  const [, inlined] = /^java-compat[/\\](.*)/.exec(name) ?? []
+  const [, inlined] = /^java-compat\/(.*)/.exec(name) ?? []
   const source = inlined === undefined ? join(dist, name) : join(javaCompatFolder, 'dist', inlined)
   const text = readFileSync(`${source}.d.ts`, 'utf8')
   const imported = []
@@ -158,7 +158,7 @@ function copyTypes(name) {
         : specifier
     })
     .replace(/(\bfrom |\bimport\()(['"])(\.[^'"]+)\.ts\2/g, (_whole, before, quote, path) => {
-      imported.push(join(dirname(name), path))
+      imported.push(posix.join(posix.dirname(name), path))
       return `${before}${quote}${path}.js${quote}`
     })
   write(target, published)

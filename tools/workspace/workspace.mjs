@@ -65,7 +65,7 @@ function findPnpmVersion() {
  */
 export function run(command, args, options = {}) {
   return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { cwd: root, stdio: 'inherit', ...options })
+    const child = start(command, args, { cwd: root, stdio: 'inherit', ...options })
     let told
     const forward = (signal) => {
       told = signal
@@ -86,6 +86,13 @@ export function run(command, args, options = {}) {
       resolve(by === null ? code : SIGNALLED + constants.signals[by])
     })
   })
+}
+
+/** On Windows, npm, pnpm and the development tools are batch files, which only a shell can start. */
+export function start(command, args, options) {
+  if (process.platform !== 'win32' || command === process.execPath) return spawn(command, args, options)
+  const quote = (word) => (/^[\w@./:\\=-]+$/.test(word) ? word : `"${word}"`)
+  return spawn([command, ...args].map(quote).join(' '), { ...options, shell: true })
 }
 
 /** Like `run`, but prints the command's output only if it fails. Ends this process if a signal ended the command. */
@@ -160,12 +167,12 @@ export async function bundleProgram(bundle = WHOLE_PROGRAM) {
 }
 
 /** Prints the activity, and then a dot each second until it has finished. */
-export async function showProgress(activity, start) {
+export async function showProgress(activity, work) {
   const startedMs = performance.now()
   process.stderr.write(`${activity} `)
   const timer = setInterval(() => process.stderr.write('.'), 1000)
   try {
-    return await start()
+    return await work()
   } finally {
     clearInterval(timer)
     process.stderr.write(` ${((performance.now() - startedMs) / 1000).toFixed(0)} s\n`)

@@ -1,8 +1,8 @@
 /** Packs workspace packages, and checks what their tarballs contain. */
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { join, posix } from 'node:path'
-import { install, pnpmCommand, root, runQuietly } from '../workspace.mjs'
+import { basename, dirname, join, posix } from 'node:path'
+import { bin, install, pnpmCommand, root, runQuietly } from '../workspace.mjs'
 import { CommandError, git } from './command.mjs'
 
 const REQUIRED_FILES = ['package.json', 'README.md', 'LICENSE', 'NOTICE']
@@ -29,8 +29,8 @@ export async function pack(packages, destination, commit, { usesPeers = false } 
   await install()
   console.error(`Packing ${packages.length === 1 ? packages[0].name : `${packages.length} packages`} ...`)
   // pnpm packs several libraries at once. Without this build, each of them would compile the same dependencies.
-  const libraries = packages.filter(({ bin }) => bin === undefined).map(({ folder }) => folder)
-  if (libraries.length > 0 && (await runQuietly(join(root, 'node_modules/.bin/tsc'), ['-b', ...libraries])) !== 0)
+  const libraries = packages.filter((member) => member.bin === undefined).map(({ folder }) => folder)
+  if (libraries.length > 0 && (await runQuietly(bin('tsc'), ['-b', ...libraries])) !== 0)
     throw new CommandError('the packages could not be compiled; see the errors above')
 
   const [pnpm, ...pnpmArguments] = pnpmCommand()
@@ -56,12 +56,14 @@ export function checkTarballs(packages, folder, commit) {
 
 function findProblems({ name, version }, tarball, commit) {
   if (!existsSync(tarball)) return ['does not exist']
-  const tar = (...args) => execFileSync('tar', args, { encoding: 'utf8' })
-  const files = tar('-tzf', tarball)
-    .split('\n')
+  // GNU tar takes a Windows drive letter for a host name.
+  const tar = (flags, ...members) =>
+    execFileSync('tar', [flags, basename(tarball), ...members], { cwd: dirname(tarball), encoding: 'utf8' })
+  const files = tar('-tzf')
+    .split(/\r?\n/)
     .filter((path) => path !== '' && !path.endsWith('/'))
     .map((path) => path.slice('package/'.length))
-  const manifest = JSON.parse(tar('-xzOf', tarball, 'package/package.json'))
+  const manifest = JSON.parse(tar('-xzOf', 'package/package.json'))
   const needed = new Set([...REQUIRED_FILES, ...pathsIn([manifest.bin, manifest.exports])])
   const isStray = (file) => TEST_FILE.test(file) || !(REQUIRED_FILES.includes(file) || BUILT_FILE.test(file))
   const problems = [

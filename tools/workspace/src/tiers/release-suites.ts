@@ -72,6 +72,7 @@ export const releaseSuites: readonly ReleaseSuite[] = [
       'sql-upgrade 0.4.0',
     ),
   },
+  { name: 'platforms', steps: ['node tools/workspace/try-platform.mjs here macos wine arm64'] },
   { name: 'deploy', steps: endToEnd('deploy') },
   { name: 'images', steps: endToEnd('build-images --base "$INPUT"', 'deploy --images'), needs: 'base-image' },
   { name: 'soak', steps: endToEnd('soak --minutes 20') },
