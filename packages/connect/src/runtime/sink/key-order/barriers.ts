@@ -8,7 +8,7 @@ import { type Doubt, LOOKUP_COUNT, Placement } from './placement.ts'
 
 /** Each barrier waits for a commit of all tasks, so keys that keep moving would stall the sink. */
 const MOVES_MAX = 8
-/** With a custom partitioner, too many uncommitted records are not read again for this long. */
+/** For lasting doubts, too many uncommitted records are not read again for this long. */
 const OVERFULL_MS = 60_000
 
 /**
@@ -48,15 +48,15 @@ export class Barriers {
     if (own.length >= ends.length || this.#moveCount >= MOVES_MAX) return
     for (const state of own) if (state.queue.length > 0) await this.#observe(state, ends)
     const isOverfull = this.#scope.clock.monotonicMs() < this.#overfullUntilMs
-    const doubts = this.#doubts.filter(({ timeMs, isCustom }) => timeMs > this.#passedMs && !(isCustom && isOverfull))
+    const doubts = this.#doubts.filter(({ timeMs, isLasting }) => timeMs > this.#passedMs && !(isLasting && isOverfull))
     this.#doubts = doubts.sort((one, other) => one.timeMs - other.timeMs)
     if (doubts.length === 0 || doubts[0]!.timeMs >= this.limitMs) return
     this.#partitions = ends.map((end, partition) => ({ topic: this.#topic, partition, end }))
     const others = this.#partitions.filter(({ partition }) => !own.some((state) => state.partition === partition))
     if (await this.#foreign.read(others, doubts.at(-1)!.timeMs, () => this.#findUncommitted())) return this.#resolve()
     this.#overfullUntilMs = this.#scope.clock.monotonicMs() + OVERFULL_MS
-    // Waiting is as exact as looking. A custom partitioner would make the tasks wait all the time.
-    this.#doubts = doubts.filter(({ isCustom }) => !isCustom)
+    // Waiting is as exact as looking. Lasting doubts would make the tasks wait all the time.
+    this.#doubts = doubts.filter(({ isLasting }) => !isLasting)
     if (this.#doubts.length > 0) this.#timesMs.push(this.#doubts[0]!.timeMs)
   }
 
