@@ -55,10 +55,8 @@ export class JsonSchemaMapping implements SchemaMapping {
   }
 
   textOf(schema: ConnectSchema | null): string {
-    // A subject that has the wider schema would reject the narrower one as incompatible.
-    const widest = (schema && detailsOf(schema)?.wider) ?? schema
     const closesObjects = this.#config['object.additional.properties'] === false
-    return jsonSchemaText(widest, (part) => this.#writer.writerOf(part)(part.default), closesObjects)
+    return jsonSchemaText(widestOf(schema), (part) => this.#writer.writerOf(part)(part.default), closesObjects)
   }
 
   recordNameOf(schema: ConnectSchema | null): string | undefined {
@@ -123,12 +121,14 @@ export class JsonSchemaMapping implements SchemaMapping {
       if (reader.accepts(node, schema)) return { schema, value: read(node) }
       if (readWider === undefined) {
         const next = deriveFirst(wider)
-        readWider = this.#widening(next.schema, next.wider)
+        const readNext = this.#widening(next.schema, next.wider)
+        readWider = (node) => {
+          const result = readNext(node)
+          if (detailsOf(schema)?.wider === undefined) withDetails(schema, { wider: next.schema })
+          return result
+        }
       }
-      const result = readWider(node)
-      if (result.schema !== null && detailsOf(schema)?.wider === undefined)
-        withDetails(schema, { wider: result.schema })
-      return result
+      return readWider(node)
     }
   }
 
@@ -150,6 +150,12 @@ export class JsonSchemaMapping implements SchemaMapping {
       }
     }
   }
+}
+
+/** A subject that has a wider schema would reject the narrower one as incompatible. */
+function widestOf(schema: ConnectSchema | null): ConnectSchema | null {
+  const wider = schema === null ? undefined : detailsOf(schema)?.wider
+  return wider === undefined ? schema : widestOf(wider)
 }
 
 /** Skips the derivations that cannot express the JSON Schema, except for the last. */

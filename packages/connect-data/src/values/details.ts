@@ -20,7 +20,7 @@ export interface Details {
    */
   readonly json?: 'typed' | 'text' | 'rest'
   /** Of a schema: the one with which other records of the same JSON Schema had to be read. */
-  readonly wider?: ConnectSchema
+  readonly wider?: ConnectSchema | null
   /** Of a Date: the microseconds after its millisecond. */
   readonly micros?: number
   /** Of a TypedNumber: the JSON number that it was rounded from. */

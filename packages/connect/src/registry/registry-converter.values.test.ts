@@ -71,6 +71,11 @@ describe('JSON Schema', () => {
     expect(gaps).toEqual([])
   })
 
+  it('writes a typed record to a subject after a schemaless one of the same schema', async () => {
+    const { copy } = await open('JSON', { oneOf: [object({ a: integer }), string] })
+    for (const json of ['{"a":1,"b":2}', '"x"']) expect(await copy(json)).toBe(json)
+  })
+
   const tree = { definitions: { list: { type: 'array', items: { $ref: '#/definitions/list' } } } }
 
   it.each<[string, object, string, string[]]>([
