@@ -52,7 +52,7 @@ const rules: readonly Rule[] = [
     text: "Connect's Date and Time cannot hold a partial or impossible google.type.Date or TimeOfDay",
     format: 'protobuf',
     step: 'read',
-    explains: failsWith(/is not a valid date$|is not a valid time of day/),
+    explains: failsWith(/is not a valid date\.|is not a valid time of day/),
   },
   {
     text: 'a struct does not distinguish a missing property from null',
