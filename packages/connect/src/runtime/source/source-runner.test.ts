@@ -201,7 +201,7 @@ test.each(['stop', 'continue'])('a possible gap neither fails a task nor hides a
     const poll: Poll = (count, context) => {
       if (count === 1 && mode === 'continue') context.reportGap!('rows were lost')
       context.reportGap!('a delete may cascade', { isCertain: false })
-      return count === 1 ? [record(1, { value: 300 })] : []
+      return count === 1 ? [record(1, { value: mode === 'stop' ? 3 : 300 })] : []
     }
     const cast = {
       transforms: 'c',
@@ -209,7 +209,7 @@ test.each(['stop', 'continue'])('a possible gap neither fails a task nor hides a
       'transforms.c.spec': 'int8',
     }
     const { task } = await run(simulated, poll, { 'task.on.gap': mode, ...cast })
-    const trace = expect.stringMatching(mode === 'stop' ? /range of int8/ : /rows were lost.*range of int8/)
+    const trace = expect.stringMatching(mode === 'stop' ? /may cascade/ : /rows were lost.*fit int8.*may cascade/)
     expect(task()).toMatchObject({ state: 'RUNNING', trace })
   }),
 )
