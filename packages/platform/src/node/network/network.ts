@@ -67,7 +67,7 @@ export class NodeNetwork implements Network {
     try {
       const stream = await openStream(this.#factory, { host, port, signal: attempt.signal })
       this.#setBuffers(stream, options)
-      if (tls === undefined) return new NodeSocket(stream)
+      if (tls === undefined) return new NodeSocket(stream, undefined, this.#factory !== openTcp)
       // Imported lazily, because the TLS module is large and many processes never use it.
       const { secureStream } = await import('./secure-stream.ts')
       return new NodeSocket(await secureStream(stream, host, tls, attempt.signal))

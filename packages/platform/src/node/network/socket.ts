@@ -41,7 +41,12 @@ export class NodeSocket implements Socket {
   #handshake: Handshake | undefined
   #isSecuring: boolean
 
-  constructor(socket: Duplex, handshake?: Handshake) {
+  readonly #isShared: boolean
+
+  /** `isShared` means that the application holds the socket too. All I/O then goes through it, so that its events fire. */
+  constructor(socket: Duplex, handshake?: Handshake, isShared = false) {
+    this.#isShared = isShared
+    if (isShared) this.#fd = -1
     this.#handshake = handshake
     this.#isSecuring = handshake !== undefined
     this.#socket = socket
@@ -143,7 +148,7 @@ export class NodeSocket implements Socket {
 
   /** Makes the kernel read directly into the receiver's buffer. Returns false if that is not possible. */
   #readInto(handlers: SocketHandlers): boolean {
-    if (handlers.receiveInto === undefined) return false
+    if (handlers.receiveInto === undefined || this.#isShared) return false
     const handle = takeHandle(this.#socket)
     if (handle === undefined) return false
     const onread: net.OnReadOpts = {
