@@ -219,6 +219,9 @@ export class Producer {
    *
    * With `backlogBatchBytes`, a new batch is twice as large as an unsent batch before it, up to that size. A partition
    * that falls behind then needs fewer requests, and other partitions reserve only `batch.size`.
+   *
+   * With `isAtomic`, every record must name its partition. Consecutive records for one partition are rejected together, and
+   * never because of another call's record.
    */
   async sendInBatches(
     topic: string,
@@ -226,6 +229,7 @@ export class Producer {
     options: SendOptions & {
       readonly isLastOnly?: boolean | undefined
       readonly backlogBatchBytes?: number | undefined
+      readonly isAtomic?: boolean | undefined
     } = {},
   ): Promise<ProducedBatch[]> {
     this.#assertOpen()

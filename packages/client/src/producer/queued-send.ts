@@ -38,6 +38,20 @@ export interface SerializedRecord {
   headers: RecordHeader[] | null
 }
 
+/**
+ * The consecutive records of an atomic send for one partition. A broker stores a batch whole or not at all, so a run
+ * goes into one batch. It is divided only if it is too large for that, and `acceptsEach` has approved its records.
+ */
+export interface AtomicRun {
+  /** The indexes of the run's first record and of the record after its last, among the records of the send. */
+  readonly start: number
+  readonly end: number
+  /** A lower bound on the size of the encoded records. */
+  readonly bytesMin: number
+  /** The room to reserve in one batch, or 0 once the run may be divided. */
+  reservedBytes: number
+}
+
 type Serialized = Uint8Array | string | null
 
 const encoder = new TextEncoder()
@@ -49,6 +63,9 @@ export class QueuedSend {
   readonly compression: CompressionType
   /** The size up to which batches may grow while their partition has a backlog, or 0. */
   readonly backlogBatchBytes: number
+  readonly isAtomic: boolean
+  /** The run of an atomic send that is being appended. */
+  run: AtomicRun | undefined
   /** The index of the next record to append. */
   index = 0
   /** The next record, if it is already serialized and waits for memory. */
@@ -73,13 +90,14 @@ export class QueuedSend {
   constructor(
     topic: Topic<unknown, unknown>,
     records: readonly RecordToSend<unknown, unknown>[],
-    { send, compression, backlogBatchBytes }: Pick<QueuedSend, 'send' | 'compression' | 'backlogBatchBytes'>,
+    options: Pick<QueuedSend, 'send' | 'compression' | 'backlogBatchBytes' | 'isAtomic'>,
   ) {
     this.#topic = topic
     this.records = records
-    this.send = send
-    this.compression = compression
-    this.backlogBatchBytes = backlogBatchBytes
+    this.send = options.send
+    this.compression = options.compression
+    this.backlogBatchBytes = options.backlogBatchBytes
+    this.isAtomic = options.isAtomic
     this.#keyContext = { topic: topic.name, part: 'key' }
     this.#valueContext = { topic: topic.name, part: 'value' }
   }
@@ -231,7 +249,7 @@ export class QueuedSend {
 }
 
 /** `instanceof` would walk the chain of prototypes, which costs as much as copying a small record. */
-function isBytes(value: unknown): value is Uint8Array {
+export function isBytes(value: unknown): value is Uint8Array {
   return ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === 'Uint8Array'
 }
 
@@ -283,7 +301,7 @@ function hasHeaders(headers: HeadersToSend | null | undefined): headers is Heade
   return Array.isArray(headers) ? headers.length > 0 : headers !== undefined && headers !== null
 }
 
-function headersOf(headers: HeadersToSend): RecordHeader[] {
+export function headersOf(headers: HeadersToSend): RecordHeader[] {
   return listHeaders(headers).map(({ key, value }) => {
     if (typeof key !== 'string') {
       throw new ClientError(
@@ -292,7 +310,7 @@ function headersOf(headers: HeadersToSend): RecordHeader[] {
       )
     }
     if (typeof value === 'string') return { key, value: encoder.encode(value) }
-    if (value === null || value instanceof Uint8Array) return { key, value }
+    if (value === null || isBytes(value)) return { key, value }
     throw new ClientError('invalid-argument', `header ${key} is ${kindOf(value)}, not a string, bytes or null`)
   })
 }

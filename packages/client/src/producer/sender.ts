@@ -13,7 +13,7 @@ import type { Broker, LeaderHint } from '../metadata-snapshot.ts'
 import type { Accumulator } from './batching/accumulator.ts'
 import { stampBatch } from './batching/batch-writer.ts'
 import type { PartitionQueue, QueuedBatch } from './batching/partition-queue.ts'
-import { splitBatch } from './batching/split-batch.ts'
+import { decodeBatch, splitBatch } from './batching/split-batch.ts'
 import type { ProducerIdentity } from './identity.ts'
 import { lastSequenceOf } from './last-sequence.ts'
 import { errorOfResult, errorsOfRecords, ProduceRequestBuilder } from './produce-request.ts'
@@ -311,7 +311,8 @@ export class Sender {
       else if (this.#isSkippable(batch, error) && batch.hasUnknownOutcome)
         this.#onError(node, batch, sequenceGap(batch.queue))
       else if (this.#isSkippable(batch, error) && batch.recordCount === 1) this.#skip(batch, error)
-      else if (this.#mayHaveValidRecords(batch, error)) this.#split(batch, errorsOfRecords(result!, batch, error))
+      else if (this.#mayHaveValidRecords(batch, error))
+        this.#split(batch, error, errorsOfRecords(result!, batch, error))
       else this.#onError(node, batch, error)
     }
     this.#resume(batches)
@@ -355,7 +356,7 @@ export class Sender {
       // The batch expired while it was in flight.
       queue.drop(batch, !batch.hasUnknownOutcome)
       this.#options.accumulator.release(batch, false)
-    } else if (error.errorName === 'MESSAGE_TOO_LARGE' && batch.recordCount > 1) this.#split(batch)
+    } else if (error.errorName === 'MESSAGE_TOO_LARGE' && batch.recordCount > 1) this.#split(batch, error)
     else if (this.#isIdempotent && sequenceErrors.has(error.errorName) && this.#options.gate === undefined) {
       this.#onSequenceLost(batch)
     } else if (error.errorName === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && (queue.failed.length > 0 || queue.hasGaps)) {
@@ -378,10 +379,11 @@ export class Sender {
   }
 
   /** If one rejected record fails the whole transaction, there is no point in resending the batch's other records. */
-  #mayHaveValidRecords({ isSettled, recordCount }: QueuedBatch, { errorName }: KafkaError): boolean {
+  #mayHaveValidRecords({ isSettled, recordCount, runStarts }: QueuedBatch, { errorName }: KafkaError): boolean {
     const { gate, failsWholeBatch } = this.#options
+    const isDivisible = (runStarts?.length ?? recordCount) > 1
     return (
-      recordErrors.has(errorName) && recordCount > 1 && !isSettled && (gate?.maySkipRecords ?? true) && !failsWholeBatch
+      recordErrors.has(errorName) && isDivisible && !isSettled && (gate?.maySkipRecords ?? true) && !failsWholeBatch
     )
   }
 
@@ -452,25 +454,31 @@ export class Sender {
   }
 
   /** Fails the records in `rejected`, and sends the others again. Without any, it sends the batch again in two halves. */
-  #split(batch: QueuedBatch, rejected: ReadonlyMap<number, KafkaError> = new Map()): void {
-    const { accumulator } = this.#options
+  #split(batch: QueuedBatch, error: KafkaError, rejected: ReadonlyMap<number, KafkaError> = new Map()): void {
+    const { accumulator, gate } = this.#options
     const { queue } = batch
     // Splitting is asynchronous, and the broker rejects the later batches in flight meanwhile. They must queue up after
     // this one, so it takes its position now.
     queue.requeue(batch)
     queue.splittingCount += 1
-    splitBatch(batch.bytes!, rejected.keys())
+    const split = async () => {
+      const records = await decodeBatch(batch.bytes!)
+      const isOneRun = batch.runStarts?.length === 1
+      if (isOneRun && !(await accumulator.mayDivide(queue.topic, records, batch.compression))) throw error
+      return splitBatch(records, batch, rejected)
+    }
+    split()
       .then(
-        (writers) => {
+        (planned) => {
           if (batch.isSettled) return
-          const parts = [...writers.values()].map((writer) => accumulator.partOf(batch, writer))
+          const parts = planned.map((part) => accumulator.partOf(batch, part))
           batch.replaceBy(parts)
           queue.split(batch, parts)
           accumulator.release(batch, true)
-          for (const [index, start] of [...writers.keys()].entries()) {
-            if (!rejected.has(start)) continue
-            if (this.#options.gate === undefined) this.drop(parts[index]!, rejected.get(start))
-            else this.#skip(parts[index]!, rejected.get(start))
+          for (const [index, { error }] of planned.entries()) {
+            if (error === undefined) continue
+            if (gate === undefined) this.drop(parts[index]!, error)
+            else this.#skip(parts[index]!, error)
           }
         },
         (error: unknown) => {

@@ -8,12 +8,15 @@ import { ANY_PARTITION, type Partitioner, type PartitionerOptions } from '../par
 import { PendingSend } from '../pending-send.ts'
 import type { ProducedBatch, ProducedRecord } from '../produced-record.ts'
 import type { ProducerConfig } from '../producer-config.ts'
-import { QueuedSend, type RecordToSend, type SerializedRecord } from '../queued-send.ts'
+import { type AtomicRun, headersOf, QueuedSend, type RecordToSend, type SerializedRecord } from '../queued-send.ts'
+import { acceptsEach, fetchTopicLimits, type RecordToCheck } from '../topic-limits.ts'
 import { BatchList } from './batch-list.ts'
-import { BatchWriter, batchBytesFor } from './batch-writer.ts'
+import { BatchWriter, batchBytesFor, type FieldBytes } from './batch-writer.ts'
 import { BufferMemory } from './buffer-memory.ts'
+import { measureRun } from './measure-run.ts'
 import type { PartitionQueue, QueuedBatch } from './partition-queue.ts'
 import { ProducerBatch } from './producer-batch.ts'
+import type { BatchPart } from './split-batch.ts'
 import { TopicQueues } from './topic-queues.ts'
 
 export interface AccumulatorOptions {
@@ -32,6 +35,7 @@ interface QueueOptions {
   readonly signal?: AbortSignal | undefined
   readonly compression?: CompressionType | undefined
   readonly backlogBatchBytes?: number | undefined
+  readonly isAtomic?: boolean | undefined
 }
 
 interface NewBatch {
@@ -40,6 +44,8 @@ interface NewBatch {
   readonly compression: CompressionType
   /** The minimum size that results from the partition's backlog. */
   readonly grownBytes: number
+  /** The room that the batch must have for an atomic run. */
+  readonly reservedBytes: number
 }
 
 /** Keeps the process alive while a send is pending, even if no socket is open. */
@@ -205,7 +211,7 @@ export class Accumulator {
   }
 
   /** Creates one of the smaller batches that replace a rejected batch. */
-  partOf(batch: QueuedBatch, writer: BatchWriter): QueuedBatch {
+  partOf(batch: QueuedBatch, { writer, runStarts }: BatchPart): QueuedBatch {
     const part: QueuedBatch = new ProducerBatch<PartitionQueue>(batch.queue, {
       writer,
       deadlineMs: batch.deadlineMs,
@@ -217,10 +223,19 @@ export class Accumulator {
       },
     })
     part.recordCount = writer.recordCount
+    part.runStarts = runStarts
     part.hasUnknownOutcome = batch.hasUnknownOutcome
     part.close()
     this.#unsettled.add(part)
     return part
+  }
+
+  /** Whether the topic accepts each of these records, so that an atomic run can be sent in several batches. */
+  async mayDivide(topic: string, records: Iterable<RecordToCheck>, codec: CompressionType): Promise<boolean> {
+    const { cluster, config } = this.#options
+    const limits = await fetchTopicLimits(cluster, topic, config.maxBlockMs)
+    const level = compressionLevelOf(config, codec)
+    return acceptsEach(limits, records, (bytes) => (codec === 'none' ? bytes : this.#compress(codec, bytes, level)))
   }
 
   /** Rejects all pending sends as if they had timed out. Later sends are not affected. */
@@ -269,10 +284,15 @@ export class Accumulator {
     topic: Topic<unknown, unknown>,
     records: readonly RecordToSend<unknown, unknown>[],
     send: PendingSend,
-    { signal, compression = this.#options.config.compressionType, backlogBatchBytes = 0 }: QueueOptions,
+    {
+      signal,
+      compression = this.#options.config.compressionType,
+      backlogBatchBytes = 0,
+      isAtomic = false,
+    }: QueueOptions,
   ): void {
     this.#warnOfTimestampField(topic.name, records[0])
-    const queued = new QueuedSend(topic, records, { send, compression, backlogBatchBytes })
+    const queued = new QueuedSend(topic, records, { send, compression, backlogBatchBytes, isAtomic })
     const queues = this.#queuesOf(topic.name)
     if (queues.blocked.length === 0 && this.#advance(queues, queued)) return
     queued.detach()
@@ -356,6 +376,18 @@ export class Accumulator {
           this.#suspend(topic, queued, this.#findNewPartitions(topic, queued, serialized))
           return false
         }
+        if (queued.isAtomic && queued.index >= (queued.run?.end ?? 0)) {
+          const run = measureRun(records, queued.index)
+          queued.run = run
+          if (run.bytesMin > FILLED_BYTES_MAX && run.end - run.start > 1) {
+            this.#suspend(
+              topic,
+              queued,
+              this.#divideRun(topic, queued, run).then(() => serialized),
+            )
+            return false
+          }
+        }
         batch = this.#appendRecord(topic, queued, serialized, nowMs)
         if (batch === undefined) {
           queued.ready = serialized
@@ -381,7 +413,7 @@ export class Accumulator {
     record: SerializedRecord,
     nowMs: number,
   ): QueuedBatch | undefined {
-    const { records, index, send, compression } = queued
+    const { records, index, send, compression, run } = queued
     const { key, value, headers } = record
     const timestampMs = queued.getTimestamp(nowMs)
     const partition = records[index]!.partition ?? topic.partitioner.choose(topic.name, key, value, headers)
@@ -392,7 +424,9 @@ export class Accumulator {
       throw new ClientError('invalid-argument', text)
     }
     let batch = queue.openBatch
-    if (batch?.compression !== compression || !append(batch, record, timestampMs)) {
+    const reservedBytes = index === run?.start ? run.reservedBytes : 0
+    const lacksRoom = reservedBytes > 0 && reservedBytes > (batch?.writer?.roomBytes ?? 0)
+    if (batch?.compression !== compression || lacksRoom || !append(batch, record, timestampMs)) {
       const isFull = batch !== undefined
       if (batch !== undefined) {
         // Finish the full batch now, so that compression overlaps with the requests in flight.
@@ -405,14 +439,18 @@ export class Accumulator {
       }
       if (!isSticky || batch?.compression !== compression || !append(batch, record, timestampMs)) {
         // Size the new batch for the remaining records of this send, so that they share one batch if possible.
-        const leftCount = (records.length - index) / (isSticky ? 1 : topic.queues.length)
+        const leftCount = run ? run.end - index : (records.length - index) / (isSticky ? 1 : topic.queues.length)
         const grownBytes = Math.min(2 * (queue.waiting.at(-1)?.heldBytes ?? 0), queued.backlogBatchBytes)
-        batch = this.#begin(topic, queue, record, { leftCount, compression, grownBytes })
+        batch = this.#begin(topic, queue, record, { leftCount, compression, grownBytes, reservedBytes })
         if (batch === undefined) return undefined
         append(batch, record, timestampMs)
       }
     }
     if (isSticky) topic.partitioner.addStickyBytes((key?.length ?? 0) + (value?.length ?? 0))
+    if (run !== undefined) {
+      batch!.runStarts ??= [0]
+      if (index === run.start && batch!.recordCount > 0) batch!.runStarts.push(batch!.recordCount)
+    }
     send.place(batch!, batch!.recordCount)
     batch!.recordCount += 1
     return batch
@@ -422,23 +460,24 @@ export class Accumulator {
     topic: TopicQueues,
     queue: PartitionQueue,
     { key, value, headers }: SerializedRecord,
-    { leftCount, compression, grownBytes }: NewBatch,
+    { leftCount, compression, grownBytes, reservedBytes }: NewBatch,
   ): QueuedBatch | undefined {
     const { config, onDue } = this.#options
-    const needed = batchBytesFor(key, value, headers)
+    const needed = Math.max(batchBytesFor(key, value, headers), reservedBytes)
     const limit = Math.min(config.maxRequestSize, config.bufferMemory)
     if (needed > limit) {
       const name = needed > config.maxRequestSize ? 'max.request.size' : 'buffer.memory'
       throw new ClientError(
         'record-too-large',
-        `a record of about ${needed} bytes for ${queue.name} is over ${name} (${limit})`,
+        `a ${reservedBytes > 0 ? 'batch' : 'record'} of about ${needed} bytes for ${queue.name} is over ${name} (${limit})`,
       )
     }
     const fill =
       compression === 'none'
         ? 1
         : Math.min(Math.max(1 / Math.max(topic.compressionRatio, 0.01), 1), COMPRESSED_FILL_MAX)
-    const wanted = Math.max(this.#pieceBytes * fill, config.batchSize === 0 ? 0 : needed * leftCount, grownBytes)
+    const expected = config.batchSize === 0 || reservedBytes > 0 ? 0 : needed * leftCount
+    const wanted = Math.max(this.#pieceBytes * fill, expected, grownBytes)
     const sizeBytes = Math.max(Math.min(Math.ceil(wanted), limit, Math.max(config.batchSize, FILLED_BYTES_MAX)), needed)
     // A smaller batch would free only enough memory for another such batch, until every request held a single record.
     const leastBytes = Math.max(Math.min(config.batchSize, sizeBytes), needed)
@@ -585,6 +624,19 @@ export class Accumulator {
     await cluster.retrying(() => cluster.refresh({ topics: [topic.name] }), { timeoutMs: config.maxBlockMs })
     for (const send of waiting) send.hasFreshMetadata = true
     return record
+  }
+
+  /** Lets a large run fill several batches if the topic accepts each record. Otherwise the broker judges it as one batch. */
+  async #divideRun({ name }: TopicQueues, queued: QueuedSend, run: AtomicRun): Promise<void> {
+    const nowMs = this.#clock.now()
+    // A generator reads the records later, when `detach` has copied them.
+    function* recordsOfRun(): Iterable<RecordToCheck> {
+      for (const { key = null, value, headers, timestampMs = nowMs } of queued.records.slice(run.start, run.end)) {
+        const fields = { key, value } as Record<'key' | 'value', FieldBytes>
+        yield { ...fields, headers: headersOf(headers ?? []), timestamp: timestampMs }
+      }
+    }
+    if (await this.mayDivide(name, recordsOfRun(), queued.compression)) run.reservedBytes = 0
   }
 
   /** Resumes a send when its next record is ready. */

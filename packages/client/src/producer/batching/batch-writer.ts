@@ -46,7 +46,7 @@ export interface BatchOrigin {
  * The maximum encoding overhead of a record: five bytes each for length, offset delta, key size, value size and header
  * count, ten for the timestamp, and one for attributes.
  */
-const RECORD_OVERHEAD_MAX = 5 * 5 + 10 + 1
+export const RECORD_OVERHEAD_MAX = 5 * 5 + 10 + 1
 /** Shorter fields are copied byte by byte, which is cheaper than a native call. */
 const NATIVE_COPY_MIN = 24
 
@@ -90,6 +90,10 @@ export class BatchWriter {
     if (timestampMs > this.maxTimestamp) this.maxTimestamp = timestampMs
     this.recordCount += 1
     return true
+  }
+
+  get roomBytes(): number {
+    return this.memory.length - this.position
   }
 
   /** The encoded records without the batch header, for compression. */
@@ -200,7 +204,7 @@ function lengthOf(field: FieldBytes): number {
   return field === null ? -1 : field.length
 }
 
-function sizeOf(field: FieldBytes): number {
+export function sizeOf(field: FieldBytes): number {
   return typeof field === 'string' ? Buffer.byteLength(field) : lengthOf(field)
 }
 

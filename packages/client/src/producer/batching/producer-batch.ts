@@ -25,6 +25,8 @@ export class ProducerBatch<Queue extends BatchTarget = BatchTarget> {
   /** The batch's encoder; `undefined` after compression or release. */
   writer: BatchWriter | undefined
   recordCount = 0
+  /** The index of the first record of each atomic run, if the batch holds such runs. */
+  runStarts: number[] | undefined
   /** The encoded batch, once it is finished. */
   bytes: Uint8Array | undefined
   /** The batch's share of `buffer.memory`, held until it has settled and no socket can read it. */
