@@ -8,6 +8,8 @@ export interface ClientPlatform {
   readonly logger?: Logger
   /** Whether the process may be frozen, like a serverless function. Connections are then probed after a silence. */
   readonly mayFreeze?: boolean
+  /** Whether `network` encrypts its connections itself. It affects only the advice in error messages. */
+  readonly isEncrypted?: boolean
   /** Reads the files that settings such as `ssl.truststore.location` name. */
   readonly disk?: Pick<Disk, 'readFile' | 'stat'>
 }

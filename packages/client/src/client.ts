@@ -142,6 +142,7 @@ export class Client implements Router {
       requestTimeoutMs: config.requestTimeoutMs,
       connectTimeoutMs: options.connectTimeoutMs ?? config.socketConnectionSetupTimeoutMs,
       probesAfterSilence: options.platform.mayFreeze,
+      isEncrypted: options.platform.isEncrypted,
       obeysThrottling: true,
       reconnectBackoffMs: config.reconnectBackoffMs,
       reconnectBackoffMaxMs: config.reconnectBackoffMaxMs,

@@ -22,6 +22,8 @@ export type ConnectionErrorKind =
 /** A transport failure between client and broker. `kind` says which one. */
 export class ConnectionError extends Error {
   readonly kind: ConnectionErrorKind
+  /** The broker's address, if an open connection has failed. */
+  declare address?: { readonly host: string; readonly port: number }
 
   constructor(kind: ConnectionErrorKind, message: string, options?: { cause?: unknown }) {
     super(message, options)

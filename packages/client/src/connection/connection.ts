@@ -55,6 +55,8 @@ export interface ConnectionOptions {
    * session needs renewal. A rejection closes the connection.
    */
   readonly authenticate?: (connection: Connection) => Promise<LoginSession> | Promise<void>
+  /** Whether `network` encrypts the connection even without `tls`. */
+  readonly isEncrypted?: boolean | undefined
   readonly observer?: ExchangeObserver
   /** Whether to check that the broker still responds before a request is sent after a silence. */
   readonly probesAfterSilence?: boolean | undefined
@@ -311,7 +313,12 @@ export class Connection {
 
   async #connect(options: ConnectionOptions): Promise<void> {
     const { host, port, network, tls, authenticate, connectTimeoutMs: timeoutMs = 10_000 } = options
-    const address = { host, port, isEncrypted: tls !== undefined, hasLogin: authenticate !== undefined }
+    const address = {
+      host,
+      port,
+      isEncrypted: options.isEncrypted || tls !== undefined,
+      hasLogin: authenticate !== undefined,
+    }
     const secured = tls && { tls: await tls() }
     const { responsePool: pool, responseBytesMax: frameBytesMax = RESPONSE_BYTES_MAX } = options
     const framed = pool && { framing: { pool, frameBytesMax } }
@@ -526,6 +533,7 @@ export class Connection {
 
   #fail(error: Error): void {
     if (this.#failure !== undefined) return
+    if (error instanceof ConnectionError) error.address ??= { host: this.host, port: this.port }
     this.#failure = error
     this.#socket?.destroy()
     this.#frames.close()

@@ -16,15 +16,8 @@ interface Codec {
 
 const DECOMPRESSED_BYTES_MAX = 256 * 1024 * 1024
 
-/**
- * The compression codecs by type. Unlike in KafkaJS, all four are built in; a codec that the application sets replaces
- * ours.
- */
-export const CompressionCodecs: Record<
-  CompressionTypes.GZIP | CompressionTypes.Snappy | CompressionTypes.LZ4 | CompressionTypes.ZSTD,
-  // biome-ignore lint/suspicious/noExplicitAny: third-party codecs have their own types
-  () => any
-> = {
+/** The codecs by type, which the application may replace. */
+export const CompressionCodecs = {
   [CompressionTypes.GZIP]: codecOf(CompressionTypes.GZIP),
   [CompressionTypes.Snappy]: codecOf(CompressionTypes.Snappy),
   [CompressionTypes.LZ4]: codecOf(CompressionTypes.LZ4),
@@ -47,7 +40,7 @@ export const setCodecs: OwnCodecs = {
 
 function setCodec(type: CompressionType): Codec | undefined {
   const id = compressionIds[type] as keyof typeof own
-  return CompressionCodecs[id] === own[id] ? undefined : (CompressionCodecs[id]() as Codec)
+  return CompressionCodecs[id] === own[id] ? undefined : CompressionCodecs[id]()
 }
 
 function codecOf(id: number): () => Codec {

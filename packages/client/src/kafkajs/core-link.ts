@@ -12,6 +12,7 @@ import { type RetrySettings, retryLikeKafkaJS, TIMER_MS_MAX, totalBackoffMs } fr
 import { loginError, saslOptions } from './security.ts'
 import { clampSetting } from './setting-ranges.ts'
 import { SilenceWatch } from './silence-watch.ts'
+import { kafkaJSErrorOf } from './translate-error.ts'
 import type { KafkaConfig, Logger } from './types/config.ts'
 
 export interface CoreLinkOptions {
@@ -34,6 +35,9 @@ export interface CoreLinkOptions {
  */
 const METADATA_AGE_MS_MIN = 100
 
+/** The link of each producer and consumer. */
+export const links = new WeakMap<object, CoreLink>()
+
 /**
  * Owns the core `Client` behind one KafkaJS producer, consumer or admin. Each has its own client and connections,
  * because each connects and disconnects separately and emits events for its own requests.
@@ -47,6 +51,10 @@ export class CoreLink {
 
   constructor(options: CoreLinkOptions) {
     this.#options = options
+  }
+
+  get retry(): RetrySettings {
+    return this.#options.retry
   }
 
   get isConnected(): boolean {
@@ -119,14 +127,18 @@ export class CoreLink {
   }
 
   async #connect(): Promise<Client> {
-    const { retry, platform } = this.#options
+    const { config, logger, retry, platform } = this.#options
     return retryLikeKafkaJS(retry, platform, async () => {
       const client = await this.#make()
       try {
         await client.metadata.refresh(await client.anyConnection(), [])
       } catch (error) {
         await client.close()
-        throw loginError(this.#options.config.sasl, error)
+        const failure = kafkaJSErrorOf(loginError(config.sasl, error))
+        // The retries may be unlimited, so the log is the only place where the cause is certain to appear.
+        const { broker } = failure as Partial<KafkaJSConnectionError>
+        logger.namespace('Connection').error(failure.message, { broker, clientId: config.clientId })
+        throw failure
       }
       this.#client = client
       return client
@@ -145,7 +157,11 @@ export class CoreLink {
   async #make(): Promise<Client> {
     const { config, platform, logger, metadataMaxAgeMs = 300_000 } = this.#options
     return new Client({
-      platform: { ...platform, logger: completeLogger(coreLogger(logger.namespace('Client'))) },
+      platform: {
+        ...platform,
+        isEncrypted: Boolean(config.ssl),
+        logger: completeLogger(coreLogger(logger.namespace('Client'))),
+      },
       metadataMaxAgeMs: clampSetting(metadataMaxAgeMs, METADATA_AGE_MS_MIN),
       observer: this.#observer,
       // KafkaJS pushes no metrics, and these requests would appear in its request events.

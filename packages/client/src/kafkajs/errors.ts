@@ -21,7 +21,7 @@ export class KafkaJSError extends Error {
   readonly helpUrl?: string
   override readonly cause?: Error
 
-  constructor(error: Error | string, { retriable = true, cause }: KafkaJSErrorMetadata = {}) {
+  constructor(error: Error | string = '', { retriable = true, cause }: KafkaJSErrorMetadata = {}) {
     super(messageOf(error))
     this.retriable = retriable
     const { helpUrl } = error as Partial<Described>
@@ -34,7 +34,7 @@ export class KafkaJSError extends Error {
 export class KafkaJSNonRetriableError extends KafkaJSError {
   override readonly name: string = 'KafkaJSNonRetriableError'
 
-  constructor(error: Error | string, { cause }: { readonly cause?: unknown } = {}) {
+  constructor(error: Error | string = '', { cause }: { readonly cause?: unknown } = {}) {
     super(error, { retriable: false, cause })
   }
 }
@@ -184,11 +184,11 @@ export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
 /** `deleteGroups` failed for the groups in `groups`. */
 export class KafkaJSDeleteGroupsError extends KafkaJSError {
   override readonly name: string = 'KafkaJSDeleteGroupsError'
-  readonly groups: KafkaJSDeleteGroupsErrorGroups[]
+  readonly groups: (KafkaJSDeleteGroupsErrorGroups & { error: KafkaJSProtocolError })[]
 
   constructor(error: Error | string, groups: KafkaJSDeleteGroupsErrorGroups[] = []) {
     super(error)
-    this.groups = groups
+    this.groups = groups as this['groups']
   }
 }
 
@@ -197,7 +197,7 @@ export class KafkaJSDeleteTopicRecordsError extends KafkaJSError {
   override readonly name: string = 'KafkaJSDeleteTopicRecordsError'
   readonly partitions: KafkaJSDeleteTopicRecordsErrorPartition[]
 
-  constructor({ partitions }: Pick<KafkaJSDeleteTopicRecordsErrorTopic, 'partitions'>) {
+  constructor({ partitions }: Pick<KafkaJSDeleteTopicRecordsErrorTopic, 'partitions'> & { topic?: string }) {
     super('Error while deleting records', { retriable: partitions.every(({ error }) => error?.retriable !== false) })
     this.partitions = partitions
   }

@@ -1,9 +1,10 @@
 /**
- * The internals that the deep import paths of `@ottla/kafkajs` need in addition to the public KafkaJS API. Applications
+ * The internals that the deep import paths and the tracers' files of `@ottla/kafkajs` need in addition to the public KafkaJS API. Applications
  * import those paths, not this module.
  */
 import { NodeClock } from '@ottla/platform/node'
 import { KafkaError } from '@ottla/protocol'
+import { links } from './core-link.ts'
 import { logLevel } from './enumerations.ts'
 import { KafkaJSProtocolError } from './errors.ts'
 import { createLogger as createClockedLogger } from './logger.ts'
@@ -35,4 +36,10 @@ export function createLogger(options: { readonly level?: logLevel; readonly logC
     level: options.level ?? logLevel.INFO,
     logCreator: options.logCreator,
   })
+}
+
+/** Returns the id of the cluster that a producer or consumer is connected to. */
+export function findClusterId(producerOrConsumer: object): string | undefined {
+  const link = links.get(producerOrConsumer)
+  return link?.isConnected ? (link.client.cluster.metadata.clusterId ?? undefined) : undefined
 }

@@ -7,10 +7,16 @@ import { logLevel } from './enumerations.ts'
 import { consoleLogCreator, createLogger } from './logger.ts'
 import { createProducer, type ProducerContext } from './producer/producer.ts'
 import { streamFactory } from './security.ts'
+import { withoutNaN } from './setting-ranges.ts'
 import type { Admin, AdminConfig } from './types/admin.ts'
 import type { KafkaConfig, Logger } from './types/config.ts'
 import type { Consumer, ConsumerConfig } from './types/consumer.ts'
 import type { Producer, ProducerConfig } from './types/producer.ts'
+
+type Context = ProducerContext & ConsumerContext
+
+/** The key of an instance's state. A private field would fail in a `Proxy`, and no mock would have the type `Kafka`. */
+const CONTEXT = Symbol('context')
 
 /**
  * The entry point of the KafkaJS-compatible API. It creates the producers, consumers and admins of one cluster.
@@ -27,22 +33,24 @@ import type { Producer, ProducerConfig } from './types/producer.ts'
  * ```
  */
 export class Kafka {
-  readonly #context: ProducerContext & ConsumerContext
-
-  /** `platform` is not part of KafkaJS. It replaces Node's clock and network in a simulation. */
+  /** `platform` is not part of KafkaJS. It is a `ClientPlatform`, which replaces Node's clock and network in a simulation. */
+  constructor(config: KafkaConfig, platform?: object)
   constructor(config: KafkaConfig, platform: ClientPlatform = nodeClientPlatform(streamFactory(config))) {
     const logger = createLogger({
       clock: platform.clock,
-      level: config.logLevel ?? logLevel.INFO,
+      level: withoutNaN(config).logLevel ?? logLevel.INFO,
       logCreator: config.logCreator ?? consoleLogCreator,
     })
-    const readers = new GroupReaders()
-    this.#context = { config, platform, logger, readers }
+    const context: Context = { config: withoutNaN(config, logger), platform, logger, readers: new GroupReaders() }
+    Object.defineProperty(this, CONTEXT, { value: context })
   }
 
   /** Creates a producer. Call `connect` on it before sending. */
   producer(config?: ProducerConfig): Producer {
-    return createProducer({ ...this.#context, isInstrumented: isWrapped(this.producer) }, config)
+    return createProducer(
+      { ...contextOf(this), isInstrumented: isWrapped(this.producer) },
+      withoutNaN(config, contextOf(this).logger),
+    )
   }
 
   /**
@@ -61,7 +69,10 @@ export class Kafka {
    * ```
    */
   consumer(config: ConsumerConfig): Consumer {
-    return createConsumer({ ...this.#context, isInstrumented: isWrapped(this.consumer) }, config)
+    return createConsumer(
+      { ...contextOf(this), isInstrumented: isWrapped(this.consumer) },
+      withoutNaN(config, contextOf(this).logger),
+    )
   }
 
   /**
@@ -78,13 +89,17 @@ export class Kafka {
    * ```
    */
   admin(config?: AdminConfig): Admin {
-    return createAdmin(this.#context, config)
+    return createAdmin(contextOf(this), withoutNaN(config, contextOf(this).logger))
   }
 
   /** Returns the root logger. */
   logger(): Logger {
-    return this.#context.logger
+    return contextOf(this).logger
   }
+}
+
+function contextOf(kafka: Kafka): Context {
+  return (kafka as Kafka & { [CONTEXT]: Context })[CONTEXT]
 }
 
 /** Detects a method that OpenTelemetry's instrumentation has wrapped. */

@@ -1,5 +1,6 @@
 import type { Clock, LogFields, Logger as PlatformLogger } from '@ottla/platform'
 import { environmentVariable, printLine } from '@ottla/platform/node'
+import { withKafkaJSOptions } from './connection-errors.ts'
 import { logLevel } from './enumerations.ts'
 import type { LogEntry, Logger, logCreator } from './types/config.ts'
 
@@ -67,5 +68,5 @@ export function coreLogger(logger: Logger): Pick<PlatformLogger, Level> {
 /** Replaces an `Error` field with its message, because it would serialize to `{}`. */
 function withErrorText(fields: LogFields): LogFields {
   const { error } = fields
-  return error instanceof Error ? { ...fields, error: error.message } : fields
+  return error instanceof Error ? { ...fields, error: withKafkaJSOptions(error.message) } : fields
 }

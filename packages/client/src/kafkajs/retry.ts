@@ -4,6 +4,7 @@ import {
   KafkaJSError,
   KafkaJSNonRetriableError,
   KafkaJSNumberOfRetriesExceeded,
+  KafkaJSProtocolError,
 } from './errors.ts'
 import { kafkaJSErrorOf } from './translate-error.ts'
 import type { RetryOptions } from './types/config.ts'
@@ -27,7 +28,7 @@ export function retrySettings(...options: readonly (RetryOptions | undefined)[])
   const settings = { ...defaults }
   for (const given of options) {
     for (const name of Object.keys(defaults) as (keyof RetrySettings)[])
-      settings[name] = given?.[name] ?? settings[name]
+      settings[name] = Number(given?.[name] ?? settings[name])
   }
   return settings
 }
@@ -105,6 +106,13 @@ export async function retryLikeKafkaJS<T>(
 export function asFinal(error: Error): Error {
   const isOwn = error instanceof KafkaJSError || error instanceof KafkaJSAggregateError
   return isOwn ? error : new KafkaJSNonRetriableError(error, { cause: error })
+}
+
+/** Copies a broker error's `type` and `code` to the error that wraps it, where released programs look for them. */
+export function withCodeOfCause<Wrapper>(wrapper: Wrapper): Wrapper {
+  const { cause } = wrapper as Error
+  if (!(cause instanceof KafkaJSProtocolError)) return wrapper
+  return Object.defineProperties(wrapper, { type: { value: cause.type }, code: { value: cause.code } })
 }
 
 /** Builds the error for retries that the core client has exhausted. */

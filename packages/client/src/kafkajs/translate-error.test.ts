@@ -1,3 +1,4 @@
+import { NetworkError } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { SecurityConfigError } from '@ottla/security'
 import { expect, it } from 'vitest'
@@ -7,7 +8,7 @@ import { kafkaJSErrorOf } from './translate-error.ts'
 
 it("converts errors to KafkaJS's classes, names and codes", () => {
   const notLeader = new KafkaError('NOT_LEADER_OR_FOLLOWER')
-  const rejected = Object.assign(new Error('no'), { host: 'h', port: 1, cause: { code: 'ECONNREFUSED' } })
+  const rejected = new NetworkError('refused', { operation: 'connect', host: 'h', port: 1, cause: new Error('no') })
   expect(kafkaJSErrorOf(notLeader)).toMatchObject({
     name: 'KafkaJSProtocolError',
     type: 'NOT_LEADER_FOR_PARTITION',
@@ -22,7 +23,7 @@ it("converts errors to KafkaJS's classes, names and codes", () => {
   })
   // The broker's error is more specific than the client error that wraps it.
   const fenced = new ClientError('fenced', 'taken over', { cause: new KafkaError('PRODUCER_FENCED') })
-  expect(kafkaJSErrorOf(fenced)).toMatchObject({ type: 'PRODUCER_FENCED', retriable: false })
+  expect(kafkaJSErrorOf(fenced)).toMatchObject({ type: 'INVALID_PRODUCER_EPOCH', retriable: false })
   expect(kafkaJSErrorOf(new ClientError('invalid-argument', 'no'))).toMatchObject({ name: 'KafkaJSNonRetriableError' })
   expect(kafkaJSErrorOf(new SecurityConfigError('no password'))).toMatchObject({ name: 'KafkaJSNonRetriableError' })
   const own = new TypeError('of the program')

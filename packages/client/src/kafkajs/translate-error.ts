@@ -2,13 +2,11 @@ import { type ErrorName, KafkaError } from '@ottla/protocol'
 import { SecurityConfigError } from '@ottla/security'
 import { ConnectionError, type ConnectionErrorKind } from '../connection/connection-error.ts'
 import { ClientError } from '../errors.ts'
+import { closedError, connectError, timeoutError } from './connection-errors.ts'
 import {
-  KafkaJSConnectionClosedError,
-  KafkaJSConnectionError,
   KafkaJSError,
   KafkaJSNonRetriableError,
   KafkaJSProtocolError,
-  KafkaJSRequestTimeoutError,
   KafkaJSSASLAuthenticationError,
   KafkaJSServerDoesNotSupportApiKey,
 } from './errors.ts'
@@ -55,6 +53,9 @@ export function protocolTypeOf({ errorName }: KafkaError): string {
 
 function protocolError(error: KafkaError): KafkaJSError {
   if (error.errorName === 'SASL_AUTHENTICATION_FAILED') return new KafkaJSSASLAuthenticationError(error)
+  // Brokers report a fenced producer with the older code to KafkaJS, which does not know the newer one.
+  if (error.errorName === 'PRODUCER_FENCED')
+    return protocolError(new KafkaError('INVALID_PRODUCER_EPOCH', error.message))
   const { code, retriable, message: detail } = error
   const message = protocolMessages.get(code) ?? detail
   const told = { message, detail, code, retriable, type: protocolTypeOf(error) }
@@ -62,27 +63,16 @@ function protocolError(error: KafkaError): KafkaJSError {
 }
 
 const makers: Record<ConnectionErrorKind, (error: ConnectionError) => KafkaJSError> = {
-  unreachable: (error) => new KafkaJSConnectionError(`Connection error: ${error.message}`, connectionDetails(error)),
-  closed: (error) => new KafkaJSConnectionClosedError(error),
-  timeout: (error) => new KafkaJSRequestTimeoutError(error),
+  unreachable: connectError,
+  closed: closedError,
+  timeout: timeoutError,
   'unsupported-version': (error) => new KafkaJSServerDoesNotSupportApiKey(error),
   'malformed-response': (error) => new KafkaJSNonRetriableError(error, { cause: error }),
   'response-too-large': (error) => new KafkaJSNonRetriableError(error, { cause: error }),
-  tls: (error) => new KafkaJSConnectionError(`Connection error: ${error.message}`, connectionDetails(error)),
+  tls: connectError,
   login: (error) => (error.cause instanceof KafkaJSError ? error.cause : new KafkaJSSASLAuthenticationError(error)),
 }
 
 function connectionError(error: ConnectionError): KafkaJSError {
   return makers[error.kind](error)
-}
-
-/** Extracts the broker address and the system error code from the causes of a connection failure. */
-function connectionDetails(error: Error): { broker?: string; code?: string } {
-  const place: { broker?: string; code?: string } = {}
-  for (let one: unknown = error; one instanceof Error; one = one.cause) {
-    const { host, port, code } = one as { readonly host?: string; readonly port?: number; readonly code?: unknown }
-    if (host !== undefined) place.broker ??= `${host}:${port}`
-    if (typeof code === 'string') place.code ??= code
-  }
-  return place
 }

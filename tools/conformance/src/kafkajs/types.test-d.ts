@@ -52,6 +52,17 @@ takes<theirs.KafkaJSError>(some<ours.KafkaJSError>())
 takes<theirs.KafkaJSProtocolError>(some<ours.KafkaJSProtocolError>())
 takes<theirs.KafkaJSNumberOfRetriesExceeded>(some<ours.KafkaJSNumberOfRetriesExceeded>())
 
+// Test doubles, and code that relies on details of KafkaJS's declarations.
+takes<ours.Kafka>(some<Pick<theirs.Kafka, 'producer' | 'consumer' | 'admin' | 'logger'>>())
+takes<Record<string, unknown>>(some<ours.RecordMetadata>())
+takes<Record<string, unknown>>(some<ours.ConsumerGroupJoinEvent['payload']>())
+takes<ours.Sender>(producer)
+takes<ours.KafkaMessage>(some<ours.RecordBatchEntry>())
+consumer.on(some<ours.ValueOf<ours.ConsumerEvents>>(), some<(event: ours.InstrumentationEvent<{ own: 1 }>) => void>())
+takes<Error>(new ours.KafkaJSBrokerNotFound())
+takes<Error>(new ours.KafkaJSDeleteTopicRecordsError({ topic: 'orders', partitions: [] }))
+takes<theirs.KafkaJSDeleteGroupsError>(some<ours.KafkaJSDeleteGroupsError>())
+
 // Exported values that have their own declared types.
 takes<ours.PartitionAssigner>(some<theirs.PartitionAssigner>())
 takes<theirs.PartitionAssigner>(ours.PartitionAssigners.roundRobin)

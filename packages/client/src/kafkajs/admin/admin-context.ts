@@ -2,6 +2,7 @@ import type { Client } from '../../client.ts'
 import type { Connection } from '../../connection/connection.ts'
 import type { CoreLink } from '../core-link.ts'
 import { KafkaJSConnectionError, KafkaJSNonRetriableError, KafkaJSRequestTimeoutError } from '../errors.ts'
+import { exceeded, withCodeOfCause } from '../retry.ts'
 
 /** Error types that clear up when an election completes or a coordinator has loaded its groups. */
 const transientTypes = new Set([
@@ -12,6 +13,10 @@ const transientTypes = new Set([
 function isTransient(error: Error & { readonly type?: string }): boolean {
   if (error instanceof KafkaJSConnectionError || error instanceof KafkaJSRequestTimeoutError) return true
   return transientTypes.has(error.type ?? '')
+}
+
+function isUnknownTopic(error: Error & { readonly type?: string }): boolean {
+  return error.type === 'UNKNOWN_TOPIC_OR_PARTITION'
 }
 
 /** The retry and routing logic that the admin's methods share. */
@@ -25,6 +30,20 @@ export class AdminContext {
   /** Runs an attempt, and retries it after connection failures and transient broker errors. */
   retrying<T>(attempt: (client: Client) => Promise<T>): Promise<T> {
     return this.#link.retrying(attempt, isTransient)
+  }
+
+  /** Like `retrying`, and also while the topic is unknown, because another client may be creating it. */
+  async awaitingTopic<T>(attempt: (client: Client) => Promise<T>): Promise<T> {
+    try {
+      return await this.#link.retrying(attempt, (error) => isTransient(error) || isUnknownTopic(error))
+    } catch (error) {
+      throw withCodeOfCause(error)
+    }
+  }
+
+  /** Returns the error that KafkaJS's retries end with if a topic is unknown. Returns other errors unchanged. */
+  withoutAwaitingTopic(error: Error): Error {
+    return isUnknownTopic(error) ? withCodeOfCause(exceeded(error, this.#link.retry)) : error
   }
 
   /** Like `retrying`, on a connection to the controller, or to any broker if the controller is unknown. */

@@ -38,7 +38,7 @@ export function createAdmin({ config, platform, logger: rootLogger }: AdminOptio
   const context = new AdminContext(link)
   return {
     events,
-    on: (name, listener) => emitter.on(name, listener as (event: unknown) => void),
+    on: (name: string, listener: unknown) => emitter.on(name, listener as (event: unknown) => void),
     logger: () => logger,
     async connect() {
       await link.connect()

@@ -62,7 +62,7 @@ export function offsetMethods(context: AdminContext): OffsetMethods {
 
     async fetchTopicOffsets(topic) {
       checkArgument(typeof topic === 'string' && topic !== '', `Invalid topic ${topic}`)
-      return context.retrying(async (client) => {
+      return context.awaitingTopic(async (client) => {
         const [ends, begins] = await Promise.all([offsetsAt(client, topic, LATEST), offsetsAt(client, topic, EARLIEST)])
         return ends.map(({ partition, offset }, index) => {
           return { partition, offset: String(offset), high: String(offset), low: String(begins[index]!.offset) }
@@ -77,7 +77,7 @@ export function offsetMethods(context: AdminContext): OffsetMethods {
         Number.isFinite(timestampMs),
         `Invalid timestamp, expected milliseconds since 1970 received ${timestamp}`,
       )
-      return context.retrying(async (client) => {
+      return context.awaitingTopic(async (client) => {
         const found = await offsetsAt(client, topic, timestampMs)
         // Partitions without such a recent record report their end offset.
         const ends = found.some(({ offset }) => offset < 0) ? await offsetsAt(client, topic, LATEST) : found

@@ -10,7 +10,7 @@ import {
   KafkaJSNonRetriableError,
 } from '../errors.ts'
 import { partitionMetadataOf } from '../partition-metadata.ts'
-import { clampSetting } from '../setting-ranges.ts'
+import { clampSetting, withoutNaN } from '../setting-ranges.ts'
 import { kafkaJSErrorOf, protocolErrorOf } from '../translate-error.ts'
 import type { Admin, ITopicConfig } from '../types/admin.ts'
 import { type AdminContext, checkArgument, checkEach, checkTopics } from './admin-context.ts'
@@ -50,12 +50,17 @@ export function topicMethods(context: AdminContext): TopicMethods {
       })
     },
 
-    async createTopics({ topics, validateOnly = false, waitForLeaders = true, timeout: given = TIMEOUT_MS }) {
+    async createTopics(options) {
+      const { topics, validateOnly = false, waitForLeaders = true, timeout: given = TIMEOUT_MS } = withoutNaN(options)
       const timeout = clampSetting(given)
       checkTopics(topics)
       for (const topic of topics) checkConfigEntries(topic)
       return context.atController(async (controller, { cluster }) => {
-        const request = { topics: topics.map(topicToCreate), validateOnly, timeoutMs: timeout }
+        const request = {
+          topics: topics.map((topic) => topicToCreate(withoutNaN(topic))),
+          validateOnly,
+          timeoutMs: timeout,
+        }
         const { topics: results } = await controller.send(createTopicsApi, request)
         const errors = results.flatMap(({ name, errorCode, errorMessage }) => {
           const error = protocolErrorOf(errorCode, errorMessage ?? undefined)
@@ -95,12 +100,17 @@ export function topicMethods(context: AdminContext): TopicMethods {
         topics.every((topic) => typeof topic === 'string'),
         'Invalid topics array, the names must be a valid string',
       )
-      await context.atController(async (controller, { metadata }) => {
-        const named = { topicNames: topics, topics: topics.map((name) => ({ name })) }
-        const { responses } = await controller.send(deleteTopicsApi, { ...named, timeoutMs: timeout })
-        for (const name of topics) metadata.forget(name)
-        throwFirst(responses)
-      })
+      await context
+        .atController(async (controller, { metadata }) => {
+          const named = { topicNames: topics, topics: topics.map((name) => ({ name })) }
+          const { responses } = await controller.send(deleteTopicsApi, { ...named, timeoutMs: timeout })
+          for (const name of topics) metadata.forget(name)
+          throwFirst(responses)
+        })
+        .catch((error: Error) => {
+          // A retry could delete a topic that someone has just created.
+          throw context.withoutAwaitingTopic(error)
+        })
     },
 
     async deleteTopicRecords({ topic, partitions }) {
@@ -108,7 +118,7 @@ export function topicMethods(context: AdminContext): TopicMethods {
       checkArgument(Array.isArray(partitions) && partitions.length > 0, 'Invalid partitions')
       for (const { offset } of partitions) offsetOf(offset)
       let missing = partitions
-      await context.retrying(async (client) => {
+      await context.awaitingTopic(async (client) => {
         const { partitions: known } = await client.topic(topic)
         const unknown = missing.filter(({ partition }) => known[partition] === undefined)
         if (unknown.length > 0) {

@@ -18,14 +18,16 @@ export async function produceMessages(client: Client, options: ProduceOptions) {
     acks: acksSetting(acks),
     enableIdempotence: false,
     lingerMs: 0,
-    failsWholeBatch: true,
   })
   try {
     const topics = topicData.map(async ({ topic, partitions }) => {
       const records = partitions.flatMap(({ partition, messages }) =>
         messages.map((message) => recordToSend(message, partition)),
       )
-      const sent = await producer.sendInBatches(topic, records, { compression: compressionById[compression] })
+      const sent = await producer.sendInBatches(topic, records, {
+        compression: compressionById[compression],
+        isAtomic: true,
+      })
       return { topicName: topic, partitions: metadataOf(topic, sent) }
     })
     return { throttleTime: 0, topics: await Promise.all(topics) }

@@ -32,7 +32,7 @@ export interface ConsumerRunOptions
   readonly crashedAt: Map<string, OffsetToSend>
 }
 
-/** How long a handler may make no progress before the consumer leaves its group. KafkaJS has no such setting. */
+/** A handler may make no progress for this long, or for a longer session or rebalance timeout. Then the consumer leaves. */
 const SILENCE_MS_MAX = 300_000
 /** How often to commit offsets that no handler sees, such as transaction markers. */
 const IDLE_COMMIT_MS = 5_000
@@ -238,7 +238,7 @@ export class ConsumerRun {
       sessionTimeoutMs: clampSetting(sessionTimeout, 1),
       rebalanceTimeoutMs: clampSetting(rebalanceTimeout, 1),
       heartbeatIntervalMs: clampSetting(config.heartbeatInterval ?? 3_000, INTERVAL_MS_MIN),
-      maxPollIntervalMs: clampSetting(rebalanceTimeout, SILENCE_MS_MAX),
+      maxPollIntervalMs: clampSetting(Math.max(rebalanceTimeout, sessionTimeout), SILENCE_MS_MAX),
       maxPartitionFetchBytes: clampSetting(config.maxBytesPerPartition ?? 1_048_576, 1),
       fetchMinBytes: clampSetting(config.minBytes ?? 1),
       fetchMaxBytes: clampSetting(config.maxBytes ?? 10_485_760, 1),

@@ -1,10 +1,11 @@
 import type { ClientPlatform } from '../../client-platform.ts'
 import { describeGroup } from '../cluster/group-description.ts'
-import { CoreLink } from '../core-link.ts'
+import { CoreLink, links } from '../core-link.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
 import { EventEmitter } from '../event-emitter.ts'
 import { requestEvents } from '../request-events.ts'
 import { retrySettings } from '../retry.ts'
+import { withoutNaN } from '../setting-ranges.ts'
 import type { KafkaConfig, Logger } from '../types/config.ts'
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts'
 import type { ConsumerEvents } from '../types/events.ts'
@@ -102,9 +103,9 @@ export function createConsumer(context: ConsumerContext, config: ConsumerConfig)
     restartOnFailure: config.retry?.restartOnFailure ?? context.config.retry?.restartOnFailure,
   })
 
-  return {
+  const consumer: Consumer = {
     events,
-    on: (name, listener) => emitter.on(name, listener as (event: unknown) => void),
+    on: (name: string, listener: unknown) => emitter.on(name, listener as (event: unknown) => void),
     logger: () => logger,
     async connect() {
       await link.connect()
@@ -118,7 +119,7 @@ export function createConsumer(context: ConsumerContext, config: ConsumerConfig)
       }
       await topics.subscribe(subscription, link, config.allowAutoTopicCreation ?? true)
     },
-    run: (settings) => lifecycle.run(settings ?? {}),
+    run: (settings) => lifecycle.run(withoutNaN(settings ?? {}, logger)),
     async commitOffsets(offsets = []) {
       const checked = offsets.map(offsetToCommit)
       const controls = lifecycle.requireCurrent()
@@ -143,6 +144,8 @@ export function createConsumer(context: ConsumerContext, config: ConsumerConfig)
     paused: () => lifecycle.current?.run?.paused ?? [],
     describeGroup: () => link.retrying((client) => describeGroup(client, groupId)),
   }
+  links.set(consumer, link)
+  return consumer
 }
 
 function checkedTopics(given: readonly TopicsToPause[], action: 'pause' | 'resume'): TopicsToPause[] {

@@ -1,6 +1,7 @@
 import type { Cluster } from '../../cluster.ts'
 import type { CoreLink } from '../core-link.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
+import { mayRetry } from '../retry.ts'
 import type { ConsumerSubscribeTopic, ConsumerSubscribeTopics } from '../types/consumer.ts'
 
 type Subscription = ConsumerSubscribeTopics | ConsumerSubscribeTopic
@@ -22,7 +23,9 @@ export class Topics {
 
   async subscribe(subscription: Subscription, link: CoreLink, allowsCreation: boolean): Promise<void> {
     wantedOf(subscription)
-    const adding = link.retrying(({ cluster }) => this.#add(subscription, { cluster, allowsCreation }))
+    const isTransient = (error: Error & { readonly type?: string }) =>
+      mayRetry(error) && (allowsCreation || error.type !== 'UNKNOWN_TOPIC_OR_PARTITION')
+    const adding = link.retrying(({ cluster }) => this.#add(subscription, { cluster, allowsCreation }), isTransient)
     this.#pending.add(adding)
     try {
       await adding

@@ -6,7 +6,8 @@ import type { TopicMetadata } from '../../metadata.ts'
 import type { Producer as CoreProducer } from '../../producer/producer.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
 import { partitionMetadataOf } from '../partition-metadata.ts'
-import { asFinal, exceeded, type RetrySettings, totalBackoffMs } from '../retry.ts'
+import { asFinal, exceeded, type RetrySettings, totalBackoffMs, withCodeOfCause } from '../retry.ts'
+import { withoutNaN } from '../setting-ranges.ts'
 import { kafkaJSErrorOf } from '../translate-error.ts'
 import type {
   ICustomPartitioner,
@@ -55,12 +56,8 @@ export class MessageSender {
     return this.sendBatch({ ...settings, topicMessages: [{ topic, messages }] })
   }
 
-  async sendBatch({
-    acks: givenAcks = -1,
-    timeout = 30_000,
-    compression = 0,
-    topicMessages = [],
-  }: ProducerBatch): Promise<RecordMetadata[]> {
+  async sendBatch(batch: ProducerBatch): Promise<RecordMetadata[]> {
+    const { acks: givenAcks = -1, timeout = 30_000, compression = 0, topicMessages = [] } = withoutNaN(batch)
     // Settings often come from environment variables, and KafkaJS accepts the string.
     const acks = /^-?\d$/.test(String(givenAcks)) ? Number(givenAcks) : givenAcks
     if (topicMessages.some(({ topic }) => !topic)) throw new KafkaJSNonRetriableError('Invalid topic')
@@ -83,12 +80,19 @@ export class MessageSender {
         const found = this.#lookUp(client, topic)
         const messages = 'partitions' in found ? given : given.map(copyMessage)
         // No further `await` may come before the send, because `waitForLookups` resolves right after this one.
-        const partitionMetadata = partitionMetadataOf('partitions' in found ? found : await found)
+        let metadata: TopicMetadata
+        try {
+          metadata = 'partitions' in found ? found : await found
+        } catch (error) {
+          throw lookupError(error)
+        }
+        const partitionMetadata = partitionMetadataOf(metadata)
         const { partitioner } = this.#options
         const records = messages.map((message) =>
           recordToSend(message, partitioner({ topic, partitionMetadata, message })),
         )
-        return metadataOf(topic, await producer.sendInBatches(topic, records, { compression: codec }))
+        records.sort((one, other) => one.partition! - other.partition!)
+        return metadataOf(topic, await producer.sendInBatches(topic, records, { compression: codec, isAtomic: true }))
       })
       const results = (await this.#options.watched(Promise.all(sent))).flat()
       return acks === 0 ? [] : results
@@ -151,10 +155,14 @@ export class MessageSender {
   #failed(cause: unknown): Error {
     const error = kafkaJSErrorOf(cause)
     if ((error as NodeJS.ErrnoException).code === 'ERR_INVALID_ARG_TYPE') return error
-    if (cause instanceof KafkaError && cause.errorName === 'INVALID_TOPIC_EXCEPTION') {
-      return new KafkaJSNonRetriableError(error, { cause: error })
-    }
     const isRetriable = isRetriableError(cause) || (error as { readonly retriable?: boolean }).retriable === true
     return isRetriable ? exceeded(error, this.#options.retry) : asFinal(error)
   }
+}
+
+/** KafkaJS wraps a final error in the metadata of a topic, unlike one in the response to a Produce request. */
+function lookupError(cause: unknown): unknown {
+  if (!(cause instanceof KafkaError) || cause.retriable) return cause
+  const error = kafkaJSErrorOf(cause)
+  return withCodeOfCause(new KafkaJSNonRetriableError(error, { cause: error }))
 }

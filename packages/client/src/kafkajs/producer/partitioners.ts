@@ -37,12 +37,8 @@ function bytesOf(key: Buffer | string): Uint8Array {
 const defaultPartitioner: DefaultPartitioner = partitionerBy(murmur2)
 const legacyPartitioner: LegacyPartitioner = partitionerBy(legacyHash)
 
-/** The built-in partitioners, for a producer's `createPartitioner` option. */
 export const Partitioners = {
-  /** Maps keys to the same partitions as the Java client. */
   DefaultPartitioner: defaultPartitioner,
-  /** Maps keys to the same partitions as KafkaJS before version 2. */
   LegacyPartitioner: legacyPartitioner,
-  /** @deprecated The name that `DefaultPartitioner` had before version 2. */
   JavaCompatiblePartitioner: defaultPartitioner,
 }

@@ -3,7 +3,7 @@ import type { Client } from '../../client.ts'
 import type { ClientPlatform } from '../../client-platform.ts'
 import type { Producer as CoreProducer } from '../../producer/producer.ts'
 import type { GroupReaders } from '../consumer/group-readers.ts'
-import { CoreLink, requestTimeoutMs } from '../core-link.ts'
+import { CoreLink, links, requestTimeoutMs } from '../core-link.ts'
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts'
 import { EventEmitter } from '../event-emitter.ts'
 import { requestEvents } from '../request-events.ts'
@@ -102,7 +102,11 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
         ...shared,
         readers,
         makeProducer: (client) =>
-          client.producer({ ...settings, transactionalId, transactionTimeoutMs: transactionTimeout ?? undefined }),
+          client.producer({
+            ...settings,
+            transactionalId,
+            transactionTimeoutMs: clampSetting(transactionTimeout ?? 60_000, 1),
+          }),
       })
 
   const disconnect = async () => {
@@ -118,9 +122,9 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     }
   }
 
-  return {
+  const producer: Producer = {
     events,
-    on: (name, listener) => emitter.on(name, listener as (event: unknown) => void),
+    on: (name: string, listener: unknown) => emitter.on(name, listener as (event: unknown) => void),
     async connect() {
       // The mutex is held only to start the attempt, so that concurrent calls share it.
       const { attempt } = await mutex.runExclusive(async () => ({ attempt: link.connect() }))
@@ -141,6 +145,8 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     },
     logger: () => logger,
   }
+  links.set(producer, link)
+  return producer
 }
 
 /**
@@ -195,7 +201,6 @@ function coreSettings(config: KafkaConfig, retry: RetrySettings) {
   const deadlineMs = clampSetting(totalBackoffMs(retry) + timeoutMs)
   return {
     lingerMs: 0,
-    failsWholeBatch: true,
     // KafkaJS leaves the message size limit to the broker.
     maxRequestSize: TIMER_MS_MAX,
     requestTimeoutMs: timeoutMs,

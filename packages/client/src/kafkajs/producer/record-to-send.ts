@@ -1,4 +1,4 @@
-import type { HeaderValue, RecordToSend } from '../../producer/queued-send.ts'
+import { type HeaderValue, isBytes, type RecordToSend } from '../../producer/queued-send.ts'
 import { copyBytes, copyData } from '../../serde/copy-data.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
 import type { IHeaders, Message } from '../types/messages.ts'
@@ -37,8 +37,9 @@ function headersToSend(headers: IHeaders): { key: string; value: HeaderValue }[]
 
 /** KafkaJS rejects other types with the `TypeError` of `Buffer.byteLength`. */
 function checkedBytes<Value>(value: Value): Value {
-  if (value != null && typeof value !== 'string' && !ArrayBuffer.isView(value)) Buffer.byteLength(value as never)
-  return value
+  if (value == null || typeof value === 'string' || isBytes(value)) return value
+  Buffer.byteLength(value as never)
+  throw new KafkaJSNonRetriableError(`Invalid ${value.constructor.name} in a message, expected a string or a Buffer`)
 }
 
 function checkedTimestamp(timestamp: string): number {

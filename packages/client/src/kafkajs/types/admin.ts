@@ -181,13 +181,13 @@ export interface ListPartitionReassignmentsResponse {
 }
 
 /** A group as `listGroups` returns it. */
-export interface GroupOverview {
+export type GroupOverview = {
   groupId: string
   protocolType: string
 }
 
 /** A member of a group. Decode its buffers with `AssignerProtocol`. */
-export interface MemberDescription {
+export type MemberDescription = {
   clientHost: string
   clientId: string
   memberId: string
@@ -199,7 +199,7 @@ export interface MemberDescription {
 export type ConsumerGroupState = 'Unknown' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead' | 'Empty'
 
 /** The state and members of a group. */
-export interface GroupDescription {
+export type GroupDescription = {
   groupId: string
   members: MemberDescription[]
   protocol: string
@@ -208,19 +208,19 @@ export interface GroupDescription {
 }
 
 /** The result of `describeGroups`. */
-export interface GroupDescriptions {
+export type GroupDescriptions = {
   groups: GroupDescription[]
 }
 
 /** The result of `deleteGroups` for one group. */
-export interface DeleteGroupsResult {
+export type DeleteGroupsResult = {
   groupId: string
   errorCode?: number
   error?: KafkaJSProtocolError
 }
 
 /** The KafkaJS-compatible admin client. Create one with `kafka.admin()`. */
-export interface Admin extends EventSource<EventsOfAdmin> {
+export type Admin = EventSource<EventsOfAdmin> & {
   /** The event names for `on`. */
   readonly events: AdminEvents
   /** Connects to the cluster. */

@@ -4,30 +4,30 @@ import type { CompressionTypes } from './enumerations.ts'
 import type { Message, PartitionMetadata, TopicOffsets, TopicPartitions } from './messages.ts'
 
 /** Partition numbers by topic. */
-export interface Assignment {
+export type Assignment = {
   [topic: string]: number[]
 }
 
 /** A group member and its encoded subscription. */
-export interface GroupMember {
+export type GroupMember = {
   memberId: string
   memberMetadata: Buffer
 }
 
 /** A group member and its encoded assignment. */
-export interface GroupMemberAssignment {
+export type GroupMemberAssignment = {
   memberId: string
   memberAssignment: Buffer
 }
 
 /** The protocol name and metadata that an assigner sends when joining. */
-export interface GroupState {
+export type GroupState = {
   name: string
   metadata: Buffer
 }
 
 /** A strategy for assigning partitions to the members of a group. */
-export interface Assigner {
+export type Assigner = {
   name: string
   version: number
   /** Computes the assignments of all members. It is called only on the group leader. */
@@ -48,14 +48,14 @@ export interface ISerializer<T> {
 }
 
 /** A member's decoded subscription. */
-export interface MemberMetadata {
+export type MemberMetadata = {
   version: number
   topics: string[]
   userData: Buffer
 }
 
 /** A member's decoded assignment. */
-export interface MemberAssignment {
+export type MemberAssignment = {
   version: number
   assignment: Assignment
   userData: Buffer
@@ -85,7 +85,7 @@ export type TopicOffsetsQuery = { topic: string; partitions: Array<{ partition: 
 )
 
 /** The cluster API that custom assigners receive. It shares the consumer's connections and metadata. */
-export interface Cluster {
+export type Cluster = {
   /** Returns the ids of the known brokers. */
   getNodeIds(): number[]
   /** Refreshes and returns the metadata of the known topics. */
@@ -126,7 +126,7 @@ export interface Cluster {
 
 // biome-ignore-start lint/suspicious/noExplicitAny: KafkaJS does not declare these result types
 /** The low-level API of one broker, which custom assigners reach through `Cluster`. */
-export interface Broker {
+export type Broker = {
   /** Whether the consumer is connected. */
   isConnected(): boolean
   /** Opens the connection to this broker. */
@@ -186,7 +186,7 @@ export interface Broker {
 // biome-ignore-end lint/suspicious/noExplicitAny: KafkaJS does not declare these result types
 
 /** A member's identity in its group, and the group's coordinator. */
-export interface ConsumerGroup {
+export type ConsumerGroup = {
   groupId: string
   generationId: number
   memberId: string

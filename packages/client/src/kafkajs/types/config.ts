@@ -67,12 +67,13 @@ export interface OauthbearerProviderResponse {
   value: string
 }
 
-interface UserAndPassword {
+type UserAndPassword = {
   username: string
   password: string
 }
 
-interface MechanismOptions {
+/** The credentials of each built-in SASL mechanism. */
+export type SASLMechanismOptionsMap = {
   plain: UserAndPassword
   'scram-sha-256': UserAndPassword
   'scram-sha-512': UserAndPassword
@@ -81,23 +82,38 @@ interface MechanismOptions {
 }
 
 /** The name of a built-in SASL mechanism. */
-export type SASLMechanism = keyof MechanismOptions
+export type SASLMechanism = keyof SASLMechanismOptionsMap
+/** The named SASL mechanism and its credentials. */
+export type SASLMechanismOptions<Name> = Name extends SASLMechanism
+  ? { mechanism: Name } & SASLMechanismOptionsMap[Name]
+  : never
 /** A built-in SASL mechanism and its credentials. */
-export type SASLOptions = { [Name in SASLMechanism]: { mechanism: Name } & MechanismOptions[Name] }[SASLMechanism]
+export type SASLOptions = SASLMechanismOptions<SASLMechanism>
+
+/** The request of a custom SASL mechanism. */
+export type SaslAuthenticationRequest = {
+  encode: () => Buffer | Promise<Buffer>
+}
+
+/** The decoder of the response to a custom SASL mechanism. */
+export type SaslAuthenticationResponse<Result> = {
+  decode: (rawResponse: Buffer) => Buffer | Promise<Buffer>
+  parse: (data: Buffer) => Result
+}
 
 /** One exchange of a custom SASL mechanism. The encoded request must start with its length as an int32. */
-export interface SaslAuthenticateArgs<Result> {
-  request: { encode: () => Buffer | Promise<Buffer> }
-  response?: { decode: (rawResponse: Buffer) => Buffer | Promise<Buffer>; parse: (data: Buffer) => Result }
+export type SaslAuthenticateArgs<Result> = {
+  request: SaslAuthenticationRequest
+  response?: SaslAuthenticationResponse<Result>
 }
 
 /** Runs the exchanges of a custom SASL mechanism on one connection. */
-export interface Authenticator {
+export type Authenticator = {
   authenticate: () => Promise<void>
 }
 
 /** The broker address, logger and transport that a custom SASL mechanism receives. */
-export interface AuthenticationProviderArgs {
+export type AuthenticationProviderArgs = {
   host: string
   port: number
   logger: Logger
@@ -105,7 +121,7 @@ export interface AuthenticationProviderArgs {
 }
 
 /** A custom SASL mechanism. */
-export interface Mechanism {
+export type Mechanism = {
   mechanism: string
   authenticationProvider: (args: AuthenticationProviderArgs) => Authenticator
 }
@@ -130,7 +146,7 @@ export interface LogEntry {
 export type logCreator = (logLevel: logLevel) => (entry: LogEntry) => void
 
 /** A logger with levels and namespaces. */
-export interface Logger {
+export type Logger = {
   info: (message: string, extra?: object) => void
   error: (message: string, extra?: object) => void
   warn: (message: string, extra?: object) => void

@@ -46,7 +46,7 @@ export interface ConsumerConfig {
 }
 
 /** The messages of one partition from one fetch. */
-export interface Batch {
+export type Batch = {
   topic: string
   partition: number
   highWatermark: string
@@ -106,7 +106,7 @@ export type EachBatchHandler = (payload: EachBatchPayload) => Promise<void>
 export type EachMessageHandler = (payload: EachMessagePayload) => Promise<void>
 
 /** The handler and options of `consumer.run`. */
-export interface ConsumerRunConfig {
+export type ConsumerRunConfig = {
   /** Commits resolved offsets after each batch and in the background. Defaults to true. */
   autoCommit?: boolean
   /** Also commits within a batch after this many milliseconds. */
@@ -124,13 +124,13 @@ export interface ConsumerRunConfig {
 }
 
 /** @deprecated Use `ConsumerSubscribeTopics`, which takes several topics. */
-export interface ConsumerSubscribeTopic {
+export type ConsumerSubscribeTopic = {
   topic: string | RegExp
   fromBeginning?: boolean
 }
 
 /** The topics to subscribe to. `fromBeginning` starts at the earliest offset if the group has no commit. */
-export interface ConsumerSubscribeTopics {
+export type ConsumerSubscribeTopics = {
   topics: (string | RegExp)[]
   fromBeginning?: boolean
 }
@@ -138,7 +138,7 @@ export interface ConsumerSubscribeTopics {
 type TopicsToPause = Array<{ topic: string; partitions?: number[] }>
 
 /** The KafkaJS-compatible consumer. Create one with `kafka.consumer()`. */
-export interface Consumer extends EventSource<EventsOfConsumer> {
+export type Consumer = EventSource<EventsOfConsumer> & {
   /** The event names for `on`. */
   readonly events: ConsumerEvents
   /** Connects to the cluster. */

@@ -12,12 +12,15 @@ export interface InstrumentationEvent<Payload> {
 export type RemoveInstrumentationEventListener<_Name> = () => void
 
 /** A source of instrumentation events. `Events` maps each event name to the type that its listeners receive. */
-export interface EventSource<Events> {
+export type EventSource<Events> = {
   /** Adds a listener and returns a function that removes it. Throws for an unknown event name. */
   on<Name extends keyof Events>(
     eventName: Name,
     listener: (event: Events[Name]) => void,
   ): RemoveInstrumentationEventListener<Name>
+  /** Adds a listener whose payload is not typed. */
+  // biome-ignore lint/suspicious/noExplicitAny: as in KafkaJS
+  on(eventName: keyof Events, listener: (event: InstrumentationEvent<any>) => void): () => void
 }
 
 /** Emitted after connecting. */
@@ -25,7 +28,7 @@ export type ConnectEvent = InstrumentationEvent<null>
 /** Emitted after disconnecting. */
 export type DisconnectEvent = InstrumentationEvent<null>
 
-interface SentRequest {
+type SentRequest = {
   apiKey: number
   apiName: string
   apiVersion: number
@@ -44,20 +47,29 @@ export type RequestTimeoutEvent = InstrumentationEvent<SentRequest>
 /** Never emitted, because requests do not queue. */
 export type RequestQueueSizeEvent = InstrumentationEvent<{ broker: string; clientId: string; queueSize: number }>
 
-type ClientEvents<Client extends string> = {
-  CONNECT: `${Client}.connect`
-  DISCONNECT: `${Client}.disconnect`
-  REQUEST: `${Client}.network.request`
-  REQUEST_TIMEOUT: `${Client}.network.request_timeout`
-  REQUEST_QUEUE_SIZE: `${Client}.network.request_queue_size`
-}
-
 /** The event names of a producer. */
-export type ProducerEvents = ClientEvents<'producer'>
+export type ProducerEvents = {
+  CONNECT: 'producer.connect'
+  DISCONNECT: 'producer.disconnect'
+  REQUEST: 'producer.network.request'
+  REQUEST_TIMEOUT: 'producer.network.request_timeout'
+  REQUEST_QUEUE_SIZE: 'producer.network.request_queue_size'
+}
 /** The event names of an admin. */
-export type AdminEvents = ClientEvents<'admin'>
+export type AdminEvents = {
+  CONNECT: 'admin.connect'
+  DISCONNECT: 'admin.disconnect'
+  REQUEST: 'admin.network.request'
+  REQUEST_TIMEOUT: 'admin.network.request_timeout'
+  REQUEST_QUEUE_SIZE: 'admin.network.request_queue_size'
+}
 /** The event names of a consumer. */
-export type ConsumerEvents = ClientEvents<'consumer'> & {
+export type ConsumerEvents = {
+  CONNECT: 'consumer.connect'
+  DISCONNECT: 'consumer.disconnect'
+  REQUEST: 'consumer.network.request'
+  REQUEST_TIMEOUT: 'consumer.network.request_timeout'
+  REQUEST_QUEUE_SIZE: 'consumer.network.request_queue_size'
   HEARTBEAT: 'consumer.heartbeat'
   COMMIT_OFFSETS: 'consumer.commit_offsets'
   GROUP_JOIN: 'consumer.group_join'
@@ -71,18 +83,20 @@ export type ConsumerEvents = ClientEvents<'consumer'> & {
   RECEIVED_UNSUBSCRIBED_TOPICS: 'consumer.received_unsubscribed_topics'
 }
 
-type EventsOf<Client extends string> = {
-  [Name in `${Client}.connect` | `${Client}.disconnect`]: ConnectEvent
-} & { [Name in `${Client}.network.request`]: RequestEvent } & {
-  [Name in `${Client}.network.request_timeout`]: RequestTimeoutEvent
-} & { [Name in `${Client}.network.request_queue_size`]: RequestQueueSizeEvent }
+type EventsOf<Names extends ProducerEvents | AdminEvents | ConsumerEvents> = Record<
+  Names['CONNECT' | 'DISCONNECT'],
+  ConnectEvent
+> &
+  Record<Names['REQUEST'], RequestEvent> &
+  Record<Names['REQUEST_TIMEOUT'], RequestTimeoutEvent> &
+  Record<Names['REQUEST_QUEUE_SIZE'], RequestQueueSizeEvent>
 
 /** Maps a producer's event names to their event types. */
-export type EventsOfProducer = EventsOf<'producer'>
+export type EventsOfProducer = EventsOf<ProducerEvents>
 /** Maps an admin's event names to their event types. */
-export type EventsOfAdmin = EventsOf<'admin'>
+export type EventsOfAdmin = EventsOf<AdminEvents>
 /** Maps a consumer's event names to their event types. */
-export type EventsOfConsumer = EventsOf<'consumer'> & {
+export type EventsOfConsumer = EventsOf<ConsumerEvents> & {
   'consumer.heartbeat': ConsumerHeartbeatEvent
   'consumer.commit_offsets': ConsumerCommitOffsetsEvent
   'consumer.group_join': ConsumerGroupJoinEvent
@@ -96,7 +110,7 @@ export type EventsOfConsumer = EventsOf<'consumer'> & {
   'consumer.received_unsubscribed_topics': ConsumerReceivedUnsubcribedTopicsEvent
 }
 
-interface InGroup {
+type InGroup = {
   groupId: string
   memberId: string
 }
@@ -127,7 +141,8 @@ export type ConsumerFetchStartEvent = InstrumentationEvent<{ nodeId: number }>
 /** Emitted when a fetch completes. */
 export type ConsumerFetchEvent = InstrumentationEvent<{ numberOfBatches: number; duration: number; nodeId: number }>
 
-interface ProcessedBatch {
+/** The batch that an event is about. */
+export interface IBatchProcessEvent {
   topic: string
   partition: number
   highWatermark: string
@@ -139,9 +154,9 @@ interface ProcessedBatch {
 }
 
 /** Emitted before a batch is passed to the handler. */
-export type ConsumerStartBatchProcessEvent = InstrumentationEvent<ProcessedBatch>
+export type ConsumerStartBatchProcessEvent = InstrumentationEvent<IBatchProcessEvent>
 /** Emitted after the handler has finished a batch. */
-export type ConsumerEndBatchProcessEvent = InstrumentationEvent<ProcessedBatch & { duration: number }>
+export type ConsumerEndBatchProcessEvent = InstrumentationEvent<IBatchProcessEvent & { duration: number }>
 /** Emitted when the consumer fails. `restart` says whether it will continue. */
 export type ConsumerCrashEvent = InstrumentationEvent<{ error: Error; groupId: string; restart: boolean }>
 /** Emitted when the consumer learns that its group is rebalancing. */

@@ -1,7 +1,10 @@
-export type * from './admin.ts'
-export type * from './assigner.ts'
-export type * from './config.ts'
-export type * from './consumer.ts'
-export type * from './events.ts'
-export type * from './messages.ts'
-export type * from './producer.ts'
+// Programs compile these declarations with TypeScript 3.9 and later, which rules out newer syntax such as `export type *`.
+// A type is an alias if it is one in KafkaJS, because only an alias is assignable to `Record<string, unknown>`.
+export * from './admin.ts'
+export * from './assigner.ts'
+export * from './config.ts'
+export * from './consumer.ts'
+export * from './events.ts'
+export * from './generics.ts'
+export * from './messages.ts'
+export * from './producer.ts'

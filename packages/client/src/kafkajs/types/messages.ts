@@ -22,9 +22,20 @@ interface ReceivedMessage {
   offset: string
 }
 
-/** A consumed message. The variant with `size` and no headers is the format before Kafka 0.11. */
-export type KafkaMessage =
-  (ReceivedMessage & { size: number; headers?: never }) | (ReceivedMessage & { headers: IHeaders; size?: never })
+/** A consumed message in the format before Kafka 0.11. */
+export interface MessageSetEntry extends ReceivedMessage {
+  size: number
+  headers?: never
+}
+
+/** A consumed message in the current format. */
+export interface RecordBatchEntry extends ReceivedMessage {
+  headers: IHeaders
+  size?: never
+}
+
+/** A consumed message. */
+export type KafkaMessage = MessageSetEntry | RecordBatchEntry
 
 /** The messages for one topic. */
 export interface TopicMessages {
@@ -53,7 +64,7 @@ export interface ProducerBatch extends SendSettings {
 }
 
 /** The result of a send for one partition. `baseOffset` is the offset of its first message. */
-export interface RecordMetadata {
+export type RecordMetadata = {
   topicName: string
   partition: number
   errorCode: number
@@ -65,7 +76,7 @@ export interface RecordMetadata {
 }
 
 /** The leader and replicas of one partition. */
-export interface PartitionMetadata {
+export type PartitionMetadata = {
   partitionErrorCode: number
   partitionId: number
   leader: number
@@ -97,24 +108,24 @@ export interface OffsetsByTopicPartition {
 }
 
 /** Identifies a partition by topic name and partition number. */
-export interface TopicPartition {
+export type TopicPartition = {
   topic: string
   partition: number
 }
 
 /** Several partitions of one topic. */
-export interface TopicPartitions {
+export type TopicPartitions = {
   topic: string
   partitions: number[]
 }
 
 /** A partition and an offset in it. */
-export interface TopicPartitionOffset extends TopicPartition {
+export type TopicPartitionOffset = TopicPartition & {
   offset: string
 }
 
 /** An offset to commit, with optional metadata. */
-export interface TopicPartitionOffsetAndMetadata extends TopicPartitionOffset {
+export type TopicPartitionOffsetAndMetadata = TopicPartitionOffset & {
   metadata?: string | null
 }
 

@@ -22,7 +22,8 @@ export interface ProducerConfig {
   maxInFlightRequests?: number
 }
 
-interface Sender {
+/** The methods that producers and transactions share. */
+export type Sender = {
   /** Sends messages to one topic. Resolves with one entry per partition, or none with `acks: 0`. */
   send(record: ProducerRecord): Promise<RecordMetadata[]>
   /** Sends messages to several topics. Resolves with one entry per partition, or none with `acks: 0`. */
@@ -30,23 +31,24 @@ interface Sender {
 }
 
 /** The KafkaJS-compatible producer. Create one with `kafka.producer()`. */
-export interface Producer extends Sender, EventSource<EventsOfProducer> {
-  /** The event names for `on`. */
-  readonly events: ProducerEvents
-  /** Connects to the cluster. Call it before sending. */
-  connect(): Promise<void>
-  /** Waits for pending messages and closes all connections. */
-  disconnect(): Promise<void>
-  /** Returns the `idempotent` option. */
-  isIdempotent(): boolean
-  /** Begins a transaction. It requires `transactionalId`, and only one can be open at a time. */
-  transaction(): Promise<Transaction>
-  /** Returns the producer's logger. */
-  logger(): Logger
-}
+export type Producer = Sender &
+  EventSource<EventsOfProducer> & {
+    /** The event names for `on`. */
+    readonly events: ProducerEvents
+    /** Connects to the cluster. Call it before sending. */
+    connect(): Promise<void>
+    /** Waits for pending messages and closes all connections. */
+    disconnect(): Promise<void>
+    /** Returns the `idempotent` option. */
+    isIdempotent(): boolean
+    /** Begins a transaction. It requires `transactionalId`, and only one can be open at a time. */
+    transaction(): Promise<Transaction>
+    /** Returns the producer's logger. */
+    logger(): Logger
+  }
 
 /** An open transaction. End it with `commit` or `abort`. */
-export interface Transaction extends Sender {
+export type Transaction = Sender & {
   /** Commits a group's offsets as part of the transaction. */
   sendOffsets(offsets: Offsets & { consumerGroupId: string }): Promise<void>
   /** Waits for all messages of the transaction and commits it. */
