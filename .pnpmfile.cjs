@@ -2,13 +2,14 @@ const { existsSync, readFileSync, renameSync, writeFileSync } = require('node:fs
 const { join } = require('node:path')
 
 const LEGAL_FILES = ['LICENSE', 'NOTICE']
+const KAFKAJS_ENTRY_NAMES = ['./index', './types/index', './types/index.js']
 
 /**
  * Rewrites package.json for publishing. In the workspace, exports point to the sources; in the tarball, they point to
  * the files that tools/workspace/library.mjs builds.
  */
 function beforePacking(manifest, folder) {
-  const { devDependencies: _development, scripts: _scripts, prebundled, ...published } = manifest
+  const { devDependencies: _development, scripts: _scripts, prebundled, facade, ...published } = manifest
   published.dependencies = withRanges(manifest.dependencies)
   for (const name of prebundled?.dependencies ?? []) delete published.dependencies[name]
   if (process.env.OTTLA_PACK_PEERS) turnIntoPeers(published)
@@ -31,6 +32,25 @@ function beforePacking(manifest, folder) {
     ...filesOf('esm', entry),
     ...(hasCached && { default: filesOf('cached', entry).default }),
   })
+  const conditionsOf = (entry) =>
+    facade !== undefined && entry.source === manifest.exports['.'].source
+      ? {
+          // A bundle in the format of an ES module cannot `require` Node's modules, so it does without the facade.
+          module: { import: filesOf('esm', entry) },
+          import: { ...filesOf('esm', entry), default: './dist/esm/node.js' },
+          default: filesOf('cjs', entry),
+        }
+      : {
+          ...(hasCached && { module: filesOf('esm', entry), bun: filesOf('esm', entry) }),
+          // Node 20.19+ and Bun use the ES modules for both `import` and `require`, so each class is loaded only once.
+          'module-sync': nodeFilesOf(entry),
+          bun: filesOf('esm', entry),
+          import: nodeFilesOf(entry),
+          default: filesOf('cjs', entry),
+        }
+  // KafkaJS has no `exports`, so applications name its entry and its types in several ways.
+  if (facade !== undefined) for (const name of KAFKAJS_ENTRY_NAMES) entries.push([name, manifest.exports['.']])
+  const subpaths = entries.filter(([name]) => name !== '.')
   // A library may have only subpath exports.
   const main = manifest.exports['.'] && filesOf('cjs', manifest.exports['.'])
   return {
@@ -40,24 +60,14 @@ function beforePacking(manifest, folder) {
     exports: Object.fromEntries([
       // Some libraries read the KafkaJS version from package.json.
       ...Object.entries(manifest.exports).filter(([name]) => name === './package.json'),
-      ...entries.map(([name, entry]) => [
-        name,
-        {
-          ...(hasCached && { module: filesOf('esm', entry), bun: filesOf('esm', entry) }),
-          // Node 20.19+ and Bun use the ES modules for both `import` and `require`, so each class is loaded only once.
-          'module-sync': nodeFilesOf(entry),
-          bun: filesOf('esm', entry),
-          import: nodeFilesOf(entry),
-          default: filesOf('cjs', entry),
-        },
-      ]),
+      ...entries.map(([name, entry]) => [name, conditionsOf(entry)]),
+      // The CommonJS builds require each other's subpaths by these names, which also resolve without `exports`.
+      ...subpaths.map(([, entry]) => [filesOf('cjs', entry).default, conditionsOf(entry)]),
     ]),
     // For TypeScript versions and module resolution modes that ignore `exports`.
     typesVersions: {
       '*': Object.fromEntries(
-        entries
-          .filter(([name]) => name !== '.')
-          .map(([name, entry]) => [name.slice('./'.length), [filesOf('cjs', entry).types]]),
+        subpaths.map(([name, entry]) => [name.slice('./'.length), [filesOf('cjs', entry).types]]),
       ),
     },
   }

@@ -265,7 +265,7 @@ overrides:
   '@hono/node-server': 2.1.13
   '@mongodb-js/zstd': 1.2.2
 
-pnpmfileChecksum: sha256-bawV03VDX6u3VIYli9zQOoauVfk/WPZuf4I4qpQEATo=
+pnpmfileChecksum: sha256-/871ZL34895kLB3Jv1Kl9z7MVPhxc94TY7lGvX23TlU=
 
 importers:
 

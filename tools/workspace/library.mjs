@@ -4,6 +4,7 @@
  *
  * - dist/esm has ES modules: one file per entry point, plus shared and lazily loaded chunks.
  * - dist/cjs has the same files as CommonJS, for jest, bundlers and old TypeScript versions.
+ * - dist/node_modules, if the package has a `facade`, is described in kafkajs-facade.mjs.
  * - dist/cached, if the package's `files` list it, is described in cached-library.mjs.
  *
  * Node uses the ES modules for both `import` and `require` (the `module-sync` condition), so each class is loaded only
@@ -11,10 +12,11 @@
  */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
+import { createRequire, isBuiltin } from 'node:module'
 import { dirname, join, posix, relative, sep } from 'node:path'
 import { build, transform } from 'esbuild'
 import { buildCachedLibrary } from './cached-library.mjs'
+import { buildFacade } from './kafkajs-facade.mjs'
 import { buildPrebundle, findPrebundle } from './prebundle.mjs'
 import { bin, root, run } from './workspace.mjs'
 
@@ -24,7 +26,7 @@ const MODULE_URL = "const moduleUrl = require('node:url').pathToFileURL(__filena
 /** Stands for the path from a chunk to dist/cjs, which is not known until esbuild has placed the chunk. */
 const CJS_FOLDER = 'ottla-cjs-folder'
 const library = { ...readManifest(folder), folder }
-const { exports, files, devDependencies = {}, prebundled } = library
+const { exports, files, devDependencies = {}, prebundled, facade } = library
 const entries = Object.values(exports).filter((entry) => entry.source !== undefined)
 
 /**
@@ -83,10 +85,13 @@ const { outputFiles, metafile } = await build({
   write: false,
 })
 if (prebundled !== undefined) for (const { path, text } of await buildPrebundle(library)) write(path, text)
+// The facade comes first, because it replaces the CommonJS entry.
+if (facade !== undefined) for (const { path, text } of await buildFacade(library)) write(path, forOldJest(text))
 for (const { path, text: built } of outputFiles) {
   const text = built.replaceAll(CJS_FOLDER, relative(dirname(path), join(dist, 'cjs')).replaceAll(sep, '/'))
   write(path, text)
-  write(path.replace(join(dist, 'esm'), join(dist, 'cjs')), await toCommonJs(text))
+  const commonJsPath = path.replace(join(dist, 'esm'), join(dist, 'cjs'))
+  if (!written.has(commonJsPath)) write(commonJsPath, forOldJest(await toCommonJs(text)))
 }
 if (files?.includes('dist/cached')) {
   const names = metafile.outputs['dist/esm/index.js'].exports
@@ -136,6 +141,19 @@ async function toCommonJs(text) {
   return code
 }
 
+/**
+ * Rewrites the `require` calls that jest 27 and older cannot resolve. They ignore `exports`, so a subpath becomes the path
+ * of its file, which .pnpmfile.cjs exports too. jest 26 does not know the prefix `node:` either.
+ */
+function forOldJest(code) {
+  return code
+    .replace(/(?<=\brequire\(["'])node:([^"']+)/g, (whole, name) => (isBuiltin(name) ? name : whole))
+    .replace(/(?<=\brequire\(")(@ottla\/[^/"]+)(\/[^"]+)/g, (_whole, name, subpath) => {
+      const entry = readManifest(join(folder, 'node_modules', name)).exports[`.${subpath}`]
+      return `${name}/dist/cjs/${inDist(entry.default, '.js')}.js`
+    })
+}
+
 /** Copies the declarations of a module and its imports into both output formats. */
 function copyTypes(name) {
   const target = join(dist, 'esm', `${name}.d.ts`)
@@ -150,6 +168,8 @@ function copyTypes(name) {
         ? `// @ts-ignore These types are any unless ${name} is installed.\n${line}`
         : line,
     )
+    // Old versions of @types/node lack these names.
+    .replace(/(?<= from ')node:(?=net'|tls')/g, '')
     .replace(/^\/\/# sourceMappingURL=.*\n?/m, '')
     .replace(/(?<=(?:\bfrom |\bimport\()['"])@ottla\/java-compat[^'"]*/g, (specifier) => {
       const entry = inlinedEntry(specifier)

@@ -6,7 +6,8 @@ import { bin, install, pnpmCommand, root, runQuietly } from '../workspace.mjs'
 import { CommandError, git } from './command.mjs'
 
 const REQUIRED_FILES = ['package.json', 'README.md', 'LICENSE', 'NOTICE']
-const BUILT_FILE = /^(bin|dist)\/(.*\.(c?js|d\.ts)|(cjs\/)?(package\.json|third-party-licenses\.txt))$/
+const BUILT_FILE =
+  /^(bin|dist)\/(.*\.(c?js|d\.ts)|(cjs\/|node_modules\/kafkajs\/)?(package\.json|third-party-licenses\.txt))$/
 const TEST_FILE = /\.test[.-]|(^|\/)testdata\//
 
 /** Returns the path of a package's tarball, relative to the output directory. */

@@ -50,7 +50,7 @@ const everyCodec = { code: 0, stdout: 'none gzip snappy lz4 zstd\n', stderr: '' 
 
 test('the packages contain only code and type declarations', () => {
   const expected =
-    /^(package\.json|README\.md|LICENSE|NOTICE|dist\/cjs\/package\.json|dist\/(esm|cjs)\/.*\.(js|d\.ts))$/
+    /^(package\.json|README\.md|LICENSE|NOTICE|dist\/(cjs|node_modules\/kafkajs)\/package\.json|dist\/(esm|cjs|node_modules\/kafkajs)\/.*\.(js|d\.ts))$/
   for (const name of published()) {
     const files = readdirSync(join(project, 'node_modules', name), { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())

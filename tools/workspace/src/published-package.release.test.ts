@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { addFromClone, npmInstall } from './published-package.ts'
 
 const timeout = 1_200_000
+const IN_JEST = JSON.stringify({ testMatch: ['**/in-jest.cjs'], moduleFileExtensions: ['js', 'cjs', 'json', 'node'] })
 const folder = mkdtempSync(join(tmpdir(), 'ottla-runtimes-'))
 const kafka = useKafka()
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -114,6 +115,45 @@ it('runs libraries that load KafkaJS through the alias', { timeout }, async () =
   ])
   cpSync(join(import.meta.dirname, '../testdata/kafkajs-libraries.cjs'), join(project, 'test.cjs'))
   expect(await run(project, process.execPath, '--test', '--test-timeout=180000', 'test.cjs')).toContain('pass 2')
+})
+
+describe('the alias', { timeout }, () => {
+  /** Returns a project with the alias as `kafkajs`, and one with KafkaJS itself. Both find the tools in their parent. */
+  async function createProjects(tools: string[], manager = 'npm') {
+    const parent = mkdtempSync(join(folder, 'alias-'))
+    await npmInstall(parent, [...tools, 'kafkajs@2.2.4'])
+    cpSync(join(import.meta.dirname, '../testdata/kafkajs-alias'), parent, { recursive: true })
+    const project = join(parent, 'alias')
+    cpSync(join(import.meta.dirname, '../testdata/kafkajs-alias'), project, { recursive: true })
+    writeFileSync(join(project, 'package.json'), '{ "private": true }')
+    const path = manager === 'npm' ? [] : [join(await installTool('pnpm@10'), '.bin')]
+    if (manager === 'pnpm') writeFileSync(join(project, 'pnpm-workspace.yaml'), '')
+    await addFromClone(project, ['kafkajs'], { PATH: [...path, process.env.PATH].join(delimiter) })
+    return { project, parent }
+  }
+
+  it.each(['npm', 'pnpm'])('has the spans of KafkaJS in Datadog and Sentry, installed by %s', async (manager) => {
+    const { project, parent } = await createProjects(['dd-trace@6.24.0', '@sentry/node@11.27.0'], manager)
+    for (const tracer of ['datadog', 'sentry']) {
+      const trace = async (cwd: string) => JSON.parse(await run(cwd, process.execPath, 'trace.cjs', tracer))
+      const expected = await trace(parent)
+      expect(expected.spans.length).toBeGreaterThanOrEqual(6)
+      expect(await trace(project)).toEqual(expected)
+    }
+  })
+
+  it("works in jest 26, and has all of KafkaJS's types in TypeScript 3.9", async () => {
+    const { project, parent } = await createProjects(['jest@26', 'typescript@3.9', '@types/node@14.14.28'])
+    const modules = join(parent, 'node_modules')
+    await run(project, process.execPath, join(modules, 'jest/bin/jest.js'), '--env=node', '--config', IN_JEST)
+    // A declaration file also exports the names that lack `export`.
+    const declared = readFileSync(join(modules, 'kafkajs/types/index.d.ts'), 'utf8')
+    const names = [...declared.matchAll(/^(?:export )?(?:type|interface|class|enum|const|var) (\w+)/gm)]
+    const imports = `import { ${names.map(([, name]) => name).join(', ')} } from 'kafkajs'\n`
+    writeFileSync(join(project, 'names.ts'), imports)
+    const options = ['--noEmit', '--strict', '--target', 'es2017', '--moduleResolution', 'node', '--types', 'node']
+    await run(project, process.execPath, join(modules, 'typescript/bin/tsc'), ...options, 'names.ts')
+  })
 })
 
 describe('add.mjs', { timeout }, () => {

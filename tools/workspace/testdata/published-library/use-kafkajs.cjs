@@ -15,8 +15,11 @@ async function main() {
     consumer.run({ eachMessage: async ({ message }) => resolve(message.value.toString()) }).catch(reject)
   })
   await consumer.disconnect()
-  const { KafkaJSError: imported } = await import('kafkajs')
-  console.log(text, imported === KafkaJSError && deep === KafkaJSError && version.startsWith('2.'))
+  const imported = await import('kafkajs')
+  const isSame = imported.Kafka === Kafka && imported.KafkaJSError === KafkaJSError
+  // Test suites stub the exports.
+  require('kafkajs').Kafka = 'stub'
+  console.log(text, isSame && imported.default.Kafka === 'stub' && deep === KafkaJSError && version.startsWith('2.'))
 }
 
 main()
