@@ -35,7 +35,7 @@ test('each metric reads its own value, and an unknown lag is missing', () => {
   observeService(
     { observeAll: (definition, read) => samples.set(definition, read()) },
     {
-      context: { logs: { droppedCount: 5 } },
+      context: { logs: { droppedCount: 5 }, gaps: { list: () => [] } },
       commands: { state: { lastOffset: 6, problem: 'x' } },
       persistent: { runners },
       push: { running: { size: 7 } },

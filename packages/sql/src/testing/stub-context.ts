@@ -40,6 +40,7 @@ export function createStubContext(given: Readonly<Record<string, string>> = {}, 
   const random = { float: () => 0.5 }
   return {
     clock,
+    gaps: { list: () => [], stored: Promise.resolve() },
     settings: SqlSettings.parse(Object.entries(given)),
     logger: defineLogger({ write() {}, isEnabled: () => false }),
     client: { clock, random, retrying: (work: () => unknown) => work(), ...clientParts },

@@ -109,6 +109,9 @@ test('keys of several types in one topic are not reported as misplaced', { tags:
   }, 2)
 })
 
+/** Leaves out the warning of the serde that drops a property, which the tests' own producer causes too. */
+const ownWarnings = (warn) => warn.mock.calls.filter(([, options]) => options?.code !== 'OTTLA_PROPERTY_DROPPED')
+
 describe('a serde without a schema', () => {
   const avroOf = (...fields: object[]) =>
     JSON.stringify(record('Change', { name: 'after', type: record('Item', ...fields) }))
@@ -224,7 +227,7 @@ describe('a serde without a schema', () => {
       { schema: avroOf(id, unit), metadata: { properties: { major: '2' } }, ruleSet: { migrationRules: [down] } },
     )
     for (const major of '12') await send({ latestWith: { major } }, long)
-    expect([seen, warn.mock.calls]).toEqual([[short, short], []])
+    expect([seen, ownWarnings(warn)]).toEqual([[short, short], []])
   })
 
   const rule = { name: 'any', kind: 'CONDITION', type: 'CEL', mode: 'READ', expr: 'true' }
@@ -245,7 +248,7 @@ describe('a serde without a schema', () => {
     const newer = subject === 'Change' ? { schema: avroOf(id, unit), subjects: 'RecordName', schemaIdIn: 'header' } : {}
     for (const key of 'bc') await driver.createInputTopic(typed(newer)).pipeInput(key, long)
     expect(driver.store('rows', QueryableStoreTypes.keyValueStore()).get('c')).toEqual(short)
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('drop any fields')]])
+    expect(ownWarnings(warn)).toEqual([[expect.stringContaining('drop any fields')]])
   })
 
   test("keeps a foreign-key join right if another task's start finds a new version", async () => {
