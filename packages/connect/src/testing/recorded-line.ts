@@ -87,7 +87,12 @@ function* transformed({ class: className, config, input }: TransformLine): Gener
     yield 'test'
     return `result ${predicate.test(record)}`
   }
-  const transformation = transformations.get(className)!.create(config)
+  const plugin = transformations.get(className)!
+  // The recordings are of Kafka 4, which ignores Kafka 3's names. Ottla applies them on purpose, so they are not compared.
+  const formerNames = Object.values(plugin.config).map(({ formerName }) => formerName)
+  const transformation = plugin.create(
+    Object.fromEntries(Object.entries(config).filter(([name]) => !formerNames.includes(name))),
+  )
   yield 'apply'
   const text = recordText(transformation.apply(record))
   return recordText(record) === before ? text : 'a record that was altered'

@@ -17,16 +17,18 @@ import { keyAndValueTransforms } from './side.ts'
 
 const settings = {
   exclude: {
+    formerName: 'blacklist',
     type: 'LIST',
     default: [],
     importance: 'MEDIUM',
-    doc: 'The fields to remove. This takes precedence over "include".',
+    doc: 'The fields to remove. This takes precedence over "include". Kafka 3 also calls it "blacklist", which works too.',
   },
   include: {
+    formerName: 'whitelist',
     type: 'LIST',
     default: [],
     importance: 'MEDIUM',
-    doc: 'The fields to keep. All others are removed.',
+    doc: 'The fields to keep. All others are removed. Kafka 3 also calls it "whitelist", which works too.',
   },
   renames: {
     type: 'LIST',
