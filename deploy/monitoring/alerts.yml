@@ -121,6 +121,13 @@ groups:
         annotations:
           summary: "The cluster snapshot cannot be saved. A restore would bring back older state."
           runbook: docs/operate/runbooks.md#ottlaclustersnapshotfails
+      - alert: OttlaTieredRecordsNotCopied
+        expr: "kafka_server_remote_overdue_age_ms > 1800000"
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Records are not in remote storage half an hour after segment.ms has passed. A restore would lose them."
+          runbook: docs/operate/runbooks.md#ottlatieredrecordsnotcopied
       - alert: OttlaTieredCopyBehind
         expr: "min_over_time(kafka_server_remote_copy_due_segments[30m]) > 0 and deriv(kafka_server_remote_copy_lag_bytes[30m]) > 0"
         for: 30m

@@ -177,6 +177,16 @@ const alerts: Readonly<Record<string, Alert>> = {
       'Restore access to the store, or remove an [unsuitable topic](restore-cluster.md#settings) from `remote.log.snapshot.topics`.',
     ],
   },
+  OttlaTieredRecordsNotCopied: {
+    query: 'kafka_server_remote_overdue_age_ms > 1800000',
+    during: '5m',
+    severity: 'warning',
+    summary: 'Records are not in remote storage half an hour after segment.ms has passed. A restore would lose them.',
+    steps: [
+      'Check `ottla tiered status` for errors. A restored topic copies nothing until it is taken over.',
+      'An open transaction holds back its segment. Look for one with `ottla transactions find-hanging`.',
+    ],
+  },
   OttlaTieredCopyBehind: {
     query:
       'min_over_time(kafka_server_remote_copy_due_segments[30m]) > 0 and deriv(kafka_server_remote_copy_lag_bytes[30m]) > 0',

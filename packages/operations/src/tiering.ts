@@ -28,6 +28,7 @@ function add(one: TopicTiering, other: TopicTiering): TopicTiering {
     remoteSegments: one.remoteSegments + other.remoteSegments,
     copyLagBytes: one.copyLagBytes + other.copyLagBytes,
     copyLagSegments: one.copyLagSegments + other.copyLagSegments,
+    uncopiedAgeMs: Math.max(one.uncopiedAgeMs ?? -1, other.uncopiedAgeMs ?? -1),
     copyErrors: one.copyErrors + other.copyErrors,
     fetchErrors: one.fetchErrors + other.fetchErrors,
     deleteErrors: one.deleteErrors + other.deleteErrors,

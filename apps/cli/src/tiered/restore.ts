@@ -31,8 +31,9 @@ export function onNotice(message: string): void {
  */
 export async function restore(topic: string, flags: RestoreOptions): Promise<void> {
   const options = { ...flags, onNotice }
-  const { topicId, plans } = await withStore(options, (storage) => planTopic(storage, topic, options.topicId))
+  const { topicId, plans, notes } = await withStore(options, (storage) => planTopic(storage, topic, options.topicId))
   reportLosses(describeLosses(plans), options)
+  for (const note of notes) onNotice(`note: ${note}`)
   const partitions = countPartitions(plans, options)
   const configs = restoredConfigs(plans, options)
 

@@ -3,7 +3,7 @@ import { findTieredTopics, sumLocalBytes, sumTiering } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { impatient } from '../connection/partial-results.ts'
 import { explain, InputError } from '../errors/report.ts'
-import { bytesText } from '../output/amounts.ts'
+import { bytesText, secondsText } from '../output/amounts.ts'
 import { type OutputFormat, printData, printRows } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
 import { printNotice } from '../output/status-line.ts'
@@ -55,6 +55,8 @@ export async function showStatus(options: StatusOptions): Promise<void> {
       copyErrors,
       fetchErrors,
       deleteErrors,
+      oldestUncopied:
+        row.uncopiedAgeMs !== undefined && row.uncopiedAgeMs > 0 ? secondsText(row.uncopiedAgeMs / 1_000) : null,
     }),
   )
   printRows(shown, Object.keys(shown[0]!) as (keyof (typeof shown)[number])[], 'table')

@@ -9,7 +9,10 @@ export function measureLevels(remote: RemoteLog, clock: Clock): TieringLevels {
   const uncopied = log.config.tiering?.isCopying ? remote.uncopied : []
   const deleting = [...(segments?.segments({ isUnfinished: true, state: 'delete-started' }) ?? [])]
   const sum = (all: readonly { readonly sizeBytes: number }[]) => all.reduce((total, each) => total + each.sizeBytes, 0)
+  const uncopiedAgeMs = log.config.tiering?.isCopying ? Math.round(log.ageOfSegmentAt(remote.copiedEndOffset)) : 0
   return {
+    uncopiedAgeMs,
+    overdueAgeMs: remote.isCopyDelayed ? 0 : Math.max(uncopiedAgeMs - log.config.segmentMs, 0),
     copyLagBytes: sum(uncopied),
     copyLagSegments: uncopied.length,
     copyDueSegments: remote.isCopyDelayed ? 0 : uncopied.length,

@@ -51,3 +51,27 @@ it('rejects a lag above the local retention', () =>
     await expect(stage.alter({ [BYTES]: '2000', 'local.retention.bytes': '1000' })).rejects.toThrow(BYTES)
     await stage.alter({ [MS]: '1000', 'local.retention.ms': '1000' })
   }))
+
+it('copies the records of a quiet partition after segment.ms, and reports their age until then', () =>
+  TieredStage.play({ topic: { 'segment.ms': '20000', 'local.retention.bytes': '-2' } }, async (stage) => {
+    const ages = () =>
+      ['uncopied', 'overdue'].map((kind) => stage.cluster.node(1).node.metric(`kafka_server_remote_${kind}_age_ms`)!)
+    const seconds = () => ages().map((ageMs) => Math.round(ageMs / 1_000))
+    // The records' timestamps are a day old, and must not matter.
+    await stage.write(2)
+    await stage.world.sleep(15_000)
+    expect([stage.stored, seconds()]).toEqual([[], [15, 0]])
+    await stage.world.sleep(10_000)
+    expect([stage.stored, seconds()]).toEqual([[0], [0, 0]])
+
+    await stage.write(1, { producerId: 7 })
+    await stage.world.sleep(30_000)
+    expect([stage.stored, seconds()]).toEqual([[0], [30, 10]])
+    await stage.endTransaction(7, true)
+    await stage.restart()
+    await stage.world.sleep(60_000)
+    expect([stage.stored, seconds()]).toEqual([
+      [0, 2, 3],
+      [0, 0],
+    ])
+  }))

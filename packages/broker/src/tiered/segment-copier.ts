@@ -52,6 +52,7 @@ export class SegmentCopier {
 
   /** Copies all segments that are ready, unless the partition is already being copied. Never rejects. */
   async copy(remote: RemoteLog): Promise<void> {
+    if (this.#isRollDue(remote)) await this.#roll(remote)
     if (this.#running.has(remote) || this.#nextOf(remote) === undefined) return
     if (this.#context.clock.monotonicMs() < (this.#failures.get(remote)?.retryMs ?? 0)) return
     const upload = new AbortController()
@@ -79,6 +80,17 @@ export class SegmentCopier {
     for (const [remote, upload] of this.#running) {
       if (!this.#mayCopy(remote)) upload.abort(new RemoteStorageError('unavailable', 'the copy was cancelled'))
     }
+  }
+
+  /** Only closed segments are copied, so a quiet partition would otherwise never have its last records in the store. */
+  #isRollDue(remote: RemoteLog): boolean {
+    return remote.log.isRollDue && this.#mayCopy(remote) && remote.copiedEndOffset < remote.log.logEndOffset
+  }
+
+  async #roll({ log, id: { topic, partition } }: RemoteLog): Promise<void> {
+    await log.roll().catch((error: unknown) => {
+      logFailure(this.#context, { topic, partition }, error, 'cannot close a segment for its copy; retrying')
+    })
   }
 
   #mayCopy(remote: RemoteLog): boolean {

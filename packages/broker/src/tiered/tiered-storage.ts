@@ -259,6 +259,7 @@ export class TieredStorage implements RemoteRecords {
         remoteSegments: 0,
         copyLagBytes: 0,
         copyLagSegments: 0,
+        uncopiedAgeMs: 0,
         ...errors,
       }
       topics.set(topic, row)
@@ -274,6 +275,7 @@ export class TieredStorage implements RemoteRecords {
       row.remoteSegments += this.#logOf(partition).segments?.finishedCount ?? 0
       row.copyLagBytes += levels.copyLagBytes
       row.copyLagSegments += levels.copyLagSegments
+      row.uncopiedAgeMs = Math.max(row.uncopiedAgeMs, levels.uncopiedAgeMs)
     }
     return [...topics.values()]
   }

@@ -32,7 +32,7 @@ export const tieringCounters = defineMetrics({
   ),
 })
 
-/** The state of the tiered partitions that this broker leads, summed by topic. */
+/** The state of the tiered partitions that this broker leads, by topic. Ages are maxima, and the rest are sums. */
 export const tieringGauges = defineMetrics({
   copyLagBytes: level(
     'remote_copy_lag_bytes',
@@ -48,6 +48,16 @@ export const tieringGauges = defineMetrics({
     'kafka_server_remote_copy_due_segments',
     ['topic'],
     'Closed segments that are not copied yet, except in partitions that only wait for remote.copy.lag.ms or .bytes.',
+  ),
+  uncopiedAgeMs: gauge(
+    'kafka_server_remote_uncopied_age_ms',
+    ['topic'],
+    'Time since the first write to the oldest segment that is not copied yet, including the active one.',
+  ),
+  overdueAgeMs: gauge(
+    'kafka_server_remote_overdue_age_ms',
+    ['topic'],
+    'The part of that time beyond segment.ms, except in partitions that only wait for remote.copy.lag.ms or .bytes.',
   ),
   deleteLagBytes: level(
     'remote_delete_lag_bytes',
@@ -205,7 +215,8 @@ function observeByTopic<Field extends string>(
   for (const field of Object.keys(table) as Field[]) {
     metrics.observeAll?.(table[field], () => {
       const sums = new Map<string, number>()
-      for (const [topic, values] of rows()) sums.set(topic, (sums.get(topic) ?? 0) + values[field])
+      const combine = table[field].name.endsWith('_age_ms') ? Math.max : (one: number, other: number) => one + other
+      for (const [topic, values] of rows()) sums.set(topic, combine(sums.get(topic) ?? 0, values[field]))
       return Array.from(sums, ([topic, value]) => ({ labels: { topic }, value }))
     })
   }

@@ -45,6 +45,8 @@ export interface TopicTiering {
   /** The size of the closed segments that are not copied yet. */
   readonly copyLagBytes: number
   readonly copyLagSegments: number
+  /** The age of the oldest segment that is not copied yet, including the active one. It is -1 for Ottla up to 0.4.0. */
+  readonly uncopiedAgeMs?: number
   /** The number of failed copies since the broker started. The other error counts cover the same time. */
   readonly copyErrors: number
   readonly fetchErrors: number

@@ -4,7 +4,7 @@ import type { RemoteStorage } from '@ottla/tiered-storage'
 import { ClusterSnapshot, findStoredTopics, type SavedGroup, type SnapshotParts } from '@ottla/tiered-storage/recovery'
 import type { ClusterPlan, PlannedTopic } from './plan.ts'
 import { findPart, planServices } from './service-plan.ts'
-import { describeLosses, planPartitions } from './tiered-topic.ts'
+import { describeLosses, describeTransactions, planPartitions } from './tiered-topic.ts'
 
 /** Finds the snapshot to restore. `ownId` is the id of the new cluster, which writes snapshots to the same store. */
 export async function chooseSnapshot(
@@ -76,7 +76,8 @@ export async function planCluster(storage: RemoteStorage, snapshot: ClusterSnaps
     .filter(({ topicId }) => !topics.has(topicId))
     .map(({ topic, topicId }) => `the topic ${topic} with the id ${topicId}, which ottla tiered restore can bring back`)
   const services = planServices([...topics.values()], groups, metadata.links ?? [])
-  return { ...metadata, ...services, savedMs, losses, omitted: [...omitted, ...unlisted, ...services.omitted] }
+  const notes = [...describeTransactions([...topics.values()].flatMap(({ plans }) => plans)), ...services.notes]
+  return { ...metadata, ...services, notes, savedMs, losses, omitted: [...omitted, ...unlisted, ...services.omitted] }
 }
 
 /** New records reuse the offsets of the lost ones, so a group that stayed beyond the restored end would skip them. */

@@ -26,7 +26,7 @@ export interface ClusterPlan extends Omit<SavedMetadata, 'topics' | 'links'> {
   /** The offsets in topics that exist only once the links are restored. */
   readonly linkedGroups: readonly PlannedGroup[]
   readonly links: readonly SavedLink['settings'][]
-  /** Describes how the restored services continue. */
+  /** Describes how the restored transactions and services continue. */
   readonly notes: readonly string[]
   /** The segments and parts that should be in the store, and are missing or corrupt. */
   readonly losses: readonly string[]

@@ -106,7 +106,8 @@ export async function planTopic(storage: RemoteStorage, topic: string, wantedId:
       `the store has several topics named ${topic}; choose one with --topic-id: ${found.map(describe).join(', ')}`,
     )
   }
-  return { topicId: found[0]!.topicId, plans: await planPartitions(storage, found[0]!) }
+  const plans = await planPartitions(storage, found[0]!)
+  return { topicId: found[0]!.topicId, plans, notes: describeTransactions(plans) }
 }
 
 export async function planPartitions(
@@ -118,6 +119,16 @@ export async function planPartitions(
     plans.push(await planRestore(storage, { topic, topicId, partition }, names))
   }
   return plans
+}
+
+/** Partitions are copied independently, so their restored ends are from different times. */
+export function describeTransactions(plans: readonly RestorePlan[]): string[] {
+  const topics = new Set(plans.flatMap(({ hadTransactions, partition }) => (hadTransactions ? [partition.topic] : [])))
+  if (topics.size === 0) return []
+  return [
+    `${[...topics].join(', ')} had transactions. A committed one can come back in one partition and be missing in another, ` +
+      'also in a topic without segments. Reconcile the last records before applications start',
+  ]
 }
 
 export function describeLosses(plans: readonly RestorePlan[]): string[] {
@@ -167,9 +178,16 @@ export function restoredConfigs(
     ...config,
     'remote.storage.enable': 'true',
   }
-  onNotice(
-    `${plans[0]!.partition.topic} gets retention.ms=${configs['retention.ms']} and retention.bytes=${configs['retention.bytes']}`,
+  const { topic } = plans[0]!.partition
+  onNotice(`${topic} gets retention.ms=${configs['retention.ms']} and retention.bytes=${configs['retention.bytes']}`)
+  const suspended = ['retention.ms', 'retention.bytes'].filter(
+    (name) => config?.[name] === undefined && !saved.some(([other]) => other === name),
   )
+  if (suspended.length > 0) {
+    onNotice(
+      `once you have checked the brokers' default retention, turn it on again: ottla configs delete --topic ${topic} ${suspended.join(' ')}`,
+    )
+  }
   return configs
 }
 

@@ -99,6 +99,7 @@ export const tieringReport = record({
       field('deleteErrors', 'int64', '0+'),
       field('lastError', 'string', '0+', { nullable: '0+', default: null }),
       field('lastErrorMs', 'int64', '0+'),
+      field('uncopiedAgeMs', 'int64', '0+', { tag: 0, default: -1 }),
     ]),
   ],
 })

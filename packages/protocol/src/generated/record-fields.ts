@@ -272,6 +272,7 @@ const tieringReportTieredTopicFields: StructFields = [
   { name: 'deleteErrors', from: 0, to: 0 },
   { name: 'lastError', from: 0, to: 0 },
   { name: 'lastErrorMs', from: 0, to: 0 },
+  { name: 'uncopiedAgeMs', from: 0, to: 0, unless: -1 },
 ]
 const tieringReportFields: StructFields = [
   { name: 'topics', from: 0, to: 0, fields: tieringReportTieredTopicFields },

@@ -35,6 +35,21 @@ export class TieredLog extends LocalLog {
     return closedSegmentsFrom(this.state, offset)
   }
 
+  /** Returns the time since the first write to the segment that has the next record from `offset`, or 0 without one. */
+  ageOfSegmentAt(offset: number): number {
+    const { segments, logEndOffset } = this.state
+    if (offset >= logEndOffset) return 0
+    let segment = segments.at(segments.indexFor(offset))
+    while (segment?.sizeBytes === 0) segment = segments.after(segment)
+    return segment === undefined ? 0 : Math.max(this.environment.clock.now() - segment.firstWriteMs, 0)
+  }
+
+  /** Whether the active segment has had records for `segment.ms`. An append rolls it only if it has a later timestamp. */
+  get isRollDue(): boolean {
+    const { segments, config } = this.state
+    return this.ageOfSegmentAt(segments.active.baseOffset) > config.segmentMs - segments.active.jitterMs
+  }
+
   /** Whether `remote.copy.lag.*` still keeps a segment from being copied. Rejects with a `StorageError`. */
   isWithinCopyLag(segment: ClosedSegment): Promise<boolean> {
     return this.lookUp(() => isWithinCopyLag(this.state, segment))

@@ -107,6 +107,7 @@ export class Segment implements IndexHolder {
   /** Whether the segment was removed from the log. Its file names may now belong to another segment. */
   #isGone = false
   #firstTimestampMs: number | undefined
+  #firstWriteMs: number | undefined
 
   constructor(options: SegmentOptions) {
     this.baseOffset = options.baseOffset
@@ -154,6 +155,14 @@ export class Segment implements IndexHolder {
     return max
   }
 
+  /**
+   * When the first batch was written, by this machine's clock. No file has that time, so for a segment from an earlier
+   * start it is that of the last write, or the first batch's timestamp if that is known and earlier.
+   */
+  get firstWriteMs(): number {
+    return this.#firstWriteMs ?? Math.min(this.createdMs, this.#firstTimestampMs ?? this.createdMs)
+  }
+
   /** Whether the log must roll before appending this batch. */
   isFullFor(batchBytes: number, lastOffset: number, maxTimestampMs: number, nowMs: number, config: LogConfig): boolean {
     if (lastOffset - this.baseOffset > OFFSET_SPAN_MAX) return true
@@ -181,6 +190,7 @@ export class Segment implements IndexHolder {
 
   /** Records that the file is written up to `sizeBytes`. `max` is the value of `plannedMax` at that position. */
   commit(sizeBytes: number, max: MaxTimestamp): void {
+    if (this.sizeBytes === 0) this.#firstWriteMs = this.#clock.now()
     this.sizeBytes = sizeBytes
     this.isDirty = true
     this.#indexes.areWritten = false

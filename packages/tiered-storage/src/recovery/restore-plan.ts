@@ -1,5 +1,5 @@
 import { BatchView } from '@ottla/protocol/record'
-import { type EpochEntry, inParallel } from '@ottla/storage'
+import { decodeProducerSnapshot, type EpochEntry, inParallel } from '@ottla/storage'
 import { hasKind } from '../errors.ts'
 import { formatFileName, type SegmentName } from '../layouts/layout.ts'
 import { type PartitionInfo, parsePartitionInfo, partitionInfoKey } from '../layouts/partition-info.ts'
@@ -29,6 +29,8 @@ export interface RestorePlan {
   readonly gaps: readonly { readonly first: number; readonly last: number }[]
   /** The errors of the segments that are left out as corrupt, and the first contradiction between segments. */
   readonly damage: readonly string[]
+  /** Whether a transactional producer had written to the partition shortly before its last copy. */
+  readonly hadTransactions?: boolean
 }
 
 /** Works out which of a partition's stored segments form its log. This only reads. */
@@ -86,22 +88,40 @@ export async function planRestore(
       segments.unshift({ ...gap, brokerId: RESTORED_BROKER_ID })
     startOffset = Math.max(savedStartOffset, segments[0].startOffset)
   }
-  return { partition, info, startOffset, endOffset, epochs, highestEpoch, segments, gaps, damage }
+  const hadTransactions = await hasTransactionalProducer(storage, segments.at(-1))
+  return { partition, info, startOffset, endOffset, epochs, highestEpoch, segments, gaps, damage, hadTransactions }
+}
+
+async function hasTransactionalProducer(storage: RemoteStorage, segment: RemoteSegment | undefined): Promise<boolean> {
+  const snapshot = segment && (await unlessDamaged(storage.fetchIndex(segment, 'producerSnapshot')))
+  const producers = (snapshot && decodeProducerSnapshot(snapshot)) ?? []
+  return producers.some(
+    ({ coordinatorEpoch, currentTxnFirstOffset }) => coordinatorEpoch >= 0 || currentTxnFirstOffset >= 0,
+  )
+}
+
+/** A damaged or half-deleted copy proves nothing. Readers report it if the restore uses it. */
+async function unlessDamaged<Result>(reading: Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await reading
+  } catch (error) {
+    if (hasKind(error, 'corrupt') || hasKind(error, 'not-found')) return undefined
+    throw error
+  }
+}
+
+async function readBatchAt(
+  storage: RemoteStorage,
+  segment: RemoteSegment,
+  offset: number,
+): Promise<Uint8Array | undefined> {
+  return (await unlessDamaged(storage.readBatches(segment, { offset, maxBytes: 1, minOneBatch: true })))?.bytes
 }
 
 async function hasNoRecordBefore(storage: RemoteStorage, segment: RemoteSegment, offset: number): Promise<boolean> {
   if (segment.startOffset >= offset) return true
-  try {
-    const { bytes } = await storage.readBatches(segment, {
-      offset: segment.startOffset,
-      maxBytes: 1,
-      minOneBatch: true,
-    })
-    return bytes.length === 0 || new BatchView(bytes).baseOffset >= offset
-  } catch (error) {
-    if (hasKind(error, 'corrupt') || hasKind(error, 'not-found')) return false
-    throw error
-  }
+  const bytes = await readBatchAt(storage, segment, segment.startOffset)
+  return bytes !== undefined && (bytes.length === 0 || new BatchView(bytes).baseOffset >= offset)
 }
 
 /** Compares overlapping segments at their last common offset. `ranges` is sorted by first offset. */
@@ -112,15 +132,10 @@ async function findContradicted(
   let furthest: (typeof ranges)[number] | undefined
   for (const range of ranges) {
     if (furthest !== undefined && range.first <= furthest.last) {
-      const options = { offset: Math.min(range.last, furthest.last), maxBytes: 1, minOneBatch: true }
-      try {
-        const one = await storage.readBatches(furthest.segment, options)
-        const other = await storage.readBatches(range.segment, options)
-        if (Buffer.compare(one.bytes, other.bytes) !== 0) return range.segment
-      } catch (error) {
-        // A damaged or half-deleted copy proves nothing. Readers report it if the restore uses it.
-        if (!hasKind(error, 'corrupt') && !hasKind(error, 'not-found')) throw error
-      }
+      const offset = Math.min(range.last, furthest.last)
+      const one = await readBatchAt(storage, furthest.segment, offset)
+      const other = one && (await readBatchAt(storage, range.segment, offset))
+      if (one && other && Buffer.compare(one, other) !== 0) return range.segment
     }
     if (range.last > (furthest?.last ?? -1)) furthest = range
   }

@@ -1,7 +1,7 @@
 // generated, do not edit, from schema/records/extensions.ts
 
 import { joinBytes, NO_BYTES } from '../../bytes-input.ts'
-import { checkVersion, type MessageCodec, type MessageInput } from '../../message.ts'
+import { checkVersion, rejectTag, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
@@ -1181,6 +1181,8 @@ export interface TieringReportTieredTopic {
   lastError: string | null
   /** int64. */
   lastErrorMs: number
+  /** Tag 0. Default -1. int64. */
+  uncopiedAgeMs: number
   unknownTags?: UnknownTag[]
 }
 
@@ -1217,7 +1219,15 @@ function readTieringReportTieredTopic(reader: Reader, _version: number): Tiering
   const deleteErrors = reader.int64()
   const lastError = reader.compactNullableString()
   const lastErrorMs = reader.int64()
-  const unknownTags = reader.unknownTags()
+  let uncopiedAgeMs: number = -1
+  let unknownTags: UnknownTag[] | undefined
+  for (let count = reader.tagCount(); count > 0; count--) {
+    const tag = reader.tag()
+    const size = reader.tagSize()
+    if (tag === 0) {
+      uncopiedAgeMs = reader.int64()
+    } else (unknownTags ??= []).push({ tag, bytes: reader.view(size) })
+  }
   const value: TieringReportTieredTopic = {
     topic,
     remoteBytes,
@@ -1229,6 +1239,7 @@ function readTieringReportTieredTopic(reader: Reader, _version: number): Tiering
     deleteErrors,
     lastError,
     lastErrorMs,
+    uncopiedAgeMs,
   }
   if (unknownTags !== undefined) value.unknownTags = unknownTags
   return value
@@ -1245,7 +1256,7 @@ function writeTieringReport(writer: Writer, value: MessageInput<TieringReport>, 
 function writeTieringReportTieredTopic(
   writer: Writer,
   value: MessageInput<TieringReportTieredTopic>,
-  _version: number,
+  version: number,
 ): void {
   const {
     topic = '',
@@ -1258,6 +1269,7 @@ function writeTieringReportTieredTopic(
     deleteErrors = 0,
     lastError = null,
     lastErrorMs = 0,
+    uncopiedAgeMs = -1,
     unknownTags,
   } = value
   writer.compactString(topic)
@@ -1270,7 +1282,17 @@ function writeTieringReportTieredTopic(
   writer.int64(deleteErrors)
   writer.compactNullableString(lastError)
   writer.int64(lastErrorMs)
-  writer.unknownTags(unknownTags)
+  let tagCount = unknownTags === undefined ? 0 : unknownTags.length
+  const hasUncopiedAgeMs = uncopiedAgeMs !== -1
+  if (hasUncopiedAgeMs) tagCount++
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'TieringReport', version)
+  writer.unsignedVarint(tagCount)
+  if (hasUncopiedAgeMs) {
+    const mark = writer.beginTag(0)
+    writer.int64(uncopiedAgeMs)
+    writer.endTag(mark)
+  }
+  if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 1, Infinity)
 }
 
 function createTieringReport(value: MessageInput<TieringReport> = {}): TieringReport {
@@ -1292,6 +1314,7 @@ function createTieringReportTieredTopic(value: MessageInput<TieringReportTieredT
     deleteErrors = 0,
     lastError = null,
     lastErrorMs = 0,
+    uncopiedAgeMs = -1,
     unknownTags,
   } = value
   const created: TieringReportTieredTopic = {
@@ -1305,6 +1328,7 @@ function createTieringReportTieredTopic(value: MessageInput<TieringReportTieredT
     deleteErrors,
     lastError,
     lastErrorMs,
+    uncopiedAgeMs,
   }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created
