@@ -119,6 +119,7 @@ export class VoterChanges {
     const isReplaced = this.#progress
       .observers(node.nowMs)
       .some(({ key, lastFetchMs }) => key.id === voter.id && lastFetchMs > replica.lastFetchMs)
+    noteSituation('join-request-of-replaced-directory', isReplaced)
     if ((isReplaced || replica.lastFetchMs < sinceMs) && liveCount < majorityOf(node.voters.length + 1)) {
       this.#end(node, 'REQUEST_TIMED_OUT', `${text} is not fetching; check that the node still has this directory ID`)
       return
