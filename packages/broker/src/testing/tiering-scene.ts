@@ -21,7 +21,13 @@ function createScene(world: World) {
   const stop = new AbortController()
   const closed = [30, 40].map((baseOffset) => ({ baseOffset, endOffset: baseOffset + 10, sizeBytes: 100 }))
   const log = {
-    config: { tiering: { isCopying: true }, isDeleted: true, retentionMs: Infinity, retentionBytes: Infinity },
+    config: {
+      tiering: { isCopying: true },
+      segmentMs: Infinity,
+      isDeleted: true,
+      retentionMs: Infinity,
+      retentionBytes: Infinity,
+    },
     epochs: [{ epoch: 1, startOffset: 0 }],
     servedStartOffset: 0,
     logStartOffset: 30,
@@ -30,6 +36,7 @@ function createScene(world: World) {
     logEndOffset: 60,
     sizeBytes: 300,
     closedSegmentsFrom: (offset: number) => closed.filter(({ endOffset }) => endOffset > offset),
+    ageOfSegmentAt: () => 0,
     epochAt: (offset: number): number => log.epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? -1,
     incrementLogStartOffset(offset: number): void {
       log.servedStartOffset = Math.max(log.servedStartOffset, offset)

@@ -117,6 +117,8 @@ it('measures lags, sizes and the used part of the retention', () =>
     add(30)
     add(40, { state: 'copy-started' })
     expect(measureLevels(remote, context.clock)).toEqual({
+      uncopiedAgeMs: 0,
+      overdueAgeMs: 0,
       copyLagBytes: 100,
       copyLagSegments: 1,
       copyDueSegments: 1,

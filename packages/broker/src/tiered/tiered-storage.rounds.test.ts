@@ -147,6 +147,7 @@ it('reports sizes and lags only for the partitions that it leads, and errors als
         remoteSegments: 3,
         copyLagBytes: 100,
         copyLagSegments: 1,
+        uncopiedAgeMs: 0,
         copyErrors: 0,
         fetchErrors: 0,
         deleteErrors: 0,

@@ -51,7 +51,7 @@ function logOf(partition: number, index: number): string {
 
 it('shows the sizes of tiered topics, and finds nothing wrong with their store', async () => {
   expect((await kafka.ottla('tiered', 'status')).out).toMatch(
-    /^TOPIC .* REMOTE .*\norders +3 +0 B +3\.9 KiB +6 +0 B +0 +0 +0\n$/,
+    /^TOPIC .* REMOTE .*\norders +3 +0 B +3\.9 KiB +6 +0 B +0 +0 +0 +-\n$/,
   )
   const verified = await kafka.ottla(
     'tiered',
