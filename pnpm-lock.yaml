@@ -265,7 +265,7 @@ overrides:
   '@hono/node-server': 2.1.13
   '@mongodb-js/zstd': 1.2.2
 
-pnpmfileChecksum: sha256-/871ZL34895kLB3Jv1Kl9z7MVPhxc94TY7lGvX23TlU=
+pnpmfileChecksum: sha256-Ghgc+Z+pnWj4V+5EjUIY8AHW+XQqCb/d37m6fHXi0aA=
 
 importers:
 
