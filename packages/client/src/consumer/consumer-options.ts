@@ -41,6 +41,8 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
   readonly autoCommitMarks?: boolean | undefined
   /** With `autoCommitMarks`, a partition with this many unmarked records or batches delivers no more. Defaults to 100,000. */
   readonly unmarkedRecordsMax?: number | undefined
+  /** @internal With `false`, auto-commit leaves a partition that began at `earliest` without an offset until it has advanced. */
+  readonly commitsEarliest?: boolean | undefined
   /** Chooses the offset reset policy per topic, overriding `auto.offset.reset`. */
   readonly offsetResetOf?: ((topic: string) => OffsetResetText) | undefined
   /**
@@ -59,7 +61,7 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
 const ownOptions = [
   ...['topics', 'key', 'value', 'undecodable', 'signal', 'onAssigned', 'onLeaving', 'onRevoked', 'onLost'],
   ...['offsetResetOf', 'onPositionLost', 'rebalanceTimeoutMs', 'redeliverUnprocessed'],
-  ...['autoCommitMarks', 'unmarkedRecordsMax'],
+  ...['autoCommitMarks', 'unmarkedRecordsMax', 'commitsEarliest'],
 ]
 
 export type ConsumerConfig = ConfigOf<typeof consumerSettings>

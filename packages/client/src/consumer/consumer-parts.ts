@@ -93,6 +93,7 @@ export class ConsumerParts {
           : (options.offsetResetOf?.(topic) ?? config.autoOffsetReset)
         return parseOffsetReset(reset) as OffsetReset
       },
+      commitsEarliest: options.commitsEarliest,
       isSubscribed: (topic) => this.#membership !== undefined && this.#subscription!.mayInclude(topic),
       partitions: () => this.assignment.partitions,
       onFound: () => fetcher.pump(),

@@ -7,6 +7,7 @@ import {
   KafkaJSError,
   KafkaJSNonRetriableError,
   KafkaJSProtocolError,
+  KafkaJSRequestTimeoutError,
   KafkaJSSASLAuthenticationError,
   KafkaJSServerDoesNotSupportApiKey,
 } from './errors.ts'
@@ -34,6 +35,7 @@ export function kafkaJSErrorOf(error: unknown): Error {
     const { cause } = error
     // The `ClientError` only describes the operation that failed, so its `cause` determines the KafkaJS error class.
     if (cause instanceof KafkaError || cause instanceof ConnectionError) return kafkaJSErrorOf(cause)
+    if (error.kind === 'timeout') return new KafkaJSRequestTimeoutError(error)
     if (error.recovery === 'retriable') return new KafkaJSError(error, { cause: error })
     return new KafkaJSNonRetriableError(error, { cause: error })
   }

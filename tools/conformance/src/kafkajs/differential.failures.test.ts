@@ -138,9 +138,10 @@ describe('a failed connection has the error class of KafkaJS, and a message that
       const producer = await connected(kafkaOf(library, { socketFactory, requestTimeout: 1000 }).producer())
       await producer.send({ topic, messages: [{ value: 'order' }] })
       isSilent = true
-      return failureOf(() => producer.send({ topic, timeout: 100, messages: [{ value: 'unanswered order' }] }))
+      const sending = producer.send({ topic, timeout: 100, messages: [{ value: 'unanswered order' }] })
+      return sending.catch(({ name, cause }: Untyped) => [name, cause.name])
     })
-    expect(outcome).toHaveProperty('result.cause.class', 'KafkaJSRequestTimeoutError')
+    expect(outcome).toEqual({ result: ['KafkaJSNumberOfRetriesExceeded', 'KafkaJSRequestTimeoutError'] })
   })
 
   it('logs the cause of each attempt', async () => {
@@ -353,6 +354,27 @@ describe('a failure that KafkaJS reports less clearly', () => {
     const deleting = (await connected(kafkaOf(ours).admin())).deleteTopics({ topics: ['absent'] })
     await expect(deleting).rejects.toMatchObject({ type: 'UNKNOWN_TOPIC_OR_PARTITION', code: 3 })
   })
+})
+
+it.each(['returns', 'throws'])('commits nothing from the beginning if the handler only %s', async (kind) => {
+  const outcome = await sideBySide(async (library, side) => {
+    const topic = `unresolved-${kind}-${side}`
+    const admin = await createTopic(topic)
+    const kafka = kafkaOf(library, patient)
+    await (await connected(kafka.producer())).send({ topic, messages: [{ value: 'order' }] })
+    const consumer = await connected(kafka.consumer({ groupId: topic, maxWaitTimeInMs: 50 }))
+    await consumer.subscribe({ topic, fromBeginning: true })
+    let callCount = 0
+    const eachBatch = async () => {
+      callCount += 1
+      if (kind === 'throws') throw new Error('out of stock')
+    }
+    await consumer.run({ eachBatchAutoResolve: false, eachBatch })
+    await expect.poll(() => callCount, { timeout: 30_000 }).toBeGreaterThan(1)
+    await consumer.disconnect()
+    return (await admin.fetchOffsets({ groupId: topic, topics: [topic] }))[0].partitions[0].offset
+  })
+  expect(outcome).toEqual({ result: '-1' })
 })
 
 it("leaves a factory's sockets working: they count their bytes and emit close", async () => {

@@ -8,6 +8,8 @@ export class ReadPosition {
   leaderEpoch = -1
   /** The processed offset that needs no further commit. A seek or a reset clears it. */
   committedOffset: number | undefined
+  /** The log start offset at which reading began, until the first commit. Auto-commit skips it, as a restart finds it again. */
+  impliedOffset: number | undefined
   /** The topic of this name that was read before a reset or a rebalance. The application may still hold its records. */
   replaced: { readonly topicId: string | undefined; readonly endOffset: number } | undefined
   #progress = new Progress()

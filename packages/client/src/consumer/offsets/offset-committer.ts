@@ -50,7 +50,7 @@ export class OffsetCommitter {
         const { topic, position } = partition
         const { committableOffset, committedOffset, topicId: fetchedTopicId } = position
         const offset = committableOffset && Math.min(committableOffset, limits?.get(partition) ?? committableOffset)
-        if (offset === undefined || offset === committedOffset) return []
+        if (offset === undefined || offset === committedOffset || offset === position.impliedOffset) return []
         const leaderEpoch = offset === position.offset ? position.leaderEpoch : -1
         return [{ topic, partition: partition.partition, offset, leaderEpoch, metadata: '', fetchedTopicId }]
       })
@@ -110,6 +110,10 @@ export class OffsetCommitter {
   async #commit(offsets: readonly OffsetToCommit[]): Promise<ReadonlySet<OffsetToCommit>> {
     const { cluster, link, groupId, timeoutMs, membership, assigned } = this.#options
     const member = membership()
+    for (const one of offsets) {
+      const position = assigned(one)?.position
+      if (position !== undefined) position.impliedOffset = undefined
+    }
     // Older brokers cannot check the topic id themselves.
     const deleted = new Set(offsets.filter((one) => isOfReplacedTopic(cluster, one)))
     let missing = offsets.filter((one) => !deleted.has(one))

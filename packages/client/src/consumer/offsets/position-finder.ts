@@ -20,6 +20,8 @@ export interface PositionFinderOptions {
   readonly resetOf: (topic: string, lostOffset?: number) => OffsetReset
   /** Whether the consumer subscribes to a topic, rather than having its partitions assigned manually. */
   readonly isSubscribed?: (topic: string) => boolean
+  /** Whether auto-commit stores a start position that `earliest` has selected. Defaults to true. */
+  readonly commitsEarliest?: boolean | undefined
   readonly isCommittedOnly: boolean
   readonly timeoutMs: number
   readonly partitions: () => readonly AssignedPartition[]
@@ -105,6 +107,7 @@ export class PositionFinder {
     const position = { topic, partition: number, offset, topicId: progress.topicId, clusterId: progress.clusterId }
     // The topic may have been deleted with its committed offsets, and created again.
     partition.position.committedOffset = undefined
+    partition.position.impliedOffset = undefined
     partition.moveTo(undefined)
     const { version } = partition
     this.#lost.set(partition, { position, unfinishedOffset: committableOffset, version, truncatedTo, isJudged: false })
@@ -322,6 +325,9 @@ export class PositionFinder {
     for (const partition of without) {
       const { offset, leaderEpoch } = ends.get(partitionKey(partition)) ?? found.get(partitionKey(partition))!
       const wantedOffset = ends.has(partitionKey(partition)) ? wantedOffsetOf(partition) : -1
+      const isImplied = resetOf(partition).kind === 'earliest' && !this.#lost.has(partition)
+      if (isImplied && this.#options.commitsEarliest === false && partition.position.offset === undefined)
+        partition.position.impliedOffset = offset
       const noted = this.#lossOf(partition) ? undefined : this.#ends.get(partition)
       if (noted !== undefined && noted.offset < offset) place(partition, noted.offset, -1)
       else if (wantedOffset >= 0 && wantedOffset < offset) place(partition, wantedOffset, -1)

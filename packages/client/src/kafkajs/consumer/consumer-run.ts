@@ -234,6 +234,7 @@ export class ConsumerRun {
       value: buffers,
       topics: topics.size > 0 ? [...topics.keys()] : NO_TOPIC,
       offsetResetOf: (topic) => (topics.get(topic) === true ? 'earliest' : 'latest'),
+      commitsEarliest: false,
       partitionAssignmentStrategy: assignorsOf(config.partitionAssigners, context),
       sessionTimeoutMs: clampSetting(sessionTimeout, 1),
       rebalanceTimeoutMs: clampSetting(rebalanceTimeout, 1),
