@@ -180,6 +180,11 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     return this.#parts.assignment.partitions.every((one) => this.#lags.currentLag(one) === 0)
   }
 
+  /** @internal Returns the leader epoch of the batch before an assigned partition's position, or -1. */
+  leaderEpochOf(partition: TopicPartition): number {
+    return this.#parts.assignment.find(partition)?.position.leaderEpoch ?? -1
+  }
+
   /** @internal Declares that a stream reads the current loop. */
   beginStream(countArrived: CountArrived): void {
     if (this.#parts.unmarkedMax === undefined) this.#guesses.beginStream(countArrived)

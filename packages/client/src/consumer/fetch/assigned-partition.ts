@@ -104,7 +104,7 @@ export class AssignedPartition {
   }
 
   /** Moves the position past records that were taken from the buffer. */
-  pass(offset: number, leaderEpoch = this.position.leaderEpoch): void {
+  pass(offset: number, leaderEpoch: number): void {
     const position = this.position
     assert(position.offset !== undefined, 'records were buffered for a partition without a position')
     if (offset > position.offset) position.offset = offset

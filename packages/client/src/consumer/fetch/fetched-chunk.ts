@@ -55,6 +55,8 @@ export class FetchedChunk {
   readonly sizeBytes: number
   /** The offset after all batches that were opened or skipped. */
   nextOffset: number
+  /** The leader epoch of the last of them, or -1. A transaction can end in a later epoch than its records. */
+  leaderEpoch = -1
   /**
    * Whether some records of this `FetchedChunk` were delivered separately from the rest. The application may still hold
    * their bytes, so the response buffer cannot be reused.
@@ -91,6 +93,7 @@ export class FetchedChunk {
         const { view } = this.#batches
         if (this.#options.isCrcChecked && !view.isCrcValid()) throw this.#corrupt('the checksum is wrong')
         const nextOffset = view.lastOffset + 1
+        this.leaderEpoch = view.partitionLeaderEpoch
         const isLeftOut = this.#options.aborted?.hold(view) === true || view.isControl
         if (isLeftOut || nextOffset <= this.#options.offset) {
           this.nextOffset = Math.max(this.nextOffset, nextOffset)

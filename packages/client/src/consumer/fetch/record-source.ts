@@ -194,7 +194,8 @@ export class RecordSource<K, V> {
   }
 
   #endChunk(partition: AssignedPartition): void {
-    partition.pass(partition.buffer.chunks[0]!.nextOffset)
+    const { nextOffset, leaderEpoch } = partition.buffer.chunks[0]!
+    partition.pass(nextOffset, Math.max(leaderEpoch, partition.position.leaderEpoch))
     partition.buffer.shift()
     this.#options.onRoom()
   }
@@ -237,7 +238,7 @@ export class RecordSource<K, V> {
     }
     const hand = (decoded: readonly ConsumedRecord<K, V>[] | undefined): Taken<ConsumedBatch<K, V>> => {
       partition.buffer.reading = undefined
-      partition.pass(nextOffset, last!.leaderEpoch)
+      partition.pass(nextOffset, isWholeChunk ? chunk.leaderEpoch : last!.leaderEpoch)
       // Remove from `skippedOffsets` only the offsets that this batch covers, because a batch that is fetched again may
       // end earlier than it did the first time.
       for (const offset of partition.buffer.skippedOffsets)
