@@ -71,7 +71,15 @@ export class Pipeline {
       setting: string,
       known: ReadonlyMap<string, ConverterFactory<T>>,
     ): Step<T> => {
-      const owner: Properties = connector[setting] === undefined ? inherited : connector
+      const isInherited = connector[setting] === undefined
+      // As in Kafka, the worker's converter ignores the connector's settings. Kafka does not have this one.
+      const { 'exact.values': isExact, ...unused } = isInherited ? withPrefix(connector, `${setting}.`) : {}
+      for (const name of Object.keys(unused))
+        this.withoutEffect[`${setting}.${name}`] =
+          `the connector does not set ${setting}, so the worker's settings apply`
+      const owner: Properties = isInherited
+        ? { ...inherited, ...(isExact && { [`${setting}.exact.values`]: isExact }) }
+        : connector
       const plugin = knownPlugin(known, setting, owner[setting])
       const settings = inheritRegistryLogin(withPrefix(owner, `${setting}.`), withPrefix(worker, `${setting}.`))
       const instance = plugin.create(settings, name === 'KEY_CONVERTER')
