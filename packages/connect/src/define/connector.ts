@@ -210,6 +210,8 @@ export interface SinkReader {
   parse(record: SinkRecord): SinkRecord
   /** Returns the offset after the current batch, and after the transaction markers and filtered records that follow it. */
   position(partition: TopicPartition): number
+  /** Returns the leader epoch to store with that offset, or -1. It shows a truncation after the log has grown again. */
+  leaderEpoch?(partition: TopicPartition): number
   /**
    * Returns the partitions whose position is no longer in the log, because of retention, truncation or a re-created
    * topic. Their records are not contiguous with earlier ones until the task seeks.

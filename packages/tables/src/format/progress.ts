@@ -32,6 +32,8 @@ export interface TopicProgress {
   readonly restoreEpoch?: number | undefined
   /** The offset of the next record, by partition. */
   readonly offsets: Readonly<Record<number, number>>
+  /** An offset and its leader epoch, by partition. It counts only for that offset, because release 0.4 does not update it. */
+  readonly epochs?: Readonly<Record<number, readonly [offset: number, leaderEpoch: number]>>
   /** For upserts from a compacted topic: the time at which each partition last had no unread records. */
   readonly caughtUpMs?: Readonly<Record<number, number>>
   /** For upserts from PostgreSQL: the highest previous commit LSN, change LSN and commit time in each partition. */

@@ -1,23 +1,24 @@
-import { MovingTopic } from '@ottla/broker/testing'
+import { MatrixScene, MovingTopic } from '@ottla/broker/testing'
 import { startWorker } from '@ottla/connect/worker'
 import { expect, it } from 'vitest'
 import { readProgress } from '../format/progress.ts'
 import { MemoryWarehouse, simulatedSinkSettings } from '../testing/memory-warehouse.ts'
 import { readRows } from '../testing/read-rows.ts'
 
-async function openLake({ world }: MovingTopic) {
+async function openLake({ world }: Pick<MovingTopic, 'world'>) {
   const { platform } = world.node('worker')
   const warehouse = new MemoryWarehouse(platform.clock)
   const properties = {
-    'bootstrap.servers': 'new:9092',
+    'bootstrap.servers': 'new:9092,old:9092',
     'key.converter': 'StringConverter',
     'value.converter': 'StringConverter',
   }
   const plugins = [warehouse.createSink((_step, request) => request())]
   const { herder } = await startWorker({ plugins, platform, rest: false, properties })
-  return async (cluster: string) => {
+  return async (cluster: string, settings = {}) => {
     await herder.putConnector('sink', {
       ...simulatedSinkSettings,
+      ...settings,
       topics: 'orders',
       'consumer.override.bootstrap.servers': `${cluster}:9092`,
     })
@@ -52,5 +53,39 @@ it('stops at the copy of a topic that was re-created before it moved', { tags: '
     await topic.old.admin.topics.create([{ name: 'orders' }])
     await topic.move('promotion')
     expect(await copy('new')).toMatchObject({ ids: [9], trace: expect.stringContaining('not known to be a copy') })
+  }),
+)
+
+it('notices a truncation after the log has grown past its position again', { tags: 'slow' }, () =>
+  MatrixScene.run(async (scene) => {
+    const copy = await openLake(scene)
+    const broker = scene.brokers.get('old')!
+    await scene.write('ab')
+    await copy('old')
+    broker.kill()
+    const file = await broker.node.restart().disk.open(`/data/orders-0/${'0'.repeat(20)}.log`, 'read-write')
+    await file.truncate((await file.sizeBytes()) / 2)
+    await file.close()
+    await broker.start()
+    await scene.write('cd')
+    expect(await copy('old')).toMatchObject({ ids: [...'ab'], trace: expect.stringContaining('truncated to offset 1') })
+    const passed = { ids: [...'abcd'], gaps: [expect.stringContaining('truncated')] }
+    expect(await copy('old', { 'tables.on.gap': 'continue' })).toMatchObject(passed)
+    expect(await copy('old')).toMatchObject(passed)
+  }),
+)
+
+it('reports nothing if a transaction ends in a later leader epoch than its records', { tags: 'slow' }, () =>
+  MatrixScene.run(async (scene) => {
+    const copy = await openLake(scene)
+    const broker = scene.brokers.get('old')!
+    await scene.admin.producer({ transactionalId: 't' }).transaction(async (transaction) => {
+      await transaction.send('orders', { key: 'a', value: '{"id":"a"}' })
+      broker.kill()
+      broker.node.restart()
+      await broker.start()
+    })
+    const expected = { ids: ['a'], trace: undefined, gaps: undefined }
+    expect([await copy('old'), await copy('old')]).toEqual([expected, expected])
   }),
 )

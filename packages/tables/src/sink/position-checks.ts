@@ -4,7 +4,7 @@ import type { Position } from '@ottla/client'
 import { checkPositions, gapOf, onVerdict } from '@ottla/client/parts'
 import type { SinkContext, TopicPartition } from '@ottla/connect'
 import { withTruncation } from '@ottla/connect/parts'
-import { formatGap, type Gap } from '@ottla/platform/gaps'
+import { formatGap, type Gap, gapKinds } from '@ottla/platform/gaps'
 import type { SinkSettings } from './settings.ts'
 
 export type OnGap = SinkSettings['tables.on.gap']
@@ -19,7 +19,7 @@ export interface Checked {
   readonly isReplaced: boolean
 }
 
-const REMEDY = 'Set tables.on.gap=continue to accept all gaps, or write to a new table'
+const REMEDY = 'To accept all gaps instead, set tables.on.gap=continue'
 const COPY_REMEDY =
   'If a link still copies the topic, promote it and restart the task. For another copy with the same offsets, set tables.on.gap=keep-offsets. If it has only new records, set tables.on.gap=continue. Otherwise write to a new table'
 
@@ -76,7 +76,9 @@ export async function followPositions(
 /** Reports the gaps that `tables.on.gap` governs, and throws if the task must stop. Returns their messages. */
 export function reportGaps(context: SinkContext, gaps: readonly Gap[], onGap: OnGap): string[] {
   const advised = gaps.map((gap) =>
-    onGap === 'stop' ? { ...gap, remedy: gap.remedy ?? REMEDY } : { ...gap, remedy: undefined },
+    onGap === 'stop'
+      ? { ...gap, remedy: gap.remedy ?? `${gapKinds[gap.code].remedy}. ${REMEDY}` }
+      : { ...gap, remedy: undefined },
   )
   context.reportGap!(advised, { onGap: onGap === 'stop' ? 'stop' : 'continue' })
   return [...new Set(gaps.map((gap) => formatGap({ ...gap, remedy: '' })))]

@@ -2,11 +2,11 @@
 
 import type { Position } from '@ottla/client'
 import { isSameLog } from '@ottla/client/parts'
-import type { PartitionOffset, TopicPartition } from '@ottla/connect'
+import type { TopicPartition } from '@ottla/connect'
 import { assert } from '@ottla/platform'
 import type { Progress, TopicProgress } from '../format/progress.ts'
 import type { Checked, OnGap } from './position-checks.ts'
-import type { SourceTopic } from './source-topics.ts'
+import type { Cursor, SourceTopic } from './source-topics.ts'
 
 const GAPS_MAX = 10
 
@@ -27,12 +27,17 @@ export function haveSamePositions(one: Progress, other: Progress, partitions: re
   )
 }
 
-export function withOffsets(progress: Progress, moved: readonly PartitionOffset[]): Progress {
+export function withOffsets(progress: Progress, moved: readonly Cursor[]): Progress {
   for (const { topic } of moved) assert(entryOf(progress, topic), 'rows would be committed without their position')
   const topics = progress.topics.map((entry) => {
     const offsets = { ...entry.offsets }
-    for (const { topic, partition, offset } of moved) if (topic === entry.topic) offsets[partition] = offset
-    return { ...entry, offsets }
+    const epochs = { ...entry.epochs }
+    for (const { topic, partition, offset, epoch } of moved) {
+      if (topic !== entry.topic) continue
+      offsets[partition] = offset
+      epochs[partition] = [offset, epoch]
+    }
+    return { ...entry, offsets, epochs }
   })
   return { ...progress, topics }
 }
@@ -60,7 +65,9 @@ export function listPositions(
       const isOwn = own.some((one) => one.topic === topic && one.partition === partition)
       const offset = offsets[partition] ?? (followsGroup && !isOtherLog ? undefined : 0)
       if (offset === undefined || !(isOwn || isOtherLog)) return []
-      return { topic, partition, offset, clusterId, topicId, restoreEpoch, storedMs }
+      const [epochOffset, epoch] = known.epochs?.[partition] ?? []
+      const leaderEpoch = epochOffset === offset ? epoch : undefined
+      return { topic, partition, offset, clusterId, topicId, restoreEpoch, storedMs, leaderEpoch }
     })
   })
 }
@@ -98,6 +105,7 @@ export function reconcile(stored: Progress, sources: Sources, checked: readonly 
       topicId,
       clusterId,
       offsets,
+      ...(isOtherLog && { epochs: {} }),
       ...(restoreEpoch !== undefined && { restoreEpoch }),
     })
   }

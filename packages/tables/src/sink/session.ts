@@ -52,7 +52,9 @@ export class Session {
       config.routeField === undefined
         ? undefined
         : compileRouter(config, config.routeField, context.platform.clock, (label) => this.#writers.get(label)!)
-    this.cursors = context.assignment().map(({ topic, partition }) => ({ topic, partition, offset: 0, skippedTo: 0 }))
+    this.cursors = context
+      .assignment()
+      .map(({ topic, partition }) => ({ topic, partition, offset: 0, skippedTo: 0, epoch: -1 }))
     for (const cursor of this.cursors) {
       if (!this.#byTopic.has(cursor.topic))
         this.#byTopic.set(cursor.topic, { cursors: [], tables: listTables(config, cursor.topic) })
@@ -108,6 +110,7 @@ export class Session {
   async write(records: readonly SinkRecord[]): Promise<void> {
     const reader = this.#host.context.reader!
     const parseAll = once(() => records.map(reader.parse))
+    for (const cursor of this.cursors) cursor.epoch = reader.leaderEpoch?.(cursor) ?? -1
     for (const given of records) {
       const record = this.#route === undefined ? given : reader.parse(given)
       const { cursors, tables: listed } = this.#byTopic.get(record.originalTopic)!

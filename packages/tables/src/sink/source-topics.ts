@@ -16,6 +16,8 @@ export interface Cursor extends TopicPartition {
   offset: number
   /** The end of the last range of offsets without records. */
   skippedTo: number
+  /** No record before `offset` has a later leader epoch. It is -1 if that is unknown. */
+  epoch: number
 }
 
 export function moveCursor(cursor: Cursor, offset: number): void {

@@ -8,6 +8,8 @@ import { pause } from '../waiting.ts'
 import { SinkLog } from './sink-log.ts'
 import { keyOf, nameOf, type SinkPartition, type SinkPartitions } from './sink-partitions.ts'
 
+type ConsumerPosition = PartitionOffset & { readonly leaderEpoch: number }
+
 /** The default session timeout of a worker. */
 const SESSION_MS = 10_000
 const RETRY_MS = 100
@@ -103,14 +105,15 @@ export class SinkConsumer {
   }
 
   /** Omits lost partitions. Their `onLost` callback cannot run while the caller holds the runner's mutex. */
-  async findPositions(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
+  async findPositions(partitions: readonly TopicPartition[]): Promise<ConsumerPosition[]> {
     const positions = await Promise.all(partitions.map((partition) => this.#findPosition(nameOf(partition))))
     return positions.filter((position) => position !== undefined)
   }
 
-  async #findPosition(partition: TopicPartition): Promise<PartitionOffset | undefined> {
+  async #findPosition(partition: TopicPartition): Promise<ConsumerPosition | undefined> {
     try {
-      return { ...partition, offset: await this.#scope.retrying(() => this.consumer.position(partition)) }
+      const leaderEpoch = this.consumer.leaderEpochOf(partition)
+      return { ...partition, leaderEpoch, offset: await this.#scope.retrying(() => this.consumer.position(partition)) }
     } catch (error) {
       if (error instanceof ClientError && error.kind === 'invalid-state' && this.isLeaving(partition)) return undefined
       throw error

@@ -23,6 +23,8 @@ export interface SinkPartition extends TopicPartition {
   checked: number
   /** The offset up to which records have been consumed and converted. */
   read: number
+  /** For a task that tracks positions: no consumed record has a later leader epoch. It is -1 if that is unknown. */
+  leaderEpoch: number
   /** The offset up to which `put` has accepted records. */
   taken: number
   /** The offset up to which the task has flushed. Consumption resumes here after a failed flush. */
@@ -40,6 +42,7 @@ export interface SinkPartition extends TopicPartition {
 export interface Fetched {
   readonly state: SinkPartition
   readonly offset: number
+  readonly leaderEpoch: number
 }
 
 /** The partitions that a sink task has open. */
@@ -100,7 +103,7 @@ export const keyOf = ({ topic, partition }: TopicPartition) => `${topic}-${parti
 /** Returns the progress of a partition that was opened or moved. */
 export function startingAt(offset: number) {
   const offsets = { admitted: offset, checked: offset, read: offset, taken: offset, flushed: offset }
-  return { ...offsets, skippedTo: 0, seekTo: undefined, lost: undefined, queue: [] }
+  return { ...offsets, skippedTo: 0, leaderEpoch: -1, seekTo: undefined, lost: undefined, queue: [] }
 }
 
 /** Returns the metadata of a committed offset, which names its topic as `CLUSTER_ID/TOPIC_ID`. */

@@ -116,7 +116,11 @@ export class SinkRunner implements SinkParts {
       ({ isPaused, seekTo, lost }) => !isPaused && seekTo === undefined && lost === undefined,
     )
     const fetched = (await this.input.findPositions(states)).map(
-      (position): Fetched => ({ state: this.partitions.get(position), offset: position.offset }),
+      (position): Fetched => ({
+        state: this.partitions.get(position),
+        offset: position.offset,
+        leaderEpoch: position.leaderEpoch,
+      }),
     )
     const due = await this.#order.take(fetched, { needsKeyOrder: this.needsKeyOrder, isIdle: !hasConsumed })
     this.#isIdle = !hasConsumed && due.length === 0

@@ -34,6 +34,7 @@ export class TaskPositions implements SinkPositions {
           const { seekTo, read } = partitions.get(partition)
           return seekTo ?? read
         },
+        leaderEpoch: (partition) => partitions.get(partition).leaderEpoch,
         lostPositions: () => partitions.all.flatMap(({ lost }) => lost ?? []),
         reportProblem: (problem) => problems.set('task', problem ?? undefined),
       },
@@ -42,7 +43,10 @@ export class TaskPositions implements SinkPositions {
 
   /** The consumer does not deliver transaction markers and aborted records. */
   onBatch(fetched: readonly Fetched[]): void {
-    for (const { state, offset } of fetched) if (state.lost === undefined) state.read = state.queue[0]?.offset ?? offset
+    for (const { state, offset, leaderEpoch } of fetched) {
+      state.leaderEpoch = leaderEpoch
+      if (state.lost === undefined) state.read = state.queue[0]?.offset ?? offset
+    }
   }
 }
 

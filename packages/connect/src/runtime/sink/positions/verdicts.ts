@@ -11,7 +11,7 @@ const TIMEOUT_MS = 5_000
 export function withTruncation(verdict: Verdict, truncatedTo = Infinity): Verdict {
   const { before, next } = verdict
   if (truncatedTo >= before.offset || verdict.kind === 'overtaken' || !isSameLog(before, next)) return verdict
-  return { kind: 'truncated', before, next: { ...next, offset: truncatedTo } }
+  return { kind: 'truncated', before, next: { ...next, offset: truncatedTo, leaderEpoch: undefined } }
 }
 
 interface CheckOptions {
