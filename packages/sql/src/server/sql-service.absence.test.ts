@@ -75,6 +75,30 @@ test('a gap stops its query until it is acknowledged, which a restart does not f
   }),
 )
 
+test('a query that retention has overtaken lists the gaps of all its partitions at once', { tags: 'slow' }, () =>
+  SimulatedService.run(async (sql) => {
+    const listGaps = () => sql.service.listGaps(sql.service.ownCaller)
+    const partitions = [0, 1, 2].map((partition) => ({ topic: 'wide', partition }))
+    const write = (n: number) =>
+      sql.client.produce(
+        'wide',
+        partitions.map(({ partition }) => ({ partition, value: JSON.stringify({ n }) })),
+      )
+    await sql.execute(`CREATE STREAM wide (n INT) WITH (KAFKA_TOPIC='wide', VALUE_FORMAT='JSON', PARTITIONS=3);
+      SET 'task.on.gap'='stop'; CREATE STREAM r AS SELECT * FROM wide;`)
+    await sql.service.stop()
+    for (const n of [1, 2]) await write(n)
+    await sql.client.admin.topics.deleteRecords(partitions.map((one) => ({ ...one, offset: 1 })))
+    await sql.start('one')
+    await sql.world.sleep(30_000)
+    const gaps = await listGaps()
+    expect(gaps.map(({ subject }) => subject).sort()).toEqual(['wide-0', 'wide-1', 'wide-2'])
+    for (const { query, id } of gaps) await sql.service.acknowledgeGap(query, id, sql.service.ownCaller)
+    await sql.world.sleep(30_000)
+    expect([(await sql.query('SELECT n FROM r;')).slice(0, -1), await listGaps()]).toEqual([['2', '2', '2'], []])
+  }),
+)
+
 test('a value that does not fit its column stops the query until the gap is acknowledged', { tags: 'slow' }, () =>
   SimulatedService.run(async (sql) => {
     const readResults = async () => {

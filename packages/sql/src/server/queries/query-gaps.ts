@@ -10,6 +10,8 @@ import { type GapEvent, toGapCommand } from '../commands/gap-commands.ts'
 export const REBUILD = 'Create the stream or table under another name, and switch to it with ALTER ... SWAP WITH'
 export const REPARTITION = `Run SET '${REPARTITION_SETTING}'='always'; SET 'auto.offset.reset'='earliest'; first`
 
+const CHECK_TIMEOUT_MS = 5000
+
 /** The gaps of a query's formats, whose own remedy names the type or the property to change. */
 const VALUE_CODES = new Set(['VALUE_OUT_OF_RANGE', 'PRECISION_LOST', 'VALUE_REPLACED', 'FIELD_DROPPED'])
 
@@ -73,6 +75,24 @@ export class QueryGaps {
     const verdicts = await checkPositions(client.cluster, unjudged)
     // Streams meets the other findings at the query's own offsets.
     return verdicts.flatMap((verdict) => (verdict.kind === 'recreated' ? gapOf(verdict)! : []))
+  }
+
+  /**
+   * Retention overtakes many partitions together, but a query stops at the first. This reports the others, so that they
+   * need not be found and acknowledged one restart after another. It never rejects.
+   */
+  async reportOtherOvertaken(queryId: string, groupId: string, topics: readonly string[]): Promise<void> {
+    const { client, logger } = this.#parts
+    await this.stored
+    if (!this.list(queryId).some(({ code }) => code === 'READER_OVERTAKEN')) return
+    try {
+      const committed = (await client.admin.groups.committed(groupId)).filter(({ topic }) => topics.includes(topic))
+      const positions = committed.map(({ topic, partition, offset }) => ({ topic, partition, offset }))
+      for (const verdict of await checkPositions(client.cluster, positions, { timeoutMs: CHECK_TIMEOUT_MS }))
+        if (verdict.kind === 'overtaken') this.report(queryId, gapOf(verdict)!, 'stop')
+    } catch (error) {
+      logger.warn({ queryId, error }, 'could not check the other partitions of a stopped query')
+    }
   }
 
   /** Returns false if the query has no such gap. */

@@ -193,7 +193,7 @@ export class QueryRunner {
   }
 
   async #run(after: Promise<void> | undefined): Promise<void> {
-    const { client, settings } = this.#context
+    const { client, settings, gaps } = this.#context
     const { clock, random } = client
     const { signal } = this.#stopping
     const backoff = {
@@ -209,6 +209,9 @@ export class QueryRunner {
         return await this.#runOnce()
       } catch (error) {
         this.current = undefined
+        const { id } = this.#query
+        if (isStopAtGap(error))
+          await gaps.reportOtherOvertaken(id, applicationIdOf(settings, id), [...inputTopicsOf(this.#query)])
         // If the gap could not be stored, the query restarts as after any failure, and meets it again.
         if (isStopAtGap(error) && (await this.#waitForAcknowledgements())) continue
         failureCount = clock.monotonicMs() - startMs > STABLE_AFTER_MS ? 1 : failureCount + 1
