@@ -170,7 +170,7 @@ async function targetEnds({ target, to, options }: Job, topic: TopicMetadata, is
   if (isResumed || options.append || options.restart || ends.every((end, index) => end === starts[index])) return ends
   throw new InputError(
     `${to} has records, and no earlier copy into it is known; --append adds to them. ` +
-      'A copy with --filter, --key or --grep resumes only if these flags are the same.',
+      'A copy with --filter, --key or --grep resumes only if these flags are the same, and no copy resumes after its source topic was created again.',
   )
 }
 

@@ -31,7 +31,7 @@ async function makeTopics(
     if (found === undefined || found === partitions) continue
     throw new StreamsError(
       'topology',
-      `the internal topic ${name} has ${found} partitions, but the application needs ${partitions}: reset the application to start over (ottla streams reset, or reset() of KafkaStreams)`,
+      `the internal topic ${name} has ${found} partitions, but the application needs ${partitions}: reset the application to start over (ottla streams reset, or reset() of KafkaStreams). If a source has gained partitions, a key's old and new records are in different ones, so first add repartition() before the store`,
     )
   }
   const missing = topics.filter(({ name }) => !existing.has(name))
