@@ -5,6 +5,7 @@ import { UsageError } from '@ottla/app-kit/user-errors'
 import { type RunningMirrorMaker, startMirrorMaker } from '@ottla/connect-mirror'
 import { type FastifyInstance, HttpServer } from '@ottla/http-server'
 import { MetricRegistry } from '@ottla/platform'
+import { addGapRoutes } from './mirror-gap-routes.ts'
 import { openInProgram } from './open-worker.ts'
 import { EXIT_AFTER_MS, readProperties } from './run-connect-worker.ts'
 
@@ -25,6 +26,7 @@ export async function runMirrorMaker(file: string, { clusters, listen }: MirrorA
       // The workers' own metrics are omitted, because their labels do not distinguish the flows.
       routed.get('/metrics', () => exposeMetrics?.(new MetricRegistry()))
       routed.get('/status', () => statusOf(started))
+      addGapRoutes(routed, started.flows)
     }
     try {
       return {

@@ -47,7 +47,14 @@ export {
 } from './health.ts'
 export { describeHiddenSettings } from './hidden-settings.ts'
 export type { TableDescription, TableSummary } from './iceberg-tables.ts'
-export { type GapService, type GapSource, linkGapSource, type OpenGap, restGapSource } from './open-gaps.ts'
+export {
+  type GapService,
+  type GapSource,
+  linkGapSource,
+  type OpenGap,
+  restGapSource,
+  withoutDuplicateGaps,
+} from './open-gaps.ts'
 export { comparePartitions, compareText, groupByTopic, partitionName, sortPartitions } from './partition-order.ts'
 export {
   checkDrain,

@@ -17,6 +17,15 @@ export type GapService = keyof typeof ROUTES | 'links'
 export interface OpenGap extends GapListing {
   readonly service: GapService
   readonly owner: string
+  /** For a table, the connector that writes it and keeps the gap. */
+  readonly connector?: string
+}
+
+/** Connect lists a table's gap too, as that of its connector. Only the table's entry is kept. */
+export function withoutDuplicateGaps(gaps: readonly OpenGap[]): OpenGap[] {
+  const keyOf = ({ id, firstMs, owner, connector = owner }: OpenGap) => `${id} ${firstMs} ${connector}`
+  const ofTables = new Set(gaps.filter(({ service }) => service === 'tables').map(keyOf))
+  return gaps.filter((gap) => gap.service !== 'connect' || !ofTables.has(keyOf(gap)))
 }
 
 export interface GapSource {

@@ -63,7 +63,7 @@ function mirrorCommand(command: Command): Command {
     .description('Replicate topics and group offsets between clusters with MirrorMaker 2, until stopped.')
     .argument('<mm2.properties>', 'the clusters and the flows between them')
     .option('--clusters <alias...>', 'run only the flows into these clusters')
-    .option('--listen <host:port>', 'serve /metrics and /status at this address')
+    .option('--listen <host:port>', 'serve /metrics, /status and /gaps at this address')
     .action(async (file: string, options: MirrorArguments) => {
       const { runMirrorMaker } = await import('ottla-connect/run-mirror-maker')
       await runMirrorMaker(file, options)

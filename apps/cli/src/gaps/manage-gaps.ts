@@ -1,6 +1,13 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
-import { type GapService, type GapSource, linkGapSource, type OpenGap, restGapSource } from '@ottla/operations'
+import {
+  type GapService,
+  type GapSource,
+  linkGapSource,
+  type OpenGap,
+  restGapSource,
+  withoutDuplicateGaps,
+} from '@ottla/operations'
 import { messageOf } from '@ottla/platform'
 import { type ConnectAccess, requestService } from '../connect-worker/connect-api.ts'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
@@ -12,6 +19,7 @@ import { currentProfile, existingProfile } from '../profile/profile-files.ts'
 interface GapOptions extends ClusterAccess, Partial<ConnectAccess> {
   readonly service?: GapService
   readonly of?: string
+  readonly all?: boolean
   readonly profile?: string
   readonly output: OutputFormat
 }
@@ -34,12 +42,19 @@ export async function listGaps(options: GapOptions): Promise<void> {
   }))
   printRows(rows, ['id', 'service', 'of', 'code', 'certain', 'since'], 'table')
   process.stdout.write('\n')
-  printRows(rows, ['id', 'message'], 'table')
+  // The readers of one topic often have the same gap.
+  printRows([...new Map(rows.map((row) => [row.id + row.message, row])).values()], ['id', 'message'], 'table')
 }
 
 export async function acknowledgeGaps(ids: readonly string[], options: GapOptions): Promise<void> {
+  if (options.all ? ids.length > 0 || options.of === undefined : ids.length === 0)
+    throw new UsageError('give the ids of the gaps, or --all --of NAME')
   const open = await findGaps(options)
-  const chosen = ids.map((id) => {
+  const services = new Set(open.map(({ service }) => service))
+  if (options.all && services.size === 0) return printNotice(`no open gaps of ${options.of} were found`)
+  if (options.all && services.size > 1)
+    throw new UsageError(`several are named ${options.of}; choose one with --service ${[...services].join(' or ')}`)
+  const chosen = (options.all ? open.map(({ id }) => id) : ids).map((id) => {
     const [gap, ...others] = open.filter((one) => one.id === id)
     if (gap === undefined) throw new InputError(`there is no open gap ${id}; ottla gaps lists them`)
     if (others.length === 0) return gap
@@ -47,7 +62,7 @@ export async function acknowledgeGaps(ids: readonly string[], options: GapOption
     throw new UsageError(`several have the gap ${id}; choose one with ${owners.join(', or ')}`)
   })
   for (const gap of chosen) await withSource(gap.service, options, (source) => source.acknowledge(gap))
-  const summary = chosen.map(({ code, owner }) => `acknowledged ${code} of ${owner}`).join('\n')
+  const summary = chosen.map(({ code, owner, subject }) => `acknowledged ${code} of ${owner}: ${subject}`).join('\n')
   printOutcome(summary, chosen, options.output)
 }
 
@@ -68,7 +83,7 @@ async function findGaps(options: GapOptions): Promise<OpenGap[]> {
       return []
     }),
   )
-  return (await Promise.all(lists)).flat().filter(({ owner }) => owner === (options.of ?? owner))
+  return withoutDuplicateGaps((await Promise.all(lists)).flat().filter(({ owner }) => owner === (options.of ?? owner)))
 }
 
 function withSource<T>(service: GapService, options: GapOptions, use: (source: GapSource) => Promise<T>): Promise<T> {

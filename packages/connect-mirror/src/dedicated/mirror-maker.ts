@@ -111,8 +111,14 @@ async function lead(
   }
   const restartFailed = async (name: string) => {
     const status = herder.status(name)
-    if (status !== undefined && [status.connector, ...status.tasks].some(({ state }) => state === 'FAILED'))
-      await herder.restartAll(name, { includeTasks: true, onlyFailed: true })
+    if (status === undefined || [status.connector, ...status.tasks].every(({ state }) => state !== 'FAILED')) return
+    const ids = (await herder.gaps(name)).flatMap(({ id, hasStopped }) => (hasStopped ? id : []))
+    if (ids.length > 0)
+      logger.error(
+        { connector: name, ids },
+        'a task has stopped at a gap. On the machine of a node that has --listen, run: ottla gaps acknowledge ID --service connect --url http://127.0.0.1:PORT',
+      )
+    await herder.restartAll(name, { includeTasks: true, onlyFailed: true })
   }
   for (; !signal.aborted; await pause(clock, LOOK_MS, signal)) {
     try {

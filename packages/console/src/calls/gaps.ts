@@ -1,5 +1,5 @@
 import { HttpError } from '@ottla/http-server'
-import { type GapService, type GapSource, linkGapSource, restGapSource } from '@ottla/operations'
+import { type GapService, type GapSource, linkGapSource, restGapSource, withoutDuplicateGaps } from '@ottla/operations'
 import { messageOf } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { z } from 'zod'
@@ -42,7 +42,7 @@ export const gapReads = {
         return []
       }
     })
-    return { rows: (await Promise.all(lists)).flat(), problems }
+    return { rows: withoutDuplicateGaps((await Promise.all(lists)).flat()), problems }
   }),
 }
 

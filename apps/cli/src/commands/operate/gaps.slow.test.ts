@@ -41,4 +41,7 @@ it('lists the gaps of two queries, and acknowledges only the one that is named',
     code: 1,
     err: expect.stringContaining('no open gap nothing'),
   })
+  expect(await gaps('acknowledge', '--all')).toMatchObject({ code: 2 })
+  expect(await gaps('acknowledge', '--all', '--of', second.owner)).toMatchObject({ code: 0 })
+  expect(await list()).toEqual([])
 })

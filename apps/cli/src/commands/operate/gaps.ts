@@ -30,7 +30,8 @@ export function gapsCommand(): Command {
     'Accept gaps. A task or query that has stopped at them goes on.',
     'acknowledge 3fa85f6457 --of orders',
   )
-    .argument('<id...>', 'the ids that list prints')
+    .argument('[id...]', 'the ids that list prints')
+    .option('--all', 'acknowledge every open gap of the connector, table, query or link in --of')
     .action(acknowledgeGaps)
   return gaps
 }
