@@ -47,6 +47,8 @@ export interface HeaderConverter {
   fromConnectHeader(topic: string, name: string, schema: ConnectSchema | null, value: ConnectValue): Uint8Array | null
   /** Deserializes a header value. */
   toConnectHeader(topic: string, name: string, bytes: Uint8Array | null): SchemaAndValue
+  /** Makes both directions call `onLoss` for each value that they change or drop. */
+  watchLosses?(onLoss: (loss: Gap) => void, keepsDigits: boolean): void
   /** Releases resources when the task stops. */
   close?(): void
 }

@@ -1,3 +1,5 @@
+import { schemas } from '@ottla/connect-data'
+import type { Gap } from '@ottla/platform/gaps'
 import { expect, test } from 'vitest'
 import { Pipeline } from './pipeline.ts'
 import { Plugins } from './plugins.ts'
@@ -27,4 +29,39 @@ test("applies exact.values to the worker's converter, and reports the connector'
   const consumed = { topic: 'orders', partition: 0, offset: 0, timestampMs: 0, key: null, value, headers: [] }
   expect(await pipeline.decode({ ...consumed, timestampType: 'create' })).toMatchObject({ value: null })
   expect(Object.keys(pipeline.withoutEffect)).toEqual(['value.converter.schemas.enable'])
+})
+
+function watchHeaders(connector: Record<string, string>) {
+  const worker = { 'key.converter': 'StringConverter', 'value.converter': 'StringConverter' }
+  const pipeline = new Pipeline(new Plugins([]), { worker, connector })
+  const gaps: Gap[] = []
+  pipeline.watchLosses((gap) => void gaps.push(gap as Gap))
+  return { pipeline, gaps }
+}
+
+const place = { topic: 'orders', partition: 0, key: null, value: null }
+
+test('names the header whose value a converter changes while reading', async () => {
+  const { pipeline, gaps } = watchHeaders({
+    'header.converter': 'JsonConverter',
+    'header.converter.schemas.enable': 'false',
+  })
+  const headers = ['1', '18446744073709551615'].map((text, n) => ({ key: `h${n}`, value: Buffer.from(text) }))
+  await pipeline.decode({ ...place, offset: 0, timestampMs: 0, timestampType: 'create', headers })
+  expect(gaps).toMatchObject([{ code: 'VALUE_OUT_OF_RANGE', detail: expect.stringMatching(/^in the header h1, /) }])
+})
+
+test.each(['SimpleHeaderConverter', 'JsonConverter'])('%s reports a null that becomes its default', async (name) => {
+  const { pipeline, gaps } = watchHeaders({ 'header.converter': name })
+  const schema = schemas.struct({ paid: schemas.boolean({ optional: true, default: true }) })
+  const headers = [{ key: 'state', schema, value: { paid: null } }]
+  await pipeline.encode({
+    ...place,
+    kind: 'source',
+    keySchema: null,
+    valueSchema: null,
+    timestamp: null,
+    headers,
+  } as never)
+  expect(gaps).toMatchObject([{ code: 'VALUE_REPLACED', subject: 'headers.paid' }])
 })

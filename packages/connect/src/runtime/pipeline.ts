@@ -1,7 +1,7 @@
 import type { ConsumedRecord } from '@ottla/client'
 import type { SchemaAndValue } from '@ottla/connect-data'
 import { ConfigError } from '@ottla/connect-data'
-import { type Logger, splitList } from '@ottla/platform'
+import { type Logger, shorten, splitList } from '@ottla/platform'
 import type { Gap } from '@ottla/platform/gaps'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { type Properties, parseConfig } from '../config/config-def.ts'
@@ -62,6 +62,8 @@ export class Pipeline {
   readonly #value: Step<Converter>
   readonly #headers: Step<HeaderConverter>
   readonly #chain: readonly Link[]
+  /** The header that is being converted. */
+  #headerName = ''
 
   /** A converter that the connector does not configure is taken from the worker's settings. */
   constructor(plugins: Plugins, { connector, worker }: Record<'connector' | 'worker', Properties>, logger?: Logger) {
@@ -110,6 +112,7 @@ export class Pipeline {
   watchLosses(onLoss: (loss: Gap | string) => void): void {
     for (const { instance } of this.#chain) instance.watchLosses?.(onLoss)
     this.watchConverters(onLoss, false)
+    this.#headers.instance.watchLosses?.((loss) => onLoss(inHeader(loss, this.#headerName)), false)
   }
 
   /** Replaces the listener for the gaps of the key and value converters. */
@@ -136,10 +139,10 @@ export class Pipeline {
   encode(record: ConnectRecord): Later<EncodedRecord> {
     const { topic } = record
     const converter = this.#enter(this.#headers)
-    const headers = record.headers.map(({ key, schema, value }) => ({
-      key,
-      value: converter.fromConnectHeader(topic, key, schema, value),
-    }))
+    const headers = record.headers.map(({ key, schema, value }) => {
+      this.#headerName = key
+      return { key, value: converter.fromConnectHeader(topic, key, schema, value) }
+    })
     const key = this.#enter(this.#key).fromConnectData(topic, record.keySchema, record.key, headers)
     // The synchronous path has no closures, because it runs for every record.
     if (key instanceof Promise) return key.then((bytes) => this.#encodeValue(record, bytes, headers))
@@ -204,6 +207,7 @@ export class Pipeline {
       valueSchema: value.schema,
       value: value.value,
       headers: raw.headers.map((header) => {
+        this.#headerName = header.key
         const converted = converter.toConnectHeader(topic, header.key, header.value)
         return converter instanceof SimpleHeaderConverter
           ? new InferredHeader(header, converted)
@@ -216,6 +220,12 @@ export class Pipeline {
       originalOffset: offset,
     }
   }
+}
+
+/** The subject leaves out the header's name, because records choose it and each subject is stored. */
+function inHeader(loss: Gap, name: string): Gap {
+  const detail = `in the header ${shorten(name, 100)}, ${loss.detail ?? 'a value was changed'}`
+  return { ...loss, subject: `headers.${loss.subject}`, detail }
 }
 
 interface ConverterFactory<T> {
