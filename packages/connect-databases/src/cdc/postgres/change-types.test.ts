@@ -119,3 +119,19 @@ it.each<[string, boolean, object[], unknown]>([
     return key && Object.entries(key)
   }, expected)
 })
+
+it.each<[string, string, string | undefined]>([
+  ['timetz', '01:00:00+02', 'PRECISION_LOST'],
+  ['timetz', '01:00:00+00:30', 'PRECISION_LOST'],
+  ['timetz', '01:00:00+00', undefined],
+  ['_timetz', '{NULL,01:00:00+00,01:00:00-05}', 'PRECISION_LOST'],
+  ['_timetz', '{NULL,01:00:00+00}', undefined],
+  ['varbit', '0101', 'PRECISION_LOST'],
+  ['varbit', '101', undefined],
+  ['bit', '0101', undefined],
+  ['interval', 'P1D', 'VALUE_REPLACED'],
+  ['interval', 'P1M', 'VALUE_REPLACED'],
+  ['interval', 'PT25H1M', undefined],
+])('reports whether the %s %s changes', (name, text, code) => {
+  expect(fieldTypeOf(typeOf(name), settingsWith())!.findLoss?.(text)?.code).toBe(code)
+})

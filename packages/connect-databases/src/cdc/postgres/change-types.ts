@@ -44,7 +44,7 @@ export function fieldTypeOf(type: ColumnType, settings: TypeSettings): FieldType
 
 /** A Connect array has one dimension, so the items of an array with more are listed in storage order. */
 export function arrayType(
-  { schema, read, unavailable }: FieldType,
+  { schema, read, findLoss, unavailable }: FieldType,
   { delimiter }: ColumnType,
   { allowsNull }: { allowsNull: boolean },
 ): FieldType {
@@ -52,16 +52,22 @@ export function arrayType(
     String.raw`"([^"\\]*(?:\\.[^"\\]*)*)"|[^{}\x${delimiter.charCodeAt(0).toString(16).padStart(2, '0')}]+`,
     'gs',
   )
-  const readItem = ([plain, quoted]: RegExpExecArray) => {
-    if (quoted !== undefined) return read(quoted.replace(/\\(.)/gs, '$1'))
-    if (plain !== 'NULL') return read(plain)
+  // The string starts with the bounds, such as [0:1]=, if they are not the usual ones.
+  const itemsOf = (text: string) =>
+    Array.from(text.slice(text.indexOf('{')).matchAll(pattern), ([plain, quoted]) =>
+      quoted !== undefined ? quoted.replace(/\\(.)/gs, '$1') : plain === 'NULL' ? null : plain,
+    )
+  const readItem = (item: string | null) => {
+    if (item !== null) return read(item)
     if (allowsNull) return null
     throw new DataError('an array has a null item, which its schema does not allow')
   }
   return {
     schema: schemas.array(optional(schema, allowsNull)),
-    // The string starts with the bounds, such as [0:1]=, if they are not the usual ones.
-    read: (text) => Array.from(text.slice(text.indexOf('{')).matchAll(pattern), readItem),
+    read: (text) => itemsOf(text).map(readItem),
+    ...(findLoss && {
+      findLoss: (text) => itemsOf(text).flatMap((item) => (item !== null && findLoss(item)) || [])[0],
+    }),
     ...(unavailable !== undefined && { unavailable: [unavailable] }),
   }
 }
@@ -155,7 +161,10 @@ function otherType({ name, modifier }: ColumnType, settings: TypeSettings): Fiel
     case 'bit':
     case 'varbit':
       if (modifier === 1) return { schema: schemas.boolean(), read: (text) => text === '1' }
-      return bitsType(modifier, (text) => text.replace(/^0+/, ''))
+      return {
+        ...bitsType(modifier, (text) => text.replace(/^0+/, '')),
+        ...(name === 'varbit' && { findLoss: findZeros }),
+      }
     case 'bytea':
       return binaryType(settings, parseBytes)
     case 'uuid':
@@ -165,6 +174,13 @@ function otherType({ name, modifier }: ColumnType, settings: TypeSettings): Fiel
     default:
       return undefined
   }
+}
+
+/** The bytes of a `varbit` do not say how long it was. */
+function findZeros(text: string) {
+  if (!text.startsWith('0')) return undefined
+  const remedy = 'If readers need the length, store it in a column of its own. Otherwise, acknowledge the gap'
+  return { code: 'PRECISION_LOST', detail: 'a bit string lost its leading zeros', remedy } as const
 }
 
 /** Maps a bit string to little-endian bytes. `normalize` is applied to its digits first. */

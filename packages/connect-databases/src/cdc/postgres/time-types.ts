@@ -42,10 +42,14 @@ export function timeType({ name, modifier }: ColumnType, settings: TimeSettings)
     case 'timestamptz':
       return { schema: semanticSchema('string', 'time.ZonedTimestamp'), read: (text) => readZoned(text, digits) }
     case 'timetz':
-      return { schema: semanticSchema('string', 'time.ZonedTime'), read: readZonedTime }
+      return { schema: semanticSchema('string', 'time.ZonedTime'), read: readZonedTime, findLoss: findOffset }
     case 'interval':
       if (settings['interval.handling.mode'] === 'numeric')
-        return { schema: semanticSchema('int64', 'time.MicroDuration'), read: readDuration, findLoss: findMonths }
+        return {
+          schema: semanticSchema('int64', 'time.MicroDuration'),
+          read: readDuration,
+          findLoss: findCalendarUnits,
+        }
       return { schema: semanticSchema('string', 'time.Interval'), read: readInterval, zero: readInterval('PT0S') }
     default:
       return undefined
@@ -96,6 +100,12 @@ function readZonedTime(text: string): string {
   return `${clock.replace(/\.?0*$/, '')}Z`
 }
 
+function findOffset(text: string) {
+  if (text.endsWith('+00')) return undefined
+  const remedy = 'If readers need the offset, store it in a column of its own. Otherwise, acknowledge the gap'
+  return { code: 'PRECISION_LOST', detail: 'a time was written in UTC, without its offset', remedy } as const
+}
+
 function partsOfInterval(text: string) {
   const parts = INTERVAL.exec(text) ?? []
   const part = (group: number) => Number(parts[group] ?? 0)
@@ -108,11 +118,13 @@ function readInterval(text: string): string {
   return `P${years}Y${months}M${days}DT${hours}H${minutes}M${seconds}S`
 }
 
-function findMonths(text: string) {
-  const { years, months } = partsOfInterval(text)
-  const detail = `the months of an interval were written as ${MONTH_DAYS} days each`
+/** A month has no fixed length, and neither has a day if the clocks change. */
+function findCalendarUnits(text: string) {
+  const { years, months, days } = partsOfInterval(text)
+  if (years === 0 && months === 0 && days === 0) return undefined
+  const detail = `the days of an interval were written as 24 hours each, and its months as ${MONTH_DAYS} days`
   const remedy = 'Set interval.handling.mode=string, and take a snapshot'
-  return years === 0 && months === 0 ? undefined : ({ code: 'VALUE_REPLACED', detail, remedy } as const)
+  return { code: 'VALUE_REPLACED', detail, remedy } as const
 }
 
 function readDuration(text: string): number | bigint {

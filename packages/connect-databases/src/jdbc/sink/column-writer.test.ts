@@ -204,3 +204,19 @@ it("writes Avro's times in their own unit, and reports nanoseconds that it cuts"
   expect([write(1000), cutCount]).toEqual([expect.stringContaining('1970-01-01 00:00:00.000001'), 0])
   expect([write(1001), cutCount]).toEqual([write(1000), 1])
 })
+
+it.each<[string, string, string, number]>([
+  ['mysql string json', '[1.10,18446744073709551615,-9223372036854775808,"0.12345678901234567890"]', '', 0],
+  ['mysql string json', `{"a":${BigInt(1e300)}}`, '{"a":1e+300}', 0],
+  ['mysql string json', '[12345678.90000000037252902984619140625]', '[12345678.9]', 0],
+  ['mysql string json', '[0.12345678901234567890]', '', 1],
+  ['mysql string json', '[18446744073709551617]', '', 1],
+  ['postgres string jsonb', '[0.12345678901234567890]', '', 0],
+])(
+  'writes the numbers of JSON to a %s column, and reports those that it rounds: %#',
+  (target, text, changed, count) => {
+    let cutCount = 0
+    const write = columnWriter(json, { ...targetOf(target), onCut: () => void cutCount++ })
+    expect([write(text), cutCount]).toEqual([changed || text, count])
+  },
+)

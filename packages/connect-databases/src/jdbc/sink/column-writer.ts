@@ -9,6 +9,7 @@ import type { ColumnType, Dialect, SqlValue } from '../../sql/database.ts'
 import { kindOfField } from '../../sql/field-kind.ts'
 import { shown } from '../../sql/sql-time.ts'
 import { debeziumDataWriter, formatHstore } from './debezium-data-writer.ts'
+import { mysqlJsonWriter } from './mysql-json-writer.ts'
 import { dateWriter, namedTimeWriter } from './time-writer.ts'
 import { bytesOf, type ColumnWriter, integerOf, toInt64, type WriterTarget } from './writer-target.ts'
 
@@ -31,6 +32,7 @@ const json = new JsonWriter({ writesNumericDecimals: true, replacesNull: 'requir
 
 export function columnWriter(schema: ConnectSchema, target: WriterTarget): ColumnWriter {
   const write = plainWriter(schema, target)
+  if (target.dialect.name === 'MySQL' && target.column.typeName === 'json') return mysqlJsonWriter(write, target)
   const fits = roundingCheck(kindOfField(schema), target)
   if (fits === undefined) return write
   return (value) => {

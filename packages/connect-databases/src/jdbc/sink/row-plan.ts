@@ -209,8 +209,9 @@ export class RowPlanner {
 
   #writer(field: RecordField, column: ColumnType): ColumnWriter {
     const { dialect, zone } = this.#database
-    const cut = lossIn(field.name, 'PRECISION_LOST', 'a time has finer digits than its column holds')
-    const target = { dialect, zone, column, onCut: () => this.#context.reportGap?.(cut) }
+    const onCut = (value: string) =>
+      this.#context.reportGap?.(lossIn(field.name, 'PRECISION_LOST', `${value} has finer digits than its column holds`))
+    const target = { dialect, zone, column, onCut }
     if (!this.#isListedTimestamp(field)) return columnWriter(field.schema, target)
     const unit = this.#settings['timestamp.precision.mode'] === 'microseconds' ? 'microseconds' : 'nanoseconds'
     return listedTimestampWriter(field.schema, unit, target)

@@ -132,7 +132,7 @@ function timeWriter(kind: TimeKind, { dialect, zone, column, onCut }: WriterTarg
   return (instant) => {
     const { ms, nanos } = instant
     // Databases keep at most microseconds.
-    if (isNumber ? nanos !== 0 : nanos % 1000 !== 0) onCut?.()
+    if (isNumber ? nanos !== 0 : nanos % 1000 !== 0) onCut?.('a time')
     if (kind === 'time' && Number.isSafeInteger(ms)) return isNumber ? ms : formatTime(instant) + timeSuffix
     if (!(Math.abs(ms) <= DATE_MS_MAX)) {
       // Source connectors use these extreme values to represent PostgreSQL's infinities.

@@ -12,8 +12,8 @@ export interface WriterTarget {
   readonly dialect: Dialect
   readonly zone: TimeZone
   readonly column: ColumnType
-  /** Called for a time that loses its finer digits. */
-  readonly onCut?: () => void
+  /** Called for a value that loses its finer digits. */
+  readonly onCut?: (value: 'a time' | 'a JSON number') => void
 }
 
 export const toInt64 = planConversion(scalarTypes.number, scalarTypes.int64).exact
