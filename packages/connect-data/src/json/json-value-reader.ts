@@ -90,7 +90,7 @@ export class JsonValueReader {
     const { type, fields, valueSchema } = schema
     if (fields === undefined) {
       if (node instanceof Numeral && detailsOf(schema)?.json === 'typed') return this.#keeps(node, schema)
-      if (type === 'map' && schema.keySchema?.type === 'string' && !isObject(node)) return false
+      if (type === 'map' && !this.#allowsEntries(schema) && !isObject(node)) return false
       if (type === 'array' ? !Array.isArray(node) : type !== 'map' || !isObject(node)) return true
       return (Array.isArray(node) ? node : Object.values(node)).every((item) => this.accepts(item, valueSchema))
     }
@@ -195,18 +195,23 @@ export class JsonValueReader {
     }
   }
 
+  /** A map with optional string keys has both forms, because earlier releases wrote an object against its JSON Schema. */
+  #allowsEntries({ keySchema }: ConnectSchema): boolean {
+    return keySchema?.type !== 'string' || (this.#hasNamedEntries && keySchema.optional === true)
+  }
+
   #mapReader(schema: ConnectSchema): ReadValue {
     const readItem = this.readerOf(schema.valueSchema ?? null)
     const readKey = this.readerOf(schema.keySchema ?? null)
-    if (schema.keySchema?.type === 'string') {
-      return (node) => {
+    const hasStringKeys = schema.keySchema?.type === 'string'
+    const allowsEntries = this.#allowsEntries(schema)
+    return (node) => {
+      if (hasStringKeys && !(allowsEntries && Array.isArray(node))) {
         if (!isObject(node)) throw new DataError(`a map with string keys has to be an object, not ${kindOf(node)}`)
         const object = {}
         for (const name of Object.keys(node)) setOwn(object, name, readItem(node[name]))
         return object
       }
-    }
-    return (node) => {
       if (!Array.isArray(node)) {
         throw new DataError(`a map whose keys are not strings has to be an array of pairs, not ${kindOf(node)}`)
       }
@@ -251,7 +256,8 @@ export class JsonValueReader {
         isSimilar(schema) &&
         fields.every((field) => this.#keeps(getOwn(node as never, field.name) as JsonNode | undefined, field.schema))
       )
-    if (type === 'map' && schema.keySchema?.type !== 'string') return Array.isArray(node)
+    if (type === 'map' && Array.isArray(node)) return this.#allowsEntries(schema)
+    if (type === 'map' && schema.keySchema?.type !== 'string') return false
     if (type === 'map') return isObject(node) && Object.values(node).every((item) => this.#keeps(item, valueSchema))
     if (type === 'array') return Array.isArray(node) && node.every((item) => this.#keeps(item, valueSchema))
     if (type === 'bytes' && typeof node === 'string') return true

@@ -120,7 +120,8 @@ export class JsonWriter {
 
   #mapWriter(schema: ConnectSchema): WriteJson {
     const writeValue = this.writerOf(schema.valueSchema ?? null)
-    if (schema.keySchema?.type === 'string') {
+    // A JSON Schema declares entries for keys that may be null, as an Avro schema does.
+    if (schema.keySchema?.type === 'string' && !(this.#options.hasNamedEntries && schema.keySchema.optional)) {
       return (value) => objectText(entriesOf(value) ?? reject(value, schema), writeValue)
     }
     const writeKey = this.writerOf(schema.keySchema ?? null)

@@ -30,13 +30,13 @@ const ISO_DAY = /^(-?\d{1,10})-(-?\d{1,10})-(-?\d{1,10})Z?$/
 export function knownMessageReader(
   { message }: DescField,
   schema: ConnectSchema,
-  report: Report,
+  report: Report | undefined,
   readsDetails: boolean,
 ): Read | undefined {
   const isLogical = logicalTypeOf(schema) !== undefined
   const withNanos = (date: Date, nanos: number) => {
     if (nanos % (readsDetails ? 1000 : 1e6) !== 0)
-      report('PRECISION_LOST', `a time was cut to ${readsDetails ? 'microseconds' : 'milliseconds'}`)
+      report?.('PRECISION_LOST', `a time was cut to ${readsDetails ? 'microseconds' : 'milliseconds'}`)
     const micros = Math.floor(nanos / 1000) % 1000
     return micros > 0 ? withDetails(date, { micros }) : date
   }
@@ -122,9 +122,9 @@ function secondsOf({ hours, minutes, seconds }: Clock): number {
 }
 
 /** A `google.type.Date` may leave out its day or month with a 0, but Connect's Date is always one whole day. */
-function readDay({ year, month, day }: Day, report: Report): Date | null {
+function readDay({ year, month, day }: Day, report: Report | undefined): Date | null {
   if (year === 0 && month === 0 && day === 0) {
-    report('FIELD_DROPPED', 'an empty date was read as null')
+    report?.('FIELD_DROPPED', 'an empty date was read as null')
     return null
   }
   const isDay = (['iso', 'julian-gregorian'] as const).some((calendar) => {
@@ -132,6 +132,10 @@ function readDay({ year, month, day }: Day, report: Report): Date | null {
     return found.month === month && found.day === day
   })
   if (isDay) return dateOf(toEpochDay({ year, month, day }) * DAY_MS)
+  if (report !== undefined && (month === 0 || day === 0)) {
+    report('VALUE_REPLACED', 'a date without a month or a day was read as null')
+    return null
+  }
   throw new DataError(
     `the google.type.Date with year ${year}, month ${month} and day ${day} is not a valid date. To read it as a string, set exact.values=true`,
   )

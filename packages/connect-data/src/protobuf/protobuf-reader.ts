@@ -143,7 +143,8 @@ function singleReader(field: DescField, schema: ConnectSchema, reading: Reading)
   if (message === undefined) return scalarReader(field, field.scalar!, schema, reading)
   if (isJsonText(schema))
     return (content) => messageToJson(message, content, { hasDefaults: true, hasDeclaredNames: true })
-  const known = knownMessageReader(field, schema, reporterOf(field, reading), reading.readsDetails === true)
+  const report = reading.onLoss && reporterOf(field, reading)
+  const known = knownMessageReader(field, schema, report, reading.readsDetails === true)
   return (known as Read) ?? reading.structs.compile(message, schema, () => messageReader(message, schema, reading))
 }
 

@@ -161,11 +161,14 @@ class MessageReader {
       return { ...this.message(message), optional: true }
     const { typeName, file } = message
     const time = exactTimes.get(typeName)
-    if (this.#options.isExact && (time !== undefined || typeName.startsWith('google.protobuf.')))
+    // A schema may have its own copy of a well-known type, in a file that another schema cannot import.
+    const isImportable = typeName.startsWith('google.protobuf.') && file.name.startsWith('google/protobuf/')
+    const path = time === undefined ? file.name : typeName.toLowerCase().replaceAll('.', '/')
+    if (this.#options.isExact && (time !== undefined || isImportable))
       return {
         ...(time ?? this.message(message)),
         optional: true,
-        ...this.#original(typeName, { [IMPORT]: `${file.name}.proto` }),
+        ...this.#original(typeName, { [IMPORT]: `${path}.proto` }),
       }
     switch (typeName) {
       case 'confluent.type.Decimal': {

@@ -71,6 +71,14 @@ describe('JSON Schema', () => {
     expect(gaps).toEqual([])
   })
 
+  it('reads and writes a map with optional keys as the entries that its schema declares', async () => {
+    const entry = object({ key: { oneOf: [{ type: 'null' }, string] }, value: integer })
+    const { copy } = await open('JSON', { type: 'array', items: entry, 'connect.type': 'map' })
+    const entries = '[{"key":"a","value":1},{"key":null,"value":2}]'
+    expect(await copy(entries)).toBe(entries)
+    expect(await copy('{"a":1}')).toBe('[{"key":"a","value":1}]')
+  })
+
   it('writes a typed record to a subject after a schemaless one of the same schema', async () => {
     const { copy } = await open('JSON', { oneOf: [object({ a: integer }), string] })
     for (const json of ['{"a":1,"b":2}', '"x"']) expect(await copy(json)).toBe(json)
@@ -154,7 +162,6 @@ describe('Protobuf', () => {
       b: '1970-01-01T00:00:01.000000001Z',
       c: '2024-00-00',
     })
-    await expect((await open('PROTOBUF', file(fields))).read(hex)).rejects.toThrow('in the field c,')
   })
 
   it('reports an unknown field', async () => {
@@ -219,6 +226,20 @@ describe('Avro', () => {
     await write(schema, { at: 1001, note: 'a' }, topic)
     expect(gaps).toEqual(['PRECISION_LOST R.at', 'FIELD_DROPPED R.note'])
   })
+})
+
+it('reads a partial Protobuf date as null, with a gap', async () => {
+  const schema = 'syntax = "proto3"; import "google/type/date.proto"; message Card { google.type.Date expires = 1; }'
+  const { read, gaps } = await open('PROTOBUF', schema)
+  expect([(await read('0a0508ec0f1002')).value, gaps]).toEqual([{ expires: null }, ['VALUE_REPLACED Card.expires']])
+})
+
+it.each([
+  ['google.protobuf', 'message Part { int32 n = 1; }', 'Part'],
+  ['google.type', 'message Date { int32 year = 1; int32 month = 2; int32 day = 3; }', 'Date'],
+])('copies a file that defines its own types in the package %s', async (name, definition, type) => {
+  const schema = `syntax = "proto3"; package ${name}; message Whole { ${type} part = 1; } ${definition}`
+  expect(await (await open('PROTOBUF', schema, EXACT)).copy('0a020801')).toBe('0a020801')
 })
 
 it.each(['AVRO', 'JSON', 'PROTOBUF'] as const)(

@@ -69,6 +69,10 @@ describe('Protobuf', () => {
     })
   })
 
+  test('says that a message has no fields', async () => {
+    await expect(open('PROTOBUF', 'syntax = "proto3"; message Ping {}', [])).rejects.toThrow('its schema has no fields')
+  })
+
   test('makes the deepest messages of a huge schema JSON text', async () => {
     const levels = Array.from({ length: 30 }, (_, n) => `message M${n} { M${n + 1} a = 1; M${n + 1} b = 2; }`)
     const huge = `syntax = "proto3"; ${levels.join(' ')} message M30 { int32 n = 1; }`
@@ -127,6 +131,28 @@ describe('JSON Schema', () => {
     expect(await copy('C', SAME_SCHEMA)).toEqual(records)
     await copy('D')
     expect(await sql.query('SELECT * FROM d EMIT CHANGES;')).toEqual(await sql.query('SELECT * FROM s EMIT CHANGES;'))
+  })
+
+  test('keeps a null and a missing property apart, also in a closed object', async () => {
+    const properties = { note: { type: ['string', 'null'] }, data: {}, inner: { $ref: '#/$defs/inner' } }
+    const inner = { type: 'object', additionalProperties: false, properties: { n: { type: ['integer', 'null'] } } }
+    const nullable = { type: 'object', minProperties: 1, properties, $defs: { inner } }
+    const given = ['{"note":null}', '{"data":null,"inner":{"n":null},"more":null}', '{"inner":{}}']
+    expect(await (await open('JSON', nullable, given, EXACT)).copy('C', SAME_SCHEMA)).toEqual(given)
+    const { sql, read, copy } = await open('JSON', nullable, given)
+    expect(await copy('C')).toEqual(['{"NOTE":null}', '{"DATA":null,"INNER":{"N":null},"more":null}', '{"INNER":{}}'])
+    await sql.execute("CREATE STREAM d AS SELECT COALESCE(note, 'none') AS note, `_OTHER` FROM s;")
+    expect((await read('D'))[0]).toBe('{"NOTE":"none"}')
+  })
+
+  test('writes a map as the entries that its generated schema declares, and reads both forms', async () => {
+    const tagged = { type: 'object', properties: { tags: schema.properties.tags } }
+    const { sql, copy } = await open('JSON', tagged, ['{"tags":{"a":"b"}}'])
+    expect(await copy('C')).toEqual(['{"TAGS":[{"key":"a","value":"b"}]}'])
+    const prefix = sql.recordsOf('C')[0]!.value!.subarray(0, 5)
+    await sql.produce('C', { value: Buffer.concat([prefix, Buffer.from('{"TAGS":{"a":"b"}}')]) })
+    const [entries, object] = await sql.query('SELECT * FROM c EMIT CHANGES;')
+    expect([entries, object]).toEqual(Array(2).fill((await sql.query('SELECT * FROM s EMIT CHANGES;'))[0]))
   })
 
   test('writes a string that a query mixes with JSON text as a string', async () => {

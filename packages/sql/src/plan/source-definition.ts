@@ -1,6 +1,7 @@
 import { type Column, isStoredIn, type KeyWindow, type Source, type TimestampColumn } from '../catalog/source.ts'
 import { isSystemColumn } from '../catalog/source-row.ts'
 import { type Position, SqlError, suggestName } from '../errors.ts'
+import { FORMATS } from '../formats/formats.ts'
 import type { Format } from '../formats/record-part.ts'
 import { createTimestampParser } from '../functions/time-patterns.ts'
 import { parseDurationText } from '../syntax/duration.ts'
@@ -90,11 +91,11 @@ export function defineSource(
   const columnsOf = (part: 'key' | 'value') => columns.filter((column) => isStoredIn(column, part))
   if (columns.length === 0) {
     const hint = `List them after the name, such as CREATE ${type} ${formatName(name)} (id INT, ...).`
-    throw new SqlError(
-      'no-value-columns',
-      `${formatName(name)} has no columns, and the format ${parts.value.format.name} has no schema to take them from.`,
-      { position, hint },
-    )
+    const { name: format } = parts.value.format
+    const cause = FORMATS[format].usesRegistry
+      ? 'its schema has no fields'
+      : `the format ${format} has no schema to take them from`
+    throw new SqlError('no-value-columns', `${formatName(name)} has no columns, and ${cause}.`, { position, hint })
   }
   if (type === 'TABLE' && columnsOf('key').length === 0) {
     throw new SqlError('invalid-column', 'A table needs a PRIMARY KEY column.', {

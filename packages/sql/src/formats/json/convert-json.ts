@@ -72,7 +72,7 @@ function convertFields(object: JsonObject, fields: readonly Field[], options: Op
   if (isJsonObject(others)) for (const name of others.keys()) reportOther(options, path, name)
   let byUpperCase: Map<string, Json> | undefined
   return fields.map(({ name, type }) => {
-    let json = options.keepsJson && jsonRoleOf(type) === 'others' ? findOthers(object, fields) : object.get(name)
+    let json = options.keepsJson && jsonRoleOf(type) === 'others' ? findOthers(object, fields, true) : object.get(name)
     if (json === undefined) {
       byUpperCase ??= new Map([...object].map(([key, value]) => [key.toUpperCase(), value]))
       json = byUpperCase.get(name) ?? null
@@ -85,12 +85,19 @@ function convertFields(object: JsonObject, fields: readonly Field[], options: Op
   })
 }
 
-/** Returns the properties that `convertFields` gives to no field, or null if there are none. */
-function findOthers(object: JsonObject, fields: readonly Field[]): Json {
+/**
+ * Returns the properties that `convertFields` gives to no field, or null if there are none. `listsNulls` adds the fields
+ * whose property is null, because SQL's one null cannot tell that from a missing property.
+ */
+function findOthers(object: JsonObject, fields: readonly Field[], listsNulls = false): Json {
   const others = new Map(object)
   const byUpperCase = new Map([...object.keys()].map((key) => [key.toUpperCase(), key]))
-  for (const { name, type } of fields)
-    if (jsonRoleOf(type) !== 'others') others.delete(object.has(name) ? name : (byUpperCase.get(name) ?? name))
+  for (const { name, type } of fields) {
+    if (jsonRoleOf(type) === 'others') continue
+    const property = object.has(name) ? name : (byUpperCase.get(name) ?? name)
+    others.delete(property)
+    if (listsNulls && object.get(property) === null) others.set(name, null)
+  }
   return others.size > 0 ? others : null
 }
 

@@ -5,6 +5,7 @@ import {
   InvalidJsonError,
   isJsonObject,
   type Json,
+  type JsonObject,
   parseJson,
   quoteJsonUtf8,
   stringifyJson,
@@ -20,9 +21,11 @@ import { parseRecord } from '../json/json-codec.ts'
 import type { RecordPart } from '../record-part.ts'
 import { typeOfPart } from './connect-types.ts'
 import { findField } from './field-matching.ts'
-import { isRequired, OTHERS } from './json-structure.ts'
+import { isRequired, OTHERS, rejectsNull } from './json-structure.ts'
 
 type Write = (value: Value) => string
+
+const NO_OTHERS: JsonObject = new Map()
 
 export function createJsonRowReader(part: RecordPart): (payload: Buffer) => Value[] | null {
   const type = typeOfPart(part)
@@ -76,34 +79,52 @@ function createPresentWriter(type: SqlType, schema: ConnectSchema | null | undef
   return (value) => (tryParse(value as string) === undefined ? quoteJsonUtf8(value as string) : (value as string))
 }
 
-/** A null is left out unless the schema requires its property, because most optional properties may not be null. */
+/**
+ * A null is left out, because most optional properties may not be null. It is written if the schema requires its
+ * property, or if the other properties list it as null.
+ */
 function createObjectWriter(columns: readonly Field[], schema: ConnectSchema | null | undefined): Write {
   const names = columns.map((column) => findField(schema ?? {}, column)?.name ?? column.name)
-  const writers = columns.map((column, index): ((value: Value) => string[]) => {
-    if (jsonRoleOf(column.type) === 'others') return (value) => (value === null ? [] : writeOthers(value, names))
+  const othersIndex = columns.findIndex(({ type }) => jsonRoleOf(type) === 'others')
+  const writers = columns.map((column, index): ((value: Value, others: JsonObject) => string[]) => {
+    if (jsonRoleOf(column.type) === 'others')
+      return (value, others) => writeOthers(index === othersIndex ? others : parseOthers(value), columns, names)
     const field = findField(schema ?? {}, column)?.schema
     const [label, write] = [`${quoteJsonUtf8(names[index]!)}:`, createWriter(column.type, field)]
-    return (value) => (value === null && !(field && isRequired(field)) ? [] : [label + write(value)])
+    const [mayBeMissing, mayBeNull] = [!(field && isRequired(field)), !(field && rejectsNull(field))]
+    return (value, others) =>
+      value === null && mayBeMissing && !(mayBeNull && others.get(column.name) === null) ? [] : [label + write(value)]
   })
   const omitted = schema?.fields?.find((field) => isRequired(field.schema) && !names.includes(field.name))
   return (value) => {
     if (omitted !== undefined)
       throw new ColumnError(`The schema requires the field ${omitted.name}, which has no column.`)
-    const members = writers.flatMap((write, index) => {
-      try {
-        return write((value as Row)[index] ?? null)
-      } catch (error) {
-        throw ColumnError.within(error, { field: columns[index]!.name })
-      }
-    })
-    return `{${members.join(',')}}`
+    let at = othersIndex
+    try {
+      const others = othersIndex < 0 ? NO_OTHERS : parseOthers((value as Row)[othersIndex] ?? null)
+      const members = writers.flatMap((write, index) => {
+        at = index
+        return write((value as Row)[index] ?? null, others)
+      })
+      return `{${members.join(',')}}`
+    } catch (error) {
+      throw ColumnError.within(error, { field: columns[at]!.name })
+    }
   }
 }
 
-function writeOthers(text: Value, names: readonly string[]): string[] {
-  const others = tryParse(text as string) ?? null
-  if (!isJsonObject(others)) throw new ColumnError('the other properties must be a JSON object.')
-  return [...others].map(([name, json]) => {
+function parseOthers(text: Value): JsonObject {
+  const others = text === null ? NO_OTHERS : (tryParse(text as string) ?? null)
+  if (isJsonObject(others)) return others
+  throw new ColumnError('the other properties must be a JSON object.')
+}
+
+function writeOthers(others: JsonObject, columns: readonly Field[], names: readonly string[]): string[] {
+  return [...others].flatMap(([name, json]) => {
+    const isColumn = columns.some(
+      (column, index) => jsonRoleOf(column.type) !== 'others' && (column.name === name || names[index] === name),
+    )
+    if (isColumn && json === null) return []
     if (names.includes(name)) throw new ColumnError(`the property ${name} has the name of another column.`)
     return `${quoteJsonUtf8(name)}:${stringifyJson(json, (number) => number.text)}`
   })

@@ -19,7 +19,7 @@ type Keywords = { readonly [name: string]: JsonNode }
 /** Schemas that all apply to a value. A value is valid only if it fits one of its variants. */
 type Variant = readonly Keywords[]
 
-/** The field that holds the properties which the schema of an object allows, but does not name. */
+/** The field that holds the properties which the schema of an object does not name, and those that are null. */
 export const OTHERS: Field = { name: '_other', schema: { ...JSON_TEXT, parameters: { others: 'true' } } }
 
 const KINDS = ['boolean', 'integer', 'number', 'string', 'array', 'object', 'null']
@@ -29,7 +29,7 @@ const VARIANTS_MAX = 64
 const STRUCTS_MAX = 5_000
 const DEPTH_MAX = 100
 
-/** An object that allows further properties has the field `OTHERS`. */
+/** An object that allows further properties, or a null in one, has the field `OTHERS`. */
 export function findJsonStructure(document: JsonNode, references: ReadonlyMap<string, JsonNode>): ConnectSchema {
   return new StructureFinder(document, references).find(document)
 }
@@ -37,6 +37,11 @@ export function findJsonStructure(document: JsonNode, references: ReadonlyMap<st
 /** Returns whether a field must be written even if it is null. */
 export function isRequired({ parameters }: ConnectSchema): boolean {
   return parameters?.required !== undefined
+}
+
+/** Returns whether a field's property may be missing, but not null. */
+export function rejectsNull({ parameters }: ConnectSchema): boolean {
+  return parameters?.notNull !== undefined
 }
 
 class StructureFinder {
@@ -120,9 +125,15 @@ class StructureFinder {
       const schema = this.#describe(this.#inside(variants, (node) => propertyOf(node, name)))
       return variants.every((variant) => variant.some((node) => listOf(node.required).includes(name)))
         ? { name, schema: { ...schema, parameters: { ...schema.parameters, required: 'true' } } }
-        : { name, schema: { ...schema, optional: true } }
+        : {
+            name,
+            schema: schema.optional
+              ? schema
+              : { ...schema, optional: true, parameters: { ...schema.parameters, notNull: 'true' } },
+          }
     })
-    if (this.#inside(variants, otherOf).length === 0) return fields
+    const mayHaveNull = fields.some(({ schema }) => schema.optional && !rejectsNull(schema))
+    if (!mayHaveNull && this.#inside(variants, otherOf).length === 0) return fields
     let { name } = OTHERS
     while (fields.some((field) => field.name.toLowerCase() === name)) name = `_${name}`
     return [...fields, { ...OTHERS, name }]
