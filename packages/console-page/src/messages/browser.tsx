@@ -8,7 +8,8 @@ import { type Column, Table, Toggle } from '../parts/table.tsx'
 import { isPermitted } from '../permissions.ts'
 import { state } from '../state.ts'
 import { Detail, placeText } from './detail.tsx'
-import { PART_FIELDS, primitiveChoices } from './part-types.ts'
+import { PartType } from './part-type.tsx'
+import { PART_FIELDS } from './part-types.ts'
 import { useSearch } from './use-search.ts'
 
 const FIELDS = ['from', 'at', 'until', 'partition', 'key', 'text', 'filter', ...PART_FIELDS]
@@ -21,8 +22,6 @@ const starts = [
   ['time', 'Time'],
   ['live', 'Live'],
 ] as const
-
-const types = [['', 'Automatic'], ...primitiveChoices] as const
 
 const columns: readonly Column<Message>[] = [
   {
@@ -130,31 +129,6 @@ function progressText(search: ReturnType<typeof useSearch>, isLive: boolean): st
     read,
   ]
   return [...parts, skipped > 0 && `${exact(skipped)} left out to keep up`].filter(Boolean).join(' · ')
-}
-
-/** Chooses how keys or values without a schema id are read. Protobuf needs a subject, and is applied with the search. */
-function PartType({ part, label, apply }: { part: string; label: string; apply: (changes: Values) => void }) {
-  const [type, subject, message] = [`${part}Type`, `${part}Subject`, `${part}Message`]
-  const [isProtobuf, setProtobuf] = useState(param(subject) !== '')
-  const pick = (picked: string) => {
-    setProtobuf(picked === 'protobuf')
-    if (picked !== 'protobuf') apply({ [type]: picked, [subject]: '', [message]: '' })
-  }
-  return (
-    <>
-      <Choice
-        label={`${label} type`}
-        name={type}
-        of={state.session?.hasRegistry ? [...types, ['protobuf', 'Protobuf without id']] : types}
-        initial={isProtobuf ? 'protobuf' : param(type)}
-        onPick={pick}
-      />
-      {isProtobuf && <Field label={`${label} subject`} name={subject} defaultValue={param(subject)} required />}
-      {isProtobuf && (
-        <Field label={`${label} message`} name={message} placeholder="the first" defaultValue={param(message)} />
-      )}
-    </>
-  )
 }
 
 function QueryForm({ onSearch }: { onSearch: () => void }) {

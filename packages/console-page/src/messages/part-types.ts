@@ -8,7 +8,16 @@ export const primitiveChoices = [
   ['uuid', 'UUID'],
 ] as const
 
-export const PART_FIELDS = ['keyType', 'valueType', 'keySubject', 'valueSubject', 'keyMessage', 'valueMessage']
+export const PART_FIELDS = [
+  'keyType',
+  'valueType',
+  'keySubject',
+  'valueSubject',
+  'keyFiles',
+  'valueFiles',
+  'keyMessage',
+  'valueMessage',
+]
 
 /** The key and value types selected in the URL. */
 export function chosenTypes(): Record<string, string> {

@@ -12,21 +12,24 @@ import {
 } from '@ottla/record-io'
 import { GuardedFilter } from '@ottla/record-io/guarded-filter'
 import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
-import { JsonRecords, type JsonStyle, MessageTypeError } from '@ottla/serdes/schemas'
+import { InvalidSchemaError, JsonRecords, type JsonStyle, MessageTypeError } from '@ottla/serdes/schemas'
 import { z } from 'zod'
 import { requireReadable } from '../calls/subject-permissions.ts'
 import { requireNoSecrets } from '../service-topic-guard.ts'
 import { type MaskedRecord, type Masks, masked } from './masks.ts'
+import { compileProtoFiles } from './proto-files.ts'
 
 const flag = z.stringbool().default(false)
 const text = z.string().max(10_000).optional()
 
-/** How to read keys and values that have no schema id: as a binary type, or as a message of a Protobuf subject. */
+/** How to read keys and values that have no schema id: as a binary type, or as a message of a Protobuf subject or file. */
 export const partTypes = {
   keyType: z.enum(primitiveTypes).optional(),
   valueType: z.enum(primitiveTypes).optional(),
   keySubject: text,
   valueSubject: text,
+  keyFiles: text,
+  valueFiles: text,
   keyMessage: text,
   valueMessage: text,
 }
@@ -102,24 +105,29 @@ export class Selection {
     this.#query = query
     this.#client = client
     this.#fields = masks.fieldsOf(query.topic)
-    this.#json = registry && new JsonRecords(registry)
+    this.#json = new JsonRecords(registry)
     this.#text = query.text ? new RegExp(query.text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i') : undefined
   }
 
   async #assumeProtobuf(part: 'key' | 'value', { client, registry }: SelectionSources): Promise<void> {
     const { [`${part}Subject` as const]: subject, [`${part}Message` as const]: message } = this.#query
-    if (!subject && message) throw new UsageError(`The ${part}'s message type needs a Protobuf subject`)
-    if (!subject) return
-    if (registry === undefined) throw new UsageError('The console was started without a schema registry')
+    const files = this.#query[`${part}Files`]
+    if (subject && files) throw new UsageError(`The ${part} takes a Protobuf subject or files, but not both`)
+    if (!subject && !files) {
+      if (message) throw new UsageError(`The ${part}'s message type needs a Protobuf subject or file`)
+      return
+    }
+    if (subject && registry === undefined) throw new UsageError('The console was started without a schema registry')
     if (this.#fields.size > 0)
       throw new UsageError('A topic with masked fields cannot be read with another schema, which could rename them')
-    await requireReadable(client, [subject])
+    if (subject) await requireReadable(client, [subject])
     try {
-      await this.#json?.assumeProtobuf(part, await registry.latest(subject), message || undefined)
+      const schema = subject ? await registry!.latest(subject) : compileProtoFiles(files!)
+      await this.#json?.assumeProtobuf(part, schema, message || undefined)
     } catch (cause) {
-      if (!(cause instanceof MessageTypeError || (cause instanceof RegistryClientError && cause.status === 404)))
-        throw cause
-      throw new UsageError(`The ${part} cannot be read with ${subject}: ${cause.message}`, { cause })
+      const isMissing = cause instanceof RegistryClientError && cause.status === 404
+      if (!(isMissing || cause instanceof MessageTypeError || cause instanceof InvalidSchemaError)) throw cause
+      throw new UsageError(`The ${part} cannot be read with ${subject || 'these files'}: ${cause.message}`, { cause })
     }
   }
 

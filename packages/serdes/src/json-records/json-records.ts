@@ -60,20 +60,29 @@ const MISSING_TTL_MS = 60_000
 
 /** Converts keys and values with registry schemas to and from JSON text, in the format of Confluent's console tools. */
 export class JsonRecords {
-  readonly #registry: RegistryClient
+  readonly #client: RegistryClient | undefined
   /** The codecs by schema id or GUID. `none` means that the registry does not have the schema. */
-  readonly #codecs: Lookups<number | string, JsonCodec | 'none'>
+  readonly #codecs: Lookups<number | string, JsonCodec | 'none'> | undefined
 
   readonly #hasDeclaredNames: boolean
   readonly #bare: Partial<Record<SerdeContext['part'], DescMessage>> = {}
 
-  /** With `hasDeclaredNames`, Protobuf's fields keep the names of the schema instead of their JSON names. */
-  constructor(registry: RegistryClient, { hasDeclaredNames = false } = {}) {
+  /**
+   * With `hasDeclaredNames`, Protobuf's fields keep the names of the schema instead of their JSON names. Without a
+   * registry, it reads only the Protobuf of `assumeProtobuf`.
+   */
+  constructor(registry: RegistryClient | undefined, { hasDeclaredNames = false } = {}) {
     this.#hasDeclaredNames = hasDeclaredNames
+    this.#client = registry
+    if (registry === undefined) return
     const { clock, failureTtlMs } = registry
-    this.#registry = registry
     const ttlMs = (codec: JsonCodec | 'none') => (codec === 'none' ? MISSING_TTL_MS : Number.POSITIVE_INFINITY)
     this.#codecs = new Lookups({ clock, failureTtlMs, ttlMs, countMax: SCHEMAS_MAX })
+  }
+
+  get #registry(): RegistryClient {
+    if (this.#client === undefined) throw new TypeError('a registered schema cannot be used without a registry')
+    return this.#client
   }
 
   /**
@@ -103,6 +112,7 @@ export class JsonRecords {
       const type = this.#bare[context.part]
       return type && protobufToJson(type, bytes, { hasDefaults: true, hasDeclaredNames: this.#hasDeclaredNames })
     }
+    if (this.#codecs === undefined) return undefined
     const id = header === undefined ? schemaIdOf(bytes) : guidOf(header)
     const codec = this.#codecs.known(id)
     if (codec !== undefined) return decodeToJson(bytes, header, codec, avroStyle)
@@ -115,7 +125,7 @@ export class JsonRecords {
   messageTypeOf(bytes: Uint8Array, { part }: SerdeContext, headers: readonly RecordHeader[]): string | undefined {
     const header = schemaHeaderIn(headers, part)
     if (header === undefined && !hasPrefix(bytes)) return this.#bare[part]?.typeName
-    const codec = this.#codecs.known(header === undefined ? schemaIdOf(bytes) : guidOf(header))
+    const codec = this.#codecs?.known(header === undefined ? schemaIdOf(bytes) : guidOf(header))
     if (codec === undefined || codec === 'none' || !codec.hasPath) return undefined
     return codec.messageType?.(
       readMessagePath(header ?? bytes, header === undefined ? PREFIX_BYTES : HEADER_BYTES).path,
@@ -134,7 +144,7 @@ export class JsonRecords {
         return undefined
       const header = schemaHeaderIn(record.headers, part)
       if (header === undefined && !hasPrefix(bytes)) return undefined
-      const codec = this.#codecs.known(header === undefined ? schemaIdOf(bytes) : guidOf(header))
+      const codec = this.#codecs?.known(header === undefined ? schemaIdOf(bytes) : guidOf(header))
       if (codec === 'none' || codec?.unwrappedBranches === undefined) return undefined
       return { branches: codec.unwrappedBranches(), standardJson: () => decodeToJson(bytes, header, codec, 'standard') }
     }

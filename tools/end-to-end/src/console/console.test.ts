@@ -333,6 +333,20 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await expectRows('{"celsius":21}')
       await page.getByLabel('Value type').selectOption('')
       await expectRows('0x0815')
+
+      const choose = (name: string, text: string) =>
+        page.getByLabel('Value files').setInputFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(text) })
+      await page.getByLabel('Value type').selectOption('protobuf')
+      await choose(
+        'heat.proto',
+        `// It's "hot".\nimport "a/unit.proto"; /* ° */ message Heat { optional Unit unit = 1; }`,
+      )
+      await sees(/heat.proto imports a.unit.proto; choose that file too/)
+      await choose('unit.proto', 'option go_package = "a//b"; enum Unit { KELVIN = 21; }')
+      await expectRows('{"unit":"KELVIN"}')
+      await page.reload()
+      await follow('0')
+      await page.locator('pre', { hasText: 'KELVIN' }).waitFor()
     })
 
     test('sees a binary key as a number, and keeps the key and line endings when editing a message', async () => {
