@@ -1,6 +1,7 @@
 /** Decodes Protobuf into the values of a Connect schema that was derived from the same message. */
 import { type DescField, type DescMessage, isFieldSet, type Message, type ScalarType } from '@bufbuild/protobuf'
 import { literalReader, messageToJson } from '@ottla/serdes/protobuf-values'
+import { DataError } from '../errors.ts'
 import { inField, type LossCode, lossIn, type OnLoss, SET_EXACT } from '../loss.ts'
 import { planConversion } from '../scalars/conversion.ts'
 import { scalarTypes } from '../scalars/scalar-type.ts'
@@ -141,11 +142,18 @@ function singleReader(field: DescField, schema: ConnectSchema, reading: Reading)
   if (field.enum !== undefined) return (content) => field.enum!.value[content as number]?.name ?? String(content)
   const { message } = field
   if (message === undefined) return scalarReader(field, field.scalar!, schema, reading)
-  if (isJsonText(schema))
-    return (content) => messageToJson(message, content, { hasDefaults: true, hasDeclaredNames: true })
+  if (isJsonText(schema)) return (content) => jsonTextOf(message, content)
   const report = reading.onLoss && reporterOf(field, reading)
   const known = knownMessageReader(field, schema, report, reading.readsDetails === true)
   return (known as Read) ?? reading.structs.compile(message, schema, () => messageReader(message, schema, reading))
+}
+
+function jsonTextOf(message: DescMessage, content: Content): string {
+  try {
+    return messageToJson(message, content, { hasDefaults: true, hasDeclaredNames: true })
+  } catch (error) {
+    throw error instanceof RangeError ? new DataError(error.message, { cause: error }) : error
+  }
 }
 
 function scalarReader(field: DescField, scalar: ScalarType, schema: ConnectSchema, reading: Reading): Read {

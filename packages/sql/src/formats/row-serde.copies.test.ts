@@ -69,6 +69,13 @@ describe('Protobuf', () => {
     })
   })
 
+  test('names the field of a value that has no JSON form', async () => {
+    const { sql } = await open('PROTOBUF', schema, [])
+    await sql.produce('t', { value: Buffer.from('0000000001002a100a0e0a0161120911000000000000f87f', 'hex') })
+    await sql.query('SELECT * FROM s EMIT CHANGES;')
+    expect(sql.processingLog[0]?.message).toMatch(/labels, JSON has no form for a google.protobuf.Value of NaN/)
+  })
+
   test('says that a message has no fields', async () => {
     await expect(open('PROTOBUF', 'syntax = "proto3"; message Ping {}', [])).rejects.toThrow('its schema has no fields')
   })
