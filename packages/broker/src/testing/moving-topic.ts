@@ -42,6 +42,16 @@ export class MovingTopic {
     if (way !== 'restore') await links.create({ name: 'old', source: 'old:9092', topics: ['orders'] })
     await this.write(this.old, 0, 1)
     if (way === 'failover') await links.failover('old')
+    // Even an idle partition is copied to the store after segment.ms.
+    if (way === 'restore')
+      succeeded(
+        await this.old.admin.configs.alter([
+          {
+            resource: { type: 'topic', name: 'orders' },
+            changes: [{ name: 'segment.ms', operation: 'set', value: '86400000' }],
+          },
+        ]),
+      )
     await this.write(this.old, 2)
     if (way === 'promotion') await links.promote('old')
     if (way === 'restore') {
