@@ -268,6 +268,30 @@ it('consumes after a subscribe that is not awaited, with intervals of 0', async 
   expect(outcome).toEqual({ result: ['0', '1', '2'] })
 })
 
+it('begins a transaction before connect is called or has finished', async () => {
+  const outcome = await compare(async ({ kafka, topic }) => {
+    const offsets = []
+    for (const isConnecting of [false, true]) {
+      const producer = kafka.producer({ transactionalId: `${topic}-${isConnecting}` })
+      const connecting = isConnecting ? producer.connect() : undefined
+      const transaction = await producer.transaction()
+      await (connecting ?? producer.connect())
+      const [{ baseOffset }] = await transaction.send({
+        topic,
+        messages: [{ partition: Number(isConnecting), value: 'v' }],
+      })
+      offsets.push(baseOffset)
+      await transaction.commit()
+      await producer.disconnect()
+      // A late transaction must not open the producer again.
+      const late = async () => (await producer.transaction()).send({ topic, messages: [{ value: 'late' }] })
+      await expect(late()).rejects.toThrow('The producer is disconnected')
+    }
+    return offsets
+  })
+  expect(outcome).toEqual({ result: ['3', '0'] })
+})
+
 it('commits offsets in a transaction, and marks its messages as transactional', async () => {
   const outcome = await compare(async ({ kafka, admin, topic, consumer: create }) => {
     const producer = kafka.producer({ transactionalId: topic })

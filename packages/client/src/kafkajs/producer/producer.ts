@@ -59,6 +59,7 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
   /** Orders `connect` and `disconnect`, so that the last call decides the state. */
   const mutex = new Mutex()
   let pendingDisconnects = 0
+  let isClosed = false
   const client = (): Client => {
     if (pendingDisconnects > 0)
       throw new KafkaJSNonRetriableError(
@@ -126,12 +127,14 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     events,
     on: (name: string, listener: unknown) => emitter.on(name, listener as (event: unknown) => void),
     async connect() {
+      isClosed = false
       // The mutex is held only to start the attempt, so that concurrent calls share it.
       const { attempt } = await mutex.runExclusive(async () => ({ attempt: link.connect() }))
       await attempt
       emitter.emit(events.CONNECT)
     },
     async disconnect() {
+      isClosed = true
       pendingDisconnects += 1
       await mutex.runExclusive(disconnect)
       emitter.emit(events.DISCONNECT)
@@ -140,8 +143,11 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     send: (record) => sender.send(record),
     sendBatch: (batch) => sender.sendBatch(batch),
     async transaction() {
-      if (transactions !== undefined) return transactions.begin()
-      throw new KafkaJSNonRetriableError('Must provide transactional id for transactional producer')
+      if (transactions === undefined)
+        throw new KafkaJSNonRetriableError('Must provide transactional id for transactional producer')
+      // KafkaJS begins a transaction without `connect`. After `disconnect`, a connection would keep the process alive.
+      if (!link.isConnected && !isClosed) await link.connect()
+      return transactions.begin()
     },
     logger: () => logger,
   }
