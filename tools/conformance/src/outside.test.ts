@@ -19,9 +19,10 @@ describe.skipIf(directory === '')('recordings outside the repository (needs --ou
       command: 'registry registry',
       last: [
         '137 of 137 agree in avro-compat-pairs.json',
-        '113 of 113 agree in json-schema-diffs-2020-12.jsonl',
+        // One case in each of two files differs on purpose: see INTENDED in registry/replay.ts.
+        '112 of 113 agree in json-schema-diffs-2020-12.jsonl',
         '28 of 28 agree in json-schema-diffs-combined.jsonl',
-        '104 of 104 agree in json-schema-diffs.jsonl',
+        '103 of 104 agree in json-schema-diffs.jsonl',
         '54 of 54 agree in protobuf-diffs.jsonl',
       ],
     },

@@ -189,7 +189,7 @@ it('names the remedies if a query fails at a result that is too large', async ()
 }, 120_000)
 
 it.each([
-  ['newer_', '{"version":6,"commandId":"x"}', 'from a newer release'],
+  ['newer_', '{"version":99,"commandId":"x"}', 'from a newer release'],
   ['corrupt_', '{"version":1,', 'is corrupt'],
 ])(
   'stops at a command that it cannot apply in the service %s, until the operator skips it',

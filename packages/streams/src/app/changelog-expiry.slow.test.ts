@@ -137,7 +137,7 @@ test('the history of a versioned store outlasts idleness and a stop, and a long 
     expect([await lagHours(), scene.warnings]).toEqual([96 + 25, []])
     passTwoDays()
     await scene.start('one', topology)
-    expect(scene.warnings).toEqual([expect.stringContaining('can lack old versions')])
+    expect(scene.warnings).toEqual([expect.stringContaining('HISTORY_COMPACTED')])
   }))
 
 test('KAFKA-13499: a restore skips the windows that a store had dropped', () =>

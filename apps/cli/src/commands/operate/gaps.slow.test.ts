@@ -11,8 +11,10 @@ it('lists the gaps of two queries, and acknowledges only the one that is named',
   const { url } = platform.sql
   const gaps = (...args: string[]) => runOttla('gaps', ...args, '--service', 'sql', '--url', url)
   const list = async () => JSON.parse((await gaps('-o', 'json')).out)
+  // With `latest`, the start offsets are committed with the statement, so the deletion cannot come before them.
   const script = `CREATE STREAM s (n INT) WITH (KAFKA_TOPIC='s', VALUE_FORMAT='JSON', PARTITIONS=1);
-    SET 'task.on.gap'='stop'; CREATE STREAM a AS SELECT * FROM s; CREATE STREAM b AS SELECT * FROM s; PAUSE ALL;`
+    SET 'task.on.gap'='stop'; SET 'auto.offset.reset'='latest';
+    CREATE STREAM a AS SELECT * FROM s; CREATE STREAM b AS SELECT * FROM s; PAUSE ALL;`
   expect(await runOttla('sql', '--url', url, '-e', script)).toMatchObject({ code: 0 })
   expect(await gaps()).toMatchObject({ code: 0, err: 'no open gaps were found\n' })
   const client = await connect({ bootstrapServers: platform.bootstrapServers })
