@@ -16,7 +16,7 @@ it('reads a timestamp of 1.0, which is an integer in JSON Schema, whatever else 
 
 async function readWatched(type: object, json: string) {
   const mapping = new JsonSchemaMapping({ 'decimal.format': 'BASE64', 'use.optional.for.nonrequired': true })
-  mapping.watchLosses((problem) => expect.fail(problem), true)
+  mapping.watchLosses((problem) => expect.fail(JSON.stringify(problem)), true)
   const { read } = await mapping.reader(
     { schemaType: 'JSON', schema: JSON.stringify(type) },
     undefined,

@@ -65,7 +65,7 @@ describe('with scripted responses', () => {
 
   test('does not report a placeholder in a topic whose documents are appended', async () => {
     const { url } = await scripted([201])
-    const gaps: string[] = []
+    const gaps: unknown[] = []
     const task = await start(url, { 'topic.key.ignore': 'orders' }, { reportGap: (gap) => void gaps.push(gap) })
     await task.put([sinkRecord(0, { key: 'a', value: { body: '__debezium_unavailable_value' } })])
     expect(gaps).toEqual([])

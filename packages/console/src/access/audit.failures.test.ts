@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { Audit } from './audit.ts'
 
 it('does not log the error of a call whose input it hides, because a parser quotes that input', async () => {
-  const lines = []
+  const lines: unknown[] = []
   const logger = defineLogger({ isEnabled: () => true, write: (_level, fields) => void lines.push(fields) })
   const audit = new Audit({ clock: { now: () => 0 } as never, logger })
   const who = { user: 'ann', address: '127.0.0.1', action: 'run-sql' }

@@ -19,7 +19,7 @@ const row: MatrixRow = {
   open(scene) {
     const seen = { ids: '', gaps: [] as string[], lastId: '0' }
     const outlet = {
-      async send(events) {
+      async send(events: readonly { name?: string; id?: string | undefined; data: string }[]) {
         for (const { name, id, data } of events) {
           if (name === 'record') seen.ids += JSON.parse(data).key
           if (name === 'gap') seen.gaps.push(JSON.parse(data).code)

@@ -5,7 +5,7 @@ import { Scene, text } from '../testing/scene.ts'
 test.each(['store', 'sink'])('fails at a number that reaches the string serde of a %s, and writes nothing', (place) =>
   Scene.run(async (scene) => {
     const builder = new StreamsBuilder({ defaults: text })
-    const lengths = builder.stream('in').mapValues((value) => value!.length)
+    const lengths = builder.stream('in').mapValues((value) => (value as string).length)
     const results =
       place === 'sink'
         ? lengths
@@ -42,7 +42,7 @@ test('counts every record that a table drops for lack of a key, and logs one', (
     const builder = new StreamsBuilder({ defaults: text })
     builder.table('in').toStream().to('out')
     await scene.client.produce('in', [{ value: 'a' }, { value: 'b' }])
-    const offsets = []
+    const offsets: unknown[] = []
     const app = await scene.start('one', builder.build(), {
       droppedRecordHandler: ({ offset }) => offsets.push(offset),
     })

@@ -110,7 +110,8 @@ test('keys of several types in one topic are not reported as misplaced', { tags:
 })
 
 /** Leaves out the warning of the serde that drops a property, which the tests' own producer causes too. */
-const ownWarnings = (warn) => warn.mock.calls.filter(([, options]) => options?.code !== 'OTTLA_PROPERTY_DROPPED')
+const ownWarnings = (warn: { mock: { calls: unknown[][] } }) =>
+  warn.mock.calls.filter(([, options]) => (options as { code?: string } | undefined)?.code !== 'OTTLA_PROPERTY_DROPPED')
 
 describe('a serde without a schema', () => {
   const avroOf = (...fields: object[]) =>

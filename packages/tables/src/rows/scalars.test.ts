@@ -10,7 +10,7 @@ it.each([
   ['[12345678901234567.89]', 'string', '[12345678901234567.89]'],
 ])('converts the JSON %s for a %s column to %s', async (json, type, expected) => {
   const converter = findPlugin(converters, 'JsonConverter')!.create({ 'schemas.enable': 'false' }, false)
-  converter.watchLosses?.(expect.unreachable, true)
+  converter.watchLosses?.((problem) => expect.fail(JSON.stringify(problem)), true)
   const { value } = await converter.toConnectData('', Buffer.from(json))
   expect(compileScalar(type, null)(value)).toBe(expected)
 })

@@ -1,8 +1,8 @@
-import { listCases, type MatrixRow as Row, MATRIX_TOPIC as TOPIC } from '@ottla/broker/testing'
+import { listCases, type MatrixScene, type MatrixRow as Row, MATRIX_TOPIC as TOPIC } from '@ottla/broker/testing'
 import { type ConsumerOptions, keyAsString, type Position } from '@ottla/client'
 import { Kafka } from '@ottla/client/kafkajs'
 import { CompactedTopicReader, gapOf, LostPositionError } from '@ottla/client/parts'
-import { gapKinds } from '@ottla/platform/gaps'
+import { type Gap, type GapPolicy, gapKinds } from '@ottla/platform/gaps'
 import { describe, expect, test } from 'vitest'
 
 const GROUP_KNOWS_NO_TIME = "A group's offsets store neither a topic's ID nor a time, and their metadata is the user's."
@@ -20,14 +20,21 @@ const groupCells = {
   unknown: { ids: 'abxyz', because: 'The other cluster has no offsets of the group.' },
 } as const
 
+type Process = ReturnType<MatrixScene['startProcess']> & {
+  scene: MatrixScene
+  seen: { ids: string; position: Position | undefined }
+  report(gap: Gap | undefined): GapPolicy
+}
+type Stop = () => Promise<void>
+
 /** A reader whose process is a function. The result and the gaps are kept outside, as in a database. */
-function inProcess(begin) {
+function inProcess(begin: (process: Process) => Stop | Promise<Stop>): Row['open'] {
   return (scene, policy) => {
     const seen = { ids: '', gaps: [] as string[], position: undefined as Position | undefined }
     let stop = async () => {}
-    const report = (gap) => {
-      seen.gaps.push(gap.code)
-      return gapKinds[gap.code].isCertain ? policy : 'continue'
+    const report = (gap: Gap | undefined) => {
+      seen.gaps.push(gap!.code)
+      return gapKinds[gap!.code].isCertain ? policy : 'continue'
     }
     return {
       async start() {

@@ -16,7 +16,7 @@ const cells = {
     'The other cluster has neither its offsets nor its internal topics, so it starts there as a new application.',
 } as const
 
-function openStreams(isStateful: boolean) {
+function openStreams(isStateful: boolean): Row['open'] {
   return async (scene, taskOnGap) => {
     const builder = new StreamsBuilder({ defaults: { key: string(), value: string() } })
     const orders = builder.stream(TOPIC)
@@ -40,7 +40,7 @@ function openStreams(isStateful: boolean) {
           statestoreCacheMaxBytes: 0,
           pollMs: 1000,
         }
-        const onGap = ({ code }) => void gaps.push(code)
+        const onGap = ({ code }: { code: string }) => void gaps.push(code)
         app = new KafkaStreams(builder.build(), { ...options, applicationId: 'app', taskOnGap, onGap })
         await app.start()
       },

@@ -106,8 +106,8 @@ it('ends a backoff at a seek, and uses at most two connections to a broker', () 
   }))
 
 it.each([
-  ['paused', (partition) => partition.setHold('paused', true)],
-  ['leaving', (partition) => partition.advance('leaving')],
+  ['paused', (partition: AssignedPartition) => partition.setHold('paused', true)],
+  ['leaving', (partition: AssignedPartition) => partition.advance('leaving')],
 ])('does not fetch a partition that is %s', (_, change) =>
   play(async (scene) => {
     const { asked, partition } = fetchFrom(scene)

@@ -101,7 +101,7 @@ test.each([
 ])('reports only the values that the schema %j changes', (schema, kept, changed) => {
   for (const payload of `${kept} ${changed}`.split(' ')) {
     const converter = new JsonConverter({})
-    const losses: string[] = []
+    const losses: unknown[] = []
     converter.watchLosses((problem) => losses.push(problem), false)
     for (const _ of [1, 2, 3]) read(converter, Buffer.from(`{"schema":${JSON.stringify(schema)},"payload":${payload}}`))
     expect(losses, payload).toHaveLength(changed.split(' ').includes(payload) ? 3 : 0)
