@@ -44,6 +44,7 @@ const incidents: Readonly<Record<string, readonly Series[]>> = {
   WritesRejected: [rises('kafka_server_failed_produce_requests_total{topic="orders"}')],
   TieredCopyFails: [rises('kafka_server_remote_copy_errors_total')],
   ClusterSnapshotFails: [level('kafka_log_remote_snapshot_unsaved_parts')],
+  TieredRecordsNotCopied: [level('kafka_server_remote_overdue_age_ms', 60_000, 2_000_000)],
   TieredCopyBehind: [level('kafka_server_remote_copy_due_segments', 1, 1), rises('kafka_server_remote_copy_lag_bytes')],
   TieredReadsFail: [rises('kafka_server_remote_fetch_errors_total')],
   TieredDeletesFail: [rises('kafka_server_remote_delete_errors_total')],
