@@ -6,6 +6,7 @@ import { existsSync, openSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, string, succeeded, topic } from '@ottla/client'
+// @boundaries-ignore The temporary project installs this package.
 import { KafkaStreams, StreamsBuilder } from '@ottla/streams'
 import { startBroker } from '@ottla/testing'
 
