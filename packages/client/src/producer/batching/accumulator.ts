@@ -376,18 +376,7 @@ export class Accumulator {
           this.#suspend(topic, queued, this.#findNewPartitions(topic, queued, serialized))
           return false
         }
-        if (queued.isAtomic && queued.index >= (queued.run?.end ?? 0)) {
-          const run = measureRun(records, queued.index)
-          queued.run = run
-          if (run.bytesMin > FILLED_BYTES_MAX && run.end - run.start > 1) {
-            this.#suspend(
-              topic,
-              queued,
-              this.#divideRun(topic, queued, run).then(() => serialized),
-            )
-            return false
-          }
-        }
+        if (queued.isAtomic && !this.#enterRun(topic, queued, serialized)) return false
         batch = this.#appendRecord(topic, queued, serialized, nowMs)
         if (batch === undefined) {
           queued.ready = serialized
@@ -404,6 +393,20 @@ export class Accumulator {
       this.#fail(queued, error)
     }
     return true
+  }
+
+  /**
+   * Measures the atomic run that starts at this record, if one does. Returns false if the send must wait for its check.
+   * In the loop of `#advance`, the closure would cost an allocation for every record.
+   */
+  #enterRun(topic: TopicQueues, queued: QueuedSend, record: SerializedRecord): boolean {
+    if (queued.index < (queued.run?.end ?? 0)) return true
+    const run = measureRun(queued.records, queued.index)
+    queued.run = run
+    if (run.bytesMin <= FILLED_BYTES_MAX || run.end - run.start === 1) return true
+    const checked = this.#divideRun(topic, queued, run).then(() => record)
+    this.#suspend(topic, queued, checked)
+    return false
   }
 
   /** Appends one record and returns its batch, or `undefined` if there is no memory for a new batch. */
