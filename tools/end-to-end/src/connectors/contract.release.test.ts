@@ -292,6 +292,12 @@ describe.skipIf(isMissing)(
       const target = await startCluster()
       const { links, groups, partitions } = target.client.admin
       await trial.expectCopies()
+      await expect
+        .poll(() => client.admin.partitions.offsetAt({ topic, partition: 0 }, 'latest-tiered'), WITHIN)
+        .toBe(IDS.length - 1)
+      // Even an idle partition is copied to the store after segment.ms.
+      const changes = [{ name: 'segment.ms', operation: 'set', value: '86400000' }] as const
+      succeeded(await client.admin.configs.alter([{ resource: { type: 'topic', name: topic }, changes }]))
       // These records stay in the active segment, so a restore loses them, and new ones get their offsets.
       await trial.write('second')
       await trial.expectCopies()
