@@ -16,7 +16,7 @@ export function connectPage(): string {
   return page(workerReference, [
     '<!-- Generated from packages/connect/src/settings and worker/metric-tables.ts; do not edit. -->',
     '# Connect worker: settings and metrics',
-    'A worker also takes the connection settings of [a client](client-config.md). [Run Connect](../operate/connect.md) shows how they fit together.',
+    'A worker also takes the connection settings of [a client](client-config.md). [Run Connect](../connect/workers.md) shows how they fit together.',
   ])
 }
 
@@ -24,7 +24,7 @@ export function mirrorPage(): string {
   return page(mirrorReference, [
     '<!-- Generated from settings.ts and metrics.ts in packages/connect-mirror/src; do not edit. -->',
     '# MirrorMaker 2: settings and metrics',
-    '[Replicate between clusters](../operate/mirror-maker.md) shows how they fit together, and how to set up the clients.',
+    '[Replicate between clusters](../connect/mirror-maker.md) shows how they fit together, and how to set up the clients.',
   ])
 }
 
@@ -57,7 +57,7 @@ export function connectorPages(): { path: string; content: string }[] {
     generated,
     '# Connectors: settings',
     'Each page lists the settings that work, and then the other settings of the Java plug-in that the built-in one replaces, where `*` matches any characters.',
-    'A rejected setting fails validation. A task that starts with it from a stored configuration [runs with a warning or fails](../operate/connect.md#upgrade-from-an-earlier-ottla-release). An empty value counts as absent. Unknown settings, older names and settings without effect cause [a warning](../operate/connect.md#warnings).',
+    'A rejected setting fails validation. A task that starts with it from a stored configuration [runs with a warning or fails](../connect/workers.md#upgrade-from-an-earlier-ottla-release). An empty value counts as absent. Unknown settings, older names and settings without effect cause [a warning](../connect/workers.md#warnings).',
     table(
       ['class', 'replaces'],
       plugins.map(({ className, original, file }) => [`[${code(className)}](${file})`, original.name]),

@@ -21,7 +21,7 @@ export function gapsPage(): string {
     '# Gap codes',
     '',
     'A gap is an event after which a result may differ from its source. A **certain** gap stops a part that is set to `stop`, until somebody acknowledges it.',
-    'A **possible** gap also occurs while the result is right, and stops nothing but [a table](../operate/gaps.md#stop-or-continue). The message of a gap can have a more specific remedy than its code.',
+    'A **possible** gap also occurs while the result is right, and stops nothing but [a table](../gaps.md#stop-or-continue). The message of a gap can have a more specific remedy than its code.',
     '',
     `The gauge \`${gapMetrics.open.name}\` counts the gaps that nobody has acknowledged, with the label \`code\`.`,
     'A connector, query or link keeps 200 gaps. Further ones share one entry for each code.',

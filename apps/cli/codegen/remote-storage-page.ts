@@ -19,7 +19,7 @@ export function remoteStoragePage(): string {
 
 # Settings of remote storage
 
-These are the broker's settings for the store of [tiered storage](../operate/tiered-storage.md). Each name has the prefix \`rsm.config.\`, and
+These are the broker's settings for the store of [tiered storage](../broker/tiered-storage.md). Each name has the prefix \`rsm.config.\`, and
 a change needs a restart. The names are those of Aiven's plug-in and of Kafka, but some defaults differ. A setting that is unknown, or that
 belongs to another kind of store, stops the start. The broker logs the settings that have no effect.
 

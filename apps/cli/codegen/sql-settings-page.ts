@@ -21,9 +21,9 @@ export function sqlSettingsPage(): string {
   const parts = [
     '<!-- Generated from settings/setting-table.ts and metrics.ts in packages/sql/src/server; do not edit. -->',
     '# SQL server: settings and metrics',
-    '[Running the SQL server](../operate/sql.md) shows how they fit together, and has the settings for TLS and logins.',
+    '[Running the SQL server](../sql/server.md) shows how they fit together, and has the settings for TLS and logins.',
     '## Settings of the server',
-    '`listeners` lists the addresses, and is `http://127.0.0.1:8088` by default. `ksql.schema.registry.url` names the schema registry. The server also takes `bootstrap.servers` and the other settings of [a client](client-config.md) and of [Streams](../develop/streams.md), with or without the prefix `ksql.streams.`. After that prefix, `producer.`, `consumer.` and `topic.` select the producers, consumers or internal topics of the queries.',
+    '`listeners` lists the addresses, and is `http://127.0.0.1:8088` by default. `ksql.schema.registry.url` names the schema registry. The server also takes `bootstrap.servers` and the other settings of [a client](client-config.md) and of [Streams](../streams/running.md), with or without the prefix `ksql.streams.`. After that prefix, `producer.`, `consumer.` and `topic.` select the producers, consumers or internal topics of the queries.',
     settingsTable(serverSettings),
     '## Settings of queries',
     'A request or a `SET` statement can override these, and no others. A persistent query keeps the overrides that it was created with. The prefix `ksql.streams.` is optional.',

@@ -6,7 +6,7 @@ export function streamsSettingsPage(): string {
   const parts = [
     '<!-- Generated from packages/streams/src/app/setting-table.ts; do not edit. -->',
     '# Streams settings',
-    '`new KafkaStreams(topology, options)` takes each setting under this name or in camelCase, such as `numStandbyReplicas`. [Running a Streams application](../develop/streams.md#settings) has the options that are objects or functions.',
+    '`new KafkaStreams(topology, options)` takes each setting under this name or in camelCase, such as `numStandbyReplicas`. [Running a Streams application](../streams/running.md#settings) has the options that are objects or functions.',
     settingsTable(streamsSettings),
   ]
   return `${parts.join('\n\n')}\n`

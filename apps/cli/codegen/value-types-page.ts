@@ -16,7 +16,7 @@ export function valueTypesPage(): string {
     '# Value types',
     '',
     "Connect's converters, transforms and connectors, tables, and SQL's formats convert scalars by these tables. Each of them then rejects a value that does not",
-    'fit, or reports [a gap](gaps.md). See [Keep values exact](../operate/connect-values.md).',
+    'fit, or reports [a gap](gaps.md). See [Keep values exact](../connect/values.md).',
     '',
     '| Type | Kind | Range | Unit | Zone |',
     '|---|---|---|---|---|',

@@ -386,7 +386,7 @@ export function alertRules(): string {
     `        labels: { severity: ${severity} }`,
     '        annotations:',
     `          summary: ${quoted(summary)}`,
-    `          runbook: docs/operate/runbooks.md#${name.toLowerCase()}`,
+    `          runbook: docs/broker/runbooks.md#${name.toLowerCase()}`,
   ])
   return [
     '# Generated from packages/broker/codegen/alerts.ts; do not edit.',
@@ -398,7 +398,7 @@ export function alertRules(): string {
   ].join('\n')
 }
 
-/** Generates `docs/operate/runbooks.md`. */
+/** Generates `docs/broker/runbooks.md`. */
 export function runbooksPage(): string {
   const sections = Object.entries(alerts).map(([name, { summary, steps }]) => {
     const list = steps.map((step, index) => `${index + 1}. ${step}`)

@@ -11,7 +11,7 @@ const PAGES: Readonly<Record<string, (root: string) => string>> = {
   'docs/reference/config.md': configPage,
   'docs/reference/metrics.md': metricsPage,
   'deploy/monitoring/alerts.yml': alertRules,
-  'docs/operate/runbooks.md': runbooksPage,
+  'docs/broker/runbooks.md': runbooksPage,
   ...dashboardFiles,
 }
 

@@ -5,6 +5,7 @@ import { chromiumPath, launchBrowser, workspaceFolder } from '@ottla/rig'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { buildSite } from './build-site.ts'
 import { readManual } from './manual/manual-pages.ts'
+import { listRedirects } from './manual/redirects.ts'
 import { readPublicModules } from './public-modules.ts'
 import { serveSite } from './serve-site.ts'
 
@@ -71,6 +72,13 @@ test('collects linked files and directories, and takes the navigation from the i
   expect(sidebar[0]?.items?.[0]?.items).toContainEqual({ text: 'The client', link: '/packages/client/index.html' })
 })
 
+test('forwards the former address of a moved page', () => {
+  const table = '| Was | Is |\n|---|---|\n| `docs/old/segment.md` | [Segments](formats/segment.md) |\n'
+  const { pages } = readManual(writeRepository({ 'docs/moved.md': table }).root)
+  const html = expect.stringContaining("location.replace('../formats/segment.html' + location.hash)")
+  expect(listRedirects(pages)).toEqual([{ url: 'docs/old/segment.html', html }])
+})
+
 test.each([
   ['[a](missing.md)', 'missing.md does not exist'],
   ['[a](Settings.md)', 'Settings.md does not exist'],
@@ -109,10 +117,10 @@ describe('the real site', () => {
   test.each([
     ["shows HTML and Vue's syntax as text", 'CONTRIBUTING.html', '&lt;T&gt;</code> and {{ name }}'],
     ['keeps line breaks in tables', 'docs/reference/sql-functions.html', '</code><br><code>'],
-    ['highlights code whose fence has marks', 'docs/develop/schemas.html', /--shiki[^>]*>import</],
+    ['highlights code whose fence has marks', 'docs/schemas/index.html', /--shiki[^>]*>import</],
     ['gives anchors to the lines of a source file', 'source/dot-ci/run.html', 'id="L2"'],
-    ['lists the pages for language models', 'llms.txt', `[Managing topics](${BASE}docs/operate/topics.md)`],
-    ['publishes their Markdown', 'docs/operate/topics.md', '# Managing topics'],
+    ['lists the pages for language models', 'llms.txt', `[Managing topics](${BASE}docs/broker/topics.md)`],
+    ['publishes their Markdown', 'docs/broker/topics.md', '# Managing topics'],
     ['shows the examples of the API', 'api/client/function-connect.html', 'Example'],
     ['links the types of members', 'api/client/class-Admin.html', 'class-TopicAdmin.html"'],
     ['shows public constructors', 'api/streams/class-KafkaStreams.html', 'id="constructor"'],
@@ -152,12 +160,13 @@ describe('the real site', () => {
     const page = await browser.newPage({ viewport: { width: 390, height: 800 } })
     page.setDefaultTimeout(0)
     await page.goto(`${home}docs/operate/topics.html`)
+    await page.waitForURL(`${home}docs/broker/topics.html`)
     await page.getByRole('button', { name: 'On this page' }).click()
     await page.getByRole('link', { name: 'Delete a topic', exact: true }).click()
     await page.waitForURL(/#delete-a-topic$/)
 
     for (const [query, url, title] of [
-      ['how do I add a brokr', 'docs/operate/scaling.html#add-a-broker', 'Scaling a cluster'],
+      ['how do I add a brokr', 'docs/broker/scaling.html#add-a-broker', 'Scaling a cluster'],
       ['startBroker', 'api/testing/function-startBroker.html', 'startBroker'],
     ] as const) {
       await page.getByRole('button', { name: 'Search', exact: true }).click()

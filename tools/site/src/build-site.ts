@@ -2,6 +2,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, write
 import { dirname, join } from 'node:path'
 import { runProgram, ToolError } from '@ottla/rig'
 import { type Page, readManual } from './manual/manual-pages.ts'
+import { listRedirects } from './manual/redirects.ts'
 import { CONSTRUCTED_CLASSES, readPublicModules } from './public-modules.ts'
 import SearchIndex from './search/search-index.ts'
 
@@ -44,6 +45,7 @@ export async function buildSite({ root, out, base }: Record<'root' | 'out' | 'ba
   cpSync(join(STAGE, 'api'), join(out, 'api'), { recursive: true })
   cpSync(join(GENERATORS, 'icon.svg'), join(out, 'assets/icon.svg'))
   for (const { path, url } of copies) cpSync(join(root, path), join(out, url))
+  for (const { url, html } of listRedirects(pages)) write(join(out, url), html)
   const documents = pages.filter(({ kind }) => kind === 'markdown')
   for (const { path, content } of documents) write(join(out, path), content)
   write(join(out, 'llms.txt'), listForModels(documents, base))
@@ -69,7 +71,7 @@ async function run(activity: string, file: string, args: string[]): Promise<void
 function listForModels(pages: Page[], base: string): string {
   const sections = { Guides: '', Reference: '', Optional: '' }
   for (const { path, passages } of pages) {
-    const isGuide = /^(README|packages|docs\/(README|start|concepts|develop|operate|migrate))/.test(path)
+    const isGuide = /^(README|packages|docs\/(?!reference|internals|formats|decisions|moved))/.test(path)
     const section = isGuide ? 'Guides' : path.startsWith('docs/reference/') ? 'Reference' : 'Optional'
     sections[section] += `- [${passages[0]?.title ?? path}](${base}${path})\n`
   }

@@ -13,7 +13,7 @@ const STATED_VERSIONS = {
   'package.json': /(?<=^ {2}"version": ")[^"]+/gm,
   'package-lock.json': /(?<="name": "ottla",\s+"version": ")[^"]+/g,
   'deploy/helm/ottla/Chart.yaml': /(?<=^(?:version|appVersion): )\S+/gm,
-  'docs/operate/kubernetes.md': /(?<=\$REGISTRY\/broker:)\S+/g,
+  'docs/deploy/kubernetes.md': /(?<=\$REGISTRY\/broker:)\S+/g,
   'packages/client/src/connection/connection.ts': /(?<=softwareVersion \?\? ')[^']+/g,
 }
 

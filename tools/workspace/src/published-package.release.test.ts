@@ -80,7 +80,7 @@ describe('the client', { timeout }, () => {
   })
 
   it("runs in the manual's route of Next.js", async () => {
-    const page = readFileSync(join(workspaceFolder(), 'docs/develop/runtimes.md'), 'utf8')
+    const page = readFileSync(join(workspaceFolder(), 'docs/client/runtimes.md'), 'utf8')
     mkdirSync(join(project, 'app/orders'), { recursive: true })
     writeFileSync(join(project, 'app/orders/route.js'), /```js\n(.*?)```/s.exec(page)![1]!)
     await npmInstall(project, ['next@16', 'react@19', 'react-dom@19'])

@@ -20,7 +20,7 @@ const READY: Files = {
   '.changeset/config.json': { fixed: [['@ottla/cli']] },
   'CHANGELOG.md': '# Changelog\n\n## 1.2.3\n\n- A change.\n',
   'deploy/helm/ottla/Chart.yaml': 'version: 1.2.3\nappVersion: 1.2.3\n',
-  'docs/operate/kubernetes.md': 'docker push $REGISTRY/broker:1.2.3\n',
+  'docs/deploy/kubernetes.md': 'docker push $REGISTRY/broker:1.2.3\n',
   'packages/client/src/connection/connection.ts': "options.softwareVersion ?? '1.2.3'\n",
 }
 

@@ -6,7 +6,7 @@ import type { CodeBlock } from '@ottla/rig/code-blocks'
 import { PageReader } from './page-reader.ts'
 import type { ReaderProject } from './reader-project.ts'
 
-export const TABLES_PAGE = 'docs/operate/tables.md'
+export const TABLES_PAGE = 'docs/tables/README.md'
 
 export function canFollowTablesPage(): boolean {
   return hasTableReaders() && findPostgres() !== undefined

@@ -28,7 +28,7 @@ export function parseJdbcUrl(url: string): JdbcUrl {
   const server = servers.get(scheme.toLowerCase())
   if (server === undefined)
     throw invalid(
-      'it has to start with jdbc:postgresql:, jdbc:mysql:, jdbc:mariadb: or jdbc:sqlite:. Other databases need a Java worker: docs/operate/connect-java.md',
+      'it has to start with jdbc:postgresql:, jdbc:mysql:, jdbc:mariadb: or jdbc:sqlite:. Other databases need a Java worker: docs/connect/java.md',
     )
   const [, address = '', database = place] = /^\/\/([^/]*)\/?(.*)$/s.exec(place)?.slice() ?? []
   if (address.includes('@')) throw invalid('set the user in connection.user or in the ?user= parameter')

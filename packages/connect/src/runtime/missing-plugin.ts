@@ -13,7 +13,7 @@ const EQUIVALENTS: readonly (readonly [RegExp, string])[] = [
   [/(http|\brest).*source/i, 'HttpSourceConnector'],
   [/iceberg.*sink/i, 'IcebergSinkConnector'],
   [/filepulse|csv.*source/i, 'SpoolDirCsvSourceConnector'],
-  [/mqtt.*source/i, 'the MQTT source of docs/develop/connect-write.md'],
+  [/mqtt.*source/i, 'the MQTT source of docs/connect/write-a-connector.md'],
   [/\.TombstoneHandler$/, 'Filter with the predicate RecordIsTombstone'],
   [/\.ContentBasedRouter$/, 'route.by.field of ExtractNewRecordState'],
   [/\.ToLogicalTopicRouter$/, 'io.debezium.transforms.ByLogicalTableRouter'],
@@ -24,7 +24,7 @@ export function adviseOnMissing(name: string, known: ReadonlyMap<string, unknown
   const meant = findMisspelt(name, [...known.keys()])
   const equivalent = EQUIVALENTS.find(([pattern]) => pattern.test(name.slice(0, 200)))?.[1]
   const first = equivalent ? `The nearest equivalent is ${equivalent}. ` : meant ? `Did you mean ${meant}? ` : ''
-  return `${first}Ottla cannot load Java classes, but a Java worker can run them on the same brokers: docs/operate/connect-java.md`
+  return `${first}Ottla cannot load Java classes, but a Java worker can run them on the same brokers: docs/connect/java.md`
 }
 
 /** A class with a merely similar name does another job, so this allows only a slip in the name or a wrong package. */

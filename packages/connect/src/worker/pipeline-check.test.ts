@@ -40,7 +40,7 @@ test.each<[Record<string, string>, RegExp | undefined]>([
   [{ takes: 'fields', ...schemaless }, undefined],
   [transform('ExtractField$Value'), /transforms.t.type needs a value with fields/],
   [{ ...transform('HoistField$Key'), 'transforms.t.predicate': 'p' }, /has to be one of the names in predicates/],
-  [transform('ExtractField'), /Did you mean .*ExtractField\$Value.*connect-java.md/],
+  [transform('ExtractField'), /Did you mean .*ExtractField\$Value.*connect\/java.md/],
   [source, undefined],
   [{ ...source, 'value.converter': 'ByteArrayConverter' }, /writes structs/],
   [{ ...source, 'value.converter': 'ByteArrayConverter', ...transform('ExtractField$Value') }, undefined],

@@ -17,7 +17,7 @@ if (!hasMosquitto) console.warn('skipped: the test of the MQTT example needs mos
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8')
 
 test('is the example in the guide', () => {
-  expect(read('../../../../docs/develop/connect-write.md')).toContain(read('./mqtt-source.ts'))
+  expect(read('../../../../docs/connect/write-a-connector.md')).toContain(read('./mqtt-source.ts'))
 })
 
 /** Starts a broker that keeps its sessions across a restart. */

@@ -1,4 +1,4 @@
-/** A file in a log directory with records that a truncation has removed from a log. See docs/operate/lost-records.md. */
+/** A file in a log directory with records that a truncation has removed from a log. See docs/broker/lost-records.md. */
 export interface TruncatedFile {
   /** The topic's name, shortened if the file's name would be too long. */
   readonly topic: string

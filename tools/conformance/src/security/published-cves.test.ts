@@ -18,7 +18,7 @@ import { ScramReplay } from './sasl-tokens.ts'
 import { addressOf, Caller, errorCodesIn, WITH_AUTHORIZER } from './secured-broker.ts'
 
 /**
- * Tests the kinds of published Kafka CVEs that are observable on the wire. docs/operate/security.md lists the tests for
+ * Tests the kinds of published Kafka CVEs that are observable on the wire. docs/broker/security.md lists the tests for
  * the others.
  */
 

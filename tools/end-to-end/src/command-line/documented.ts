@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ottlaFile, runProgram, workspaceFolder } from '@ottla/rig'
 
-/** Returns the arguments of the first command on a page of `docs/operate` that matches, with its placeholders replaced. */
+/** Returns the arguments of the first command on a page of `docs/broker` that matches, with its placeholders replaced. */
 export function documented(page: string, pattern: RegExp, values: Readonly<Record<string, string>>): string[] {
-  const text = readFileSync(join(workspaceFolder(), 'docs/operate', page), 'utf8')
+  const text = readFileSync(join(workspaceFolder(), 'docs/broker', page), 'utf8')
   const command = Array.from(text.matchAll(/ottla ([^`\n#<>]+)/g), ([, words]) => words!.trim()).find((words) =>
     pattern.test(words),
   )

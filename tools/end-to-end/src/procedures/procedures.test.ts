@@ -118,7 +118,7 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
 
   procedure('in a rolling restart', async () => {
     for (const id of [1, 2, 3]) await whileStopped(id, () => undefined)
-    expect(await cluster.follow('upgrade.md', /^topics describe/)).toContain('payments')
+    expect(await cluster.follow('../upgrade/README.md', /^topics describe/)).toContain('payments')
   })
 
   procedure('when a disk fails and comes back', async () => {
@@ -231,7 +231,7 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
     })
     const [, voterId] = /^1\s+(\S+)/m.exec(await cluster.follow('log-directory.md', /^quorum describe/))!
     await repair(() => {
-      const page = readFileSync(join(workspaceFolder(), 'docs/operate/log-directory.md'), 'utf8')
+      const page = readFileSync(join(workspaceFolder(), 'docs/broker/log-directory.md'), 'utf8')
       const [lines] = /^version=1\n[^`]*cluster\.id=/m.exec(page)!
       for (const path of findFiles(1, /meta\.properties$/)) writeFileSync(path, `${lines}${cluster.clusterId}\n`)
       if (isDynamic) appendFileSync(cluster.pathOf(1, 'metadata/meta.properties'), `directory.id=${voterId}\n`)

@@ -6,7 +6,7 @@ import { type Build, INSTANCES, Services } from './services.ts'
 
 /**
  * Upgrades nodes, schema registries, Connect workers and Streams instances under load, one process at a time, in the
- * order of docs/operate/upgrade.md. Throws if a check of the services fails, and returns the report on the nodes.
+ * order of docs/upgrade/README.md. Throws if a check of the services fails, and returns the report on the nodes.
  */
 export async function upgradePlatform(revision: string, say: (line: string) => void): Promise<ClusterReport> {
   const old: Build = { file: await oldBuild(revision, say), root: await oldStreamsBuild(revision, say) }

@@ -25,8 +25,11 @@ const HEADING_SCORE = 25
 const ROW_WEIGHT = 0.5
 /** The first pattern that matches a page's URL applies. The broker's main guides come first, and the API last. */
 const PAGE_WEIGHTS: [RegExp, number][] = [
-  [/^docs\/operate\/(security|upgrade|topics|brokers|groups|monitor)\./, 1.15],
-  [/^docs\/(start|concepts|develop|operate)\/|^packages\/(client|testing|streams|serdes|schema-registry)\//, 1],
+  [/^docs\/(broker\/(security|topics|clusters|groups|monitor)|upgrade\/index)\./, 1.15],
+  [
+    /^docs\/(?!migrate|reference|internals|formats|decisions|moved|index)|^packages\/(client|testing|streams|serdes|schema-registry)\//,
+    1,
+  ],
   [/^docs\/(migrate\/|reference\/(sql|performance|compatibility)\.)|^index/, 0.9],
   [/^docs\/reference\/(config|errors)\./, 0.55],
   [/^docs\/reference\//, 0.5],

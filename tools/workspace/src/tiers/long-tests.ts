@@ -6,7 +6,7 @@ const ALL = /./
  */
 export const longTests: Readonly<Record<string, RegExp>> = {
   'tools/workspace/src/readme-examples.test.ts':
-    /tutorial|start\/sql\.md|output that (examples|packages\/streams|docs\/(operate|develop|migrate))\//,
+    /tutorial|start\/sql\.md|output that (examples|packages\/streams|docs\/(broker|client|schemas|connect|streams|sql|tables|tools|deploy|upgrade|migrate))\//,
   'tools/workspace/src/first-start.test.ts': ALL,
   'tools/workspace/src/published-apps.test.ts': ALL,
   'tools/workspace/src/published-library.test.ts': /^jest can|^Bun runs|old module resolution/,

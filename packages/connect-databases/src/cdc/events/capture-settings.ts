@@ -228,7 +228,7 @@ export const captureSettings = {
 export type CaptureSettings = SettingsOf<typeof captureSettings>
 
 const { fixed, unsupported, noEffect, renamed, supported } = originalSetting
-const NO_JAVA = 'Java classes need a Java worker: docs/operate/connect-java.md.'
+const NO_JAVA = 'Java classes need a Java worker: docs/connect/java.md.'
 const NO_QUEUE = 'The connector reads only as fast as the worker writes, and buffers a few megabytes.'
 
 /** Debezium 1's name for topic.prefix. A config that depends on it also gets those defaults of Debezium 1 that differ. */

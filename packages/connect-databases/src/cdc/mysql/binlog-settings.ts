@@ -217,7 +217,7 @@ export function binlogProblems(settings: BinlogSettings, properties: Properties)
     problems['gtid.source.excludes'] = 'gtid.source.includes and gtid.source.excludes cannot both be set'
   for (const name of settings.converters) {
     if (!BOOLEAN_CONVERTER.test(properties[`${name}.type`]?.trim() ?? ''))
-      problems.converters = `${name}.type has to be io.debezium.connector.binlog.converters.TinyIntOneToBooleanConverter. Other classes need a Java worker: docs/operate/connect-java.md`
+      problems.converters = `${name}.type has to be io.debezium.connector.binlog.converters.TinyIntOneToBooleanConverter. Other classes need a Java worker: docs/connect/java.md`
     else if (!splitList(properties[`${name}.selector`] ?? '').every(compiled))
       problems.converters = `${name}.selector has to list valid regular expressions`
   }
