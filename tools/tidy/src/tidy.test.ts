@@ -184,15 +184,33 @@ describe('the list of exports', () => {
   const list = 'tools/tidy/exports.txt'
   const source = 'packages/storage/src/a.ts'
   const manifest = 'packages/storage/package.json'
-  const internal = { [list]: '@ottla/storage a internal\n' }
+  const internal = { [list]: '# Frozen internal names: 1\n@ottla/storage a internal\n' }
+  const withEntryPoint = (subpath: string) => ({
+    [manifest]: JSON.stringify({
+      name: '@ottla/storage',
+      exports: { '.': { source: './src/index.ts' }, [subpath]: { source: './src/a.ts' } },
+    }),
+  })
+
+  it.each(['./internal', './internal/testing'])('needs no line for the names of %s', (subpath) => {
+    expect(exportList.run(treeOf(withEntryPoint(subpath)))).toEqual([])
+  })
 
   it.each<[string, Record<string, string>, string]>([
-    ['a new type', { [source]: 'export const a = 1\nexport type B = 1\n' }, 'add the line "@ottla/storage B internal"'],
+    ['a new type', { [source]: 'export const a = 1\nexport type B = 1\n' }, 'add the line "@ottla/storage B public"'],
+    ['a new internal line', { [list]: '@ottla/storage a internal\n' }, 'has 1 internal names, but states 0'],
+    ['a stale count', { [list]: '# Frozen internal names: 1\n@ottla/storage a public\n' }, 'lower that number'],
+    ['an entry point that only begins with "internal"', withEntryPoint('./internal-topics'), 'new export'],
+    [
+      'an internal entry point in the docs',
+      { 'docs/a.md': "import { b } from '@ottla/storage/internal'" },
+      'b is internal',
+    ],
     ['a removed name', { [source]: '' }, '@ottla/storage a is no longer exported'],
     ['a removed internal name', { ...internal, [source]: '' }, 'export it again'],
     ['a removed entry point', { [manifest]: '{ "name": "@ottla/storage" }' }, 'no longer exported'],
     ['a removed package', { [list]: '@ottla/storage a public\n@ottla/gone a public\n' }, '@ottla/gone a is no longer'],
-    ['two marks for one name', { [list]: '@ottla/storage a public\n@ottla/storage a internal\n' }, 'listed twice'],
+    ['two marks for one name', { [list]: `${internal[list]}@ottla/storage a public\n` }, 'listed twice'],
     ['a line without a mark', { [list]: '@ottla/storage a public\n@ottla/storage b\n' }, 'expected'],
     [
       'an internal name in the docs',

@@ -5,9 +5,13 @@ import type { Check, Finding } from '../finding.ts'
 import { type Tree, withoutComments } from '../tree.ts'
 
 const LIST = 'tools/tidy/exports.txt'
+/** The list states its number of `internal` lines, so that no further one can be added by accident. */
+const FROZEN_COUNT = /^# Frozen internal names: (\d+)/m
+/** An entry point such as `@ottla/client/internal` promises nothing, so its names are not listed. */
+const INTERNAL_ENTRY_POINT = /@ottla\/[\w-]+\/internal(?![\w-])/
 const IMPORT = /\b(?:import (?:type )?|const )\{([^{}]*)\} (?:from |= require\(|= await import\()['"]([^'"]+)/g
 
-/** Checks that the list has exactly the exports of the published libraries, and that the docs import only public ones. */
+/** Checks that the list has exactly the exports that the libraries promise, and that the docs import only public ones. */
 export const exportList: Check = {
   name: 'exports are listed as public or internal',
   level: 'fails',
@@ -15,7 +19,8 @@ export const exportList: Check = {
     const findings: Finding[] = []
     const exported = findExports(tree)
     const marks = new Map<string, string>()
-    for (const [index, text] of (tree.read(LIST) ?? '').split(/\r?\n/).entries()) {
+    const list = tree.read(LIST) ?? ''
+    for (const [index, text] of list.split(/\r?\n/).entries()) {
       if (text === '' || text.startsWith('#')) continue
       const report = (message: string) => findings.push({ file: LIST, line: index + 1, message })
       const [, key, mark] = /^(\S+ \S+) (public|internal)$/.exec(text) ?? []
@@ -31,11 +36,20 @@ export const exportList: Check = {
     }
     for (const [key, file] of exported) {
       if (marks.has(key)) continue
-      const message = `new export: add the line "${key} internal" to ${LIST}, with "public" instead if it is meant for users`
+      const message = `new export: if it is meant for users, add the line "${key} public" to ${LIST}. Otherwise export it from the package's src/internal.ts instead; see "Exports" in CONTRIBUTING.md`
       findings.push({ file, message })
     }
+    const count = list.match(/^\S+ \S+ internal$/gm)?.length ?? 0
+    const frozenCount = Number(FROZEN_COUNT.exec(list)?.[1] ?? 0)
+    if (count !== frozenCount) {
+      const advice =
+        count > frozenCount
+          ? "Export a new internal name from its package's src/internal.ts, without a line here."
+          : 'If a name has become public, lower that number.'
+      findings.push({ file: LIST, message: `has ${count} internal names, but states ${frozenCount}. ${advice}` })
+    }
     for (const { key, file, line } of findDocumentedImports(tree)) {
-      if (marks.get(key) !== 'internal') continue
+      if (marks.get(key) !== 'internal' && !INTERNAL_ENTRY_POINT.test(key)) continue
       findings.push({ file, line, message: `${key} is internal: use a public name, or mark it public in ${LIST}` })
     }
     return findings
@@ -50,7 +64,7 @@ function findExports(tree: Tree): Map<string, string> {
     for (const subpath of Object.keys(manifest.exports ?? {})) {
       const entryPoint = name + subpath.slice(1)
       const file = tree.resolve(path, entryPoint)
-      if (file === undefined) continue
+      if (file === undefined || INTERNAL_ENTRY_POINT.test(entryPoint)) continue
       for (const each of readExportedNames(tree, file)) exported.set(`${entryPoint} ${each}`, file)
     }
   }
