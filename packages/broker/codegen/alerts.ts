@@ -86,7 +86,9 @@ const alerts: Readonly<Record<string, Alert>> = {
     during: '0m',
     severity: 'critical',
     summary: 'A log directory has failed, and its replicas are offline.',
-    steps: ['Follow [the disk failure procedure](disk-failure.md) for the directory in the `directory` label.'],
+    steps: [
+      'Follow [the disk failure procedure](disks.md#when-a-disk-fails) for the directory in the `directory` label.',
+    ],
   },
   OttlaDiskStalled: {
     query: 'kafka_log_stalled_directories > 0',
@@ -144,7 +146,7 @@ const alerts: Readonly<Record<string, Alert>> = {
     steps: [
       '`ottla cluster health` names the log directory and the cause. The probes still pass, because the broker serves reads.',
       'If the disk is full, add space, or find the largest topics with `ottla log-dirs --by topic` and lower their retention, which deletes records. Writes resume without a restart.',
-      'If the directory has failed, follow [the disk failure procedure](disk-failure.md).',
+      'If the directory has failed, follow [the disk failure procedure](disks.md#when-a-disk-fails).',
     ],
   },
   OttlaWritesRejected: {

@@ -166,7 +166,7 @@ describe('the real site', () => {
     await page.waitForURL(/#delete-a-topic$/)
 
     for (const [query, url, title] of [
-      ['how do I add a brokr', 'docs/broker/scaling.html#add-a-broker', 'Scaling a cluster'],
+      ['how do I add a brokr', 'docs/broker/clusters.html#add-a-broker', 'Running and scaling a cluster'],
       ['startBroker', 'api/testing/function-startBroker.html', 'startBroker'],
     ] as const) {
       await page.getByRole('button', { name: 'Search', exact: true }).click()

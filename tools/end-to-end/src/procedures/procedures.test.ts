@@ -47,7 +47,7 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
   const describeQuorum = () => patiently(() => cluster.ask(({ admin }) => admin.quorum.describe()))
   const untilLogged = (id: number, words: string) => patiently(() => expect(cluster.node(id).output).toContain(words))
   const copy = (from: string, to: string) => cpSync(from, to, { recursive: true })
-  const formatNewDisk = (id: number) => cluster.follow('disk-failure.md', /^storage format/, id)
+  const formatNewDisk = (id: number) => cluster.follow('disks.md', /^storage format/, id)
   const formatController = (id: number) =>
     cluster.follow(LOST, isDynamic ? /--no-initial-controllers/ : /^storage format .*properties$/, id)
 
@@ -229,9 +229,9 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
         /(index|\.snapshot|-checkpoint|partition\.metadata|quorum-state|cleanshutdown|bootstrap\.checkpoint)$/
       for (const path of findFiles(1, small)) writeFileSync(path, '')
     })
-    const [, voterId] = /^1\s+(\S+)/m.exec(await cluster.follow('log-directory.md', /^quorum describe/))!
+    const [, voterId] = /^1\s+(\S+)/m.exec(await cluster.follow('disks.md', /^quorum describe/))!
     await repair(() => {
-      const page = readFileSync(join(workspaceFolder(), 'docs/broker/log-directory.md'), 'utf8')
+      const page = readFileSync(join(workspaceFolder(), 'docs/broker/disks.md'), 'utf8')
       const [lines] = /^version=1\n[^`]*cluster\.id=/m.exec(page)!
       for (const path of findFiles(1, /meta\.properties$/)) writeFileSync(path, `${lines}${cluster.clusterId}\n`)
       if (isDynamic) appendFileSync(cluster.pathOf(1, 'metadata/meta.properties'), `directory.id=${voterId}\n`)

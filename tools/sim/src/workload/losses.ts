@@ -31,7 +31,7 @@ export async function loseSomeFiles(
     if (damages === undefined || !random.chance(0.2) || volume.find(path) === undefined) continue
     const damage = random.pick(damages)
     // Without its recovery point, a log cannot tell a gap that the power loss has made from one of compaction. It
-    // keeps the gap, as Kafka does. docs/broker/log-directory.md states this limit.
+    // keeps the gap, as Kafka does. docs/data-safety.md states this limit.
     if (hasUnsyncedRolls && hasLostPower && path.endsWith('recovery-point-offset-checkpoint')) continue
     await damageFile(disk, path, damage)
     lost.set(path, damage)

@@ -13,7 +13,7 @@ const findTopThree = (query: string) =>
 /** The queries that must find each guide, separated by commas. */
 const QUERIES = {
   'broker/topics': 'delete topic, retension, purge a topic, increase partitons, max message size, retention.ms',
-  'broker/scaling': 'how do I add a broker, increase replication factor, remove a node, replicaton factor',
+  'broker/clusters': 'how do I add a broker, increase replication factor, remove a node, replicaton factor',
   'broker/security': 'ssl, enable mTLS, authentification, permissions, kerberos, rotate certificates',
   'broker/security.html#set-up-oauth': 'oauth broker setup, keycloak, jwks',
   'broker/troubleshooting.html#too-many': 'too many open files, ulimit',
@@ -29,7 +29,7 @@ const QUERIES = {
   'broker/backup': 'how to back up, restore a backup',
   'broker/quotas': 'rate limit, throttle clients',
   'connect/cdc.': 'postgres cdc',
-  'broker/disk-failure': 'disk full',
+  'broker/disks': 'disk full',
   'tools/console': 'web ui',
   'concepts/guarantees': 'exactly once, idempotent producer',
   'client/queues': 'dlq, job queue',
