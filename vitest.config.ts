@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
 import { defineConfig, type Plugin } from 'vitest/config'
 import { SHORT_RUN_NODE_FLAGS } from './tools/rig/src/node-flags.ts'
-import { suites } from './tools/workspace/src/tiers/suites.ts'
+import { LONG, suites } from './tools/workspace/src/tiers/suites.ts'
 
 const FILTER_THREAD = '/record-io/src/filter-thread.ts'
 /** Set by `npm test` and `npm run test:all`, which compile the workspace first. */
@@ -71,7 +71,7 @@ export default defineConfig({
     ],
     // Tests stop brokers on purpose, and clients without a logger then warn on stderr.
     onConsoleLog: (line) => !line.startsWith('@ottla/client:'),
-    tags: suites.map(({ name, description }) => ({ name, description })),
+    tags: [...suites, LONG].map(({ name, description }) => ({ name, description })),
     server: { deps: { external: [/\/dist\/.*\.js$/] } },
     // The tests of tools/mutate run vitest on changed sources, which must not be replaced by their compiled files.
     env: { OTTLA_TEST_COMPILED: '' },

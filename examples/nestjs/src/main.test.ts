@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -17,10 +18,10 @@ afterEach(() => service?.kill())
 afterAll(() => broker.stop())
 
 // Run the compiled programs with plain Node, as users do.
-it.each([
-  ['NestJS 11', 'nestjs'],
-  ['NestJS 12', 'nestjs-12'],
-])('has %s ask a service and tell it of an event', async (_version, example) => {
+it('has NestJS 11 ask a service and tell it of an event', { tags: 'long' }, () => runExample('nestjs'))
+it('has NestJS 12 ask a service and tell it of an event', () => runExample('nestjs-12'))
+
+async function runExample(example: string): Promise<void> {
   const folder = join(examples, example)
   await run('npm', ['run', 'build'], { cwd: folder })
   let output = ''
@@ -34,4 +35,4 @@ it.each([
   service.kill('SIGTERM')
   await ended
   expect(output).not.toMatch(/error/i)
-})
+}

@@ -1,3 +1,5 @@
+// @module-tag databases
+
 /** Copies tables with change data capture, a converter and a JDBC sink, and compares the copies in SQL. */
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect } from '@ottla/client'

@@ -1,3 +1,4 @@
+// @module-tag tools
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { chartPath, drawChart } from './chart.ts'

@@ -1,3 +1,4 @@
+// @module-tag tools
 import { Command } from 'commander'
 import { expect, test } from 'vitest'
 import { command } from './commands.ts'

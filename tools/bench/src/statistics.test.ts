@@ -1,3 +1,4 @@
+// @module-tag tools
 import { expect, test } from 'vitest'
 import { Latencies, median, percentile } from './statistics.ts'
 

@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { ottla } from '@ottla/rig'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { clientColumns } from './clients.ts'
@@ -12,6 +13,7 @@ import { scenarios as allScenarios } from './scenarios/index.ts'
 const columns = clientColumns.filter(({ isJava }) => !isJava)
 const scenarios = allScenarios.filter(({ needs }) => !needs.includes('console tools'))
 const wholeRunMs = 120 * 60_000
+const CLIENTS_IN_CI = ['confluent-kafka', 'ottla client']
 
 describe.each(columns.map((column) => [column.name, column] as const))('%s', (client, column) => {
   const retries: { scenario: string; reason: string }[] = []
@@ -36,7 +38,8 @@ describe.each(columns.map((column) => [column.name, column] as const))('%s', (cl
 
   afterAll(() => run, wholeRunMs)
 
-  test.for(scenarios.map(({ name }) => name))('%s', { timeout: wholeRunMs }, async (scenario, { annotate, skip }) => {
+  const options = { timeout: wholeRunMs, tags: CLIENTS_IN_CI.includes(client) ? [] : ['long'] }
+  test.for(scenarios.map(({ name }) => name))('%s', options, async (scenario, { annotate, skip }) => {
     const cell = await Promise.race([
       conformance.cell(scenario, client),
       run.then(() => conformance.cell(scenario, client)),

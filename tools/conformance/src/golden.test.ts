@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryDirectory } from '@ottla/platform/testing'

@@ -1,3 +1,4 @@
+// @module-tag outside
 import { join } from 'node:path'
 import { freePortRange, runProgram, SHORT_RUN_NODE_FLAGS, workspaceFolder } from '@ottla/rig'
 import { describe, expect, test } from 'vitest'
@@ -7,14 +8,16 @@ const directory = process.env.OTTLA_TEST_OUTSIDE ?? ''
 const timeout = 1_800_000
 
 describe.skipIf(directory === '')('recordings outside the repository (needs --outside DIR)', { timeout }, () => {
-  test.for([
+  // Other files replay most of SQL's and Debezium's recordings in one process, so CI leaves these out.
+  const replays: { command: string; last: string[]; tags?: string[] }[] = [
     {
       command: 'sql sql',
+      tags: ['long'],
       last: [
         '2120 of 2153 cases agree; 19 intended differences, 3 rejected for another cause, 11 differ, 0 crashed or hung',
       ],
     },
-    { command: 'converters formats', last: ['1559 of 1559 cases agree, 104 left out by a rule'] },
+    { command: 'converters formats', tags: ['long'], last: ['1559 of 1559 cases agree, 104 left out by a rule'] },
     {
       command: 'registry registry',
       last: [
@@ -26,30 +29,43 @@ describe.skipIf(directory === '')('recordings outside the repository (needs --ou
         '54 of 54 agree in protobuf-diffs.jsonl',
       ],
     },
-    { command: 'debezium connect/debezium --database=mongodb', last: ['429 records agree, 0 differences'] },
-    { command: 'debezium connect/debezium --only=cloud,notify,reselect', last: ['110 records agree, 0 differences'] },
-    { command: 'tiered tiered', last: ['20 steps, 0 failed'] },
+    {
+      command: 'debezium connect/debezium --database=mongodb',
+      tags: ['long'],
+      last: ['429 records agree, 0 differences'],
+    },
+    {
+      command: 'debezium connect/debezium --only=cloud,notify,reselect',
+      tags: ['long'],
+      last: ['110 records agree, 0 differences'],
+    },
+    { command: 'tiered tiered', tags: ['long'], last: ['20 steps, 0 failed'] },
     ...['clean', 'killed'].map((stop) => ({
       command: `folder kafka/4.4.0/data/${stop}.tar.gz kafka/4.4.0/data/expected.jsonl`,
+      tags: stop === 'clean' ? ['long'] : [],
       last: ['0 differences'],
     })),
     ...['9c55fcf', '535c6d43', 'ab21fa77', '002ba8ce'].map((release) => ({
       command: `folder releases/${release}/killed.tar.gz releases/${release}/expected.jsonl`,
+      tags: release === '002ba8ce' ? [] : ['long'],
       last: ['0 differences'],
     })),
-  ])('conformance $command has its exact counts', async ({ command, last }) => {
-    const [name, ...paths] = command.split(' ')
-    const args = [
-      ...SHORT_RUN_NODE_FLAGS,
-      join(import.meta.dirname, '../bin/conformance.js'),
-      name!,
-      ...paths.map((path) => (path.startsWith('--') ? path : join(directory, path))),
-    ]
-    const { stdout, stderr } = await runProgram(process.execPath, args, { timeoutMs: timeout })
-    expect(String(stdout).trim().split('\n').slice(-last.length), `${stdout}${stderr}`).toEqual(last)
-  })
+  ]
+  for (const { command, last, tags = [] } of replays) {
+    test(`conformance ${command} has its exact counts`, { tags }, async () => {
+      const [name, ...paths] = command.split(' ')
+      const args = [
+        ...SHORT_RUN_NODE_FLAGS,
+        join(import.meta.dirname, '../bin/conformance.js'),
+        name!,
+        ...paths.map((path) => (path.startsWith('--') ? path : join(directory, path))),
+      ]
+      const { stdout, stderr } = await runProgram(process.execPath, args, { timeoutMs: timeout })
+      expect(String(stdout).trim().split('\n').slice(-last.length), `${stdout}${stderr}`).toEqual(last)
+    })
+  }
 
-  test('the programs, commands and stored state of earlier releases work', async () => {
+  test('the programs, commands and stored state of earlier releases work', { tags: 'long' }, async () => {
     const env = { ...process.env, PORT: String(await freePortRange(20)) }
     const options = { cwd: workspaceFolder(), env, timeoutMs: timeout }
     const { code, stdout, stderr } = await runProgram('bash', [join(directory, 'releases/check.sh')], options)

@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { expect, it } from 'vitest'
 import { findReplayTimeout, isRetriedUnderLoad } from './overload.ts'
 

@@ -1,8 +1,9 @@
+// @module-tag conformance
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findMariadb, findPostgres } from '@ottla/connect-databases/testing'
 import { runProgram, SHORT_RUN_NODE_FLAGS } from '@ottla/rig'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, type TestContext, test } from 'vitest'
 import { replayConnect } from './connect/replay.ts'
 import { replayDebezium } from './debezium/replay.ts'
 import { runBatches, runGolden } from './golden.ts'
@@ -39,18 +40,25 @@ const toolCommands = Array.from({ length: TOOL_GROUPS }, (_, group) => {
 
 // These replays mostly wait, so they run concurrently, each in its own process.
 describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, () => {
-  test.for([
+  const longCommands = [
     'acl-matrix security/acl-matrix.jsonl',
     'connect-worker connect',
-    ...toolCommands,
+    ...toolCommands.slice(1),
+    'quotas security/quotas.jsonl --quick',
+  ]
+  const shortCommands = [
+    toolCommands[0]!,
     'connect-rest connect/rest-shapes.jsonl',
     'acl-rules security/acl-rules.jsonl',
     ...['requests', 'settings', 'dead-letters'].map((name) => `${name} protocol/4.4.0/${name}.jsonl`),
     'sasl security/sasl.jsonl',
     'tls security/tls.jsonl',
-    'quotas security/quotas.jsonl --quick',
     'metrics metrics/metrics-broker.jsonl',
-  ])('matches Kafka: conformance %s', async (command, { annotate, expect }) => {
+  ]
+  test.for(longCommands)('matches Kafka: conformance %s', { tags: 'long' }, expectToMatch)
+  test.for(shortCommands)('matches Kafka: conformance %s', expectToMatch)
+
+  async function expectToMatch(command: string, { annotate, expect }: TestContext): Promise<void> {
     const [name, path, ...flags] = command.split(' ')
     const args = [join(import.meta.dirname, '../bin/conformance.js'), name!, recording(path!), ...flags]
     const replay = () => runProgram(process.execPath, [...SHORT_RUN_NODE_FLAGS, ...args], { timeoutMs: 600_000 })
@@ -62,9 +70,12 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
       result = await replay()
     }
     expect(result.code, `${result.stdout}${result.stderr}`).toBe(0)
-  })
+  }
 
-  test("the PostgreSQL CDC connector writes Debezium's bytes in every scenario", async ({ expect, skip }) => {
+  test("the PostgreSQL CDC connector writes Debezium's bytes in every scenario", { tags: 'long' }, async ({
+    expect,
+    skip,
+  }) => {
     skip(findPostgres() === undefined, 'PostgreSQL is not installed')
     const results = [...(await replayDebezium(recording('debezium'), { database: 'postgres', only: '' }))]
     const problems = results.flatMap(([name, { notes, differences }]) =>
@@ -74,7 +85,7 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
     expect(results.reduce((sum, [, { equalCount }]) => sum + equalCount, 0)).toBe(652)
   })
 
-  test("the MySQL CDC connector writes Debezium's bytes on MariaDB", async ({ expect, skip }) => {
+  test("the MySQL CDC connector writes Debezium's bytes on MariaDB", { tags: 'long' }, async ({ expect, skip }) => {
     skip(findMariadb() === undefined, 'MariaDB is not installed')
     const results = [...(await replayDebezium(recording('debezium'), { database: 'mariadb', only: 'my_' })).values()]
     expect(results.flatMap(({ notes, differences }) => [...notes, ...differences])).toEqual([])

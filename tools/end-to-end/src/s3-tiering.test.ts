@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { randomBytes } from 'node:crypto'
 import { connect, succeeded } from '@ottla/client'
 import { BrokerProcess, ottla } from '@ottla/rig'

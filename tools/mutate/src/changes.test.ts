@@ -1,3 +1,4 @@
+// @module-tag tools
 import { createFileSystem } from 'typescript/fs'
 import { API } from 'typescript/sync'
 import { afterAll, describe, expect, it } from 'vitest'

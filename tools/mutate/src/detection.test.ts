@@ -1,3 +1,4 @@
+// @module-tag tools
 import { expect, it } from 'vitest'
 import { detect } from './detection.ts'
 import type { Test } from './test-run.ts'

@@ -1,3 +1,5 @@
+// @module-tag tools
+// @module-tag long
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { runProgram, workspaceFolder } from '@ottla/rig'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { expect, it } from 'vitest'
 import { failedSeeds, parseFailedSeeds } from './failed-seeds.ts'
 import { workloads } from './workloads.ts'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { expect, it, onTestFinished } from 'vitest'
 import { WATCHDOG_SCRIPT } from './loop-watchdog.ts'
 import { WorkerProcess } from './sweep/worker-process.ts'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -11,12 +12,12 @@ const SIM = join(import.meta.dirname, '..', 'bin', 'sim.js')
 
 // The command runs the seed from a bundle, as the first seed of a new process. This test runs it under vitest, after
 // another seed. Both runs must have the same trace.
-it.for([tieredWorkload, shareWorkload, streamsWorkload])(
-  'the command replays a $name seed exactly as it ran under the test runner',
-  async (workload) => {
+for (const workload of [tieredWorkload, shareWorkload, streamsWorkload]) {
+  const tags = workload === tieredWorkload ? [] : ['long']
+  it(`the command replays a '${workload.name}' seed exactly as it ran under the test runner`, { tags }, async () => {
     await runSeed(workload, 2)
     const { traceHash } = await runSeed(workload, 0)
     const { stdout } = await promisify(execFile)(process.execPath, [SIM, workload.name, '--seed', '0'])
     expect(stdout).toContain(`trace ${traceHash}`)
-  },
-)
+  })
+}

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { describe, expect, it } from 'vitest'
 import { failedSeeds } from './failed-seeds.ts'
 import { runSeed, runTwice, seedsBetween, swarm } from './swarm.ts'
@@ -20,6 +21,10 @@ const SEED_COUNTS: Readonly<Record<string, number>> = {
   'sql-flink': 0,
 }
 
+/** CI runs only this many of those seeds. It still runs every workload, and all regression seeds. */
+const SEED_COUNTS_IN_CI: Readonly<Record<string, number>> = { produce: 10, compaction: 4 }
+const COSTLY_WORKLOADS = ['cluster', 'share', 'streams', 'sql', 'sql-windows', 'links', 'balance']
+
 /** Creates a workload that only runs `step`. */
 function workloadOf(step: (seed: number) => Promise<string>): Workload {
   return {
@@ -34,10 +39,12 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
   const runs = new Map<number, ReturnType<typeof runSeed>>()
   const runOnce = (seed: number) => runs.get(seed) ?? runs.set(seed, runSeed(workload, seed)).get(seed)!
 
-  it.each([...seedsBetween(0, SEED_COUNTS[workloadName]! - 1)])('seed %i', async (seed) => {
-    const { counts } = await runOnce(seed)
-    expect(counts.acknowledged).toBeGreaterThan(0)
-  })
+  for (const seed of seedsBetween(0, SEED_COUNTS[workloadName]! - 1)) {
+    it(`seed ${seed}`, { tags: seed < (SEED_COUNTS_IN_CI[workloadName] ?? Infinity) ? [] : ['long'] }, async () => {
+      const { counts } = await runOnce(seed)
+      expect(counts.acknowledged).toBeGreaterThan(0)
+    })
+  }
 
   const failed = failedSeeds().filter(({ workload: name }) => name === workload.name)
   it.for(failed)('regression seed $seed: $remark', async ({ seed, situation }) => {
@@ -47,7 +54,8 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
     )
   })
 
-  it('produces the same run for the same seed', async () => {
+  const tags = COSTLY_WORKLOADS.includes(workloadName) ? ['long'] : []
+  it('produces the same run for the same seed', { tags }, async () => {
     const { traceHash } = await runTwice(workload, 1)
     expect((await runOnce(2)).traceHash).not.toBe(traceHash)
   })

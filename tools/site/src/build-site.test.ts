@@ -1,3 +1,4 @@
+// @module-tag browser
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -98,7 +99,7 @@ test('does not replace a directory with other files', async () => {
   await expect(buildSite({ root, out: join(root, 'docs'), base: '/' })).rejects.toThrow('not from an earlier build')
 })
 
-describe('the real site', () => {
+describe('the real site', { tags: 'long' }, () => {
   const { out } = writeRepository({ 'site/.ottla-site': '', 'site/old.html': '' })
   const read = (url: string) => readFileSync(join(out, url), 'utf8')
   let home: string

@@ -1,3 +1,5 @@
+// @module-tag packaging
+// @module-tag long
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,3 +1,4 @@
+// @module-tag packaging
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
@@ -69,7 +70,7 @@ test.each([
   expect(await node(...args)).toEqual(everyCodec)
 })
 
-test('jest can use the client without flags', { timeout: 600_000 }, async () => {
+test('jest can use the client without flags', { tags: 'long', timeout: 600_000 }, async () => {
   await npmInstall(project, ['jest@30'])
   const jest = ['node_modules/jest/bin/jest.js', '--rootDir', '.', '--testMatch', '**/in-jest.cjs']
   const { code, stdout, stderr } = await node(...jest)
@@ -77,7 +78,7 @@ test('jest can use the client without flags', { timeout: 600_000 }, async () => 
   expect([code, stdout]).toEqual([0, expect.stringContaining(everyCodec.stdout.trim())])
 })
 
-test('Bun runs the same programs', async ({ skip }) => {
+test('Bun runs the same programs', { tags: 'long' }, async ({ skip }) => {
   await npmInstall(project, ['bun@1'])
   const bun = join(project, 'node_modules/.bin/bun')
   const version = await run(bun, ['--version']).catch((error: Error) => ({ code: 1, stderr: error.message }))
@@ -94,17 +95,21 @@ test('the KafkaJS-compatible package replaces KafkaJS', async () => {
   expect(await node('use-kafkajs.cjs')).toEqual({ code: 0, stdout: 'hello true\n', stderr: '' })
 })
 
-test.each([
-  ['old module resolution', ['--module', 'commonjs', '--moduleResolution', 'node10'], ['use.ts']],
-  ['ES modules and CommonJS', ['--module', 'nodenext'], ['use.mts', 'use.cts']],
-])('a strict program compiles with the types of every entry: %s', async (_way, options, files) => {
+async function expectToCompile(options: readonly string[], files: readonly string[]): Promise<void> {
   const program = readFileSync(join(project, 'program.ts'), 'utf8')
   const imports = entries().map((name, index) => `import * as entry${index} from '${name}'\n`)
   for (const file of files) writeFileSync(join(project, file), imports.join('') + program)
   const strict = ['--noEmit', '--strict', '--target', 'es2022', '--lib', 'es2022', '--types', 'node']
   const result = await node(...SHORT_RUN_NODE_FLAGS, 'node_modules/typescript/bin/tsc', ...strict, ...options, ...files)
   expect(result).toEqual({ code: 0, stdout: '', stderr: '' })
-})
+}
+
+test('a strict program compiles with the types of every entry: old module resolution', { tags: 'long' }, () =>
+  expectToCompile(['--module', 'commonjs', '--moduleResolution', 'node10'], ['use.ts']),
+)
+
+test('a strict program compiles with the types of every entry: ES modules and CommonJS', () =>
+  expectToCompile(['--module', 'nodenext'], ['use.mts', 'use.cts']))
 
 test('the codecs fall back to WebAssembly without native libraries', async () => {
   const modules = join(project, 'node_modules')

@@ -1,3 +1,4 @@
+// @module-tag tools
 import { join } from 'node:path'
 import { runProgram, workspaceFolder } from '@ottla/rig'
 import { expect, test } from 'vitest'

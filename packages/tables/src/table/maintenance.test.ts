@@ -181,35 +181,38 @@ it.each<[StringMap, number]>([
 it.each([
   ['appends', Infinity],
   ['upserts', 199],
-])('costs about as much after 10,000 commits of %s as after 100', { tags: 'slow', timeout: 900_000 }, (_, keyCount) =>
-  run({ countMax: 100 }, async ({ world, table, objects, usage, upsert, scan }) => {
-    const maintenance = new Maintenance(table, options)
-    let commitCount = 0
-    const commit = async () => {
-      await upsert([(2 * commitCount) % keyCount, (2 * commitCount + 1) % keyCount], commitCount++)
-      await maintenance.run({ isBehind: false })
-      await world.sleep(1000)
-    }
-    const measureAfter = async (count: number) => {
-      while (commitCount < count) await commit()
-      const cost = { commitRequests: 0, commitBytes: 0, scanRequests: 0, storedFiles: 0, metadataBytes: 0 }
-      for (const _ of range(100)) {
-        Object.assign(usage, { requests: 0, bytes: 0 })
-        await commit()
-        cost.commitRequests += usage.requests
-        cost.commitBytes += usage.bytes
-        usage.requests = 0
-        expect((await scan()).length).toBe(Math.min(2 * commitCount, keyCount))
-        cost.scanRequests += usage.requests
-        cost.storedFiles += objects.size
-        cost.metadataBytes += stringifyExactJson(table.metadata).length
+])(
+  'costs about as much after 10,000 commits of %s as after 100',
+  { tags: ['slow', 'long'], timeout: 900_000 },
+  (_, keyCount) =>
+    run({ countMax: 100 }, async ({ world, table, objects, usage, upsert, scan }) => {
+      const maintenance = new Maintenance(table, options)
+      let commitCount = 0
+      const commit = async () => {
+        await upsert([(2 * commitCount) % keyCount, (2 * commitCount + 1) % keyCount], commitCount++)
+        await maintenance.run({ isBehind: false })
+        await world.sleep(1000)
       }
-      return Object.entries(cost)
-    }
-    const early = new Map(await measureAfter(100))
-    for (const [measure, late] of await measureAfter(10_000))
-      expect(late / early.get(measure)!, measure).toBeLessThan(1.5)
-  }),
+      const measureAfter = async (count: number) => {
+        while (commitCount < count) await commit()
+        const cost = { commitRequests: 0, commitBytes: 0, scanRequests: 0, storedFiles: 0, metadataBytes: 0 }
+        for (const _ of range(100)) {
+          Object.assign(usage, { requests: 0, bytes: 0 })
+          await commit()
+          cost.commitRequests += usage.requests
+          cost.commitBytes += usage.bytes
+          usage.requests = 0
+          expect((await scan()).length).toBe(Math.min(2 * commitCount, keyCount))
+          cost.scanRequests += usage.requests
+          cost.storedFiles += objects.size
+          cost.metadataBytes += stringifyExactJson(table.metadata).length
+        }
+        return Object.entries(cost)
+      }
+      const early = new Map(await measureAfter(100))
+      for (const [measure, late] of await measureAfter(10_000))
+        expect(late / early.get(measure)!, measure).toBeLessThan(1.5)
+    }),
 )
 
 it('does not compact nulls into a column that another engine has made required', () =>

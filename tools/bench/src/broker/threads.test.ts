@@ -1,3 +1,5 @@
+// @module-tag tools
+
 // @ts-nocheck
 import { readdirSync, readFileSync } from 'node:fs'
 import { connect, string } from '@ottla/client'

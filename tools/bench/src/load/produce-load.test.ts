@@ -1,3 +1,4 @@
+// @module-tag tools
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { externalBroker } from '@ottla/rig'

@@ -1,3 +1,4 @@
+// @module-tag tools
 import { BatchView, RecordBatchBuilder } from '@ottla/protocol/record'
 import { describe, expect, it } from 'vitest'
 import { SequencedBatch } from './sequenced-batch.ts'

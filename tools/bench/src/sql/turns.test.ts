@@ -1,3 +1,4 @@
+// @module-tag tools
 import { readFileSync } from 'node:fs'
 import type { Client } from '@ottla/client'
 import { AppProcess } from '@ottla/rig'

@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { expect, it } from 'vitest'
 import { differencesOf } from './difference.ts'
 import type { Outcome, Plain } from './outcome.ts'

@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { workspaceFolder } from '@ottla/rig'

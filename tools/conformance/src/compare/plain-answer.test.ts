@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { batchOf, messageSetOf } from './crafted-batch.ts'

@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { join } from 'node:path'
 import { type DatabaseServer, findMariadb, findMysql, findPostgres } from '@ottla/connect-databases/testing'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'

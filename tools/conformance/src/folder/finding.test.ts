@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { expect, test } from 'vitest'
 import type { PlainRecord } from '../view/plain-record.ts'
 import { newestByKey, recordFinding } from './finding.ts'

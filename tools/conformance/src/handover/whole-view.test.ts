@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { expect, test } from 'vitest'
 import { viewDifferences } from './whole-view.ts'
 

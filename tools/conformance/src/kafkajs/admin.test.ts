@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { connect } from '@ottla/client'
 import * as ours from '@ottla/client/kafkajs'

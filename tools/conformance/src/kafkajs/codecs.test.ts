@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { CompressionCodecs, CompressionTypes, Kafka } from '@ottla/client/kafkajs'
 // @ts-expect-error: it has no types

@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect } from '@ottla/client'
 import { type Consumer, type ConsumerConfig, Kafka, logLevel } from '@ottla/client/kafkajs'

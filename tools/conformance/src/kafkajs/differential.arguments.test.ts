@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Library, outcomeOf, sideBySide, type Untyped } from './side-by-side.ts'

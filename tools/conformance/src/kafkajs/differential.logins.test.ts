@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { sideBySide, type Untyped } from './side-by-side.ts'

@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { Kafka } from '@ottla/client/kafkajs'
 import kafkajs from 'kafkajs'

@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import * as ours from '@ottla/client/kafkajs'
 import kafkajs from 'kafkajs'

@@ -1,3 +1,4 @@
+// @module-tag conformance
 import * as ours from '@ottla/client/kafkajs'
 import kafkajs from 'kafkajs'
 import { expect, it } from 'vitest'

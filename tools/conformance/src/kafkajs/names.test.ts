@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { createRequire } from 'node:module'
 import ours from '@ottla/kafkajs'
 import { errorCodes } from '@ottla/kafkajs/src/protocol/error'

@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { once } from 'node:events'
 import net, { type AddressInfo } from 'node:net'
 import tls from 'node:tls'

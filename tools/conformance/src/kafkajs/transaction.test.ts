@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Consumer, Kafka, type Producer } from '@ottla/client/kafkajs'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
@@ -135,7 +136,7 @@ it('fails a commit if a pending send fails, and finishes a commit before it disc
   await until(() => expect(seen).toEqual(['whole']))
 })
 
-it('rejects the offsets of a replaced topic, and restarts at the start of the new one', { tags: 'slow' }, async () => {
+it('rejects the offsets of a replaced topic, and restarts at the start of the new one', async () => {
   const topic = 'replaced'
   const write = async (values: string) =>
     (await producerOf(`source of ${values}`)).send({ topic, messages: [...values].map((value) => ({ value })) })

@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { join } from 'node:path'
 import { listenerSettings, plainSettings, startDiskBroker } from '@ottla/broker/testing'
 import { createLogger } from '@ottla/platform/node'

@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { type DiskBroker, listenerSettings, startDiskBroker } from '@ottla/broker/testing'
 import { connect } from '@ottla/client'
 import { createLogger } from '@ottla/platform/node'

@@ -1,3 +1,4 @@
+// @module-tag conformance
 import crypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
 import { type DiskBroker, listenerSettings, plainSettings, startDiskBroker } from '@ottla/broker/testing'

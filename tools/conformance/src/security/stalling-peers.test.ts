@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { once } from 'node:events'
 import { connect } from 'node:tls'
 import { type DiskBroker, listenerSettings, tlsSettings } from '@ottla/broker/testing'

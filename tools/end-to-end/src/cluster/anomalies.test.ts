@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { expect, test } from 'vitest'
 import { anomaliesOf } from './anomalies.ts'
 import { History, idOf, type Stored, type Write } from './history.ts'

@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import {
   appendFileSync,
   cpSync,

@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { BrokerProcess, ottla, runProgram } from '@ottla/rig'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { OttlaCommand } from './ottla-command.ts'

@@ -1,3 +1,5 @@
+// @module-tag end-to-end
+// @module-tag long
 import { join } from 'node:path'
 import {
   type DatabaseServer,

@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {

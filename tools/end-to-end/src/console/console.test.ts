@@ -1,3 +1,4 @@
+// @module-tag browser
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -508,7 +509,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       }
     })
 
-    testOnOttla('keeps chart history across a restart, and the open page reconnects', async () => {
+    testOnOttla('keeps chart history across a restart, and the open page reconnects', { tags: 'long' }, async () => {
       await open('/')
       await sees('Busiest topics')
       const timesOf = async () => {
@@ -526,27 +527,31 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
     })
   })
 
-  testOnOttla('shows a stopped broker, its partitions, and a reassignment to another broker', async () => {
-    const nodes = await ThreeNodes.launch({ programOf: (node) => ottlaNode(node), settings: {} })
-    onTestFinished(() => nodes.dispose())
-    const served = await ConsoleProcess.start(nodes.bootstrap)
-    onTestFinished(() => served.stop())
-    await page.goto(served.url)
-    await expect.poll(() => textOf('.stats'), WITHIN).toMatch(/Brokers\s+3 up/)
-    await follow('Topics')
-    await done('Create topic', { name: 'copies', partitions: '1', replicas: '3' })
-    await follow('Overview')
-    await nodes.node(3).stop()
-    await sees('Broker 3 is down.')
-    await sees('1 partition is under-replicated.')
-    await follow('Show partitions')
-    await expectRows('3 out of sync')
-    await press('Move')
-    await dialog().getByLabel('Brokers').fill('1, 2')
-    await sees('1 partition will change')
-    await dialog().locator('[type=submit]').click()
-    await sees('All replicas are in sync.')
-  })
+  testOnOttla(
+    'shows a stopped broker, its partitions, and a reassignment to another broker',
+    { tags: 'long' },
+    async () => {
+      const nodes = await ThreeNodes.launch({ programOf: (node) => ottlaNode(node), settings: {} })
+      onTestFinished(() => nodes.dispose())
+      const served = await ConsoleProcess.start(nodes.bootstrap)
+      onTestFinished(() => served.stop())
+      await page.goto(served.url)
+      await expect.poll(() => textOf('.stats'), WITHIN).toMatch(/Brokers\s+3 up/)
+      await follow('Topics')
+      await done('Create topic', { name: 'copies', partitions: '1', replicas: '3' })
+      await follow('Overview')
+      await nodes.node(3).stop()
+      await sees('Broker 3 is down.')
+      await sees('1 partition is under-replicated.')
+      await follow('Show partitions')
+      await expectRows('3 out of sync')
+      await press('Move')
+      await dialog().getByLabel('Brokers').fill('1, 2')
+      await sees('1 partition will change')
+      await dialog().locator('[type=submit]').click()
+      await sees('All replicas are in sync.')
+    },
+  )
 
   testOnOttla("signs users in by password and by OIDC, and applies each user's permissions", async () => {
     const provider = await startIdentityProvider('auditor')

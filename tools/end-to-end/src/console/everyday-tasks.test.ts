@@ -1,3 +1,4 @@
+// @module-tag browser
 import { readFileSync } from 'node:fs'
 import { type Client, connect } from '@ottla/client'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -23,7 +24,7 @@ describe.skipIf(!hasBrowser)('everyday tasks in the console', () => {
     await shop?.broker.dispose()
   })
 
-  test('deletes several topics and groups, and names the one that failed', async () => {
+  test('deletes several topics and groups, and names the one that failed', { tags: 'long' }, async () => {
     const names = ['_schemas', 'keep', 'test-1', 'test-2']
     for (const name of names) await client.produce(name, [{ value: 'x' }])
     await client.admin.groups.commit('old', [{ topic: 'keep', partition: 0, offset: 0 }])
@@ -96,7 +97,7 @@ describe.skipIf(!hasBrowser)('everyday tasks in the console', () => {
     await expect.poll(describeTable, WITHIN).toMatchObject({ state: 'RUNNING', rows: 2, rejectedCount: 1 })
   })
 
-  test('grants access with a preset, and revokes it in bulk', async () => {
+  test('grants access with a preset, and revokes it in bulk', { tags: 'long' }, async () => {
     await open('/topics')
     await page.getByRole('link', { name: 'Access' }).click()
     await press('Grant access')

@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { runProgram, workspaceFolder } from '@ottla/rig'

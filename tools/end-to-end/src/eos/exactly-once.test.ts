@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { describe, expect, it } from 'vitest'
 import { judgeOutput, judgePolls } from './exactly-once.ts'
 

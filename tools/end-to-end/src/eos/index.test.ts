@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { expect, test } from 'vitest'
 import { transformExactlyOnce } from './index.ts'
 import { processorsAbsent } from './processor.ts'

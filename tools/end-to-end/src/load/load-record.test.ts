@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { expect, test } from 'vitest'
 import { loadValue, readLoadValue } from './load-record.ts'
 

@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { appendFileSync, cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { succeeded } from '@ottla/client'
@@ -21,9 +22,10 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
   function procedure(
     title: string,
     steps: () => Promise<void>,
-    options: { skip?: boolean; topics?: string[]; voters?: number } = {},
+    options: { isInCi?: boolean; skip?: boolean; topics?: string[]; voters?: number } = {},
   ) {
-    test(title, { timeout: 900_000, skip: options.skip ?? false }, async () => {
+    const tags = options.isInCi && !isDynamic ? [] : ['long']
+    test(title, { tags, timeout: 900_000, skip: options.skip ?? false }, async () => {
       try {
         if (!isReusable) {
           await cluster?.dispose()
@@ -43,6 +45,8 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
       }
     })
   }
+
+  const procedureInCi = (title: string, steps: () => Promise<void>) => procedure(title, steps, { isInCi: true })
 
   const describeQuorum = () => patiently(() => cluster.ask(({ admin }) => admin.quorum.describe()))
   const untilLogged = (id: number, words: string) => patiently(() => expect(cluster.node(id).output).toContain(words))
@@ -116,26 +120,26 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
   const decommission = (id = 4) =>
     runOttla([...cluster.commandOf('balancer.md', /^cluster decommission/, id, { 4: `${id}` }), '--yes'])
 
-  procedure('in a rolling restart', async () => {
+  procedureInCi('in a rolling restart', async () => {
     for (const id of [1, 2, 3]) await whileStopped(id, () => undefined)
     expect(await cluster.follow('../upgrade/README.md', /^topics describe/)).toContain('payments')
   })
 
-  procedure('when a disk fails and comes back', async () => {
+  procedureInCi('when a disk fails and comes back', async () => {
     const [disk, away] = [cluster.pathOf(1, 'disk-a'), cluster.pathOf(1, 'unmounted')]
     renameSync(disk, away)
     await untilLogged(1, 'log directory is offline')
     await whileStopped(1, () => renameSync(away, disk))
   })
 
-  procedure('when a disk is replaced', () =>
+  procedureInCi('when a disk is replaced', () =>
     whileStopped(2, () => {
       cluster.remove(2, ['disk-a'])
       return formatNewDisk(2)
     }),
   )
 
-  procedure('when a disk is given up, and another is added later', async () => {
+  procedureInCi('when a disk is given up, and another is added later', async () => {
     await whileStopped(3, () => setLogDirs(3, ['disk-a']))
     cluster.remove(3, ['disk-b'])
     setLogDirs(3, ['disk-a', 'disk-b'])

@@ -1,3 +1,5 @@
+// @module-tag end-to-end
+// @module-tag long
 import { expect, test } from 'vitest'
 import { killRegistries } from './index.ts'
 

@@ -1,3 +1,5 @@
+// @module-tag end-to-end
+// @module-tag long
 import { findMariadb, findMongodb, findMysql, findPostgres } from '@ottla/connect-databases/testing'
 import { hasTableReaders } from '@ottla/rig'
 import { expect, test } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { expect, test } from 'vitest'
 import { findTrends, type Sample } from './trends.ts'
 

@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { existsSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Client, connect, type Serde, succeeded, topic } from '@ottla/client'
@@ -169,13 +170,13 @@ describe.skipIf(!hasTableReaders())('tables in PyIceberg, DuckDB and Java', { ti
     await lake?.broker.dispose()
   })
 
-  test('every primitive and logical type of Avro is read back, with filters', async () => {
+  test('every primitive and logical type of Avro is read back, with filters', { tags: 'long' }, async () => {
     const rows = await fillTable('primitives', primitiveColumns)
     await expectRows('primitives', rows)
     for (const column of Object.keys(primitiveColumns)) await expectFilters('primitives', rows, column)
   })
 
-  test('nested types keep null and empty values apart', async () => {
+  test('nested types keep null and empty values apart', { tags: 'long' }, async () => {
     const rows = await fillTable('nested', {
       ...nestedColumns,
       odd: { type: 'double', written: [Number.NaN, -Infinity, 1], read: ['NaN', '-Infinity', 1] },
@@ -193,13 +194,13 @@ describe.skipIf(!hasTableReaders())('tables in PyIceberg, DuckDB and Java', { ti
       'bucket(small,7),bucket(large,7),bucket(words,7),bucket(balance,7),bucket(born,7),bucket(updated,7),bucket(blob,7)',
     ],
     ['truncated', 'truncate(small,16),truncate(words,2),truncate(state,1)'],
-  ] as const)('filters find the rows in partitions by %s', async ([name, partitionBy]) => {
+  ] as const)('filters find the rows in partitions by %s', { tags: 'long' }, async ([name, partitionBy]) => {
     const columns = Object.entries(primitiveColumns).filter(([column]) => partitionBy.includes(column))
     const rows = await fillTable(name, Object.fromEntries(columns), { partitionBy })
     for (const [column] of columns) await expectFilters(name, rows, column)
   })
 
-  test('old and new rows are right after each kind of schema change', async () => {
+  test('old and new rows are right after each kind of schema change', { tags: 'long' }, async () => {
     const decimal = (precision: number) => ({ type: 'bytes', logicalType: 'decimal', precision, scale: 2 })
     const nested = (fields: Record<string, unknown>) => ({
       one: record('Part', fields),
@@ -270,7 +271,9 @@ describe.skipIf(!hasTableReaders())('tables in PyIceberg, DuckDB and Java', { ti
     await expectRows('changing', [wide], { where: ['one.unit', '=', 'kg'] })
   })
 
-  test('an alias renames a column, and a type that a column cannot hold gets another column', async () => {
+  test('an alias renames a column, and a type that a column cannot hold gets another column', {
+    tags: 'long',
+  }, async () => {
     await writeAvro('renamed', { id: 'string', before: 'string', code: 'long' }, [{ id: '1', before: 'a', code: 7n }])
     await createTable('renamed')
     const row = record('Row', { id: 'string', code: 'string', either: ['null', 'boolean', 'string'] })
@@ -304,7 +307,7 @@ describe.skipIf(!hasTableReaders())('tables in PyIceberg, DuckDB and Java', { ti
     await expectRows('numbered', [{ id: '1' }, { id: '2' }])
   })
 
-  test('Protobuf and JSON Schema get their columns from the registry', async () => {
+  test('Protobuf and JSON Schema get their columns from the registry', { tags: 'long' }, async () => {
     const schema = `syntax = "proto3"; import "google/protobuf/timestamp.proto";
       message Order { int64 id = 1; uint32 count = 2; State state = 3; repeated Item items = 4; map<string, double> rates = 5;
         google.protobuf.Timestamp at = 6; optional string note = 7; bytes raw = 8; uint64 huge = 9; enum State { NEW = 0; PAID = 1; } message Item { string sku = 1; } }`
@@ -347,7 +350,7 @@ describe.skipIf(!hasTableReaders())('tables in PyIceberg, DuckDB and Java', { ti
     await expectRows('described', [{ id: '2', total: 2.5, note: null, tags: [true] }], { where: ['total', '>', 2] })
   })
 
-  test('JSON without a schema adds columns as they appear, under any name', async () => {
+  test('JSON without a schema adds columns as they appear, under any name', { tags: 'long' }, async () => {
     await client.produce('loose', [{ value: '{"id":9007199254740993,"later":null,"user":{"name":"Ann"}}' }])
     await createTable('loose')
     const added = { later: [1.5], 'unit price €': 0.5, user: { name: 'Bo', vip: true } }
@@ -358,7 +361,7 @@ describe.skipIf(!hasTableReaders())('tables in PyIceberg, DuckDB and Java', { ti
     await expectRows('loose', [{ id: '2', ...added }], { where: ['unit price €', '=', 0.5] })
   })
 
-  test('plain bytes come with their offset, timestamp, key and headers', async () => {
+  test('plain bytes come with their offset, timestamp, key and headers', { tags: 'long' }, async () => {
     const timestamp = Date.now()
     await client.produce('raw', [
       { value: Buffer.of(0xff) },
@@ -381,7 +384,9 @@ describe.skipIf(!hasTableReaders())('tables in PyIceberg, DuckDB and Java', { ti
     }
   })
 
-  test('a compacted topic has the current row of each key, before and after its files are merged', async () => {
+  test('a compacted topic has the current row of each key, before and after its files are merged', {
+    tags: 'long',
+  }, async () => {
     await upsertInRounds('current', lake, 18, async (rows) => {
       await expectRows('current', rows)
       await expectRows(
@@ -400,7 +405,9 @@ describe.skipIf(!hasTableReaders())('tables in PyIceberg, DuckDB and Java', { ti
       .toContain('"operation":"replace"')
   })
 
-  test("Iceberg's own REST catalog takes upserts with OAuth2, and the settings of Apache's sink", async () => {
+  test("Iceberg's own REST catalog takes upserts with OAuth2, and the settings of Apache's sink", {
+    tags: 'long',
+  }, async () => {
     await using server = await startJavaCatalog(mkdtempSync(join(lake.broker.folder, 'java-')))
     const catalog = { uri: server.uri }
     await using tables = await serveCatalog({ ...catalog, credential: 'sink:secret' })
@@ -432,27 +439,33 @@ describe.skipIf(!hasTableReaders())('tables in PyIceberg, DuckDB and Java', { ti
     await expectRows('apache', [{ id: '1', user: { name: 'Ann', tags: null } }, second], query)
   })
 
-  test.skipIf(!hasMinio)('the built-in catalog works in a bucket, and does not hand out its keys', async () => {
-    const minio = await startMinio()
-    onTestFinished(() => minio.stop())
-    await minio.createBucket('lake')
-    const store = {
-      's3.endpoint': minio.endpoint,
-      's3.region': minio.region,
-      's3.access-key-id': minio.accessKeyId,
-      's3.secret-access-key': minio.secretAccessKey,
-    }
-    await using server = await serveCatalog({ warehouse: 's3://lake/tables', ...store })
-    const tables = manageTables(server.uri)
-    // Java's reader would need the AWS SDK.
-    await upsertInRounds('bucket', tables, 2, (rows) =>
-      expectRows('bucket', rows, { catalog: { uri: server.uri, ...store } }, readers.slice(0, 2)),
-    )
-    expect(await (await fetch(`${server.uri}/v1/config`)).text()).not.toContain(minio.accessKeyId)
-    expect(await tables.run('delete', 'bucket', '--purge', '--yes')).toContain('deleted default.bucket')
-  })
+  test.skipIf(!hasMinio)(
+    'the built-in catalog works in a bucket, and does not hand out its keys',
+    { tags: 'long' },
+    async () => {
+      const minio = await startMinio()
+      onTestFinished(() => minio.stop())
+      await minio.createBucket('lake')
+      const store = {
+        's3.endpoint': minio.endpoint,
+        's3.region': minio.region,
+        's3.access-key-id': minio.accessKeyId,
+        's3.secret-access-key': minio.secretAccessKey,
+      }
+      await using server = await serveCatalog({ warehouse: 's3://lake/tables', ...store })
+      const tables = manageTables(server.uri)
+      // Java's reader would need the AWS SDK.
+      await upsertInRounds('bucket', tables, 2, (rows) =>
+        expectRows('bucket', rows, { catalog: { uri: server.uri, ...store } }, readers.slice(0, 2)),
+      )
+      expect(await (await fetch(`${server.uri}/v1/config`)).text()).not.toContain(minio.accessKeyId)
+      expect(await tables.run('delete', 'bucket', '--purge', '--yes')).toContain('deleted default.bucket')
+    },
+  )
 
-  test('ottla tables reports a bad record, resumes with a dead-letter table, purges and starts over', async () => {
+  test('ottla tables reports a bad record, resumes with a dead-letter table, purges and starts over', {
+    tags: 'long',
+  }, async () => {
     await writeJson('shop.orders', { id: '1' })
     expect(await lake.run('create', 'shop.orders')).toBe(
       'created the table default.shop_orders from the topic shop.orders\n',
@@ -486,7 +499,7 @@ describe.skipIf(!hasTableReaders())('tables in PyIceberg, DuckDB and Java', { ti
     )
   })
 
-  test('each user sees only the tables whose topics they may read, also over TLS', async () => {
+  test('each user sees only the tables whose topics they may read, also over TLS', { tags: 'long' }, async () => {
     const module = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="a"'
     const login = {
       'security.protocol': 'SASL_PLAINTEXT',

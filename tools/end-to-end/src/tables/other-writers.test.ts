@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { connect, succeeded } from '@ottla/client'
 import { hasTableReaders, runProgram, startJavaCatalog, TableReader, tableReadersPython } from '@ottla/rig'
 import { expect, onTestFinished, test } from 'vitest'

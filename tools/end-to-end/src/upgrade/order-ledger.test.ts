@@ -1,3 +1,4 @@
+// @module-tag end-to-end
 import { expect, test } from 'vitest'
 import { OrderLedger } from './order-ledger.ts'
 

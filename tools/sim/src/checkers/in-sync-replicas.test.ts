@@ -1,3 +1,4 @@
+// @module-tag sim
 import { World } from '@ottla/platform/simulated'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { expect, it } from 'vitest'

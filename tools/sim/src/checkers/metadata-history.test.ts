@@ -1,3 +1,4 @@
+// @module-tag sim
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import type { LogStore } from '@ottla/raft'
 import { describe, expect, it } from 'vitest'

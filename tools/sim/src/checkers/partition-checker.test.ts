@@ -1,3 +1,4 @@
+// @module-tag sim
 import { BatchView, RecordBatchBuilder } from '@ottla/protocol/record'
 import { describe, expect, it } from 'vitest'
 import { PartitionChecker } from './partition-checker.ts'

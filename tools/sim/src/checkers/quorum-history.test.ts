@@ -1,3 +1,4 @@
+// @module-tag sim
 import { expect, it } from 'vitest'
 import { QuorumHistory } from './quorum-history.ts'
 

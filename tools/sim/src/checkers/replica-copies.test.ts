@@ -1,3 +1,4 @@
+// @module-tag sim
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { endTransactionBatch, RecordBatchBuilder } from '@ottla/protocol/record'
 import { expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { expect, it } from 'vitest'
 import { ReplicatedHistory } from './replicated-history.ts'
 

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { describe, expect, it } from 'vitest'
 import { SentBatches } from './sent-batch.ts'
 import { type DescribedTopic, TopicChecker } from './topic-checker.ts'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { succeeded } from '@ottla/client'
 import { describe, expect, it } from 'vitest'
 import { play } from './stage.ts'

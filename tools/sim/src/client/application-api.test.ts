@@ -1,3 +1,4 @@
+// @module-tag sim
 import { pipeline } from 'node:stream/promises'
 import {
   Client,

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { type Client, type Consumer, failureHeaders, json, topic, valueAsString } from '@ottla/client'
 import { type ConsumerRunConfig, Kafka } from '@ottla/client/kafkajs'
 import { describe, expect, it } from 'vitest'

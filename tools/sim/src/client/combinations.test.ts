@@ -1,3 +1,4 @@
+// @module-tag sim
 import { type Client, type ConsumedRecord, failureHeaders, succeeded, valueAsString } from '@ottla/client'
 import {
   AssignerProtocol,

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { type Client, succeeded, valueAsString } from '@ottla/client'
 import { CompactedTopicReader } from '@ottla/client/parts'
 import { expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { Registry } from 'prom-client'
 import { expect, it } from 'vitest'
 import { play } from './stage.ts'

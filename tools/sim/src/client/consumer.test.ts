@@ -1,3 +1,4 @@
+// @module-tag sim
 import { type Client, type ConsumerOptions, failureHeaders, headerAsString, json, valueAsString } from '@ottla/client'
 import { describe, expect, it } from 'vitest'
 import { play, readAll } from './stage.ts'

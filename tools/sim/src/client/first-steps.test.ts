@@ -1,3 +1,4 @@
+// @module-tag sim
 import { SimulatedBroker } from '@ottla/broker/testing'
 import { valueAsString } from '@ottla/client'
 import { World } from '@ottla/platform/simulated'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { MatrixScene, MATRIX_TOPIC as TOPIC } from '@ottla/broker/testing'
 import { expect, test } from 'vitest'
 

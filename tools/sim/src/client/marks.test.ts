@@ -1,3 +1,4 @@
+// @module-tag sim
 import { Readable, Transform, Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { type Client, type ConsumedRecord, createReadStream } from '@ottla/client'

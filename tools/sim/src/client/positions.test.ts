@@ -1,3 +1,4 @@
+// @module-tag sim
 import { MovingTopic } from '@ottla/broker/testing'
 import { type Client, type Position, succeeded } from '@ottla/client'
 import { CatchUp, checkPositions, gapOf } from '@ottla/client/parts'

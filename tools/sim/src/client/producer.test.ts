@@ -1,3 +1,4 @@
+// @module-tag sim
 import { connect, headersAsStrings, type Producer, recoveryOf, string, topic, valueAsString } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { describe, expect, it } from 'vitest'

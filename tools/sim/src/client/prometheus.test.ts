@@ -1,3 +1,4 @@
+// @module-tag sim
 import { startDiskBroker } from '@ottla/broker/testing'
 import { connect } from '@ottla/client'
 import { expect, it, onTestFinished } from 'vitest'

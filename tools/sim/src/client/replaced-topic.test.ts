@@ -1,3 +1,4 @@
+// @module-tag sim
 import { type Client, type ConsumedRecord, recoveryOf, valueAsString } from '@ottla/client'
 import { describe, expect, it } from 'vitest'
 import { play, readAll, type Stage } from './stage.ts'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { SimulatedBroker } from '@ottla/broker/testing'
 import type { Client, ClientOptions, ConsumerOptions, ProducerOptions } from '@ottla/client'
 import { World } from '@ottla/platform/simulated'

@@ -1,12 +1,11 @@
+// @module-tag sim
 import { SimulatedCluster } from '@ottla/broker/testing'
 import { Client, succeeded } from '@ottla/client'
 import { World } from '@ottla/platform/simulated'
 import type { ShareFetchResponse } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
 
-it('locks records at one broker at a time with record_limit, and starves none (KAFKA-19767)', {
-  tags: 'slow',
-}, async () => {
+it('locks records at one broker at a time with record_limit, and starves none (KAFKA-19767)', async () => {
   const world = new World(1)
   const settings = { 'share.coordinator.state.topic.num.partitions': '1', 'offsets.topic.num.partitions': '1' }
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1], brokerIds: [1, 2, 3], settings })

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { listCases, type MatrixScene, type MatrixRow as Row, MATRIX_TOPIC as TOPIC } from '@ottla/broker/testing'
 import { type ConsumerOptions, keyAsString, type Position } from '@ottla/client'
 import { Kafka } from '@ottla/client/kafkajs'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import {
   listCases,
   type MatrixRow,

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 
@@ -16,14 +17,14 @@ const ROWS = {
   'apps/cli/src/consume/': `${MATRIX}/client.test.ts`,
   'packages/streams/': `${MATRIX}/streams.test.ts`,
   'packages/sql/': `${MATRIX}/streams.test.ts`,
-  'packages/operations/src/dead-letters/': 'packages/operations/src/dead-letters/replay.matrix.slow.test.ts',
+  'packages/operations/src/dead-letters/': 'packages/operations/src/dead-letters/replay.matrix.test.ts',
   'packages/connect/src/runtime/sink/': `${MATRIX}/connect.test.ts`,
   'packages/connect-mirror/src/source/': `${MATRIX}/connect.test.ts`,
   'packages/connect-databases/src/cdc/signals/':
-    'packages/connect-databases/src/cdc/signals/signal-channels.matrix.slow.test.ts',
+    'packages/connect-databases/src/cdc/signals/signal-channels.matrix.test.ts',
   'packages/tables/src/sink/': `${MATRIX}/connect.test.ts`,
-  'packages/rest-proxy/src/streams/': 'packages/rest-proxy/src/streams/topic-stream.matrix.slow.test.ts',
-  'apps/cli/src/copy/': 'apps/cli/src/copy/run-copy.matrix.slow.test.ts',
+  'packages/rest-proxy/src/streams/': 'packages/rest-proxy/src/streams/topic-stream.matrix.test.ts',
+  'apps/cli/src/copy/': 'apps/cli/src/copy/run-copy.matrix.test.ts',
   'packages/broker/src/links/': 'packages/broker/src/links/copy/link-fetchers.test.ts',
 }
 /** These read a range once or only measure, and keep no position. */

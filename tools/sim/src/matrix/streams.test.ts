@@ -1,3 +1,4 @@
+// @module-tag sim
 import { listCases, type MatrixRow as Row, MATRIX_TOPIC as TOPIC } from '@ottla/broker/testing'
 import { string } from '@ottla/client'
 import { SqlService, SqlSettings } from '@ottla/sql/server'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { expect, it } from 'vitest'
 import { type SeedRunner, type SweepOptions, sweep } from './sweep.ts'
 

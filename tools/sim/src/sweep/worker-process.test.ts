@@ -1,3 +1,4 @@
+// @module-tag sim
 import { expect, it, onTestFinished } from 'vitest'
 import { WorkerProcess } from './worker-process.ts'
 

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { describe, expect, it } from 'vitest'
 import { runSeed } from '../swarm.ts'
 import { balanceModelWorkload, balanceWorkload } from './balance.ts'
@@ -5,7 +6,7 @@ import { itRunsSeeds } from './seed-tests.ts'
 
 // A seed of `balance` takes several seconds.
 describe('balance', () => {
-  itRunsSeeds(balanceWorkload, 1, 4)
+  describe('whole runs', { tags: 'long' }, () => itRunsSeeds(balanceWorkload, 1, 4))
 
   it('loses no record if a broker is dead, a second is killed and a third is isolated', async () => {
     let plan: unknown

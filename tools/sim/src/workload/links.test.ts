@@ -1,5 +1,6 @@
+// @module-tag sim
 import { describe } from 'vitest'
 import { linksWorkload } from './links.ts'
 import { itRunsSeeds } from './seed-tests.ts'
 
-describe('links', () => itRunsSeeds(linksWorkload, 1, 12))
+describe('links', { tags: 'long' }, () => itRunsSeeds(linksWorkload, 1, 12))

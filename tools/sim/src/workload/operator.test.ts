@@ -1,5 +1,6 @@
+// @module-tag sim
 import { describe } from 'vitest'
 import { operatorWorkload } from './operator.ts'
 import { itRunsSeeds } from './seed-tests.ts'
 
-describe('operator', () => itRunsSeeds(operatorWorkload, 1, 8))
+describe('operator', { tags: 'long' }, () => itRunsSeeds(operatorWorkload, 1, 8))

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { describe } from 'vitest'
 import { quorumWorkload } from './quorum.ts'
 import { itRunsSeeds } from './seed-tests.ts'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { describe } from 'vitest'
 import { itRunsSeeds } from './seed-tests.ts'
 import { shareWorkload } from './share.ts'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { SeededRandom } from '@ottla/platform/simulated'
 import { describe, expect, it } from 'vitest'
 import { itRunsSeeds } from './seed-tests.ts'
@@ -10,7 +11,7 @@ const SITUATIONS = [...RARE_SHAPES, 'open-state-is-older-than-retention', 'sourc
 
 describe('sql-fuzz', () => itRunsSeeds(sqlFuzzWorkload, 1, 150, SITUATIONS))
 
-it('reports a difference from SQLite, and shrinks it to a few records', async () => {
+it('reports a difference from SQLite, and shrinks it to a few records', { tags: 'long' }, async () => {
   const drawn = drawCase(new SeededRandom('sql-fuzz 4'))
   const wrong = { ...drawn, query: { ...drawn.query, lite: `SELECT * FROM (${drawn.query.lite}) WHERE FALSE` } }
   const smallest = await shrink(

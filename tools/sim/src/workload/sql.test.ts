@@ -1,3 +1,4 @@
+// @module-tag sim
 import { describe, expect, it } from 'vitest'
 import { checkCommands, type Outcome, type QueryModel, type Request } from '../checkers/sql-catalog.ts'
 import { checkRows } from '../checkers/sql-results.ts'
@@ -7,8 +8,8 @@ import { runSqlScene } from './sql/sql-scene.ts'
 import { sqlWorkload } from './sql.ts'
 import { sqlWindowsWorkload } from './sql-windows.ts'
 
-describe('sql', () => itRunsSeeds(sqlWorkload, 1, 1))
-describe('sql-windows', () => itRunsSeeds(sqlWindowsWorkload, 1, 9))
+describe('sql', { tags: 'long' }, () => itRunsSeeds(sqlWorkload, 1, 1))
+describe('sql-windows', { tags: 'long' }, () => itRunsSeeds(sqlWindowsWorkload, 1, 9))
 
 it('writes its input through broker outages that outlast the default timeout of a client', () =>
   runSqlScene({

@@ -1,5 +1,6 @@
+// @module-tag sim
 import { describe } from 'vitest'
 import { itRunsSeeds } from './seed-tests.ts'
 import { streamsWorkload } from './streams.ts'
 
-describe('streams', () => itRunsSeeds(streamsWorkload, 1, 5))
+describe('streams', { tags: 'long' }, () => itRunsSeeds(streamsWorkload, 1, 5))

@@ -1,9 +1,10 @@
+// @module-tag sim
 import { describe, expect, it } from 'vitest'
 import { checkTable } from '../checkers/table-rows.ts'
 import { itRunsSeeds } from './seed-tests.ts'
 import { tablesWorkload } from './tables.ts'
 
-describe('tables', () => itRunsSeeds(tablesWorkload, 1, 20))
+describe('tables', { tags: 'long' }, () => itRunsSeeds(tablesWorkload, 1, 20))
 
 it('reports doubled rows, and missing rows unless the table admits the gap', () => {
   const at = (offset: number) => ({

@@ -1,3 +1,5 @@
+// @module-tag sim
+
 // @ts-nocheck
 import { errorCodes } from '@ottla/protocol'
 import { BatchView } from '@ottla/protocol/record'
@@ -102,22 +104,26 @@ describe("the checkers detect the anomalies of Jepsen's analyses of Redpanda and
         after: ({ groups }) => Object.assign(groups[0].topics?.[0]?.partitions[0] ?? {}, { committedOffset: -1 }),
       }),
     ],
-    [
-      'stuck producers',
+    ['internal errors', /UNKNOWN_SERVER_ERROR/, on('EndTxn', { before: () => null.crash })],
+  ])('planted in the broker: %s', (_name, message, intercept) => expectToDetect(message, intercept))
+
+  it('planted in the broker: stuck producers', { tags: 'long' }, () =>
+    expectToDetect(
       /still waiting/,
       on('InitProducerId', {
         after: (response) => Object.assign(response, { errorCode: errorCodes.REQUEST_TIMED_OUT }),
       }),
-    ],
-    ['internal errors', /UNKNOWN_SERVER_ERROR/, on('EndTxn', { before: () => null.crash })],
-  ])('planted in the broker: %s', async (_name, message, intercept) => {
+    ),
+  )
+
+  async function expectToDetect(message, intercept) {
     const workload = { ...transactionsWorkload, run: (seed, options) => runTransactions(seed, options, intercept) }
     const found = []
     for (let seed = 0; seed < 10 && !found.some((text) => message.test(text)); seed++) {
       await runSeed(workload, seed).catch((error) => found.push(error.message.split('\n')[0]))
     }
     expect(found).toContainEqual(expect.stringMatching(message))
-  })
+  }
 
   it("planted in a history: a producer's writes are reordered around another's", () => {
     const ledger = new TransactionLedger()

@@ -1,3 +1,4 @@
+// @module-tag browser
 import { workspaceFolder } from '@ottla/rig'
 import { expect, test } from 'vitest'
 import { readManual } from '../manual/manual-pages.ts'

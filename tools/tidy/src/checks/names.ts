@@ -18,6 +18,12 @@ export const names: Check = {
       const name = basename(file.path).replace(/(\.test(-d)?)?\.m?tsx?$/, '')
       if (!/^[a-z0-9]+([.-][a-z0-9]+)*$/.test(name))
         findings.push({ file: file.path, message: 'file names are kebab-case' })
+      const tier = /\.(slow|release)$/.exec(name)?.[1]
+      if (tier !== undefined)
+        findings.push({
+          file: file.path,
+          message: `a name selects no tier: rename it, and add "// @module-tag ${tier}"`,
+        })
       for (const part of [name, ...dirname(file.path).split('/')]) {
         if (homeless.test(part))
           findings.push({ file: file.path, message: `'${part}' is too vague: name it after its contents` })

@@ -22,7 +22,7 @@ export const unusedFiles: Check = {
     for (const file of tree.handwritten()) {
       if (isTest(file.path)) {
         // A source file may have several test files: `index.avro.test.ts` tests `index.ts`.
-        const subject = file.path.replace(/(\.[\w-]+)?(\.slow)?\.test(-d)?\.ts$/, '.ts')
+        const subject = file.path.replace(/(\.[\w-]+)?\.test(-d)?\.ts$/, '.ts')
         if (file.path.startsWith('packages/') && !tree.sources.has(subject)) {
           findings.push({ file: file.path, message: `there is no ${subject}` })
         }

@@ -1,5 +1,4 @@
 import { runFirstTier } from './first-tier.ts'
-import { longTests } from './long-tests.ts'
 import type { Options } from './options.ts'
 import { releaseSuites } from './release-suites.ts'
 import { runReleaseTier } from './release-tier.ts'
@@ -30,7 +29,7 @@ export async function main(options: Options, workspace: Workspace): Promise<numb
     const run = {
       root: workspace.root,
       suites: options.names,
-      omitted: options.short ? longTests : {},
+      omitsLong: options.short === true,
       rejectsSkips,
       print: console.log,
     }

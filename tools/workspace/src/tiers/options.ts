@@ -6,7 +6,7 @@ import { suites } from './suites.ts'
 
 const USAGE = `usage: npm run test:all -- [SUITE...] [--short] [--outside DIR]
 
-With --short, it runs only the part that CI runs.
+With --short, it leaves out the tests with the tag 'long', as CI does.
 
 ${suites.map(({ name, description }) => `  ${name.padEnd(12)} ${description}`).join('\n')}`
 

@@ -1,78 +1,53 @@
-/** A part of the second tier. It has the test files that match `files`, and the tests that have its name as a tag. */
+/** A part of the second tier. It has the tests that have its name as a tag. */
 export interface Suite {
   readonly name: string
   readonly description: string
-  readonly files: RegExp
   /** The option without which the suite cannot run. */
   readonly needs?: 'outside'
 }
 
 /**
- * A file belongs to the first suite that matches it. The suites start in this order. Those that compute in the workers
- * come before `browser`, because Playwright leaves an `AsyncLocalStorage` enabled, which slows every later promise.
+ * The suites start in this order. Those that compute in the workers come before `browser`, because Playwright leaves an
+ * `AsyncLocalStorage` enabled, which slows every later promise.
  */
 export const suites: readonly Suite[] = [
-  {
-    name: 'release',
-    description: 'Test files of the release tier; runs only if it is named',
-    files: /\.release\.test\.ts$/,
-  },
-  { name: 'sim', description: 'The simulator, with every seed', files: /^tools\/sim\// },
-  {
-    name: 'slow',
-    description: 'The costly tests of the packages and apps',
-    files: /^(?!packages\/connect-databases\/).*\.slow\.test\.ts$/,
-  },
-  {
-    name: 'manual',
-    description: 'Every page of the manual, and the examples in TSDoc',
-    files: /^tools\/workspace\/src\/(readme|tsdoc)-examples\./,
-  },
-  {
-    name: 'packaging',
-    description: 'Installation from packages, and a rehearsal of a release',
-    files: /^tools\/workspace\/src\/(published|release|first-start)/,
-  },
-  {
-    name: 'outside',
-    description: 'Recordings that are not in this repository; needs --outside DIR',
-    files: /^tools\/conformance\/src\/outside\./,
-    needs: 'outside',
-  },
-  {
-    name: 'conformance',
-    description: "Other clients, and the recordings of Kafka's and Debezium's behaviour",
-    files: /^tools\/conformance\//,
-  },
+  { name: 'release', description: 'Tests of the release tier; runs only if it is named' },
+  { name: 'sim', description: 'The simulator, with every seed' },
+  { name: 'slow', description: 'The costly tests of the packages and apps' },
+  { name: 'manual', description: 'Every page of the manual, and the examples in TSDoc' },
+  { name: 'packaging', description: 'Installation from packages, and a rehearsal of a release' },
+  { name: 'outside', description: 'Recordings that are not in this repository; needs --outside DIR', needs: 'outside' },
+  { name: 'conformance', description: "Other clients, and the recordings of Kafka's and Debezium's behaviour" },
   {
     name: 'databases',
     description: 'Connectors and tiered storage with PostgreSQL, MySQL, MariaDB, MongoDB, Redis and MinIO',
-    files: /^packages\/connect-databases\/src\/(index\.|cdc\/\w+\/\w+-cdc\.|.*\.slow\.test\.ts$)/,
   },
   {
     name: 'tools',
     description: 'The benchmarks, the mutation tester, the test runner, and the costly checks of types',
-    files: /^tools\/(bench|mutate)\/|^tools\/workspace\/src\/(type-checks|tiers\/test-runner)\./,
   },
-  {
-    name: 'browser',
-    description: 'The console and the documentation site in Chromium',
-    files: /^tools\/(end-to-end\/src\/console|site)\//,
-  },
-  {
-    name: 'end-to-end',
-    description: 'Real processes under kills, full disks and upgrades; the deployment files',
-    files: /^tools\/end-to-end\/|^examples\/nestjs\//,
-  },
+  { name: 'browser', description: 'The console and the documentation site in Chromium' },
+  { name: 'end-to-end', description: 'Real processes under kills, full disks and upgrades; the deployment files' },
 ]
 
-/** Returns the suite that has all tests of a file. Without one, the file's untagged tests are in the first tier. */
-export function suiteOfFile(file: string): string | undefined {
-  return suites.find(({ files }) => files.test(file))?.name
+export const LONG = {
+  name: 'long',
+  description: 'Tests of a suite that CI leaves out, so that it ends within 30 minutes',
 }
 
-/** Returns the suites that a file's source mentions in a `tags` option. Importing every file to ask would take a minute. */
-export function suitesTaggedIn(source: string): string[] {
-  const tags = [...source.matchAll(/\btags: ([^}\n]*)/g)].map(([, value]) => value).join()
-  return suites.map(({ name }) => name).filter((name) => tags.includes(`'${name}'`))
+/** Returns the suite of a test with these tags, or undefined if it is in the first tier. The outermost tag decides. */
+export function findSuite(tags: readonly string[]): string | undefined {
+  return tags.find((tag) => suites.some(({ name }) => name === tag))
+}
+
+/**
+ * Reads the tags of a whole file, and the suites that its `tags` options mention. This lets a run import only the files
+ * that may have tests for it.
+ */
+export function readTags(source: string): { ofFile: string[]; ofTests: string[] } {
+  const options = [...source.matchAll(/\btags: ([^}\n]*)/g)].map(([, value]) => value).join()
+  return {
+    ofFile: [...source.matchAll(/(?:\/\/|\*)\s*@module-tag\s+([\w/-]+)/g)].map(([, tag]) => tag!),
+    ofTests: suites.map(({ name }) => name).filter((name) => options.includes(`'${name}'`)),
+  }
 }

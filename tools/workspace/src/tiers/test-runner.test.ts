@@ -1,10 +1,11 @@
+// @module-tag tools
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { workspaceFolder } from '@ottla/rig'
 import { expect, it, onTestFinished } from 'vitest'
 import { formatSummary } from './results.ts'
-import { suites } from './suites.ts'
+import { LONG, suites } from './suites.ts'
 import { runTests, type TestRun } from './test-runner.ts'
 
 /** Runs the given test files in a temporary workspace, and returns the closing lines. */
@@ -18,7 +19,7 @@ async function summarize(files: Record<string, string>, run: Partial<TestRun>): 
   })
   mkdirSync(join(root, 'node_modules'))
   symlinkSync(join(workspaceFolder(), 'node_modules/vitest'), join(root, 'node_modules/vitest'))
-  const config = { test: { globals: true, tags: suites.map(({ name }) => ({ name })) } }
+  const config = { test: { globals: true, tags: [...suites, LONG].map(({ name }) => ({ name })) } }
   for (const [file, text] of Object.entries({
     ...files,
     'vitest.config.mjs': `export default ${JSON.stringify(config)}`,
@@ -30,21 +31,24 @@ async function summarize(files: Record<string, string>, run: Partial<TestRun>): 
   return formatSummary([...results.values()], []).split('\n')
 }
 
+/** Written in two parts, because vitest would apply a whole tag to this file. */
+const fileTag = (name: string) => `// @module${'-tag'} ${name}\n`
 const members = ['packages/a']
 const oneFile = (text: string) => ({ 'packages/a/src/a.test.ts': text })
 
-it('runs every test in exactly one tier and suite', async () => {
+it('runs every test in exactly one tier and suite, wherever its file is', async () => {
   const fails = (title: string, options = '{}') => `it('${title}', ${options}, () => { throw new Error('ran') })\n`
   const files = {
     ...oneFile(fails('plain') + fails('costly', "{ tags: 'slow' }") + fails('server', "{ tags: 'databases' }")),
-    'packages/a/src/b.slow.test.ts': fails('file'),
-    'tools/sim/src/c.test.ts': fails('seed'),
+    'tools/sim/src/b.test.ts': fileTag('slow') + fails('file'),
+    'packages/a/src/c.test.ts': fileTag('sim') + fails('seed', "{ tags: 'slow' }"),
+    'tools/sim/src/d.test.ts': fails('untagged'),
   }
   const titles = async (run: Partial<TestRun>) =>
     (await summarize(files, { rejectsSkips: true, ...run }))
       .slice(0, -1)
       .map((line) => / > (\w+).*: ran$/.exec(line)?.[1])
-  expect(await titles({ members: [...members, 'tools/sim'] })).toEqual(['plain'])
+  expect(await titles({ members: [...members, 'tools/sim'] })).toEqual(['plain', 'untagged'])
   expect((await titles({ suites: ['slow'] })).sort()).toEqual(['costly', 'file'])
   expect((await titles({ suites: ['databases', 'sim'] })).sort()).toEqual(['seed', 'server'])
 })
@@ -58,12 +62,16 @@ it('fails on a skip only if skips are rejected', async () => {
   ])
 })
 
-it('neither runs nor counts an omitted test', async () => {
-  const files = oneFile(`let count = 0
-    describe('seeds', () => { it('1 to 9', () => { count++ }); it('10 to 99', () => { count++ }) })
-    it('counts', () => expect(count).toBe(1))`)
-  const omitted = { 'packages/a/src/a.test.ts': /^seeds 10/ }
-  expect(await summarize(files, { members, omitted, rejectsSkips: true })).toEqual(['2 passed, 0 failed, 0 skipped'])
+it('neither runs nor counts a long test in a short run', async () => {
+  const files = {
+    ...oneFile(`${fileTag('sim')}let count = 0
+      describe('seeds', () => { it('1 to 9', () => { count++ }); it('10 to 99', { tags: 'long' }, () => { count++ }) })
+      it('counts', () => expect(count).toBe(1))`),
+    'packages/a/src/b.test.ts': `${fileTag('sim')}${fileTag('long')}throw new Error('imported')`,
+  }
+  const run = { suites: ['sim'], omitsLong: true, rejectsSkips: true }
+  expect(await summarize(files, run)).toEqual(['2 passed, 0 failed, 0 skipped'])
+  expect((await summarize(files, { suites: ['sim'] })).at(-1)).toBe('2 passed, 2 failed, 0 skipped')
 })
 
 it('lists retries', async () => {

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os'
 import { relative, sep } from 'node:path'
 import { BaseSequencer, createVitest, type TestModule, type TestSpecification } from 'vitest/node'
 import { formatOutcome, Results } from './results.ts'
-import { suiteOfFile, suites, suitesTaggedIn } from './suites.ts'
+import { findSuite, LONG, readTags, suites } from './suites.ts'
 
 export interface TestRun {
   readonly root: string
@@ -11,8 +11,8 @@ export interface TestRun {
   readonly members?: readonly string[]
   /** The suites of the second tier that run. */
   readonly suites?: readonly string[]
-  /** The titles of the tests to leave out, by file. */
-  readonly omitted?: Readonly<Record<string, RegExp>>
+  /** Leaves out the tests of these suites that have the tag `long`. */
+  readonly omitsLong?: boolean
   readonly rejectsSkips: boolean
   /** The reporters that print the details of failures. */
   readonly reporters?: readonly string[]
@@ -33,11 +33,8 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
     const file = module.relativeModuleId
     const ofFile = unfinished.get(file) ?? []
     unfinished.delete(file)
-    const wanted = [...module.children.allTests()].filter(
-      ({ fullName }) => !run.omitted?.[file]?.test(fullName.replaceAll(' > ', ' ')),
-    )
     for (const group of ofFile) {
-      const tests = wanted.filter(({ tags }) => findGroup(run, file, tags) === group)
+      const tests = [...module.children.allTests()].filter(({ tags }) => findGroup(run, file, tags) === group)
       results.get(group)!.addFile(module, tests, run.rejectsSkips)
       if (![...unfinished.values()].flat().includes(group)) run.print(formatOutcome(group, results.get(group)!))
     }
@@ -55,18 +52,15 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
     const specifications: [order: number, TestSpecification][] = []
     for (const { moduleId, project } of await vitest.globTestSpecifications()) {
       const file = relative(run.root, moduleId).replaceAll(sep, '/')
-      const tagged = suitesTaggedIn(readFileSync(moduleId, 'utf8'))
-      const possible = [findGroup(run, file, []), ...tagged.map((tag) => findGroup(run, file, [tag]))]
+      const tags = readTags(readFileSync(moduleId, 'utf8'))
+      const possible = [[], ...tags.ofTests.map((tag) => [tag])].map((own) =>
+        findGroup(run, file, [...tags.ofFile, ...own]),
+      )
       const ofFile = groups.filter((group) => possible.includes(group))
       if (ofFile.length === 0) continue
       unfinished.set(file, ofFile)
-      const untagged = suites.map(({ name }) => `!${name}`).join(' && ')
-      const filter = ofFile.map((group) => (tagged.includes(group) ? group : `(${untagged})`)).join(' || ')
-      const omitted = run.omitted?.[file]
-      const options = {
-        ...(suiteOfFile(file) === undefined && { testTagsFilter: [filter] }),
-        ...(omitted && { testNamePattern: new RegExp(`^(?!.*(?:${omitted.source}))`, 's') }),
-      }
+      const filter = ofFile.map((group) => findSuite([group]) ?? FIRST_TIER).join(' || ')
+      const options = { testTagsFilter: [filter, ...(run.omitsLong ? [`!${LONG.name}`] : [])] }
       specifications.push([
         file === SMOKE_TEST ? -1 : groups.indexOf(ofFile[0]!),
         project.createSpecification(moduleId, options),
@@ -86,21 +80,24 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
   }
 }
 
+const FIRST_TIER = `(${suites.map(({ name }) => `!${name}`).join(' && ')})`
+
 /** This is the longest file of the first tier, so it starts first. */
 const SMOKE_TEST = 'tools/workspace/src/apps.test.ts'
 
 /** The key of the failures that belong to no package or suite. */
 export const OUTSIDE_TESTS = 'outside of tests'
 
-/** Returns the suite of a test, or its package if it is in the first tier. */
+/** Returns the suite of a test, or its package if it is in the first tier. Returns undefined if the run omits it. */
 function findGroup(run: TestRun, file: string, tags: readonly string[]): string | undefined {
-  return suiteOfFile(file) ?? tags[0] ?? run.members?.find((member) => file.startsWith(`${member}/`))
+  if (run.omitsLong && tags.includes(LONG.name)) return undefined
+  return findSuite(tags) ?? run.members?.find((member) => file.startsWith(`${member}/`))
 }
 
-/** Reports the tags that `suitesTaggedIn` cannot see, because no tier would run their tests. */
+/** Reports the tags that `readTags` cannot see, because no tier would run their tests. */
 function findLostTags(module: TestModule): string[] {
-  const found = suitesTaggedIn(readFileSync(module.moduleId, 'utf8'))
-  const used = new Set([...module.children.allTests()].flatMap(({ tags }) => tags))
+  const found = Object.values(readTags(readFileSync(module.moduleId, 'utf8'))).flat()
+  const used = new Set([...module.children.allTests()].flatMap(({ tags }) => findSuite(tags) ?? []))
   return [...used]
     .filter((tag) => !found.includes(tag))
     .map(

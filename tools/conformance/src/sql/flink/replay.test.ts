@@ -1,3 +1,4 @@
+// @module-tag conformance
 import { join } from 'node:path'
 import { workspaceFolder } from '@ottla/rig'
 import { expect, test } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { encodeCoordinatorValue as encode, encodeCoordinatorKey as keyOf } from '@ottla/protocol'
 import { BatchView, RecordBatchBuilder } from '@ottla/protocol/record'
 import * as records from '@ottla/protocol/records'

@@ -1,3 +1,4 @@
+// @module-tag sim
 import { DEFAULT_LOG_CONFIG } from '@ottla/storage'
 import { expect, it } from 'vitest'
 import { LogModel } from './log-model.ts'

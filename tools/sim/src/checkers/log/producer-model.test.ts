@@ -1,3 +1,4 @@
+// @module-tag sim
 import { expect, test } from 'vitest'
 import { idleSinceMs } from './producer-model.ts'
 

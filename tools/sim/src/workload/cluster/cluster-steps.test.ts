@@ -1,3 +1,4 @@
+// @module-tag sim
 import { SimulatedCluster } from '@ottla/broker/testing'
 import { World } from '@ottla/platform/simulated'
 import { expect, test } from 'vitest'

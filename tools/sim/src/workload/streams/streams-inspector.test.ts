@@ -1,3 +1,4 @@
+// @module-tag sim
 import { expect, test } from 'vitest'
 import { play } from '../../client/stage.ts'
 import { StreamsInspector } from './streams-inspector.ts'

@@ -1,0 +1,188 @@
+// @module-tag databases
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { sourceContext } from '@ottla/connect'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { CopyScene, MIRROR } from '../../testing/copy-scene.ts'
+import {
+  BINLOG_FLAGS,
+  type DatabaseServer,
+  findMysql,
+  startMariadb,
+  startMysql,
+} from '../../testing/database-server.ts'
+import { type MysqlSession, openMysqlSession } from '../../testing/mysql-session.ts'
+import { isMissing, openTestDatabase, type TestDatabase } from '../../testing/test-database.ts'
+import { mariadbCdc, mysqlCdc } from '../mysql/binlog-cdc.ts'
+
+const EXACT = { 'copy.exact': 'true', 'copy.refresh.interval.ms': '0' }
+const BASIC = { ...MIRROR, 'schema.evolution': 'basic', 'tables.on.error': 'stop' }
+const GTIDS = ['--gtid-mode=ON', '--enforce-gtid-consistency']
+
+describe.for([
+  { product: 'MariaDB', isSkipped: isMissing('MariaDB'), launch: startMariadb, flags: [], plugin: mariadbCdc },
+  { product: 'MySQL', isSkipped: !findMysql(), launch: startMysql, flags: GTIDS, plugin: mysqlCdc },
+])('a copy of a $product database', { timeout: 120_000 }, ({ isSkipped, launch, flags, plugin }) => {
+  const test = it.skipIf(isSkipped || isMissing('SQLite'))
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-copy-'))
+  let server: DatabaseServer
+  let session: MysqlSession
+  let target: TestDatabase
+  let scene: CopyScene
+  let count = 0
+  const sql = (text: string) => session.sql(text)
+  const settings = () => ({
+    'database.hostname': '127.0.0.1',
+    'database.port': String(server.port),
+    'database.user': server.user,
+    'database.password': server.password,
+    'database.server.id': '7001',
+    'database.include.list': `shop${count}`,
+    'topic.prefix': 'db',
+    'skipped.operations': 'none',
+    'include.schema.changes': 'false',
+    'schema.history.internal': 'io.debezium.storage.file.history.FileSchemaHistory',
+    'schema.history.internal.file.filename': join(folder, String(count)),
+    'retriable.restart.connector.wait.ms': '0',
+  })
+  const start = (changes: Record<string, string> = EXACT, sink = MIRROR) => {
+    scene = new CopyScene(plugin, { ...settings(), ...changes }, target, sink)
+    return scene.start()
+  }
+  /** Waits until the copy has the source's columns and rows. */
+  const expectCopy = (table = 't') =>
+    scene.until(async () => {
+      const names = await sql(
+        `SELECT column_name FROM information_schema.columns WHERE table_schema = database() AND table_name = '${table}'`,
+      )
+      const columns = await target.sql(`SELECT name FROM pragma_table_info('${table}') WHERE name <> '_ottla_row'`)
+      expect(columns.sort()).toEqual([...names].sort())
+      const query = `SELECT ${names} FROM ${table}`
+      expect((await target.sql(query)).sort()).toEqual((await sql(query)).sort())
+    })
+
+  beforeAll(async () => {
+    if (!isSkipped) server = await launch([...BINLOG_FLAGS, ...flags])
+  }, 600_000)
+  beforeEach(async () => {
+    count += 1
+    target = await openTestDatabase('SQLite')
+    session = await openMysqlSession(server, 'mysql')
+    await sql(`CREATE DATABASE shop${count}; USE shop${count};
+      CREATE TABLE t (id int PRIMARY KEY, a varchar(9) DEFAULT 'G', b int); INSERT INTO t VALUES (1, 'x', 10), (2, NULL, 20)`)
+  })
+  afterEach(async () => {
+    await scene.stop()
+    await target.stop()
+    session.close()
+  })
+  afterAll(async () => {
+    await server?.stop()
+    rmSync(folder, { recursive: true })
+  })
+
+  test('is right after each migration, with changes before and after it', async () => {
+    await start()
+    await expectCopy()
+    for (const migration of [
+      'ALTER TABLE t RENAME COLUMN a TO c',
+      `ALTER TABLE t ADD d varchar(9) NOT NULL DEFAULT 'basic'`,
+      'ALTER TABLE t CHANGE c d varchar(9), CHANGE d c varchar(9)',
+      'ALTER TABLE t DROP d, ADD d varchar(9)',
+      'ALTER TABLE t ADD e boolean DEFAULT true, ADD f integer unsigned DEFAULT 4000000000, ADD twice int AS (b * 2)',
+      'ALTER TABLE t DROP PRIMARY KEY, ADD PRIMARY KEY (id, b)',
+      'CREATE TABLE n (id int PRIMARY KEY, b int); INSERT INTO n VALUES (1, 0), (7, 7); RENAME TABLE t TO o, n TO t; DROP TABLE o',
+    ]) {
+      const change = 'UPDATE t SET b = b + 1 WHERE id = 1'
+      await sql(`${change}; ${migration}; ${change}`)
+      await expectCopy()
+      await sql(change)
+      await expectCopy()
+    }
+    await sql('DROP TABLE t')
+    await scene.until(async () => expect(await target.sql('SELECT name FROM sqlite_master')).toEqual([]))
+    expect(scene.worker.gaps).toEqual([])
+  })
+
+  test('reads a table only once if the binlog says everything, also across a restart', async () => {
+    await start()
+    await expectCopy()
+    await sql(
+      'ALTER TABLE t ADD INDEX (b), ALTER a DROP DEFAULT; CREATE VIEW v AS SELECT 1; UPDATE t SET id = 3 WHERE id = 1',
+    )
+    await expectCopy()
+    scene.pretendLarge('t')
+    await scene.start()
+    await sql('TRUNCATE t; INSERT INTO t VALUES (5, NULL, 5), (6, NULL, 6)')
+    await sql('ALTER TABLE t ADD c int DEFAULT NULL; UPDATE t SET c = 1 WHERE id = 5')
+    await expectCopy()
+    expect(scene.countReads('t')).toBe(1)
+    await sql('ALTER TABLE t ADD d int DEFAULT (4 + 4)')
+    await expectCopy()
+  })
+
+  test('follows the changes that the binlog lacks, and tables without a key', async () => {
+    await sql(`CREATE TABLE child (id int PRIMARY KEY, t int, FOREIGN KEY (t) REFERENCES t (id) ON DELETE CASCADE);
+      CREATE TABLE log (a int UNIQUE); INSERT INTO child VALUES (1, 1), (2, 2); INSERT INTO log VALUES (NULL), (NULL)`)
+    await start()
+    for (const table of ['t', 'child', 'log']) await expectCopy(table)
+    await sql(
+      'DELETE FROM t WHERE id = 1; UPDATE log SET a = 1 LIMIT 1; SET binlog_format = STATEMENT; UPDATE t SET b = 0',
+    )
+    for (const table of ['t', 'child', 'log']) await expectCopy(table)
+    expect(scene.worker.gaps).toEqual([])
+  })
+
+  test('copies a zero date as null, and reports or stops where that loses something', async () => {
+    await sql(`SET sql_mode = ''; ALTER TABLE t ADD c timestamp NOT NULL DEFAULT 0, ADD d date NOT NULL DEFAULT '2020-01-02';
+      UPDATE t SET d = 0; CREATE TABLE days (day date PRIMARY KEY)`)
+    await start()
+    const expectRows = (rowCount: number) =>
+      scene.until(async () => expect(await target.sql('SELECT id FROM t')).toHaveLength(rowCount))
+    await expectRows(2)
+    await expectCopy('days')
+    expect(scene.worker.gaps).toEqual([])
+    await sql(`INSERT INTO days VALUES ('1970-01-01'), (0); INSERT INTO t (id, d) VALUES (3, '2020-05-00')`)
+    await expectRows(3)
+    expect(await target.sql('SELECT id FROM t WHERE c IS NOT NULL OR d IS NOT NULL')).toEqual([])
+    expect(scene.stateOf('days')?.state).toBe('stopped')
+    expect(scene.worker.gaps).toContainEqual(expect.stringContaining('.t.d, a date whose month or day is zero'))
+  })
+
+  test('without copy.exact, warns of replaced nulls, and renames a column', async () => {
+    const step = { prefix: 'value.converter.', className: 'io.confluent.connect.avro.AvroConverter', properties: {} }
+    const context = {
+      ...sourceContext({ properties: settings() }),
+      pipeline: { key: step, value: step, transforms: [] },
+    }
+    expect(await plugin.warnings!(settings(), context)).toMatchObject([
+      { gap: { detail: expect.stringContaining(`a null in shop${count}.t.a becomes`) } },
+    ])
+    await start({}, BASIC)
+    await expectCopy()
+    await sql('ALTER TABLE t CHANGE a c varchar(9); INSERT INTO t VALUES (3, NULL, 3)')
+    await expectCopy()
+  })
+
+  test('resumes after transactions whose GTIDs have tags, if the server has those', async () => {
+    const hasTags = /^(8\.[3-9]|9|\d\d\.\d+\.\d+$)/.test((await sql('SELECT version()'))[0]!)
+    const insert = (id: number) =>
+      sql(`${hasTags ? `SET gtid_next = 'AUTOMATIC:fix_${id % 2}';` : ''} INSERT INTO t VALUES (${id}, NULL, 0)`)
+    await insert(3)
+    await start({}, BASIC)
+    for (const id of [4, 5, 6]) {
+      await expectCopy()
+      await insert(id)
+      await expectCopy()
+      scene.flush()
+      await sql('FLUSH BINARY LOGS')
+      await scene.start()
+    }
+    await insert(7)
+    await expectCopy()
+    expect(scene.records).toHaveLength(7)
+    if (hasTags)
+      expect(scene.records.at(-1)!.value).toMatchObject({ source: { gtid: expect.stringMatching(/:fix_1:3$/) } })
+  })
+})

@@ -1,0 +1,117 @@
+// @module-tag slow
+
+/** One sink copies all tables of a source that reads them again after migrations. */
+import { succeeded } from '@ottla/client'
+import { expect, it } from 'vitest'
+import { currentSchemaOf } from '../format/metadata.ts'
+import { SinkScene } from '../testing/sink-scene.ts'
+
+type Row = Record<string, unknown>
+
+const SETTINGS = {
+  'value.converter.schemas.enable': 'true',
+  'key.converter': 'DetectingConverter',
+  'value.converter': 'DetectingConverter',
+  'tables.mode': 'upsert',
+  'tables.namespace': 'shop',
+  'tables.topic.prefixes': 'db.public.,db.',
+}
+const TABLE = 'shop.orders'
+
+function schemaOf(value: unknown): object {
+  if (typeof value !== 'object') return { type: typeof value === 'number' ? 'int64' : typeof value, optional: true }
+  return {
+    type: 'struct',
+    optional: true,
+    fields: Object.entries(value!).map(([field, item]) => ({ field, ...schemaOf(item) })),
+  }
+}
+
+const encode = (payload: Row, shape = payload) => JSON.stringify({ schema: schemaOf(shape), payload })
+const source = { connector: 'mysql' }
+const read = (key: Row, row: Row = {}) => ({
+  key: encode(key),
+  value: encode({ op: 'r', source, after: { ...key, ...row } }),
+})
+const replace = (scope: string, after: Row) => ({
+  value: encode({ op: 't', source, after: null }, { op: 't', source, after }),
+  headers: [{ key: '__ottla.replace', value: `scope=${scope}` }],
+})
+
+async function send(
+  scene: SinkScene,
+  topic: string,
+  ...records: Parameters<SinkScene['client']['produce']>[1] & unknown[]
+) {
+  await scene.client.produce(topic, records)
+  await scene.settle()
+}
+
+const rowsOf = async (scene: SinkScene, label = TABLE) => (await scene.rows(label)).map(({ _kafka, ...row }) => row)
+
+it('gives a replaced table its new columns and key, and empties a dropped one', () =>
+  SinkScene.run(async (scene) => {
+    await scene.start(SETTINGS)
+    await send(scene, 'orders', replace('table', { id: 1, note: 'a', total: 1 }))
+    const first = currentSchemaOf(scene.warehouse.tables.get(TABLE)!).fields
+    expect(first.map(({ name }) => name)).toEqual(['id', 'note', 'total', '_kafka'])
+    await send(scene, 'orders', read({ id: 1 }, { note: 'a', total: 1 }), read({ id: 2 }, { note: 'b', total: 2 }))
+    const [key, row] = [{ id: 1, remark: 'a' }, { total: 'one' }]
+    await send(scene, 'orders', replace('table', { ...key, ...row }), read(key, { total: 'none' }))
+    await scene.stop()
+    await scene.start(SETTINGS)
+    await send(scene, 'orders', read(key, row))
+    expect(await rowsOf(scene)).toEqual([{ ...key, ...row }])
+    expect(currentSchemaOf(scene.warehouse.tables.get(TABLE)!).fields[0]).toEqual(first[0])
+    await send(scene, 'orders', replace('drop', { id: 1 }))
+    expect([await rowsOf(scene), scene.failure]).toEqual([[], undefined])
+  }))
+
+it('stops only the table of a bad record, also after a restart, until the source replaces it', () =>
+  SinkScene.run(async (scene) => {
+    const other = 'db.sales.items'
+    succeeded(await scene.client.admin.topics.create([{ name: other, partitions: 1 }]))
+    const settings = { ...SETTINGS, topics: `orders,${other}`, 'tables.on.error': 'stop-table' }
+    await scene.start(settings)
+    await send(
+      scene,
+      'orders',
+      read({ id: 1 }),
+      { value: encode({ op: 'c', source, after: { id: 2 } }) },
+      read({ id: 3 }),
+    )
+    await scene.start({ ...settings, 'tables.buffer.bytes': '1000000' })
+    await send(scene, 'orders', read({ id: 4 }))
+    await send(scene, other, read({ id: 9 }))
+    expect([await scene.ids(TABLE), await scene.ids('shop.sales_items')]).toEqual([[1], [9]])
+    expect(scene.herder.status('sink')?.tasks).toMatchObject([
+      { state: 'RUNNING', trace: expect.stringContaining('the table of orders gets no more changes') },
+    ])
+    await send(scene, 'orders', replace('table', { id: 1 }), read({ id: 3 }), read({ id: 4 }))
+    expect(await scene.ids(TABLE)).toEqual([3, 4])
+  }))
+
+it("reports a new column that is required in the source, but null in the table's rows", () =>
+  SinkScene.run(async (scene) => {
+    await scene.start(SETTINGS)
+    const next = read({ id: 2 }, { tier: 'gold' })
+    const value = next.value.replace('"tier","type":"string","optional":true', '"tier","type":"string"')
+    await send(scene, 'orders', read({ id: 1 }), read({ id: 3 }, { note: 1 }), { ...next, value })
+    expect(scene.herder.status('sink')?.tasks[0]?.trace).toMatch(/^[^\n]*a new column tier that is required[^\n]*$/)
+  }))
+
+it('opens the tables of a whole database together', () =>
+  SinkScene.run(async (scene) => {
+    const topics = Array.from({ length: 21 }, (_, at) => `db.public.t${at}`)
+    succeeded(await scene.client.admin.topics.create(topics.map((name) => ({ name, partitions: 1 }))))
+    for (const topic of topics) await scene.client.produce(topic, [read({ id: 1 })])
+    let [startedCount, startedAtFirstEnd] = [0, 0]
+    scene.intercept = async (_step, request) => {
+      startedCount += 1
+      await scene.world.sleep(1)
+      startedAtFirstEnd ||= startedCount
+      return request()
+    }
+    await scene.start({ ...SETTINGS, topics: topics.join() })
+    expect([await scene.ids('shop.t20'), startedAtFirstEnd]).toEqual([[1], topics.length])
+  }))
