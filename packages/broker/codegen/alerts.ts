@@ -78,7 +78,7 @@ const alerts: Readonly<Record<string, Alert>> = {
     summary: 'An out-of-sync replica became leader. Acknowledged records may be lost.',
     steps: [
       'Start the former leader if you can, and [export the records that it sets aside](lost-records.md#records-that-were-set-aside).',
-      'If it runs Apache Kafka or Ottla up to 0.2.0, copy its log directory first, because it deletes them. `ottla dump-log` reads the copy.',
+      'If it runs Apache Kafka, copy its log directory first, because it deletes them. `ottla dump-log` reads the copy.',
     ],
   },
   OttlaDiskFailed: {

@@ -19,8 +19,8 @@ import { ScramReplay } from './sasl-tokens.ts'
 import { addressOf, Caller, errorCodesIn, WITH_AUTHORIZER } from './secured-broker.ts'
 
 /**
- * Tests the kinds of published Kafka CVEs that are observable on the wire. docs/broker/security.md lists the tests for
- * the others.
+ * Tests the kinds of published Kafka CVEs that are observable on the wire. The tests for the other kinds are beside their
+ * code, and name their CVEs.
  */
 
 const { SASL_AUTHENTICATION_FAILED, TOPIC_AUTHORIZATION_FAILED, INVALID_REQUEST } = errorCodes
