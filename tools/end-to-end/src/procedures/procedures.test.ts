@@ -51,7 +51,7 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
   const describeQuorum = () => patiently(() => cluster.ask(({ admin }) => admin.quorum.describe()))
   const untilLogged = (id: number, words: string) => patiently(() => expect(cluster.node(id).output).toContain(words))
   const copy = (from: string, to: string) => cpSync(from, to, { recursive: true })
-  const formatNewDisk = (id: number) => cluster.follow('disks.md', /^storage format/, id)
+  const formatNewDisk = (id: number) => cluster.follow('disks.md', /^storage format .*properties$/, id)
   const formatController = (id: number) =>
     cluster.follow(LOST, isDynamic ? /--no-initial-controllers/ : /^storage format .*properties$/, id)
 
