@@ -13,10 +13,11 @@ import org.apache.kafka.streams.processor.StateRestoreListener;
 
 public class StreamsBench {
   static final OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-  static long total, count, startNs, startCpuNs;
+  static long total, warmUp, count, startNs, startCpuNs;
 
   static void begin() {
-    if (startNs != 0) return;
+    if (startNs != 0 || count < warmUp) return;
+    System.out.println("warm");
     startNs = System.nanoTime();
     startCpuNs = system.getProcessCpuTime();
   }
@@ -31,6 +32,7 @@ public class StreamsBench {
   public static void main(String[] args) {
     String work = args[0], output = args[4] + "-out";
     total = Long.parseLong(args[5]);
+    warmUp = Long.parseLong(args[7]);
     StreamsBuilder builder = new StreamsBuilder();
     KStream<String, String> input =
         builder.<String, String>stream(work.equals("table") ? "keys" : "records").peek((key, value) -> counted(1));

@@ -1,17 +1,20 @@
-// Runs one row of `bench streams` on @ottla/streams. Prints `done SECONDS CPU_SECONDS`, measured from the first to the
-// last record processed or restored. Exits on SIGTERM.
+// Runs one row of `bench streams` on @ottla/streams. Prints `done SECONDS CPU_SECONDS`, measured from the end of the
+// warm-up to the last record processed or restored. Exits on SIGTERM.
 import { string } from '@ottla/client'
 import { KafkaStreams, StreamsBuilder, TimeWindows } from '@ottla/streams'
 
-const [work, processingGuarantee, bootstrapServers, stateDir, applicationId, totalText, commitMs] =
+const [work, processingGuarantee, bootstrapServers, stateDir, applicationId, totalText, commitMs, warmUpText] =
   process.argv.slice(2)
-const total = Number(totalText)
+const [total, warmUp] = [Number(totalText), Number(warmUpText ?? 0)]
 const output = `${applicationId}-out`
 let start
 let count = 0
 
 function counted(more) {
-  start ??= { ms: performance.now(), cpu: process.cpuUsage() }
+  if (start === undefined && count >= warmUp) {
+    console.log('warm')
+    start = { ms: performance.now(), cpu: process.cpuUsage() }
+  }
   count += more
   if (count !== total || more === 0) return
   const { user, system } = process.cpuUsage(start.cpu)

@@ -12,11 +12,13 @@ import {
   ToolError,
   workspaceFolder,
 } from '@ottla/rig'
+import { compilerColumn, computeCompilerPercent, readCompilerSeconds } from './jvm-compiler.ts'
 import { type CommonOptions, chooseRows, inTurn, otherCheckoutOf, parentFolderOf, settingsOf } from './options.ts'
 import type { Column, Measures, Round } from './report.ts'
 
 export interface StreamsOptions extends CommonOptions {
   readonly records: number
+  readonly warmUpRecords: number
   readonly keys: number
   readonly only?: readonly string[]
 }
@@ -25,6 +27,7 @@ export const streamsColumns: readonly Column[] = [
   { measure: 'recordsPerSecond', title: 'records/s', digits: 0, better: 'more' },
   { measure: 'cpuPerMillion', title: 'CPU s per million', digits: 2, better: 'less' },
   { measure: 'peakMb', title: 'peak MB', digits: 0, better: 'less' },
+  compilerColumn,
 ]
 
 interface Library {
@@ -74,7 +77,8 @@ export async function benchStreams(options: StreamsOptions, onRound: (round: Rou
   try {
     const client = await connect({ bootstrapServers: broker.bootstrap })
     try {
-      await writeInput(client, options.records, chosen.some(({ work }) => work === 'table') ? options.keys : 0)
+      const keys = chosen.some(({ work }) => work === 'table') ? options.keys : 0
+      await writeInput(client, options.warmUpRecords + options.records, keys)
       for (let round = 0; round < options.rounds; round++) {
         for (const row of chosen) {
           for (const library of inTurn(libraries, round))
@@ -93,6 +97,8 @@ async function librariesOf(options: StreamsOptions): Promise<Library[]> {
   const { bootstrap, peer, kafkaVersion } = options
   if (bootstrap !== undefined) throw new ToolError('streams starts its own broker and takes no --bootstrap')
   const checkout = otherCheckoutOf(options, 'kafka-streams')
+  if (checkout !== undefined && options.warmUpRecords > 0)
+    throw new ToolError('--warm-up-records cannot be used with another checkout, whose driver may not know it')
   await compile('packages/streams')
   const drivers = join(workspaceFolder(), DRIVERS)
   const own: Library = { name: '@ottla/streams', command: [process.execPath, join(drivers, 'streams.mjs')] }
@@ -162,18 +168,26 @@ async function runRow(row: Row, library: Library, stage: Stage, onRound: (round:
  */
 async function measure(row: Row, library: Library, applicationId: string, stage: Stage): Promise<Measures> {
   const { broker, options } = stage
-  const count = row.work === 'table' ? options.keys : options.records
+  const [warmUpCount, count] = row.work === 'table' ? [0, options.keys] : [options.warmUpRecords, options.records]
   const stateDir = mkdtempSync(join(broker.folder, 'state-'))
   // With Kafka's default commit interval of 30 s, a short run would never commit and would write no changelog records.
   const [guarantee, commitMs] = row.isExactlyOnce ? ['exactly_once_v2', '100'] : ['at_least_once', '1000']
   const [file, ...args] = library.command
-  const own = [row.work, guarantee, broker.bootstrap, stateDir, applicationId, String(count), commitMs]
-  const app = new AppProcess(library.name, file, [...args, ...own])
+  const own = [row.work, guarantee, broker.bootstrap, stateDir, applicationId, String(warmUpCount + count), commitMs]
+  const app = new AppProcess(library.name, file, [...args, ...own, String(warmUpCount)])
   try {
+    if (warmUpCount > 0) await app.printed(/^warm\n/m, ROW_MS_MAX)
+    const compilerBefore = warmUpCount > 0 ? readCompilerSeconds(app.pid) : undefined
     const [, seconds, cpuSeconds] = await app.printed(/^done (\S+) (\S+)\n/m, ROW_MS_MAX)
+    const compilerSeconds = compilerBefore === undefined ? 0 : readCompilerSeconds(app.pid) - compilerBefore
     const peakMb = (await memoryOf(app.pid)).peakBytes / 1e6
     await app.stop()
-    return { recordsPerSecond: count / Number(seconds), cpuPerMillion: (1e6 * Number(cpuSeconds)) / count, peakMb }
+    return {
+      recordsPerSecond: count / Number(seconds),
+      cpuPerMillion: (1e6 * (Number(cpuSeconds) - compilerSeconds)) / count,
+      peakMb,
+      compilerPercent: computeCompilerPercent(compilerSeconds, Number(cpuSeconds)),
+    }
   } finally {
     await app.kill()
     rmSync(stateDir, { recursive: true, force: true })

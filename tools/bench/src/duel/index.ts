@@ -6,6 +6,7 @@ import { succeeded } from '@ottla/client'
 import { memoryOf, ToolError } from '@ottla/rig'
 import { type Contestant, makeTopic, measured, settleDisk, warmMemory, withContestants } from '../contest.ts'
 import { buildFranz, type FranzFlags, runFranz } from '../franz.ts'
+import { compilerColumn, computeCompilerPercent, readCompilerSeconds, WARM_COMPILER_PERCENT } from '../jvm-compiler.ts'
 import { workloads } from '../load/workload.ts'
 import { brokersOf, inTurn, settingsOf, type ThroughputOptions } from '../options.ts'
 import type { Column, Measures, Round } from '../report.ts'
@@ -29,6 +30,7 @@ export const clientDuelColumns: readonly Column[] = [
   { measure: 'ofFloor', title: 'times the floor', digits: 2, better: 'less' },
   { measure: 'p99Ms', title: 'p99 ms', digits: 2, better: 'less' },
   { measure: 'peakMb', title: 'peak MB', digits: 0, better: 'less' },
+  compilerColumn,
 ]
 
 const MEMORY_FOLDER = '/dev/shm'
@@ -37,6 +39,8 @@ const DELETION_TIMEOUT_MS = 60_000
 
 /** A broker counts as warm when a run needs at least this share of the CPU time of the run before it. */
 const WARM_SHARE = 0.9
+/** A JVM that is still compiling gets up to this many times the warm-up's least time. */
+const COMPILING_FACTOR_MAX = 5
 
 /** Whether `--only` selects workloads of replayed batches. Rejects a name that selects nothing. */
 export function selectsReplayedBatches(only: readonly string[]): boolean {
@@ -118,15 +122,16 @@ async function runRow(
 }
 
 /**
- * Repeats a run until its CPU time stops falling. That alone does not show that the JIT compiler has finished, because
- * a JVM compiles at a steady cost for many short runs.
+ * Repeats a run until its CPU time stops falling, and until a JVM's compilers are nearly idle. The first does not imply
+ * the second, because a JVM compiles at a steady cost for many short runs.
  */
 async function warmUp(run: () => Promise<Measures>, { warmUps, warmUpSeconds }: DuelOptions): Promise<void> {
-  const endMs = performance.now() + 1000 * warmUpSeconds
+  const startMs = performance.now()
   let previousMs = Number.POSITIVE_INFINITY
   for (let count = 0; count < warmUps; count++) {
-    const { cpuMs = 0 } = await run()
-    if (cpuMs >= previousMs * WARM_SHARE && performance.now() >= endMs) return
+    const { cpuMs = 0, compilerPercent = 0 } = await run()
+    const leastMs = 1000 * warmUpSeconds * (compilerPercent < WARM_COMPILER_PERCENT ? 1 : COMPILING_FACTOR_MAX)
+    if (cpuMs >= previousMs * WARM_SHARE && performance.now() >= startMs + leastMs) return
     previousMs = cpuMs
   }
 }
@@ -138,12 +143,17 @@ async function measureRun(contestant: Contestant, row: DuelRow, topic: string): 
   if (row.command === 'produce') warmMemory(2 * row.records * Number(row.flags?.recordBytes ?? 1_000))
   // Writing 5 resets the peak of the process's resident memory, so that each run reports its own.
   if (pid !== undefined && process.platform === 'linux') writeFileSync(`/proc/${pid}/clear_refs`, '5')
+  const compilerBefore = pid === undefined ? 0 : readCompilerSeconds(pid)
   const { result, use } = await measured(contestant, () => runFranz(row.command, flagsOf(contestant, row, topic)))
   const cpuSeconds = result.brokerCpuSeconds ?? use.cpuSeconds
+  const compilerSeconds = pid === undefined ? 0 : readCompilerSeconds(pid) - compilerBefore
+  const compilerPercent = use.cpuSeconds && computeCompilerPercent(compilerSeconds, use.cpuSeconds)
   return {
     // The latency row sends at a fixed rate.
     recordsPerSecond: row.command === 'latency' ? undefined : result.records / result.seconds,
-    cpuMs: cpuSeconds === undefined ? undefined : cpuSeconds * 1000,
+    // The driver times a shorter span than this function does, so the compilers' time is left out as a share.
+    cpuMs: cpuSeconds === undefined ? undefined : 1000 * cpuSeconds * (1 - (compilerPercent ?? 0) / 100),
+    compilerPercent,
     p99Ms: result.p99Ms,
     peakMb: pid === undefined ? undefined : (await memoryOf(pid)).peakBytes / 1024 / 1024,
   }

@@ -1,6 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { cpuSecondsOf, memoryOf } from '@ottla/rig'
+import { readCompilerSeconds } from '../jvm-compiler.ts'
 
 interface Process {
   readonly pid: number
@@ -43,24 +43,4 @@ export async function untilIdle(processes: readonly Process[]): Promise<void> {
 
 async function sum(processes: readonly Process[], read: (pid: number) => number | Promise<number>): Promise<number> {
   return (await Promise.all(processes.map(({ pid }) => read(pid)))).reduce((total, value) => total + value, 0)
-}
-
-function readCompilerSeconds(pid: number): number {
-  let ticks = 0
-  for (const thread of readdirSync(`/proc/${pid}/task`)) {
-    const [, fields] = readThreadStat(pid, thread).split(/\(C[12] CompilerThre\) /)
-    // After the thread's name, the 12th and 13th fields are its user and system time, in hundredths of a second.
-    for (const field of fields?.split(' ').slice(11, 13) ?? []) ticks += Number(field)
-  }
-  return ticks / 100
-}
-
-/** Returns an empty string if the thread has just ended. */
-function readThreadStat(pid: number, thread: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/task/${thread}/stat`, 'utf8')
-  } catch (error) {
-    if (['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return ''
-    throw error
-  }
 }

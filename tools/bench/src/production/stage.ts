@@ -1,3 +1,4 @@
+import { compilerColumn, computeCompilerPercent, WARM_COMPILER_PERCENT } from '../jvm-compiler.ts'
 import { type CommonOptions, inTurn } from '../options.ts'
 import type { Column, Measures, Round } from '../report.ts'
 import { median } from '../statistics.ts'
@@ -21,7 +22,7 @@ export const productionColumns: readonly Column[] = [
   { measure: 'backlogMbPerSecond', title: 'disk MB/s', digits: 0, better: 'more' },
   { measure: 'brokerMicros', title: 'brokers µs', digits: 1, better: 'less' },
   { measure: 'residentMb', title: 'brokers MB', digits: 0, better: 'less' },
-  { measure: 'compilerPercent', title: 'JIT %', digits: 0, better: 'less' },
+  compilerColumn,
 ]
 
 export interface Stage {
@@ -35,8 +36,6 @@ export interface Stage {
 type Run = (cluster: SecuredCluster) => Promise<Measures>
 
 const PARTITIONS = 12
-/** A cluster is not warm while its JVMs' compilers use more than this percentage of its CPU time. */
-const WARM_COMPILER_PERCENT = 10
 /** A cluster is not warm while a round needs less than this share of the CPU time per operation of all earlier rounds. */
 const WARM_CPU_SHARE = 0.95
 
@@ -123,6 +122,6 @@ export function toMeasures(
     perSecond: count / seconds,
     brokerMicros: (cpuSeconds * 1e6) / count,
     residentMb,
-    compilerPercent: compilerSeconds === 0 ? undefined : (100 * compilerSeconds) / (cpuSeconds + compilerSeconds),
+    compilerPercent: computeCompilerPercent(compilerSeconds, cpuSeconds + compilerSeconds),
   }
 }
