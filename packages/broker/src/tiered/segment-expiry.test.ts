@@ -218,8 +218,14 @@ it.each([({ stop }) => stop.abort(), ({ remote }) => Object.assign(remote.partit
       add(0)
       log.config.retentionMs = 1
       const { expiry } = setUp(scene)
+      scene.config.remoteLogManagerExpirationThreadPoolSize = 0
+      const expiring = expiry.expire(remote)
       change(scene)
-      await expiry.expire(remote)
+      // The pool admits the waiting expiry when another task arrives.
+      scene.config.remoteLogManagerExpirationThreadPoolSize = 2
+      const { id, segments, partition } = remote
+      await expiry.expire({ id: { ...id, partition: 9 }, log: { config: {} }, segments, partition, isLeader: false })
+      await expiring
       expect(recorded()).toEqual(['0 copy-finished'])
     }),
 )
