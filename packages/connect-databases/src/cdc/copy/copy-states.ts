@@ -1,4 +1,4 @@
-/** Stores the state of each table as the offset of a source partition of its own, where the REST API shows and resets it. */
+/** Stores each table's state as the offset of a separate source partition, so that the REST API can show and reset it. */
 import type { PlaceOffset, SourceContext, SourcePosition } from '@ottla/connect'
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
 

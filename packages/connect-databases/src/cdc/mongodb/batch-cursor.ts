@@ -1,4 +1,5 @@
 import type { AbstractCursor } from 'mongodb'
+import { readAhead } from '../read-ahead.ts'
 
 export interface Batch {
   readonly documents: Buffer[]
@@ -10,18 +11,13 @@ export interface Batch {
 /** Reads a cursor in batches of raw documents. The server prepares the next batch while the worker handles one. */
 export class BatchCursor {
   readonly #cursor: AbstractCursor<Buffer>
-  #next: Promise<Batch> | undefined
+  readonly read = readAhead(
+    () => this.#fetch(),
+    ({ isLast }) => isLast,
+  )
 
   constructor(cursor: AbstractCursor<Buffer>) {
     this.#cursor = cursor
-  }
-
-  async read(): Promise<Batch> {
-    const batch = await (this.#next ?? this.#fetch())
-    this.#next = batch.isLast ? undefined : this.#fetch()
-    // The task may stop before it awaits the result. A failure still reaches the next `read`.
-    this.#next?.catch(() => undefined)
-    return batch
   }
 
   close(): Promise<void> {

@@ -5,6 +5,7 @@ import { doubleQuoted } from '../../sql/standard-sql.ts'
 import type { CopyState } from '../copy/copy-states.ts'
 import { type CopySource, TableBusy, type TableCopies, type TableRead } from '../copy/table-copies.ts'
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
+import { readAhead } from '../read-ahead.ts'
 import { findBlockedWrites } from './blocked-writes.ts'
 import { parseLsn, type Relation } from './pgoutput.ts'
 import { capturedTables, captureFilter, type PublishedTable, quotedTable } from './publication.ts'
@@ -212,19 +213,10 @@ export class CopiedTables implements CopySource<string, ReadMark> {
       mark,
       isLogged: isLoggable(shape),
       rowsEstimate,
-      next: readAhead(() => client.rows(fetch)),
+      next: readAhead(
+        () => client.rows(fetch),
+        (rows) => rows.length === 0,
+      ),
     }
-  }
-}
-
-/** Lets the server send the next rows while the worker handles the previous ones. */
-function readAhead<Row>(fetch: () => Promise<Row[]>): () => Promise<Row[]> {
-  let next: Promise<Row[]> | undefined
-  return async () => {
-    const rows = await (next ?? fetch())
-    next = rows.length === 0 ? undefined : fetch()
-    // The task may stop before it awaits the result. A failure still reaches the next call.
-    next?.catch(() => undefined)
-    return rows
   }
 }
