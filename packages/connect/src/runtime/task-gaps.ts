@@ -9,8 +9,7 @@ import {
   gapKinds,
   gapSections,
 } from '@ottla/platform/gaps'
-import { parseConfig } from '../config/config-def.ts'
-import { taskSettings } from '../settings/worker-settings.ts'
+import { parseTaskSettings } from '../settings/worker-settings.ts'
 import { redact } from './redaction.ts'
 import type { TaskLaunch } from './task.ts'
 
@@ -41,7 +40,7 @@ export function stopError(message: string, hasOwnSetting = false): ConnectError 
 }
 
 export function policyOf(worker: object, connector: object): GapPolicy {
-  return parseConfig(taskSettings, { ...worker, ...connector })['task.on.gap'].toLowerCase() as GapPolicy
+  return parseTaskSettings(worker, connector)['task.on.gap'].toLowerCase() as GapPolicy
 }
 
 type Scope = Pick<TaskLaunch, 'spec' | 'host'> & { readonly clock: Clock; fail(error: unknown): void }

@@ -4,7 +4,7 @@ import { RetriableError } from '@ottla/connect-data'
 import { AssertionError, type Clock, endsWithin, type Logger, type Platform } from '@ottla/platform'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import type { TaskContext } from '../define/connector.ts'
-import { taskSettings, type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
+import { parseTaskSettings, type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
 import type { NoteChanges, NoteKind } from '../storage/connector-notes.ts'
 import { NEVER_GIVE_UP } from '../storage/topic-log.ts'
 import type { ClientLease, ClientRole, Clients } from './clients.ts'
@@ -54,7 +54,7 @@ export class TaskScope {
     this.clock = platform.clock
     this.clients = clients
     const config = parseConfig(workerSettings, spec.worker)
-    const intervalMs = parseConfig(taskSettings, { ...spec.worker, ...spec.connector })['task.commit.interval.ms']
+    const intervalMs = parseTaskSettings(spec.worker, spec.connector)['task.commit.interval.ms']
     this.config = intervalMs === null ? config : { ...config, 'offset.flush.interval.ms': intervalMs }
     this.signal = this.#stopping.signal
     this.gaps = new TaskGaps(this)

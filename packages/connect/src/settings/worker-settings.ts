@@ -1,5 +1,5 @@
 import { atLeast, oneOf } from '../config/checks.ts'
-import type { ConfigOf } from '../config/config-def.ts'
+import { type ConfigOf, parseConfig } from '../config/config-def.ts'
 import { optional } from './setting.ts'
 
 /** Worker settings that a connector can override for its own tasks. */
@@ -37,6 +37,11 @@ export const taskSettings = {
     'Whether a task continues at a gap, or fails until somebody acknowledges the gap. The worker keeps the gap in both cases.',
     oneOf('continue', 'stop'),
   ),
+}
+
+/** Returns the settings of a connector's tasks. The connector's values override the worker's. */
+export function parseTaskSettings(worker: object, connector: object): ConfigOf<typeof taskSettings> {
+  return parseConfig(taskSettings, { ...worker, ...connector })
 }
 
 /** Returns the short name of an override policy, such as `All`, or undefined if the policy is unknown. */

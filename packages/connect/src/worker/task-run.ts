@@ -1,14 +1,13 @@
 import { ConfigError, ConnectError } from '@ottla/connect-data'
 import { messageOf } from '@ottla/platform'
 import type { Gap } from '@ottla/platform/gaps'
-import { parseConfig } from '../config/config-def.ts'
 import { launchInThread } from '../node/thread-task.ts'
 import { launchTask } from '../runtime/launch-task.ts'
 import { traceOf } from '../runtime/redaction.ts'
 import type { TaskHandle, TaskHost, TaskLaunch, TaskSpec } from '../runtime/task.ts'
 import { TaskCounters, taskCalls } from '../runtime/task-counters.ts'
 import { policyOf, stopError } from '../runtime/task-gaps.ts'
-import { taskSettings } from '../settings/worker-settings.ts'
+import { parseTaskSettings } from '../settings/worker-settings.ts'
 import type { ConnectorOffsets } from '../storage/connector-offsets.ts'
 import { parseJob } from '../storage/job.ts'
 import { WORKER_NOTES } from '../storage/offset-store.ts'
@@ -182,7 +181,7 @@ export class TaskRun extends JobRun {
 
   #launch(launch: TaskLaunch): TaskHandle {
     const { parts } = this.options
-    const isolation = parseConfig(taskSettings, { ...launch.spec.worker, ...launch.spec.connector })
+    const isolation = parseTaskSettings(launch.spec.worker, launch.spec.connector)
     if (isolation['task.isolation'].toLowerCase() === 'none') return launchTask(launch, parts)
     if (parts.taskModule === undefined)
       throw new ConfigError('task.isolation is thread, but this worker was started without a taskModule')

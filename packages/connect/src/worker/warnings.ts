@@ -2,12 +2,11 @@
 import { messageOf, shorten } from '@ottla/platform'
 import { formatGap, type GapCode } from '@ottla/platform/gaps'
 import { checkChangeSupport } from '../changes/change-support.ts'
-import { parseConfig } from '../config/config-def.ts'
 import type { SettingWarning } from '../define/connector.ts'
 import { describePipeline } from '../runtime/pipeline-steps.ts'
 import { redact } from '../runtime/redaction.ts'
 import { policyOf } from '../runtime/task-gaps.ts'
-import { taskSettings } from '../settings/worker-settings.ts'
+import { parseTaskSettings } from '../settings/worker-settings.ts'
 import { checkSinkPipeline, checkSourcePipeline } from './pipeline-check.ts'
 import type { Resolved } from './secrets.ts'
 import { callConnector, type WorkerBase } from './worker-parts.ts'
@@ -54,7 +53,7 @@ export function errorOfWarning(
   { message, code, subject }: ValidationWarning,
 ): string | undefined {
   if (code === undefined || policyOf(worker, connector) !== 'stop') return undefined
-  const accepted = parseConfig(taskSettings, { ...worker, ...connector })['validation.accepted.gaps']
+  const accepted = parseTaskSettings(worker, connector)['validation.accepted.gaps']
   if (accepted.includes(code) || accepted.includes(`${code}:${subject}`)) return undefined
   return `${message}. This is an error because task.on.gap is stop. To accept it, add ${code} to validation.accepted.gaps`
 }
