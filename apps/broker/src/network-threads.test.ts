@@ -98,7 +98,9 @@ describe.runIf(process.platform === 'linux')('network threads, which need Linux,
           socket.write([framed(frame)])
           framing.pool.give(frame.fill(0))
         }
-        if (!frames.isInsideFrame) socket.expectBulk?.()
+        peer.onRead?.(received)
+        if (peer.isSmall) socket.endBulk()
+        else if (!frames.isInsideFrame) socket.expectBulk?.()
       }
       const onSecured = (der) => Object.assign(peer, { subject: der && new X509Certificate(der).subject })
       socket.setHandlers({
@@ -213,6 +215,54 @@ describe.runIf(process.platform === 'linux')('network threads, which need Linux,
       if (isEncrypted)
         await expect(network.connect({ ...options, tls: {} })).rejects.toMatchObject({ kind: 'untrusted' })
     })
+  })
+
+  it('hand a connection without TLS back and forth between frames, also while it is paused', async () => {
+    const { connect, peers, network } = await start(false)
+    const client = await connect()
+    const [peer] = peers
+    const random = new SeededRandom(3)
+    let moveCount = 0
+    peer.onRead = (received) => {
+      const isOnThread = !ArrayBuffer.isView(received)
+      if (isOnThread !== peer.isSmall) moveCount += 1
+      peer.isSmall = isOnThread
+      if (!isOnThread || !random.chance(0.3)) return
+      peer.socket.pause()
+      setImmediate(() => peer.socket.resume())
+    }
+    const received = []
+    const sent = []
+    client
+      .setNoDelay()
+      .on('data', (bytes) => received.push(bytes))
+      .resume()
+    while (moveCount < 60) {
+      const frame = framed(Buffer.alloc(2 * random.integer(2 ** random.integer(18)), random.bytes(251)))
+      const cut = random.integer(frame.length)
+      sent.push(frame)
+      for (const part of [frame.subarray(0, cut), frame.subarray(cut)]) {
+        await new Promise((resolve) => client.write(part, () => setImmediate(resolve)))
+      }
+    }
+    await once(client.end(), 'close')
+    expect(Buffer.concat(received).equals(Buffer.concat(sent))).toBe(true)
+    await until(() => expect(peer.onClose.mock.calls).toEqual([[undefined]]))
+    await until(() => expect(network.threads.filter(({ socketCount }) => socketCount > 0)).toEqual([]))
+  })
+
+  it('keep a connection that has returned when its thread dies, and close one that was returning', async () => {
+    const { connect, peers, network } = await start(false)
+    const [returned, returning] = [await connect(), await connect()]
+    for (const peer of peers) peer.isSmall = true
+    while (network.threads[0].socketCount > 0) await echo(returned)
+    await echo(returning)
+    returning.write(framed(Buffer.alloc(FATAL_BYTES)))
+    await once(returning.resume(), 'close')
+    await network.close()
+    await echo(returned)
+    await until(() => expect(peers.map(({ onClose }) => onClose.mock.calls)).toMatchObject([[], [[{ kind: 'reset' }]]]))
+    returned.destroy()
   })
 
   it('send lent and copied chunks in order, and read none after its flush or the close', async () => {

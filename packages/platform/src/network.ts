@@ -121,6 +121,11 @@ export interface Socket {
    * Call it from `onFrames`, or from `onData` if no frame is partly received.
    */
   expectBulk?(): void
+  /**
+   * Takes back `expectBulk`. After a later frame, `onData` gets the bytes again. A socket that cannot change its thread,
+   * as with TLS, lacks this method.
+   */
+  endBulk?(): void
   /** Stops reading until `resume`, so that TCP flow control slows the peer down. */
   pause(): void
   resume(): void

@@ -16,7 +16,12 @@ import type { Rights } from '../security/rights.ts'
 import type { RequestContext } from '../server/context.ts'
 import { CloseConnection, defineHandler, NO_RESPONSE } from '../server/handler.ts'
 import { LeaderHints } from './partitions/current-leader.ts'
-import { isTransactional, rejectionOfFirstBatch, rejectionOfRecords } from './partitions/produced-records.ts'
+import {
+  isCompressed,
+  isTransactional,
+  rejectionOfFirstBatch,
+  rejectionOfRecords,
+} from './partitions/produced-records.ts'
 import { checkSchemas } from './partitions/produced-schemas.ts'
 import { admitTransaction, reportEndedTransaction } from './partitions/produced-transaction.ts'
 import type { RequestedPartition } from './partitions/requested-partition.ts'
@@ -72,6 +77,7 @@ function partitionsOf(request: ProduceRequest, context: RequestContext): Request
     const topic = typeof found === 'string' ? undefined : found
     const topicError = typeof found === 'string' ? found : undefined
     for (const { index, records } of partitionData) {
+      if (records !== null && isCompressed(records)) context.compressedBytes += records.length
       const precheck = context.prechecks?.[position]
       requested[position++] = {
         name: topic?.name ?? name,

@@ -5,6 +5,7 @@ import type { BrokerServices } from '../access/broker-services.ts'
 import { ANONYMOUS, type Authenticator, type ListenerSecurity } from './authenticator.ts'
 import { foreignProtocolOf } from './foreign-protocol.ts'
 import { Outgoing } from './outgoing.ts'
+import { ReadBalance } from './read-balance.ts'
 import { Request, type RequestOwner } from './request.ts'
 import type { MemoryUser, RequestMemory } from './request-memory.ts'
 import type { ResponseHolder, ResponseMemory } from './response-memory.ts'
@@ -65,9 +66,11 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
   readonly #assembler: FrameReceiver
   readonly #outgoing: Outgoing
   readonly #authenticator: Authenticator | undefined
+  /** Exists if the socket can move to a network thread and back. */
+  readonly #readBalance: ReadBalance | undefined
   #state: 'open' | 'draining' | 'ending' | 'closed' = 'open'
   #isFirstFrame = true
-  #isBulk = false
+  #hasLargeRequests = false
   #isBroker = false
   #isPaused = false
   #isHeld = false
@@ -105,6 +108,7 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
       onSent: (sizeBytes) => this.#onSent(sizeBytes),
       onBroken: (error) => this.close(`the rest of a response cannot be read: ${error.message}`),
     })
+    this.#readBalance = options.socket.endBulk && new ReadBalance()
     this.securityProtocol = options.security?.protocol ?? 'PLAINTEXT'
     this.#authenticator = options.security?.authenticatorFor(this)
     options.socket.setHandlers({
@@ -256,6 +260,7 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
 
   onAnswered(request: Request): void {
     this.#startedBytes -= request.sizeBytes
+    this.#readBalance?.add(request.sizeBytes, request.compressedBytes)
     const isSent = this.#sendAtOnce(request)
     if (!isSent && request.heldBytes > 0 && this.#state !== 'closed' && !this.#isEvicted) {
       this.#environment.responses.take(this, request.heldBytes, request.heldRecordBytes)
@@ -288,8 +293,7 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
         wholeBytes += frame.length
         this.#waiting.push(frame)
         this.#notes.push(assembler.notes)
-        if (frame.length >= (chunk instanceof Uint8Array ? MOVED_REQUEST_BYTES : BULK_REQUEST_BYTES))
-          this.#isBulk = true
+        if (frame.length >= LARGE_REQUEST_BYTES) this.#hasLargeRequests = true
       }
     } catch (error) {
       if (!(error instanceof FrameLengthError)) throw error
@@ -305,12 +309,9 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
       // Stop reading after an invalid frame, but do not close yet: the valid requests before it still get their
       // responses.
       this.#stopReading()
-    } else if (
-      this.#isBulk &&
-      !this.#authenticator?.isPending &&
-      !(assembler.isInsideFrame && chunk instanceof Uint8Array)
-    ) {
-      this.#socket.expectBulk?.()
+    } else if (this.#hasLargeRequests && !this.#authenticator?.isPending) {
+      if (this.#readBalance?.favorsThread === false) this.#socket.endBulk?.()
+      else if (!(assembler.isInsideFrame && chunk instanceof Uint8Array)) this.#socket.expectBulk?.()
     }
     this.#pump()
   }
@@ -534,9 +535,7 @@ const STARTED_BYTES_MAX = 16 * 1024 * 1024
 const WAITING_COUNT_MAX = 64
 const WAITING_BYTES_MAX = 1024 * 1024
 /** A request of this size shows that a connection carries enough records for a network thread. */
-const BULK_REQUEST_BYTES = 8 * 1024
-/** The same for a connection that is still on the main thread, where smaller requests cost less than the hop. */
-const MOVED_REQUEST_BYTES = 32 * 1024
+const LARGE_REQUEST_BYTES = 8 * 1024
 /** The unsent bytes above which the connection starts no further request. */
 const UNSENT_BYTES_MAX = 1024 * 1024
 /**

@@ -29,6 +29,8 @@ export interface RequestContext extends NodeContext {
   placeholderFor(range: FileRange): Uint8Array
   /** If a network thread has read a Produce request, its result for each partition, in the order of the request. */
   readonly prechecks?: readonly (Precheck | undefined)[] | undefined
+  /** The size of the request's compressed batches. Produce reports it, because a network thread could check them. */
+  compressedBytes: number
 }
 
 /** The context of a handler that can also run on a controller-only node. */

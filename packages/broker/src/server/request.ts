@@ -45,6 +45,7 @@ export class Request implements RequestContext {
   /** The frame, if it could not be decoded. Nothing references it then, so its memory can be reused. */
   unread: Uint8Array | undefined
   prechecks: RequestContext['prechecks']
+  compressedBytes = 0
   /** If set, the router responds with this error and does not run the handler. */
   rejection: KafkaError | undefined
   audit: { onTopicsCreated(request: Request, body: unknown, response: unknown): void } | undefined

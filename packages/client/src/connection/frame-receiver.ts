@@ -76,6 +76,7 @@ export class FrameReceiver {
       this.#received = chunk
       this.#position = 0
     } else if (this.#room === undefined) {
+      this.#received = undefined
       this.#chunk = chunk
       this.#position = 0
     } else {

@@ -49,6 +49,11 @@ export function rejectionOfFirstBatch(records: Uint8Array): ErrorName | undefine
   return isInvalidHeader(sizeBytes, magic) ? 'CORRUPT_MESSAGE' : undefined
 }
 
+/** Whether the first batch names a codec. */
+export function isCompressed(records: Uint8Array): boolean {
+  return records.length >= ATTRIBUTES_END && new BatchView(records).compression !== 'none'
+}
+
 /** Whether the first batch has the transactional flag. */
 export function isTransactional(records: Uint8Array): boolean {
   return records.length >= ATTRIBUTES_END && new BatchView(records).isTransactional

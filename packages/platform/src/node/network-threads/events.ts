@@ -10,7 +10,7 @@ export type Command =
   | [kind: 'connect', id: number, frameBytesMax: number, options: ConnectOptions]
   | [kind: 'write', id: number, parts: (Payload | Loan)[]]
   | [kind: 'credit', id: number, sizeBytes: number]
-  | [kind: 'bulk' | 'pause' | 'resume' | 'end' | 'destroy', id: number]
+  | [kind: 'bulk' | 'release' | 'pause' | 'resume' | 'end' | 'destroy', id: number]
 
 /** Cells of shared memory, which only the network thread writes. */
 export interface SharedState {

@@ -69,7 +69,7 @@ export class NetworkThread {
     addresses: Pick<Socket, 'remote' | 'local'>,
     frameBytesMax: number,
     tlsListenerId?: number,
-  ): Socket {
+  ): ThreadSocket {
     const id = ++this.#lastId
     const socket = new ThreadSocket(id, this.#channel, this.#shared, addresses)
     this.#sockets.set(id, { socket, descriptor })

@@ -140,6 +140,7 @@ class ServedSocket {
   #isPaused = false
   #isStopped = false
   #isEnding = false
+  #isReleased = false
 
   constructor(id: number, socket: Socket, frameBytesMax: number, around: Surroundings) {
     const { protocol, channel, scratch, pool, onClosed } = around
@@ -178,6 +179,10 @@ class ServedSocket {
     this.#inspect = inspect
     this.#windowBytes = BULK_WINDOW_BYTES
     this.#updateReading()
+  }
+
+  release(): void {
+    this.#isReleased = true
   }
 
   pause(): void {
@@ -227,6 +232,8 @@ class ServedSocket {
       this.#invalidLength = this.#around.protocol.invalidLengthOf(error)
     }
     this.#report(costBytes, this.#unfinished === undefined)
+    // The frames are reported before the close, and all later bytes are still in the kernel.
+    if (this.#isReleased && splitter.heldBytes === 0 && this.#invalidLength === undefined) this.destroy()
   }
 
   /** Reports the bytes that were read, and the frames that one slice of inspection finishes. */

@@ -2,19 +2,22 @@ import type { Duplex } from 'node:stream'
 import { assert } from '../../assert.ts'
 import type { NetworkError, Socket, SocketHandlers } from '../../network.ts'
 import { NodeSocket } from '../network/socket.ts'
+import type { ThreadSocket } from './thread-socket.ts'
 
-type StartReader = (descriptor: number, socket: Socket) => Socket | undefined
+type StartReader = (descriptor: number, socket: Socket) => ThreadSocket | undefined
 
 /**
  * A connection without TLS. It stays on the main thread while its requests are small, because a hop to another thread
- * would cost more than they do. After `expectBulk`, a network thread reads it. Writes remain here, and keep `sendfile`.
+ * would cost more than they do. From `expectBulk` to `endBulk`, a network thread reads it. Writes remain here, and keep
+ * `sendfile`.
  */
 export class SplitSocket extends NodeSocket {
   readonly #startReader: StartReader
   #handlers: SocketHandlers | undefined
-  #reader: Socket | undefined
+  #reader: ThreadSocket | undefined
   #readError: NetworkError | undefined
   #isPaused = false
+  #isReturning = false
 
   constructor(stream: Duplex, startReader: StartReader) {
     super(stream)
@@ -48,9 +51,22 @@ export class SplitSocket extends NodeSocket {
       onClose: (error) => {
         this.#readError = error
         if (error !== undefined) this.destroy()
+        else if (this.#isReturning) this.#takeBack()
       },
     })
-    this.#reader.expectBulk?.()
+    this.#reader.expectBulk()
+  }
+
+  endBulk(): void {
+    if (this.#reader === undefined || this.#isReturning) return
+    this.#isReturning = true
+    this.#reader.release()
+  }
+
+  #takeBack(): void {
+    this.#reader = undefined
+    this.#isReturning = false
+    if (!this.#isPaused) super.resume()
   }
 
   override pause(): void {

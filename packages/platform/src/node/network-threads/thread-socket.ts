@@ -81,6 +81,11 @@ export class ThreadSocket implements Socket {
     this.#channel.send(['bulk', this.#id])
   }
 
+  /** Asks the thread to close its descriptor between two frames, so that the holder of another one can read on. */
+  release(): void {
+    if (this.#state === 'open') this.#channel.send(['release', this.#id])
+  }
+
   pause(): void {
     if (this.#state === 'open') this.#channel.send(['pause', this.#id])
   }

@@ -9,6 +9,7 @@ import { socketCalls } from '../network/socket-calls.ts'
 import type { TaskScript } from '../workers.ts'
 import { NetworkThread } from './network-thread.ts'
 import { SplitSocket } from './split-socket.ts'
+import type { ThreadSocket } from './thread-socket.ts'
 
 export interface ThreadedNetworkOptions {
   readonly logger: Logger
@@ -81,7 +82,7 @@ export class ThreadedNetwork extends NodeNetwork {
   }
 
   /** Gives a thread a descriptor of its own for a socket. Returns `undefined` if the main thread must serve it. */
-  #handOver(descriptor: number, socket: Socket, framing: Framing, listener: ListenOptions): Socket | undefined {
+  #handOver(descriptor: number, socket: Socket, framing: Framing, listener: ListenOptions): ThreadSocket | undefined {
     const calls = socketCalls()
     const thread = calls && this.#chooseThread(framing)
     const copy = thread && calls?.duplicate(descriptor)
