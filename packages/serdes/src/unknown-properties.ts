@@ -14,6 +14,17 @@ export class PropertyWatch {
     this.#rejects = policy === 'reject'
   }
 
+  /** Runs an encoding whose result may be discarded, so it must not use up the warning. It is still rejected. */
+  withoutWarning<T>(encode: () => T): T {
+    const { isActive } = this
+    this.isActive = this.#rejects
+    try {
+      return encode()
+    } finally {
+      this.isActive = isActive
+    }
+  }
+
   /** Reports a property that the type has no field for. */
   report(typeName: string, name: string, value: unknown): void {
     if (!this.isActive || value === undefined || typeof value === 'function') return

@@ -55,7 +55,7 @@ class AvroFormat implements Format {
    */
   readonly #ruleForm: ValueForm
   readonly #output = new AvroOutput()
-  readonly #watch: PropertyWatch
+  readonly watch: PropertyWatch
   readonly #given: GivenSchema | undefined
   readonly #givenType: (() => Promise<AvroType>) | undefined
 
@@ -63,7 +63,7 @@ class AvroFormat implements Format {
     const { registry, longs = 'number', logicalTypes = false } = options
     if (longs !== 'number' && longs !== 'bigint') throw new TypeError(`longs is ${longs}; use 'number' or 'bigint'`)
     this.#registry = registry
-    this.#watch = new PropertyWatch(options.unknownProperties)
+    this.watch = new PropertyWatch(options.unknownProperties)
     this.#form = { longs, logicalTypes }
     this.#ruleForm = { longs }
     const text = givenText(options, 'AVRO')
@@ -97,7 +97,7 @@ class AvroFormat implements Format {
   }
 
   #encoder(type: AvroType, form: ValueForm): Encoder {
-    const encode = compileAvroEncoder(type, form, this.#output, this.#watch)
+    const encode = compileAvroEncoder(type, form, this.#output, this.watch)
     const encoder: Encoder = {
       path: NO_PATH,
       encode:
@@ -109,7 +109,7 @@ class AvroFormat implements Format {
     if (!form.logicalTypes) return encoder
     const forRules = cached(() => ({
       encoder: this.#encoder(type, this.#ruleForm),
-      convert: converter({ type, form }, { type, form: this.#ruleForm }, this.#watch),
+      convert: converter({ type, form }, { type, form: this.#ruleForm }, this.watch),
     }))
     return { ...encoder, forRules }
   }

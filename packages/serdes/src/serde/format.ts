@@ -1,4 +1,5 @@
 import type { DescMessage } from '@bufbuild/protobuf'
+import type { PropertyWatch } from '../unknown-properties.ts'
 import type { MessagePath } from './message-path.ts'
 import type { PrefixedWriter } from './prefix.ts'
 import type { SchemaText } from './registry-client.ts'
@@ -10,6 +11,8 @@ export interface Format {
   readonly hasPath: boolean
   /** True if the values belong to an application, which may change them while the serde waits. */
   readonly needsCopies?: boolean
+  /** Set if the encoders drop the properties that a schema lacks. */
+  readonly watch?: PropertyWatch
   /** Returns the message name of a value if the serde writes several types, and otherwise an empty string. */
   typeNameOf(value: unknown): string
   /**

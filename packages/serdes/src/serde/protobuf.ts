@@ -59,13 +59,13 @@ class ProtobufFormat implements Format {
   readonly #options: ProtobufOptions
   readonly #generated: ReadonlyMap<string, DescMessage>
   readonly #text: SchemaText | undefined
-  readonly #watch: PropertyWatch
+  readonly watch: PropertyWatch
   #file: Promise<DescFile> | undefined
 
   constructor(options: ProtobufOptions) {
     const { schema, references = [] } = options
     this.#options = options
-    this.#watch = new PropertyWatch(options.unknownProperties)
+    this.watch = new PropertyWatch(options.unknownProperties)
     this.#text = typeof schema === 'string' ? { schema, schemaType: 'PROTOBUF', references } : undefined
     const generated = schema === undefined || typeof schema === 'string' ? [] : [schema].flat()
     this.#generated = new Map((generated as DescMessage[]).map((message) => [message.typeName, message]))
@@ -91,7 +91,7 @@ class ProtobufFormat implements Format {
       importSubjects === 'Default' ? name : name.replace(/\.proto$/, '').replaceAll('/', '.')
     return {
       recordName: async () => message.typeName,
-      encoder: async () => (await types()).encoderOf(message, message, this.#watch),
+      encoder: async () => (await types()).encoderOf(message, message, this.watch),
       text: async () => (await types()).textOfFile(message.file, { registry, autoRegister, subjectOf }),
     }
   }
@@ -101,7 +101,7 @@ class ProtobufFormat implements Format {
     const given = this.#generated.size === 0 ? undefined : this.#generatedNamed(typeName)
     const name = given?.typeName ?? (typeName || this.#options.message)
     const registered = messageNamed(await compileProtobuf(schema, this.#options.registry), name)
-    return encoderOf(given ?? registered, registered, this.#watch)
+    return encoderOf(given ?? registered, registered, this.watch)
   }
 
   async decoder(schema: SchemaText, path: MessagePath, target?: ReadTarget): Promise<Decoder> {
@@ -123,7 +123,7 @@ class ProtobufFormat implements Format {
     }
     return {
       recordName: async () => (await message()).typeName,
-      encoder: async () => (await types()).encoderOf(await message(), await message(), this.#watch),
+      encoder: async () => (await types()).encoderOf(await message(), await message(), this.watch),
       text: async () => text,
     }
   }

@@ -1,3 +1,4 @@
+import type { PropertyWatch } from '../unknown-properties.ts'
 import type { Decoder, Encoder } from './format.ts'
 import { type PrefixedWriter, prefixOf } from './prefix.ts'
 
@@ -18,6 +19,11 @@ export class ReadVersions {
   preferredId: number | undefined
   /** By schema id and record name, because a Protobuf schema can have several messages. */
   readonly #read = new Map<number, Map<string | undefined, { readonly decoder: Decoder; version?: Version }>>()
+  readonly #watch: PropertyWatch | undefined
+
+  constructor(watch: PropertyWatch | undefined) {
+    this.#watch = watch
+  }
 
   add(id: number, decoder: Decoder): void {
     if (!this.#read.has(id) && this.#read.size < VERSIONS_MAX) this.#read.set(id, new Map())
@@ -28,6 +34,14 @@ export class ReadVersions {
   /** Encodes a value with the version that loses least. Returns undefined if none accepts it, or there is no choice. */
   encode(value: unknown, preferred: Version, decoder: Decoder, output: PrefixedWriter): Uint8Array | undefined {
     if (this.#read.size === Number(this.#read.has(preferred.id))) return undefined
+    const choose = () => this.#choose(value, preferred, decoder, output)
+    if (!this.#watch?.isActive) return choose().bytes
+    const { bytes, lossCount, version } = this.#watch.withoutWarning(choose)
+    // Only a property that even the best version drops deserves the warning.
+    return bytes === undefined || lossCount === 0 ? bytes : version.encoder.encode(value, output, version.prefix)
+  }
+
+  #choose(value: unknown, preferred: Version, decoder: Decoder, output: PrefixedWriter) {
     let best = tryVersion(value, preferred, decoder, output)
     for (const [id, types] of this.#read) {
       if (best.lossCount === 0) break
@@ -40,17 +54,18 @@ export class ReadVersions {
       const other = tryVersion(value, read.version, read.decoder, output)
       if (other.lossCount < best.lossCount) best = other
     }
-    return best.bytes
+    return best
   }
 }
 
-function tryVersion(value: unknown, { encoder, prefix }: Version, decoder: Decoder, output: PrefixedWriter) {
+function tryVersion(value: unknown, version: Version, decoder: Decoder, output: PrefixedWriter) {
+  const { encoder, prefix } = version
   try {
     const bytes = encoder.encode(value, output, prefix)
-    return { bytes, lossCount: countLosses(decoder.decode(bytes, prefix.length), value) }
+    return { version, bytes, lossCount: countLosses(decoder.decode(bytes, prefix.length), value) }
   } catch {
     // If no version accepts the value, the serde encodes it again and reports that error.
-    return { bytes: undefined, lossCount: Number.POSITIVE_INFINITY }
+    return { version, bytes: undefined, lossCount: Number.POSITIVE_INFINITY }
   }
 }
 

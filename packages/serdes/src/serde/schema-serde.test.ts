@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import type { Serde } from '@ottla/client'
 import { listenLocally } from '@ottla/platform/testing'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { avro, jsonSchema, protobuf, RegistryClient } from './index.ts'
 
 const schemas: { readonly id: number; readonly schema: string; readonly subject: string | undefined }[] = []
@@ -105,7 +105,8 @@ describe('a Protobuf value', () => {
 
 it('does not replace an Avro record by the defaults of its fields', async () => {
   const address = record('shop.Address', { name: 'city', type: ['null', 'string'], default: null })
-  const serde = avro({ ...options, schema: record('Order', { name: 'to', type: ['null', 'string', address] }) })
+  const schema = record('Order', { name: 'to', type: ['null', 'string', address] })
+  const serde = avro({ ...options, schema, unknownProperties: 'ignore' })
   const to = { city: 'Oslo' }
   expect(await roundTrip(serde, { to: { 'shop.Address': to } })).toEqual({ to })
   expect(await roundTrip(serde, { to: { string: 'Oslo' } })).toEqual({ to: 'Oslo' })
@@ -121,6 +122,20 @@ describe('a serde without a schema keeps a newer field in an internal topic', ()
     await roundTrip(version(), { total: 1 }, 'sales', serde)
     const sale = await roundTrip(version({ name: 'shop', type: 'string' }), { total: 1, shop: 'web' }, 'sales', serde)
     expect(await roundTrip(serde, { ...sale, total: 0.1 }, 'sales')).toEqual({ total: Math.fround(0.1), shop: 'web' })
+  })
+
+  it('and warns only of a property that no version has', async () => {
+    const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+    onTestFinished(() => warn.mockRestore())
+    const version = (...names: string[]) =>
+      avro({ ...options, schema: record('Visit', ...names.map((name) => ({ name, type: 'string' }))) })
+    const serde = avro(options)
+    await roundTrip(version('page'), { page: 'a' }, 'visits', serde)
+    const visit = await roundTrip(version('page', 'user'), { page: 'a', user: 'ann' }, 'visits', serde)
+    expect(await roundTrip(serde, visit, 'visits')).toEqual(visit)
+    expect(warn).not.toHaveBeenCalled()
+    expect(await roundTrip(serde, { ...visit, city: 'Oslo' }, 'visits')).toEqual(visit)
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('Visit has no field city'), expect.anything()]])
   })
 
   it('for each message of a Protobuf schema', async () => {

@@ -258,7 +258,7 @@ export class SchemaSerde<T> implements Serde<T> {
       writers: new Lookups(options),
       internalWriters: new Lookups(options),
       readers: new Lookups(options),
-      versions: new ReadVersions(),
+      versions: new ReadVersions(this.#format.watch),
     }
   }
 
