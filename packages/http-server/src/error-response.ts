@@ -46,6 +46,8 @@ export function createErrorHandler({ errors = {}, clock, logger }: ErrorHandlerO
       logger.error({ method: request.method, url, error: thrown }, 'an HTTP request failed')
       error = new HttpError(500, "internal error; see the server's log")
     }
+    // Fastify sets this header when it rejects a body. HTTP/2 forbids it, and Node would print a warning.
+    if (reply.request.raw.httpVersionMajor === 2) reply.removeHeader('connection')
     const { raw: response } = reply.hijack()
     if (response.headersSent) {
       // The response has already started, so breaking the connection is the only way to tell the client that it is
