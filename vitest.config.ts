@@ -73,8 +73,12 @@ export default defineConfig({
     onConsoleLog: (line) => !line.startsWith('@ottla/client:'),
     tags: [...suites, LONG].map(({ name, description }) => ({ name, description })),
     server: { deps: { external: [/\/dist\/.*\.js$/] } },
-    // The tests of tools/mutate run vitest on changed sources, which must not be replaced by their compiled files.
-    env: { OTTLA_TEST_COMPILED: '' },
+    env: {
+      // The tests of tools/mutate run vitest on changed sources, which must not be replaced by their compiled files.
+      OTTLA_TEST_COMPILED: '',
+      // The apps' bundles set this too, because they contain a version of the SDK that supports Node 20.
+      AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED: 'true',
+    },
     execArgv: SHORT_RUN_NODE_FLAGS,
     setupFiles: ['tools/workspace/src/compare-bytes.ts'],
     pool: 'forks',

@@ -2,13 +2,15 @@ import { existsSync } from 'node:fs'
 import { parseBrokerConfig, singleNodeSettings } from '@ottla/broker'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import type { MetricRegistry } from '@ottla/platform'
+import { createLogger } from '@ottla/platform/node'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { BrokerMonitoring } from './broker-monitoring.ts'
 
 let disk: DiskBroker
 let monitoring: BrokerMonitoring
 beforeAll(async () => {
-  disk = await startDiskBroker()
+  // A scrape fails on purpose.
+  disk = await startDiskBroker({ logger: createLogger({ level: 'silent' }) })
   const { config } = parseBrokerConfig(new Map([...singleNodeSettings, ['metrics.listen', '127.0.0.1:0']]))
   monitoring = new BrokerMonitoring(config!, disk.platform, disk.platform.metrics as MetricRegistry)
   await monitoring.listen()

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { startDiskBroker } from '@ottla/broker/testing'
+import { type DiskBrokerOptions, startDiskBroker } from '@ottla/broker/testing'
 import { connect, type RecordToProduce, succeeded } from '@ottla/client'
 import { loadYaml } from '../output/lazy-yaml.ts'
 import { runOttla } from './run-ottla.ts'
@@ -9,10 +9,16 @@ import { runOttla } from './run-ottla.ts'
 /**
  * Starts a broker, a client and a temporary directory for command tests. `ottla` runs a command against that broker.
  */
-export async function startCommandFixture(settings: Readonly<Record<string, string>> = {}) {
+export async function startCommandFixture(
+  settings: Readonly<Record<string, string>> = {},
+  options: Pick<DiskBrokerOptions, 'logger'> = {},
+) {
   await loadYaml()
   const folder = mkdtempSync(join(tmpdir(), 'ottla-commands-'))
-  const broker = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0', ...settings } })
+  const broker = await startDiskBroker({
+    ...options,
+    settings: { 'group.initial.rebalance.delay.ms': '0', ...settings },
+  })
   const client = await connect({ bootstrapServers: broker.bootstrap })
   return {
     client,

@@ -1,7 +1,7 @@
 import { scryptSync } from 'node:crypto'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect } from '@ottla/client'
-import { HttpForwarder } from '@ottla/platform/node'
+import { createLogger, HttpForwarder } from '@ottla/platform/node'
 import { TestAuthority } from '@ottla/platform/testing'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { SchemaRegistryServer, type SchemaRegistryServerOptions } from '../server.ts'
@@ -93,7 +93,7 @@ it("forwards writes over TLS with the client's credentials", { tags: 'slow' }, a
 })
 
 it('reports that its topic was deleted, and still serves reads', async () => {
-  const registry = await start('deleted')
+  const registry = await start('deleted', { logger: createLogger({ level: 'silent' }) })
   expect((await ask(registry, 'POST', '/subjects/a/versions', fixed(1))).answer.id).toBe(1)
   await client.admin.topics.delete(['deleted'])
   const rejected = await ask(registry, 'POST', '/subjects/b/versions', fixed(2))

@@ -3,6 +3,7 @@ import { connect as connectHttp2 } from 'node:http2'
 import { text } from 'node:stream/consumers'
 import type { DiskBroker } from '@ottla/broker/testing'
 import { type Client, connect, succeeded } from '@ottla/client'
+import { createLogger } from '@ottla/platform/node'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import { PATIENCE, startSqlBroker, TestServer } from '../testing/test-server.ts'
@@ -13,7 +14,8 @@ let client: Client
 let sql: TestServer
 
 beforeAll(async () => {
-  broker = await startSqlBroker()
+  // A query fails on purpose.
+  broker = await startSqlBroker({ logger: createLogger({ level: 'silent' }) })
   client = await connect({ bootstrapServers: broker.bootstrap })
   sql = await TestServer.start(broker, {
     'ksql.logging.processing.topic.auto.create': 'true',

@@ -33,6 +33,7 @@ export async function runFirstTier(
       root,
       members: selection.members,
       rejectsSkips: options.rejectsSkips,
+      rejectsOutput: options.rejectsSkips,
       print: console.log,
     }),
     linted.length > 0 &&

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { workspaceFolder } from '@ottla/rig'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { formatSummary } from './results.ts'
 import { LONG, suites } from './suites.ts'
 import { runTests, type TestRun } from './test-runner.ts'
@@ -72,6 +72,23 @@ it('neither runs nor counts a long test in a short run', async () => {
   const run = { suites: ['sim'], omitsLong: true, rejectsSkips: true }
   expect(await summarize(files, run)).toEqual(['2 passed, 0 failed, 0 skipped'])
   expect((await summarize(files, { suites: ['sim'] })).at(-1)).toBe('2 passed, 2 failed, 0 skipped')
+})
+
+it('fails on a log line or a warning, unless Node announces a deprecation', async () => {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  onTestFinished(() => write.mockRestore())
+  const files = oneFile(`import { writeSync } from 'node:fs'
+    it('prints', () => {
+      writeSync(2, '{"level":"error"}\\n')
+      process.emitWarning('old', 'DeprecationWarning')
+      process.emitWarning('stray')
+      return new Promise(setImmediate)
+    })`)
+  expect(await summarize(files, { members, rejectsOutput: true })).toEqual([
+    'failed: a test printed: {"level":"error"}',
+    expect.stringMatching(/^failed: a test printed: .* Warning: stray$/),
+    '1 passed, 2 failed, 0 skipped',
+  ])
 })
 
 it('lists retries', async () => {

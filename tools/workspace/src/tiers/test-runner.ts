@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { relative, sep } from 'node:path'
+import { Writable } from 'node:stream'
 import { BaseSequencer, createVitest, type TestModule, type TestSpecification } from 'vitest/node'
 import { formatOutcome, Results } from './results.ts'
 import { findSuite, LONG, readTags, suites } from './suites.ts'
@@ -14,6 +15,8 @@ export interface TestRun {
   /** Leaves out the tests of these suites that have the tag `long`. */
   readonly omitsLong?: boolean
   readonly rejectsSkips: boolean
+  /** Fails the run if a test prints a log line or a process warning. */
+  readonly rejectsOutput?: boolean
   /** The reporters that print the details of failures. */
   readonly reporters?: readonly string[]
   readonly print: (line: string) => void
@@ -39,14 +42,24 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
       if (![...unfinished.values()].flat().includes(group)) run.print(formatOutcome(group, results.get(group)!))
     }
   }
-  const vitest = await createVitest('test', {
+  // Ottla's loggers write to the file descriptor, so only this process can see all that a worker prints.
+  let printed = ''
+  const stderr = new Writable({
+    write(chunk, _encoding, done) {
+      printed += chunk
+      process.stderr.write(chunk)
+      done()
+    },
+  })
+  const config = {
     root: run.root,
     watch: false,
     // One more than the cores, because tests also wait for sockets and other processes.
     maxWorkers: availableParallelism() + 1,
     reporters: [...(run.reporters ?? ['minimal']), { onTestModuleEnd }],
     sequence: { sequencer: InGivenOrder },
-  })
+  }
+  const vitest = await createVitest('test', config, {}, run.rejectsOutput ? { stderr } : {})
   try {
     await vitest.standalone()
     const specifications: [order: number, TestSpecification][] = []
@@ -74,11 +87,15 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
     for (const error of unhandledErrors) others.addFailure('an unhandled error', error as Error)
     for (const file of unfinished.keys()) others.failures.push(`${file}: did not finish`)
     for (const module of testModules) others.failures.push(...findLostTags(module))
+    for (const line of printed.match(STRAY_LINE) ?? []) others.addFailure('a test printed', { message: line })
     return others.failures.length > 0 ? results.set(OUTSIDE_TESTS, others) : results
   } finally {
     await vitest.close()
   }
 }
+
+/** Notices about deprecated and experimental features depend on the version of Node, so they are allowed. */
+const STRAY_LINE = /^(\{"level":|\(node:\d+\) (?!.*(Deprecation|Experimental)Warning)).*/gm
 
 const FIRST_TIER = `(${suites.map(({ name }) => `!${name}`).join(' && ')})`
 

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { succeeded } from '@ottla/client'
+import { createLogger } from '@ottla/platform/node'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { type CommandFixture, startCommandFixture } from '../../testing/command-fixture.ts'
 import { runOttla } from '../../testing/run-ottla.ts'
@@ -21,7 +22,8 @@ let kafka: CommandFixture
 let written: Awaited<ReturnType<CommandFixture['contents']>>
 
 beforeAll(async () => {
-  kafka = await startCommandFixture(settings)
+  // An object is corrupted on purpose.
+  kafka = await startCommandFixture(settings, { logger: createLogger({ level: 'silent' }) })
   const configs = {
     'remote.storage.enable': 'true',
     'internal.segment.bytes': '1000',
