@@ -1,7 +1,7 @@
 import { type Duplex, Readable, type Writable } from 'node:stream'
-import type { ConsumedRecord } from './consumer/consumed-record.ts'
 import type { Consumer } from './consumer/consumer.ts'
 import type { CountArrived } from './consumer/deprecated-stream-guesses.ts'
+import type { ConsumedRecord } from './consumer/records/consumed-record.ts'
 import { ClientError } from './errors.ts'
 import type { Producer } from './producer/producer.ts'
 import { RecordWriter } from './producer/record-writer.ts'

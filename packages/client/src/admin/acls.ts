@@ -2,11 +2,11 @@ import { KafkaError } from '@ottla/protocol'
 import { createAclsApi, deleteAclsApi, describeAclsApi } from '@ottla/protocol/messages'
 import { enforcesAddressRanges, isAddressRange } from '@ottla/security/acl'
 import type { Router } from '../routing.ts'
-import { askEach, atAny, atController } from './ask-each.ts'
 import { type Operation, operations } from './authorized-operations.ts'
 import { Codes, type WordOf } from './codes.ts'
 import { FeatureAdmin } from './features.ts'
-import { type Outcome, outcomesOf } from './outcome.ts'
+import { askEach, atAny, atController } from './requests/ask-each.ts'
+import { type Outcome, outcomesOf } from './results/outcome.ts'
 
 const resourceTypes = new Codes({
   topic: 2,

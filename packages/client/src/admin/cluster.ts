@@ -1,7 +1,7 @@
 import { describeClusterApi, unregisterBrokerApi, unregisterControllerApi } from '@ottla/protocol/messages'
 import type { Router } from '../routing.ts'
 import { type Operation, operationsIn } from './authorized-operations.ts'
-import { throwIfFailed } from './throw-if-failed.ts'
+import { throwIfFailed } from './results/throw-if-failed.ts'
 
 /** The result of `admin.cluster.describe`. */
 export interface ClusterDescription {

@@ -10,13 +10,13 @@ import { settingTime, settingTimeQuery } from '@ottla/protocol/records'
 import { ConnectionError } from '../connection/connection-error.ts'
 import { describeCode } from '../errors.ts'
 import type { Router } from '../routing.ts'
-import { askEach, type Place } from './ask-each.ts'
 import { Codes, type WordOf } from './codes.ts'
-import { indexBy } from './index-by.ts'
-import { type Outcome, outcomesOf } from './outcome.ts'
-import { throwIfFailed } from './throw-if-failed.ts'
+import { askEach, type Place } from './requests/ask-each.ts'
+import { readValidateOnly } from './requests/validate-only.ts'
+import { indexBy } from './results/index-by.ts'
+import { type Outcome, outcomesOf } from './results/outcome.ts'
+import { throwIfFailed } from './results/throw-if-failed.ts'
 import type { CheckOptions } from './topics.ts'
-import { readValidateOnly } from './validate-only.ts'
 
 /** The first ListConfigResources version that can list types other than client metrics. */
 const TYPES_FROM = 1

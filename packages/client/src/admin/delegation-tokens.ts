@@ -5,7 +5,7 @@ import {
   renewDelegationTokenApi,
 } from '@ottla/protocol/messages'
 import type { Router } from '../routing.ts'
-import { throwIfFailed } from './throw-if-failed.ts'
+import { throwIfFailed } from './results/throw-if-failed.ts'
 
 /** A principal with its type, such as `User:ann`. */
 export type Principal = `${string}:${string}`

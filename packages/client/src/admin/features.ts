@@ -1,7 +1,7 @@
 import { KafkaError } from '@ottla/protocol'
 import { apiVersionsApi, updateFeaturesApi } from '@ottla/protocol/messages'
 import type { Router } from '../routing.ts'
-import { readValidateOnly } from './validate-only.ts'
+import { readValidateOnly } from './requests/validate-only.ts'
 
 /** A feature's supported range on one broker, and its finalized level in the cluster. */
 export interface FeatureDescription {

@@ -4,11 +4,11 @@ import { tieringQuery, tieringReport, writeFailureReport } from '@ottla/protocol
 import { byTopic, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import { describeCode } from '../errors.ts'
 import type { Router } from '../routing.ts'
-import { askEach } from './ask-each.ts'
-import { type Outcome, outcomesOf } from './outcome.ts'
-import { byPartition, errorAt, nameOf } from './partition-results.ts'
-import { fetchBrokerIds } from './retry-outage.ts'
-import { throwIfFailed } from './throw-if-failed.ts'
+import { askEach } from './requests/ask-each.ts'
+import { fetchBrokerIds } from './requests/retry-outage.ts'
+import { type Outcome, outcomesOf } from './results/outcome.ts'
+import { byPartition, errorAt, nameOf } from './results/partition-results.ts'
+import { throwIfFailed } from './results/throw-if-failed.ts'
 
 /** A broker's log directory and the replicas in it. */
 export interface LogDirectory {

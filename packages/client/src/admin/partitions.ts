@@ -10,11 +10,11 @@ import type { Connection } from '../connection/connection.ts'
 import { byTopic, partitionKey, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import type { ReadOptions } from '../consumer/partition-reader.ts'
 import type { Router } from '../routing.ts'
-import { askEach, atController, atLeaders } from './ask-each.ts'
 import { Codes, type WordOf } from './codes.ts'
-import { inRounds } from './in-rounds.ts'
-import { type Outcome, outcomesOf, succeeded } from './outcome.ts'
-import { byPartition, errorAt, nameOf } from './partition-results.ts'
+import { askEach, atController, atLeaders } from './requests/ask-each.ts'
+import { inRounds } from './requests/in-rounds.ts'
+import { type Outcome, outcomesOf, succeeded } from './results/outcome.ts'
+import { byPartition, errorAt, nameOf } from './results/partition-results.ts'
 
 const places = new Codes({
   latest: -1,

@@ -6,7 +6,7 @@ import {
   removeRaftVoterApi,
 } from '@ottla/protocol/messages'
 import type { Router } from '../routing.ts'
-import { throwIfFailed } from './throw-if-failed.ts'
+import { throwIfFailed } from './results/throw-if-failed.ts'
 
 /** The result of `admin.quorum.describe`. */
 export interface QuorumDescription {

@@ -1,10 +1,10 @@
 import { KafkaError } from '@ottla/protocol'
 import { alterClientQuotasApi, describeClientQuotasApi } from '@ottla/protocol/messages'
 import type { Router } from '../routing.ts'
-import { askEach, atAny, atController } from './ask-each.ts'
-import { type Outcome, outcomesOf } from './outcome.ts'
+import { askEach, atAny, atController } from './requests/ask-each.ts'
+import { readValidateOnly } from './requests/validate-only.ts'
+import { type Outcome, outcomesOf } from './results/outcome.ts'
 import type { CheckOptions } from './topics.ts'
-import { readValidateOnly } from './validate-only.ts'
 
 /**
  * The entity that a quota applies to: a user, a client id, both, or an IP address. `null` selects the default quota of

@@ -2,12 +2,12 @@ import { alterUserScramCredentialsApi, describeUserScramCredentialsApi } from '@
 import { type ScramName, saltPassword } from '@ottla/security'
 import { describeCode } from '../errors.ts'
 import type { Router } from '../routing.ts'
-import { askEach, atAny, atController } from './ask-each.ts'
 import { Codes } from './codes.ts'
-import { inRounds } from './in-rounds.ts'
-import { indexBy } from './index-by.ts'
-import { type Outcome, outcomesOf } from './outcome.ts'
-import { throwIfFailed } from './throw-if-failed.ts'
+import { askEach, atAny, atController } from './requests/ask-each.ts'
+import { inRounds } from './requests/in-rounds.ts'
+import { indexBy } from './results/index-by.ts'
+import { type Outcome, outcomesOf } from './results/outcome.ts'
+import { throwIfFailed } from './results/throw-if-failed.ts'
 
 const mechanisms = new Codes<ScramName>({ 'SCRAM-SHA-256': 1, 'SCRAM-SHA-512': 2 })
 

@@ -3,9 +3,9 @@ import { type DescribeTopicPartitionsResponse, describeTopicPartitionsApi, metad
 import type { Connection } from '../connection/connection.ts'
 import { describeCode, describeError } from '../errors.ts'
 import type { Router } from '../routing.ts'
-import { askEach, atAny } from './ask-each.ts'
 import { type Operation, operationsIn } from './authorized-operations.ts'
-import { type Outcome, outcomesOf } from './outcome.ts'
+import { askEach, atAny } from './requests/ask-each.ts'
+import { type Outcome, outcomesOf } from './results/outcome.ts'
 
 /** A topic as `admin.topics.describe` returns it. */
 export interface TopicDescription {

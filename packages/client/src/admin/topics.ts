@@ -11,12 +11,12 @@ import { byTopic, partitionKey, type TopicPartition } from '../consumer/offsets/
 import { ClientError, describeCode } from '../errors.ts'
 import type { TopicMetadata } from '../metadata.ts'
 import type { Router } from '../routing.ts'
-import { askEach, atController, atLeaders, checkArray } from './ask-each.ts'
-import { indexBy } from './index-by.ts'
-import { type Outcome, outcomesOf } from './outcome.ts'
-import { retryOutage } from './retry-outage.ts'
+import { askEach, atController, atLeaders, checkArray } from './requests/ask-each.ts'
+import { retryOutage } from './requests/retry-outage.ts'
+import { readValidateOnly } from './requests/validate-only.ts'
+import { indexBy } from './results/index-by.ts'
+import { type Outcome, outcomesOf } from './results/outcome.ts'
 import { type DescribeTopicsOptions, describeTopics, type TopicDescription } from './topic-descriptions.ts'
-import { readValidateOnly } from './validate-only.ts'
 
 /** A topic to create. */
 export interface TopicToCreate {

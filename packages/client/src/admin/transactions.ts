@@ -10,10 +10,10 @@ import { coordinatorOf } from '../coordinator.ts'
 import { describeCode } from '../errors.ts'
 import { retryingAtLeader } from '../retry.ts'
 import type { Router } from '../routing.ts'
-import { askEach, atCoordinators } from './ask-each.ts'
-import { type Outcome, outcomesOf } from './outcome.ts'
-import { fetchBrokerIds, retryOutage } from './retry-outage.ts'
-import { throwIfFailed } from './throw-if-failed.ts'
+import { askEach, atCoordinators } from './requests/ask-each.ts'
+import { fetchBrokerIds, retryOutage } from './requests/retry-outage.ts'
+import { type Outcome, outcomesOf } from './results/outcome.ts'
+import { throwIfFailed } from './results/throw-if-failed.ts'
 
 /** A transactional id as `admin.transactions.list` returns it. */
 export interface ListedTransaction {

@@ -3,6 +3,7 @@ import { KafkaError } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
 import type { ConfigOf } from '../config/parse-settings.ts'
 import { ClientError } from '../errors.ts'
+import { RunningCallbacks } from './callbacks/running-callbacks.ts'
 import type { consumerSettings } from './consumer-settings.ts'
 import { AssignedPartition } from './fetch/assigned-partition.ts'
 import type { Fetcher } from './fetch/fetcher.ts'
@@ -13,7 +14,6 @@ import type { OffsetCommitter } from './offsets/offset-committer.ts'
 import type { PositionFinder } from './offsets/position-finder.ts'
 import { partitionKey, type TopicPartition } from './offsets/topic-partition.ts'
 import { type PauseOptions, Pauses } from './pauses.ts'
-import { RunningCallbacks } from './running-callbacks.ts'
 
 /** Callbacks for changes to a consumer's assignment. The rebalance waits for each returned promise. */
 export interface RebalanceHandlers {

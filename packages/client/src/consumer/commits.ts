@@ -13,7 +13,7 @@ import { findNextOffset, findOffsetByKey } from './offsets/next-offset.ts'
 import type { TopicPartition } from './offsets/topic-partition.ts'
 import type { ConsumerContext, Reading } from './reading.ts'
 import type { RecordWaiter } from './record-waiter.ts'
-import { TopicIdStamp } from './topic-id-stamp.ts'
+import { TopicIdStamp } from './records/topic-id-stamp.ts'
 
 /**
  * An offset to commit, which is the offset after the last processed record. A consumed record can be passed instead.

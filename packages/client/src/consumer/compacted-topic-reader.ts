@@ -5,9 +5,9 @@ import { ClientError, recoveryOf } from '../errors.ts'
 import { checkPositions } from '../position/check-positions.ts'
 import { identityOf } from '../position/position.ts'
 import { describeVerdict, gapOf, LostPositionError, type Verdict } from '../position/verdict.ts'
-import type { ConsumedRecord } from './consumed-record.ts'
 import type { Consumer } from './consumer.ts'
 import type { TopicPartition } from './offsets/topic-partition.ts'
+import type { ConsumedRecord } from './records/consumed-record.ts'
 
 export interface CompactedTopicReaderOptions {
   readonly topic: string

@@ -8,7 +8,7 @@ import type { RebalanceHandlers } from './assignment.ts'
 import { consumerSettings } from './consumer-settings.ts'
 import { warnOfIneffectiveSettings } from './ineffective-settings.ts'
 import type { OffsetResetText } from './offsets/offset-reset.ts'
-import type { UndecodableRecords } from './record-decoder.ts'
+import type { UndecodableRecords } from './records/record-decoder.ts'
 import type { TopicSelection } from './topics.ts'
 
 /**

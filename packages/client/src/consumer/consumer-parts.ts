@@ -9,7 +9,6 @@ import {
   parseConsumerOptions,
   parseUnmarkedMax,
 } from './consumer-options.ts'
-import type { SendRecord } from './failed-records.ts'
 import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import { Fetcher, fetcherSettings } from './fetch/fetcher.ts'
 import { RecordSource } from './fetch/record-source.ts'
@@ -22,6 +21,7 @@ import { StandaloneConsumer } from './group/standalone-consumer.ts'
 import { OffsetCommitter } from './offsets/offset-committer.ts'
 import { type OffsetReset, parseOffsetReset } from './offsets/offset-reset.ts'
 import { PositionFinder } from './offsets/position-finder.ts'
+import type { SendRecord } from './records/failed-records.ts'
 import { Subscription } from './subscription.ts'
 import { TopicDecoders } from './topic-decoders.ts'
 import { TopicLookup } from './topic-lookup.ts'

@@ -13,8 +13,8 @@ import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { expect, it, vi } from 'vitest'
 import { ConnectionError } from '../connection/connection-error.ts'
 import { play, t0 } from '../testing/consumer-scene.ts'
-import { failureHeaders } from './failed-records.ts'
 import { listOffsets } from './offsets/list-offsets.ts'
+import { failureHeaders } from './records/failed-records.ts'
 
 const rejection = (name) => ({ topics: [{ name: 't', partitions: [{ errorCode: errorCodes[name] }] }] })
 

@@ -4,8 +4,8 @@ import { heartbeatApi } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
 import { createReadStream } from '../node-streams.ts'
 import { play, t0 } from '../testing/consumer-scene.ts'
-import type { ConsumedRecord } from './consumed-record.ts'
 import type { Consumer } from './consumer.ts'
+import type { ConsumedRecord } from './records/consumed-record.ts'
 
 const values = [...'abcdef']
 const manual = { enableAutoCommit: false }

@@ -4,11 +4,11 @@
  * this module is not used.
  */
 import type { Logger } from '@ottla/platform'
+import { type CallSite, captureCallSites, identifyFunction } from './callbacks/own-caller.ts'
 import type { ConsumerParts } from './consumer-parts.ts'
 import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import type { Taken } from './fetch/record-source.ts'
 import type { TopicPartition } from './offsets/topic-partition.ts'
-import { type CallSite, captureCallSites, identifyFunction } from './own-caller.ts'
 import type { RecordWaiter } from './record-waiter.ts'
 
 /** How many records a failed stream is assumed to have buffered at most: twice as many as `createWriteStream` does. */

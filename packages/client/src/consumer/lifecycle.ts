@@ -1,6 +1,6 @@
 import { endsWithin, type Timer } from '@ottla/platform'
 import type { Cluster } from '../cluster.ts'
-import { type CloseWait, type ConsumerCloseOptions, SHORT_CLOSE_MS, STEP_CLOSE_MS } from './close-wait.ts'
+import { type CloseWait, type ConsumerCloseOptions, SHORT_CLOSE_MS, STEP_CLOSE_MS } from './callbacks/close-wait.ts'
 import type { ConsumerParts } from './consumer-parts.ts'
 import type { StreamGuesses } from './deprecated-stream-guesses.ts'
 import type { TopicPartition } from './offsets/topic-partition.ts'

@@ -6,7 +6,7 @@ import type { ConsumerParts } from './consumer-parts.ts'
 import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import type { TopicPartition } from './offsets/topic-partition.ts'
 import type { RecordWaiter } from './record-waiter.ts'
-import { TopicIdStamp } from './topic-id-stamp.ts'
+import { TopicIdStamp } from './records/topic-id-stamp.ts'
 
 /** A delivered record or batch, or an object with its topic, partition and offset. */
 export type Markable = TopicPartition & ({ readonly offset: number } | { readonly firstOffset: number })

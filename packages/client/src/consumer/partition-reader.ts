@@ -9,10 +9,10 @@ import { identityOf, isReplaced, type Position } from '../position/position.ts'
 import { LostPositionError, onVerdict } from '../position/verdict.ts'
 import { retryingAtLeader } from '../retry.ts'
 import type { Router } from '../routing.ts'
-import type { ConsumedRecord, RecordOrigin } from './consumed-record.ts'
 import { AbortedTransactions } from './fetch/aborted-transactions.ts'
 import { fetchPartition } from './fetch/fetch-partition.ts'
 import { LATEST, timestampOfPosition } from './offsets/list-offsets.ts'
+import type { ConsumedRecord, RecordOrigin } from './records/consumed-record.ts'
 
 /** Where to start reading: an offset, `earliest`, `latest`, or the first record at or after a time. */
 export type StartPosition = number | 'earliest' | 'latest' | { readonly timestampMs: number }

@@ -1,6 +1,6 @@
 import { type Clock, nextTurn } from '@ottla/platform'
 import { isRejectedLogin, recoveryOf } from '../errors.ts'
-import { isPromise } from './record-decoder.ts'
+import { isPromise } from './records/record-decoder.ts'
 
 /** The longest time to deliver buffered records without yielding to the event loop. */
 const TURN_MS = 10

@@ -5,8 +5,8 @@ import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { expect, it, vi } from 'vitest'
 import { json } from '../serde/text.ts'
 import { play, t0 } from '../testing/consumer-scene.ts'
-import { failureHeaders } from './failed-records.ts'
-import { headersAsStrings, valueAsString } from './record-strings.ts'
+import { failureHeaders } from './records/failed-records.ts'
+import { headersAsStrings, valueAsString } from './records/record-strings.ts'
 
 const eachRecord = () => Promise.reject(new Error('no'))
 const retry = { topic: 'r.1', delayMs: 5_000 }

@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { string } from '../serde/index.ts'
 import { StubCluster } from '../testing/stub-cluster.ts'
 import { Consumer } from './consumer.ts'
-import { FailedRecords, failureHeaders, originalTopicOf } from './failed-records.ts'
+import { FailedRecords, failureHeaders, originalTopicOf } from './records/failed-records.ts'
 
 let world: World
 let stub: StubCluster

@@ -1,12 +1,12 @@
 import { bufferOf, type Clock, type LogFields, type Logger, pushAll, type Timer } from '@ottla/platform'
 import { rejectUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
-import type { ConsumedRecord } from './consumed-record.ts'
-import { FailedRecords, type FailurePolicy, type SendRecord } from './failed-records.ts'
+import type { OwnCaller } from './callbacks/own-caller.ts'
 import type { Progress } from './fetch/progress.ts'
 import type { MaybeTaken, Taken } from './fetch/record-source.ts'
-import type { OwnCaller } from './own-caller.ts'
-import { isPromise } from './record-decoder.ts'
+import type { ConsumedRecord } from './records/consumed-record.ts'
+import { FailedRecords, type FailurePolicy, type SendRecord } from './records/failed-records.ts'
+import { isPromise } from './records/record-decoder.ts'
 
 /** The handler and options of `consumer.run`. */
 export interface RunOptions<R, B> {

@@ -2,8 +2,8 @@ import type { Clock } from '@ottla/platform'
 import { ClientError } from '../errors.ts'
 import { bytes } from '../serde/index.ts'
 import type { ConsumerOptions } from './consumer-options.ts'
-import { FailedRecords, type SendRecord } from './failed-records.ts'
-import { RecordDecoder, type UndecodableRecords } from './record-decoder.ts'
+import { FailedRecords, type SendRecord } from './records/failed-records.ts'
+import { RecordDecoder, type UndecodableRecords } from './records/record-decoder.ts'
 import type { TopicDeserializers } from './topics.ts'
 
 interface DeadLetterSender {

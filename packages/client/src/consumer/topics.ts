@@ -1,6 +1,6 @@
 import { ClientError } from '../errors.ts'
 import type { Deserializer, Topic } from '../serde/index.ts'
-import type { ConsumedRecord } from './consumed-record.ts'
+import type { ConsumedRecord } from './records/consumed-record.ts'
 
 // biome-ignore lint/suspicious/noExplicitAny: the key and value types are inferred from each topic
 type AnyTopic = Topic<any, any>

@@ -1,7 +1,7 @@
 import type { Clock } from '@ottla/platform'
 import type { TracedRecords, Tracing } from '../tracing/tracing.ts'
-import { ConsumedBatch } from './consumed-batch.ts'
-import type { ConsumedRecord } from './consumed-record.ts'
+import { ConsumedBatch } from './records/consumed-batch.ts'
+import type { ConsumedRecord } from './records/consumed-record.ts'
 import type { RunOptions } from './run.ts'
 
 export interface TracedReader {

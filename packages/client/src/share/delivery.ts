@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '@ottla/platform'
 import { KafkaError, type Uuid } from '@ottla/protocol'
-import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
+import type { ConsumedRecord } from '../consumer/records/consumed-record.ts'
 import { type AcknowledgedRange, type AcknowledgeType, RangeList } from './acknowledgements.ts'
 import { describeFailure, type RetryPolicy } from './retry-policy.ts'
 import { type Failure, ShareRecord, type Verdict, type Verdicts } from './share-record.ts'

@@ -1,14 +1,14 @@
 import { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
 import type { RecordIterator } from '@ottla/protocol/record'
 import type { Cluster } from '../cluster.ts'
-import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import { FetchedChunk, type OpenBatch } from '../consumer/fetch/fetched-chunk.ts'
+import type { ConsumedRecord } from '../consumer/records/consumed-record.ts'
 import {
   DeserializerUnavailableError,
   isPromise,
   type RecordDecoder,
   type RecordOrigin,
-} from '../consumer/record-decoder.ts'
+} from '../consumer/records/record-decoder.ts'
 import type { OwnCodecs } from '../own-codecs.ts'
 import type { AcknowledgedRange, AcknowledgeType } from './acknowledgements.ts'
 import type { Delivery } from './delivery.ts'

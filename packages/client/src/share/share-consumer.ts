@@ -2,14 +2,19 @@ import { endsWithin, type Timer } from '@ottla/platform'
 import { UUID_BYTES, uuidFromBytes } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
 import { warnOfCloseOptions } from '../config/unknown-options.ts'
-import { CloseWait, type ConsumerCloseOptions, SHORT_CLOSE_MS, STEP_CLOSE_MS } from '../consumer/close-wait.ts'
-import type { ConsumedRecord } from '../consumer/consumed-record.ts'
+import {
+  CloseWait,
+  type ConsumerCloseOptions,
+  SHORT_CLOSE_MS,
+  STEP_CLOSE_MS,
+} from '../consumer/callbacks/close-wait.ts'
 import type { PollOptions } from '../consumer/consumer.ts'
 import { findStreamModule } from '../consumer/deprecated-stream-guesses.ts'
 import { coordinatorLink } from '../consumer/group/coordinator-link.ts'
 import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
-import { isPromise } from '../consumer/record-decoder.ts'
 import { RecordWaiter } from '../consumer/record-waiter.ts'
+import type { ConsumedRecord } from '../consumer/records/consumed-record.ts'
+import { isPromise } from '../consumer/records/record-decoder.ts'
 import { ClientError } from '../errors.ts'
 import type { TracedRecords } from '../tracing/tracing.ts'
 import type { AcknowledgementOutcome } from './acknowledgements.ts'

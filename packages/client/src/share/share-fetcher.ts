@@ -1,7 +1,7 @@
 import { backoffAfter, endsWithin, type Timer } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
-import type { RecordDecoder } from '../consumer/record-decoder.ts'
+import type { RecordDecoder } from '../consumer/records/record-decoder.ts'
 import { isRetriableError } from '../errors.ts'
 import type { AcknowledgementOutcome } from './acknowledgements.ts'
 import type { Delivery, SharePartition } from './delivery.ts'

@@ -1,5 +1,5 @@
 import type { RecordHeader } from '@ottla/protocol/record'
-import type { ConsumedRecord } from '../consumer/consumed-record.ts'
+import type { ConsumedRecord } from '../consumer/records/consumed-record.ts'
 import { ClientError } from '../errors.ts'
 import { parseRetryArguments } from './retry-policy.ts'
 

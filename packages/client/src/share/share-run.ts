@@ -1,6 +1,6 @@
 import { rejectUnknownOptions } from '../config/unknown-options.ts'
-import type { CloseWait } from '../consumer/close-wait.ts'
-import { isPromise } from '../consumer/record-decoder.ts'
+import type { CloseWait } from '../consumer/callbacks/close-wait.ts'
+import { isPromise } from '../consumer/records/record-decoder.ts'
 import { ClientError } from '../errors.ts'
 import type { Delivery } from './delivery.ts'
 

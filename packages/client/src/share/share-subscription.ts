@@ -1,4 +1,4 @@
-import { RecordDecoder, type UndecodableRecords } from '../consumer/record-decoder.ts'
+import { RecordDecoder, type UndecodableRecords } from '../consumer/records/record-decoder.ts'
 import { readSelection, type TopicDeserializers, type TopicSelection } from '../consumer/topics.ts'
 import { ClientError } from '../errors.ts'
 import { bytes, type Deserializer } from '../serde/index.ts'

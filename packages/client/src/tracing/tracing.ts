@@ -1,6 +1,6 @@
 import { bufferOf } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
-import type { ConsumedRecord } from '../consumer/consumed-record.ts'
+import type { ConsumedRecord } from '../consumer/records/consumed-record.ts'
 import type { ProducedRecord } from '../producer/produced-record.ts'
 import type { HeadersToSend, RecordToSend } from '../producer/queued-send.ts'
 import { listHeaders } from '../producer/queued-send.ts'

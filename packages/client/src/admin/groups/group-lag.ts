@@ -1,7 +1,7 @@
 import { consumerLag } from '@ottla/protocol'
 import { partitionKey, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
-import { nameOf } from '../partition-results.ts'
 import type { PartitionAdmin } from '../partitions.ts'
+import { nameOf } from '../results/partition-results.ts'
 import type { CommittedOffset } from './group-offsets.ts'
 
 /** A group's committed offset and lag in one partition. */

@@ -3,8 +3,8 @@ import { type OffsetFetchResponse, offsetCommitApi, offsetDeleteApi, offsetFetch
 import type { Connection } from '../../connection/connection.ts'
 import { byTopic, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import { describeCode } from '../../errors.ts'
-import { byPartition, errorAt } from '../partition-results.ts'
-import { throwIfFailed } from '../throw-if-failed.ts'
+import { byPartition, errorAt } from '../results/partition-results.ts'
+import { throwIfFailed } from '../results/throw-if-failed.ts'
 
 /** A group's committed offset for one partition, which is the next offset to consume. */
 export interface CommittedOffset extends TopicPartition {

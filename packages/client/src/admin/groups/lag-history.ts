@@ -5,7 +5,7 @@ import { describeGroupsApi } from '@ottla/protocol/messages'
 import { lagHistoryAnswer, lagHistoryQuery } from '@ottla/protocol/records'
 import { ConnectionError } from '../../connection/connection-error.ts'
 import type { Router } from '../../routing.ts'
-import { throwIfFailed } from '../throw-if-failed.ts'
+import { throwIfFailed } from '../results/throw-if-failed.ts'
 
 /** The time span and resolution of a lag history. */
 export interface LagHistoryOptions {

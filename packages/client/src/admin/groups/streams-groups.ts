@@ -1,9 +1,9 @@
 import { type StreamsGroupDescribeResponse, streamsGroupDescribeApi } from '@ottla/protocol/messages'
 import { describeCode } from '../../errors.ts'
 import type { Router } from '../../routing.ts'
-import { askEach, atCoordinators } from '../ask-each.ts'
-import { indexBy } from '../index-by.ts'
-import { type Outcome, outcomesOf } from '../outcome.ts'
+import { askEach, atCoordinators } from '../requests/ask-each.ts'
+import { indexBy } from '../results/index-by.ts'
+import { type Outcome, outcomesOf } from '../results/outcome.ts'
 
 /** The state, topology and members of a streams group. */
 export interface StreamsGroupDescription {

@@ -1,6 +1,6 @@
 import { assert } from '@ottla/platform'
 import type { RecordIterator } from '@ottla/protocol/record'
-import type { RecordDecoder, RecordOrigin } from '../record-decoder.ts'
+import type { RecordDecoder, RecordOrigin } from '../records/record-decoder.ts'
 import type { FetchedChunk, OpenBatch } from './fetched-chunk.ts'
 
 export interface ReadingBatch {

@@ -1,6 +1,6 @@
 import { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
 import type { Cluster } from '../../cluster.ts'
-import type { DeserializerUnavailableError } from '../record-decoder.ts'
+import type { DeserializerUnavailableError } from '../records/record-decoder.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
 
 /** Delays the next fetch of a partition whose deserializer is waiting for an outage to end. Other partitions continue. */

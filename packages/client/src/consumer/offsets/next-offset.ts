@@ -1,6 +1,6 @@
-import type { ConsumedRecord } from '../consumed-record.ts'
 import type { AssignedPartition } from '../fetch/assigned-partition.ts'
 import type { Taken } from '../fetch/record-source.ts'
+import type { ConsumedRecord } from '../records/consumed-record.ts'
 
 type Given = Pick<ConsumedRecord, 'topic' | 'partition' | 'offset'> & Partial<ConsumedRecord<unknown, unknown>>
 

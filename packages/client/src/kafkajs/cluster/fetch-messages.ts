@@ -1,7 +1,7 @@
 import { fetchApi } from '@ottla/protocol/messages'
 import type { Connection } from '../../connection/connection.ts'
 import { FetchedChunk } from '../../consumer/fetch/fetched-chunk.ts'
-import { RecordDecoder } from '../../consumer/record-decoder.ts'
+import { RecordDecoder } from '../../consumer/records/record-decoder.ts'
 import { throwFirst } from '../admin/topics.ts'
 import { batchContextOf } from '../consumer/batch-context.ts'
 import { type BufferRecord, buffers, messageOf } from '../consumer/message.ts'

@@ -1,6 +1,6 @@
 import { BatchView } from '@ottla/protocol/record'
-import type { ConsumedBatch } from '../../consumer/consumed-batch.ts'
 import type { OpenBatch } from '../../consumer/fetch/fetched-chunk.ts'
+import type { ConsumedBatch } from '../../consumer/records/consumed-batch.ts'
 
 export type BatchContext = ReturnType<typeof batchContextOf>
 

@@ -1,4 +1,4 @@
-import type { ConsumedBatch } from '../../consumer/consumed-batch.ts'
+import type { ConsumedBatch } from '../../consumer/records/consumed-batch.ts'
 import type { Batch } from '../types/consumer.ts'
 import type { KafkaMessage } from '../types/messages.ts'
 import { BatchContexts } from './batch-context.ts'

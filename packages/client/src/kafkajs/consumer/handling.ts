@@ -1,5 +1,5 @@
-import type { ConsumedBatch } from '../../consumer/consumed-batch.ts'
 import type { TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import type { ConsumedBatch } from '../../consumer/records/consumed-batch.ts'
 import { KafkaJSProtocolError } from '../errors.ts'
 import type { OffsetEntry } from './offset-tracker.ts'
 

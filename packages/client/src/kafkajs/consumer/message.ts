@@ -1,6 +1,6 @@
 import { bufferOf } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
-import type { ConsumedRecord } from '../../consumer/consumed-record.ts'
+import type { ConsumedRecord } from '../../consumer/records/consumed-record.ts'
 import type { Deserializer } from '../../serde/index.ts'
 import type { IHeaders, KafkaMessage } from '../types/messages.ts'
 import type { BatchContext } from './batch-context.ts'

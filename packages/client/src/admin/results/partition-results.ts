@@ -1,6 +1,6 @@
 import type { KafkaError } from '@ottla/protocol'
-import { partitionKey, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
-import { describeCode } from '../errors.ts'
+import { partitionKey, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { describeCode } from '../../errors.ts'
 
 interface PartitionResult {
   readonly errorCode: number

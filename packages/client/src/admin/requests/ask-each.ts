@@ -1,10 +1,10 @@
 import { type ErrorName, KafkaError } from '@ottla/protocol'
-import type { Connection } from '../connection/connection.ts'
-import { ConnectionError } from '../connection/connection-error.ts'
-import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
-import { type CoordinatorKind, findCoordinators, goneCoordinator } from '../coordinator.ts'
-import { ClientError, isRetriableError } from '../errors.ts'
-import type { Router } from '../routing.ts'
+import type { Connection } from '../../connection/connection.ts'
+import { ConnectionError } from '../../connection/connection-error.ts'
+import type { TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { type CoordinatorKind, findCoordinators, goneCoordinator } from '../../coordinator.ts'
+import { ClientError, isRetriableError } from '../../errors.ts'
+import type { Router } from '../../routing.ts'
 
 /** The target of a request: a broker id, or `any` broker. */
 export type Place = number | 'any'

@@ -1,5 +1,5 @@
-import { ConnectionError } from '../connection/connection-error.ts'
-import type { Router } from '../routing.ts'
+import { ConnectionError } from '../../connection/connection-error.ts'
+import type { Router } from '../../routing.ts'
 import { isTransientError } from './ask-each.ts'
 
 /**

@@ -2,9 +2,9 @@
 
 import { KafkaError } from '@ottla/protocol'
 import { expect, it, vi } from 'vitest'
-import { json, string } from '../serde/text.ts'
-import { topic } from '../serde/topic.ts'
-import { play, t0 } from '../testing/consumer-scene.ts'
+import { json, string } from '../../serde/text.ts'
+import { topic } from '../../serde/topic.ts'
+import { play, t0 } from '../../testing/consumer-scene.ts'
 import { FailedRecords, failureHeaders } from './failed-records.ts'
 import { headerAsString } from './record-strings.ts'
 

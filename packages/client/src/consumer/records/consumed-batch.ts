@@ -1,8 +1,8 @@
 import type { SharedMemory } from '@ottla/platform'
 import type { RecordHeader, RecordIterator } from '@ottla/protocol/record'
-import { ClientError } from '../errors.ts'
+import { ClientError } from '../../errors.ts'
+import type { OpenBatch } from '../fetch/fetched-chunk.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
-import type { OpenBatch } from './fetch/fetched-chunk.ts'
 import type { RecordDecoder, RecordOrigin } from './record-decoder.ts'
 import { TopicIdStamp } from './topic-id-stamp.ts'
 

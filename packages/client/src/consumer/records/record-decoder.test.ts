@@ -1,9 +1,9 @@
 // @ts-nocheck
 
 import { expect, it, vi } from 'vitest'
-import { json, string } from '../serde/text.ts'
-import { topic } from '../serde/topic.ts'
-import { play, t0 } from '../testing/consumer-scene.ts'
+import { json, string } from '../../serde/text.ts'
+import { topic } from '../../serde/topic.ts'
+import { play, t0 } from '../../testing/consumer-scene.ts'
 import { failureHeaders } from './failed-records.ts'
 import { RecordDecoder } from './record-decoder.ts'
 import { headersAsStrings, keyAsString } from './record-strings.ts'

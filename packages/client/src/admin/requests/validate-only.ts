@@ -1,4 +1,4 @@
-import { ClientError } from '../errors.ts'
+import { ClientError } from '../../errors.ts'
 
 const LOOKALIKE = /^(is)?[_-]?(dry[_-]?run|validate([_.-]?only)?)$/i
 

@@ -1,8 +1,8 @@
 import { backoffAfter, type Clock, type Logger } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
-import { rejectUnknownOptions } from '../config/unknown-options.ts'
-import { ClientError, isRetriableError } from '../errors.ts'
+import { rejectUnknownOptions } from '../../config/unknown-options.ts'
+import { ClientError, isRetriableError } from '../../errors.ts'
 import type { ConsumedRecord, RecordBytes } from './consumed-record.ts'
 import { headerAsString } from './record-strings.ts'
 
