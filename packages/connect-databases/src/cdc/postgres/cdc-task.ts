@@ -17,12 +17,13 @@ import { reportLostDeletes } from '../events/lost-deletes.ts'
 import { retryOrFail } from '../events/retry.ts'
 import { isSignalTable, nameOfTable, orderForSnapshot, snapshotQueryOf } from '../events/table-selection.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
-import { needsGeneratedColumns } from './blocked-writes.ts'
 import { type CdcOffset, parseCdcOffset } from './cdc-offset.ts'
 import { type CdcSettings, connectionOptions, type SnapshotPlan, snapshotPlanOf } from './cdc-settings.ts'
 import { ChangeReader } from './change-reader.ts'
+import { needsGeneratedColumns } from './checks/blocked-writes.ts'
+import { PartitionWatch } from './checks/partition-watch.ts'
+import { TableWatch } from './checks/table-watch.ts'
 import type { PostgresCopies } from './copied-tables.ts'
-import { PartitionWatch } from './partition-watch.ts'
 import { formatLsn } from './pgoutput.ts'
 import {
   capturedTables,
@@ -37,7 +38,6 @@ import { dropSlot, ReplicationSlot, type SlotState } from './replication-slot.ts
 import { ReplicationStream, StreamReleased } from './replication-stream.ts'
 import { openSession, type Session, type TaskParts } from './session.ts'
 import { SnapshotReader } from './snapshot-reader.ts'
-import { TableWatch } from './table-watch.ts'
 
 /** A task's database connections and readers. They are all replaced when one connection fails. */
 interface Connections {

@@ -1,10 +1,10 @@
 import { ConnectError, defineSource } from '@ottla/connect'
 import { throwIfProblems } from '../../sql/settings.ts'
 import { DEBEZIUM_VERSION } from '../events/capture-settings.ts'
-import { findCatalogWarnings } from './catalog-warnings.ts'
 import { parseCdcOffset } from './cdc-offset.ts'
 import { cdcProblems, cdcSettings, cdcWarnings, debeziumForPostgres } from './cdc-settings.ts'
 import { CdcTask } from './cdc-task.ts'
+import { findCatalogWarnings } from './checks/catalog-warnings.ts'
 
 /**
  * A source connector that takes a snapshot of PostgreSQL tables and then streams their changes from the write-ahead

@@ -6,14 +6,14 @@ import { type CapturedColumn, CapturedTable, type TableDefinition } from '../eve
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
 import type { OpenTable } from '../signals/snapshot-database.ts'
 import type { RecordFormat } from './cdc-offset.ts'
-import { exactFieldTypeOf, fieldTypeOf, type TypeSettings } from './change-types.ts'
-import { parseDefault } from './column-default.ts'
-import { describeJdbcType } from './jdbc-type.ts'
-import { legacyDefinition, legacyFieldTypeOf } from './legacy-format.ts'
 import type { Relation, RelationColumn } from './pgoutput.ts'
 import { type PublishedTable, quotedTable } from './publication.ts'
 import { sourceSchema } from './source-info.ts'
-import { TableCatalog, type TableColumn, type UniqueIndex } from './table-catalog.ts'
+import { exactFieldTypeOf, fieldTypeOf, type TypeSettings } from './types/change-types.ts'
+import { parseDefault } from './types/column-default.ts'
+import { describeJdbcType } from './types/jdbc-type.ts'
+import { legacyDefinition, legacyFieldTypeOf } from './types/legacy-format.ts'
+import { TableCatalog, type TableColumn, type UniqueIndex } from './types/table-catalog.ts'
 
 /** Row-level security hides nothing if a policy lets the user see all rows, and no other one restricts that. */
 const HIDES_ROWS = `SELECT row_security_active($1::oid)

@@ -1,6 +1,6 @@
 /** What the catalog says about tables, in enough detail to tell what a migration has done to their rows. */
 import { isDeepStrictEqual } from 'node:util'
-import { blocksWrites } from './blocked-writes.ts'
+import { blocksWrites } from './checks/blocked-writes.ts'
 import type { Relation } from './pgoutput.ts'
 import type { Session } from './session.ts'
 

@@ -4,8 +4,8 @@
  * first string literal.
  */
 import { type ConnectValue, DataError, Decimal } from '@ottla/connect'
-import { numericLimits } from '../../postgres/postgres-catalog.ts'
-import type { FieldType } from '../events/field-types.ts'
+import { numericLimits } from '../../../postgres/postgres-catalog.ts'
+import type { FieldType } from '../../events/field-types.ts'
 import type { ColumnType } from './table-catalog.ts'
 
 const CALL = /^\(?[\w.]+\(.*\)|^(current_(timestamp|time|date)|localtime(stamp)?)$/i

@@ -1,5 +1,5 @@
-import { numericLimits } from '../../postgres/postgres-catalog.ts'
-import type { SqlType } from '../events/column-rules.ts'
+import { numericLimits } from '../../../postgres/postgres-catalog.ts'
+import type { SqlType } from '../../events/column-rules.ts'
 import type { ColumnType } from './table-catalog.ts'
 
 const UNLIMITED = 2 ** 31 - 1

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { SourceContext } from '@ottla/connect'
 import type { Gap } from '@ottla/platform/gaps'
-import { storeNote } from '../../sql/notes.ts'
-import type { PublishedTable } from './publication.ts'
-import type { Session } from './session.ts'
+import { storeNote } from '../../../sql/notes.ts'
+import type { PublishedTable } from '../publication.ts'
+import type { Session } from '../session.ts'
 
 const INTERVAL_MS = 10_000
 

@@ -1,4 +1,4 @@
-import type { PostgresClient } from '../../postgres/postgres-client.ts'
+import type { PostgresClient } from '../../../postgres/postgres-client.ts'
 
 /** A column's type. A domain is resolved to its base type. */
 export interface ColumnType {

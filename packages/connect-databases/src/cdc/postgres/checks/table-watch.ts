@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
-import { storeNote } from '../../sql/notes.ts'
-import { listNames } from '../events/column-warnings.ts'
-import { isSignalTable, nameOfTable } from '../events/table-selection.ts'
+import { storeNote } from '../../../sql/notes.ts'
+import { listNames } from '../../events/column-warnings.ts'
+import { isSignalTable, nameOfTable } from '../../events/table-selection.ts'
+import { capturedTables } from '../publication.ts'
+import type { Session } from '../session.ts'
 import { findBlockedWrites } from './blocked-writes.ts'
-import { capturedTables } from './publication.ts'
-import type { Session } from './session.ts'
 
 const INTERVAL_MS = 10_000
 const NOTE = 'tables'

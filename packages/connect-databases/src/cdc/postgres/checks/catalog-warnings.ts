@@ -1,12 +1,12 @@
 /** The warnings of validation that need the database. */
 import type { SettingWarning, ValidationContext } from '@ottla/connect'
-import { losesNull } from '../events/captured-table.ts'
-import { ChangeEvents } from '../events/change-events.ts'
-import { CONNECT_TIMEOUT_SECONDS, replacesNulls, warnOfReplacedNulls } from '../events/column-warnings.ts'
+import { losesNull } from '../../events/captured-table.ts'
+import { ChangeEvents } from '../../events/change-events.ts'
+import { CONNECT_TIMEOUT_SECONDS, replacesNulls, warnOfReplacedNulls } from '../../events/column-warnings.ts'
+import { type CdcSettings, connectionOptions, snapshotPlanOf } from '../cdc-settings.ts'
+import { capturedTables } from '../publication.ts'
+import { openSession } from '../session.ts'
 import { findBlockedWrites } from './blocked-writes.ts'
-import { type CdcSettings, connectionOptions, snapshotPlanOf } from './cdc-settings.ts'
-import { capturedTables } from './publication.ts'
-import { openSession } from './session.ts'
 
 /** Describing a table takes several queries, and validation has to answer soon. */
 const TABLES_MAX = 500

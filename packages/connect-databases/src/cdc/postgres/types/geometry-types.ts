@@ -1,6 +1,6 @@
 /** Maps `point` and the types of PostGIS to Debezium's structs, which hold the value as Well-Known Binary. */
 import { type ConnectValue, schemas } from '@ottla/connect'
-import type { FieldType } from '../events/field-types.ts'
+import type { FieldType } from '../../events/field-types.ts'
 
 const HAS_SRID = 0x2000_0000
 const EMPTY_COLLECTION = '010700000000000000'

@@ -1,8 +1,8 @@
 /** Finds the tables whose updates and deletes PostgreSQL rejects because a publication has them. */
 import type { Gap } from '@ottla/platform/gaps'
-import { listNames } from '../events/column-warnings.ts'
-import { capturedTables } from './publication.ts'
-import type { Session } from './session.ts'
+import { listNames } from '../../events/column-warnings.ts'
+import { capturedTables } from '../publication.ts'
+import type { Session } from '../session.ts'
 
 type Server = Pick<Session, 'client' | 'settings' | 'version'>
 

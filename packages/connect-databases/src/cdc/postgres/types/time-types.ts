@@ -1,7 +1,7 @@
 /** Maps PostgreSQL's date and time types as Debezium does. */
 import { dateOf, int64, schemas } from '@ottla/connect'
 import { TimeZone } from '@ottla/java-compat/time-zone'
-import { readInt64 } from '../../sql/row-struct.ts'
+import { readInt64 } from '../../../sql/row-struct.ts'
 import {
   DAY_MS,
   formatIso,
@@ -11,9 +11,9 @@ import {
   parseTime,
   parseTimestamp,
   unitsOfInstant,
-} from '../../sql/sql-time.ts'
-import { type FieldType, semanticSchema } from '../events/field-types.ts'
-import type { CdcSettings } from './cdc-settings.ts'
+} from '../../../sql/sql-time.ts'
+import { type FieldType, semanticSchema } from '../../events/field-types.ts'
+import type { CdcSettings } from '../cdc-settings.ts'
 import type { ColumnType } from './table-catalog.ts'
 
 type TimeSettings = Pick<CdcSettings, 'time.precision.mode' | 'interval.handling.mode'>
