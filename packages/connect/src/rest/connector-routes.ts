@@ -2,7 +2,7 @@ import { HttpError } from '@ottla/http-server'
 import { z } from 'zod'
 import type { PlaceOffset } from '../define/connector.ts'
 import type { Herder, PutOptions } from '../worker/herder.ts'
-import type { GivenProperties } from '../worker/validation.ts'
+import type { GivenProperties } from '../worker/validation/validation.ts'
 import * as results from './results.ts'
 import { isTrue, parseBody, type RestRequest, RestResponse, type Route, route, scalar, settingsBody } from './route.ts'
 

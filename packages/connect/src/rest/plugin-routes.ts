@@ -6,7 +6,7 @@ import { findPlugin } from '../plugin-name.ts'
 import { adviseOnMissing } from '../runtime/missing-plugin.ts'
 import { BUILT_IN_VERSION, type Plugins, versionProblem } from '../runtime/plugins.ts'
 import { settingsOf } from '../settings/connector-settings.ts'
-import { validateConnector } from '../worker/validation.ts'
+import { validateConnector } from '../worker/validation/validation.ts'
 import * as results from './results.ts'
 import { isTrue, parseBody, type RestRequest, type Route, route, settingsBody } from './route.ts'
 

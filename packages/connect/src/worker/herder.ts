@@ -10,9 +10,9 @@ import type { JobState } from '../storage/status-record.ts'
 import { type ConnectorGap, ConnectorGaps } from './connector-gaps.ts'
 import { connectorNamed, Leader, type LeaderRequests, NotLeaderError } from './leader.ts'
 import { OffsetAdmin } from './offset-admin.ts'
-import { Supervisor } from './supervisor.ts'
-import { TaskRun } from './task-run.ts'
-import { type GivenProperties, validateConnector } from './validation.ts'
+import { Supervisor } from './runs/supervisor.ts'
+import { TaskRun } from './runs/task-run.ts'
+import { type GivenProperties, validateConnector } from './validation/validation.ts'
 import { isExactlyOnce, type WorkerParts } from './worker-parts.ts'
 
 /** A connector's config and task IDs, as `GET /connectors/{name}` returns them. */

@@ -6,8 +6,8 @@ import type { WorkerGroup } from '../group/worker-group.ts'
 import type { Sample, TaskCounters, Total } from '../runtime/task-counters.ts'
 import { isTask, type Job } from '../storage/job.ts'
 import type { JobState } from '../storage/status-record.ts'
-import type { JobRun } from './job-run.ts'
-import type { Supervisor } from './supervisor.ts'
+import type { JobRun } from './runs/job-run.ts'
+import type { Supervisor } from './runs/supervisor.ts'
 
 export interface Metric<Subject> {
   readonly definition: MetricDefinition

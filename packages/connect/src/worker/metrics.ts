@@ -15,7 +15,7 @@ import {
   textMetrics,
   workerMetrics,
 } from './metric-tables.ts'
-import { TaskRun } from './task-run.ts'
+import { TaskRun } from './runs/task-run.ts'
 
 /**
  * Builds the metrics from the jobs that are currently running, so a task's series end when it moves to another worker.

@@ -18,7 +18,7 @@ import type { OffsetStore } from '../storage/offset-store.ts'
 import type { StatusStore } from '../storage/status-store.ts'
 import { Loggers, RUNTIME_LOGGER } from './loggers.ts'
 import { type Resolved, Secrets } from './secrets.ts'
-import { findUnusedConverterSettings } from './unused-settings.ts'
+import { findUnusedConverterSettings } from './validation/unused-settings.ts'
 
 /** Runs connector or task code, and passes its uncaught asynchronous errors to `onError`. */
 export type Guard = <T>(onError: (error: unknown) => void, run: () => T) => T

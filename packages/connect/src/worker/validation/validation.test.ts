@@ -1,8 +1,8 @@
 import { World } from '@ottla/platform/simulated'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { fileStreamSink } from '../connectors/file-stream.ts'
+import { fileStreamSink } from '../../connectors/file-stream.ts'
+import { type WorkerParts, workerBase } from '../worker-parts.ts'
 import { validateConnector } from './validation.ts'
-import { type WorkerParts, workerBase } from './worker-parts.ts'
 
 const reference = `\${env:DB_PASSWORD}`
 const properties = {

@@ -1,6 +1,6 @@
 /** Finds the combinations of converters, transforms and connector that fail for every record, whatever the data. */
-import type { DataNeeds, PipelineSettings, SettingWarning, StepSettings } from '../define/connector.ts'
-import { shortNames } from '../plugin-name.ts'
+import type { DataNeeds, PipelineSettings, SettingWarning, StepSettings } from '../../define/connector.ts'
+import { shortNames } from '../../plugin-name.ts'
 
 /** What a key or value is known to be, and the setting that makes it so. */
 interface Shape {

@@ -1,11 +1,11 @@
 import { backoffAfter, endsWithin } from '@ottla/platform'
-import { traceOf } from '../runtime/redaction.ts'
-import { Changes, pause } from '../runtime/waiting.ts'
-import type { TargetState } from '../storage/config-record.ts'
-import { type Job, parseJob } from '../storage/job.ts'
-import type { JobState } from '../storage/status-record.ts'
-import type { LeaderRequests } from './leader.ts'
-import type { WorkerParts } from './worker-parts.ts'
+import { traceOf } from '../../runtime/redaction.ts'
+import { Changes, pause } from '../../runtime/waiting.ts'
+import type { TargetState } from '../../storage/config-record.ts'
+import { type Job, parseJob } from '../../storage/job.ts'
+import type { JobState } from '../../storage/status-record.ts'
+import type { LeaderRequests } from '../leader.ts'
+import type { WorkerParts } from '../worker-parts.ts'
 
 export interface RunOptions {
   readonly parts: WorkerParts

@@ -1,7 +1,7 @@
 import { RetriableError } from '@ottla/connect-data'
 import { expect, test } from 'vitest'
-import { defineSink, defineSource } from '../define/define.ts'
-import { clusterSettings, simulateConnect } from '../testing/simulated-connect.ts'
+import { defineSink, defineSource } from '../../define/define.ts'
+import { clusterSettings, simulateConnect } from '../../testing/simulated-connect.ts'
 
 function createPlugins() {
   const state = { isDown: false, openCount: 0 }

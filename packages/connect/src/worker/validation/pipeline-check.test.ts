@@ -1,11 +1,11 @@
 import { World } from '@ottla/platform/simulated'
 import { expect, test } from 'vitest'
 import { z } from 'zod'
-import type { DataNeeds } from '../define/connector.ts'
-import { defineSink, defineSource } from '../define/define.ts'
-import { textConverters } from '../testing/simulated-connect.ts'
+import type { DataNeeds } from '../../define/connector.ts'
+import { defineSink, defineSource } from '../../define/define.ts'
+import { textConverters } from '../../testing/simulated-connect.ts'
+import { type WorkerParts, workerBase } from '../worker-parts.ts'
 import { validateConnector } from './validation.ts'
-import { type WorkerParts, workerBase } from './worker-parts.ts'
 
 const common = {
   version: '1',

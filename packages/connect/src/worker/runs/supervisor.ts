@@ -1,14 +1,14 @@
 import type { Timer } from '@ottla/platform'
 import { endsWithin } from '@ottla/platform'
-import { KeyedMutex } from '../runtime/waiting.ts'
-import type { ConfigRecord, RestartOptions } from '../storage/config-record.ts'
-import { isTask, type Job, jobOf, parseJob } from '../storage/job.ts'
-import type { JobState } from '../storage/status-record.ts'
+import { KeyedMutex } from '../../runtime/waiting.ts'
+import type { ConfigRecord, RestartOptions } from '../../storage/config-record.ts'
+import { isTask, type Job, jobOf, parseJob } from '../../storage/job.ts'
+import type { JobState } from '../../storage/status-record.ts'
+import type { LeaderRequests } from '../leader.ts'
+import type { WorkerParts } from '../worker-parts.ts'
 import { ConnectorRun } from './connector-run.ts'
 import type { JobRun } from './job-run.ts'
-import type { LeaderRequests } from './leader.ts'
 import { TaskRun } from './task-run.ts'
-import type { WorkerParts } from './worker-parts.ts'
 
 const BLOCK_CHECK_MS = 1_000
 /** How long a request to a standalone worker waits for the connector and tasks that it started. */

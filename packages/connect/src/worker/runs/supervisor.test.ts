@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { defineSink } from '../define/define.ts'
-import { countingSource } from '../testing/counting-source.ts'
-import { clusterSettings, type SimulatedConnect, simulateConnect } from '../testing/simulated-connect.ts'
-import type { RunningWorker } from './start-worker.ts'
+import { defineSink } from '../../define/define.ts'
+import { countingSource } from '../../testing/counting-source.ts'
+import { clusterSettings, type SimulatedConnect, simulateConnect } from '../../testing/simulated-connect.ts'
+import type { RunningWorker } from '../start-worker.ts'
 
 const NAMES = ['a', 'b', 'c']
 const COUNT = 150

@@ -1,15 +1,15 @@
 /** The warnings about a connector's config, for its validation, its status and the log. */
 import { messageOf, shorten } from '@ottla/platform'
 import { formatGap, type GapCode } from '@ottla/platform/gaps'
-import { checkChangeSupport } from '../changes/change-support.ts'
-import type { SettingWarning } from '../define/connector.ts'
-import { describePipeline } from '../runtime/pipeline-steps.ts'
-import { redact } from '../runtime/redaction.ts'
-import { policyOf } from '../runtime/task-gaps.ts'
-import { parseTaskSettings } from '../settings/worker-settings.ts'
+import { checkChangeSupport } from '../../changes/change-support.ts'
+import type { SettingWarning } from '../../define/connector.ts'
+import { describePipeline } from '../../runtime/pipeline-steps.ts'
+import { redact } from '../../runtime/redaction.ts'
+import { policyOf } from '../../runtime/task-gaps.ts'
+import { parseTaskSettings } from '../../settings/worker-settings.ts'
+import type { Resolved } from '../secrets.ts'
+import { callConnector, type WorkerBase } from '../worker-parts.ts'
 import { checkSinkPipeline, checkSourcePipeline } from './pipeline-check.ts'
-import type { Resolved } from './secrets.ts'
-import { callConnector, type WorkerBase } from './worker-parts.ts'
 
 /** A remark on a setting that does not keep a connector from running. */
 export interface ValidationWarning {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Plugins } from '../runtime/plugins.ts'
+import { Plugins } from '../../runtime/plugins.ts'
 import { findUnusedConverterSettings } from './unused-settings.ts'
 
 test("accepts the registry's login on a worker whose own converter has no registry, because connectors inherit it", () => {

@@ -1,5 +1,5 @@
 import { settingsByOwner } from '@ottla/client'
-import { workerReference } from './reference.ts'
+import { workerReference } from '../reference.ts'
 
 /** Settings with these prefixes belong to a client, a plug-in, a listener or an internal topic, which checks them itself. */
 const DELEGATED =

@@ -1,12 +1,12 @@
 import { World } from '@ottla/platform/simulated'
 import { expect, test, vi } from 'vitest'
 import { z } from 'zod'
-import { originalSetting } from '../config/original-settings.ts'
-import { defineSource } from '../define/define.ts'
-import { clusterSettings, simulateConnect, textConverters } from '../testing/simulated-connect.ts'
-import { startWorker } from './start-worker.ts'
+import { originalSetting } from '../../config/original-settings.ts'
+import { defineSource } from '../../define/define.ts'
+import { clusterSettings, simulateConnect, textConverters } from '../../testing/simulated-connect.ts'
+import { startWorker } from '../start-worker.ts'
+import { type WorkerParts, workerBase } from '../worker-parts.ts'
 import { validateConnector } from './validation.ts'
-import { type WorkerParts, workerBase } from './worker-parts.ts'
 
 const { noEffect, renamed } = originalSetting
 const source = defineSource({
