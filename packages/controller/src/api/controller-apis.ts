@@ -37,8 +37,6 @@ import {
 } from '@ottla/protocol/messages'
 import { type BalancerReport, balancerQuery, balancerReport, linkChange, logEndReport } from '@ottla/protocol/records'
 import { changeLink } from '../links/change-link.ts'
-import { createAcls, deleteAcls } from '../operations/acls.ts'
-import { alterPartition, alterPartitionIn } from '../operations/alter-partition.ts'
 import type { BrokerSessions } from '../operations/broker-sessions.ts'
 import {
   brokerHeartbeat,
@@ -48,18 +46,24 @@ import {
   unregisterBroker,
   unregisterController,
 } from '../operations/brokers.ts'
-import { alterClientQuotas } from '../operations/client-quotas.ts'
 import { alterConfigs, type ConfigCheck, incrementalAlterConfigs } from '../operations/configs.ts'
-import { createDelegationToken, expireDelegationToken, renewDelegationToken } from '../operations/delegation-tokens.ts'
 import { assignReplicasToDirs } from '../operations/directories.ts'
-import { electLeaders } from '../operations/elections.ts'
 import { updateFeatures } from '../operations/features.ts'
 import type { ControllerState, Outcome } from '../operations/operation.ts'
 import { createPartitions } from '../operations/partitions.ts'
-import { electUncleanLeaders } from '../operations/periodic-elections.ts'
 import { allocateProducerIds } from '../operations/producer-ids.ts'
-import { alterPartitionReassignments, listPartitionReassignments } from '../operations/reassignments.ts'
-import { alterUserScramCredentials } from '../operations/scram-credentials.ts'
+import { alterPartition, alterPartitionIn } from '../operations/replicas/alter-partition.ts'
+import { electLeaders } from '../operations/replicas/elections.ts'
+import { electUncleanLeaders } from '../operations/replicas/periodic-elections.ts'
+import { alterPartitionReassignments, listPartitionReassignments } from '../operations/replicas/reassignments.ts'
+import { createAcls, deleteAcls } from '../operations/security/acls.ts'
+import { alterClientQuotas } from '../operations/security/client-quotas.ts'
+import {
+  createDelegationToken,
+  expireDelegationToken,
+  renewDelegationToken,
+} from '../operations/security/delegation-tokens.ts'
+import { alterUserScramCredentials } from '../operations/security/scram-credentials.ts'
 import { createTopics, deleteTopics } from '../operations/topics.ts'
 import { withStoredNames } from './overlong-strings.ts'
 import { resolveRetriedCreate, resolveRetriedDelete } from './retried-topic-requests.ts'

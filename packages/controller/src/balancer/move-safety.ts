@@ -1,5 +1,5 @@
 import type { PartitionImage } from '@ottla/metadata'
-import { NO_LEADER } from '../operations/partition-change.ts'
+import { NO_LEADER } from '../operations/replicas/partition-change.ts'
 import type { Move } from './stored-state.ts'
 
 export function isReassigning({ addingReplicas, removingReplicas }: PartitionImage): boolean {

@@ -7,10 +7,10 @@ import {
   incrementalAlterConfigsRequest,
 } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
-import { alterPartition } from '../operations/alter-partition.ts'
 import { fenceSilentBroker } from '../operations/brokers.ts'
 import { incrementalAlterConfigs } from '../operations/configs.ts'
-import { alterPartitionReassignments } from '../operations/reassignments.ts'
+import { alterPartition } from '../operations/replicas/alter-partition.ts'
+import { alterPartitionReassignments } from '../operations/replicas/reassignments.ts'
 import { createTopics } from '../operations/topics.ts'
 import { brokerRecord, directory, featureRecords, TestState, testConfig } from '../testing/test-state.ts'
 import { BrokerWatch } from './broker-watch.ts'

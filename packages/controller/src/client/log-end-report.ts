@@ -2,7 +2,7 @@ import type { MetadataImage } from '@ottla/metadata'
 import type { Uuid } from '@ottla/protocol'
 import type { LogEndReport } from '@ottla/protocol/records'
 import type { PartitionLog } from '@ottla/storage'
-import { NO_LEADER } from '../operations/partition-change.ts'
+import { NO_LEADER } from '../operations/replicas/partition-change.ts'
 
 export type FindLog = (
   topicId: Uuid,

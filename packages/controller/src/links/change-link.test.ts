@@ -17,7 +17,7 @@ import { type LinkChange, linkChange, linkChangeResult } from '@ottla/protocol/r
 import { beforeEach, expect, it } from 'vitest'
 import { registerBroker } from '../operations/brokers.ts'
 import { alterConfigs } from '../operations/configs.ts'
-import { alterPartitionReassignments } from '../operations/reassignments.ts'
+import { alterPartitionReassignments } from '../operations/replicas/reassignments.ts'
 import { deleteTopics } from '../operations/topics.ts'
 import { brokerRecord, CLUSTER_ID, directory, featureRecords, incarnation, TestState } from '../testing/test-state.ts'
 import { changeLink } from './change-link.ts'

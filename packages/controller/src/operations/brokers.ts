@@ -33,7 +33,7 @@ import {
 } from '@ottla/protocol/messages'
 import { rejectLinkedBroker } from './link-guards.ts'
 import type { ControllerState, Outcome } from './operation.ts'
-import { canBrokerLead, electionSettings, NO_LEADER, partitionChanges } from './partition-change.ts'
+import { canBrokerLead, electionSettings, NO_LEADER, partitionChanges } from './replicas/partition-change.ts'
 
 export interface RegistrationRules {
   readonly clusterId: string

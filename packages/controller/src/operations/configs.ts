@@ -26,7 +26,7 @@ import type {
 } from '@ottla/protocol/messages'
 import { isLinkedSetting, rejectIfLinked } from './link-guards.ts'
 import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
-import { canBrokerLead, electionSettings, partitionChanges } from './partition-change.ts'
+import { canBrokerLead, electionSettings, partitionChanges } from './replicas/partition-change.ts'
 import { topicNameProblem } from './topic-name.ts'
 import { checkConfigPolicy } from './topic-policy.ts'
 

@@ -15,7 +15,7 @@ import { errorCodes, type Uuid } from '@ottla/protocol'
 import type { AssignReplicasToDirsRequest, AssignReplicasToDirsResponse } from '@ottla/protocol/messages'
 import { registeredBroker } from './brokers.ts'
 import type { ControllerState, Outcome } from './operation.ts'
-import { type Change, canBrokerLead, changedFields, electionSettings, NO_LEADER } from './partition-change.ts'
+import { type Change, canBrokerLead, changedFields, electionSettings, NO_LEADER } from './replicas/partition-change.ts'
 
 /**
  * Records in which log directories a broker's replicas are (KIP-858). A broker with several directories chooses one

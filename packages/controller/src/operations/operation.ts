@@ -2,8 +2,8 @@ import type { BrokerConfig } from '@ottla/broker-config'
 import type { MetadataImage, MetadataRecord } from '@ottla/metadata'
 import type { Random } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
-import type { AclIndex } from './acl-index.ts'
-import type { ReplicaLogs } from './replica-logs.ts'
+import type { ReplicaLogs } from './replicas/replica-logs.ts'
+import type { AclIndex } from './security/acl-index.ts'
 
 /**
  * The state that a controller operation may read. An operation is a function of this state and its request, and makes

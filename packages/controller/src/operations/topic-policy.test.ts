@@ -7,7 +7,7 @@ import {
 import { describe, expect, it } from 'vitest'
 import { brokerRecord, featureRecords, TestState, testConfig } from '../testing/test-state.ts'
 import { incrementalAlterConfigs } from './configs.ts'
-import { alterPartitionReassignments } from './reassignments.ts'
+import { alterPartitionReassignments } from './replicas/reassignments.ts'
 import { createTopics } from './topics.ts'
 
 const POLICY = {

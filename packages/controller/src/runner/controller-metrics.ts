@@ -1,6 +1,6 @@
 import type { ImageChanges, MetadataImage } from '@ottla/metadata'
 import { counter, defineMetrics, gauge, histogram, MetricRegistry, type Metrics } from '@ottla/platform'
-import { LeaderRecoveryState } from '../operations/partition-change.ts'
+import { LeaderRecoveryState } from '../operations/replicas/partition-change.ts'
 
 const CONTROLLER = 'kafka.controller:type=KafkaController,name='
 const EVENTS = 'kafka.controller:type=ControllerEventManager,name='

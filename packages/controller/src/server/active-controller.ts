@@ -14,16 +14,16 @@ import type { Submit } from '../api/controller.ts'
 import type { ControllerFacts } from '../api/controller-apis.ts'
 import { BrokerSessions } from '../operations/broker-sessions.ts'
 import { type ControllerRegistration, fenceSilentBroker } from '../operations/brokers.ts'
-import { expiredTokenRemovals } from '../operations/delegation-tokens.ts'
-import { areLogsPending, ElectionType } from '../operations/elections.ts'
 import type { Operation } from '../operations/operation.ts'
+import { areLogsPending, ElectionType } from '../operations/replicas/elections.ts'
 import {
   type Elected,
   electPreferredLeaders,
   electUncleanLeaders,
   hasLeaderless,
   misplacedLeaders,
-} from '../operations/periodic-elections.ts'
+} from '../operations/replicas/periodic-elections.ts'
+import { expiredTokenRemovals } from '../operations/security/delegation-tokens.ts'
 import { type ControllerMeter, controllerMeter, controllerMetrics } from '../runner/controller-metrics.ts'
 import type { OperationRunner } from '../runner/operation-runner.ts'
 import { BalancerSwitch } from './balancer-switch.ts'

@@ -12,8 +12,8 @@ import {
 } from '@ottla/metadata'
 import { SeededRandom } from '@ottla/platform/simulated'
 import type { Uuid } from '@ottla/protocol'
-import { AclIndex } from '../operations/acl-index.ts'
 import type { ControllerState, Outcome } from '../operations/operation.ts'
+import { AclIndex } from '../operations/security/acl-index.ts'
 import { EffectiveConfig } from '../runner/effective-config.ts'
 
 /** A `ControllerState` for testing operations, whose image is built from records. */

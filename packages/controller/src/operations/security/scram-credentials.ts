@@ -11,7 +11,7 @@ import {
 import { DecodeError, errorCodes, extensionIn, KafkaError } from '@ottla/protocol'
 import type { AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse } from '@ottla/protocol/messages'
 import { type ScramKeys, scramKeys } from '@ottla/protocol/records'
-import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
+import { type ControllerState, type Outcome, requestOutcome } from '../operation.ts'
 
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number]
 type Upsertion = AlterUserScramCredentialsRequest['upsertions'][number]

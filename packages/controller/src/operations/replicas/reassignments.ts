@@ -16,11 +16,11 @@ import {
   type ListPartitionReassignmentsResponse,
   listPartitionReassignmentsResponse,
 } from '@ottla/protocol/messages'
-import { checkLinkedReplicas } from './link-guards.ts'
-import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
+import { checkLinkedReplicas } from '../link-guards.ts'
+import { type ControllerState, type Outcome, requestOutcome } from '../operation.ts'
+import { checkReplicationPolicy } from '../topic-policy.ts'
+import { checkAssignments, onlyDirectory } from '../topics.ts'
 import { type Change, canBrokerLead, changedFields, electionSettings } from './partition-change.ts'
-import { checkReplicationPolicy } from './topic-policy.ts'
-import { checkAssignments, onlyDirectory } from './topics.ts'
 
 /**
  * Reassigns the replicas of partitions (KIP-455). A change that needs no copying, such as reordering, removing replicas

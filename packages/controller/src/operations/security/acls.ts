@@ -22,8 +22,8 @@ import {
   resourceTypes,
   ruleOperations,
 } from '@ottla/security/acl'
+import { type ControllerState, type Outcome, RECORDS_PER_REQUEST_MAX, requestOutcome } from '../operation.ts'
 import { aclKey } from './acl-index.ts'
-import { type ControllerState, type Outcome, RECORDS_PER_REQUEST_MAX, requestOutcome } from './operation.ts'
 
 type Entry = readonly [Uuid, AclBinding]
 type Creation = CreateAclsRequest['creations'][number]

@@ -5,7 +5,7 @@ import {
   type PartitionImage,
   recordVersions,
 } from '@ottla/metadata'
-import type { ControllerState, Outcome } from './operation.ts'
+import type { ControllerState, Outcome } from '../operation.ts'
 import { canBrokerLead, electionSettings, NO_LEADER, partitionChanges } from './partition-change.ts'
 
 /**

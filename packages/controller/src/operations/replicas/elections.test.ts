@@ -2,7 +2,7 @@ import { metadataRecord } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import { electLeadersRequest } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
-import { brokerRecord, directory, featureRecords, summary, TestState } from '../testing/test-state.ts'
+import { brokerRecord, directory, featureRecords, summary, TestState } from '../../testing/test-state.ts'
 import { electLeaders } from './elections.ts'
 
 const PREFERRED = 0

@@ -1,6 +1,6 @@
 import { ConfigResourceType, metadataRecord } from '@ottla/metadata'
 import { expect, it } from 'vitest'
-import { brokerRecord, directory, featureRecords, summary, TestState } from '../testing/test-state.ts'
+import { brokerRecord, directory, featureRecords, summary, TestState } from '../../testing/test-state.ts'
 import {
   ELECTIONS_TOGETHER_MAX,
   electPreferredLeaders,

@@ -2,7 +2,7 @@ import { type MetadataRecord, metadataRecord, recordVersions, type TopicImage } 
 import { asExtension, errorCodes, extensionIn } from '@ottla/protocol'
 import type { ElectLeadersRequest, ElectLeadersResponse } from '@ottla/protocol/messages'
 import { electionCandidates, electionOptions } from '@ottla/protocol/records'
-import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
+import { type ControllerState, type Outcome, requestOutcome } from '../operation.ts'
 import { type Change, canBrokerLead, changedFields, electionSettings, NO_LEADER } from './partition-change.ts'
 import { liveReplicas } from './replica-logs.ts'
 

@@ -23,7 +23,7 @@ import type {
   RenewDelegationTokenRequest,
   RenewDelegationTokenResponse,
 } from '@ottla/protocol/messages'
-import { type ControllerState, type Outcome, RECORDS_PER_REQUEST_MAX } from './operation.ts'
+import { type ControllerState, type Outcome, RECORDS_PER_REQUEST_MAX } from '../operation.ts'
 
 interface Caller {
   readonly principal: string

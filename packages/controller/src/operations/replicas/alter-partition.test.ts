@@ -2,7 +2,7 @@ import { metadataRecord } from '@ottla/metadata'
 import { errorNameOf } from '@ottla/protocol'
 import { type AlterPartitionRequest, alterPartitionRequest } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
-import { brokerRecord, directory, featureRecords, summary, TestState } from '../testing/test-state.ts'
+import { brokerRecord, directory, featureRecords, summary, TestState } from '../../testing/test-state.ts'
 import { alterPartition, alterPartitionIn } from './alter-partition.ts'
 
 const TOPIC = 'UUB0c9HdQiSyvmMc8W9N4g'

@@ -2,7 +2,7 @@ import { imageRecords } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import { alterClientQuotasRequest } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
-import { featureRecords, TestState } from '../testing/test-state.ts'
+import { featureRecords, TestState } from '../../testing/test-state.ts'
 import { alterClientQuotas } from './client-quotas.ts'
 
 type Entity = Readonly<Record<string, string | null>>

@@ -3,7 +3,7 @@ import { type ClientQuotaImage, clientQuotaKey, type MetadataRecord, metadataRec
 import { pushAll } from '@ottla/platform'
 import { errorCodes, KafkaError } from '@ottla/protocol'
 import type { AlterClientQuotasRequest, AlterClientQuotasResponse } from '@ottla/protocol/messages'
-import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
+import { type ControllerState, type Outcome, requestOutcome } from '../operation.ts'
 
 /** The types of quota entity. A user and a client id may be combined, but an IP address may not. */
 export const QuotaEntityType = { USER: 'user', CLIENT_ID: 'client-id', IP: 'ip' } as const

@@ -1,6 +1,6 @@
 import { metadataRecord } from '@ottla/metadata'
 import { describe, expect, it } from 'vitest'
-import { directory, featureRecords, summary, TestState } from '../testing/test-state.ts'
+import { directory, featureRecords, summary, TestState } from '../../testing/test-state.ts'
 import { type Change, partitionChange } from './partition-change.ts'
 
 const TOPIC = 'UUB0c9HdQiSyvmMc8W9N4g'

@@ -3,7 +3,7 @@ import { asExtension, type ErrorName, errorCodes, errorNameOf } from '@ottla/pro
 import { alterUserScramCredentialsRequest } from '@ottla/protocol/messages'
 import { scramKeys } from '@ottla/protocol/records'
 import { expect, it } from 'vitest'
-import { featureRecords, TestState } from '../testing/test-state.ts'
+import { featureRecords, TestState } from '../../testing/test-state.ts'
 import { alterUserScramCredentials } from './scram-credentials.ts'
 
 type Request = Parameters<typeof alterUserScramCredentialsRequest.create>[0]

@@ -1,6 +1,6 @@
 import { LayeredMap } from '@ottla/metadata'
 import { expect, it, vi } from 'vitest'
-import { TestState } from '../testing/test-state.ts'
+import { TestState } from '../../testing/test-state.ts'
 import { createAcls, deleteAcls } from './acls.ts'
 
 const rule = { resourceName: 'orders', operation: 3, permissionType: 3 }

@@ -7,7 +7,7 @@ import {
   listPartitionReassignmentsRequest,
 } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
-import { brokerRecord, directory, featureRecords, TestState } from '../testing/test-state.ts'
+import { brokerRecord, directory, featureRecords, TestState } from '../../testing/test-state.ts'
 import { alterPartition } from './alter-partition.ts'
 import { alterPartitionReassignments, listPartitionReassignments } from './reassignments.ts'
 
