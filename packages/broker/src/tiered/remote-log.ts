@@ -10,7 +10,7 @@ import {
 } from '@ottla/tiered-storage'
 import type { Partition } from '../replica/partition.ts'
 import { FollowerChase } from './follower-chase.ts'
-import type { MetadataTopic } from './metadata-topic.ts'
+import type { MetadataTopic } from './metadata/metadata-topic.ts'
 
 /** A remote segment, with the offset up to which it has the same records as this replica. */
 export interface MatchingSegment {

@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest'
 import { playTiering } from '../testing/tiering-scene.ts'
+import { findEarliestPending, findLatestTiered } from './reads/remote-lookups.ts'
 import { RemoteLog } from './remote-log.ts'
 import { measureLevels, observeRetention } from './remote-log-metrics.ts'
-import { findEarliestPending, findLatestTiered } from './remote-lookups.ts'
 import { findFirstStoredOffset, findObsolete, findRetainedStart, measureUncopiedBytes } from './remote-retention.ts'
 import { tieringMetrics } from './tiering-metrics.ts'
 

@@ -4,7 +4,7 @@ import { AssertionError, type Clock, type LogFields, type Logger, type Metrics, 
 import { StorageError } from '@ottla/storage'
 import { type RemoteStorage, RemoteStorageError } from '@ottla/tiered-storage'
 import type { ControllerChecks } from './controller-checks.ts'
-import type { MetadataTopic } from './metadata-topic.ts'
+import type { MetadataTopic } from './metadata/metadata-topic.ts'
 import type { TieringMeter } from './tiering-metrics.ts'
 
 /** The services that the parts of tiered storage share. */

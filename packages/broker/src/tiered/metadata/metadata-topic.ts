@@ -13,10 +13,10 @@ import {
   type RemotePartition,
   saveMetadataSnapshot,
 } from '@ottla/tiered-storage'
-import { appendToLeader } from '../coordinator/leader-append.ts'
-import { ListOffsetsTimestamp } from '../replica/local-replicas.ts'
-import { REMOTE_LOG_METADATA } from '../replica/log-config.ts'
-import type { PartitionId } from '../replica/replicas.ts'
+import { appendToLeader } from '../../coordinator/leader-append.ts'
+import { ListOffsetsTimestamp } from '../../replica/local-replicas.ts'
+import { REMOTE_LOG_METADATA } from '../../replica/log-config.ts'
+import type { PartitionId } from '../../replica/replicas.ts'
 import { type LeaderAccess, listAtLeader, readAtLeader } from './leader-requests.ts'
 
 export interface MetadataTopicOptions extends LeaderAccess {

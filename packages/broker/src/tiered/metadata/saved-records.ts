@@ -4,7 +4,7 @@ import { KafkaError } from '@ottla/protocol'
 import { batches, controlRecordType } from '@ottla/protocol/record'
 import { RemoteStorageError } from '@ottla/tiered-storage'
 import type { SavedRecord } from '@ottla/tiered-storage/recovery'
-import { ListOffsetsTimestamp } from '../replica/local-replicas.ts'
+import { ListOffsetsTimestamp } from '../../replica/local-replicas.ts'
 import { type LeaderAccess, listAtLeader, readAtLeader } from './leader-requests.ts'
 import { toBase64 } from './saved-metadata.ts'
 

@@ -9,11 +9,11 @@ import {
   type TopicIdPartition,
   topicIdPartitionKey,
 } from '@ottla/tiered-storage'
-import { topicConfigIn } from '../replica/log-config.ts'
-import type { RemoteLog } from './remote-log.ts'
-import { DELETIONS_PER_ROUND, findFirstStoredOffset, findObsolete, findRetainedStart } from './remote-retention.ts'
+import { topicConfigIn } from '../../replica/log-config.ts'
+import type { RemoteLog } from '../remote-log.ts'
+import { DELETIONS_PER_ROUND, findFirstStoredOffset, findObsolete, findRetainedStart } from '../remote-retention.ts'
+import { logFailure, type TieringContext } from '../tiering-context.ts'
 import { SECOND_DELETE_MS, type SegmentDeleter } from './segment-deleter.ts'
-import { logFailure, type TieringContext } from './tiering-context.ts'
 
 /** The placeholder for the leader epoch of a partition whose topic is deleted. */
 const NO_EPOCH = -1

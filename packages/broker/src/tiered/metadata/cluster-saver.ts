@@ -1,13 +1,13 @@
 import type { GroupProgress } from '@ottla/coordinator'
 import { CONSUMER_OFFSETS, type TopicImage } from '@ottla/metadata'
 import { ClusterSnapshot, type SavedGroup, type SnapshotParts } from '@ottla/tiered-storage/recovery'
-import type { ShareHost } from '../coordinator/share-host.ts'
-import { Queues } from '../share/queues.ts'
+import type { ShareHost } from '../../coordinator/share-host.ts'
+import { Queues } from '../../share/queues.ts'
+import { logFailure, type TieringContext } from '../tiering-context.ts'
+import { tieringMetrics } from '../tiering-metrics.ts'
 import type { LeaderAccess } from './leader-requests.ts'
 import { describeCluster, mayBeHistory, selectSavedTopics } from './saved-metadata.ts'
 import { readIfHistory, readSavedRecords } from './saved-records.ts'
-import { logFailure, type TieringContext } from './tiering-context.ts'
-import { tieringMetrics } from './tiering-metrics.ts'
 
 export interface ClusterSources {
   readonly clusterId: string

@@ -11,8 +11,8 @@ import {
   withoutLinkedBlocks,
 } from '@ottla/storage'
 import { type RemoteSegment, type RemoteStorage, RemoteStorageError } from '@ottla/tiered-storage'
-import { endOffsetFor } from '../replica/reader.ts'
-import type { MatchingSegment, RemoteLog } from './remote-log.ts'
+import { endOffsetFor } from '../../replica/reader.ts'
+import type { MatchingSegment, RemoteLog } from '../remote-log.ts'
 
 export interface ReadParts {
   readonly storage: RemoteStorage

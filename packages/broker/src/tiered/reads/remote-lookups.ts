@@ -1,7 +1,7 @@
 import { DECOMPRESSED_BYTES_MAX } from '@ottla/protocol/compression'
 import { BatchCursor } from '@ottla/protocol/record'
 import type { TimestampedOffset } from '@ottla/storage'
-import type { MatchingSegment, RemoteLog } from './remote-log.ts'
+import type { MatchingSegment, RemoteLog } from '../remote-log.ts'
 import type { ReadParts } from './remote-reads.ts'
 
 const SCAN_BYTES = 1024 * 1024

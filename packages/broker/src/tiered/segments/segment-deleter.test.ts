@@ -1,7 +1,7 @@
 import type { RemoteSegment } from '@ottla/tiered-storage'
 import { expect, it } from 'vitest'
+import type { TieringContext } from '../tiering-context.ts'
 import { SegmentDeleter } from './segment-deleter.ts'
-import type { TieringContext } from './tiering-context.ts'
 
 it('keeps an abandoned copy that finishes before its deletion is recorded', async () => {
   const partition = { topic: 'orders', topicId: 'q9cVnW3kS1u0bXh2dGZpZQ', partition: 0 }

@@ -1,5 +1,5 @@
 import type { BrokerConfig } from '@ottla/broker-config'
-import { REMOTE_LOG_METADATA } from '../replica/log-config.ts'
+import { REMOTE_LOG_METADATA } from '../../replica/log-config.ts'
 
 const TOPIC_PREFIX = 'remote.log.metadata.topic.'
 

@@ -1,8 +1,8 @@
 import type { TopicImage } from '@ottla/metadata'
 import { type ErrorName, errorNameOf, joinBytes, KafkaError } from '@ottla/protocol'
 import { fetchApi, listOffsetsApi } from '@ottla/protocol/messages'
-import type { OtherBrokers } from '../coordinator/other-brokers.ts'
-import type { Replicas } from '../replica/replicas.ts'
+import type { OtherBrokers } from '../../coordinator/other-brokers.ts'
+import type { Replicas } from '../../replica/replicas.ts'
 
 export interface LeaderAccess {
   readonly brokerId: number

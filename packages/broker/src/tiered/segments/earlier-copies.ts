@@ -1,6 +1,6 @@
 import { RemoteStorageError } from '@ottla/tiered-storage'
-import type { RemoteLog } from './remote-log.ts'
-import type { TieringContext } from './tiering-context.ts'
+import type { RemoteLog } from '../remote-log.ts'
+import type { TieringContext } from '../tiering-context.ts'
 
 /**
  * Rejects if the store has none of a partition's finished copies. A directory that is not mounted, or not shared,

@@ -5,12 +5,12 @@ import { batches, endTransactionBatch, RecordBatchBuilder } from '@ottla/protoco
 import { encodeProducerSnapshot, ReadResult } from '@ottla/storage'
 import { RemoteStorageError } from '@ottla/tiered-storage'
 import { expect, it, vi } from 'vitest'
-import { FetchedRecords, failedFetch } from '../replica/partition-reads.ts'
-import { ORDERS, playTiering } from '../testing/tiering-scene.ts'
+import { FetchedRecords, failedFetch } from '../../replica/partition-reads.ts'
+import { ORDERS, playTiering } from '../../testing/tiering-scene.ts'
+import { tieringMetrics } from '../tiering-metrics.ts'
 import { LateReads } from './late-reads.ts'
 import { readRemote } from './remote-reads.ts'
 import { RemoteRequests } from './remote-requests.ts'
-import { tieringMetrics } from './tiering-metrics.ts'
 
 const missing = new RemoteStorageError('not-found', 'gone')
 function batchAt(baseOffset, ...timestamps) {

@@ -4,12 +4,12 @@ import { KafkaError, newUuid } from '@ottla/protocol'
 import type { ClosedSegment } from '@ottla/storage'
 import { Slots } from '@ottla/storage'
 import { changeState, chooseCopyEpochs, type RemoteSegment, RemoteStorageError } from '@ottla/tiered-storage'
+import type { RemoteLog } from '../remote-log.ts'
+import { logFailure, type TieringContext } from '../tiering-context.ts'
+import { tieringMetrics } from '../tiering-metrics.ts'
+import { TransferQuota } from '../transfer-quota.ts'
 import { requireEarlierCopies } from './earlier-copies.ts'
-import type { RemoteLog } from './remote-log.ts'
 import type { SegmentDeleter } from './segment-deleter.ts'
-import { logFailure, type TieringContext } from './tiering-context.ts'
-import { tieringMetrics } from './tiering-metrics.ts'
-import { TransferQuota } from './transfer-quota.ts'
 
 /** The quota can be raised at any time, so a copy that waits for it checks again this often. */
 const QUOTA_CHECK_MS = 1_000

@@ -3,7 +3,7 @@
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { encodeRemoteMetadata, metadataPartitionOf } from '@ottla/tiered-storage'
 import { expect, it, vi } from 'vitest'
-import { ORDERS, playTiering } from '../testing/tiering-scene.ts'
+import { ORDERS, playTiering } from '../../testing/tiering-scene.ts'
 import { listAtLeader, readAtLeader } from './leader-requests.ts'
 import { MetadataTopic } from './metadata-topic.ts'
 import { describeMetadataTopic } from './metadata-topic-settings.ts'

@@ -3,12 +3,12 @@
 import { AssertionError } from '@ottla/platform'
 import { changeState, RemoteStorageError } from '@ottla/tiered-storage'
 import { expect, it, vi } from 'vitest'
-import { ORDERS, playTiering } from '../testing/tiering-scene.ts'
-import { RemoteLog } from './remote-log.ts'
+import { ORDERS, playTiering } from '../../testing/tiering-scene.ts'
+import { RemoteLog } from '../remote-log.ts'
+import { logFailure } from '../tiering-context.ts'
+import { tieringMetrics } from '../tiering-metrics.ts'
 import { SegmentCopier } from './segment-copier.ts'
 import { SegmentDeleter } from './segment-deleter.ts'
-import { logFailure } from './tiering-context.ts'
-import { tieringMetrics } from './tiering-metrics.ts'
 
 const outage = new RemoteStorageError('unavailable', 'away')
 function setUp({ context, config, storage, log }) {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { TieredStage } from '../testing/tiered-stage.ts'
+import { TieredStage } from '../../testing/tiered-stage.ts'
 
 const MS = 'remote.copy.lag.ms'
 const BYTES = 'remote.copy.lag.bytes'

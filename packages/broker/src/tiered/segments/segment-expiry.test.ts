@@ -2,7 +2,7 @@
 
 import { changeState, RemoteStorageError } from '@ottla/tiered-storage'
 import { expect, it, vi } from 'vitest'
-import { ORDERS, playTiering } from '../testing/tiering-scene.ts'
+import { ORDERS, playTiering } from '../../testing/tiering-scene.ts'
 import { SegmentDeleter } from './segment-deleter.ts'
 import { SegmentExpiry } from './segment-expiry.ts'
 

@@ -1,6 +1,6 @@
 import type { Uuid } from '@ottla/protocol'
 import { changeState, type RemoteSegment, RemoteStorageError, type SegmentState } from '@ottla/tiered-storage'
-import { logFailure, type TieringContext } from './tiering-context.ts'
+import { logFailure, type TieringContext } from '../tiering-context.ts'
 
 const MARKS_PER_BATCH = 500
 const DELETES_TOGETHER = 8

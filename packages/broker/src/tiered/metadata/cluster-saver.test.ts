@@ -1,7 +1,7 @@
 import { Client } from '@ottla/client'
 import { World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
-import { FaultyBucket, SimulatedBroker } from '../testing/index.ts'
+import { FaultyBucket, SimulatedBroker } from '../../testing/index.ts'
 
 const settings = {
   'remote.log.storage.url': 's3://bucket',

@@ -4,9 +4,9 @@ import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { MemoryObjectStore } from '@ottla/tiered-storage'
 import { ClusterSnapshot } from '@ottla/tiered-storage/recovery'
 import { expect, it, vi } from 'vitest'
-import { ORDERS, playTiering } from '../testing/tiering-scene.ts'
+import { ORDERS, playTiering } from '../../testing/tiering-scene.ts'
+import { tieringMetrics } from '../tiering-metrics.ts'
 import { ClusterSaver } from './cluster-saver.ts'
-import { tieringMetrics } from './tiering-metrics.ts'
 
 const metadataTopic = { id: ORDERS.topicId, partitions: [{ leader: 2 }, { leader: 1 }] }
 function batchOf(records, options = {}) {
