@@ -10,8 +10,8 @@ import { Producer } from './actors/producer.ts'
 import { Reader } from './actors/reader.ts'
 import { TopicKeeper } from './actors/topic-keeper.ts'
 import { createWorld } from './create-world.ts'
-import { drawPlan, hasDiskFaults } from './produce-plan.ts'
-import { Gate, type Scene } from './scene.ts'
+import { drawPlan, hasDiskFaults } from './produce/produce-plan.ts'
+import { Gate, type Scene } from './produce/scene.ts'
 
 /**
  * Runs producers, consumers and admin clients while the broker is killed, stopped or loses power, also during startup.

@@ -2,8 +2,8 @@ import type { SeededRandom } from '@ottla/platform/simulated'
 import { BatchView, RecordBatchBuilder } from '@ottla/protocol/record'
 import { SentBatch, type SentRecord } from '../../checkers/sent-batch.ts'
 import type { KnownTopic } from '../../checkers/topic-checker.ts'
-import type { ProducerPlan } from '../produce-plan.ts'
-import type { Scene } from '../scene.ts'
+import type { ProducerPlan } from '../produce/produce-plan.ts'
+import type { Scene } from '../produce/scene.ts'
 
 /** A producer ID and epoch. */
 export interface Identity {

@@ -1,7 +1,7 @@
 import { Connection, ConnectionError } from '@ottla/client/connection'
 import type { Platform } from '@ottla/platform'
 import type { SeededRandom } from '@ottla/platform/simulated'
-import type { Scene } from '../scene.ts'
+import type { Scene } from '../produce/scene.ts'
 
 /** A connection, tagged with the incarnations of the broker process and machine that accepted it. */
 export interface Session {

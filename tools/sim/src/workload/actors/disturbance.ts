@@ -1,7 +1,7 @@
 import type { DiskFault, ScheduledEvent, SeededRandom } from '@ottla/platform/simulated'
 import { ssdLatency } from '@ottla/platform/simulated'
-import type { LifePlan } from '../produce-plan.ts'
-import type { Scene } from '../scene.ts'
+import type { LifePlan } from '../produce/produce-plan.ts'
+import type { Scene } from '../produce/scene.ts'
 
 /** Applies the fault conditions that last for the whole run. */
 export function setConditions({ world, plan, broker }: Scene): void {

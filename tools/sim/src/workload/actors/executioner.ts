@@ -1,8 +1,8 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
 import { recoveryPointsOn } from '../../checkers/log/recovery-points.ts'
 import { Violation } from '../../checkers/violation.ts'
-import { hasDiskFaults, type LifePlan } from '../produce-plan.ts'
-import type { Scene } from '../scene.ts'
+import { hasDiskFaults, type LifePlan } from '../produce/produce-plan.ts'
+import type { Scene } from '../produce/scene.ts'
 import { disturb } from './disturbance.ts'
 import type { Inspector } from './inspector.ts'
 

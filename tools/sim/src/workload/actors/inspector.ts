@@ -1,8 +1,8 @@
 import { ConnectionError } from '@ottla/client/connection'
 import { metadataApi } from '@ottla/protocol/messages'
 import { demand } from '../../checkers/violation.ts'
-import { EARLIEST, fetchAndCheck, LATEST, listOffset, type Target, targetsOf } from '../fetch.ts'
-import type { Scene } from '../scene.ts'
+import { EARLIEST, fetchAndCheck, LATEST, listOffset, type Target, targetsOf } from '../produce/fetch.ts'
+import type { Scene } from '../produce/scene.ts'
 import { ClientMachine, type Session } from './client-machine.ts'
 
 /** Checks a broker's data while no client is active: after a power loss and at the end of the run. */

@@ -1,7 +1,7 @@
 import { ConnectionError } from '@ottla/client/connection'
 import type { PartitionChecker } from '../../checkers/partition-checker.ts'
-import { fetchAndCheck, targetsOf } from '../fetch.ts'
-import type { Scene } from '../scene.ts'
+import { fetchAndCheck, targetsOf } from '../produce/fetch.ts'
+import type { Scene } from '../produce/scene.ts'
 import { ClientMachine, type Session } from './client-machine.ts'
 
 /** A consumer that tails the logs, rereads older records, and checks everything that it fetches. */

@@ -11,9 +11,9 @@ import {
 } from '@ottla/protocol/messages'
 import type { KnownTopic } from '../../checkers/topic-checker.ts'
 import { demand } from '../../checkers/violation.ts'
-import { demandExcuse } from '../excuse.ts'
-import { holdsUpRequests } from '../produce-plan.ts'
-import type { Scene } from '../scene.ts'
+import { demandExcuse } from '../produce/excuse.ts'
+import { holdsUpRequests } from '../produce/produce-plan.ts'
+import type { Scene } from '../produce/scene.ts'
 import { ClientMachine, type Session } from './client-machine.ts'
 
 interface Wanted {

@@ -1,7 +1,7 @@
 import type { SimulatedBroker } from '@ottla/broker/testing'
 import type { World } from '@ottla/platform/simulated'
-import type { SentBatches } from '../checkers/sent-batch.ts'
-import type { TopicChecker } from '../checkers/topic-checker.ts'
+import type { SentBatches } from '../../checkers/sent-batch.ts'
+import type { TopicChecker } from '../../checkers/topic-checker.ts'
 import type { ProducePlan } from './produce-plan.ts'
 
 /** The state shared by all parts of a run. */

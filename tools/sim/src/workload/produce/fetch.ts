@@ -1,9 +1,9 @@
 import { errorNameOf } from '@ottla/protocol'
 import { fetchApi, listOffsetsApi } from '@ottla/protocol/messages'
-import type { PartitionChecker } from '../checkers/partition-checker.ts'
-import type { KnownTopic } from '../checkers/topic-checker.ts'
-import { demand } from '../checkers/violation.ts'
-import type { ClientMachine, Session } from './actors/client-machine.ts'
+import type { PartitionChecker } from '../../checkers/partition-checker.ts'
+import type { KnownTopic } from '../../checkers/topic-checker.ts'
+import { demand } from '../../checkers/violation.ts'
+import type { ClientMachine, Session } from '../actors/client-machine.ts'
 import { demandExcuse } from './excuse.ts'
 
 export interface Target {

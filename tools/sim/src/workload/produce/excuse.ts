@@ -1,7 +1,7 @@
 import { noteSituation } from '@ottla/platform'
 import type { ErrorName } from '@ottla/protocol'
-import { Violation } from '../checkers/violation.ts'
-import type { Session } from './actors/client-machine.ts'
+import { Violation } from '../../checkers/violation.ts'
+import type { Session } from '../actors/client-machine.ts'
 import { hasDiskFaults } from './produce-plan.ts'
 import type { Scene } from './scene.ts'
 
