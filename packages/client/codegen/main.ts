@@ -44,7 +44,7 @@ ${table(clientSettings)}
 ## Client: encryption and logins
 
 \`sasl\` is a separate option: \`sasl: { mechanism: 'SCRAM-SHA-512', username, password }\`. See the
-[README](../../packages/client/README.md#encryption-and-logins).
+[guide](../client/README.md#encryption-and-logins).
 
 ${table(securitySettings)}
 

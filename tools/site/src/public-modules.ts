@@ -16,13 +16,13 @@ export interface PublicModule {
 
 /** These modules come first. The others get their package's description as their summary. */
 const MAIN_MODULES: [name: string, summary: string, guide: string][] = [
-  ['client', 'Producers, consumers, transactions, queues and administration.', 'packages/client/README.md'],
+  ['client', 'Producers, consumers, transactions, queues and administration.', 'docs/client/README.md'],
   ['testing', 'Real brokers inside a test, with fault injection.', 'packages/testing/README.md'],
   ['testing/vitest', 'Hooks and matchers for Vitest.', 'packages/testing/README.md'],
   ['testing/jest', 'Hooks and matchers for Jest.', 'packages/testing/README.md'],
-  ['serdes', 'Avro, Protobuf and JSON Schema, with a Schema Registry client.', 'packages/serdes/README.md'],
-  ['streams', 'Stream processing: the DSL, processors and state stores.', 'packages/streams/README.md'],
-  ['streams/testing', 'Runs a topology in a test, without a broker.', 'packages/streams/README.md'],
+  ['serdes', 'Avro, Protobuf and JSON Schema, with a Schema Registry client.', 'docs/schemas/serdes.md'],
+  ['streams', 'Stream processing: the DSL, processors and state stores.', 'docs/streams/README.md'],
+  ['streams/testing', 'Runs a topology in a test, without a broker.', 'docs/streams/README.md'],
   ['streams/rest', 'Serves the state stores of an application over HTTP.', 'docs/streams/queries.md'],
   ['streams/workers', 'Runs an application on several cores.', 'docs/streams/running.md'],
   ['connect', 'The API for writing connectors, converters and transforms.', 'docs/connect/write-a-connector.md'],

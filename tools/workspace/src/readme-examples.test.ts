@@ -22,7 +22,7 @@ const clientBlocks = CLIENT_PAGES.flatMap((page) =>
   allBlocks.filter((block) => block.page === page && block.language === 'ts' && runMarkOf(block)),
 )
 
-describe("the examples of the client's README and the root README, bundled and without node_modules", () => {
+describe("the examples of the client's guide and READMEs, bundled and without node_modules", () => {
   const blocks = clientBlocks.map(({ code }) => code)
   const first = blocks[0]!
   /** The setup that later examples assume: the first example up to `connect`, and a steady stream of orders. */

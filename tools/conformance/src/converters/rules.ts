@@ -1,7 +1,7 @@
 import type { FormatCase } from './cases.ts'
 import { type Difference, findDifferences, type Step } from './difference.ts'
 
-/** A difference that Connect's data model or a documented behaviour causes. `docs/connect/workers.md` lists them all. */
+/** A difference that Connect's data model or a documented behaviour causes. `docs/connect/values.md` and `limits.md` list them. */
 interface Rule {
   readonly text: string
   readonly format: FormatCase['format']
