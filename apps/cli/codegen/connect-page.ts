@@ -57,7 +57,7 @@ export function connectorPages(): { path: string; content: string }[] {
     generated,
     '# Connectors: settings',
     'Each page lists the settings that work, and then the other settings of the Java plug-in that the built-in one replaces, where `*` matches any characters.',
-    'A rejected setting fails validation. A task that starts with it from a stored configuration [runs with a warning or fails](../upgrade/upgrade-from-0.1.md#settings-of-connectors). An empty value counts as absent. Unknown settings, older names and settings without effect cause [a warning](../connect/workers.md#warnings).',
+    'A rejected setting fails validation. A task that starts with it from a stored configuration [runs with a warning or fails](../connect/workers.md#warnings). An empty value counts as absent. Unknown settings, older names and settings without effect cause [a warning](../connect/workers.md#warnings).',
     table(
       ['class', 'replaces'],
       plugins.map(({ className, original, file }) => [`[${code(className)}](${file})`, original.name]),
