@@ -3,8 +3,8 @@ import { MetricRegistry } from '@ottla/platform'
 import { StorageError } from '@ottla/storage'
 import { expect, it } from 'vitest'
 import { observeFetchSessions, observeNode, observeQuorum, observeReplicas } from './node-gauges.ts'
-import { RequestMemory } from './server/request-memory.ts'
-import { ResponseMemory } from './server/response-memory.ts'
+import { RequestMemory } from './server/limits/request-memory.ts'
+import { ResponseMemory } from './server/limits/response-memory.ts'
 
 interface TestPartition {
   leader: number

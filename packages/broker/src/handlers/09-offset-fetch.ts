@@ -10,7 +10,7 @@ import {
 import type { TopicAccess } from '../access/topics.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { ResponseBudget } from '../server/message-limits.ts'
+import { ResponseBudget } from '../server/limits/message-limits.ts'
 import { mapInChunks } from './admin/map-in-chunks.ts'
 
 const GROUPS_FROM = 8

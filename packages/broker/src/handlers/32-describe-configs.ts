@@ -15,7 +15,7 @@ import { type DescribeConfigsRequest, type DescribeConfigsResponse, describeConf
 import { settingTime, settingTimeQuery } from '@ottla/protocol/records'
 import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { ResponseBudget } from '../server/message-limits.ts'
+import { ResponseBudget } from '../server/limits/message-limits.ts'
 import type { SettingTimes } from '../setting-times.ts'
 import { describeLoggers, isBrokerId } from './admin/broker-logger.ts'
 import { CHUNK_LENGTH } from './admin/map-in-chunks.ts'

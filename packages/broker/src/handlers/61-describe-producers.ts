@@ -8,7 +8,7 @@ import {
 import type { WithAuthorizedIds } from '../access/authorized.ts'
 import type { PartitionId } from '../replica/replicas.ts'
 import { defineHandler } from '../server/handler.ts'
-import { ResponseBudget } from '../server/message-limits.ts'
+import { ResponseBudget } from '../server/limits/message-limits.ts'
 
 /**
  * Handles DescribeProducers on any replica: returns a partition's producers and the start offsets of their open

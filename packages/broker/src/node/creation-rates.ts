@@ -1,7 +1,7 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 import type { MetadataImage } from '@ottla/metadata'
 import { quotaTableOf, windowsOf } from '@ottla/metadata/quota'
-import type { CreationRates } from '../server/connection-gate.ts'
+import type { CreationRates } from '../server/limits/connection-gate.ts'
 
 const NO_LIMIT = 2 ** 31 - 1
 

@@ -2,7 +2,6 @@ import { type Clock, endsWithin, type MemoryPool, noteSituation, SharedMemory, S
 import { type ErrorName, KafkaError, type Uuid } from '@ottla/protocol'
 import { type LogManager, NO_GUARD, StorageError, type TimestampedOffset, type VerifiedProducer } from '@ottla/storage'
 import { failedProduce } from './failed-produce.ts'
-import { FetchWait, type WaitedPartition } from './fetch-wait.ts'
 import type { Partition } from './partition.ts'
 import { FetchedRecords, PartitionReads, type ReadMemory } from './partition-reads.ts'
 import { endOffsetFor, readLimitOf } from './reader.ts'
@@ -29,6 +28,7 @@ import type {
 import type { ReplicationCounters } from './replication-metrics.ts'
 import type { ReplicationQuota } from './replication-quota.ts'
 import type { TopicMeter } from './topic-meter.ts'
+import { FetchWait, type WaitedPartition } from './waits/fetch-wait.ts'
 
 /** The partitions of this broker, all in the current thread. */
 export class LocalReplicas implements Replicas {

@@ -11,15 +11,15 @@ import type {
   ReadOptions,
   ReadResult,
 } from '@ottla/storage'
-import { DeleteWaits } from './delete-waits.ts'
-import { DiskWaits } from './disk-waits.ts'
 import { failedProduce } from './failed-produce.ts'
 import { type BrokerStates, type IsrProposal, LeaderState } from './leader-state.ts'
 import { resultOfLinkedWrite } from './linked-writes.ts'
-import { ProduceWaits } from './produce-waits.ts'
 import { nextRole, type ReplicaRole, type RoleEvent } from './replica-role.ts'
 import type { DeleteRecordsResult, ProduceResult } from './replicas.ts'
 import { isThrottled } from './replication-quota.ts'
+import { DeleteWaits } from './waits/delete-waits.ts'
+import { DiskWaits } from './waits/disk-waits.ts'
+import { ProduceWaits } from './waits/produce-waits.ts'
 
 /** How long `writeFailure` reports a failed write. The disk may have recovered since an older failure. */
 const WRITE_FAILURE_MS = 300_000

@@ -4,11 +4,11 @@ import type { Clock, Endpoint, Logger, MemoryPool, NetworkError, ReceivedFrames,
 import type { BrokerServices } from '../access/broker-services.ts'
 import { ANONYMOUS, type Authenticator, type ListenerSecurity } from './authenticator.ts'
 import { foreignProtocolOf } from './foreign-protocol.ts'
+import type { MemoryUser, RequestMemory } from './limits/request-memory.ts'
+import type { ResponseHolder, ResponseMemory } from './limits/response-memory.ts'
 import { Outgoing } from './outgoing.ts'
 import { ReadBalance } from './read-balance.ts'
 import { Request, type RequestOwner } from './request.ts'
-import type { MemoryUser, RequestMemory } from './request-memory.ts'
-import type { ResponseHolder, ResponseMemory } from './response-memory.ts'
 
 /** The services and limits that all connections of a server share. */
 export interface ConnectionEnvironment {

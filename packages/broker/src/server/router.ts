@@ -11,7 +11,7 @@ import {
 } from '@ottla/protocol'
 import { CloseConnection, NO_RESPONSE } from './handler.ts'
 import { intercepted, type RequestInterceptor } from './interceptor.ts'
-import { decodeBody, RESPONSE_BYTES_MAX, ResponseTooLargeError, requestReader } from './message-limits.ts'
+import { decodeBody, RESPONSE_BYTES_MAX, ResponseTooLargeError, requestReader } from './limits/message-limits.ts'
 import type { Request } from './request.ts'
 import type { RequestAccounting } from './request-accounting.ts'
 import type { AnyHandler, ServedApi, ServedApis } from './served-apis.ts'

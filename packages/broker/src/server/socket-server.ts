@@ -10,11 +10,11 @@ import {
 import type { BrokerServices } from '../access/broker-services.ts'
 import type { ListenerSecurity } from './authenticator.ts'
 import { Connection, type ConnectionEnvironment } from './connection.ts'
-import { ConnectionGate, type CreationRates } from './connection-gate.ts'
-import { type ConnectionLimitSettings, ConnectionLimits } from './connection-limits.ts'
+import { ConnectionGate, type CreationRates } from './limits/connection-gate.ts'
+import { type ConnectionLimitSettings, ConnectionLimits } from './limits/connection-limits.ts'
+import type { RequestMemory } from './limits/request-memory.ts'
+import { ResponseMemory } from './limits/response-memory.ts'
 import type { Request } from './request.ts'
-import type { RequestMemory } from './request-memory.ts'
-import { ResponseMemory } from './response-memory.ts'
 import type { Router } from './router.ts'
 
 /** The socket server's settings. The connection limits are dynamic, so they are read for each new connection. */

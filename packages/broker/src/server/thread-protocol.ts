@@ -3,7 +3,7 @@ import type { MemoryPool } from '@ottla/platform'
 import { DecodeError, decodeRequestHeader, decodeResponse } from '@ottla/protocol'
 import { fetchApi, produceApi } from '@ottla/protocol/messages'
 import { findCorruption, type Precheck, precheckBatch } from '@ottla/storage'
-import { decodeBody, requestReader } from './message-limits.ts'
+import { decodeBody, requestReader } from './limits/message-limits.ts'
 
 type Inspected = (Precheck | undefined)[] | (() => Inspected)
 

@@ -1,7 +1,7 @@
 import { ACCOUNT_LIMITS, WindowedRate, type Windows } from '@ottla/metadata/quota'
 import { type Clock, type Endpoint, type Metrics, maxOf, RecentMap, type Timer } from '@ottla/platform'
-import { lazyMap } from '../instruments/lazy-map.ts'
-import { listenerMetrics } from '../instruments/request-metrics.ts'
+import { lazyMap } from '../../instruments/lazy-map.ts'
+import { listenerMetrics } from '../../instruments/request-metrics.ts'
 import { ConnectionRate } from './connection-rate.ts'
 
 /** The limits on new connections per second. They are read for each connection, because they are dynamic. */

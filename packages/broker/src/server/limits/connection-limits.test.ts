@@ -2,7 +2,7 @@ import { ConnectionError } from '@ottla/client/connection'
 import { errorCodes } from '@ottla/protocol'
 import { incrementalAlterConfigsApi } from '@ottla/protocol/messages'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { ServedBroker } from '../testing/served-broker.ts'
+import { ServedBroker } from '../../testing/served-broker.ts'
 import { ConnectionLimits } from './connection-limits.ts'
 
 function limits(settings: Partial<ConstructorParameters<typeof ConnectionLimits>[0]>): ConnectionLimits {

@@ -1,7 +1,7 @@
 import { Client } from '@ottla/client'
 import { World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
-import { SimulatedCluster } from '../testing/index.ts'
+import { SimulatedCluster } from '../../testing/index.ts'
 
 it('keeps replicating while writes that wait for followers fill the request memory', { tags: 'slow' }, async () => {
   const world = new World('full request memory')

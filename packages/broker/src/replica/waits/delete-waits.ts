@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '@ottla/platform'
-import type { DeleteRecordsResult } from './replicas.ts'
+import type { DeleteRecordsResult } from '../replicas.ts'
 
 interface DeleteWait {
   /** The log start offset that every replica must reach. */

@@ -10,7 +10,7 @@ import {
 import * as messages from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { beforeAll, describe, expect, it, vi } from 'vitest'
-import { RECORD_MS, ServedBroker } from '../testing/served-broker.ts'
+import { RECORD_MS, ServedBroker } from '../../testing/served-broker.ts'
 import { decodeBody, requestReader } from './message-limits.ts'
 
 const times = <Item>(length: number, make: (index: number) => Item) => Array.from({ length }, (_, index) => make(index))

@@ -1,6 +1,6 @@
 import { type PartitionLog, type ReadOptions, ReadResult } from '@ottla/storage'
-import { failedProduce } from './failed-produce.ts'
-import type { ProduceResult } from './replicas.ts'
+import { failedProduce } from '../failed-produce.ts'
+import type { ProduceResult } from '../replicas.ts'
 
 export interface AppendWait {
   /** Undefined once the append has ended. */

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '@ottla/platform'
 import type { AppendResult } from '@ottla/storage'
-import { failedProduce } from './failed-produce.ts'
-import type { ProduceResult } from './replicas.ts'
+import { failedProduce } from '../failed-produce.ts'
+import type { ProduceResult } from '../replicas.ts'
 
 interface ProduceWait {
   readonly result: AppendResult

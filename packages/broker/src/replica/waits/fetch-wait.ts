@@ -1,6 +1,6 @@
 import { assert, type Clock, type Timer } from '@ottla/platform'
 import type { ReadLimit } from '@ottla/storage'
-import type { Partition, PartitionWatcher } from './partition.ts'
+import type { Partition, PartitionWatcher } from '../partition.ts'
 
 /**
  * A fetch that is waiting for `minBytes`. The wait ends when enough bytes have arrived, a partition changes, it times

@@ -2,7 +2,7 @@ import type { Clock } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 import type { AppendResult } from '@ottla/storage'
 import { expect, it } from 'vitest'
-import { failedProduce } from './failed-produce.ts'
+import { failedProduce } from '../failed-produce.ts'
 import { ProduceWaits } from './produce-waits.ts'
 
 function resultAt(lastOffset: number): AppendResult {
