@@ -582,9 +582,6 @@ importers:
       '@ottla/record-io':
         specifier: workspace:*
         version: link:../../packages/record-io
-      '@ottla/rest-proxy':
-        specifier: workspace:*
-        version: link:../../packages/rest-proxy
       '@ottla/schema-registry':
         specifier: workspace:*
         version: link:../../packages/schema-registry
