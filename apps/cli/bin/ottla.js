@@ -34,7 +34,11 @@ if (!needsOnlyBroker && isPartlyBuilt() && existsSync(workspace)) {
 
 function runBundle() {
   if (!existsSync(bundle)) {
-    console.error('ottla is not built yet: run `npm start` or `pnpm build` in its folder first.')
+    console.error(
+      existsSync(workspace)
+        ? 'ottla is not built yet: run `npm start` or `pnpm build` in its folder first.'
+        : 'ottla was installed without its build, because npm ran with ignore-scripts. Run `npm run release:pack @ottla/cli` in a clone, and install the tarball that it prints.',
+    )
     process.exit(1)
   }
 

@@ -1,8 +1,8 @@
 // @module-tag packaging
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { BrokerProcess, freePort, ottla, runProgram } from '@ottla/rig'
+import { BrokerProcess, freePort, ottla, runProgram, workspaceFolder } from '@ottla/rig'
 import { afterEach, beforeEach, expect, type TestContext, test, vi } from 'vitest'
 import { npmInstall, packMember, RegistryUnreachable } from './published-package.ts'
 
@@ -27,6 +27,13 @@ async function installOrSkip(packages: readonly string[], { skip, task }: TestCo
     skip(error.message)
   }
 }
+
+test('the CLI names ignore-scripts as the cause if it was installed from git without its build', async () => {
+  const bin = join(folder, 'node_modules/ottla/apps/cli/bin')
+  cpSync(join(workspaceFolder(), 'apps/cli/bin'), bin, { recursive: true })
+  const result = await runProgram(process.execPath, [join(bin, 'ottla.js'), '--version'])
+  expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('npm ran with ignore-scripts') })
+})
 
 test('the CLI installs from one tarball with npm, and runs a broker and commands', {
   timeout: 300_000,
