@@ -63,3 +63,21 @@ jobs:
         run: |
           [ -n "$REGISTRY" ] || { echo 'Set the variable NPM_REGISTRY in the environment "release".'; exit 1; }
       - run: npm run release:publish -- --registry "$REGISTRY" --tarballs dist/tarballs
+
+  # This job does not wait for the registry, because these tarballs install without it.
+  attach:
+    needs: pack
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    permissions:
+      contents: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+    steps:
+      - uses: actions/download-artifact@v4
+        with: { name: tarballs, path: dist/tarballs }
+      - name: Attach the tarballs that install alone
+        run: |
+          gh release view "$GITHUB_REF_NAME" > /dev/null || gh release create "$GITHUB_REF_NAME" --verify-tag --notes 'See CHANGELOG.md.'
+          gh release upload "$GITHUB_REF_NAME" dist/tarballs/standalone/*.tgz --clobber

@@ -3,11 +3,13 @@ import { join, resolve } from 'node:path'
 import { root } from '../workspace.mjs'
 import { parseArguments, runCommand } from './command.mjs'
 import { allPackages, withDependencies } from './packages.mjs'
+import { packStandalone, STANDALONE } from './standalone.mjs'
 import { cleanCommit, pack, tarballPath } from './tarballs.mjs'
 
 const USAGE = `usage: pnpm release:pack [--out DIRECTORY] [PACKAGE...]
 
-Packs all libraries and apps, or the named packages and their dependencies. The default directory is dist/tarballs.`
+Packs all libraries and apps, or the named packages and their dependencies. The default directory is dist/tarballs.
+Its subdirectory standalone gets the tarballs that install alone: ${Object.keys(STANDALONE).join(', ')}.`
 
 await runCommand(async (args) => {
   const options = { out: { type: 'string', default: join(root, 'dist', 'tarballs') } }
@@ -16,4 +18,5 @@ await runCommand(async (args) => {
   const destination = resolve(values.out)
   await pack(packages, destination, cleanCommit())
   for (const member of packages) console.log(join(destination, tarballPath(member)))
+  for (const member of packages) if (member.name in STANDALONE) console.log(await packStandalone(member, destination))
 })
