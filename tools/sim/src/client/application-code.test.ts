@@ -184,6 +184,26 @@ describe('a consumer', () => {
   )
 
   it.each([
+    [true, [{ groupId: 'billing', partitions: ['a-1'] }]],
+    [false, []],
+  ])(
+    'at latest skips a partition that was added while it was stopped, and warns if it has offsets: %s',
+    (hasOffsets, fields) =>
+      play(async (stage, client) => {
+        if (hasOffsets) await client.admin.groups.commit('billing', [{ ...a0, offset: 0 }])
+        await client.admin.createPartitions('a', 2)
+        await client.produce('a', [{ value: 'new', partition: 1 }])
+        const values: unknown[] = []
+        const consumer = stage.client().consumer({ ...billing, autoOffsetReset: 'latest' })
+        void consumer.run({ eachRecord: (record) => values.push(valueAsString(record)) })
+        await stage.world.sleep(10_000)
+        expect(values).toEqual([])
+        const warnings = stage.warnings.filter(({ message }) => message.includes('latest skips their records'))
+        expect(warnings.map((warning) => warning.fields)).toEqual(fields)
+      }),
+  )
+
+  it.each([
     ['close', 'rebalance'],
     ['close', 'close'],
     ['assign', 'rebalance'],
