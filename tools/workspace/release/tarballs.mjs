@@ -6,6 +6,8 @@ import { bin, install, pnpmCommand, root, runQuietly } from '../workspace.mjs'
 import { CommandError, git } from './command.mjs'
 
 const REQUIRED_FILES = ['package.json', 'README.md', 'LICENSE', 'NOTICE']
+/** Editors read this file to check the input of `ottla apply`. */
+const SCHEMA_FILE = 'kafka.schema.json'
 const BUILT_FILE =
   /^(bin|dist)\/(.*\.(c?js|d\.ts)|(cjs\/|node_modules\/kafkajs\/)?(package\.json|third-party-licenses\.txt))$/
 /**
@@ -78,7 +80,8 @@ function findProblems({ name, version }, tarball, commit) {
     .map((path) => path.slice('package/'.length))
   const manifest = JSON.parse(tar('-xzOf', 'package/package.json'))
   const needed = new Set([...REQUIRED_FILES, ...pathsIn([manifest.bin, manifest.exports])])
-  const isStray = (file) => TEST_FILE.test(file) || !(REQUIRED_FILES.includes(file) || BUILT_FILE.test(file))
+  const isStray = (file) =>
+    TEST_FILE.test(file) || !([...REQUIRED_FILES, SCHEMA_FILE].includes(file) || BUILT_FILE.test(file))
   const problems = [
     ...[...needed].filter((file) => !files.includes(file)).map((file) => `lacks ${file}`),
     ...files.filter(isStray).map((file) => `must not contain ${file}`),
