@@ -294,6 +294,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--seconds <seconds>', 'duration of the lookups and of the idle measurement', parseNumber, 4)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .option('--no-hand-written', 'skip the topologies that are written by hand in @ottla/streams')
+    .option('--no-rocksdb', 'run Flink only with its state on the heap')
     .option('--profile <directory>', 'write a CPU profile of each Node process, named after its row')
     .option('--flink-version <version>', 'the Flink version to use as the peer', '2.3.0')
     .option('--flink-connector-version <version>', "the version of Flink's Kafka connector", '5.1.0-2.3')

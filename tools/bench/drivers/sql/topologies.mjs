@@ -8,6 +8,14 @@ const { commitIntervalMs, sessionTimeoutMs } = JSON.parse(intervals)
 const builder = new StreamsBuilder({ defaults: { key: int64(), value: json() } })
 const stream = (source) => builder.stream(`${run}-${source}`)
 const toTotals = (counts) => counts.toStream().mapValues((total) => ({ total }))
+const countWindows = (emit) =>
+  stream('bids')
+    .groupByKey()
+    .windowedBy(TimeWindows.ofSizeAndGrace('10s', '4s').advanceBy('2s'))
+    .emitStrategy(emit)
+    .count()
+    .toStream()
+    .map(({ key, window }, total) => [key, { window_start: window.startMs, total }])
 
 const topologies = {
   filter: () => stream('bids').filter(({ price, channel }) => price > 6000 && channel === 'web'),
@@ -29,13 +37,8 @@ const topologies = {
         .groupByKey()
         .count(),
     ),
-  'hopping window': () =>
-    stream('bids')
-      .groupByKey()
-      .windowedBy(TimeWindows.ofSizeAndGrace('10s', '4s').advanceBy('2s'))
-      .count()
-      .toStream()
-      .map(({ key, window }, total) => [key, { window_start: window.startMs, total }]),
+  'hopping window': () => countWindows('onWindowUpdate'),
+  'hopping window, final': () => countWindows('onWindowCloseOrExpiry'),
   'stream-table join': () =>
     stream('bids_by_bidder').join(builder.table(`${run}-persons`), ({ id, auction, price }, { name, city, state }) => ({
       id,

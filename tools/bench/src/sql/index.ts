@@ -14,6 +14,7 @@ export interface SqlOptions extends CommonOptions, FlinkVersions {
   readonly seconds: number
   readonly only?: readonly string[]
   readonly handWritten: boolean
+  readonly rocksdb: boolean
   readonly profile?: string
 }
 
@@ -68,7 +69,8 @@ async function compareEngines(
   if (checkout !== undefined) engines.push(createServerEngine(stage, checkout))
   const jvms: AppProcess[] = []
   try {
-    for (const backend of options.peer === 'flink' ? (['hashmap', 'rocksdb'] as const) : []) {
+    const backends = options.rocksdb ? (['hashmap', 'rocksdb'] as const) : (['hashmap'] as const)
+    for (const backend of options.peer === 'flink' ? backends : []) {
       const flink = await startFlink(stage.broker, options, backend)
       jvms.push(flink.process)
       engines.push(flink)

@@ -34,6 +34,27 @@ export interface Query {
 const WINDOW_MS = 10_000
 const ADVANCE_MS = 2000
 
+const hoppingWindow: Query = {
+  name: 'hopping window',
+  share: 0.5,
+  rocksDbShare: 0.25,
+  sources: ['bids'],
+  results: {
+    groupsOf: ({ auction, date_time }) =>
+      Array.from(
+        { length: WINDOW_MS / ADVANCE_MS },
+        (_, age) => `${auction} ${(Math.floor(date_time / ADVANCE_MS) - age) * ADVANCE_MS}`,
+      ),
+  },
+  ksql: `SELECT auction, WINDOWSTART AS window_start, COUNT(*) AS total FROM bids
+    WINDOW HOPPING (SIZE 10 SECONDS, ADVANCE BY 2 SECONDS, GRACE PERIOD 4 SECONDS) GROUP BY auction`,
+  flink: `SELECT auction, window_start, COUNT(*)
+    FROM TABLE(HOP(TABLE bids, DESCRIPTOR(event_time), INTERVAL '2' SECOND, INTERVAL '10' SECOND))
+    GROUP BY auction, window_start, window_end`,
+  flinkColumns: 'auction BIGINT, window_start TIMESTAMP(3), total BIGINT',
+  usesEventTime: true,
+}
+
 export const queries: readonly Query[] = [
   {
     name: 'filter',
@@ -83,26 +104,9 @@ export const queries: readonly Query[] = [
     ksql: 'SELECT bidder, COUNT(*) AS total FROM bids GROUP BY bidder',
     flinkColumns: 'bidder BIGINT, total BIGINT, PRIMARY KEY (bidder) NOT ENFORCED',
   },
-  {
-    name: 'hopping window',
-    share: 0.5,
-    rocksDbShare: 0.25,
-    sources: ['bids'],
-    results: {
-      groupsOf: ({ auction, date_time }) =>
-        Array.from(
-          { length: WINDOW_MS / ADVANCE_MS },
-          (_, age) => `${auction} ${(Math.floor(date_time / ADVANCE_MS) - age) * ADVANCE_MS}`,
-        ),
-    },
-    ksql: `SELECT auction, WINDOWSTART AS window_start, COUNT(*) AS total FROM bids
-      WINDOW HOPPING (SIZE 10 SECONDS, ADVANCE BY 2 SECONDS, GRACE PERIOD 4 SECONDS) GROUP BY auction`,
-    flink: `SELECT auction, window_start, COUNT(*)
-      FROM TABLE(HOP(TABLE bids, DESCRIPTOR(event_time), INTERVAL '2' SECOND, INTERVAL '10' SECOND))
-      GROUP BY auction, window_start, window_end`,
-    flinkColumns: 'auction BIGINT, window_start TIMESTAMP(3), total BIGINT',
-    usesEventTime: true,
-  },
+  hoppingWindow,
+  // Flink's query is the same, because Flink always emits a window once.
+  { ...hoppingWindow, name: 'hopping window, final', ksql: `${hoppingWindow.ksql} EMIT FINAL` },
   {
     name: 'stream-table join',
     share: 1,
