@@ -48,7 +48,9 @@ export const HISTORY_VERSION = 5
 /** Likewise for a source with exact types or JSON text, whose records older servers would skip. */
 export const EXACT_TYPES_VERSION = 6
 /** Likewise for Flink's dialect: its views and tables, and the queries that use it or them. */
-export const NEWEST_VERSION = 7
+export const FLINK_VERSION = 7
+/** Likewise for an aggregate that stores slices, which older servers would take for windows. */
+export const NEWEST_VERSION = 8
 
 /** A planned statement, as it is stored in the command topic. Applying it needs neither the planner nor a registry. */
 export interface Command {
@@ -59,6 +61,7 @@ export interface Command {
     | typeof GATHER_VERSION
     | typeof HISTORY_VERSION
     | typeof EXACT_TYPES_VERSION
+    | typeof FLINK_VERSION
     | typeof NEWEST_VERSION
   readonly statement: string
   readonly change: CatalogChange
@@ -66,10 +69,11 @@ export interface Command {
 
 /** Returns the oldest version that can express a change. `settings` are the server's, with the request's overrides. */
 export function chooseVersion(change: CatalogChange, settings: PersistentQuery['settings']): Command['version'] {
-  if (usesFlinkDialect(change)) return NEWEST_VERSION
+  const query = 'query' in change ? change.query : undefined
+  if (query && listSteps(query.plan.step).some((step) => step.kind === 'aggregate' && step.isSliced)) return NEWEST_VERSION
+  if (usesFlinkDialect(change)) return FLINK_VERSION
   if (change.kind === 'swapSources') return SWAP_VERSION
   if (change.kind === 'putSource' && hasNewTypes(change.source)) return EXACT_TYPES_VERSION
-  const query = 'query' in change ? change.query : undefined
   if (query && findHistoryEnd(query.plan.step) !== undefined) return HISTORY_VERSION
   if (query && (listSteps(query.plan.step).some(needsGatherVersion) || query.settings[TABLES_FIRST_SETTING] === 'true'))
     return GATHER_VERSION

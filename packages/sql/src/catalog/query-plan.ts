@@ -130,6 +130,8 @@ export type Step =
       readonly aggregates: readonly BoundAggregate[]
       readonly window?: AggregateWindow | undefined
       readonly isFinal: boolean
+      /** True if the store has one entry for each advance of the hopping window, instead of one for each window. */
+      readonly isSliced?: true | undefined
       /** True if null forms a group. */
       readonly keepsNulls?: boolean | undefined
     }
@@ -285,4 +287,11 @@ export function isRepartitioned(last: Step): boolean {
 /** Returns whether the result of a stream's aggregate depends on the order of its rows. A table's rows have no order. */
 export function aggregatesByArrival({ aggregates, input }: StepOf<'aggregate'>): boolean {
   return !isTableStep(input) && aggregates.some(({ name }) => /_BY_OFFSET$|^FLINK\.|^COLLECT_(LIST|SET)$/.test(name))
+}
+
+/** Returns whether an aggregate has a small state, and the same result in any order. A sum of doubles does not. */
+export function isMergedExactly({ name, operands }: BoundAggregate): boolean {
+  const kind = operands[0]?.type?.kind
+  if (name === 'MIN' || name === 'MAX') return kind !== 'STRING' && kind !== 'BYTES'
+  return name === 'COUNT' || ((name === 'SUM' || name === 'AVG') && kind !== 'DOUBLE')
 }

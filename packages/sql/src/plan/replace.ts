@@ -121,7 +121,7 @@ function isSameQuery(old: Query, next: Query): boolean {
   const anonymous = { name: undefined, originalName: undefined, statement: undefined, creator: undefined }
   const describeSteps = ({ step }: QueryPlan) =>
     JSON.stringify(step, (key, value) =>
-      key === 'isReplaced' ? undefined : key === 'source' ? { ...value, ...anonymous } : value,
+      key === 'isReplaced' || key === 'isSliced' ? undefined : key === 'source' ? { ...value, ...anonymous } : value,
     )
   if (describeSteps(old.plan) === describeSteps(next.plan)) return true
   // In Flink's dialect, the text lacks the views, computed columns and watermarks that the query uses.

@@ -50,6 +50,27 @@ test('a headless server reports an edit that does not fit the state of a query',
   }),
 )
 
+test('a headless server stores no slices, because its state may be from a release without them', { tags: 'slow' }, () =>
+  SimulatedService.run(async (sql) => {
+    const query = 'SELECT k, COUNT(*) c FROM s WINDOW HOPPING (SIZE 2 HOURS, ADVANCE BY 1 HOUR) GROUP BY k EMIT FINAL;'
+    const statements = `CREATE STREAM s (k STRING KEY, n INT) WITH (KAFKA_TOPIC='s', VALUE_FORMAT='JSON');
+      CREATE TABLE from_file AS ${query}`
+    await sql.start('two', { 'ksql.service.id': 'file_' }, {}, { statements })
+    await sql.execute(`CREATE TABLE sliced AS ${query}`)
+    await sql.execute(`CREATE OR REPLACE TABLE sliced AS ${query}`)
+    await sql.world.sleep(30_000)
+    await sql.write('s', rows(1))
+    await sql.world.sleep(30_000)
+    const names = (await sql.client.admin.topics.list()).map(({ name }) => name)
+    const countEntries = async (table: string) => {
+      const topic = names.find((name) => name.includes(table) && name.endsWith('-changelog'))!
+      return (await sql.client.admin.partitions.offsetsAt([{ topic, partition: 0 }], 'latest'))[0]
+    }
+    expect([await countEntries('FROM_FILE'), await countEntries('SLICED')]).toEqual([2, 1])
+    expect((await sql.query('SELECT c FROM sliced;')).slice(0, 2)).toEqual(['1', '1'])
+  }),
+)
+
 test('a gap stops its query until it is acknowledged, which a restart does not forget', { tags: 'slow' }, () =>
   SimulatedService.run(async (sql) => {
     const listGaps = () => sql.service.listGaps(sql.service.ownCaller)

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import {
   type CatalogChange,
   COMMAND_VERSION,
+  FLINK_VERSION,
   GATHER_VERSION,
   HISTORY_VERSION,
   NEWEST_VERSION,
@@ -23,7 +24,7 @@ import {
 
 const directoryOf = (version: number) => join(import.meta.dirname, `../../testdata/stored-v${version}`)
 
-const VERSIONS = [COMMAND_VERSION, GATHER_VERSION, HISTORY_VERSION, NEWEST_VERSION]
+const VERSIONS = [COMMAND_VERSION, GATHER_VERSION, HISTORY_VERSION, FLINK_VERSION, NEWEST_VERSION]
 
 describe.each(VERSIONS)('the data of version %i', (version) => {
   const directory = directoryOf(version)

@@ -2,6 +2,7 @@ import type { Serde } from '@ottla/client'
 import { GraphNode } from '../graph/graph-node.ts'
 import { Aggregate, type Aggregator, type Initializer } from '../operators/aggregate.ts'
 import { type Merger, SessionAggregate } from '../operators/session-aggregate.ts'
+import { SlicedWindowAggregate } from '../operators/sliced-window-aggregate.ts'
 import { SlidingAggregate } from '../operators/sliding-aggregate.ts'
 import { passingOn } from '../operators/stateless.ts'
 import { synchronous } from '../operators/synchronous.ts'
@@ -11,6 +12,7 @@ import type { Processor } from '../processor.ts'
 import type { Change } from '../record.ts'
 import { sessionWindowedSerde, timeWindowedSerde } from '../serde/windowed-serde.ts'
 import type { StoreOptions } from '../state/key-value-stores.ts'
+import { SlicedWindowStore } from '../state/sliced-window-store.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 import { inFormat, plainForm, timestampedForm } from '../state/value-form.ts'
 import { sessionBuilder, windowBuilder } from '../state/window-stores.ts'
@@ -65,6 +67,8 @@ export function withWindows<K, V, A>(
 ): AggregateKind<K, V, Windowed<K>, A> {
   const size = windows instanceof SlidingWindows ? windows.differenceMs : windows.sizeMs
   const shortest = windows instanceof SlidingWindows ? 2 * size + windows.graceMs : size + windows.graceMs
+  const merge = options.mergeSlices
+  const slicing = merge && { merge, advanceMs: (windows as TimeWindows).advanceMs }
   return {
     key: serdes.key && timeWindowedSerde(serdes.key, size),
     graceMs: windows.graceMs,
@@ -77,6 +81,7 @@ export function withWindows<K, V, A>(
         isFinalOnly: emit !== 'onWindowUpdate',
         emitsExpired: emit === 'onWindowCloseOrExpiry',
       }
+      if (slicing !== undefined) return new SlicedWindowAggregate(windows as TimeWindows, how)
       return windows instanceof SlidingWindows
         ? new SlidingAggregate(windows, how)
         : new FixedWindowAggregate(windows, how)
@@ -88,6 +93,7 @@ export function withWindows<K, V, A>(
         store,
         { ...resolved, size, retention, ...(windows instanceof SlidingWindows && uncachedIfFinal(emit)) },
         inFormat(formatOf(topology, resolved), timestampedForm(resolved.value)),
+        slicing && ((parts) => new SlicedWindowStore(parts, slicing)),
       )
       return { ...builder, logsWindowTime: windows instanceof TimeWindows }
     },

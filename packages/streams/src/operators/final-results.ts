@@ -36,7 +36,7 @@ export class FinalResults<K, A> {
 
   /**
    * `closedBetween` returns the windows that closed between two times. Each time is a stream time minus the grace
-   * period.
+   * period. It must read the store before its first result, because each result is forwarded at once.
    */
   constructor(
     context: OperatorContext<Windowed<K>, Change<A>>,
@@ -95,7 +95,7 @@ export class FinalResults<K, A> {
   #emitUntil(closeTime: number, headers: StreamRecord<K, A>['headers']): MaybePromise<void> {
     const emittedUntil = this.#progress.get(this.#store) ?? -1
     if (closeTime <= emittedUntil) return
-    const closed = [...this.#closedBetween(emittedUntil, closeTime)]
+    const closed = this.#closedBetween(emittedUntil, closeTime)
     this.#progress.set(this.#store, closeTime)
     return inOrder(closed, ({ key, value, timestamp }) =>
       this.#context.forward(

@@ -57,7 +57,7 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
         this.#sendsOldValues,
       )
       const results = new FinalResults<K, A>(context, storeName, function* (after, until) {
-        for (const [key, value] of store.endingBetween(after, until - 1))
+        for (const [key, value] of [...store.endingBetween(after, until - 1)])
           yield { key, value, timestamp: key.window.endMs }
       })
       const clock = context.streamClock(context.name, store.latestTime)

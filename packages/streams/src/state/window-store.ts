@@ -108,7 +108,7 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
 
   /** Like `fetch`, with the result of `findChange`. */
   fetchAt(change: CachedChange | undefined, key: K, startMs: number): E | null {
-    return (this.rows.getRetained(change) as E | undefined) ?? this.fetch(key, startMs)
+    return (this.rows.getRetained(change) as E | undefined) ?? this.#fetchOne(key, startMs)
   }
 
   /** Replaces the entry of a cached change. If it returns false, use `put`. */
@@ -133,9 +133,7 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
   fetch(key: K, startMs: number): E | null
   fetch(key: K, fromMs: number, toMs: number): Iterable<readonly [number, E]>
   fetch(key: K, fromMs: number, toMs?: number): E | null | Iterable<readonly [number, E]> {
-    const rowKey = this.rowKeyOf(key)
-    if (toMs !== undefined) return this.#ofKey(rowKey, fromMs, toMs, false)
-    return this.getRow(recentWindowRowKey(rowKey, fromMs))
+    return toMs === undefined ? this.#fetchOne(key, fromMs) : this.#ofKey(this.rowKeyOf(key), fromMs, toMs, false)
   }
 
   /** Returns the same as `fetch` with a time range, and is faster if the key was probed since its last write. */
@@ -190,16 +188,23 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
   }
 
   /** Iterates over the windows that start between `fromMs` and `toMs`, ordered by start and then by key. */
-  *byTime(fromMs: number, toMs: number, includesExpired = false): Iterable<readonly [Windowed<K>, E]> {
-    const { times } = this.#parts
-    this.rows.stage()
-    for (const [rowKey, row] of times.byTime(includesExpired ? fromMs : Math.max(fromMs, times.expiredBefore), toMs)) {
-      yield [this.lookupKeyOf(rowKey, row), this.entryOf(row)]
-    }
+  byTime(fromMs: number, toMs: number, includesExpired = false): Iterable<readonly [Windowed<K>, E]> {
+    const rows = this.rowsByTime(fromMs, toMs, includesExpired)
+    return rows.map(([rowKey, row]) => [this.lookupKeyOf(rowKey, row), this.entryOf(row)])
   }
 
   windowed(key: K, startMs: number): Windowed<K> {
     return new Windowed(key, startMs, Math.min(LATEST, startMs + this.#parts.windowMs))
+  }
+
+  protected rowsByTime(fromMs: number, toMs: number, includesExpired: boolean): (readonly [RowKey, Uint8Array])[] {
+    const { times } = this.#parts
+    this.rows.stage()
+    return times.byTime(includesExpired ? fromMs : Math.max(fromMs, times.expiredBefore), toMs)
+  }
+
+  #fetchOne(key: K, startMs: number): E | null {
+    return this.getRow(recentWindowRowKey(this.rowKeyOf(key), startMs))
   }
 
   /** Reads a time range. The probe also covers the empty time after it, into which the next ranges will extend. */

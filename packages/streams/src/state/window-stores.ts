@@ -17,7 +17,7 @@ import {
   type ValueForm,
   type ValueTimestampHeaders,
 } from './value-form.ts'
-import { SerdeWindowStore, type WindowStore } from './window-store.ts'
+import { SerdeWindowStore, type WindowStore, type WindowStoreParts } from './window-store.ts'
 
 /** Options of a session store. */
 export interface SessionStoreOptions<K, V> extends StoreOptions<K, V> {
@@ -85,6 +85,7 @@ export function windowBuilder<K, V, E>(
   name: string,
   options: WindowStoreOptions<K, V>,
   form: ValueForm<E>,
+  create = (parts: WindowStoreParts<K, E>) => new SerdeWindowStore(parts),
 ): StoreBuilder<SerdeWindowStore<K, E>> {
   checkStoreOptions(name, options, 'retention', 'size', 'hasDuplicates')
   const { key, isInMemory = false, hasDuplicates = false, size } = options
@@ -96,17 +97,7 @@ export function windowBuilder<K, V, E>(
     changelog,
     timeOfKey: windowStartOf,
     queryable: { kind: 'window', hasTimestamps: form.name !== 'plain', key },
-    build: (host) => {
-      return new SerdeWindowStore({
-        name,
-        isPersistent: !isInMemory,
-        ...openRows(host),
-        key,
-        form,
-        windowMs,
-        hasDuplicates,
-      })
-    },
+    build: (host) => create({ name, isPersistent: !isInMemory, ...openRows(host), key, form, windowMs, hasDuplicates }),
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Aggregates, Step } from '../../catalog/query-plan.ts'
+import { type Aggregates, type AggregateWindow, isMergedExactly, type Step } from '../../catalog/query-plan.ts'
 import { SqlError } from '../../errors.ts'
 import { type BoundAggregate, bindAggregate, mapSlots } from '../../expressions/bind.ts'
 import type { Scope, Slot } from '../../expressions/scope.ts'
@@ -104,6 +104,7 @@ export function planAggregation(
     aggregates,
     window,
     isFinal,
+    ...(isFinal && canSlice(window!, aggregates, planning) && { isSliced: true }),
   }
   const relation: Relation = {
     ...input,
@@ -149,4 +150,20 @@ function groupedScope(slots: ReadonlyMap<string, Slot>, windowIndex: number, col
       hint: 'Add it to GROUP BY, or use an aggregate such as LATEST_BY_OFFSET.',
     })
   }
+}
+
+/** A pull query merges the slices of each window that it reads, which would be slow for more. */
+const SLICES_MAX = 60
+
+/** A query that may exist already, such as one of a headless server, may have a store without slices. */
+function canSlice(window: AggregateWindow, aggregates: readonly BoundAggregate[], { context }: Planning): boolean {
+  const hopCount = window.sizeMs / window.advanceMs
+  const isSuitable =
+    window.type === 'HOPPING' &&
+    Number.isInteger(hopCount) &&
+    hopCount > 1 &&
+    hopCount <= Math.min(SLICES_MAX, window.advanceMs)
+  return (
+    isSuitable && context.tolerate === undefined && aggregates.every((one) => isMergedExactly(one) && !one.isDistinct)
+  )
 }

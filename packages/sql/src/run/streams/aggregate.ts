@@ -119,7 +119,7 @@ function isGroup(key: Row, row: Row, environment: RunEnvironment): boolean {
 }
 
 function aggregateStream(
-  { window, isFinal }: StepOf<'aggregate'>,
+  { window, isFinal, isSliced }: StepOf<'aggregate'>,
   grouped: KGroupedStream<Row, Row>,
   aggregator: RowAggregator,
   add: (group: Row, row: Row, state: Row) => Row,
@@ -128,7 +128,7 @@ function aggregateStream(
   if (window === undefined) return grouped.aggregate(aggregator.init, add, store) as KTable<RecordKey, Row>
   const { sizeMs, advanceMs, graceMs, retentionMs: retention } = window
   const emit = isFinal ? 'onWindowCloseOrExpiry' : 'onWindowUpdate'
-  const options = { ...store, retention }
+  const options = { ...store, retention, ...(isSliced && { mergeSlices: aggregator.merge }) }
   const windowed =
     window.type === 'SESSION'
       ? grouped

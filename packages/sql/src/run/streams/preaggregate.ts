@@ -1,6 +1,6 @@
 import type { KStream } from '@ottla/streams'
 import { PREAGGREGATE_SETTING } from '../../catalog/command.ts'
-import type { Step, StepOf } from '../../catalog/query-plan.ts'
+import { isMergedExactly, type Step, type StepOf } from '../../catalog/query-plan.ts'
 import type { Row, Value } from '../../types/value.ts'
 import type { RunEnvironment } from '../environment.ts'
 import type { RecordKey } from '../record-key.ts'
@@ -21,13 +21,6 @@ export function limitPreaggregation(
     step.aggregates.every(isMergedExactly) &&
     steps.every((other) => other === step || NEUTRAL_STEPS.includes(other.kind))
   return isSuitable ? Number(settings[PREAGGREGATE_SETTING] ?? 0) : 0
-}
-
-/** Returns whether an aggregate has a small state, and the same result in any order. A sum of doubles does not. */
-function isMergedExactly({ name, operands }: StepOf<'aggregate'>['aggregates'][number]): boolean {
-  const kind = operands[0]?.type?.kind
-  if (name === 'MIN' || name === 'MAX') return kind !== 'STRING' && kind !== 'BYTES'
-  return name === 'COUNT' || ((name === 'SUM' || name === 'AVG') && kind !== 'DOUBLE')
 }
 
 /** Groups rows, and combines those of each group. A combined row has a null for each field, and then the state. */
