@@ -20,10 +20,13 @@ export class PendingSend {
    */
   #batches: ProducerBatch[] = NONE
   #spans: number[] = NONE
+  /** Set if the records' order does not matter: the position in `#spans` of each partition's last range. */
+  readonly #lastSpans: number[] | undefined
   #failure: unknown
   #isDone = false
 
-  constructor(onWritten: (written: PendingSend) => void, reject: (error: unknown) => void) {
+  constructor(onWritten: (written: PendingSend) => void, reject: (error: unknown) => void, isOrdered = true) {
+    this.#lastSpans = isOrdered ? undefined : []
     this.#onWritten = onWritten
     this.#reject = reject
   }
@@ -35,12 +38,14 @@ export class PendingSend {
   /** Records that the next record is at offset delta `delta` of this batch. */
   place(batch: ProducerBatch, delta: number): void {
     const spans = this.#spans
-    const last = spans.length - 2
+    const lastSpans = this.#lastSpans
+    const last = lastSpans === undefined ? spans.length - 2 : (lastSpans[batch.queue.partition] ?? -2)
     if (last >= 0 && this.#batches[last >> 1] === batch && spans[last]! + spans[last + 1]! === delta) {
       spans[last + 1]! += 1
       return
     }
-    if (last < 0) {
+    if (lastSpans !== undefined) lastSpans[batch.queue.partition] = spans.length
+    if (spans.length === 0) {
       // Most calls have one range. A literal allocates only that much, but the first `push` reserves 17 elements.
       this.#batches = [batch]
       this.#spans = [delta, 1]

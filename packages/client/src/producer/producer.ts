@@ -9,6 +9,7 @@ import type { Topic } from '../serde/topic.ts'
 import { Accumulator } from './batching/accumulator.ts'
 import { NO_IDENTITY, ProducerIdentity } from './identity.ts'
 import type { ProducerInterceptor } from './interceptor.ts'
+import type { OpenSend } from './open-send.ts'
 import { PartialSendError } from './partial-send-error.ts'
 import { isPartitioner, type Partitioner } from './partitioner.ts'
 import type { ProducedBatch, ProducedRecord } from './produced-record.ts'
@@ -241,6 +242,16 @@ export class Producer {
   }
 
   /**
+   * @internal Begins a send that is skippable, as in `sendInBatches`. It must be completed before a commit. Returns
+   * undefined if sends are traced.
+   */
+  openSend(topic: string, backlogBatchBytes: number): OpenSend | undefined {
+    if (this.#cluster.tracing?.isOn === true) return undefined
+    if (this.#transactions !== undefined) this.#transactions.hasSkippableSends = true
+    return this.#accumulator.openSend(rawTopic(topic), backlogBatchBytes, this.#assertMaySend)
+  }
+
+  /**
    * Sends all buffered records now and resolves when they have settled. Failures are reported by each `send`, not here.
    */
   flush(options: SendOptions = {}): Promise<void> {
@@ -384,6 +395,8 @@ export class Producer {
       hasEnded = true
     }
   }
+
+  readonly #assertMaySend = () => this.#assertOpen()
 
   #assertOpen(): void {
     if (this.#closing !== undefined) throw new ClientError('closed', 'cannot send: the producer was closed')

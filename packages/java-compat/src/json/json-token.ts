@@ -32,6 +32,14 @@ export class JsonToken {
     }).join(' && ')
   }
 
+  /** Returns `copyTo` as JavaScript source, for the variables with these names. */
+  toStatements(view: string, position: string): string {
+    return Array.from(
+      this.#words,
+      (word, index) => `${view}.setInt32(${position} + ${index * WORD_BYTES}, ${word}, true);`,
+    ).join(' ')
+  }
+
   /** Writes the token with its padding, so the target needs room for up to three more bytes. */
   copyTo(view: DataView, position: number): void {
     const words = this.#words

@@ -70,7 +70,8 @@ export interface Command {
 /** Returns the oldest version that can express a change. `settings` are the server's, with the request's overrides. */
 export function chooseVersion(change: CatalogChange, settings: PersistentQuery['settings']): Command['version'] {
   const query = 'query' in change ? change.query : undefined
-  if (query && listSteps(query.plan.step).some((step) => step.kind === 'aggregate' && step.isSliced)) return NEWEST_VERSION
+  if (query && listSteps(query.plan.step).some((step) => step.kind === 'aggregate' && step.isSliced))
+    return NEWEST_VERSION
   if (usesFlinkDialect(change)) return FLINK_VERSION
   if (change.kind === 'swapSources') return SWAP_VERSION
   if (change.kind === 'putSource' && hasNewTypes(change.source)) return EXACT_TYPES_VERSION

@@ -27,7 +27,12 @@ export class SlicedWindowAggregate<K, V, A> extends FixedWindowAggregate<K, V, A
     const hopCount = sizeMs / advanceMs
     const add = (record: StreamRecord<K, V>, startMs: number) => {
       const change = store.findChange(record.key, startMs, undefined)
-      return updates.add(record, { startMs, endMs: startMs + sizeMs }, store.fetchAt(change, record.key, startMs), change)
+      return updates.add(
+        record,
+        { startMs, endMs: startMs + sizeMs },
+        store.fetchAt(change, record.key, startMs),
+        change,
+      )
     }
     const addLate = (record: StreamRecord<K, V>, sliceMs: number, closedCount: number) => {
       // No window starts before 1970.

@@ -9,6 +9,12 @@ export interface InPlaceSerde<T> extends Serde<T> {
    * called. The bytes never change afterwards.
    */
   deserializeAt?(bytes: Uint8Array, start: number, end: number): T | undefined
+  /**
+   * Does the work of a whole task that has only filters, value maps and a sink, and keeps the bytes of keys. It returns
+   * the result's value, which the next call may overwrite, or the number of the filter that drops the record. It has no
+   * effects, and returns undefined if the steps must process the record.
+   */
+  readonly transcode?: ((record: RecordCursor) => Uint8Array | number | undefined) | undefined
 }
 
 /** A fetched record that creates the views of its key and value on demand. */

@@ -111,3 +111,8 @@ export const defaultTaskSettings: TaskSettings = {
   productionExceptionHandler: fail,
   emitIntervalMs: 1000,
 }
+
+/** Returns whether a result that is rejected may be skipped, for which it must be kept until it is acknowledged. */
+export function handlesRejections({ productionExceptionHandler, deadLetterTopic }: TaskSettings): boolean {
+  return productionExceptionHandler !== fail || deadLetterTopic !== undefined
+}

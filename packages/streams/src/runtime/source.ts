@@ -39,6 +39,15 @@ export class Source {
     this.#timestamps = node.timestamps ?? task.settings.defaultTimestampExtractor
   }
 
+  get transcode(): InPlaceSerde<unknown>['transcode'] {
+    return this.#timestamps === failOnInvalidTimestamp ? this.#value.transcode : undefined
+  }
+
+  /** Returns whether a record's own timestamp is known to be valid. */
+  accepts(timestamp: number): boolean {
+    return timestamp >= 0 && timestamp <= this.#acceptedUntil
+  }
+
   /**
    * Deserializes a record. Returns undefined if it is skipped, and throws a `TransientError` if it must be retried
    * later.

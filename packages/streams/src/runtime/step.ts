@@ -1,6 +1,6 @@
 import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
-import { InlineOperator } from '../operators/inline-operator.ts'
+import { type InlineEffect, InlineOperator } from '../operators/inline-operator.ts'
 import {
   Operator,
   type OperatorContext,
@@ -43,6 +43,11 @@ export class Step implements OperatorContext<unknown, unknown> {
     this.task = task
     this.processor = processor
     this.#inline = processor instanceof InlineOperator ? processor : undefined
+  }
+
+  /** What the step does, if it is an inline operator. */
+  get effect(): InlineEffect | undefined {
+    return this.#inline?.effect
   }
 
   init(): void {

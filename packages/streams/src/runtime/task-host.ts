@@ -66,8 +66,8 @@ export interface TaskHost extends StoreHost {
   readonly monotonicMs?: () => number
   /** Writes a record. Records for the same partition keep their order. */
   send(record: RecordToWrite): void
-  /** Writes the output of a sink without copying it. If absent, `send` is used. */
-  sendResult?(record: SinkRecord): void
+  /** Writes the output of a sink without copying it. If absent, `send` is used. A borrowed value is overwritten after the call. */
+  sendResult?(record: SinkRecord, isBorrowed?: boolean): void
   /** Returns the values that the running tasks of a thread share, by step name. A rollback replaces the map. */
   threadState?(): Map<string, unknown>
   partitionCount(topic: string): MaybePromise<number>

@@ -162,11 +162,16 @@ export class Task implements StoreContext, TaskWork {
   processRead(source: Source, bare: RecordToProcess, record: StreamRecord<unknown, unknown>): MaybePromise<void> {
     this.#source = bare
     this.#sourceBytes = undefined
-    if (record.timestamp > this.time.streamTime) this.time.streamTime = record.timestamp
-    this.time.hasNewRecords = true
+    this.advanceTo(record.timestamp)
     source.step.times.add(record.timestamp)
-    this.mayHaveWritten = true
     return this.#settled(source.step.process(record))
+  }
+
+  /** Notes that the task has input with this timestamp. */
+  advanceTo(timestamp: number): void {
+    if (timestamp > this.time.streamTime) this.time.streamTime = timestamp
+    this.time.hasNewRecords = true
+    this.mayHaveWritten = true
   }
 
   sourceFor(topic: string): Source {

@@ -4,6 +4,7 @@ import type { Cluster } from '../../cluster.ts'
 import { abortReason, ClientError, isRetriableError } from '../../errors.ts'
 import type { Topic } from '../../serde/topic.ts'
 import type { Identity } from '../identity.ts'
+import type { OpenSend, RecordToAppend } from '../open-send.ts'
 import { ANY_PARTITION, type Partitioner, type PartitionerOptions } from '../partitioner.ts'
 import { PendingSend } from '../pending-send.ts'
 import type { ProducedBatch, ProducedRecord } from '../produced-record.ts'
@@ -115,6 +116,32 @@ export class Accumulator {
     return new Promise((resolve, reject) => {
       this.#queue(topic, records, sendForBatches(resolve, reject, options.isLastOnly === true), options)
     })
+  }
+
+  /** Begins a send to which records are appended one by one. `sent` has the last result of each partition. */
+  openSend(topic: Topic<unknown, unknown>, backlogBatchBytes: number, assertOpen: () => void): OpenSend {
+    let send!: PendingSend
+    const sent = new Promise<ProducedBatch[]>((resolve, reject) => {
+      send = new PendingSend((written) => resolve(written.lastBatches), reject, false)
+    })
+    const { compressionType: compression } = this.#options.config
+    const queued = new QueuedSend(topic, [], { send, compression, backlogBatchBytes, isAtomic: false })
+    const queues = this.#queuesOf(topic.name)
+    return {
+      append: (record) => {
+        try {
+          assertOpen()
+          return this.#appendNow(queues, queued, record)
+        } catch {
+          // The caller sends the record in the usual way, which reports the error.
+          return false
+        }
+      },
+      complete: () => {
+        send.complete()
+        return sent
+      },
+    }
   }
 
   /** Resolves when all earlier sends have succeeded or failed. */
@@ -393,6 +420,23 @@ export class Accumulator {
       this.#fail(queued, error)
     }
     return true
+  }
+
+  /** Appends the record of an open send, unless it would have to wait or would overtake a blocked send. */
+  #appendNow(topic: TopicQueues, queued: QueuedSend, record: RecordToAppend): boolean {
+    const { key, value, timestampMs } = record
+    if (topic.blocked.length > 0 || topic.queues.length === 0 || !Number.isInteger(timestampMs)) return false
+    const headers = record.headers.length === 0 ? null : headersOf(record.headers)
+    const chosen = record.partition ?? topic.partitioner.choose(topic.name, key, value, headers)
+    const batch = chosen < 0 ? undefined : topic.queues[chosen]?.openBatch
+    if (batch?.compression === queued.compression && batch.writer!.append(timestampMs!, key, value, headers)) {
+      queued.send.place(batch, batch.recordCount++)
+      return true
+    }
+    // The topic is forgotten if the send has been idle for long.
+    if (this.#topics.get(topic.name) !== topic) return false
+    queued.records = [{ timestampMs, value: null, partition: chosen }]
+    return this.#appendRecord(topic, queued, { key, value, headers }, timestampMs!) !== undefined
   }
 
   /**

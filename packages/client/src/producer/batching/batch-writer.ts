@@ -137,13 +137,13 @@ export class BatchWriter {
   ): boolean {
     const { memory, recordCount } = this
     const delta = timestampMs - this.baseTimestamp
-    const deltaHigh = delta === 0 ? 0 : highOf(delta)
-    const deltaLow = delta === 0 ? 0 : lowOf(delta)
+    // The varlong of a delta that fits 32 bits is its varint, which is much cheaper.
+    const isSmall = delta === (delta | 0)
     const headersSize = headers === null ? 0 : sizeOfHeaders(headers)
     const headerCount = headers === null ? 0 : headers.length
     const length =
       1 +
-      (delta === 0 ? 1 : sizeOfVarlong(deltaHigh, deltaLow)) +
+      (isSmall ? sizeOfVarint(delta | 0) : sizeOfVarlong(highOf(delta), lowOf(delta))) +
       sizeOfVarint(recordCount) +
       sizeOfVarint(keySize) +
       Math.max(keySize, 0) +
@@ -153,8 +153,9 @@ export class BatchWriter {
       headersSize
     let position = writeVarint(memory, this.position, length)
     memory[position++] = 0
-    if (delta === 0) memory[position++] = 0
-    else position = writeVarlong(memory, position, deltaHigh, deltaLow)
+    position = isSmall
+      ? writeVarint(memory, position, delta | 0)
+      : writeVarlong(memory, position, highOf(delta), lowOf(delta))
     position = writeVarint(memory, position, recordCount)
     position = writeVarint(memory, position, keySize)
     if (keySize > 0) {

@@ -6,6 +6,7 @@ import type { Row, Value } from '../../types/value.ts'
 import { ColumnError } from '../column-error.ts'
 import type { RowCodec } from '../row-codec.ts'
 import { convertJson, type Listeners } from './convert-json.ts'
+import * as Kind from './json-kind.ts'
 import { JsonScanner } from './json-scanner.ts'
 import { JsonShape } from './json-shape.ts'
 import { JsonWriter } from './json-writer.ts'
@@ -45,6 +46,22 @@ export class JsonCodec implements RowCodec {
 
   deserializeAt(bytes: Uint8Array, start: number, end: number): Value[] | undefined {
     return this.#bareColumn === undefined ? scanner.scanAt(bytes, start, end, this.#shape) : undefined
+  }
+
+  /** Prepares `readSpansAt`. Returns those of the columns whose usual JSON is written exactly as it is read. */
+  copyAsSpans(columns: readonly number[]): readonly number[] {
+    const kinds = this.#shape.children.map(({ kind }) => kind)
+    this.#shape.copied = columns.filter((index) => kinds[index]! <= Kind.TIME || kinds[index] === Kind.STRING)
+    return this.#shape.copied
+  }
+
+  /** Like `deserializeAt`, but a copied column is a span of `spanMemory` until the next read, or an array with its value. */
+  readSpansAt(bytes: Uint8Array, start: number, end: number): Value[] | undefined {
+    return scanner.scanAt(bytes, start, end, this.#shape, true)
+  }
+
+  get spanMemory(): DataView {
+    return scanner.spanMemory
   }
 
   /** Reads the JSON that begins at `start`. */

@@ -33,9 +33,14 @@ export class JsonScanner {
   #batch: Uint8Array | undefined
   #batchPosition = 0
 
+  /** The memory to which the spans of the last record refer. */
+  get spanMemory(): DataView {
+    return this.#cursor.view
+  }
+
   /** Reads a record inside its batch. Returns undefined unless it has the shape's usual layout. */
-  scanAt(batch: Uint8Array, start: number, end: number, shape: JsonShape): Value[] | undefined {
-    const { readLayout } = shape
+  scanAt(batch: Uint8Array, start: number, end: number, shape: JsonShape, asSpans = false): Value[] | undefined {
+    const readLayout = asSpans ? shape.readSpans : shape.readLayout
     if (readLayout === undefined || end - start > WINDOW_BYTES) return undefined
     const cursor = this.#cursor
     if (batch !== this.#batch || start < this.#batchPosition || end > this.#batchPosition + cursor.length)
@@ -96,6 +101,7 @@ export class JsonScanner {
     const cursor = this.#cursor
     const read = (child?: JsonShape) => (child === undefined ? skipValue(cursor) : readValue(cursor, child))
     shape.readLayout = isSuitable && !shape.readLayout ? compileLayout(shape, properties, cursor, read) : undefined
+    shape.readSpans = shape.readLayout && shape.copied && compileLayout(shape, properties, cursor, read, shape.copied)
     shape.missCount = 0
     // Records without a common layout must not cause one compilation after another.
     shape.missCountMax *= 2

@@ -63,6 +63,10 @@ export class JsonShape {
   /** The number of properties in the last object that was read. */
   propertyCount = 0
   readLayout: LayoutReader | undefined
+  /** Like `readLayout`, but returns the copied fields as spans. Set only if `copied` is. */
+  readSpans: LayoutReader | undefined
+  /** The fields that a transcoder only copies. */
+  copied: readonly number[] | undefined
   /** The records that `readLayout` has not read, less those that it has. At `missCountMax`, it is replaced. */
   missCount = 0
   missCountMax = FIRST_LAYOUT_AFTER

@@ -15,16 +15,21 @@ const POWERS_OF_TEN = Array.from({ length: 10 }, (_, exponent) => Number(`1e${ex
 
 /** Writes SQL values as JSON directly into bytes, with ksqlDB's notation for numbers and strings. */
 export class JsonWriter {
-  readonly #slab = new SlabWriter()
+  readonly #slab: SlabWriter
+
+  constructor(slab = new SlabWriter()) {
+    this.#slab = slab
+  }
 
   /** Returns the JSON of a value. A struct may have more or fewer values than its type has fields. */
   write(value: Value, shape: JsonShape): Uint8Array {
     this.#slab.begin()
-    this.#value(value, shape)
+    this.append(value, shape)
     return this.#slab.finish()
   }
 
-  #value(value: Value, shape: JsonShape): void {
+  /** Writes a value at the slab's position. */
+  append(value: Value, shape: JsonShape): void {
     if (value === null) this.#ascii('null')
     else if (shape.kind <= Kind.TIME) {
       if (typeof value === 'number') this.#integer(value)
@@ -53,7 +58,7 @@ export class JsonWriter {
       if (typeof value === 'number' && shape.kind <= Kind.TIME) slab.position = writeInteger(view, at, value)
       else {
         slab.position = at
-        this.#value(value ?? null, shape)
+        this.append(value ?? null, shape)
       }
     }
     this.#byte(Byte.CLOSING_BRACE)
@@ -63,7 +68,7 @@ export class JsonWriter {
     this.#byte(Byte.OPENING_BRACKET)
     for (let index = 0; index < elements.length; index++) {
       if (index > 0) this.#byte(Byte.COMMA)
-      this.#value(elements[index] as Value, shape)
+      this.append(elements[index] as Value, shape)
     }
     this.#byte(Byte.CLOSING_BRACKET)
   }
@@ -76,7 +81,7 @@ export class JsonWriter {
       isFirst = false
       this.#string(String(key))
       this.#byte(Byte.COLON)
-      this.#value(value, shape)
+      this.append(value, shape)
     }
     this.#byte(Byte.CLOSING_BRACE)
   }

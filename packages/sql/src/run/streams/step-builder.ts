@@ -8,8 +8,10 @@ import {
   timedValueMapper,
 } from '@ottla/streams'
 import { isTableStep, listSteps, type Step, type StepOf } from '../../catalog/query-plan.ts'
+import type { Source } from '../../catalog/source.ts'
 import { hasUnreliableOldRows, skipRowSteps } from '../../catalog/volatility.ts'
 import { compileExpression, compilePredicate, compileProjection } from '../../expressions/compile.ts'
+import { JsonCodec } from '../../formats/json/json-codec.ts'
 import { MAX_COLUMNS } from '../../syntax/limits.ts'
 import type { Row, Value } from '../../types/value.ts'
 import type { RunEnvironment } from '../environment.ts'
@@ -29,6 +31,7 @@ import { limitPreaggregation } from './preaggregate.ts'
 import { buildRank } from './rank.ts'
 import { recordHistory } from './table-history.ts'
 import { buildClose, buildFirstSeen, buildSort } from './timed-steps.ts'
+import { compileTranscoder } from './transcoder.ts'
 import { findUnusedValues, readsTopic } from './unused-values.ts'
 
 /** The columns of a null key, however many it has. */
@@ -40,11 +43,14 @@ export class StepBuilder {
   readonly #environment: RunEnvironment
   readonly #steps: readonly Step[]
   readonly #uncached: ReadonlySet<Step>
+  readonly #target: Source | undefined
 
   /** A topology can have only one source node for each topic, even if the query reads it several times. */
   readonly #sources = new Map<string, RowStream>()
 
-  constructor(lastStep: Step, environment: RunEnvironment) {
+  /** `target` is set if the rows of the last step are written to its topic. */
+  constructor(lastStep: Step, environment: RunEnvironment, target?: Source) {
+    this.#target = target
     this.#steps = listSteps(lastStep)
     this.#uncached = new Set(this.#steps.flatMap(listUncachedInputs))
     this.#environment = environment
@@ -149,8 +155,12 @@ export class StepBuilder {
         ))
     const reset = chooseReset(this.#steps.filter((step) => readsTopic(step, source.topic)))
     const unused = this.#environment.reportsRows ? [] : findUnusedValues(this.#steps, source)
-    const stream = this.streams.stream(source.topic, {
-      ...createTopicSerdes(source, this.#environment.registry, unused, this.#environment.onGap),
+    const { key, value } = createTopicSerdes(source, this.#environment.registry, unused, this.#environment.onGap)
+    if (this.#target !== undefined && value instanceof JsonCodec)
+      Object.assign(value, { transcode: compileTranscoder(this.#steps[0]!, this.#target, value, this.#environment) })
+    const stream = this.streams.stream<RecordKey, Row>(source.topic, {
+      key,
+      value,
       timestamps,
       reset,
       tombstones: 'keep',

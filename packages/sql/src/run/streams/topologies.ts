@@ -24,7 +24,7 @@ export function buildPersistentTopology(
   environment: RunEnvironment,
 ): PersistentTopology {
   const { step, target } = plan
-  const builder = new StepBuilder(step, environment)
+  const builder = new StepBuilder(step, environment, plan.writesTopic ? target : undefined)
   if (plan.writesTopic) {
     const values = withKeyCopy(builder.stream(step), target)
     // In Flink's dialect, a watermark applies only to the readers of a table.

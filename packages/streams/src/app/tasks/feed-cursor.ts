@@ -2,6 +2,7 @@ import type { ConsumedBatch } from '@ottla/client'
 import type { PartitionFeed } from '@ottla/client/parts'
 import { BatchView, RecordCursor, type RecordIterator } from '@ottla/protocol/record'
 import { InputRecord } from '../../runtime/input-record.ts'
+import type { InputProgress, Shortcut } from '../../runtime/shortcut.ts'
 import type { RecordToProcess } from '../../runtime/task-host.ts'
 
 /** Iterates over the fetched records of a partition, one at a time. */
@@ -63,6 +64,15 @@ export class FeedCursor {
 
   pass(): void {
     this.#current = undefined
+  }
+
+  /** Lets a shortcut consume the next records of the open record batch. Returns their number. */
+  passThrough(shortcut: Shortcut, countMax: number, progress: InputProgress): number {
+    const records = this.#records
+    if (this.#current !== undefined || !(records instanceof RecordCursor)) return 0
+    const count = shortcut.run(records, countMax, progress)
+    if (shortcut.hasStopped) this.#current = new InputRecord(this.#batch!, records)
+    return count
   }
 
   /** Reads the record batches directly, because iterating over a `ConsumedBatch` would create two more objects per record. */

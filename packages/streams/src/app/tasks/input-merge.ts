@@ -93,6 +93,10 @@ export class InputMerge {
   /** Processes up to `length` records. Stops early when a user function returns a promise. */
   #run(length: number): MaybePromise<void> | 'drained' {
     for (let count = 0; count < length; count++) {
+      if (this.#isSurveyed && this.#last!.partition.shortcut !== undefined) {
+        count += this.#takeShortcut(this.#last!, length - count)
+        if (count === length) return
+      }
       const interruption = this.#isSurveyed ? this.#advance(this.#last!) : this.#survey()
       if (interruption !== undefined) return interruption
       const next = this.#ready.pop()
@@ -108,6 +112,14 @@ export class InputMerge {
       const punctuating = task.punctuateByStreamTime()
       if (punctuating !== undefined) return punctuating
     }
+  }
+
+  /** A task with a shortcut has one input and no punctuations, so nothing has to happen between its records. */
+  #takeShortcut({ input, partition }: Entry, countMax: number): number {
+    const count = partition.cursor.passThrough(partition.shortcut!, countMax, partition)
+    this.#processedCount += count
+    input.processedCount += count
+    return count
   }
 
   /** Reads the next record of one partition. No fetch response can have changed the others since the last record. */

@@ -3,6 +3,7 @@ import { assert } from '@ottla/platform'
 import { isPromise, type MaybePromise } from '../../maybe-promise.ts'
 import type { StreamRecord } from '../../record.ts'
 import { sizeOfInput } from '../../runtime/input-record.ts'
+import type { Shortcut } from '../../runtime/shortcut.ts'
 import type { Source } from '../../runtime/source.ts'
 import type { Task } from '../../runtime/task.ts'
 import type { FeedCursor } from './feed-cursor.ts'
@@ -32,6 +33,7 @@ export class InputPartition implements TopicPartition {
   /** The other partitions wait for the records before this offset, even if those are not written yet. */
   awaitedOffset = 0
   placement: PlacementCheck | undefined
+  shortcut: Shortcut | undefined
   lastTimestamp = -1
   recordCount = 0
   byteCount = 0

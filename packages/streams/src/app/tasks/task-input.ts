@@ -1,6 +1,7 @@
 import type { PartitionFeeds } from '@ottla/client/parts'
 import { assert } from '@ottla/platform'
 import { WATERMARK_KEY } from '../../runtime/event-time.ts'
+import { Shortcut } from '../../runtime/shortcut.ts'
 import type { Task } from '../../runtime/task.ts'
 import type { InputOffset } from '../group/task-group.ts'
 import type { TaskPlan } from '../topic-plan.ts'
@@ -47,6 +48,7 @@ export class TaskInput {
       const { offset, leaderEpoch } = start.committedOf(input) ?? {}
       const cursor = new FeedCursor(feeds.open(input, offset, leaderEpoch), start.inputEndOf(input))
       const partition = new InputPartition(input, cursor, task.sourceFor(input.topic))
+      partition.shortcut = Shortcut.create(task, partition.source)
       partition.committedOffset = offset
       partition.partitionTime = saved[index]!.partitionTime
       partition.source.partitionTime = partition.partitionTime

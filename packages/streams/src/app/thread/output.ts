@@ -1,18 +1,23 @@
 import { ClientError, PartialSendError, type Producer, type RecordToSend, type TopicPartition } from '@ottla/client'
 import { parseProducerOptions, partitionKey } from '@ottla/client/parts'
-import { messageOf } from '@ottla/platform'
+import { messageOf, noteSituation } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { StreamsError } from '../../errors.ts'
-import { fail } from '../../runtime/settings.ts'
+import { fail, handlesRejections } from '../../runtime/settings.ts'
 import type { RecordToWrite, SinkRecord } from '../../runtime/task-host.ts'
+import { sizeOfHeaders } from '../../state/record-context.ts'
 import type { Instance } from '../instance.ts'
 import { isRecoverable } from './recoverable.ts'
 
 /** A record to produce. Changelog records and dead letters have no `target`, so no exception handler can drop them. */
 type Outgoing = SinkRecord | (RecordToSend & { readonly headers: RecordHeader[]; readonly target?: undefined })
 
+type OpenSend = NonNullable<ReturnType<Producer['openSend']>>
+
 interface Chunk {
+  /** Set if the records go straight into the producer's batches. `records` is then empty. */
+  readonly open: OpenSend | undefined
   records: Outgoing[]
   sizeBytes: number
   oldestTimestamp: number
@@ -20,6 +25,8 @@ interface Chunk {
 
 /** Records are passed to the producer in chunks of about this size, with one promise per chunk. */
 const CHUNK_BYTES = 64 * 1024
+/** After this many records in a chunk, a second send costs less than copying borrowed values into the list. */
+const LISTED_RECORDS_MAX = 8
 const RECORD_OVERHEAD_BYTES = 32
 /** The safety factor on size estimates: one character can take three bytes, and the batch header needs room too. */
 const ENCODING_FACTOR = 4
@@ -58,7 +65,7 @@ export class Output {
   readonly #unacknowledgedBytesMax: number
   readonly #safeRecordBytes: number
   readonly #uncommittedBytesMax: number
-  readonly #sendOptions: Parameters<Producer['sendInBatches']>[2]
+  readonly #sendOptions: typeof SEND_OPTIONS & { readonly backlogBatchBytes: number }
   readonly #chunks = new Map<string, Chunk>()
   readonly #sending = new Map<Promise<void>, { readonly topic: string; readonly oldestTimestamp: number }>()
   readonly #writtenEnds = new Map<string, number>()
@@ -80,8 +87,7 @@ export class Output {
     const hasBatchSize = (settings.producer.batchSize ?? settings.producer['batch.size']) !== undefined
     this.#sendOptions = { ...SEND_OPTIONS, backlogBatchBytes: hasBatchSize ? 0 : BACKLOG_BATCH_BYTES }
     this.#isExactlyOnce = isExactlyOnce
-    this.#handlesRejections =
-      settings.task.productionExceptionHandler !== fail || settings.task.deadLetterTopic !== undefined
+    this.#handlesRejections = handlesRejections(settings.task)
     this.#maySkipTopic = (topic) =>
       settings.task.productionExceptionHandler !== fail &&
       client.cluster.metadata.errors.get(topic)?.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
@@ -121,8 +127,8 @@ export class Output {
     } as Outgoing)
   }
 
-  sendResult(record: SinkRecord): void {
-    this.#add(record.target.topic, record)
+  sendResult(record: SinkRecord, isBorrowed = false): void {
+    this.#add(record.target.topic, record, isBorrowed)
   }
 
   /** Returns the offset after the last record acknowledged in a partition since the last commit. */
@@ -179,36 +185,48 @@ export class Output {
     await this.producer.close({ timeoutMs })
   }
 
-  #add(topic: string, record: Outgoing): void {
+  #add(topic: string, record: Outgoing, isBorrowed = false): void {
     let sizeBytes = RECORD_OVERHEAD_BYTES + (record.key?.length ?? 0) + (record.value?.length ?? 0)
-    for (const { key, value } of record.headers) sizeBytes += key.length + (value?.length ?? 0) + 1
+    if (record.headers.length > 0) sizeBytes += sizeOfHeaders(record.headers) + record.headers.length
     // The producer rejects a whole call if one record is too large, so a large record is sent alone.
     const goesAlone = sizeBytes > this.#safeRecordBytes
-    if (goesAlone) this.#sendChunk(topic)
     let chunk = this.#chunks.get(topic)
-    if (chunk === undefined) {
-      chunk = { records: [], sizeBytes: 0, oldestTimestamp: Number.POSITIVE_INFINITY }
-      this.#chunks.set(topic, chunk)
+    if (goesAlone || chunk?.open?.append(record as SinkRecord) !== true) {
+      if (goesAlone || chunk === undefined || chunk.open !== undefined) chunk = this.#beginChunk(topic, undefined)
+      chunk.records.push(isBorrowed ? { ...record, value: Buffer.from(record.value!) } : record)
     }
-    chunk.records.push(record)
     chunk.sizeBytes += sizeBytes
     const { timestampMs } = record
     if (timestampMs !== undefined && timestampMs < chunk.oldestTimestamp) chunk.oldestTimestamp = timestampMs
     this.hasUncommitted = true
-    if (goesAlone || chunk.sizeBytes >= CHUNK_BYTES) this.#sendChunk(topic)
+    const isFull = chunk.sizeBytes >= CHUNK_BYTES
+    const isBusy = chunk.open === undefined ? chunk.records.length >= LISTED_RECORDS_MAX : isFull
+    const open = isBusy && isBorrowed ? this.producer.openSend(topic, this.#sendOptions.backlogBatchBytes) : undefined
+    if (open !== undefined) this.#beginChunk(topic, open)
+    else if (goesAlone || isFull) this.#sendChunk(topic)
+  }
+
+  /** Sends the topic's current chunk, and begins the next. */
+  #beginChunk(topic: string, open: OpenSend | undefined): Chunk {
+    this.#sendChunk(topic)
+    noteSituation('output-goes-into-batches', open !== undefined)
+    const chunk = { open, records: [], sizeBytes: 0, oldestTimestamp: Number.POSITIVE_INFINITY }
+    this.#chunks.set(topic, chunk)
+    return chunk
   }
 
   #sendChunk(topic: string): void {
     const chunk = this.#chunks.get(topic)
     if (chunk === undefined) return
     this.#chunks.delete(topic)
-    const { records, sizeBytes, oldestTimestamp } = chunk
+    const { open, records, sizeBytes, oldestTimestamp } = chunk
     // The Map's replaced tables refer to the chunk until a full garbage collection, and would keep its records alive.
     chunk.records = []
     this.#unacknowledgedBytes += sizeBytes
     // Holding in-flight records burdens the garbage collector, so they are kept only if error handling needs them.
     const kept = this.#handlesRejections || records.length === 1 ? records : undefined
-    const sending = this.#write(topic, this.producer.sendInBatches(topic, records, this.#sendOptions), kept)
+    const sent = open?.complete() ?? this.producer.sendInBatches(topic, records, this.#sendOptions)
+    const sending = this.#write(topic, sent, kept)
       .catch((error: unknown) => {
         this.#failure ??= { error }
       })

@@ -137,7 +137,7 @@ export class StreamThread {
       }),
       output: {
         send: (record) => this.#output!.send(record),
-        sendResult: (record) => this.#output!.sendResult(record),
+        sendResult: (record, isBorrowed) => this.#output!.sendResult(record, isBorrowed),
         threadState: () => this.#output!.shared,
         isInterrupted: () => this.#isStopping || this.#parts.group.change !== undefined,
       },
