@@ -20,3 +20,11 @@ export interface RunEnvironment extends ExpressionEnvironment {
   /** If it is set, an aggregate whose changelog record would be larger becomes null instead of failing the query. */
   readonly maxStateBytes?: number | undefined
 }
+
+/**
+ * Returns the environment in which pull queries compute a table's rows again from its store. It reports no failures,
+ * because the table's query reports each one when it writes the row.
+ */
+export function forTableReads(environment: RunEnvironment): RunEnvironment {
+  return { ...environment, onError: () => {} }
+}

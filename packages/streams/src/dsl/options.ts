@@ -68,7 +68,7 @@ export interface Materialized<K, V> extends Serdes<K, V> {
   /** @internal Called when a stream's aggregate gets a record that is older than one that it already has. */
   readonly onOlderRecord?: (() => void) | undefined
   /** @internal Makes an aggregate of final hopping windows store slices, which this function merges. See `Slicing`. */
-  mergeSlices?(a: V, b: V): V
+  mergeSlices?(a: V, b: V, isFinal: boolean): V
 }
 
 // biome-ignore format: The list is easier to read with several names on a line.

@@ -6,8 +6,11 @@ import { SerdeWindowStore, type WindowStoreParts } from './window-store.ts'
 export interface Slicing<A> {
   /** The length of a slice. It divides the size of a window, and is at least the number of slices in one. */
   readonly advanceMs: number
-  /** Combines two aggregates without changing them. Their order must not matter. */
-  merge(a: A, b: A): A
+  /**
+   * Combines two aggregates without changing them. Their order must not matter. `isFinal` is true if the window has
+   * closed and is about to be emitted, and false if it is only read, which can happen any number of times.
+   */
+  merge(a: A, b: A, isFinal: boolean): A
 }
 
 type Timed<A> = readonly [timeMs: number, entry: ValueAndTimestamp<A>]
@@ -35,7 +38,7 @@ export class SlicedWindowStore<K, A> extends SerdeWindowStore<K, ValueAndTimesta
     if (toMs === undefined) return this.fetch(key, fromMs, fromMs)[0]?.[1] ?? null
     const slices = [...super.fetch(key, fromMs, toMs + this.#sizeMs - 1)]
     const starts = [...this.#listWindows(slices, fromMs, toMs)].filter((startMs) => !this.hasExpired(startMs))
-    return starts.sort((a, b) => a - b).map((startMs) => [startMs, this.#merge(slices, startMs)])
+    return starts.sort((a, b) => a - b).map((startMs) => [startMs, this.#merge(slices, startMs, false)])
   }
 
   override backwardFetch(key: K, fromMs: number, toMs: number): Timed<A>[] {
@@ -78,7 +81,7 @@ export class SlicedWindowStore<K, A> extends SerdeWindowStore<K, ValueAndTimesta
     for (const startMs of [...byStart.keys()].sort((a, b) => a - b)) {
       if (!includesExpired && this.hasExpired(startMs + 1)) continue
       for (const [key, slices] of byStart.get(startMs)!)
-        yield [this.windowed(key, startMs), this.#merge(slices, startMs)] as const
+        yield [this.windowed(key, startMs), this.#merge(slices, startMs, true)] as const
     }
   }
 
@@ -106,7 +109,7 @@ export class SlicedWindowStore<K, A> extends SerdeWindowStore<K, ValueAndTimesta
   }
 
   /** Merges a window from the slices of its key, which are in time order. */
-  #merge(slices: readonly Timed<A>[], startMs: number): ValueAndTimestamp<A> {
+  #merge(slices: readonly Timed<A>[], startMs: number, isFinal: boolean): ValueAndTimestamp<A> {
     let [index, high] = [0, slices.length]
     while (index < high) {
       const middle = (index + high) >>> 1
@@ -118,7 +121,7 @@ export class SlicedWindowStore<K, A> extends SerdeWindowStore<K, ValueAndTimesta
       const [timeMs, entry] = slices[index]!
       if (this.#firstWindowOf(timeMs) > startMs) continue
       const timestamp = Math.max(entry.timestamp, sum?.timestamp ?? -1)
-      sum = sum === undefined ? entry : { value: this.#slicing.merge(sum.value, entry.value), timestamp }
+      sum = sum === undefined ? entry : { value: this.#slicing.merge(sum.value, entry.value, isFinal), timestamp }
     }
     return sum!
   }

@@ -12,7 +12,7 @@ import { aggregatesByArrival, isRepartitioned, listSteps, type StepOf } from '..
 import { compileProjection } from '../../expressions/compile.ts'
 import { readFlag } from '../../plan/context.ts'
 import type { Row } from '../../types/value.ts'
-import type { RunEnvironment } from '../environment.ts'
+import { forTableReads, type RunEnvironment } from '../environment.ts'
 import { createKeySerde, type RecordKey } from '../record-key.ts'
 import { rowSerde, stateSerde } from '../row-encoding.ts'
 import { compileAggregates, type RowAggregator } from '../row-functions.ts'
@@ -63,7 +63,11 @@ export function buildAggregate(
           ? preaggregate(rows, groupOf, aggregator, { fieldCount, maxKeys })
           : rows.map((_key, row) => [groupOf(row), aggregator.narrow(row)])
     const grouped = (keyed as KStream<Row, Row>).groupByKey({ ...serdes, name: `${step.name}-GroupBy` })
-    states = aggregateStream(step, grouped, aggregator, add, { ...store, onOlderRecord: watchOrder(step, environment) })
+    states = aggregateStream(step, grouped, aggregator, add, {
+      ...store,
+      onOlderRecord: watchOrder(step, environment),
+      ...(step.isSliced && { mergeSlices: compileSliceMerge(step, aggregator, environment) }),
+    })
   } else {
     const grouped = input.groupBy((_key, row) => [groupOf(row)!, aggregator.narrow(row)], {
       ...serdes,
@@ -80,6 +84,12 @@ export function buildAggregate(
     const row = toAggregateRow(aggregator, group, state)
     return step.groupBy?.length === 0 ? row.slice(ALL_ROWS.length) : row
   })
+}
+
+/** A sum that wraps around is reported when its window is emitted, and not each time that a pull query merges it. */
+function compileSliceMerge(step: StepOf<'aggregate'>, aggregator: RowAggregator, environment: RunEnvironment) {
+  const reader = compileAggregates(step, forTableReads(environment))
+  return (a: Row, b: Row, isFinal: boolean) => (isFinal ? aggregator : reader).merge(a, b)
 }
 
 /** Reports rows that are out of time order, unless that order is the producer's. */
@@ -119,7 +129,7 @@ function isGroup(key: Row, row: Row, environment: RunEnvironment): boolean {
 }
 
 function aggregateStream(
-  { window, isFinal, isSliced }: StepOf<'aggregate'>,
+  { window, isFinal }: StepOf<'aggregate'>,
   grouped: KGroupedStream<Row, Row>,
   aggregator: RowAggregator,
   add: (group: Row, row: Row, state: Row) => Row,
@@ -128,7 +138,7 @@ function aggregateStream(
   if (window === undefined) return grouped.aggregate(aggregator.init, add, store) as KTable<RecordKey, Row>
   const { sizeMs, advanceMs, graceMs, retentionMs: retention } = window
   const emit = isFinal ? 'onWindowCloseOrExpiry' : 'onWindowUpdate'
-  const options = { ...store, retention, ...(isSliced && { mergeSlices: aggregator.merge }) }
+  const options = { ...store, retention }
   const windowed =
     window.type === 'SESSION'
       ? grouped

@@ -5,7 +5,7 @@ import type { QueryPlan, Step, StepOf } from '../../catalog/query-plan.ts'
 import { allFieldsOf } from '../../catalog/source-row.ts'
 import { compilePredicate, compileProjection } from '../../expressions/compile.ts'
 import type { Row } from '../../types/value.ts'
-import type { RunEnvironment } from '../environment.ts'
+import { forTableReads, type RunEnvironment } from '../environment.ts'
 import type { ReadBounds } from '../pull-evaluator.ts'
 import { createKeySerde, type RecordKey } from '../record-key.ts'
 import { compileAggregates } from '../row-functions.ts'
@@ -40,7 +40,7 @@ type StoredStep = StepOf<'aggregate' | 'materialize' | 'toTable'>
 type Entry = readonly [key: RecordKey, value: Row, timestamp: number]
 
 export function createTableReader({ step, target, isRoutable }: QueryPlan, environment: RunEnvironment): TableReader {
-  const [stored, toValue] = findStore(step, environment)
+  const [stored, toValue] = findStore(step, forTableReads(environment))
   const store = stored.kind === 'aggregate' ? aggregateStoreOf(stored) : stored.name
   const keySerde = createKeySerde({ part: stored.key.part })
   const readRow = createRowReader(target, allFieldsOf(target))
