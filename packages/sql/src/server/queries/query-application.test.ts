@@ -44,19 +44,20 @@ test("the operator's settings replace the defaults of queries", () => {
     'added.partitions.from.start': true,
     'group.instance.id.from.state': true,
     commitIntervalMs: 2000,
-    consumer: { 'session.timeout.ms': 15_000 },
+    consumer: { 'session.timeout.ms': 15_000, 'fetch.max.bytes': 8_388_608 },
   })
   expect(
     build({
       'poll.ms': '1',
       'session.timeout.ms': '2',
+      'ksql.streams.consumer.fetch.max.bytes': '5',
       'linger.ms': '3',
       'processing.guarantee': 'exactly_once_v2',
       'max.timestamp.ahead.ms': '-1',
     }),
   ).toMatchObject({
     'poll.ms': '1',
-    consumer: { 'session.timeout.ms': '2' },
+    consumer: { 'session.timeout.ms': '2', 'fetch.max.bytes': '5' },
     producer: { 'linger.ms': '3' },
     commitIntervalMs: undefined,
     maxTimestampAheadMs: undefined,

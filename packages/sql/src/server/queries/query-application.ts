@@ -19,6 +19,8 @@ const COMMIT_INTERVAL_MS = 2000
 const POLL_MS = 500
 /** The tasks of a server that was killed move after this time. Kafka's default is 45 seconds. */
 const SESSION_TIMEOUT_MS = 15_000
+/** Each query has a consumer of its own, and the client's default would let each buffer 50 MB of a backlog. */
+const PREFETCH_BYTES = 8 * 1024 * 1024
 
 /** Returns the start of the names of a service's groups and internal topics. */
 export function servicePrefixOf(settings: SqlSettings): string {
@@ -127,6 +129,7 @@ export function toStreamsOptions(
     clientTags: kafka.clientTags,
     consumer: {
       'session.timeout.ms': SESSION_TIMEOUT_MS,
+      'fetch.max.bytes': PREFETCH_BYTES,
       ...kafka.consumer,
       autoOffsetReset: settings.get('ksql.streams.auto.offset.reset'),
       ...(inputIds && {
