@@ -25,7 +25,8 @@ async function measureYoungBytes(flags: string[], nodeOptions = ''): Promise<num
     console.log(peak)`
   const { stdout, stderr } = await promisify(execFile)(
     process.execPath,
-    [...flags, '--input-type=module', '-e', script],
+    // Pretenuring would keep the objects out of the young generation in some runs.
+    [...flags, '--no-allocation-site-pretenuring', '--input-type=module', '-e', script],
     {
       env: { ...process.env, NODE_OPTIONS: nodeOptions },
     },
@@ -36,7 +37,10 @@ async function measureYoungBytes(flags: string[], nodeOptions = ''): Promise<num
 }
 
 it('lets the young generation grow to 32 MiB and no further', async () => {
-  expect(Math.round((await measureYoungBytes([])) / MIB)).toBe(32)
+  const youngMib = (await measureYoungBytes([])) / MIB
+  // V8 can add a few pages, but its next step would be 64 MiB.
+  expect(youngMib).toBeGreaterThan(24)
+  expect(youngMib).toBeLessThan(48)
 })
 
 it("keeps the user's size of the young generation", async () => {
