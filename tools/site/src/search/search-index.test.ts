@@ -21,7 +21,7 @@ const QUERIES = {
   'schemas/evolution': 'schema evolution, backward compatibility, incompatible schmea',
   'broker/troubleshooting': "can't connect, NOT_ENOUGH_REPLICAS, OffsetOutOfRangeException, advertised.listeners",
   'broker/tuning': 'compression, linger.ms, how many partitions, rack awareness',
-  'packages/client': 'commit offsets manually, retry failed messages, poison pill',
+  'docs/client/index': 'commit offsets manually, retry failed messages, poison pill',
   'broker/groups': 'reset offsets, delete consumer group',
   'broker/monitor': 'consumer lag, prometheus, grafana dashboards',
   'deploy/kubernetes': 'k8s, helm chart, kuberntes',
