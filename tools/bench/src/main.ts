@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { ToolError, workspaceFolder } from '@ottla/rig'
-import { Command, Option } from 'commander'
+import { Argument, Command, Option } from 'commander'
 import { type AgedOptions, benchAged } from './aged/index.ts'
 import { benchDelays, type DelaysOptions, delaysColumns } from './broker/delays.ts'
 import { benchGroups, type GroupsOptions, groupsColumns } from './broker/groups.ts'
@@ -22,7 +22,6 @@ import { benchStartup, type StartupOptions, startupColumns } from './broker/star
 import { benchThreads, type ThreadsOptions, threadsColumns } from './broker/threads.ts'
 import { benchConsume, benchDuel, benchProduce, duelColumns, throughputColumns } from './broker/throughput.ts'
 import { benchTransactions, type TransactionsOptions, transactionsColumns } from './broker/transactions.ts'
-import { chartPath, drawChart } from './chart.ts'
 import { benchClient, type ClientOptions, clientColumns } from './client.ts'
 import { benchCluster, type ClusterOptions, clusterColumns } from './cluster/index.ts'
 import { command, loadOptions } from './commands.ts'
@@ -57,6 +56,9 @@ import {
 import { benchPlan, type PlanOptions, planColumns } from './plan.ts'
 import { benchProduction, prepareProduction, productionParts } from './production/index.ts'
 import { type ProductionOptions, productionColumns } from './production/stage.ts'
+import { renderPublished } from './published/pages.ts'
+import { readResults, recordResult } from './published/results.ts'
+import { publishedTables } from './published/tables.ts'
 import { benchQuorum, type QuorumOptions, quorumColumns } from './quorum/index.ts'
 import { benchRegistry, type RegistryOptions, registryColumns } from './registry.ts'
 import { benchRegress, type RegressOptions, regressParts } from './regress.ts'
@@ -380,9 +382,16 @@ export async function main(argv: readonly string[]): Promise<number> {
       if (!(await benchRegress(options, (line) => process.stdout.write(`${line}\n`)))) exitCode = 1
     })
   program
-    .command('chart')
-    .description('draw the chart of the performance page from its tables')
-    .action(() => writeFileSync(chartPath(), drawChart()))
+    .command('publish')
+    .alias('chart')
+    .description(
+      'measure the named tables again, and write every table, figure and chart of the manual from the results',
+    )
+    .addArgument(new Argument('[table...]', 'the tables to measure').choices(Object.keys(publishedTables)))
+    .action(async (names: readonly string[]) => {
+      for (const name of names) await recordResult(name)
+      for (const [path, text] of renderPublished(readResults())) writeFileSync(path, text)
+    })
   for (const name of ['protocol', 'storage']) {
     program
       .command(name)

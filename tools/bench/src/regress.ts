@@ -1,6 +1,7 @@
-import { lastLines, runProgram, ToolError, workspaceFolder } from '@ottla/rig'
+import { ToolError, workspaceFolder } from '@ottla/rig'
 import { checkoutOf, inTurn } from './options.ts'
 import type { Round } from './report.ts'
+import { runBench } from './run-bench.ts'
 import { median } from './statistics.ts'
 
 export interface RegressOptions {
@@ -51,7 +52,6 @@ export const regressParts = Object.keys(parts)
 
 /** A few rounds can agree by chance, so the noise is taken to be at least this share. */
 const NOISE_MIN = 0.1
-const BENCH = 'tools/bench/bin/bench.js'
 
 /**
  * Compares two builds' costs of a row. The noise is half the range of the rounds' ratios. With five rounds or more, that
@@ -90,7 +90,7 @@ async function runPart(part: Part, peer: string, count: number): Promise<[own: R
   const args = only === undefined ? part.args : [...part.args, '--only', ...only]
   if (contestant === undefined) {
     const withPeer = [...args, '--peer', peer]
-    const all = await runBench(workspaceFolder(), withPeer, isShort ? count + 2 : count)
+    const all = await runRounds(workspaceFolder(), withPeer, isShort ? count + 2 : count)
     const rounds = all.filter(({ broker }) => broker !== 'node')
     const isOwn = ({ broker }: Round) => broker === rounds[0]!.broker
     return [rounds.filter(isOwn), rounds.filter((round) => !isOwn(round))]
@@ -98,14 +98,11 @@ async function runPart(part: Part, peer: string, count: number): Promise<[own: R
   const builds: [Round[], Round[]] = [[], []]
   for (let round = 0; round < count; round++) {
     for (const [index, folder] of inTurn([...[workspaceFolder(), peer].entries()], round))
-      builds[index]!.push(...(await runBench(folder, args, 1)).filter(({ broker }) => broker === contestant))
+      builds[index]!.push(...(await runRounds(folder, args, 1)).filter(({ broker }) => broker === contestant))
   }
   return builds
 }
 
-async function runBench(cwd: string, args: readonly string[], rounds: number): Promise<Round[]> {
-  const all = [BENCH, ...args, '--rounds', String(rounds), '--json']
-  const { code, stdout, stderr } = await runProgram(process.execPath, all, { cwd, timeoutMs: 1_800_000 })
-  if (code !== 0) throw new ToolError(`bench ${args[0]} failed in ${cwd}:\n${lastLines(stderr, 20)}`)
-  return JSON.parse(stdout.toString()).rounds
+async function runRounds(cwd: string, args: readonly string[], count: number): Promise<Round[]> {
+  return (await runBench(cwd, [...args, '--rounds', String(count)])).rounds
 }

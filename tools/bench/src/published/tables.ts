@@ -1,0 +1,161 @@
+import { type Figure, own, peer, type Row, ratio } from './rows.ts'
+
+/** All published figures come from this release line of Node.js, and all comparisons with Kafka from this version. */
+export const NODE_MAJOR = 24
+const KAFKA_VERSION = ['--kafka-version', '4.4.0']
+const KAFKA = ['--peer', 'kafka', ...KAFKA_VERSION]
+
+export interface PublishedTable {
+  /** The arguments of `pnpm bench`. */
+  readonly args: readonly string[]
+  readonly columns: Readonly<Record<string, Figure>>
+  /** The readers' names for rows whose own names are short forms. */
+  readonly labels?: Readonly<Record<string, string>>
+  /** The caption of the table in the chart, which draws its column `CPU ratio`. */
+  readonly caption?: string
+}
+
+const memory = (measure: string) => ({ MB: own(measure), 'MB, peer': peer(measure) })
+const jit = { 'JIT %, peer': peer('compilerPercent') }
+
+/** The tables of the performance page, by the name that their marker and `pnpm bench publish` use. */
+export const publishedTables: Readonly<Record<string, PublishedTable>> = {
+  broker: {
+    args: ['duel', ...KAFKA],
+    caption: 'Broker: work per CPU second, times Apache Kafka',
+    columns: {
+      'Records/s': own('recordsPerSecond'),
+      'Rate ratio': ratio('recordsPerSecond'),
+      'CPU ratio': ratio('cpuMs'),
+      'Times the floor': own('ofFloor'),
+      ...memory('peakMb'),
+      ...jit,
+    },
+    labels: {
+      '1kb-in': 'Produce 1 KB records',
+      '1kb-in-acks-all': 'Produce 1 KB records, `acks=all`',
+      '16kb-batches-in': 'Produce batches of 16 KB, `acks=all`',
+      '100b-in': 'Produce 100-byte records',
+      '16-partitions-in': 'Produce to 16 partitions',
+      'tls-in': 'Produce over TLS',
+      'lz4-in': 'Produce lz4',
+      'zstd-in': 'Produce zstd',
+      'snappy-in': 'Produce snappy',
+      'gzip-in': 'Produce gzip',
+      '1kb-out': 'Fetch 1 KB records',
+      '100b-out': 'Fetch 100-byte records',
+      '16-partitions-out': 'Fetch from 16 partitions',
+      'tls-out': 'Fetch over TLS',
+      '100-clients': '100 clients, one record per request',
+      '1-client': 'One client, one record per request',
+      'end-to-end': 'End to end at 1,000 records a second',
+    },
+  },
+  client: {
+    args: ['client', '--seconds', '2', '--folder', '/dev/shm'],
+    caption: 'Client: records per CPU second, times the best other Node.js client',
+    columns: {
+      'Records/s': own('recordsPerSecond'),
+      'CPU µs per record': own('cpuPerMillion'),
+      'Rate ratio': own('ofBestOther'),
+      'CPU ratio': own('cpuOfBestOther'),
+      MB: own('residentMb'),
+    },
+    labels: {
+      'in: 100 B, 1,000 a send, ottla': 'Produce 100-byte records',
+      'in: 1 KB, 1,000 a send, ottla': 'Produce 1 KB records',
+      'in: one awaited send at a time, ottla': 'Produce one at a time, each awaited',
+      'out: 100 B, by batch, ottla': 'Consume 100-byte records',
+      'out: 1 KB, by batch, ottla': 'Consume 1 KB records',
+      'in and out at once, ottla': 'Produce and consume together',
+    },
+  },
+  streams: {
+    args: [
+      'streams',
+      '--peer',
+      'kafka-streams',
+      ...KAFKA_VERSION,
+      '--warm-up-records',
+      '6000000',
+      '--records',
+      '1000000',
+      '--only',
+      'map',
+      'windowed',
+    ],
+    caption: 'Streams: records per CPU second, times Kafka Streams',
+    columns: {
+      'Records/s': own('recordsPerSecond'),
+      'Rate ratio': ratio('recordsPerSecond'),
+      'CPU ratio': ratio('cpuPerMillion'),
+      ...memory('peakMb'),
+      ...jit,
+    },
+  },
+  sql: {
+    args: [
+      'sql',
+      '--peer',
+      'flink',
+      '--no-rocksdb',
+      '--no-hand-written',
+      '--only',
+      'filter',
+      'projection',
+      'count',
+      'window',
+      'join',
+    ],
+    caption: 'SQL: records per CPU second, times Flink with its state on the heap',
+    columns: {
+      'Records/s': own('perSecond'),
+      'Rate ratio': ratio('perSecond'),
+      'CPU ratio': ratio('perCpuSecond'),
+      ...memory('peakMb'),
+    },
+    labels: { 'grouped count': 'Count by key', 'repartitioned count': 'Count by another column' },
+  },
+  threads: {
+    args: ['threads', '--folder', '/dev/shm'],
+    columns: {
+      'MB per main-thread second': own('mbPerMainSecond'),
+      'Gain for the main thread': ratio('mainMs'),
+      'Total CPU time': (row) => 1 / ratio('cpuMs')(row)!,
+      'Rate ratio': ratio('requestsPerSecond'),
+    },
+  },
+  startup: {
+    args: ['startup', ...KAFKA],
+    columns: { Milliseconds: own('readyMs'), 'Milliseconds, peer': peer('readyMs'), Ratio: ratio('readyMs') },
+    labels: { 'node -e 0': '`node -e 0`', 'a new folder': 'A new log directory', again: 'After a clean stop' },
+  },
+  memory: {
+    args: ['memory', ...KAFKA, '--folder', '/dev/shm'],
+    columns: { ...memory('residentMb'), Ratio: ratio('residentMb') },
+  },
+  cluster: {
+    args: [
+      'cluster',
+      '--bytes',
+      '500MB',
+      '--partitions',
+      '1000',
+      '--followed',
+      '500',
+      '--only',
+      'acks',
+      'leader',
+      'ISRs',
+    ],
+    columns: { 'MB/s': own('mbPerSecond'), '% of one broker': own('share'), Milliseconds: own('tookMs') },
+  },
+  native: {
+    args: ['native'],
+    columns: { 'CPU s per GB': own('cpuSecondsPerGb'), 'CPU s per GB, native': peer('cpuSecondsPerGb') },
+  },
+}
+
+export function labelOf({ labels }: PublishedTable, { name }: Row): string {
+  return labels?.[name] ?? name[0]!.toUpperCase() + name.slice(1)
+}
