@@ -80,7 +80,7 @@ export default defineConfig({
       AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED: 'true',
     },
     execArgv: SHORT_RUN_NODE_FLAGS,
-    setupFiles: ['tools/workspace/src/compare-bytes.ts'],
+    setupFiles: ['tools/workspace/src/compare-bytes.ts', 'tools/workspace/src/allow-thread-listeners.ts'],
     pool: 'forks',
     // Share processes between test files, because starting one and loading the broker takes longer than most files.
     isolate: false,

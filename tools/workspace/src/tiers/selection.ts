@@ -21,7 +21,7 @@ const BUDGET_SECONDS = 45
 /** Files outside the packages that no test of the first tier reads. The checks of tidy cover them on every run. */
 const PROSE = /^(docs|deploy|\.changeset|\.ci|\.github)\/|^[^/]+\.md$/
 /** The files that decide how tests run. */
-const RUNNER = /^tools\/workspace\/([^/]+\.mjs|src\/(tiers\/|compare-bytes))/
+const RUNNER = /^tools\/workspace\/([^/]+\.mjs|src\/(tiers\/|compare-bytes|allow-thread-listeners))/
 
 export function findChangedFiles(before: LastRun['files'], after: LastRun['files']): string[] {
   return Object.keys({ ...before, ...after }).filter((file) => before[file] !== after[file])
