@@ -1,4 +1,5 @@
 // @module-tag tools
+// @ts-nocheck
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { fillMarkers, renderPublished } from './pages.ts'
