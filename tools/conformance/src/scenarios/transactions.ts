@@ -4,7 +4,7 @@ import { GroupOnStage } from '../group-on-stage.ts'
 import { assertSameRecords, someRecords } from '../records.ts'
 import { assertRejected } from '../rejected.ts'
 import type { Scenario } from '../scenario.ts'
-import type { Stage } from '../stage.ts'
+import { type Stage, until } from '../stage.ts'
 
 /** Asserts that every transaction-aware reader sees the expected records. */
 async function assertShows(
@@ -109,7 +109,9 @@ export const transactionsKilled: Scenario = {
   needs: ['transactions'],
   async run(stage) {
     const broker = await stage.useOwnBroker()
-    await transactThroughCrash(stage, async () => {
+    await transactThroughCrash(stage, async (_, untilMarked) => {
+      // Kafka 4.3 and 4.4 drop a pending marker while the restarted broker is fenced (KAFKA-20734).
+      if (broker.name.startsWith('kafka 4.')) await untilMarked()
       await broker.kill()
       await broker.start()
       await stage.open()
@@ -119,20 +121,24 @@ export const transactionsKilled: Scenario = {
 
 /**
  * Commits and aborts transactions before and after `crash` kills the coordinator, and checks that only committed
- * records are visible.
+ * records are visible. `untilMarked` waits for the markers of the transactions before the crash.
  */
 export async function transactThroughCrash(
   stage: Stage,
-  crash: (transactionalId: string) => Promise<void>,
+  crash: (transactionalId: string, untilMarked: () => Promise<void>) => Promise<void>,
 ): Promise<void> {
   const { client } = stage
   const topic = await stage.createTopic()
   const transactionalId = `transactional-${randomUUID()}`
   const lists = Array.from({ length: 4 }, (_, index) => someRecords(client, 10, { seed: index + 1 }))
+  const place = { topic, partition: 0 }
+  const afterMarkers = lists[0]!.length + lists[1]!.length + 2
+  const untilMarked = () =>
+    until('both markers are written', async () => (await stage.readers()[0]!.offsets(place)).latest === afterMarkers)
   for (const [index, records] of lists.entries()) {
-    if (index === 2) await crash(transactionalId)
+    if (index === 2) await crash(transactionalId, untilMarked)
     await client.transact('producer', { transactionalId, topic, records, end: index % 2 === 0 ? 'commit' : 'abort' })
   }
   const committed = [...lists[0]!, ...lists[2]!]
-  await assertShows(stage, { topic, partition: 0 }, 'read_committed', committed)
+  await assertShows(stage, place, 'read_committed', committed)
 }
