@@ -134,6 +134,10 @@ export const publishedTables: Readonly<Record<string, PublishedTable>> = {
     args: ['memory', ...KAFKA, '--folder', '/dev/shm'],
     columns: { ...memory('residentMb'), Ratio: ratio('residentMb') },
   },
+  growth: {
+    args: ['growth', '--folder', '/dev/shm', '--only', '10,000 partitions', '10,000 connections', '20,000 groups'],
+    columns: { Milliseconds: own('tookMs'), 'CPU ms': own('cpuMs'), MB: own('residentMb') },
+  },
   cluster: {
     args: [
       'cluster',
@@ -150,9 +154,56 @@ export const publishedTables: Readonly<Record<string, PublishedTable>> = {
     ],
     columns: { 'MB/s': own('mbPerSecond'), '% of one broker': own('share'), Milliseconds: own('tookMs') },
   },
+  tiered: {
+    args: ['tiered', '--only', 'directory', '--bytes', '1GB', '--seconds', '3'],
+    columns: { 'MB/s': own('mbPerSecond'), 'p99 ms': own('p99Ms'), 'Peak MB': own('peakMb') },
+    labels: {
+      'directory: copy': 'Copy to the store',
+      'directory: catch up, 1 consumer': 'One consumer catches up',
+      'directory: catch up, 4 consumers': 'Four consumers catch up',
+      'directory: produce, without tiering': 'Produce without tiering',
+      'directory: produce, with copying and cold reads': 'Produce with tiering',
+    },
+  },
   native: {
     args: ['native'],
     columns: { 'CPU s per GB': own('cpuSecondsPerGb'), 'CPU s per GB, native': peer('cpuSecondsPerGb') },
+  },
+  'store-engines': {
+    args: ['store-engines'],
+    columns: {
+      Ottla: own('cpuPerMillion'),
+      '`classic-level`': peer('cpuPerMillion', 1),
+      '`lmdb`': peer('cpuPerMillion', 0),
+    },
+  },
+  serdes: {
+    args: ['registry', '--only', 'serdes', '--seconds', '1'],
+    columns: { 'Times the bare library': own('ofBare'), "Times Confluent's serdes": own('ofConfluent') },
+  },
+  registry: {
+    args: ['registry', '--only', 'server', '--seconds', '2'],
+    columns: { 'Per second': own('perSecond'), 'Ready ms': own('readyMs'), MB: own('residentMb') },
+  },
+  'test-broker': { args: ['test-broker'], columns: { Milliseconds: own('ms'), MB: own('megabytes') } },
+  connect: {
+    args: ['connect', '--only', 'files', 'start', '--lines', '1000000'],
+    columns: { 'Records/s': own('linesPerSecond'), 'Ready ms': own('readyMs'), MB: own('residentMb') },
+  },
+  cdc: {
+    args: ['cdc', '--only', 'snapshot', 'streaming', '--rows', '300000'],
+    columns: { 'Rows/s': own('rowsPerSecond'), 'CPU µs per row': own('cpuUs'), MB: own('peakMb') },
+  },
+  http: {
+    args: ['http', '--seconds', '1'],
+    columns: { 'Records/s': own('perSecond'), 'CPU ratio to the client': ratio('perCpuSecond') },
+    labels: {
+      'v2 produce, 1 a request': 'Produce with v2, one record per request',
+      'v2 produce, 100 a request': 'Produce with v2, 100 records per request',
+      'v3 streaming produce': 'Produce with v3, streaming',
+      'v2 consume': 'Consume with v2',
+      'the same with a filter': 'Server-sent events with a filter',
+    },
   },
 }
 
