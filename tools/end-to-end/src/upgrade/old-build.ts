@@ -6,7 +6,12 @@ import { cacheFolder, lastLines, runProgram, ToolError, workspaceFolder } from '
 const STEP_WITHIN_MS = 15 * 60_000
 const PROGRAM = 'apps/cli/bin/ottla.js'
 /** The code of each version. A clone may lack the tags. */
-const COMMITS: Readonly<Record<string, string>> = { '0.2.0': 'ab21fa77', '0.3.0': '002ba8ce', '0.4.0': 'd4634413' }
+const COMMITS: Readonly<Record<string, string>> = {
+  '0.2.0': 'ab21fa77',
+  '0.3.0': '002ba8ce',
+  '0.4.0': 'd4634413',
+  '0.5.0': '18cb6f82',
+}
 
 /** Builds an earlier version or commit into the cache, unless it is already there, and returns the path of its `bin/ottla.js`. */
 export async function oldBuild(revision: string, say: (line: string) => void): Promise<string> {
