@@ -57,12 +57,12 @@ export async function judgeCombinedNodes(
     note(`node ${await findLeader()} leads the quorum`, await exercise(client, 'first'))
 
     // If Kafka is to take over, the Ottla nodes return with timeouts so long that they vote but do not campaign.
-    const wasKafka = (await findLeader()) === KAFKA_ID
+    let leader = await findLeader()
+    const wasKafka = leader === KAFKA_ID
     const stopped = wasKafka ? [KAFKA_ID] : [2, 3]
     const patience = `${FETCH_TIMEOUT}=60000\ncontroller.quorum.election.timeout.ms=60000\n`
     for (const id of wasKafka ? [] : stopped) appendFileSync(join(nodes.get(id)!.folder, 'server.properties'), patience)
     // A restarted leader resigns, which makes its followers campaign at once, so the same implementation can win again.
-    let leader = await findLeader()
     for (let attempt = 0; attempt < TAKEOVER_ATTEMPTS && (leader === KAFKA_ID) === wasKafka; attempt += 1) {
       for (const id of stopped) await nodes.get(id)!.kill()
       await Promise.all(stopped.map((id) => nodes.get(id)!.start()))
