@@ -1,0 +1,69 @@
+/**
+ * The setting `defaults`, which selects a table of other default values. Each package declares its table beside its
+ * settings. Other code reads only those settings, and never the table's name.
+ */
+
+/** `compatible` selects no table: each setting has its own default, which is that of Kafka or of the replaced program. */
+export const defaultsNames = ['compatible', 'safe-v1'] as const
+
+export type DefaultsName = (typeof defaultsNames)[number]
+
+type DefaultValue = string | number | boolean
+
+export interface OtherDefault {
+  readonly value: DefaultValue
+  /** What can happen with another value, as a sentence. Warnings and the reference page show it. */
+  readonly risk: string
+  /** Other values that do not have this risk. */
+  readonly alsoSafe?: readonly DefaultValue[]
+}
+
+/** Other defaults by setting name. A released table never changes, because stored connectors and queries name it. */
+export type DefaultsTable = Readonly<Record<string, OtherDefault>>
+
+export type DefaultsTables = { readonly [Name in Exclude<DefaultsName, 'compatible'>]?: DefaultsTable }
+
+/** An explicit setting that gives up a part of what the selected table promises. */
+export interface Weakening {
+  readonly setting: string
+  readonly message: string
+}
+
+export const DEFAULTS_TEXT =
+  'The table of default values. With `safe-v1`, no record is skipped or changed, and no state counts one twice, unless the part stops or sets the record aside. An explicit setting wins.'
+
+/** Returns the name that a setting's value stands for, or undefined if it is unknown. */
+export function parseDefaultsName(input: unknown): DefaultsName | undefined {
+  return defaultsNames.find((name) => name === normalize(input))
+}
+
+export function selectDefaults(tables: DefaultsTables | undefined, name: DefaultsName | undefined): DefaultsTable {
+  return (name === undefined || name === 'compatible' ? undefined : tables?.[name]) ?? {}
+}
+
+/** Returns the values of the selected table. The caller puts the explicit settings on top of them. */
+export function defaultValues(
+  tables: DefaultsTables | undefined,
+  name: DefaultsName | undefined,
+): Record<string, DefaultValue> {
+  return Object.fromEntries(
+    Object.entries(selectDefaults(tables, name)).map(([setting, { value }]) => [setting, value]),
+  )
+}
+
+/** Compares the selected table with the settings. `read` returns a setting's value, or undefined if it is not set. */
+export function findWeakenings(
+  tables: DefaultsTables | undefined,
+  name: DefaultsName | undefined,
+  read: (setting: string) => unknown,
+): Weakening[] {
+  return Object.entries(selectDefaults(tables, name)).flatMap(([setting, { value, risk, alsoSafe = [] }]) => {
+    const given = read(setting)
+    if (given === undefined || [value, ...alsoSafe].some((safe) => normalize(safe) === normalize(given))) return []
+    return [{ setting, message: `${setting}=${given} weakens ${name}, which has ${value}. ${risk}` }]
+  })
+}
+
+function normalize(value: unknown): string {
+  return String(value).trim().toLowerCase()
+}
