@@ -19,24 +19,111 @@ export class TransientError extends Error {
 const networkCodes: ReadonlySet<unknown> = new Set([
   ...['ECONNREFUSED', 'ECONNRESET', 'ECONNABORTED', 'ETIMEDOUT', 'EPIPE', 'EHOSTUNREACH', 'ENETUNREACH', 'ENETDOWN'],
   ...['ENOTFOUND', 'EAI_AGAIN', 'UND_ERR_CONNECT_TIMEOUT', 'UND_ERR_HEADERS_TIMEOUT', 'UND_ERR_BODY_TIMEOUT'],
-  'UND_ERR_SOCKET',
+  ...['UND_ERR_SOCKET', 'EHOSTDOWN'],
+])
+
+/**
+ * What a failure says about another attempt:
+ *
+ * - `outage`: a service is unreachable, starting, stopping or overloaded. The same call will succeed later.
+ * - `login`: a service rejected the credentials. That can pass too, but quick retries may lock the account.
+ * - `permanent`: the data, the settings or the code must change.
+ */
+export type FailureClass = 'outage' | 'login' | 'permanent'
+
+/**
+ * PostgreSQL's SQL states for a lost connection, a read-only server after a failover, an idle timeout, a deadlock or
+ * serialization failure, exhausted resources, a lock or object in use, a cancellation, start-up or shutdown, and failed I/O.
+ */
+const POSTGRES_OUTAGE = /^(080..|25006|25P0[34]|4000[013]|40P01|53...|55P03|55006|57...|58030)$/
+
+const mysqlOutages: ReadonlySet<unknown> = new Set([
+  // A full disk or table, and too many connections.
+  ...[1021, 1114, 1040, 1203, 1226],
+  // A lock timeout, a deadlock, and a read-only server after a failover.
+  ...[1205, 1213, 1290, 1836],
+  // A shutdown, offline mode, and a killed or idle query or connection.
+  ...[1053, 3032, 1317, 1927, 4031],
+])
+
+/** Access denied, a blocked or unknown host, an expired password, and a locked account. */
+const mysqlLogins: ReadonlySet<unknown> = new Set([1044, 1045, 1698, 1129, 1130, 1820, 1862, 3118, 3955, 4150, 4151])
+
+/** The codes of `mysql2` for a lost connection, a timeout and an exhausted pool. */
+const driverCodes: ReadonlySet<unknown> = new Set([
+  ...['PROTOCOL_CONNECTION_LOST', 'PROTOCOL_SEQUENCE_TIMEOUT', 'POOL_CONNLIMIT', 'POOL_ENQUEUELIMIT'],
+])
+
+/** `pg` and `mysql2` report these lost connections and timeouts without a code. */
+const driverMessages: ReadonlySet<unknown> = new Set([
+  'Connection terminated unexpectedly',
+  'Connection terminated due to connection timeout',
+  'Client has encountered a connection error and is not queryable',
+  'timeout exceeded when trying to connect',
+  'timeout expired',
+  'Query read timeout',
+  "Can't add new command when connection is in closed state",
+  "Can't write in closed state",
 ])
 
 /** Bounds the walk through an error's causes, which can form a cycle. */
 const CAUSES_MAX = 16
 
+type ErrorFields = Readonly<Record<string, unknown>>
+
 /**
- * Whether a serde failed because of an outage rather than because of the data. That is the case if the error or one of its causes
- * has `isTransient: true` or is a network error. The first `isTransient` in the chain decides.
+ * Classifies a failure by the first error in its chain of causes that is known. It knows Node's network errors, the errors of `pg` and
+ * `mysql2`, and any error with a `failureClass` or a boolean `isTransient`. All other failures are permanent.
+ *
+ * @param classifyOther Classifies further errors of the chain, and returns undefined for those that it does not know.
+ * @example
+ * classifyFailure(new Error('the insert failed', { cause: { code: 'ECONNRESET' } })) // 'outage'
  */
-export function isTransientFailure(error: unknown): boolean {
+export function classifyFailure(
+  error: unknown,
+  classifyOther?: (error: object) => FailureClass | undefined,
+): FailureClass {
   let current = error
   for (let depth = 0; depth < CAUSES_MAX && typeof current === 'object' && current !== null; depth += 1) {
-    const { isTransient, code, name, cause } = current as Record<string, unknown>
-    if (typeof isTransient === 'boolean') return isTransient
-    // `AbortSignal.timeout` rejects with a TimeoutError.
-    if (networkCodes.has(code) || name === 'TimeoutError') return true
-    current = cause
+    const found = classifyKnown(current as ErrorFields) ?? classifyOther?.(current)
+    if (found !== undefined) return found
+    current = (current as ErrorFields).cause
   }
-  return false
+  return 'permanent'
+}
+
+/** Whether a failure is an outage or a rejected login, and so says nothing about the record. See `classifyFailure`. */
+export function isTransientFailure(error: unknown): boolean {
+  return classifyFailure(error) !== 'permanent'
+}
+
+function classifyKnown(error: ErrorFields): FailureClass | undefined {
+  const { failureClass, isTransient, status, code, name, message } = error
+  if (failureClass === 'outage' || failureClass === 'login' || failureClass === 'permanent') return failureClass
+  if (isTransient === false) return 'permanent'
+  if (isTransient === true) return status === 401 || status === 403 ? 'login' : 'outage'
+  // `AbortSignal.timeout` rejects with a TimeoutError.
+  if (networkCodes.has(code) || name === 'TimeoutError') return 'outage'
+  if (driverCodes.has(code) || driverMessages.has(message)) return 'outage'
+  if (typeof error.severity === 'string' && typeof code === 'string') return classifyPostgres(code, error)
+  return typeof error.sqlState === 'string' ? classifyMysql(error.sqlState, error.errno) : undefined
+}
+
+function classifyPostgres(state: string, { severity, message }: ErrorFields): FailureClass {
+  if (state.startsWith('28')) return 'login'
+  if (POSTGRES_OUTAGE.test(state)) return 'outage'
+  // The states below are the fault of a statement, unless they end the session.
+  if (severity !== 'FATAL') return 'permanent'
+  // The database is missing, or the role may not connect to it.
+  if (state === '3D000' || state === '42501') return 'login'
+  // PgBouncer has this one state for all of its errors.
+  if (state === '08P01') return String(message).includes('authentication failed') ? 'login' : 'outage'
+  // The database accepts no connections for now.
+  return state === '55000' ? 'outage' : 'permanent'
+}
+
+function classifyMysql(state: string, errno: unknown): FailureClass {
+  if (mysqlLogins.has(errno)) return 'login'
+  // A packet above max_allowed_packet has the state of a lost connection, but would fail again.
+  return mysqlOutages.has(errno) || (state.startsWith('08') && errno !== 1153) ? 'outage' : 'permanent'
 }
