@@ -76,7 +76,7 @@ export class MissingRows {
       this.#context.reportGap?.({
         code: 'CHANGE_MAYBE_NOT_APPLIED',
         subject: rows[0]!.table,
-        at: this.#context.platform.clock.now(),
+        at: `${rows[0]!.topic}-${rows[0]!.partition} ${rows[0]!.offset}`,
         detail: `a partial update of a row that is missing in ${rows[0]!.table} was skipped and committed, because other tasks wait for it`,
         remedy: 'If the row stays missing, take a snapshot of the source',
       })

@@ -35,12 +35,12 @@ export const fileStreamSource = defineSource({
     }
     return true
   },
-  start: async ({ file, topic, 'batch.size': batchSize }, { offsetOf, logger, platform, reportGap }) => {
+  start: async ({ file, topic, 'batch.size': batchSize }, { offsetOf, logger, reportGap }) => {
     const sourcePartition = file ? { filename: file } : null
     const stored = sourcePartition && (await offsetOf(sourcePartition))
     // A file can be written again with the same lines.
-    const onRotation = (detail: string) =>
-      reportGap?.({ code: 'ROWS_MAYBE_SKIPPED', subject: String(file), at: platform.clock.now(), detail })
+    const onRotation = (detail: string, at: string) =>
+      reportGap?.({ code: 'ROWS_MAYBE_SKIPPED', subject: String(file), at, detail })
     const lines = new LineReader(file || undefined, Number(stored?.position ?? 0), logger, onRotation)
     return {
       poll: async () =>

@@ -23,7 +23,7 @@ export class LineReader {
   /** The file's path, or undefined for standard input. */
   readonly #path: string | undefined
   readonly #logger: Logger
-  readonly #reportGap: ((gap: string) => void) | undefined
+  readonly #reportGap: ((gap: string, at: string) => void) | undefined
   #isRotated = false
   readonly #warnings = new Set<string>()
   #handle: FileHandle | undefined
@@ -31,7 +31,12 @@ export class LineReader {
   /** Bytes that have been read but not yet returned as lines. They end at `#position`. */
   #rest: Buffer = Buffer.alloc(0)
 
-  constructor(path: string | undefined, position: number, logger: Logger, reportGap?: (gap: string) => void) {
+  constructor(
+    path: string | undefined,
+    position: number,
+    logger: Logger,
+    reportGap?: (gap: string, at: string) => void,
+  ) {
     this.#reportGap = reportGap
     this.#path = path
     this.#position = position
@@ -71,7 +76,7 @@ export class LineReader {
     if (leftBytes < 0) this.#warnOnce('the file is shorter than the stored offset; reset the offsets to read it again')
     if (!this.#isRotated && (leftBytes < 0 || (leftBytes === 0 && (await isReplaced(path, ino))))) {
       this.#isRotated = true
-      this.#reportGap?.(`${path} was truncated or replaced, so its new lines are skipped`)
+      this.#reportGap?.(`${path} was truncated or replaced, so its new lines are skipped`, `${ino} ${this.#position}`)
     }
     if (leftBytes <= 0) return null
     // While a long line is incomplete, read as many bytes as are already buffered. The buffer then doubles with each

@@ -276,6 +276,8 @@ export interface SinkReader {
   lostPositions(): readonly (TopicPartition & { readonly truncatedTo: number | undefined })[]
   /** Whether other tasks may be waiting until this one has committed the records that it has. See `needsKeyOrder`. */
   isAwaited(): boolean
+  /** Resolves when the reported gaps are stored. Wait for it before storing a position. */
+  flushGaps?(): Promise<void>
   /** Shows why the running task makes no progress, in its status trace. Null clears it. */
   reportProblem(problem: string | null): void
 }

@@ -69,7 +69,8 @@ export class TaskScope {
       reportGap: (gap, options) => this.gaps.report(toGaps(gap, options?.isCertain), options?.onGap),
       notes: {
         read: (name) => host.readNote({ note_of: connectorName, name }),
-        store: (name, offset) => host.storeNote({ partition: { note_of: connectorName, name }, offset }),
+        store: (name, offset) =>
+          this.gaps.afterStored(() => host.storeNote({ partition: { note_of: connectorName, name }, offset })),
       },
     }
   }
@@ -137,7 +138,9 @@ export class TaskScope {
 
   /** Waits only briefly and never rejects, because a sink must keep running without the offset store. */
   async storeNotes(kind: NoteKind, changes: NoteChanges): Promise<void> {
-    const stored = this.attempt('storing notes', () => this.host.storeNotes({ kind, changes }))
+    const stored = this.attempt('storing notes', () =>
+      this.gaps.afterStored(() => this.host.storeNotes({ kind, changes })),
+    )
     await endsWithin(this.clock, STORE_WAIT_MS, stored)
   }
 

@@ -16,6 +16,8 @@ export class ConnectorNotes {
   readonly #store: OffsetStore & { readonly table?: OffsetTable }
   readonly #clock: Clock
   readonly #notes = new Map<string, Map<string, object>>()
+  /** The latest write of each note, until it has succeeded. */
+  readonly #writes = new Map<string, Map<string, Promise<void>>>()
 
   constructor(store: OffsetStore, clock: Clock) {
     this.#store = store
@@ -41,10 +43,26 @@ export class ConnectorNotes {
   put(kind: NoteKind, of: string, changes: NoteChanges): Promise<void> {
     const notes = Object.entries(changes)
     for (const [id, note] of notes) this.#apply(`${kind} ${of}`, id, note)
-    return this.#store.put(
+    const write = this.#store.put(
       WORKER_NOTES,
       notes.map(([id, note]) => ({ partition: { kind, of, id }, offset: note as SourcePosition | null })),
     )
+    const writes = this.#writes.get(`${kind} ${of}`) ?? new Map<string, Promise<void>>()
+    this.#writes.set(`${kind} ${of}`, writes)
+    for (const [id] of notes) writes.set(id, write)
+    return write.then(() => {
+      for (const [id] of notes) if (writes.get(id) === write) writes.delete(id)
+    })
+  }
+
+  /** Waits for this worker's writes, and repeats those that have failed. */
+  async ensureStored(kind: NoteKind, of: string): Promise<void> {
+    const writes = this.#writes.get(`${kind} ${of}`) ?? new Map<string, Promise<void>>()
+    const repeat = (id: string, failed: Promise<void>) =>
+      writes.get(id) === failed
+        ? this.put(kind, of, { [id]: this.all<object>(kind, of).get(id) ?? null })
+        : writes.get(id)
+    await Promise.all(Array.from(writes, ([id, write]) => write.catch(() => repeat(id, write))))
   }
 
   readonly #onStored = ({ partition, offset }: PlaceOffset): void => {

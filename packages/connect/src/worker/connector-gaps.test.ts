@@ -128,3 +128,57 @@ test('takes over the gap that release 0.4 has stored', () =>
       expect(await herder.gaps()).toMatchObject([{ message: 'rows were lost', isCertain: true }]),
     )
   }))
+
+test('a stopped table does not stop its task, and is reported again if its repair fails', () =>
+  simulateConnect(async ({ start, eventually }) => {
+    const { queue, plugins } = createSource()
+    const { herder } = await start('a', plugins)
+    await herder.putConnector('s', { 'connector.class': 'Own', 'task.on.gap': 'stop' })
+    for (const _repair of [1, 2, 3]) {
+      queue.push({ code: 'TABLE_STOPPED', subject: 'orders', at: 7 })
+      await eventually(async () => expect(await herder.gaps()).toMatchObject([{ hasStopped: false }]))
+      expect(herder.status('s')!.tasks[0]!.state).toBe('RUNNING')
+      await herder.acknowledgeGap('s', (await herder.gaps())[0]!.id)
+      expect(await herder.gaps()).toEqual([])
+      await herder.restart('s', 0)
+    }
+  }))
+
+test.each([
+  ['a sink', 'Out', {}],
+  ['a source', 'In', {}],
+  ['an exactly-once source', 'In', { ...clusterSettings('g'), 'exactly.once.source.support': 'enabled' }],
+])('%s commits no offset past a gap that could not be stored', (_title, name, worker) =>
+  simulateConnect(async ({ world, client, start, eventually }) => {
+    await client.produce('in', [{ value: 'a' }])
+    const common = { version: '1', settings: {} }
+    const source = defineSource({
+      ...common,
+      name: 'In',
+      start: (_settings, { reportGap }) => {
+        const records = [{ topic: 'out', value: 'a', sourcePartition: {}, sourceOffset: { n: 1 } }]
+        reportGap!('rows were lost')
+        return { poll: async () => records.splice(0) }
+      },
+    })
+    const sink = defineSink({
+      ...common,
+      name: 'Out',
+      start: (_settings, { reportGap }) => ({ put: () => reportGap!('rows were lost') }),
+    })
+    const { herder } = await start('a', [source, sink], { ...worker, 'offset.flush.interval.ms': '500' })
+    const { offsets } = herder.parts
+    const put = offsets.put.bind(offsets)
+    offsets.put = (of, notes) =>
+      notes[0]?.partition?.kind === 'gap' ? Promise.reject(new Error('the disk is full')) : put(of, notes)
+    await herder.putConnector('s', { 'connector.class': name, ...(name === 'Out' && { topics: 'in' }) })
+    await world.sleep(10_000)
+    const countPassed = async () =>
+      (await herder.offsets('s')).filter(({ offset }) => offset?.kafka_offset !== 0).length
+    expect(await countPassed()).toBe(0)
+    offsets.put = put
+    await herder.restartAll('s', { includeTasks: true, onlyFailed: true })
+    await eventually(async () => expect(await countPassed()).toBe(1))
+    expect(JSON.stringify(await offsets.all(WORKER_NOTES))).toContain('rows were lost')
+  }),
+)

@@ -62,7 +62,7 @@ export class ConnectorGaps {
     return this.#ledger().isAcknowledged(gap)
   }
 
-  /** Resolves when the gap is stored, and never rejects. */
+  /** Resolves when this gap and all earlier ones are stored. */
   async report(gap: Gap, policy: GapPolicy, task: number): Promise<void> {
     const { notes, platform } = this.#parts
     const writes: Promise<void>[] = []
@@ -79,7 +79,7 @@ export class ConnectorGaps {
       policy === 'stop' && !entry.hasStopped ? { ...entry, lastMs: 0 } : entry,
     )
     new GapLedger({ clock: platform.clock, entries, logger, save }).report(gap, policy)
-    await Promise.all(writes).catch((error: unknown) => logger.warn({ error }, 'could not store a gap'))
+    await Promise.all([...writes, notes.ensureStored('gap', this.#connector)])
   }
 
   /** Returns false if the connector has no such gap. */

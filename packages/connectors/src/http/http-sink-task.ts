@@ -82,7 +82,7 @@ export class HttpSinkTask implements SinkTask {
       this.#context.reportGap?.({
         code: 'CHANGE_MAYBE_NOT_APPLIED',
         subject: 'http.api.url',
-        at: this.#context.platform.clock.now(),
+        at: JSON.stringify(offsets),
         detail: 'a delete found nothing',
         remedy: "If http.api.url is wrong, correct it and reset the sink's offsets",
       })

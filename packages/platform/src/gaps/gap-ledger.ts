@@ -14,6 +14,7 @@ const SUBJECT_LENGTH_MAX = 200
 const MESSAGE_LENGTH_MAX = 1_000
 /** An open gap that keeps occurring is logged and saved this often. */
 const REPEAT_MS = 60_000
+const HASHES_MAX = 1_000
 const OTHERS = 'other subjects'
 
 export const gapMetrics = defineMetrics({
@@ -49,6 +50,8 @@ export interface GapLedgerOptions {
   readonly entries?: Iterable<GapEntry> | undefined
   /** Stores an entry, or deletes it if it is null. A store of whole ledgers writes `ledger.entries` instead. */
   readonly save?: ((id: string, entry: GapEntry | null) => void) | undefined
+  /** Makes this a copy of a ledger that is stored elsewhere. It gets the reports that the stored ledger has to see. */
+  readonly forward?: ((gap: Gap, decision: GapPolicy) => void) | undefined
 }
 
 /** The gaps of one connector, query or link. It is bounded, and never drops a gap that nobody has acknowledged. */
@@ -58,7 +61,9 @@ export class GapLedger {
 
   constructor(options: GapLedgerOptions) {
     this.#options = options
-    for (const entry of options.entries ?? []) this.#entries.set(entry.id, entry)
+    // A copy forwards the first report of each gap, because the write of its entry may have failed.
+    for (const entry of options.entries ?? [])
+      this.#entries.set(entry.id, options.forward ? { ...entry, lastMs: -Infinity } : entry)
   }
 
   get entries(): GapEntry[] {
@@ -79,20 +84,29 @@ export class GapLedger {
     )
   }
 
-  /** Records a gap, and returns what its part must do. A possible or acknowledged gap never stops it. */
-  report(gap: Gap, policy: GapPolicy): GapPolicy {
-    if (this.isAcknowledged(gap)) return 'continue'
+  /**
+   * Records a gap, and returns what its part must do. An acknowledged gap never stops it, and a possible one only with
+   * `stopsIfPossible`.
+   */
+  report(gap: Gap, policy: GapPolicy, { stopsIfPossible = false } = {}): GapPolicy {
     const { code } = gap
-    const { isCertain } = gapKinds[code]
-    const decision = isCertain ? policy : 'continue'
+    const { isCertain, unit } = gapKinds[code]
+    const { forward } = this.#options
+    if (unit !== 'stop' && this.isAcknowledged(gap)) return 'continue'
+    const decision = unit !== 'stop' && (isCertain || stopsIfPossible) ? policy : 'continue'
     const subject = this.#entries.has(idOf(code, gap.subject)) || this.#makeRoom() ? gap.subject : OTHERS
     const id = idOf(code, subject)
     const known = this.#entries.get(id)
     const open = known !== undefined && isOpen(known) ? known : undefined
     const nowMs = this.#options.clock.now()
-    const occurrence = occurrenceOf(gap)
-    const isRepeat = open !== undefined && nowMs - open.lastMs < REPEAT_MS
-    if (isRepeat && (policy === 'continue' || open.occurrences.includes(occurrence))) return decision
+    // A repair acknowledges a stop, and can then fail at the same position.
+    const occurrence = occurrenceOf(unit === 'stop' ? { ...gap, at: `${gap.at} ${known?.acknowledged.at(-1)}` } : gap)
+    // An open entry stands for further occurrences. A copy cannot know whether the stored entry is still open.
+    const isCovered = policy === 'continue' && (forward === undefined || unit === 'record')
+    const isRepeat =
+      open !== undefined && nowMs - open.lastMs < REPEAT_MS && (isCovered || open.occurrences.includes(occurrence))
+    if (!isRepeat || decision === 'stop') forward?.(gap, decision)
+    if (isRepeat) return decision
     const message = shorten(formatGap(gap), MESSAGE_LENGTH_MAX)
     this.#options.logger?.[isCertain ? 'error' : 'warn'](
       { id, code, gap: message },
@@ -143,10 +157,21 @@ export function countGaps(open: Iterable<Pick<GapListing, 'code'>>): MetricSerie
 }
 
 const isOpen = ({ occurrences, acknowledged }: GapEntry) => occurrences.some((one) => !acknowledged.includes(one))
-const hash = (text: string) => createHash('sha256').update(text).digest('hex').slice(0, 10)
 const idOf = (code: GapCode, subject: string) => hash(`${code} ${subject}`)
 const occurrenceOf = ({ subject, at }: Gap) => hash(`${subject}\n${at ?? ''}`)
 
 function joinLatest(older: readonly string[], newer: readonly string[]): string[] {
   return [...older.filter((one) => !newer.includes(one)), ...newer].slice(-OCCURRENCES_MAX)
+}
+
+/** A gap can be reported for every record, mostly with the same strings. */
+const hashes = new Map<string, string>()
+
+function hash(text: string): string {
+  const known = hashes.get(text)
+  if (known !== undefined) return known
+  const digest = createHash('sha256').update(text).digest('hex').slice(0, 10)
+  if (hashes.size >= HASHES_MAX) hashes.clear()
+  if (text.length <= MESSAGE_LENGTH_MAX) hashes.set(text, digest)
+  return digest
 }

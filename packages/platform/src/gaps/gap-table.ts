@@ -8,13 +8,19 @@ export interface GapKind {
   readonly remedy: string
   /** False if the event also occurs while the result is right. Such a gap never stops anything. */
   readonly isCertain: boolean
+  /**
+   * - `record`: it can occur in every record, and each record's position is an occurrence.
+   * - `stop`: it reports that a part has stopped. It stops nothing else, and every report opens it again.
+   */
+  readonly unit?: 'record' | 'stop'
 }
 
-const certain = (cause: string, affects: string, remedy: string): GapKind => ({
+const certain = (cause: string, affects: string, remedy: string, unit?: GapKind['unit']): GapKind => ({
   cause,
   affects,
   remedy,
   isCertain: true,
+  ...(unit && { unit }),
 })
 const possible = (cause: string, affects: string, remedy: string): GapKind => ({
   cause,
@@ -100,6 +106,7 @@ const values = {
     'a value is outside the range of its type',
     'The field has another value, such as a wrapped integer.',
     'Give the field a wider type, and send the records again',
+    'record',
   ),
   PRECISION_LOST: certain(
     'a value has more digits or a finer time than its type holds',
@@ -110,6 +117,7 @@ const values = {
     'a value cannot be represented in its type',
     'The field has a default, a null or another substitute.',
     'Correct the producer or the schema, and send the records again',
+    'record',
   ),
   VALUE_AMBIGUOUS: possible(
     'a value has a form that readers take for another type',
@@ -143,6 +151,7 @@ const sources = {
     'a source or a sink has stopped one table, and goes on with the others',
     "The table's copy is outdated or incomplete.",
     'Remove the cause, and have the source read the table again, as ottla sync repair does',
+    'stop',
   ),
   SOURCE_WRITES_BLOCKED: possible(
     "the connector's publication has a table whose replica identity does not suit it",
@@ -181,6 +190,7 @@ const sinks = {
     'a transform or sink cannot apply a delete, a truncation or an update',
     'The copy keeps the old row or value.',
     'Change the setup as the message says, and correct the copy',
+    'record',
   ),
   CHANGE_MAYBE_NOT_APPLIED: possible(
     'an update or delete may not have found its row',

@@ -81,6 +81,7 @@ export class TableCommitter {
       const advanced = withCaughtUp(ledger.advance(ledger.check(table, metadata)), times)
       // The gaps of a fenced writer mean nothing, so this comes after the check of the positions.
       const incidents = [...notes, ...reportGaps(context, gaps, this.#config.settings['tables.on.gap'])]
+      await context.reader!.flushGaps?.()
       progress = withGaps(this.#repeats.addPositions(advanced), incidents, table.platform.clock.now())
       const deletes = (await upserts?.deleteOldRows(metadata)) ?? { added: [], removed: [] }
       return { added: [...added, ...deletes.added], removed: deletes.removed, progress, properties }

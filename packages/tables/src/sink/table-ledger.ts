@@ -76,6 +76,7 @@ export class TableLedger {
         ...reportGaps(context, collect('losses'), 'continue'),
         ...reportGaps(context, collect('gaps'), sources.onGap),
       ]
+      await context.reader!.flushGaps?.()
       await table.commit((metadata) => ({
         progress: withGaps(
           reconcile(this.check(table, metadata), sources, checked),

@@ -152,6 +152,7 @@ export class TableWriter {
       const doubt = findUnfilledColumn(batch.mapper.state.schema, next.schema, change)
       if (doubt !== undefined)
         this.#host.context.reportGap?.({ ...doubt, subject: table.label, at: next.lastColumnId, remedy: '' })
+      await this.#host.context.reader!.flushGaps?.()
       if (await table.changeSchema(batch.base, next.schema, next.lastColumnId))
         table.platform.logger.info(
           { table: table.label, schemaId: table.metadata['current-schema-id'] },

@@ -101,13 +101,14 @@ export class TableCopies<Cell, Mark> {
 
   /** Stops one table because of an error of its own. Any other error is thrown again. */
   stop(id: TableId, error: unknown, { mayRecover = false } = {}): void {
-    if (!(error instanceof ConnectError) || isTransient(error)) throw error
+    // A task that has stopped at a gap reads the row again after the acknowledgement.
+    if (!(error instanceof ConnectError) || isTransient(error) || this.#context.signal.aborted) throw error
     const nowMs = this.#context.platform.clock.now()
     const table = nameOfTable(id)
     this.#context.reportGap?.({
       code: 'TABLE_STOPPED',
       subject: table,
-      at: nowMs,
+      at: JSON.stringify(this.states.get(table)?.mark),
       detail: `${table} is not copied: ${error.message}`,
       ...(mayRecover && { remedy: 'Remove the cause. The table is then read by itself' }),
     })

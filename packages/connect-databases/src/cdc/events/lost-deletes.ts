@@ -1,12 +1,17 @@
-import type { TaskContext } from '@ottla/connect'
+import type { SourcePosition, TaskContext } from '@ottla/connect'
+import { exactJson } from '@ottla/connect/formats'
 
-/** Reports that a new snapshot takes the place of changes that were never read. */
-export function reportLostDeletes(context: TaskContext, cause: string): void {
+/** Reports that a new snapshot takes the place of the changes after an offset. */
+export function reportLostDeletes(
+  context: TaskContext,
+  offset: SourcePosition | null | undefined,
+  cause: string,
+): void {
   context.reportGap?.({
     code: 'CHANGES_MAYBE_MISSED',
     subject: 'deleted rows',
-    at: context.platform.clock.now(),
-    detail: `${cause}`,
+    at: exactJson(offset ?? null),
+    detail: cause,
     remedy: 'A new snapshot cannot show deleted rows, so remove the rows from the copies that the source no longer has',
   })
 }

@@ -67,7 +67,7 @@ export class MongodbTask implements SourceTask {
     if (initsync && !position.resume_token) return
     if (!initsync && settings['snapshot.mode'] === 'always') {
       context.logger.warn({}, SKIPPED_TO_SNAPSHOT)
-      reportLostDeletes(context, SKIPPED_TO_SNAPSHOT)
+      reportLostDeletes(context, position, SKIPPED_TO_SNAPSHOT)
       return
     }
     checkOffset(stored)
@@ -95,7 +95,7 @@ export class MongodbTask implements SourceTask {
         { error },
         'the resume token has left the oplog; taking a new snapshot, but the deletes in between are lost',
       )
-      reportLostDeletes(context, 'the resume token has left the oplog')
+      reportLostDeletes(context, this.#offset, 'the resume token has left the oplog')
       this.#offset = undefined
       return []
     }

@@ -87,7 +87,7 @@ export class BinlogTask implements SourceTask {
       const stored = await context.offsetOf(task.#capture.events.partition)
       const isResuming = stored !== null && !parseBinlogOffset(stored).isInSnapshot
       if (isResuming && settings['snapshot.mode'] !== 'always') task.#offset = task.#reportedOffset = stored
-      else if (isResuming) reportLostDeletes(context, SKIPPED_TO_SNAPSHOT)
+      else if (isResuming) reportLostDeletes(context, stored, SKIPPED_TO_SNAPSHOT)
       // Debezium's offsets do not qualify, because it can store one before its schema history is complete.
       if (!isResuming && stored?.history_complete === true && task.#copies === undefined) {
         const { snapshot: _snapshot, history_complete: _history, ...position } = stored
@@ -209,7 +209,7 @@ export class BinlogTask implements SourceTask {
   #startsAgainAfter(error: unknown): boolean {
     if (!(error instanceof PositionLostError) || this.#mode !== 'when_needed') return false
     if (this.#copies === undefined)
-      reportLostDeletes(this.#capture.context, `the binlog no longer has the offset: ${error.reason}`)
+      reportLostDeletes(this.#capture.context, this.#offset, `the binlog no longer has the offset: ${error.reason}`)
     this.#offset = undefined
     return true
   }
@@ -289,7 +289,11 @@ export class BinlogTask implements SourceTask {
     }
     const message = 'cannot stream from the interrupted snapshot, so rows that were deleted since then get no event'
     this.#capture.context.logger.warn({ reason }, message)
-    reportLostDeletes(this.#capture.context, `the changes since an interrupted snapshot cannot be read: ${reason}`)
+    reportLostDeletes(
+      this.#capture.context,
+      this.#firstAttempt,
+      `the changes since an interrupted snapshot cannot be read: ${reason}`,
+    )
     return undefined
   }
 

@@ -46,7 +46,7 @@ export async function beginSnapshot(session: BinlogSession, rows: ServerConnecti
     capture.context.reportGap?.({
       code: 'CHANGES_MAYBE_MISSED',
       subject: 'the snapshot',
-      at: capture.context.platform.clock.now(),
+      at: `${end.file}:${end.position}`,
       detail: 'a snapshot without a lock and without GTIDs began while transactions were committing, and may miss one',
       remedy: 'Take it again with snapshot.locking.mode=minimal or gtid_mode=ON',
     })

@@ -254,7 +254,7 @@ export class CdcTask implements SourceTask {
       this.#needsSnapshot &&
       (loss !== undefined || state === undefined || state.isLost)
     )
-      reportLostDeletes(context, 'the slot no longer has the changes since the stored offset')
+      reportLostDeletes(context, this.#offset.stored, 'the slot no longer has the changes since the stored offset')
     if (state?.isLost) state = await dropSlot(this.#parts).then(() => undefined)
     // Streaming starts at the slot's position if the slot is new or a snapshot is about to be taken.
     if (state === undefined || this.#needsSnapshot) {

@@ -32,12 +32,13 @@ export class KeyCheck {
     const named = checked.filter(({ name }) => message.includes(`.\`${name}\`.`) || message.endsWith(`'${name}'`))
     const tables = [...new Set((named.length > 0 ? named : checked).map(qualifiedName))]
     for (const table of tables) this.#resumeAtMs.set(table, this.#context.platform.clock.monotonicMs() + SUSPENSION_MS)
+    const { record } = rows[0]!
     // The task does not fail, because later records repair the row if the conflict comes from a redelivery.
     if (hasFailed)
       this.#context.reportGap?.({
         code: 'KEYS_COLLIDE',
         subject: tables.join(' or '),
-        at: this.#context.platform.clock.now(),
+        at: `${record.originalTopic}-${record.originalPartition} ${record.originalOffset}`,
         detail: `an upsert into ${tables.join(' or ')} overwrites a row with another key`,
         remedy:
           "Drop the table's other unique indexes, or give its key a NO PAD collation if keys differ in trailing spaces. Then reset the sink's offsets",

@@ -70,7 +70,7 @@ export class RecentRows {
       if (compareOffsets(offset, start) <= 0) this.add(offset, 1)
     })
     // A crash can have left a note that is older than the delivery of a late row.
-    this.#reportMissed(count - note.count, { isCertain: false })
+    this.#reportMissed(note, count, { isCertain: false })
   }
 
   add(offset: Offset, count: number): void {
@@ -120,7 +120,7 @@ export class RecentRows {
     for (const older of this.#older) {
       if (this.#nowMs < older.sinceMs + RECOUNT_DELAYS_MS[older.checkCount]!) continue
       const count = await countRows(older.range.after, older.range.last)
-      this.#reportMissed(count - older.range.count, { isCertain: true })
+      this.#reportMissed(older.range, count, { isCertain: true })
       older.range = { ...older.range, count: Math.max(count, older.range.count) }
       older.checkCount += 1
       this.#older = this.#older.filter(({ checkCount }) => checkCount < RECOUNT_DELAYS_MS.length)
@@ -169,12 +169,13 @@ export class RecentRows {
     this.#after = last
   }
 
-  #reportMissed(count: number, options: { readonly isCertain: boolean }): void {
+  #reportMissed(range: Note, found: number, options: { readonly isCertain: boolean }): void {
+    const count = found - range.count
     if (count > 0)
       this.#context.reportGap?.({
         code: options.isCertain ? 'ROWS_SKIPPED' : 'ROWS_MAYBE_SKIPPED',
         subject: this.#table,
-        at: this.#context.platform.clock.now(),
+        at: `${keyOf(range.last)} ${found}`,
         detail: `${this.#table} has gained ${count} row(s) at positions that the connector had passed`,
         remedy:
           'To read them, reset its offsets. Poll by timestamp with a timestamp.delay.interval.ms above the longest transaction, or use change data capture',

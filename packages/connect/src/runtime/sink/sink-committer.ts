@@ -57,8 +57,7 @@ export class SinkCommitter {
       if (offsets.length === 0) counters.add('commitSkips')
       else {
         const sinceMs = clock.monotonicMs()
-        await this.#scope.gaps.stored
-        await consumer.commit(offsets)
+        await this.#scope.gaps.afterStored(() => consumer.commit(offsets))
         for (const [index, state] of changed.entries()) state.committed = offsets[index]!.offset
         counters.record('commitMs', clock.monotonicMs() - sinceMs)
       }

@@ -61,13 +61,18 @@ export class AtLeastOnce implements Delivery {
   }
 
   async #flush(): Promise<void> {
-    const { clock, config, counters, host, logger, isClosed, isBroken } = this.#scope
+    const { clock, config, counters, gaps, host, logger, isClosed, isBroken } = this.#scope
     if (isClosed || isBroken) return
     const sinceMs = clock.monotonicMs()
     const offsets = new Map(this.#acknowledged)
     try {
       const limit = { timeoutMs: config['offset.flush.timeout.ms'], what: 'storing offsets' }
-      if (offsets.size > 0) await within(clock, limit, host.storeOffsets([...offsets.values()]))
+      if (offsets.size > 0)
+        await within(
+          clock,
+          limit,
+          gaps.afterStored(() => host.storeOffsets([...offsets.values()])),
+        )
     } catch (error) {
       counters.add('commitFailures')
       logger.error({ error }, 'could not store offsets; the next flush covers them')

@@ -160,7 +160,7 @@ export class ExactlyOnce implements Delivery {
     const { topic, records } = await host.prepareOffsets(offsets)
     const stored = records.length > 0 ? this.#producer.send(topic, records) : undefined
     await Promise.all([stored, this.#sender.drain()])
-    await this.#producer.commit()
+    await this.#scope.gaps.afterStored(() => this.#producer.commit())
     counters.record('commitMs', clock.monotonicMs() - sinceMs)
     host.committedOffsets(offsets)
     await this.#producer.begin()

@@ -26,7 +26,10 @@ export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline
   const context: SourceContext = {
     ...scope.context,
     offsetOf: (partition) => host.readOffset(partition),
-    storeOffset: spec.transactionalId === undefined ? (place) => host.storeOffsets([place]) : undefined,
+    storeOffset:
+      spec.transactionalId === undefined
+        ? (place) => scope.gaps.afterStored(() => host.storeOffsets([place]))
+        : undefined,
     transaction: delivery.transaction,
   }
   const encode = (record: SourceRecord) => {

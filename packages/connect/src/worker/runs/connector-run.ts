@@ -112,11 +112,18 @@ export class ConnectorRun extends JobRun {
     return {
       reportGap: (given, options) => {
         for (const gap of toGaps(given, options?.isCertain))
-          void new ConnectorGaps(parts, this.name).report(redactGap(gap, this.secrets), 'continue', 0)
+          new ConnectorGaps(parts, this.name)
+            .report(redactGap(gap, this.secrets), 'continue', 0)
+            .catch((error: unknown) =>
+              parts.platform.logger.warn({ connector: this.name, error }, 'could not store a gap'),
+            )
       },
       notes: {
         read: (name) => parts.offsets.get(WORKER_NOTES, keyOf(name)),
-        store: (name, offset) => parts.offsets.put(WORKER_NOTES, [{ partition: keyOf(name), offset }]),
+        store: async (name, offset) => {
+          await parts.notes.ensureStored('gap', this.name)
+          await parts.offsets.put(WORKER_NOTES, [{ partition: keyOf(name), offset }])
+        },
       },
     }
   }

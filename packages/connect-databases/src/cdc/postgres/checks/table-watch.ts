@@ -22,6 +22,8 @@ type State = {
   readonly lists: string
   /** The OID of each captured table by its name, or 0 if the publication lacks the table. */
   readonly oids: Readonly<Record<string, number>>
+  /** Counts the changes, because a table can leave the publication twice. */
+  readonly version?: number
 }
 
 /**
@@ -48,19 +50,20 @@ export class TableWatch {
     if (this.#isResuming) this.#known ??= (await context.notes?.read(NOTE)) as State | null | undefined
     const blocked = await findBlockedWrites(session, { isPlanned: false })
     if (blocked.length > 0) context.reportGap?.(blocked)
-    const state = await readState(session)
+    const version = this.#known?.version ?? 0
+    const state = { ...(await readState(session)), version }
     if (isDeepStrictEqual(state, this.#known)) return
     const gaps = this.#known?.lists === state.lists ? describeGaps(session, this.#known, state) : []
     if (gaps.length > 0)
       context.reportGap?.({
         code: 'CHANGES_MAYBE_MISSED',
         subject: 'the captured tables',
-        at: context.platform.clock.now(),
+        at: JSON.stringify(state),
         detail: gaps.join('. Also, '),
         remedy: '',
       })
-    this.#known = state
-    storeNote(context, NOTE, state)
+    this.#known = { ...state, version: version + 1 }
+    storeNote(context, NOTE, this.#known)
   }
 }
 

@@ -28,6 +28,7 @@ export class TaskPositions implements SinkPositions {
         client: input.log.client,
         isAwaited: () => this.#parts.isAwaited,
         isUnparsed,
+        flushGaps: () => this.#parts.scope.gaps.afterStored(async () => {}),
         parse: (record) => this.intake.parse(record),
         position: (partition) => {
           // A seek stays pending in a partition that the consumer has just lost.
