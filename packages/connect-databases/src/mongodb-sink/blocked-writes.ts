@@ -1,9 +1,9 @@
 import { ConnectError, type PartitionOffset, type SinkRecord, type TopicPartition } from '@ottla/connect'
 import type { Clock } from '@ottla/platform'
 import { keyJson } from '../mongodb/json-writer.ts'
-import type { Change } from './document-changes.ts'
+import type { DocumentWrite } from './document-changes.ts'
 
-type Write = { readonly record: SinkRecord; readonly change: Change }
+type Write = { readonly record: SinkRecord; readonly change: DocumentWrite }
 
 const RECORDS_MAX = 10_000
 

@@ -7,11 +7,12 @@ import {
   type SinkRecord,
   schemas,
 } from '@ottla/connect'
+import { decodeChange } from '@ottla/connect/internal/changes'
 import { it } from 'vitest'
 import { documentJson, keyJson } from '../mongodb/json-writer.ts'
 import { expectOutcome, hex, settingsOf, sinkRecord } from '../testing/fixtures.ts'
 import { toDocument } from './connect-bson.ts'
-import { type Change, planChanges } from './document-changes.ts'
+import { type DocumentWrite, isEvent, planChanges } from './document-changes.ts'
 import { mongoSinkSettings } from './sink-settings.ts'
 
 const { string, struct } = schemas
@@ -82,7 +83,7 @@ it.each<[object, Partial<SinkRecord>, string | RegExp]>([
   [documents, { value: {} }, /not one of Debezium/],
   [documents, { key: { id: 1 } }, /string id/],
   [documents, { key: { id: '1' }, value: undefined }, 'delete 1'],
-  [documents, documentEvent('c'), /expected a string/],
+  [documents, documentEvent('c'), /op c is not a delete, but has no row/],
   [documents, documentEvent('u', { after: '{}', updateDescription }), 'replace 1 {}'],
   [documents, documentEvent('u', { updateDescription: {} }), ''],
   [
@@ -104,8 +105,9 @@ it.each<[object, Partial<SinkRecord>, string | RegExp]>([
     /need schemas/,
   ],
 ])('plans the changes for a record with %j: %#', (settings, record, expected) => {
-  const plan = () => planChanges(sinkRecord(record), settingsOf(mongoSinkSettings, settings), () => 'new')
-  const format = (change: Change) =>
+  const [given, all] = [sinkRecord(record), settingsOf(mongoSinkSettings, settings)]
+  const plan = () => planChanges(given, decodeChange(given, isEvent(given, all)), all, () => 'new')
+  const format = (change: DocumentWrite) =>
     Object.values(change)
       .map((part) => keyJson.write(part))
       .join(' ')

@@ -1,6 +1,8 @@
 /** Decides what each record does to a collection. */
+
 import { type ConnectValue, DataError, type SinkRecord } from '@ottla/connect'
-import { compileUnchanged, decodeChange, placeholderBytes } from '@ottla/connect/formats'
+import { compileUnchanged, placeholderBytes } from '@ottla/connect/formats'
+import { type Change, kindOfEvent } from '@ottla/connect/internal/changes'
 import { isEnvelope, type OnLoss, type Struct, valueAt } from '../cdc/transforms/change-record.ts'
 import { type Bson, type BsonDocument, documentAt } from '../mongodb/bson.ts'
 import { parseDocument, parseExtendedJson } from '../mongodb/json-parser.ts'
@@ -10,7 +12,7 @@ import { DocumentBuilder } from './document-builder.ts'
 import type { MongoSinkSettings } from './sink-settings.ts'
 
 /** The `document` of a patch has update operators. A patch cannot create its document. */
-export type Change = {
+export type DocumentWrite = {
   /** The fields that find the document, instead of its `_id`. */
   readonly filter?: BsonDocument
   /** Whether a merge also sets `_insertedTS` and `_modifiedTS`. */
@@ -20,19 +22,28 @@ export type Change = {
   | { readonly kind: 'delete' | 'truncate'; readonly id: Bson }
 )
 
+export function isEvent(record: SinkRecord, { 'change.data.capture.handler': handler }: MongoSinkSettings): boolean {
+  return (
+    handler !== '' &&
+    !handler.includes('.cdc.mongodb.') &&
+    (isEnvelope(record) || kindOfEvent(record.value) === 'delete')
+  )
+}
+
 export function planChanges(
   record: SinkRecord,
+  change: Change,
   settings: MongoSinkSettings,
   createId: () => Bson,
   onLoss?: OnLoss,
-): Change[] {
+): DocumentWrite[] {
   const handler = settings['change.data.capture.handler']
   if (handler === '') return planDocument(record, settings, createId, onLoss)
   if (handler.includes('.cdc.mongodb.')) return planStreamEvent(record, onLoss)
   // The delete event before a tombstone may have been compacted away.
-  const op = (record.value ?? null) === null ? 'd' : valueAt(record.value, 'op')
-  if (op !== 'd' && !isEnvelope(record)) throw new DataError("the value is not one of Debezium's change events")
-  return handler.includes('.rdbms.') ? [planRowEvent(record, settings)] : planDocumentEvent(record, op)
+  if (change.kind !== 'delete' && change.source === undefined)
+    throw new DataError("the value is not one of Debezium's change events")
+  return handler.includes('.rdbms.') ? [planRowEvent(record, change, settings)] : planDocumentEvent(record, change)
 }
 
 function planDocument(
@@ -40,7 +51,7 @@ function planDocument(
   settings: MongoSinkSettings,
   createId: () => Bson,
   onLoss?: OnLoss,
-): Change[] {
+): DocumentWrite[] {
   const builder = new DocumentBuilder(record, settings, createId)
   const model = settings['writemodel.strategy']
   const isBusinessKey = model.includes('BusinessKey')
@@ -97,7 +108,7 @@ function businessKeyOf(id: Bson, settings: MongoSinkSettings): BsonDocument {
 }
 
 /** Plans an event of MongoDB's own source. */
-function planStreamEvent(record: SinkRecord, onLoss?: OnLoss): Change[] {
+function planStreamEvent(record: SinkRecord, onLoss?: OnLoss): DocumentWrite[] {
   if ((record.value ?? null) === null) return []
   const event = toDocument(record.valueSchema, record.value, 'value')
   // With output.format.value=schema, the documents within an event are JSON strings.
@@ -139,12 +150,14 @@ function differsFromKey(document: BsonDocument, findId: () => Bson): boolean {
   }
 }
 
-function planDocumentEvent({ key, value }: SinkRecord, op: ConnectValue): Change[] {
+function planDocumentEvent(
+  { key }: SinkRecord,
+  { kind, value: after, differences: update = null }: Change,
+): DocumentWrite[] {
   const idJson = valueAt(key, 'id')
   if (typeof idJson !== 'string') throw new DataError('the key of a MongoDB change event has to have the string id')
   const id = parseExtendedJson(idJson)
-  if (op === 'd') return [{ kind: 'delete', id }]
-  const [after, update] = [valueAt(value, 'after'), valueAt(value, 'updateDescription')]
+  if (kind === 'delete') return [{ kind: 'delete', id }]
   if (after !== null || update === null) return [{ kind: 'replace', id, document: parseDocument(after) }]
   const itemsOf = (name: string): ConnectValue[] => [valueAt(update, name) ?? []].flat()
   const sizes = itemsOf('truncatedArrays').map((array) => [valueAt(array, 'field'), valueAt(array, 'size')] as const)
@@ -156,7 +169,7 @@ function planPatches(
   arraySizes: readonly (readonly [field: unknown, size: unknown])[],
   removed: readonly unknown[],
   updated: BsonDocument,
-): Change[] {
+): DocumentWrite[] {
   const slice = (size: unknown) => new Map<string, Bson>().set('$each', []).set('$slice', Number(size))
   // One update cannot both shorten an array and set one of its elements.
   return Object.entries<BsonDocument>({
@@ -167,8 +180,8 @@ function planPatches(
 }
 
 /** The columns of the row's key become the `_id`, and the others become fields. */
-function planRowEvent(record: SinkRecord, settings: MongoSinkSettings): Change {
-  const { kind, schema, value: row } = decodeChange(record, true)
+function planRowEvent(record: SinkRecord, change: Change, settings: MongoSinkSettings): DocumentWrite {
+  const { kind, schema, value: row } = change
   if (kind === 'truncate') return { kind: 'truncate', id: null }
   const id = toDocument(record.keySchema, record.key, 'key')
   if (kind === 'delete') return { kind: 'delete', id }
@@ -183,7 +196,7 @@ function planRowEvent(record: SinkRecord, settings: MongoSinkSettings): Change {
       'the column _id conflicts with the document ID, which comes from the record key; rename it with a transform',
     )
   if (kept.length === 0) return { kind: 'replace', id, document: document.set('_id', id) }
-  if (valueAt(record.value, 'op') !== 'u' || [...document.keys()].some((name) => name.includes('.')))
+  if (change.cause !== 'update' || [...document.keys()].some((name) => name.includes('.')))
     throw new DataError(
       `column ${kept[0]}: the event has only the placeholder for this unchanged large (TOAST) value. In the source, set REPLICA IDENTITY FULL or add ReselectColumnsPostProcessor`,
     )

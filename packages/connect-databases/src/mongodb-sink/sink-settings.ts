@@ -6,10 +6,10 @@ import {
   type SettingWarning,
 } from '@ottla/connect'
 import { DEFAULT_PLACEHOLDER } from '@ottla/connect/formats'
+import { missingRowTimeout } from '@ottla/connect/internal/changes'
 import { z } from 'zod'
 import { connectionString } from '../mongodb/driver.ts'
 import { parseExtendedJson } from '../mongodb/json-parser.ts'
-import { missingRowTimeout } from '../sql/missing-rows.ts'
 import { choice, list, parsable } from '../sql/settings.ts'
 
 const PACKAGE = 'com.mongodb.kafka.connect.sink'

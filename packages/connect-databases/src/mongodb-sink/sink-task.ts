@@ -8,17 +8,16 @@ import {
   type SinkTask,
   type TopicPartition,
 } from '@ottla/connect'
+import { CopyCore, type CopyWriter } from '@ottla/connect/internal/changes'
 import { assert, pushAll } from '@ottla/platform'
 import type { Gap } from '@ottla/platform/gaps'
 import type { ClientSession, Document, MongoClient } from 'mongodb'
 import type { Bson } from '../mongodb/bson.ts'
 import { classifyError, type Driver, toDriverDocument, toDriverValue } from '../mongodb/driver.ts'
 import { keyJson } from '../mongodb/json-writer.ts'
-import { MergedTables } from '../sql/merged-tables.ts'
-import { MissingRows } from '../sql/missing-rows.ts'
 import { isTransient } from '../sql/sql-error.ts'
 import { BlockedWrites } from './blocked-writes.ts'
-import { type Change, planChanges } from './document-changes.ts'
+import { type DocumentWrite, isEvent, planChanges } from './document-changes.ts'
 import type { MongoSinkSettings } from './sink-settings.ts'
 import { parseTopicSettings } from './topic-settings.ts'
 
@@ -54,7 +53,7 @@ const RECORD_CODES = [
 
 interface Write {
   readonly record: SinkRecord
-  readonly change: Change
+  readonly change: DocumentWrite
   readonly command: 'insert' | 'update' | 'delete'
   readonly statement: Document
   readonly sizeBytes: number
@@ -80,11 +79,8 @@ export class MongoSinkTask implements SinkTask {
   readonly #settings: MongoSinkSettings
   readonly #topicSettings: ReadonlyMap<string, MongoSinkSettings>
   readonly #context: SinkContext
-  readonly #missing: MissingRows
-  readonly #merged: MergedTables | undefined
+  readonly #core: CopyCore
   readonly #blocked: BlockedWrites
-  /** The records that are already written or reported. They are skipped when the worker retries their batch. */
-  readonly #settled = new Set<SinkRecord>()
 
   constructor(driver: Driver, client: MongoClient, settings: MongoSinkSettings, context: SinkContext) {
     this.#topicSettings = parseTopicSettings(settings, context.properties)
@@ -92,33 +88,32 @@ export class MongoSinkTask implements SinkTask {
       one['document.id.strategy'].endsWith('KafkaMetaDataStrategy'),
     )
     this.#blocked = new BlockedWrites(settings['missing.row.timeout.ms'], context.platform.clock)
-    if (settings['change.data.capture.handler'].includes('.rdbms.')) this.#merged = new MergedTables(context)
     this.#driver = driver
     this.#client = client
     this.#settings = settings
     this.#context = context
-    this.#missing = new MissingRows(settings['missing.row.timeout.ms'], context)
+    this.#core = new CopyCore(context, {
+      missingRowTimeoutMs: settings['missing.row.timeout.ms'],
+      setAside: this.#setAside,
+    })
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
     try {
-      for (const [namespace, target] of await this.#plan([...this.#blocked.records, ...records]))
-        while (target.writes.length > 0) await this.#writeNext(namespace, target)
+      await this.#core.write([...new Set([...this.#blocked.records, ...records])], this.#createWriter())
     } catch (cause) {
       const error = classifyError(this.#driver, cause)
       throw isTransient(error) ? new RetriableError(error.message, { cause: error }) : error
     }
-    this.#settled.clear()
     this.#blocked.throwIfOverdue()
-    this.#missing.throwIfOverdue()
   }
 
   preCommit(offsets: readonly PartitionOffset[]): PartitionOffset[] {
-    return this.#missing.limitOffsets(this.#blocked.limitOffsets(offsets))
+    return this.#core.missing.limitOffsets(this.#blocked.limitOffsets(offsets))
   }
 
   close(partitions: readonly TopicPartition[]): void {
-    this.#missing.release(partitions)
+    this.#core.missing.release(partitions)
     this.#blocked.release(partitions)
   }
 
@@ -126,31 +121,30 @@ export class MongoSinkTask implements SinkTask {
     return this.#client.close()
   }
 
-  async #plan(records: readonly SinkRecord[]): Promise<Map<string, Target>> {
+  #createWriter(): CopyWriter {
     const targets = new Map<string, Target>()
     const createId = () => ({ type: 'oid', value: new this.#driver.ObjectId().toHexString() }) as const
     const onLoss = (gap: Gap) => this.#context.reportGap?.(gap)
-    for (const record of new Set(records.filter((one) => !this.#settled.has(one)))) {
-      const settings = this.#topicSettings.get(record.topic) ?? this.#settings
-      const [database, collection] = [settings.database, settings.collection || record.topic]
-      const target = targets.get(`${database}.${collection}`) ?? { database, collection, writes: [] }
-      targets.set(`${database}.${collection}`, target)
-      this.#merged?.observe(`${database}.${collection}`, record.value)
-      try {
-        pushAll(
-          target.writes,
-          planChanges(record, settings, createId, onLoss).map((change) => this.#toWrite(record, change)),
-        )
-      } catch (cause) {
-        const error = classifyError(this.#driver, cause)
-        if (!(error instanceof DataError)) throw error
-        await this.#report(record, error.message)
-      }
+    const settingsOf = ({ topic }: SinkRecord) => this.#topicSettings.get(topic) ?? this.#settings
+    const collectionOf = (record: SinkRecord) => settingsOf(record).collection || record.topic
+    const nameOf = (record: SinkRecord) => `${settingsOf(record).database}.${collectionOf(record)}`
+    return {
+      isEvent: (record) => isEvent(record, settingsOf(record)),
+      targets: { nameOf, locate: (record) => ({ id: nameOf(record) }) },
+      add: (record, change) => {
+        const [name, settings] = [nameOf(record), settingsOf(record)]
+        const writes = planChanges(record, change, settings, createId, onLoss).map((one) => this.#toWrite(record, one))
+        if (targets.has(name)) pushAll(targets.get(name)!.writes, writes)
+        else targets.set(name, { database: settings.database, collection: collectionOf(record), writes })
+      },
+      flush: async () => {
+        for (const [name, target] of targets) while (target.writes.length > 0) await this.#writeNext(name, target)
+      },
+      classify: (cause) => ({ error: classifyError(this.#driver, cause) }),
     }
-    return targets
   }
 
-  #toWrite(record: SinkRecord, change: Change): Write {
+  #toWrite(record: SinkRecord, change: DocumentWrite): Write {
     const { kind } = change
     // $eq keeps an ID such as {"$ne": 1} from acting as a query.
     const equals = (value: Bson) => ({ $eq: toDriverValue(this.#driver, value) })
@@ -212,16 +206,16 @@ export class MongoSinkTask implements SinkTask {
         'skipped a partial update of a missing or different document',
       )
       this.#blocked.settle(namespace, run[0]!)
-      this.#missing.add(namespace, keyJson.write(change.id), record)
+      this.#core.missing.add(namespace, keyJson.write(change.id), record)
       return void writes.shift()
     }
     assert(!failure || failure.index < run.length, 'a rejected write would count as written')
     for (const done of writes.splice(0, failure?.index ?? run.length)) {
       const { kind, id } = done.change
-      if (done.record !== writes[0]?.record) this.#settled.add(done.record)
+      if (done.record !== writes[0]?.record) this.#core.settle(done.record)
       if (done.record !== writes[0]?.record) this.#blocked.settle(namespace, done)
-      if (kind !== 'patch' && !this.#missing.isEmpty)
-        this.#missing.settle(namespace, kind === 'truncate' ? undefined : keyJson.write(id))
+      if (kind !== 'patch' && !this.#core.missing.isEmpty)
+        this.#core.missing.settle(namespace, kind === 'truncate' ? undefined : keyJson.write(id))
     }
     if (failure) await this.#handleRejection(namespace, target, failure)
   }
@@ -237,7 +231,7 @@ export class MongoSinkTask implements SinkTask {
     } else if (/shard key/i.test(errmsg) && !write.needsTransaction)
       target.writes.unshift({ ...write, needsTransaction: true })
     else if (RECORD_CODES.includes(code) || /shape \{_id/.test(errmsg)) {
-      await this.#report(record, errmsg)
+      await this.#core.reject(record, { error: new DataError(errmsg) })
       this.#blocked.settle(namespace, write)
     } else throw new ConnectError(`${namespace} rejects writes: ${errmsg}. Fix the collection, and restart the task`)
   }
@@ -276,16 +270,12 @@ export class MongoSinkTask implements SinkTask {
     return end < 0 ? writes.length : Math.max(1, end)
   }
 
-  async #report(record: SinkRecord, problem: string): Promise<void> {
-    const error = new DataError(
-      `the record at ${record.originalTopic}-${record.originalPartition}, offset ${record.originalOffset} cannot be written: ${problem}`,
-    )
+  readonly #setAside = async (record: SinkRecord, error: DataError): Promise<void> => {
     const { canReportErrors, logger, properties } = this.#context
     const tolerance = this.#settings['mongo.errors.tolerance']
     const isWorkerTolerant = properties['errors.tolerance']?.trim().toLowerCase() === 'all'
     if (tolerance === 'none' || (tolerance === '' && !canReportErrors)) throw error
     if (tolerance === '' || (canReportErrors && isWorkerTolerant)) await this.#context.reportError(record, error)
     else logger.warn({ error }, 'skipped a record')
-    this.#settled.add(record)
   }
 }

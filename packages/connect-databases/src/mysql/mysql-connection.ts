@@ -180,6 +180,11 @@ export class MysqlConnection implements Connection {
     return { columns: columns ?? [], read }
   }
 
+  async findCaseFolding() {
+    const { rows } = await this.#query('SELECT @@lower_case_table_names')
+    return String(rows[0]![0]) === '0' ? undefined : (name: string) => name.toLowerCase()
+  }
+
   async nowMs(): Promise<number> {
     const { rows } = await this.#query('SELECT FLOOR(UNIX_TIMESTAMP(NOW(3)) * 1000)')
     return Number(String(rows[0]![0]))

@@ -95,6 +95,8 @@ export interface Connection {
   planNullableColumns(table: TableName): Promise<Map<string, string>>
   /** Whether no unique index can match rows with these columns. Only a database that accepts such an upsert implements this. */
   lacksUniqueIndex?(table: TableName, columns: readonly Column[]): Promise<boolean>
+  /** Returns the function that gives the names of one table the same case, if the database ignores their case. */
+  findCaseFolding?(): Promise<((name: string) => string) | undefined>
   openCursor(sql: string): Promise<Cursor>
   /** Returns the current time according to the database's clock. */
   nowMs(): Promise<number>

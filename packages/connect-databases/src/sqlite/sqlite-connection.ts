@@ -118,6 +118,10 @@ export class SqliteConnection implements Connection {
     return { columns, read }
   }
 
+  async findCaseFolding() {
+    return (name: string) => name.replace(/[A-Z]+/g, (part) => part.toLowerCase())
+  }
+
   nowMs(): Promise<number> {
     return Promise.resolve(Date.now())
   }

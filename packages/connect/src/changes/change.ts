@@ -21,6 +21,10 @@ export interface Change {
   readonly value: ConnectValue
   /** The `source` of a change event, which names the table. A plain row and a tombstone have none. */
   readonly source: Struct | undefined
+  /** What has caused the upsert of a change event. */
+  readonly cause?: 'insert' | 'update' | 'snapshot'
+  /** The `updateDescription` of a document's update. */
+  readonly differences?: ConnectValue
   readonly replacement?: Replacement | undefined
 }
 
@@ -44,6 +48,17 @@ export function isCapturedChange(value: ConnectValue): value is Struct {
   return isChangeEvent(value) && !isForeignSource(value.source as Struct)
 }
 
+/** Classifies a captured change for routing, without reading its row. Returns undefined for any other value. */
+export function kindOfCaptured(value: ConnectValue): Exclude<ChangeKind, 'patch'> | undefined {
+  return isCapturedChange(value) ? kindOfEvent(value) : undefined
+}
+
+/** Classifies a value that is taken for a change event, whatever its other fields are. */
+export function kindOfEvent(value: ConnectValue): Exclude<ChangeKind, 'patch'> {
+  const op = (value as Struct | null)?.op
+  return op === 'd' ? 'delete' : op === 't' ? 'truncate' : 'upsert'
+}
+
 /** Debezium's source names its connector, unless a transform has emptied it. */
 function isForeignSource(source: Struct): boolean {
   return typeof source.connector !== 'string' && Object.keys(source).length > 0
@@ -59,14 +74,16 @@ export function decodeChange(
 ): Change {
   if (value === null || value === undefined) return TOMBSTONE
   if (!isEvent) return { kind: 'upsert', schema: valueSchema, value, source: undefined }
-  const { op, before = null, after = null } = value as Struct
+  const { op, before = null, after = null, updateDescription: differences } = value as Struct
   const source = ((value as Struct).source ?? {}) as Struct
   const side = op === 'd' ? 'before' : 'after'
   const schema = valueSchema?.fields?.find(({ name }) => name === side)?.schema ?? null
   if (op === 'd') return { kind: 'delete', schema, value: before, source }
   if (op === 't') return { kind: 'truncate', schema, value: null, source, replacement: readReplacement(headers) }
-  if (after !== null) return { kind: 'upsert', schema, value: after, source }
-  if (op === 'u' && source.connector === 'mongodb') return { kind: 'patch', schema: null, value: null, source }
+  const cause = op === 'u' ? 'update' : op === 'r' ? 'snapshot' : 'insert'
+  if (after !== null) return { kind: 'upsert', schema, value: after, source, cause, differences }
+  if (op === 'u' && (differences || source.connector === 'mongodb'))
+    return { kind: 'patch', schema: null, value: null, source, differences }
   throw new DataError(`the change event with op ${String(op)} is not a delete, but has no row in its field "after"`)
 }
 

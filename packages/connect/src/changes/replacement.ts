@@ -23,6 +23,7 @@ export function replacementHeader({ scope, keyNames }: Replacement): ConnectHead
 
 export function readReplacement(headers: readonly ConnectHeader[]): Replacement | undefined {
   const value = headers.find(({ key }) => key === HEADER)?.value
+  if (value === undefined) return undefined
   const fields = new URLSearchParams(String(value instanceof Uint8Array ? Buffer.from(value) : (value ?? '')))
   const scope = SCOPES.find((one) => one === fields.get('scope'))
   return scope && { scope, keyNames: fields.getAll('key') }

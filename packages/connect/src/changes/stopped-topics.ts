@@ -25,6 +25,10 @@ export class StoppedTopics {
     }
   }
 
+  has(topic: string): boolean {
+    return this.#offsets.has(topic)
+  }
+
   /** Earlier records still count, because a sink that buffers may not have stored them. */
   covers({ originalTopic, originalOffset }: SinkRecord): boolean {
     return this.#offsets.size > 0 && originalOffset >= (this.#offsets.get(originalTopic) ?? Infinity)

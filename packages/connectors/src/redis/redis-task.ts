@@ -9,6 +9,7 @@ import {
   type SinkTask,
 } from '@ottla/connect'
 import { bytesOf, described } from '@ottla/connect/formats'
+import { CopyCore, type CopyWriter } from '@ottla/connect/internal/changes'
 import { messageOf } from '@ottla/platform'
 import { Cluster, Redis } from 'ioredis'
 import { tlsOptions } from '../http/tls-options.ts'
@@ -28,31 +29,31 @@ export async function startRedisSink(settings: RedisSettings, context: SinkConte
     client?.disconnect()
     client = undefined
   }
+  const core = new CopyCore(context, { setAside: (record, _error, cause) => reportBadRecord(context, record, cause) })
+  const flush = async (changes: ReadonlyMap<string, Change>) => {
+    if (changes.size === 0) return
+    for (const [, value] of changes.values()) if (value !== null) checkPlaceholder(context, value)
+    try {
+      client ??= await connect(settings, context)
+      await write(client, [...changes.values()])
+    } catch (cause) {
+      disconnect()
+      const message = `could not write to ${settings['redis.hosts'].join(', ')}: ${messageOf(cause)}`
+      if (isPermanentFailure(cause)) throw new ConnectError(message)
+      context.timeout(settings['redis.connection.retry.delay.ms'])
+      throw new RetriableError(message)
+    }
+  }
   return {
-    put: async (records) => {
+    put: (records) => {
       // Keep only the last change of each key, so that the commands of a batch can arrive in any order.
       const changes = new Map<string, Change>()
-      for (const record of records) {
+      const add: CopyWriter['add'] = (record, { kind, value }) => {
         checkKey(context, record)
-        try {
-          const key = bytesFrom(record.key, 'key')
-          changes.set(key.toString('latin1'), [key, record.value === null ? null : bytesFrom(record.value, 'value')])
-        } catch (error) {
-          await reportBadRecord(context, record, error)
-        }
+        const key = bytesFrom(record.key, 'key')
+        changes.set(key.toString('latin1'), [key, kind === 'delete' ? null : bytesFrom(value, 'value')])
       }
-      if (changes.size === 0) return
-      for (const [, value] of changes.values()) if (value !== null) checkPlaceholder(context, value)
-      try {
-        client ??= await connect(settings, context)
-        await write(client, [...changes.values()])
-      } catch (cause) {
-        disconnect()
-        const message = `could not write to ${settings['redis.hosts'].join(', ')}: ${messageOf(cause)}`
-        if (isPermanentFailure(cause)) throw new ConnectError(message)
-        context.timeout(settings['redis.connection.retry.delay.ms'])
-        throw new RetriableError(message)
-      }
+      return core.write(records, { add, flush: () => flush(changes) })
     },
     stop: disconnect,
   }

@@ -1,27 +1,28 @@
 import type { ConnectSchema, ConnectValue, SchemaAndValue, SinkRecord } from '@ottla/connect'
-import { decodeChange, isPlainObject, type Replacement } from '@ottla/connect/formats'
+import { isPlainObject } from '@ottla/connect/formats'
+import { type Change, decodeChange } from '@ottla/connect/internal/changes'
 import { parseDocument } from './documents.ts'
 import { traitsOf } from './sources.ts'
 
 /** The effect of a record on a table with one row per key. The value of a delete is the old row, if that is known. */
-export interface RowChange extends SchemaAndValue {
-  readonly action: 'put' | 'delete' | 'truncate' | 'skip'
+export interface RowChange extends Change {
   /** For a change event: the connector that its source names, or an empty string. */
   readonly connector?: string | undefined
   /** The record's key as the table spells it, if that differs. */
   readonly key?: ConnectValue
-  readonly replacement?: Replacement | undefined
 }
 
 export function readChange(record: SinkRecord, expandsDocuments: boolean): RowChange {
-  const { kind, schema, value, source, replacement } = decodeChange(record)
-  if (kind === 'truncate') return { action: 'truncate', schema, value, replacement }
-  if (kind === 'patch') return { action: 'skip', schema, value }
-  const connector = source && String(source.connector ?? '')
-  if (kind === 'delete') return { action: 'delete', connector, schema, value }
-  if (expandsDocuments && traitsOf({ connector }).hasDocuments && typeof value === 'string')
-    return { action: 'put', connector, schema: null, value: parseDocument(value) }
-  return { action: 'put', connector, schema, value }
+  const change = decodeChange(record)
+  const { kind, value, source } = change
+  if (source === undefined || kind === 'truncate' || kind === 'patch') return change
+  const connector = String(source.connector ?? '')
+  const isDocument = kind === 'upsert' && expandsDocuments && traitsOf({ connector }).hasDocuments
+  return {
+    ...change,
+    connector,
+    ...(isDocument && typeof value === 'string' && { schema: null, value: parseDocument(value) }),
+  }
 }
 
 export function listFieldNames({ schema, value }: SchemaAndValue): string[] {

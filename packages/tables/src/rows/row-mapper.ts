@@ -48,7 +48,7 @@ export interface MappedRow {
   readonly absent?: readonly number[] | undefined
 }
 
-type RowData = Omit<RowChange, 'action'>
+type RowData = Omit<RowChange, 'kind' | 'source'>
 type MapFields = (record: SinkRecord, fields: Fields, key: ConnectValue) => MappedRow
 
 export const NO_COLUMNS: SchemaState = { schema: { type: 'struct', 'schema-id': 0, fields: [] }, lastColumnId: 0 }

@@ -115,3 +115,17 @@ it('opens the tables of a whole database together', () =>
     await scene.start({ ...SETTINGS, topics: topics.join() })
     expect([await scene.ids('shop.t20'), startedAtFirstEnd]).toEqual([[1], topics.length])
   }))
+
+it('keeps the rows of a later source table out of a table with the same name', () =>
+  SinkScene.run(async (scene) => {
+    const topics: string[] = []
+    for (const table of ['line_items', 'line-items']) {
+      const id = topics.push(`db.public.${table}`)
+      succeeded(await scene.client.admin.topics.create([{ name: topics.at(-1)!, partitions: 1 }]))
+      await scene.start({ ...SETTINGS, topics: topics.join(), 'tables.on.error': 'stop-table' })
+      const value = encode({ op: 'r', source: { ...source, table }, after: { id } })
+      await send(scene, topics.at(-1)!, { key: encode({ id }), value })
+    }
+    expect(await scene.ids('shop.line_items')).toEqual([1])
+    expect(await scene.herder.gaps()).toMatchObject([{ code: 'TABLE_STOPPED', subject: topics[1] }])
+  }))

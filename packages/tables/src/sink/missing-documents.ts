@@ -1,7 +1,6 @@
 import type { SinkRecord } from '@ottla/connect'
 import type { Clock } from '@ottla/platform'
 import type { RowChange } from '../rows/change-events.ts'
-import type { Fields } from '../rows/row-converter.ts'
 import { toText } from '../rows/scalars.ts'
 import { traitsOf } from '../rows/sources.ts'
 
@@ -26,15 +25,15 @@ export class MissingDocuments {
     return this.#clock.monotonicMs() - oldestMs < WAIT_MS
   }
 
-  observe({ key, value }: SinkRecord, change: RowChange): void {
-    const { action } = change
-    if (action === 'put' && traitsOf(change).hasDocuments && (value as Fields).updateDescription) {
+  observe({ key }: SinkRecord, change: RowChange): void {
+    const { kind } = change
+    if (kind === 'upsert' && traitsOf(change).hasDocuments && change.differences) {
       this.#hasLookups = true
       this.#sinceMs.clear()
     }
-    if (this.#hasLookups || (action !== 'skip' && this.#sinceMs.size === 0)) return
+    if (this.#hasLookups || (kind !== 'patch' && this.#sinceMs.size === 0)) return
     const id = toText(key)
-    if (action !== 'skip') this.#sinceMs.delete(id)
+    if (kind !== 'patch') this.#sinceMs.delete(id)
     else if (!this.#sinceMs.has(id) && this.#sinceMs.size < KEYS_MAX) this.#sinceMs.set(id, this.#clock.monotonicMs())
   }
 

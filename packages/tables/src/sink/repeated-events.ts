@@ -1,6 +1,6 @@
 import type { SinkRecord } from '@ottla/connect'
+import type { Change } from '@ottla/connect/internal/changes'
 import type { Progress } from '../format/progress.ts'
-import type { Fields } from '../rows/row-converter.ts'
 
 /**
  * Recognizes the updates that PostgreSQL's connector repeats after a restart, or that its snapshot already includes.
@@ -13,17 +13,21 @@ export class RepeatedEvents {
   readonly #highest = new Map<string, Record<number, readonly number[]>>()
 
   /** Calls `buffer`, and only then counts the event, because one that was not buffered will be read again. */
-  observe(record: SinkRecord, stored: Progress, buffer: (isRepeated: boolean) => void): void {
+  observe(
+    record: SinkRecord,
+    { cause, source }: Change,
+    stored: Progress,
+    buffer: (isRepeated: boolean) => void,
+  ): void {
     const { originalTopic: topic, originalPartition: partition } = record
-    const { op, source } = record.value as Fields
-    const { lsn, sequence, ts_ms } = source as Fields
-    const previousCommit = op === 'r' ? lsn : (/^\["(\d+)"/.exec(String(sequence))?.[1] ?? 0)
+    const { lsn, sequence, ts_ms } = source!
+    const previousCommit = cause === 'snapshot' ? lsn : (/^\["(\d+)"/.exec(String(sequence))?.[1] ?? 0)
     const position = [Number(previousCommit), Number(lsn), Number(ts_ms)]
     const isKnown = Boolean(lsn) && position.every(Number.isSafeInteger)
     const partitions = this.#highest.get(topic) ?? {}
     const highest = partitions[partition] ??
       stored.topics.find((entry) => entry.topic === topic)?.walPositions?.[partition] ?? [0, 0, 0]
-    buffer(isKnown && op === 'u' && position.every((part, at) => part <= highest[at]!))
+    buffer(isKnown && cause === 'update' && position.every((part, at) => part <= highest[at]!))
     if (!isKnown) return
     partitions[partition] = position.map((part, at) => Math.max(part, highest[at]!))
     this.#highest.set(topic, partitions)

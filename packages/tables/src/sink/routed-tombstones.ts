@@ -1,5 +1,5 @@
 import type { SinkContext, SinkRecord } from '@ottla/connect'
-import { isCapturedChange } from '@ottla/connect/formats'
+import { kindOfCaptured } from '@ottla/connect/internal/changes'
 import type { SinkConfig } from './sink-config.ts'
 import type { Cursor } from './source-topics.ts'
 
@@ -60,11 +60,12 @@ export class RoutedTombstones {
   #observe({ value, consumed }: SinkRecord, cursor: Cursor, tables: readonly string[]): void {
     if (!this.#isRoutedBySource || value === null) return
     this.#deletes.delete(cursor)
-    if (!consumed?.key || !isCapturedChange(value)) return
+    const kind = kindOfCaptured(value)
+    if (!consumed?.key || kind === undefined) return
     const only = this.#onlyTables.get(cursor.topic)
     const table = tables[0] ?? ''
     if (only !== table) this.#onlyTables.set(cursor.topic, only === undefined ? table : null)
-    if (value.op === 'd') this.#deletes.set(cursor, { key: Buffer.from(consumed.key), tables })
+    if (kind === 'delete') this.#deletes.set(cursor, { key: Buffer.from(consumed.key), tables })
   }
 
   /** Recovers the state from before a restart. Aborted or filtered records can separate a delete event from its tombstone. */

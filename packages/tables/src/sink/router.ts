@@ -1,5 +1,5 @@
 import { DataError, type SinkRecord } from '@ottla/connect'
-import { isCapturedChange } from '@ottla/connect/formats'
+import { kindOfCaptured } from '@ottla/connect/internal/changes'
 import { BoundedPattern } from '@ottla/java-compat/bounded-regex'
 import { type Clock, messageOf } from '@ottla/platform'
 import { findField } from '../rows/change-events.ts'
@@ -35,7 +35,7 @@ export function compileRouter(
     if (value === null) return listUpserted()
     const route = findField({ schema: null, value }, field).value
     if (route === null) {
-      const isDelete = spreadsDeletes && key !== null && isCapturedChange(value) && value.op === 'd'
+      const isDelete = spreadsDeletes && key !== null && kindOfCaptured(value) === 'delete'
       if (isDelete && config.tables.every((label) => modeOf(label).mayUpsert)) return listUpserted()
       return new DataError(`the record has no route field ${field}`)
     }

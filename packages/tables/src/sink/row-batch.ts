@@ -80,12 +80,12 @@ export class RowBatch {
   /** Throws a DataError, and changes nothing, if the record does not fit. */
   apply(record: SinkRecord, change: RowChange, isRepeated = false): void {
     const { upserts, mapper } = this
-    for (const { name } of change.action === 'put' ? this.#times : []) {
+    for (const { name } of change.kind === 'upsert' ? this.#times : []) {
       const problem = findUnitProblem(change, name)
       if (problem !== undefined) throw new DataError(problem)
     }
     // Mapping comes first, because its error may lead to the creation of the key's column.
-    const mapped = change.action === 'put' ? mapper.map(record, change) : undefined
+    const mapped = change.kind === 'upsert' ? mapper.map(record, change) : undefined
     if (!this.#isUpsert) {
       this.#mapJson ??= mapper.compileJson(this.#rows.spec.fields.map((field) => field['source-id']))
       this.#rows.add(mapped!.row)
@@ -98,7 +98,7 @@ export class RowBatch {
       if (mapped.unchanged.length > 0 && this.#evictedBy) upserts.applyDelete(this.#evictedBy, mapped.row)
       const position = upserts.put(mapped.row, mapped.unchanged, mapped.absent, isRepeated)
       if (mayChangeId) upserts.deleteWhere([column], [column.read(mapped.row)], position)
-    } else if (change.action === 'delete') this.#delete(upserts, record, change)
+    } else if (change.kind === 'delete') this.#delete(upserts, record, change)
     else upserts.truncate()
   }
 

@@ -1,6 +1,6 @@
 import { readTombstoneRetention } from '@ottla/client/parts'
 import { DataError, type PartitionOffset, type SinkRecord, type TopicPartition } from '@ottla/connect'
-import { isCapturedChange, StoppedTopics } from '@ottla/connect/formats'
+import { CopyCore, decodeChange, kindOfCaptured, TableMismatchError } from '@ottla/connect/internal/changes'
 import { assert, type Logger, minOf, once, rateLimited, shorten } from '@ottla/platform'
 import { PermanentError } from '../format/permanent-error.ts'
 import { DeadLetters } from './dead-letters.ts'
@@ -48,7 +48,9 @@ export class Session {
   /** The tables of each topic's last routed record. */
   readonly #lastRoutes = new Map<string, readonly string[]>()
   readonly #tombstones: RoutedTombstones
-  readonly #stopped: StoppedTopics | undefined
+  readonly #core: CopyCore
+  /** The topics that name their tables, until a record has shown their source. */
+  readonly #unclaimed = new Set<string>()
   #lastRejected: SinkRecord['consumed']
   #hasReportedRoute = false
   #topics: readonly SourceTopic[] = []
@@ -57,7 +59,7 @@ export class Session {
     const { config, context } = host
     this.#host = host
     this.#logger = rateLimited(context.logger, context.platform.clock, 60_000)
-    this.#stopped = config.onError === 'stop-table' ? new StoppedTopics(context) : undefined
+    this.#core = new CopyCore(context, { stopsTables: config.onError === 'stop-table' })
     this.#deadLetters = new DeadLetters(host)
     this.#tombstones = new RoutedTombstones(config, context, (record) => this.#route!(record))
     this.#route =
@@ -68,6 +70,7 @@ export class Session {
       .assignment()
       .map(({ topic, partition }) => ({ topic, partition, offset: 0, skippedTo: 0, epoch: -1 }))
     for (const cursor of this.cursors) {
+      if (config.tables.length === 0 && !config.isDynamic) this.#unclaimed.add(cursor.topic)
       if (!this.#byTopic.has(cursor.topic))
         this.#byTopic.set(cursor.topic, { cursors: [], tables: listTables(config, cursor.topic) })
       this.#byTopic.get(cursor.topic)!.cursors[cursor.partition] = cursor
@@ -94,7 +97,7 @@ export class Session {
   /** Opens the tables, and sets the cursors to the offsets from which the task has to read. */
   async start(checkpointOf: (partition: TopicPartition) => Checkpoint): Promise<void> {
     const { config, context } = this.#host
-    await this.#stopped?.open(this.cursors)
+    await this.#core.open(this.cursors)
     await forEachTable([...new Set([...this.#byTopic.values()].flatMap(({ tables }) => tables))], async (label) => {
       const writer = this.#addWriter(label)
       if (!(await writer.load()) && !writer.config.creates)
@@ -122,6 +125,7 @@ export class Session {
 
   async write(records: readonly SinkRecord[]): Promise<void> {
     const reader = this.#host.context.reader!
+    const { stopped } = this.#core
     const parseAll = once(() => records.map(reader.parse))
     for (const cursor of this.cursors) cursor.epoch = reader.leaderEpoch?.(cursor) ?? -1
     for (const given of records) {
@@ -134,13 +138,16 @@ export class Session {
         tables = narrowed instanceof Promise ? await narrowed : narrowed
       }
       moveCursor(cursor, record.originalOffset)
-      if (this.#stopped?.covers(record)) await this.#restart(this.#stopped, reader.parse(record), cursor, listed[0]!)
+      // A replacement before the stop's offset means that the topic is read again, or is a new one.
+      if (stopped?.has(cursor.topic) && (stopped.covers(record) || stopped.isRestart(record)))
+        await this.#restart(reader.parse(record), cursor, listed[0]!)
       else if (tables instanceof Error) await this.#reject(this.#writers.get(listed[0]!), record, tables)
       else if (tables.length === 0) this.#logger.warn({ ...cursor }, 'skipped a record that matches no route')
       else
         for (const label of tables) {
           const writer = this.#writers.get(label) ?? (await this.#openRouted(label))
-          if (cursor.offset >= (writer.ledger.offsetOf(cursor) ?? 0) && !writer.tryWrite(record))
+          if (cursor.offset < (writer.ledger.offsetOf(cursor) ?? 0)) continue
+          if ((writer.mayUpsert && this.#unclaimed.has(cursor.topic)) || !writer.tryWrite(record))
             await this.#writeSlowly(writer, reader.parse(record), parseAll())
         }
       if (this.#route !== undefined && record.key !== null && !(tables instanceof Error)) {
@@ -178,9 +185,8 @@ export class Session {
   #evictFromOthers(record: SinkRecord, cursor: Cursor, routed: readonly string[]): void {
     const { routeField, isDynamic, tables, listsOneTopic, settings } = this.#host.config
     if (settings['tables.on.route.change'] === 'keep') return
-    const replaces = isCapturedChange(record.value)
-      ? routeField?.startsWith('after.') && record.value.op !== 'd'
-      : this.#compacted.has(cursor.topic)
+    const kind = kindOfCaptured(record.value)
+    const replaces = kind ? routeField?.startsWith('after.') && kind !== 'delete' : this.#compacted.has(cursor.topic)
     if (!replaces) return
     const earlier = this.#lastRoutes.get(cursor.topic) ?? (listsOneTopic ? tables : [])
     this.#lastRoutes.set(cursor.topic, routed)
@@ -201,7 +207,7 @@ export class Session {
 
   #reportSkippedTombstone({ value }: SinkRecord, cursor: Cursor): void {
     const isRedundant = this.#afterDelete.delete(cursor)
-    if (isCapturedChange(value) && value.op === 'd') this.#afterDelete.add(cursor)
+    if (kindOfCaptured(value) === 'delete') this.#afterDelete.add(cursor)
     if (value !== null || isRedundant) return
     const { config, context } = this.#host
     const { mode, idColumns } = config.tableOf(config.defaultTableOf(cursor.topic))
@@ -217,7 +223,8 @@ export class Session {
   }
 
   /** Skips a record of a stopped table, unless it replaces the table. */
-  async #restart(stopped: StoppedTopics, record: SinkRecord, cursor: Cursor, label: string): Promise<void> {
+  async #restart(record: SinkRecord, cursor: Cursor, label: string): Promise<void> {
+    const stopped = this.#core.stopped!
     if (!stopped.isRestart(record)) return
     const writer = this.#writers.get(label)!
     if (cursor.offset < (writer.ledger.offsetOf(cursor) ?? 0)) return
@@ -230,19 +237,36 @@ export class Session {
   async #writeSlowly(writer: TableWriter, record: SinkRecord, neighbours: readonly SinkRecord[]): Promise<void> {
     if (record.error !== undefined) return this.#reject(writer, record, record.error)
     try {
-      await writer.write(record, neighbours)
+      if (await this.#claim(writer, record)) await writer.write(record, neighbours)
     } catch (error) {
-      if (!(error instanceof DataError || (error instanceof PermanentError && this.#stopped))) throw error
+      if (error instanceof DataError) return this.#reject(writer, record, error)
+      if (!(error instanceof PermanentError || error instanceof TableMismatchError)) throw error
+      if (!this.#core.stopped) throw error instanceof PermanentError ? error : new PermanentError(error.message)
       await this.#reject(writer, record, error)
     }
   }
 
-  async #reject(writer: TableWriter | undefined, record: SinkRecord, error: Error): Promise<void> {
+  async #claim({ config, exists, mayUpsert }: TableWriter, record: SinkRecord): Promise<boolean> {
+    const topic = record.originalTopic
+    if (mayUpsert && this.#unclaimed.has(topic) && kindOfCaptured(record.value)) {
+      const target = { id: config.label, inspect: async () => (exists ? 'present' : 'absent') }
+      if (!(await this.#core.owners.claim(this.#host.config.nameOf(topic), target, record, decodeChange(record))))
+        return false
+    }
+    if (record.value !== null) this.#unclaimed.delete(topic)
+    return true
+  }
+
+  #reject(writer: TableWriter | undefined, record: SinkRecord, cause: Error): Promise<void> {
+    this.#lastRejected = record.consumed
+    const error = new DataError(shorten(cause.message, CAUSE_LENGTH_MAX))
+    return this.#core.reject(record, { error, setAside: () => this.#setAside(writer, record, cause) })
+  }
+
+  async #setAside(writer: TableWriter | undefined, record: SinkRecord, error: Error): Promise<void> {
     const { config, context } = this.#host
     const { originalTopic: topic, originalPartition: partition, originalOffset: offset } = record
     const message = `${topic}-${partition}, offset ${offset}: ${shorten(error.message, CAUSE_LENGTH_MAX)}`
-    this.#lastRejected = record.consumed
-    if (this.#stopped !== undefined) return this.#stopped.stop(record, `it cannot hold ${message}`)
     if (config.onError === 'stop') {
       // Other tables may already have buffered this record, although the cursor is still before it.
       await writer?.commit()

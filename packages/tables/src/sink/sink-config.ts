@@ -44,6 +44,7 @@ export function resolveConfig(settings: SinkSettings, properties: Properties) {
     writeProperties: propertiesUnder('iceberg.tables.write-props.'),
     defaultTableOf: (topic: string) =>
       defaultTableOf(topic, settings['tables.namespace'], splitList(settings['tables.topic.prefixes'])),
+    nameOf: (topic: string) => withoutPrefix(topic, splitList(settings['tables.topic.prefixes'])),
     tableOf(label: string) {
       const own = withPrefix(properties, `iceberg.table.${label}.`)
       return {
@@ -66,8 +67,11 @@ export function resolveConfig(settings: SinkSettings, properties: Properties) {
 }
 
 export function defaultTableOf(topic: string, namespace = 'default', prefixes: readonly string[] = []): string {
-  const prefix = prefixes.find((one) => topic.startsWith(one) && topic !== one) ?? ''
-  return `${namespace}.${topic.slice(prefix.length).replace(/[.-]/g, '_')}`
+  return `${namespace}.${withoutPrefix(topic, prefixes).replace(/[.-]/g, '_')}`
+}
+
+function withoutPrefix(topic: string, prefixes: readonly string[]): string {
+  return topic.slice(prefixes.find((one) => topic.startsWith(one) && topic !== one)?.length)
 }
 
 /** Returns undefined for a name that is not safe in paths and URLs. */

@@ -37,7 +37,10 @@ export class TableCommitter {
 
   buffer(batch: RowBatch, record: SinkRecord, change: RowChange): void {
     if (!traitsOf(change).hasWalPositions) batch.apply(record, change)
-    else this.#repeats.observe(record, this.#ledger.progress, (isRepeated) => batch.apply(record, change, isRepeated))
+    else
+      this.#repeats.observe(record, change, this.#ledger.progress, (isRepeated) =>
+        batch.apply(record, change, isRepeated),
+      )
   }
 
   /** Commits if there are rows or new positions. Otherwise it only checks that no other writer has moved the positions. */

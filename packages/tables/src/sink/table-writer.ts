@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { DataError, type SchemaAndValue, type SinkContext, type SinkRecord } from '@ottla/connect'
 import { isCapturedChange, placeholderBytes } from '@ottla/connect/formats'
+import { decodeChange, kindOfCaptured } from '@ottla/connect/internal/changes'
 import { assert, once } from '@ottla/platform'
 import { ConflictError } from '../catalog/catalog.ts'
 import { currentSchemaOf } from '../format/metadata.ts'
@@ -27,6 +28,8 @@ import { parseTableLabel, type SinkConfig, type TableConfig } from './sink-confi
 import { isCompacted, verifyTopics } from './source-topics.ts'
 import { TableCommitter } from './table-committer.ts'
 import { CREATOR_PROPERTY, type TableLedger } from './table-ledger.ts'
+
+const EMPTY_ROW: RowChange = { kind: 'upsert', schema: null, value: null, source: undefined }
 
 /** The parts of a session that its writers share. */
 export interface WriterHost extends Pick<TableOptions, 'catalog' | 'files'> {
@@ -87,6 +90,10 @@ export class TableWriter {
     return this.#mode === 'upsert'
   }
 
+  get exists(): boolean {
+    return this.#table !== undefined
+  }
+
   get mayUpsert(): boolean {
     return this.#mode !== 'append'
   }
@@ -135,7 +142,7 @@ export class TableWriter {
     if (change === undefined) return
     if (this.#table === undefined) {
       if (!this.config.creates) throw new DataError(describeMissingTable(this.config))
-      if (change.action !== 'put') return
+      if (change.kind !== 'upsert') return
       await this.#create(
         designTable(record, change, nearby(), { ...this.#mappingOptions(), partitionBy: this.config.partitionBy }),
         traitsOf(change).hasDocuments === true && this.#expandsDocuments,
@@ -144,7 +151,7 @@ export class TableWriter {
     const table = this.#table!
     for (;;) {
       const batch = this.#openBatch(table)
-      if (!this.config.evolves || change.action !== 'put') return this.#apply(batch, record, change)
+      if (!this.config.evolves || change.kind !== 'upsert') return this.#apply(batch, record, change)
       const next = batch.mapper.evolve(record, change, () => nearby().map(({ value }) => value))
       if (next === batch.mapper.state) return this.#apply(batch, record, change)
       if (batch.sizeBytes > 0) await this.commit()
@@ -228,24 +235,25 @@ export class TableWriter {
   }
 
   #readChange(record: SinkRecord): RowChange | undefined {
-    const { value, valueSchema: schema } = record
     // Without the metadata column, the row of a tombstone would have nothing in it.
     if (this.#mode !== 'upsert')
-      return value === null && this.config.metadataColumn === ''
-        ? undefined
-        : { action: 'put', schema: value === null ? null : schema, value }
+      return record.value !== null
+        ? decodeChange(record, false)
+        : this.config.metadataColumn === ''
+          ? undefined
+          : EMPTY_ROW
     const change = readChange(record, this.#expandsDocuments)
-    if (change.action === 'truncate' && !this.ledger.hasOneSource)
+    if (change.kind === 'truncate' && !this.ledger.hasOneSource)
       throw new DataError('a truncate event has no order relative to the rows of other partitions and topics')
     this.#committer.missingDocuments.observe(record, change)
-    return change.action === 'skip' ? undefined : this.#identity.respell(record, change)
+    return change.kind === 'patch' ? undefined : this.#identity.respell(record, change)
   }
 
   /** Returns the row of a nearby record, if it has one. A bad record is rejected when its own turn comes. */
   #readSample(record: SinkRecord): SchemaAndValue[] {
     if (!this.isUpsert) return [{ schema: record.valueSchema, value: record.value }]
     try {
-      return [readChange(record, this.#expandsDocuments)].filter(({ action }) => action === 'put')
+      return [readChange(record, this.#expandsDocuments)].filter(({ kind }) => kind === 'upsert')
     } catch (error) {
       if (error instanceof DataError) return []
       throw error
@@ -273,7 +281,9 @@ export class TableWriter {
   }
 
   async #detectMode({ key, value, originalTopic }: SinkRecord): Promise<string> {
-    const hasKeys = this.config.idColumns.length > 0 || (isCapturedChange(value) && (key !== null || value.op === 't'))
+    const hasKeys =
+      this.config.idColumns.length > 0 ||
+      (key === null ? kindOfCaptured(value) === 'truncate' : isCapturedChange(value))
     return hasKeys || (await isCompacted(this.#host.context.reader!.client, originalTopic)) ? 'upsert' : 'append'
   }
 

@@ -30,7 +30,7 @@ export const debeziumSink = defineSink({
     const chooseColumn = settings['schema.evolution'] === 'replace' ? exactColumn : debeziumColumn
     return new JdbcSinkTask(sinkSettings, context, {
       stopsTables: settings['tables.on.error'] === 'stop-table',
-      unwrap: eventUnwrapper(settings, context),
+      ...eventUnwrapper(settings, context),
       columnFor: (schema, isKey, dialect) =>
         chooseColumn(schema, { isKey, dialect, postgisSchema: settings['dialect.postgres.postgis.schema'] }),
     })

@@ -1,4 +1,5 @@
 import { type ConnectValue, type SinkRecord, schemas } from '@ottla/connect'
+import { decodeChange } from '@ottla/connect/internal/changes'
 import { expect, it } from 'vitest'
 import { expectOutcome, settingsOf, sinkRecord, testContext, testWorker } from '../../testing/fixtures.ts'
 import { TRUNCATION } from '../sink/sink-variant.ts'
@@ -22,6 +23,13 @@ const headers = [
   { key: 'a', schema: null, value: 'x' },
   { key: 'b', schema: schemas.int8(), value: 1 },
 ]
+function unwrapper(...options: Parameters<typeof eventUnwrapper>) {
+  const { isEvent, skips, unwrap } = eventUnwrapper(...options)
+  return (record: SinkRecord) => {
+    const change = decodeChange(record, isEvent(record))
+    return skips(record, change) ? undefined : unwrap(record, change)
+  }
+}
 const having = (parts: object) => expect.objectContaining(parts)
 
 it.each<[object, Partial<SinkRecord>, unknown]>([
@@ -49,7 +57,7 @@ it.each<[object, Partial<SinkRecord>, unknown]>([
   ],
 ])('unwraps a record with %j: %#', (settings, record, expected) => {
   expectOutcome(
-    () => eventUnwrapper(settingsOf(debeziumSinkSettings, settings))(sinkRecord({ topic: 'db.t', ...record })),
+    () => unwrapper(settingsOf(debeziumSinkSettings, settings))(sinkRecord({ topic: 'db.t', ...record })),
     expected,
   )
 })
@@ -58,7 +66,7 @@ it.each([
   [{ 'field.include.list': ['t:a'] }, ['id,a', 'id,a,after']],
   [{ 'field.exclude.list': ['id', 'a', 'u:after'] }, ['id,after', 'id']],
 ])('selects the fields of each topic with %j', (settings, expected) => {
-  const unwrap = eventUnwrapper(settingsOf(debeziumSinkSettings, { 'primary.key.fields': ['id'], ...settings }))
+  const unwrap = unwrapper(settingsOf(debeziumSinkSettings, { 'primary.key.fields': ['id'], ...settings }))
   const [first, second, again] = ['t', 'u', 't'].map((topic) => unwrap(sinkRecord({ topic, ...event('c') }))!)
   expect([first!, second!].map(({ valueSchema }) => valueSchema!.fields!.map(({ name }) => name).join())).toEqual(
     expected,
@@ -93,24 +101,11 @@ it.each([
 })
 
 it.each([
-  ['c1 t1 c1', 0],
-  ['c1 c2', 0],
-  ['c1 c2 t1 c2', 1],
-  ['t1 c2', 1],
-])('reports the truncation of one shard of a merged table: %s', (events, count) => {
-  const worker = testWorker()
-  const unwrap = eventUnwrapper(settingsOf(debeziumSinkSettings, { 'truncate.enabled': true }), testContext(worker))
-  for (const [op, shard] of events.split(' '))
-    unwrap(sinkRecord({ valueSchema: envelope, value: { op, after, source: { table: `orders_${shard}` } } }))
-  expect(worker.gaps).toHaveLength(count)
-})
-
-it.each([
   ['upsert', ['Set truncate.enabled=true']],
   ['insert', []],
 ])('reports a skipped truncation only if the sink keeps a copy: %s', (mode, remedies) => {
   const worker = testWorker()
   const settings = settingsOf(debeziumSinkSettings, { 'insert.mode': mode, 'primary.key.mode': 'record_key' })
-  expect(eventUnwrapper(settings, testContext(worker))(sinkRecord(event('t')))).toBeUndefined()
+  expect(unwrapper(settings, testContext(worker))(sinkRecord(event('t')))).toBeUndefined()
   expect(worker.gaps).toEqual(remedies.map((remedy) => expect.stringContaining(remedy)))
 })

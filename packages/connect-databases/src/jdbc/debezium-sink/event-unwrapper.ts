@@ -6,9 +6,9 @@ import {
   schemas,
   type TaskContext,
 } from '@ottla/connect'
-import { decodeChange, getOwn, type Replacement, ROW_NUMBER } from '@ottla/connect/formats'
-import { MergedTables } from '../../sql/merged-tables.ts'
-import { type RowRecord, TRUNCATION } from '../sink/sink-variant.ts'
+import { getOwn, type Replacement, ROW_NUMBER } from '@ottla/connect/formats'
+import type { Change } from '@ottla/connect/internal/changes'
+import { type SinkVariant, TRUNCATION } from '../sink/sink-variant.ts'
 import { type DebeziumSinkSettings, tableFormatOf } from './settings.ts'
 
 type Struct = Readonly<Record<string, ConnectValue>>
@@ -16,50 +16,50 @@ type Struct = Readonly<Record<string, ConnectValue>>
 /** Matches the schemas of Debezium's records that describe no row: schema changes, heartbeats, transactions and messages. */
 const NOT_A_ROW = /^io\.debezium\..*\.(SchemaChangeValue|Heartbeat|TransactionMetadataValue|MessageValue)$/
 
-/** Creates the function that turns a change event or a plain row into the record that the sink task writes. */
-export function eventUnwrapper(
-  settings: DebeziumSinkSettings,
-  context?: TaskContext,
-): (record: SinkRecord) => RowRecord | undefined {
-  const merged = context && new MergedTables(context)
-  const tableOf = tableNamer(tableFormatOf(settings))
+/** Turns changes into the records that the sink task writes. */
+export function eventUnwrapper(settings: DebeziumSinkSettings, context?: TaskContext) {
+  const format = tableFormatOf(settings)
+  const usesSource = format.includes('{source.') || format.includes('{table}')
+  // A dot or a quote in the data must not select another schema.
+  const tableOf = tableNamer(format, (parts) => parts.join('_').replace(/[."`]/g, '_'))
   const selectFields = fieldSelector(settings)
-  return (record) => {
-    const { valueSchema: schema } = record
-    const value = (record.value ?? null) as Struct | null
-    if (schema?.name !== undefined && NOT_A_ROW.test(schema.name)) return undefined
-    if (schema?.name?.endsWith('CloudEvents.Envelope')) throw new DataError('CloudEvents are not supported')
-    const isEvent = schema?.name?.endsWith('Envelope') === true && schema.fields?.some(({ name }) => name === 'after')
-    const change = decodeChange(record, isEvent === true)
-    const { kind } = change
-    const replacement = settings['schema.evolution'] === 'replace' ? change.replacement : undefined
-    if (kind === 'patch') throw new DataError('the event with op u has no after')
-    // A sink that only inserts keeps a history, which a truncation does not change.
-    const isCopy = settings['insert.mode'] !== 'insert' || change.replacement !== undefined
-    if (kind === 'truncate' && isCopy && !settings['truncate.enabled'])
-      context?.reportGap?.({
-        code: 'CHANGE_NOT_APPLIED',
-        subject: record.originalTopic,
-        detail: `the source has ${change.replacement ? 'replaced' : 'truncated'} the table of ${record.originalTopic}, but the sink skips truncations`,
-        remedy: `Set truncate.enabled=true${change.replacement ? ' and schema.evolution=replace' : ''}, and have the table read again`,
-      })
-    if ((kind === 'delete' && !settings['delete.enabled']) || (kind === 'truncate' && !settings['truncate.enabled']))
-      return undefined
-    const table = tableOf(record, (value?.source ?? null) as Struct | null)
-    if (table === undefined) return undefined
-    if (settings['truncate.enabled']) merged?.observe(table, isEvent ? value : null)
-    if (kind !== 'truncate' && (record.key ?? null) === null && settings['primary.key.mode'] === 'record_key')
-      throw new DataError(
-        'the record has no key, but primary.key.mode is record_key. If its table has none, leave its topic out, set message.key.columns or copy.exact=true in the source, or set tables.on.error=stop-table',
-      )
-    const row = { ...record, ...keyOf(record, settings), topic: table }
-    if (kind === 'delete') return { ...row, valueSchema: null, value: null }
-    if (kind === 'truncate' && replacement === undefined) return { ...row, valueSchema: TRUNCATION, value: {} }
-    const valueSchema = change.schema && selectFields(record.topic, change.schema)
-    if (replacement === undefined) return { ...row, valueSchema, value: change.value }
-    const keySchema = keySchemaOf(replacement, change.schema)
-    return { ...row, keySchema, key: {}, valueSchema, value: {}, replaces: replacement.scope }
-  }
+  const [truncates, replaces] = [settings['truncate.enabled'], settings['schema.evolution'] === 'replace']
+  return {
+    truncates,
+    replaces,
+    nameOf: tableNamer(format, (parts) => parts.join('\n')),
+    isEvent: ({ valueSchema: schema }) =>
+      Boolean(schema?.name?.endsWith('Envelope') && schema.fields?.some(({ name }) => name === 'after')),
+    skips({ valueSchema, originalTopic }, { kind, source, replacement }) {
+      if (valueSchema?.name?.endsWith('CloudEvents.Envelope')) throw new DataError('CloudEvents are not supported')
+      // A tombstone has no source, but the delete event before it has already deleted the row.
+      if (kind === 'delete') return !settings['delete.enabled'] || (usesSource && source === undefined)
+      if (kind !== 'truncate' || truncates) return NOT_A_ROW.test(valueSchema?.name ?? '')
+      // A sink that only inserts keeps a history, which a truncation does not change.
+      if (settings['insert.mode'] !== 'insert' || replacement !== undefined)
+        context?.reportGap?.({
+          code: 'CHANGE_NOT_APPLIED',
+          subject: originalTopic,
+          detail: `the source has ${replacement ? 'replaced' : 'truncated'} the table of ${originalTopic}, but the sink skips truncations`,
+          remedy: `Set truncate.enabled=true${replacement ? ' and schema.evolution=replace' : ''}, and have the table read again`,
+        })
+      return true
+    },
+    unwrap(record, change): SinkRecord {
+      const { kind, schema, value, replacement } = change
+      if (kind === 'patch') throw new DataError('the event with op u has no after')
+      if (kind !== 'truncate' && (record.key ?? null) === null && settings['primary.key.mode'] === 'record_key')
+        throw new DataError(
+          'the record has no key, but primary.key.mode is record_key. If its table has none, leave its topic out, set message.key.columns or copy.exact=true in the source, or set tables.on.error=stop-table',
+        )
+      const row = { ...record, ...keyOf(record, settings), topic: tableOf(record, change) }
+      if (kind === 'delete') return { ...row, valueSchema: null, value: null }
+      const valueSchema = schema && selectFields(record.topic, schema)
+      if (kind === 'upsert') return { ...row, valueSchema, value }
+      if (replacement === undefined || !replaces) return { ...row, valueSchema: TRUNCATION, value: {} }
+      return { ...row, keySchema: keySchemaOf(replacement, schema), key: {}, valueSchema, value: {} }
+    },
+  } satisfies SinkVariant
 }
 
 function keySchemaOf({ keyNames }: Replacement, row: ConnectSchema | null): ConnectSchema {
@@ -71,30 +71,19 @@ function keySchemaOf({ keyNames }: Replacement, row: ConnectSchema | null): Conn
   return { type: 'struct', fields }
 }
 
-/**
- * Creates a function that returns the name of a record's table. If the name depends on `source`, the function returns
- * undefined for a tombstone, which has no `source`. The delete event before the tombstone has already deleted the row.
- */
-function tableNamer(format: string): (record: SinkRecord, source: Struct | null) => string | undefined {
-  const usesSource = format.includes('{source.') || format.includes('{table}')
-  const fill = (topic: string, source: Struct | null) =>
-    format.replace(/\$\{(?:(topic)|table|source\.(\w+))\}/g, (placeholder, isTopic?: string, field?: string) => {
-      const part = isTopic ? topic : source && (field === undefined ? uniqueTableOf(source) : getOwn(source, field))
-      if (part === null || part === undefined) throw new DataError(`the record has no value for ${placeholder}`)
-      // A dot or a quote in the data must not select another schema.
-      return String(part).replace(/[."`]/g, '_')
+function tableNamer(format: string, join: (parts: ConnectValue[]) => string) {
+  const pieces = format.split(/\$\{(topic|table|source\.\w+)\}/)
+  return ({ topic, value }: SinkRecord, change: Change): string => {
+    // A plain row can have a field of that name too.
+    const source = change.source ?? (((value as Struct | null)?.source ?? {}) as Struct)
+    return pieces.reduce((name, piece, index) => {
+      if (index % 2 === 0) return name + piece
+      const part = piece === 'topic' ? topic : getOwn(source, piece.replace('source.', ''))
+      if (part === null || part === undefined) throw new DataError(`the record has no value for \${${piece}}`)
+      const hasSchema = piece === 'table' && source.schema && source.schema !== 'public'
+      return name + join(hasSchema ? [source.schema, part] : [part])
     })
-  let last = { topic: '', table: '' }
-  return ({ topic, value }, source) => {
-    if (usesSource) return value === null || value === undefined ? undefined : fill(topic, source)
-    if (topic !== last.topic) last = { topic, table: fill(topic, null) }
-    return last.table
   }
-}
-
-/** Returns a name that differs for tables of the same name in different schemas of a PostgreSQL database. */
-function uniqueTableOf({ schema, table }: Struct): ConnectValue {
-  return table && schema && schema !== 'public' ? `${schema}_${table}` : table
 }
 
 /** Creates a function that removes the fields that the settings exclude from a row's schema. Key fields stay. */

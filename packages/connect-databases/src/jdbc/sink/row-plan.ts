@@ -1,5 +1,4 @@
 import {
-  ConnectError,
   type ConnectSchema,
   type ConnectValue,
   DataError,
@@ -8,6 +7,7 @@ import {
   schemas,
 } from '@ottla/connect'
 import { lossIn, placeholderBytes, placeholderTest, type Replacement, readRenames } from '@ottla/connect/formats'
+import { TableMismatchError } from '@ottla/connect/internal/changes'
 import { pushAll } from '@ottla/platform'
 import {
   type Column,
@@ -51,9 +51,6 @@ export interface RowPlan {
   /** Converts a record to a row. Throws a DataError that names the column at fault. */
   rowOf(record: SinkRecord): SqlRow
 }
-
-/** The table has to change. Valid records would fail too, so none is skipped. */
-export class TableMismatchError extends ConnectError {}
 
 type CellReader = (record: SinkRecord) => SqlValue
 

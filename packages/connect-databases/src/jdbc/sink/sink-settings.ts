@@ -1,7 +1,7 @@
 import { type Original, originalSetting, type SettingProblems, type SettingsOf } from '@ottla/connect'
 import { DEFAULT_PLACEHOLDER } from '@ottla/connect/formats'
+import { missingRowTimeout } from '@ottla/connect/internal/changes'
 import { z } from 'zod'
-import { missingRowTimeout } from '../../sql/missing-rows.ts'
 import { choice, list } from '../../sql/settings.ts'
 import { connectionSettings, otherConnectionSettings, urlProblems } from '../jdbc-database.ts'
 

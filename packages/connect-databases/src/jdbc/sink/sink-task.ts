@@ -10,17 +10,22 @@ import {
   type SinkTask,
   type TopicPartition,
 } from '@ottla/connect'
-import { StoppedTopics } from '@ottla/connect/formats'
+import {
+  type Change,
+  CopyCore,
+  type CopyWriter,
+  TableMismatchError,
+  type WriteFailure,
+} from '@ottla/connect/internal/changes'
 import { type Column, qualifiedName, type SqlValue } from '../../sql/database.ts'
-import { MissingRows } from '../../sql/missing-rows.ts'
 import { isTransient, SqlError } from '../../sql/sql-error.ts'
 import { JdbcDatabase } from '../jdbc-database.ts'
 import { KeyCheck } from './key-check.ts'
-import { type RowPlan, RowPlanner, TableMismatchError } from './row-plan.ts'
+import { type RowPlan, RowPlanner } from './row-plan.ts'
 import type { SinkSettings } from './sink-settings.ts'
-import type { RowRecord, SinkVariant } from './sink-variant.ts'
+import type { SinkVariant } from './sink-variant.ts'
 import { columnOfValue, keyOf, type PlannedRow, statementsOf } from './statements.ts'
-import { tableOfTopic } from './table-name.ts'
+import { locateTable, tableOfTopic } from './table-name.ts'
 
 interface KnownPlan {
   readonly keySchema: ConnectSchema | null
@@ -45,14 +50,8 @@ export class JdbcSinkTask implements SinkTask {
   readonly #database: JdbcDatabase
   readonly #planner: RowPlanner
   readonly #variant: SinkVariant
-  readonly #missing: MissingRows
-  readonly #stopped: StoppedTopics | undefined
+  readonly #core: CopyCore
   readonly #plans = new Map<string, KnownPlan[]>()
-  /**
-   * Records of an unfinished `put` that are already committed or reported. They are skipped when the worker retries the
-   * batch.
-   */
-  readonly #settled = new Set<SinkRecord>()
   #retries = 0
   readonly #keyCheck: KeyCheck
   /** Whether the connection and the cached `RowPlan`s were created during this `put`, and therefore cannot be stale. */
@@ -63,10 +62,9 @@ export class JdbcSinkTask implements SinkTask {
     this.needsKeyOrder =
       !this.identifiesByOffset && (settings['insert.mode'] !== 'insert' || settings['delete.enabled'])
     this.#variant = variant
-    this.#stopped = variant.stopsTables ? new StoppedTopics(context) : undefined
     this.#settings = settings
     this.#context = context
-    this.#missing = new MissingRows(settings['missing.row.timeout.ms'], context)
+    this.#core = new CopyCore(context, { ...variant, missingRowTimeoutMs: settings['missing.row.timeout.ms'] })
     this.#database = new JdbcDatabase(settings, context, {
       mayCreate: settings['auto.create'],
       // A 0 in a record's key identifies a row. In its value, it can also mean that the row has no ID yet.
@@ -77,9 +75,9 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
-    if (records.length === 0) return this.#missing.throwIfOverdue()
+    if (records.length === 0) return this.#core.missing.throwIfOverdue()
     try {
-      await this.#writeRecords(records)
+      await this.#core.write(records, this.#createWriter())
     } catch (error) {
       if (!(error instanceof SqlError)) throw error
       const wasFresh = this.#isFresh
@@ -89,24 +87,22 @@ export class JdbcSinkTask implements SinkTask {
       if (!wasFresh) return this.put(records)
       throw this.#retryOrFail(error)
     }
-    this.#settled.clear()
     this.#retries = 0
     this.#isFresh = false
-    this.#missing.throwIfOverdue()
   }
 
   preCommit(offsets: readonly PartitionOffset[]): PartitionOffset[] {
-    return this.#missing.limitOffsets(offsets)
+    return this.#core.missing.limitOffsets(offsets)
   }
 
   /** The previous owner of a partition may have added columns. */
   async open(partitions: readonly TopicPartition[] = []): Promise<void> {
     this.#plans.clear()
-    await this.#stopped?.open(partitions)
+    await this.#core.open(partitions)
   }
 
   close(partitions: readonly TopicPartition[]): void {
-    this.#missing.release(partitions)
+    this.#core.missing.release(partitions)
   }
 
   stop(): Promise<void> {
@@ -132,66 +128,63 @@ export class JdbcSinkTask implements SinkTask {
    * Writes records as rows grouped by table. Rows keep their order within a table, and tables are ordered by their first
    * record.
    */
-  async #writeRecords(records: readonly SinkRecord[]): Promise<void> {
+  #createWriter(): CopyWriter {
+    const format = this.#settings['table.name.format']
+    const { unwrap = (record) => record, nameOf = ({ topic }) => (format.includes('{topic}') ? topic : format) } =
+      this.#variant
     const tables = new Map<string, PlannedRow[]>()
-    let last: { readonly plan: RowPlan; readonly rows: PlannedRow[] } | undefined
-    for (const record of records) {
-      if (this.#settled.has(record)) continue
-      let plan: RowPlan | undefined
-      try {
-        if (this.#stopped?.covers(record) && !this.#stopped.isRestart(record)) continue
-        const change: RowRecord | undefined = this.#variant.unwrap === undefined ? record : this.#variant.unwrap(record)
-        if (change === undefined) continue
-        if (change.replaces !== undefined) {
-          // A retry must not write the earlier rows into the new table.
-          await this.#write([...tables.values()].flat(), true)
-          tables.clear()
-          last = undefined
-          await this.#replace(record, change)
-          for (const earlier of records.slice(0, records.indexOf(record) + 1)) this.#settled.add(earlier)
-          continue
-        }
-        plan = (this.#knownPlan(change) ?? (await this.#newPlan(change)))?.planFor(change)
-        if (plan === undefined) continue
-        const values = plan.rowOf(change)
-        if (last?.plan !== plan) {
-          last = { plan, rows: tables.get(qualifiedName(plan.table)) ?? [] }
-          tables.set(qualifiedName(plan.table), last.rows)
-        }
-        last.rows.push({ record, plan, values })
-      } catch (error) {
-        if (this.#stopsTable(error) && !(error instanceof DataError)) await this.#stop(record, plan, error.message)
-        else if (error instanceof TableMismatchError)
-          throw new ConnectError(describeFailure(record, plan, error.message))
-        else if (!(error instanceof DataError)) throw error
-        // A `RowPlan` that was cached before this `put` may be stale, because the column may have been widened since
-        // then. Throw a SqlError, so that the batch is retried with a new plan.
-        else if (plan !== undefined && !this.#isFresh) throw new SqlError(error.message, { kind: 'row' })
-        else await this.#report(record, plan, error.message)
-      }
+    /** The plan of the row that is being converted. */
+    let plan: RowPlan | undefined
+    const buffer = (record: SinkRecord, row: SinkRecord, base: RowPlan | undefined) => {
+      plan = base?.planFor(row)
+      if (plan === undefined) return
+      const name = qualifiedName(plan.table)
+      if (!tables.has(name)) tables.set(name, [])
+      tables.get(name)!.push({ record, plan, values: plan.rowOf(row) })
+      plan = undefined
     }
-    await this.#write([...tables.values()].flat())
+    const locate = (record: SinkRecord, change: Change) =>
+      locateTable(this.#tableOf(unwrap(record, change)), this.#database)
+    return {
+      ...this.#variant,
+      targets: this.needsKeyOrder || this.#variant.truncates ? { nameOf, locate } : undefined,
+      add: (record, change) => {
+        const row = unwrap(record, change)
+        const known = this.#knownPlan(row)
+        return known ? buffer(record, row, known) : this.#newPlan(row).then((made) => buffer(record, row, made))
+      },
+      replace: this.#variant.replaces ? (record, change) => this.#replace(unwrap(record, change), change) : undefined,
+      flush: () => this.#write([...tables.values()].flat()).then(() => tables.clear()),
+      classify: (error) => {
+        const failure = this.#classify(error, plan)
+        plan = undefined
+        return failure
+      },
+    }
   }
 
-  async #replace(record: SinkRecord, change: RowRecord): Promise<void> {
-    const table = tableOfTopic(this.#settings['table.name.format'], change.topic, this.#database)
-    // A stopped table may have missed a change of its columns.
-    const scope = change.replaces === 'rows' && this.#stopped?.covers(record) ? 'table' : change.replaces!
-    this.#plans.delete(change.topic)
-    await this.#planner.replace(table, change, scope)
-    this.#missing.settle(qualifiedName(table))
-    await this.#stopped?.resume(record)
+  #tableOf({ topic }: SinkRecord) {
+    return tableOfTopic(this.#settings['table.name.format'], topic, this.#database)
+  }
+
+  async #replace(row: SinkRecord, { replacement }: Change): Promise<void> {
+    this.#plans.delete(row.topic)
+    await this.#planner.replace(this.#tableOf(row), row, replacement!.scope)
+    this.#core.missing.settle(qualifiedName(this.#tableOf(row)))
+  }
+
+  #classify(error: unknown, plan: RowPlan | undefined): WriteFailure {
+    // The column may have been widened since the plan was cached. A SqlError has the batch retried with a new plan.
+    if (error instanceof DataError && plan !== undefined && !this.#isFresh)
+      return { error: new SqlError(error.message, { kind: 'row' }) }
+    const table = plan && qualifiedName(plan.table)
+    return { error: this.#isFaultOfTable(error) ? new TableMismatchError(error.message) : error, table }
   }
 
   /** Whether an error concerns one table, and a retry would not help. A wrong login concerns all of them. */
-  #stopsTable(error: unknown): error is ConnectError {
-    if (this.#stopped === undefined || !this.#database.isConnected) return false
-    return error instanceof TableMismatchError || (error instanceof SqlError && !isTransient(error) && this.#isFresh)
-  }
-
-  async #stop(record: SinkRecord, plan: RowPlan | undefined, problem: string): Promise<void> {
-    await this.#stopped!.stop(record, describeFailure(record, plan, problem))
-    this.#settled.add(record)
+  #isFaultOfTable(error: unknown): error is ConnectError {
+    if (this.#core.stopped === undefined || !this.#database.isConnected) return false
+    return error instanceof SqlError && !isTransient(error) && this.#isFresh
   }
 
   #knownPlan({ topic, key, keySchema, value, valueSchema }: SinkRecord): RowPlan | undefined {
@@ -214,10 +207,7 @@ export class JdbcSinkTask implements SinkTask {
 
   async #newPlan(record: SinkRecord): Promise<RowPlan | undefined> {
     const { topic, keySchema, valueSchema } = record
-    const plan = await this.#planner.plan(
-      tableOfTopic(this.#settings['table.name.format'], topic, this.#database),
-      record,
-    )
+    const plan = await this.#planner.plan(this.#tableOf(record), record)
     if (plan === undefined) return undefined
     const known = { keySchema, valueSchema, isTombstone: plan.operation === 'delete', plan }
     const current = (this.#plans.get(topic) ?? []).filter((one) =>
@@ -228,7 +218,7 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   async #write(given: readonly PlannedRow[], isPart = false): Promise<void> {
-    const stopped = this.#stopped
+    const stopped = this.#core.stopped
     const rows = stopped === undefined ? given : given.filter(({ record }) => !stopped.covers(record))
     const missing: PlannedRow[] = []
     const statements = statementsOf(
@@ -242,23 +232,27 @@ export class JdbcSinkTask implements SinkTask {
     try {
       await (await this.#database.connection()).write(statements)
       if (missing.length > 0) this.#warnOfMissingRows(missing)
-      if (missing.length > 0 || !this.#missing.isEmpty) this.#trackMissingRows(rows, new Set(missing))
-      if (isPart) for (const { record } of rows) this.#settled.add(record)
+      if (missing.length > 0 || !this.#core.missing.isEmpty) this.#trackMissingRows(rows, new Set(missing))
+      if (isPart) for (const { record } of rows) this.#core.settle(record)
     } catch (error) {
       if (error instanceof SqlError && this.#keyCheck.suspendAfter(error, rows)) return this.#write(rows, isPart)
-      if (!(error instanceof SqlError && (this.#isFaultOfRow(error) || this.#stopsTable(error)))) throw error
-      const lacksColumn = rows.length === 1 && MISSING_VALUE.test(error.code ?? '')
-      if (lacksColumn && (await this.#planner.allowMissingColumns(rows[0]!.plan))) return this.#write(rows, isPart)
-      // A required column for which the records have no field rejects all of them.
-      if (lacksColumn && stopped === undefined && !(await this.#hasRequiredColumns(rows[0]!.plan)))
-        throw new ConnectError(
-          describeFailure(rows[0]!.record, rows[0]!.plan, `${error.message}. Give the column a default`),
-        )
-      if (rows.length === 1) return this.#report(rows[0]!.record, rows[0]!.plan, await this.#explain(error, rows[0]!))
+      if (!(error instanceof SqlError && (this.#isFaultOfRow(error) || this.#isFaultOfTable(error)))) throw error
+      if (rows.length === 1) return this.#rejectRow(rows[0]!, error, isPart)
       const half = rows.length >> 1
       await this.#write(rows.slice(0, half), true)
       await this.#write(rows.slice(half), true)
     }
+  }
+
+  async #rejectRow(row: PlannedRow, cause: SqlError, isPart: boolean): Promise<void> {
+    const lacksColumn = MISSING_VALUE.test(cause.code ?? '')
+    if (lacksColumn && (await this.#planner.allowMissingColumns(row.plan))) return this.#write([row], isPart)
+    // A required column for which the records have no field rejects all of them.
+    const error =
+      lacksColumn && !(await this.#hasRequiredColumns(row.plan))
+        ? new TableMismatchError(`${cause.message}. Give the column a default`)
+        : new DataError(await this.#explain(cause, row))
+    await this.#core.reject(row.record, { error, table: qualifiedName(row.plan.table) })
   }
 
   async #hasRequiredColumns({ table, columns }: RowPlan): Promise<boolean> {
@@ -272,9 +266,9 @@ export class JdbcSinkTask implements SinkTask {
     for (const row of rows) {
       const { table, keyCount, kept, operation } = row.plan
       const key = String(keyOf(row.values, keyCount))
-      if (missing.has(row)) this.#missing.add(qualifiedName(table), key, row.record)
+      if (missing.has(row)) this.#core.missing.add(qualifiedName(table), key, row.record)
       else if (kept === undefined)
-        this.#missing.settle(qualifiedName(table), operation === 'truncate' ? undefined : key)
+        this.#core.missing.settle(qualifiedName(table), operation === 'truncate' ? undefined : key)
     }
   }
 
@@ -300,23 +294,6 @@ export class JdbcSinkTask implements SinkTask {
   #isFaultOfRow({ kind }: SqlError): boolean {
     return this.#isFresh && (kind === 'row' || (kind === 'reference' && this.#retries >= this.#settings['max.retries']))
   }
-
-  /**
-   * Reports a record that cannot be written. Throws if there is no dead letter queue or error log, because the record
-   * would be lost silently.
-   */
-  async #report(record: SinkRecord, plan: RowPlan | undefined, problem: string): Promise<void> {
-    if (this.#stopped !== undefined) return this.#stop(record, plan, problem)
-    const error = new DataError(describeFailure(record, plan, problem))
-    if (!this.#context.canReportErrors) throw error
-    await this.#context.reportError(record, error)
-    this.#settled.add(record)
-  }
-}
-
-function describeFailure(record: SinkRecord, plan: RowPlan | undefined, problem: string): string {
-  const place = `${record.originalTopic}-${record.originalPartition}, offset ${record.originalOffset}`
-  return `the record at ${place} cannot be written${plan ? ` to ${qualifiedName(plan.table)}` : ''}: ${problem}`
 }
 
 function exceeds(value: SqlValue, { kind, precision, scale = 0 }: Column): boolean {

@@ -1,15 +1,9 @@
 import { type ConnectSchema, type SinkRecord, schemas } from '@ottla/connect'
-import type { Replacement } from '@ottla/connect/formats'
+import type { Change, CopyWriter } from '@ottla/connect/internal/changes'
 import type { ColumnType, Dialect } from '../../sql/database.ts'
 
 /** The value schema of a record that removes all rows of its table. */
 export const TRUNCATION: ConnectSchema = schemas.struct({}, { name: 'ottla.Truncation' })
-
-/** A record whose value is the row and whose topic is the table name. */
-export interface RowRecord extends SinkRecord {
-  /** Set if the source has replaced the table. The record's schemas are then those of the rows that follow. */
-  readonly replaces?: Replacement['scope']
-}
 
 /** The definition of a column that the sink creates. */
 export interface NewColumn {
@@ -19,11 +13,15 @@ export interface NewColumn {
 }
 
 /** The behavior in which Debezium's JDBC sink differs from Confluent's. */
-export interface SinkVariant {
+export interface SinkVariant extends Pick<CopyWriter, 'isEvent' | 'skips'> {
   /** Whether a record that cannot be written stops only its table. */
   readonly stopsTables?: boolean
-  /** Returns undefined to skip the record. Throws a DataError for a record that cannot be written. */
-  unwrap?(record: SinkRecord): RowRecord | undefined
+  readonly truncates?: boolean
+  readonly replaces?: boolean
+  /** Returns the table's name before any of its characters are replaced. */
+  nameOf?(record: SinkRecord, change: Change): string
+  /** Returns a record whose value is the row and whose topic is the table. A replacement has only the schemas. */
+  unwrap?(record: SinkRecord, change: Change): SinkRecord
   /** Chooses the column for a field. Returns undefined to use the dialect's default type. */
   columnFor?(schema: ConnectSchema, isKey: boolean, dialect: Dialect): NewColumn | undefined
 }

@@ -1,5 +1,6 @@
 import { DataError } from '@ottla/connect'
-import type { TableName } from '../../sql/database.ts'
+import type { Target } from '@ottla/connect/internal/changes'
+import { qualifiedName, type TableName } from '../../sql/database.ts'
 import type { JdbcDatabase } from '../jdbc-database.ts'
 
 const PART = /"((?:[^"]|"")+)"|`((?:[^`]|``)+)`|[^.]+/g
@@ -22,4 +23,16 @@ export function tableOfTopic(format: string, topic: string, database: JdbcDataba
   throw new DataError(
     `${text} is not a valid table name. Set table.name.format, put it in double quotes, or rename the topic with RegexRouter`,
   )
+}
+
+export async function locateTable(table: TableName, database: JdbcDatabase): Promise<Target> {
+  const connection = await database.connection()
+  const fold = await connection.findCaseFolding?.()
+  const inspect = async () => {
+    if ((await connection.describe(table)) === undefined) return 'absent'
+    // MySQL may store all names in lower case.
+    if (database.dialect.name !== 'SQLite') return 'present'
+    return (await connection.listTables()).some(({ name }) => name === table.name) ? 'present' : 'respelled'
+  }
+  return { id: fold?.(qualifiedName(table)) ?? qualifiedName(table), inspect }
 }

@@ -1,12 +1,7 @@
-import {
-  ConnectError,
-  type ConnectorContext,
-  type PartitionOffset,
-  type SinkContext,
-  type SinkRecord,
-  type TopicPartition,
-} from '@ottla/connect'
+import { ConnectError } from '@ottla/connect-data'
 import { z } from 'zod'
+import type { ConnectorContext, PartitionOffset, SinkContext, TopicPartition } from '../define/connector.ts'
+import type { SinkRecord } from '../record.ts'
 
 const ROWS_MAX = 100_000
 

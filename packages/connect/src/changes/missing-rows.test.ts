@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { expectOutcome, sinkRecord, testContext, testWorker } from '../testing/fixtures.ts'
+import { sinkRecord, testContext } from '../testing/sink-fixtures.ts'
 import { MissingRows } from './missing-rows.ts'
 
 const offsets = [
@@ -34,20 +34,20 @@ it.each([
   const rows = new MissingRows(timeoutMs, context)
   rows.add('a', '1', sinkRecord())
   context.time.ms += passedMs
-  expectOutcome(() => rows.throwIfOverdue(), expected)
+  if (expected === undefined) expect(() => rows.throwIfOverdue()).not.toThrow()
+  else expect(() => rows.throwIfOverdue()).toThrow(expected)
 })
 
 it('lets an awaited commit pass with a possible gap, and still fails if the row stays missing', () => {
-  const worker = testWorker()
   let isAwaited = true
-  const context = { ...testContext(), ...worker, isAwaited: () => isAwaited }
+  const context = { ...testContext(), isAwaited: () => isAwaited }
   const rows = new MissingRows(100, context)
   rows.add('a', '1', sinkRecord({ offset: 1 }))
   expect(rows.limitOffsets(offsets)).toEqual(offsets)
   isAwaited = false
   rows.add('a', '2', sinkRecord({ partition: 1, offset: 5 }))
   expect(rows.limitOffsets(offsets).map(({ offset }) => offset)).toEqual([9, 5, 9])
-  expect([worker.gaps, worker.certainGaps]).toEqual([[expect.stringContaining('missing in a')], []])
+  expect(context.gaps).toEqual([expect.stringMatching(/^CHANGE_MAYBE_NOT_APPLIED .*missing in a/)])
   context.time.ms += 100
   expect(() => rows.throwIfOverdue()).toThrow('t-0, offset 1')
 })

@@ -1,0 +1,96 @@
+import { DataError, RetriableError } from '@ottla/connect-data'
+import { expect, it } from 'vitest'
+import type { SinkRecord } from '../record.ts'
+import { sinkRecord, testContext } from '../testing/sink-fixtures.ts'
+import { isChangeEvent } from './change.ts'
+import { CopyCore, type CopyWriter } from './copy-core.ts'
+import { replacementHeader } from './replacement.ts'
+import { TableMismatchError } from './table-mismatch.ts'
+
+/** Creates events from words such as `c:users` or `drop:users:shard2`, whose last part is the source table. */
+const events = (summary: string) =>
+  summary.split(' ').map((word, offset) => {
+    const [op = '', topic = '', table = topic] = word.split(':')
+    const headers = op === 'table' || op === 'drop' ? [replacementHeader({ scope: op, keyNames: [] })] : []
+    const value = { op: op === 'c' ? op : 't', after: {}, source: { connector: 'postgresql', table } }
+    return sinkRecord({ topic, offset, headers, value })
+  })
+
+/** A database that ignores case, and whose rows are offsets. */
+function createTarget() {
+  const tables = new Map<string, number[]>()
+  const idOf = ({ topic }: SinkRecord) => topic.toLowerCase()
+  const writer: CopyWriter = {
+    isEvent: ({ value }) => isChangeEvent(value),
+    targets: {
+      nameOf: ({ topic }) => topic,
+      locate: (record) => ({
+        id: idOf(record),
+        inspect: async () => (tables.has(idOf(record)) ? 'present' : 'absent'),
+      }),
+    },
+    add: (record, { kind }) =>
+      void tables.set(idOf(record), kind === 'truncate' ? [] : [...(tables.get(idOf(record)) ?? []), record.offset]),
+    replace: async (record, { replacement }) =>
+      void (replacement!.scope === 'drop' ? tables.delete(idOf(record)) : tables.set(idOf(record), [])),
+    flush: async () => {},
+  }
+  return { tables, writer }
+}
+
+it.each([
+  ['c:users table:Users c:Users c:users', [0, 3], ['TABLE_STOPPED']],
+  ['c:users drop:Users', [0], []],
+  ['c:users drop:users table:Users c:Users c:users', [3], ['TABLE_STOPPED']],
+  ['c:users table:Users drop:users table:Users c:Users', [4], ['TABLE_STOPPED']],
+  ['c:users:a c:Users:a', [0, 1], []],
+  ['c:users:a c:users:b', [0, 1], []],
+  ['c:users:a t:users:a c:users:a', [2], []],
+  ['c:users:a c:users:b t:users:a c:users:b', [3], ['KEYS_COLLIDE']],
+  ['c:users:a c:users:b t:users:a c:users:b t:users:a', [], ['KEYS_COLLIDE', 'KEYS_COLLIDE']],
+])('keeps a target for its owner, also if the task restarts at each record: %s', async (summary, rows, codes) => {
+  const records = events(summary)
+  for (const batches of [[records], records.map((record) => [record])]) {
+    const [context, { tables, writer }] = [testContext(), createTarget()]
+    for (const batch of batches) {
+      const core = new CopyCore(context, { stopsTables: true })
+      await core.open(records)
+      await core.write(batch, writer)
+    }
+    expect([tables.get('users'), context.gaps.map((gap) => gap.split(' ')[0])]).toEqual([rows, codes])
+  }
+})
+
+it.each([
+  ['a truncation before any owner is known', events('t:users:a c:users:b')],
+  ['plain rows of two topics', ['users', 'Users'].map((topic) => sinkRecord({ topic, value: {} }))],
+])('reports %s as a possible collision', async (_title, records) => {
+  const context = testContext()
+  await new CopyCore(context).write(records, createTarget().writer)
+  expect(context.gaps).toEqual([expect.stringContaining('KEYS_COLLIDE')])
+})
+
+it.each([
+  [DataError, false, 'set aside'],
+  [DataError, true, 'stopped'],
+  [TableMismatchError, false, 'thrown'],
+  [TableMismatchError, true, 'stopped'],
+  [RetriableError, true, 'thrown'],
+])('decides about a %o with stopsTables=%s', async (Failure, stopsTables, expected) => {
+  const outcomes: string[] = []
+  const context = { ...testContext(), reportGap: () => void outcomes.push('stopped') }
+  const core = new CopyCore(context, { stopsTables, setAside: () => void outcomes.push('set aside') })
+  const writer = { ...createTarget().writer, add: () => Promise.reject(new Failure('no')) }
+  await core.write(events('c:users'), writer).catch(() => outcomes.push('thrown'))
+  expect(outcomes).toEqual([expected])
+})
+
+it('does not repeat the rows before a replacement when their batch is retried', async () => {
+  const [core, { tables, writer }] = [new CopyCore(testContext()), createTarget()]
+  const records = events('c:users table:users c:users')
+  const add: CopyWriter['add'] = (record, change) =>
+    record.offset === 2 ? Promise.reject(new RetriableError('away')) : writer.add(record, change)
+  await expect(core.write(records, { ...writer, add })).rejects.toThrow('away')
+  await core.write(records, writer)
+  expect(tables.get('users')).toEqual([2])
+})

@@ -1,0 +1,139 @@
+import { ConnectError, DataError } from '@ottla/connect-data'
+import type { SinkContext, TopicPartition } from '../define/connector.ts'
+import type { SinkRecord } from '../record.ts'
+import { type Change, decodeChange } from './change.ts'
+import { MissingRows } from './missing-rows.ts'
+import { readReplacement } from './replacement.ts'
+import { StoppedTopics } from './stopped-topics.ts'
+import { TableMismatchError } from './table-mismatch.ts'
+import { type Target, TargetOwners } from './target-owners.ts'
+
+/** A DataError concerns one record, a TableMismatchError its table, and any other error the task. */
+export interface WriteFailure {
+  readonly error: unknown
+  /** The table to name in the message. */
+  readonly table?: string | undefined
+  /** Replaces the option `setAside` for this failure. */
+  readonly setAside?: CopyOptions['setAside']
+}
+
+/** Writes one batch. `flush` passes the failures of single records to `CopyCore.reject`; the other methods throw them. */
+export interface CopyWriter {
+  /** Whether a value is a change event, by the rule of the sink's Java counterpart. Without this, all are plain rows. */
+  isEvent?(record: SinkRecord): boolean
+  /** Whether the sink's settings leave a change out. */
+  skips?(record: SinkRecord, change: Change): boolean
+  /** For a sink in which a change can overwrite or delete rows. See `TargetOwners`. */
+  readonly targets?:
+    | {
+        nameOf(record: SinkRecord, change: Change): string
+        locate(record: SinkRecord, change: Change): Target | Promise<Target>
+      }
+    | undefined
+  /** Buffers a change. */
+  add(record: SinkRecord, change: Change): void | Promise<void>
+  /** Applies a replacement at once. Without this, `add` gets it as a truncation. */
+  readonly replace?: ((record: SinkRecord, change: Change) => Promise<void>) | undefined
+  isFull?(): boolean
+  /** Writes the buffered changes, and empties the buffer. */
+  flush(): Promise<void>
+  /** Translates the errors of the sink's driver. */
+  classify?(error: unknown): WriteFailure
+}
+
+export interface CopyOptions {
+  /** Whether a failure of a record or a table stops only that table. */
+  readonly stopsTables?: boolean | undefined
+  readonly missingRowTimeoutMs?: number
+  /** Applies the sink's own settings for bad records, and throws to fail the task. Only `error` has the position. */
+  readonly setAside?: (record: SinkRecord, error: DataError, cause: DataError) => void | Promise<void>
+}
+
+/** The decisions of a sink that keeps a copy: what a record means, who may write a target, and what a failure stops. */
+export class CopyCore {
+  readonly missing: MissingRows
+  readonly owners: TargetOwners
+  readonly stopped: StoppedTopics | undefined
+  readonly #context: SinkContext
+  readonly #options: CopyOptions
+  /** The records of an unfinished batch that are written or set aside. A retry of the batch skips them. */
+  #settled = new WeakSet<SinkRecord>()
+
+  constructor(context: SinkContext, options: CopyOptions = {}) {
+    this.missing = new MissingRows(options.missingRowTimeoutMs ?? -1, context)
+    this.owners = new TargetOwners(context)
+    this.stopped = options.stopsTables ? new StoppedTopics(context) : undefined
+    this.#context = context
+    this.#options = options
+  }
+
+  async open(partitions: readonly TopicPartition[]): Promise<void> {
+    this.owners.forget()
+    await this.stopped?.open(partitions)
+  }
+
+  async write(records: readonly SinkRecord[], writer: CopyWriter): Promise<void> {
+    let flushedCount = 0
+    for (const [index, record] of records.entries()) {
+      if (this.#settled.has(record)) continue
+      if (writer.replace !== undefined && readReplacement(record.headers) !== undefined) {
+        await writer.flush()
+        // A retry must not write the earlier rows into the new table.
+        while (flushedCount < index) this.settle(records[flushedCount++]!)
+      } else if (this.stopped?.covers(record)) continue
+      try {
+        const pending = this.#admit(record, writer)
+        if (pending !== undefined) await pending
+      } catch (error) {
+        await this.reject(record, writer.classify?.(error) ?? { error })
+      }
+      if (writer.isFull?.()) await writer.flush()
+    }
+    await writer.flush()
+    this.#settled = new WeakSet()
+    this.missing.throwIfOverdue()
+  }
+
+  /** Notes that a record is written, although its batch may still fail. */
+  settle(record: SinkRecord): void {
+    this.#settled.add(record)
+  }
+
+  /** Stops the record's table, sets the record aside, or throws the error that ends the batch. */
+  async reject(record: SinkRecord, { error, table, setAside = this.#options.setAside }: WriteFailure): Promise<void> {
+    if (!(error instanceof DataError || error instanceof TableMismatchError)) throw error
+    const position = `${record.originalTopic}-${record.originalPartition}, offset ${record.originalOffset}`
+    const message = `the record at ${position} cannot be written${table ? ` to ${table}` : ''}: ${error.message}`
+    if (this.stopped !== undefined) await this.stopped.stop(record, message)
+    else if (!(error instanceof DataError)) throw new ConnectError(message)
+    else if (setAside !== undefined) await setAside(record, new DataError(message), error)
+    // Without a dead letter queue or an error log, the record would be lost silently.
+    else if (!this.#context.canReportErrors) throw new DataError(message)
+    else await this.#context.reportError(record, new DataError(message))
+    this.settle(record)
+  }
+
+  #admit(record: SinkRecord, writer: CopyWriter): void | Promise<void> {
+    const change = decodeChange(record, writer.isEvent?.(record) ?? false)
+    if (writer.skips?.(record, change)) return
+    const name = writer.targets?.nameOf(record, change)
+    if (name === undefined || this.owners.admits(name, change)) return this.#apply(record, change, writer)
+    return this.#claim(name, record, change, writer)
+  }
+
+  async #claim(name: string, record: SinkRecord, change: Change, writer: CopyWriter): Promise<void> {
+    const target = await writer.targets!.locate(record, change)
+    if (await this.owners.claim(name, target, record, change)) await this.#apply(record, change, writer)
+  }
+
+  #apply(record: SinkRecord, change: Change, writer: CopyWriter): void | Promise<void> {
+    const { replacement } = change
+    if (replacement === undefined || writer.replace === undefined) return writer.add(record, change)
+    // A stopped table may have missed a change of its columns.
+    const scope = replacement.scope === 'rows' && this.stopped?.covers(record) ? 'table' : replacement.scope
+    return writer.replace(record, { ...change, replacement: { ...replacement, scope } }).then(async () => {
+      await this.stopped?.resume(record)
+      this.settle(record)
+    })
+  }
+}
