@@ -1,10 +1,12 @@
 // @module-tag databases
+
 import { sourceContext } from '@ottla/connect'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { PostgresClient } from '../../postgres/postgres-client.ts'
 import { CopyScene, MIRROR } from '../../testing/copy-scene.ts'
 import { isMissing, openTestDatabase, type TestDatabase } from '../../testing/test-database.ts'
 import { postgresCdc } from '../postgres/postgres-cdc.ts'
+import { valueAt } from '../transforms/change-record.ts'
 
 const EXACT = {
   'copy.exact': 'true',
@@ -237,6 +239,55 @@ describe.skipIf(isMissing('PostgreSQL') || isMissing('SQLite'))(
       await expectCopy('p')
       await sql('DROP TABLE p1; INSERT INTO p VALUES (3)')
       await expectCopy('p')
+    })
+
+    it.each(['knows', 'has not stored'])(
+      'keeps a copy from a later table in another case, if the sink %s its owner',
+      async (knowledge) => {
+        await start()
+        await expectCopy()
+        scene.flush()
+        if (knowledge !== 'knows') scene.worker.notes.read = async () => null
+        await scene.start()
+        await sql('CREATE TABLE "T" (other int PRIMARY KEY); INSERT INTO "T" VALUES (7)')
+        await scene.until(() => expect(scene.countReads('T')).toBe(1))
+        expect(scene.worker.gaps).toEqual([expect.stringContaining('shop.public.T would overwrite t')])
+        await sql('ALTER TABLE "T" RENAME TO u; INSERT INTO t VALUES (3)')
+        await expectCopy('u')
+        await scene.until(() => expect(scene.countReads('T')).toBe(2))
+        await expectCopy()
+      },
+    )
+
+    it('gives tables whose names have no ASCII letters a topic each, also after restarts', async () => {
+      await start()
+      for (const [id, table] of ['顧客', '注文', '注文', '顧客'].entries()) {
+        await sql(`CREATE TABLE IF NOT EXISTS ${table} (id int PRIMARY KEY); INSERT INTO ${table} VALUES (${id})`)
+        await expectCopy(table)
+        scene.flush()
+        await scene.start()
+      }
+      const routes = scene.records.map(({ topic, value }) => `${valueAt(value, 'source', 'table')} ${topic}`)
+      expect([...new Set(routes)].sort()).toEqual([
+        't db.public.t',
+        expect.stringMatching(/^注文 db.public.___\w{8}$/),
+        '顧客 db.public.__',
+      ])
+      expect(scene.worker.gaps).toEqual([])
+    })
+
+    it('without copy.exact, rejects a later table with the same topic until it is excluded', async () => {
+      await sql('CREATE TABLE 顧客 (id int PRIMARY KEY); INSERT INTO 顧客 VALUES (1)')
+      await start({})
+      await expectCopy('顧客')
+      await sql('INSERT INTO t VALUES (3); CREATE TABLE 注文 (id int PRIMARY KEY)')
+      await expectCopy()
+      scene.flush()
+      await scene.start()
+      await sql('INSERT INTO 注文 VALUES (1); INSERT INTO 顧客 VALUES (2)')
+      await expect(expectCopy('注文')).rejects.toThrow('public.顧客 and public.注文 would share the topic')
+      await scene.start({ 'table.exclude.list': 'public.顧客' })
+      await expectCopy('注文')
     })
 
     describe('without copy.exact', () => {

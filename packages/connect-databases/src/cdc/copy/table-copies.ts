@@ -73,6 +73,14 @@ export class TableCopies<Cell, Mark> {
     this.#events = events
   }
 
+  async load(): Promise<void> {
+    await this.states.load()
+    for (const { id, topic } of this.states.list()) {
+      const other = topic && this.#events.topics.restore(topic, id)
+      if (other) for (const one of [other, id]) this.request(one, 'it has shared its topic with another table')
+    }
+  }
+
   get isReading(): boolean {
     return this.#reading !== undefined
   }
@@ -176,7 +184,7 @@ export class TableCopies<Cell, Mark> {
   async #begin(source: CopySource<Cell, Mark>, state: CopyState<Mark>): Promise<Reading<Cell, Mark>> {
     const read = await source.open(state.id)
     const { table, mark } = read
-    this.#events.claimTopic(table.topic, table.definition)
+    const topic = this.#events.topics.assign(table.topic, table.definition)
     // A migration that the task has not noticed yet may have changed the columns since the last read.
     const columns = JSON.stringify([table.key.schema, table.valueSchema])
     const keepsColumns = state.state !== 'waiting' && state.state !== 'stopped' && this.#columns.get(state) === columns
@@ -188,7 +196,7 @@ export class TableCopies<Cell, Mark> {
     const held = { ...this.#events.ofTruncation(table, read.origin)[0]!, headers: [replacementHeader(replacement)] }
     const read_ms = mark === undefined ? state.read_ms : this.#context.platform.clock.now()
     const progress = { rows: 0, rows_estimate: read.rowsEstimate, read_ms, stale: false, unwritten: undefined }
-    this.states.update(state.id, { state: 'reading', topic: table.topic, reason: undefined, mark, ...progress })
+    this.states.update(state.id, { state: 'reading', topic, reason: undefined, mark, ...progress })
     return { read, state, held, saveAtMs: 0 }
   }
 

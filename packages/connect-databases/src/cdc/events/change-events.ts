@@ -9,14 +9,13 @@ import {
 } from '@ottla/connect'
 import { assert } from '@ottla/platform'
 import type { RowValue } from '../../sql/row-struct.ts'
-import { TopicOwners } from '../../sql/topic-owners.ts'
 import type { CaptureSettings, CommonSettings } from './capture-settings.ts'
 import type { CapturedTable } from './captured-table.ts'
 import { heartbeatKeySchema, heartbeatSchema, transactionKeySchema, transactionSchema } from './envelope.ts'
 import { inHashMapOrder } from './hash-map-order.ts'
 import { Notifications } from './notifications.ts'
 import type { Row } from './struct-reader.ts'
-import type { TableId } from './table-selection.ts'
+import { TableTopics } from './table-topics.ts'
 
 /** A source record. The connector sets its offset. */
 export type ChangeEvent = SourceRecordInput & { key: RowValue | null; sourceOffset: SourcePosition | null }
@@ -53,13 +52,11 @@ export function withOldCells<Cell>(after: Row<Cell>, before: Row<Cell> | undefin
 /** Builds records in Debezium's format from snapshot rows and changes. */
 export class ChangeEvents {
   readonly partition: SourcePosition
+  readonly topics: TableTopics
   readonly notifications: Notifications
   readonly #settings: EventSettings
   readonly #context: ConnectorContext
   readonly #skipped: ReadonlySet<string>
-  readonly #owners = new TopicOwners(
-    "Exclude one of them, or set topic.naming.strategy to io.debezium.schema.DefaultUnicodeTopicNamingStrategy (SchemaUnicodeTopicNamingStrategy for PostgreSQL) and reset the connector's offsets",
-  )
   /** The number of events in the open transaction, in total and for each table. */
   #transaction: { total: number; readonly byTable: Map<string, number> } | undefined
   #now = { ms: 0, ns: 0n }
@@ -68,19 +65,14 @@ export class ChangeEvents {
   constructor(settings: EventSettings, context: ConnectorContext, partitionKey = 'server') {
     this.partition = { [partitionKey]: settings['topic.prefix'] }
     this.notifications = new Notifications(settings, context)
+    this.topics = new TableTopics(context, settings['topic.naming.strategy'])
     this.#settings = settings
     this.#context = context
     this.#skipped = new Set(settings['skipped.operations'])
   }
 
-  /** Throws if another table has the topic by accident. */
-  claimTopic(topic: string, table: TableId): void {
-    if (!this.#settings['topic.naming.strategy'].includes('Regex')) this.#owners.claim(topic, table)
-  }
-
   /** Returns the event for a snapshot row, or undefined if the row is skipped because it cannot be converted. */
   ofSnapshotRow<Cell>(table: CapturedTable<Cell>, row: Row<Cell>, origin: Origin): ChangeEvent | undefined {
-    this.claimTopic(table.topic, table.definition)
     try {
       const content = { op: 'r', key: table.key.read(row), before: null, after: table.rowBefore(row) }
       return this.#event(table, content, origin, [])
@@ -94,7 +86,6 @@ export class ChangeEvents {
     const { kind, before, after } = change
     const row = kind === 'd' ? before : after
     assert(row !== undefined, 'a change has no row')
-    this.claimTopic(table.topic, table.definition)
     try {
       if (kind === 'u' && before !== undefined) return this.#update(table, before, row, origin)
       if (this.#skipped.has(kind)) return []
@@ -205,7 +196,7 @@ export class ChangeEvents {
     if (nowMs !== this.#now.ms) this.#now = { ms: nowMs, ns: BigInt(nowMs) * 1_000_000n }
     const transaction = transactionId === undefined ? null : this.count(table.name, transactionId)
     return {
-      topic: table.topic,
+      topic: this.topics.claim(table.topic, table.definition),
       keySchema: key === null ? null : table.key.schema,
       key,
       valueSchema: table.valueSchema,

@@ -5,7 +5,7 @@ import type { TableId } from './table-selection.ts'
 
 export type AdjustmentMode = 'none' | 'avro' | 'avro_unicode'
 
-const TOPIC_LENGTH_MAX = 249
+export const TOPIC_LENGTH_MAX = 249
 
 export interface TableTopic {
   readonly topic: string

@@ -180,7 +180,7 @@ export class DocumentEvents extends ChangeEvents {
   #describe(namespace: string): CapturedCollection {
     const id = splitNamespace(namespace)
     const { topic, keyField } = nameTopic(this.#settings, id, 'database')
-    this.claimTopic(topic, id)
+    this.topics.claim(topic, id)
     const nameOf = (suffix: string) => ({
       name: adjustSchemaName(`${topic}.${suffix}`, this.#settings['schema.name.adjustment.mode']),
     })

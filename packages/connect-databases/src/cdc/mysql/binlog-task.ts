@@ -83,8 +83,9 @@ export class BinlogTask implements SourceTask {
     const task = new BinlogTask(new BinlogCapture(connector, settings, context))
     context.signal.addEventListener('abort', () => task.#disconnect(), { once: true })
     try {
-      await task.#copies?.states.load()
       const stored = await context.offsetOf(task.#capture.events.partition)
+      const isCaptured = stored === null ? () => false : task.#capture.hasTable
+      await (task.#copies?.load() ?? task.#capture.events.topics.load(isCaptured))
       const isResuming = stored !== null && !parseBinlogOffset(stored).isInSnapshot
       if (isResuming && settings['snapshot.mode'] !== 'always') task.#offset = task.#reportedOffset = stored
       else if (isResuming) reportLostDeletes(context, stored, SKIPPED_TO_SNAPSHOT)

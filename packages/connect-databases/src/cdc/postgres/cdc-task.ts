@@ -27,6 +27,7 @@ import type { PostgresCopies } from './copied-tables.ts'
 import { formatLsn } from './pgoutput.ts'
 import {
   capturedTables,
+  captureFilter,
   ensurePublication,
   type PublishedTable,
   publishedTables,
@@ -105,7 +106,8 @@ export class CdcTask implements SourceTask {
     const task = new CdcTask({ settings, context, options, events, format }, context, offset)
     context.signal.addEventListener('abort', () => void task.#connections?.session.client.close(), { once: true })
     try {
-      await task.#copies?.states.load()
+      const isCaptured = stored === null ? () => false : captureFilter(settings)
+      await (task.#copies?.load() ?? events.topics.load(isCaptured))
       if (!task.#isFinished && !task.#delaysSnapshot) await task.#connect()
     } catch (error) {
       await task.#disconnect()
