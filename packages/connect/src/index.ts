@@ -18,6 +18,7 @@ export {
   schemas,
   TypedNumber,
 } from '@ottla/connect-data'
+export type { DefaultsTables } from '@ottla/platform/internal/defaults'
 export type { ConfigKeyAnswer, ConfigValueAnswer } from './config/config-answer.ts'
 export { answerConfig, describeConfig } from './config/config-answer.ts'
 export type { ConfigDef, ConfigKey, ConfigOf, ConfigType, ConfigValue } from './config/config-def.ts'

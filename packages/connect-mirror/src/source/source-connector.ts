@@ -47,6 +47,15 @@ const RECORD_BYTES_MAX = 32 * 1024 * 1024
 /** Copies topics with their records, partitions, configs and ACLs. */
 export const mirrorSourceConnector: SourcePlugin = {
   ...connector,
+  defaults: {
+    'safe-v1': {
+      'consumer.isolation.level': {
+        value: 'read_committed',
+        risk: 'The records of aborted transactions are copied.',
+        unless: 'source.cluster.isolation.level',
+      },
+    },
+  },
   producerDefaults: { 'max.request.size': String(RECORD_BYTES_MAX) },
   // Exactly-once needs read_committed, or records of aborted transactions would be copied.
   supportsExactlyOnce: (properties) =>

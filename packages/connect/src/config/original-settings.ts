@@ -85,7 +85,7 @@ export interface Described {
 
 /** Matches the names that belong to the worker, so that no pattern of an original claims them. */
 const WORKER_SETTING =
-  /^(name$|topics(\.regex)?$|connector\.(class|plugin\.version)$|(tasks?|errors|confluent|topic\.creation|offsets\.storage)\.|(key|value|header)\.converter(\.|$)|(transforms|predicates)(\.|$)|(producer|consumer|admin)\.override\.|exactly\.once\.|transaction\.boundary|config\.action\.)/
+  /^(name$|defaults$|topics(\.regex)?$|connector\.(class|plugin\.version)$|(tasks?|errors|confluent|topic\.creation|offsets\.storage)\.|(key|value|header)\.converter(\.|$)|(transforms|predicates)(\.|$)|(producer|consumer|admin)\.override\.|exactly\.once\.|transaction\.boundary|config\.action\.)/
 
 /** Returns the original's entry for a setting that the plug-in does not declare. */
 export function findOriginalSetting({ config, original }: Described, name: string): OriginalSetting | undefined {

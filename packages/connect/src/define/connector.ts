@@ -2,6 +2,7 @@ import type { Client } from '@ottla/client'
 import type { ConnectValue } from '@ottla/connect-data'
 import type { Logger, Platform } from '@ottla/platform'
 import type { Gap, GapPolicy } from '@ottla/platform/gaps'
+import type { DefaultsTables } from '@ottla/platform/internal/defaults'
 import type { ConfigDef, Properties } from '../config/config-def.ts'
 import type { Original } from '../config/original-settings.ts'
 import type { SinkRecord, SourcePosition, SourceRecord, SourceRecordInput } from '../record.ts'
@@ -96,6 +97,8 @@ interface ConnectorPlugin {
   readonly taskClassName?: string
   readonly version: string
   readonly config: ConfigDef
+  /** Other default values of its settings, which the setting `defaults` selects. */
+  readonly defaults?: DefaultsTables
   /** The Java connector that this one replaces. */
   readonly original?: Original
   /**

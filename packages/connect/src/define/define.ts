@@ -2,6 +2,7 @@ import { silentLogger } from '@ottla/client/parts'
 import type { ConnectValue } from '@ottla/connect-data'
 import type { Logger } from '@ottla/platform'
 import type { Gap } from '@ottla/platform/gaps'
+import type { DefaultsTables } from '@ottla/platform/internal/defaults'
 import type { Properties } from '../config/config-def.ts'
 import { findRejectedSettings, type Original, rejectSettings, withPresentNames } from '../config/original-settings.ts'
 import type { TransformationPlugin } from '../plugin.ts'
@@ -35,6 +36,8 @@ interface ConnectorDefinition<Shape extends SettingsShape, Offset> {
   readonly taskClassName?: string
   readonly version: string
   readonly settings: Shape
+  /** Other default values of its settings, which the setting `defaults` selects. */
+  readonly defaults?: DefaultsTables
   /** The Java connector that this one replaces, with those of its settings that `settings` does not declare. */
   readonly original?: Original
   /**
@@ -185,7 +188,7 @@ export function defineSink<Shape extends SettingsShape, Key = ConnectValue, Valu
 }
 
 function connectorOf<Shape extends SettingsShape, Offset>(definition: ConnectorDefinition<Shape, Offset>) {
-  const { name: className, aliases, taskClassName, version, settings } = definition
+  const { name: className, aliases, taskClassName, version, settings, defaults } = definition
   const { validate, needs, warnings, tasks, watch, alterOffsets } = definition
   const config = configOf(settings)
   const parse = (properties: Properties) => parseSettings(settings, config, properties)
@@ -193,6 +196,7 @@ function connectorOf<Shape extends SettingsShape, Offset>(definition: ConnectorD
     className,
     version,
     config,
+    ...(defaults !== undefined && { defaults }),
     ...(aliases !== undefined && { aliases }),
     ...(taskClassName !== undefined && { taskClassName }),
     taskConfigs: async (properties: Properties, tasksMax: number, context = connectorContext({ properties })) => {

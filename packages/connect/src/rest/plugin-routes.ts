@@ -6,6 +6,7 @@ import { findPlugin } from '../plugin-name.ts'
 import { adviseOnMissing } from '../runtime/missing-plugin.ts'
 import { BUILT_IN_VERSION, type Plugins, versionProblem } from '../runtime/plugins.ts'
 import { settingsOf } from '../settings/connector-settings.ts'
+import { inheritDefaults } from '../worker/stored-defaults.ts'
 import { validateConnector } from '../worker/validation/validation.ts'
 import * as results from './results.ts'
 import { isTrue, parseBody, type RestRequest, type Route, route, settingsBody } from './route.ts'
@@ -62,7 +63,7 @@ async function validate(request: RestRequest): Promise<unknown> {
   if (plugin === undefined) throw new HttpError(404, `Unknown plugin ${name}. ${adviseOnMissing(name, connectors)}`)
   if (findPlugin(connectors, given['connector.class']?.trim() ?? '') !== plugin)
     throw new HttpError(400, `connector.class in the settings is not ${name}`)
-  const { warnings, ...answer } = await validateConnector(herder.parts, given)
+  const { warnings, ...answer } = await validateConnector(herder.parts, await inheritDefaults(herder.parts, given))
   return isTrue(request.query.get('warnings')) ? { ...answer, warnings } : answer
 }
 

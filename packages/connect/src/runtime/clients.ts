@@ -3,6 +3,7 @@ import { ConfigError } from '@ottla/connect-data'
 import type { Platform } from '@ottla/platform'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import { definedEntries, withPrefix } from '../config/properties.ts'
+import { clientDefaults, withDefaults } from '../settings/defaults.ts'
 import { policyName, type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
 
 export const clientRoles = ['producer', 'consumer', 'admin'] as const
@@ -52,8 +53,8 @@ export class Clients {
   }
 
   /**
-   * Merges a client's settings. In increasing precedence: `defaults`, the worker's `ROLE.*`, the connector's
-   * `ROLE.override.*`.
+   * Merges a client's settings. In increasing precedence: `defaults`, the connector's table of defaults, the worker's
+   * `ROLE.*`, the connector's `ROLE.override.*`.
    */
   settings(role: ClientRole, connector: Properties, defaults: Properties = {}): SettingsByOwner {
     const overrides = withPrefix(connector, `${role}.override.`)
@@ -62,7 +63,8 @@ export class Clients {
     const { properties } = this.#options
     // As in Kafka, only admin clients inherit the worker's own settings.
     const inherited = role === 'admin' ? properties : {}
-    return this.#sort({ ...inherited, ...defaults, ...withPrefix(properties, `${role}.`), ...overrides })
+    const selected = withDefaults(clientDefaults[role], connector, {})
+    return this.#sort({ ...inherited, ...defaults, ...selected, ...withPrefix(properties, `${role}.`), ...overrides })
   }
 
   lease(role: ClientRole, connector: Properties, defaults: Properties): ClientLease {

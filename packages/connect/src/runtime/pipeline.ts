@@ -4,7 +4,7 @@ import { ConfigError } from '@ottla/connect-data'
 import { type Logger, shorten, splitList } from '@ottla/platform'
 import type { Gap } from '@ottla/platform/gaps'
 import type { RecordHeader } from '@ottla/protocol/record'
-import { type Properties, parseConfig } from '../config/config-def.ts'
+import { type ConfigDef, type Properties, parseConfig } from '../config/config-def.ts'
 import { withPrefix } from '../config/properties.ts'
 import { InferredHeader } from '../converters/header/inferred-header.ts'
 import { SimpleHeaderConverter } from '../converters/header/simple-header-converter.ts'
@@ -78,7 +78,7 @@ export class Pipeline {
       setting: string,
       known: ReadonlyMap<string, ConverterFactory<T>>,
     ): Step<T> => {
-      const converter = converterSettings(owners, setting)
+      const converter = converterSettings(owners, setting, known)
       const plugin = knownPlugin(known, setting, converter.name)
       const instance = plugin.create(converter.properties, name === 'KEY_CONVERTER')
       const { className } = plugin
@@ -219,6 +219,7 @@ function inHeader(loss: Gap, name: string): Gap {
 
 interface ConverterFactory<T> {
   readonly className: string
+  readonly config: ConfigDef
   create(properties: Properties, isKey: boolean): T
 }
 

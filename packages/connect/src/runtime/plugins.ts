@@ -1,11 +1,13 @@
 import { ConfigError } from '@ottla/connect-data'
 import { splitList } from '@ottla/platform'
-import type { Properties } from '../config/config-def.ts'
+import type { DefaultsTables } from '@ottla/platform/internal/defaults'
+import { type Properties, parseConfig } from '../config/config-def.ts'
 import { withPresentNames } from '../config/original-settings.ts'
 import { converters, headerConverters } from '../converters/index.ts'
 import type { SinkPlugin, SourcePlugin } from '../define/connector.ts'
 import type { ConverterPlugin, HeaderConverter, Plugin, Predicate, Transformation } from '../plugin.ts'
 import { findPlugin } from '../plugin-name.ts'
+import { defaultsSetting, kindDefaults, stepDefaultsOf, withDefaults } from '../settings/defaults.ts'
 import { transformations } from '../transforms/index.ts'
 import { predicates } from '../transforms/predicates.ts'
 import { adviseOnMissing } from './missing-plugin.ts'
@@ -23,6 +25,9 @@ export type AnyPlugin =
 
 /** The version reported for a plug-in that declares none: the Kafka release that the built-in plug-ins follow. */
 export const BUILT_IN_VERSION = '4.3.1'
+
+/** Limits the transform and predicate aliases, because each one causes a scan of all settings. */
+export const ALIASES_MAX = 200
 
 /** A worker's plug-ins, keyed by class name. A later plug-in replaces an earlier one with the same name. */
 export class Plugins {
@@ -53,6 +58,34 @@ export class Plugins {
   withPresentNames(properties: Properties): Properties {
     const plugin = this.findConnector(properties)
     return plugin === undefined ? properties : withPresentNames(plugin, properties)
+  }
+
+  /** Also adds the defaults that the connector selects. Throws a ConfigError if this worker lacks their table. */
+  complete(given: Properties): Properties {
+    const present = this.withPresentNames(given)
+    // A plug-in from outside may have a setting of the same name.
+    if (given.defaults === undefined || this.findConnector(given)?.config.defaults) return present
+    parseConfig({ defaults: defaultsSetting }, given)
+    return this.listDefaults(given).reduce(
+      (all, { tables, prefix }) => withDefaults(tables, given, all, prefix),
+      present,
+    )
+  }
+
+  /** Returns the tables of defaults of a connector and its transforms, each with the prefix of its settings. */
+  listDefaults(properties: Properties): { readonly prefix: string; readonly tables: DefaultsTables | undefined }[] {
+    const plugin = this.findConnector(properties)
+    const own = plugin === undefined ? [] : [kindDefaults[plugin.kind], plugin.defaults]
+    const transforms = splitList(properties.transforms)
+      .slice(0, ALIASES_MAX)
+      .map((alias) => {
+        const prefix = `transforms.${alias}.`
+        return {
+          prefix,
+          tables: stepDefaultsOf(findPlugin(this.transformations, properties[`${prefix}type`]?.trim() ?? '')),
+        }
+      })
+    return [...own.map((tables) => ({ prefix: '', tables })), ...transforms]
   }
 
   /** Returns the classes in a connector's config that this worker does not have. */

@@ -1,5 +1,6 @@
 import { atLeast, oneOf } from '../config/checks.ts'
-import { type ConfigOf, parseConfig } from '../config/config-def.ts'
+import { type ConfigOf, type Properties, parseConfig } from '../config/config-def.ts'
+import { defaultsSetting, taskDefaults, withDefaults } from './defaults.ts'
 import { optional } from './setting.ts'
 
 /** Worker settings that a connector can override for its own tasks. */
@@ -41,7 +42,7 @@ export const taskSettings = {
 
 /** Returns the settings of a connector's tasks. The connector's values override the worker's. */
 export function parseTaskSettings(worker: object, connector: object): ConfigOf<typeof taskSettings> {
-  return parseConfig(taskSettings, { ...worker, ...connector })
+  return parseConfig(taskSettings, withDefaults(taskDefaults, connector as Properties, { ...worker, ...connector }))
 }
 
 /** Returns the short name of an override policy, such as `All`, or undefined if the policy is unknown. */
@@ -74,6 +75,7 @@ export const workerSettings = {
     'A task that stays in one call for this long is reported in the log and in its status.',
     { check: atLeast(1) },
   ),
+  defaults: defaultsSetting,
   ...taskSettings,
   'plugin.path': optional('LIST', [], 'Directories that contain plug-ins, as npm packages or JavaScript files.'),
   'config.providers': optional('LIST', [], 'The config providers that settings may refer to.'),

@@ -12,6 +12,7 @@ import { connectorNamed, Leader, type LeaderRequests, NotLeaderError } from './l
 import { OffsetAdmin } from './offset-admin.ts'
 import { Supervisor } from './runs/supervisor.ts'
 import { TaskRun } from './runs/task-run.ts'
+import { inheritDefaults, rememberDefaults } from './stored-defaults.ts'
 import { type GivenProperties, validateConnector } from './validation/validation.ts'
 import { isExactlyOnce, type WorkerParts } from './worker-parts.ts'
 
@@ -138,7 +139,7 @@ export class Herder {
     properties: GivenProperties,
     { isStrict = true }: Pick<PutOptions, 'isStrict'> = {},
   ): Promise<void> {
-    const { configs } = await validateConnector(this.parts, properties, isStrict)
+    const { configs } = await validateConnector(this.parts, await inheritDefaults(this.parts, properties), isStrict)
     const problems = configs.flatMap(({ value }) =>
       value.errors.map((error) => (error.includes(value.name) ? error : `${value.name}: ${error}`)),
     )
@@ -241,7 +242,7 @@ export class Herder {
   async #put(name: string, given: GivenProperties, options: PutOptions): Promise<boolean> {
     const { mustBeNew, initialState, isStrict = this.parts.distributed !== undefined } = options
     const { state } = this.parts.configs
-    const properties = { ...given, name } as Properties
+    const properties = await inheritDefaults(this.parts, { ...given, name } as Properties)
     const stored = state.connectors.get(name)
     if (stored !== undefined && mustBeNew) throw new HttpError(409, `Connector ${name} already exists`)
     await this.checkConnector(properties, { isStrict })
@@ -254,6 +255,7 @@ export class Herder {
     if (stored !== undefined && sameProperties(stored, properties))
       records.push({ type: 'restart-connector', name, includeTasks: false, onlyFailed: false })
     else records.push({ type: 'connector', name, properties })
+    await rememberDefaults(this.parts, name, properties)
     await this.leader.write(records)
     return stored === undefined
   }

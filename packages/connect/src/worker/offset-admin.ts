@@ -20,10 +20,10 @@ export class OffsetAdmin {
   readonly #resolved: Resolved
   readonly plugin: SourcePlugin | SinkPlugin
 
-  constructor(parts: WorkerParts, name: string) {
+  constructor(parts: WorkerParts, name: string, properties = connectorNamed(parts, name)) {
     this.#parts = parts
     this.#name = name
-    this.#resolved = parts.secrets.resolve({ ...connectorNamed(parts, name), name })
+    this.#resolved = parts.secrets.resolve({ ...properties, name })
     this.plugin = parts.plugins.connectorOf(this.#resolved.properties)
   }
 

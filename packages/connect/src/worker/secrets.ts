@@ -40,9 +40,9 @@ export class Secrets {
     this.#plugins = plugins
   }
 
-  /** Also replaces older names of settings. Throws a ConfigError for a reference that cannot be resolved. */
+  /** Also replaces older names, and adds defaults. Throws a ConfigError for a reference that cannot be resolved. */
   resolve(given: Properties): Resolved {
-    const raw = this.#plugins.withPresentNames(given)
+    const raw = this.#plugins.complete(given)
     try {
       const { texts, secrets } = this.#providers.resolve(definedEntries(raw), 'network')
       const config = this.#plugins.findConnector(raw)?.config
@@ -83,7 +83,7 @@ export class Secrets {
    * setting.
    */
   resolveReversibly(given: Properties): Resolved & { readonly conceal: (task: Properties) => Properties } {
-    const raw = this.#plugins.withPresentNames(given)
+    const raw = this.#plugins.complete(given)
     const resolved = this.resolve(raw)
     const written = definedEntries(raw).flatMap(([, text]) => text.match(REFERENCE) ?? [])
     const references = written

@@ -9,6 +9,13 @@ import {
   openSearchSettings,
 } from './settings.ts'
 
+const defaults = {
+  'safe-v1': {
+    'behavior.on.malformed.documents': { value: 'FAIL', risk: 'A rejected document is skipped.', alsoSafe: ['REPORT'] },
+    'drop.invalid.message': { value: false, risk: 'A record that cannot become a document is skipped.' },
+  },
+}
+
 const needs = () => ({ value: 'fields', user: 'A document' }) as const
 
 function applies(settings: ElasticsearchSettings) {
@@ -29,6 +36,7 @@ async function start(settings: ElasticsearchSettings, context: SinkContext) {
 export const elasticsearchSink = checkedSink({
   name: 'io.confluent.connect.elasticsearch.ElasticsearchSinkConnector',
   settings: elasticsearchSettings,
+  defaults,
   original: elasticsearchOriginal,
   validate: elasticsearchProblems,
   needs,
@@ -41,6 +49,7 @@ export const openSearchSink = checkedSink({
   name: 'io.aiven.kafka.connect.opensearch.OpensearchSinkConnector',
   aliases: ['io.aiven.kafka.connect.opensearch.OpenSearchSinkConnector'],
   settings: openSearchSettings,
+  defaults,
   original: openSearchOriginal,
   validate: (settings) => elasticsearchProblems(settings),
   needs,

@@ -12,6 +12,7 @@ import {
 export const httpSink = checkedSink({
   name: 'io.confluent.connect.http.HttpSinkConnector',
   settings: httpSinkSettings,
+  defaults: { 'safe-v1': { 'behavior.on.error': { value: 'fail', risk: 'A rejected record is skipped.' } } },
   original: httpSinkOriginal,
   validate: httpSinkProblems,
   start: async (settings, context) => (await import('./http-sink-task.ts')).HttpSinkTask.start(settings, context),

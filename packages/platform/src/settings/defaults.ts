@@ -16,6 +16,8 @@ export interface OtherDefault {
   readonly risk: string
   /** Other values that do not have this risk. */
   readonly alsoSafe?: readonly DefaultValue[]
+  /** The entry does not apply if this setting has a value, such as a topic for dead letters. */
+  readonly unless?: string
 }
 
 /** Other defaults by setting name. A released table never changes, because stored connectors and queries name it. */
@@ -37,27 +39,38 @@ export function parseDefaultsName(input: unknown): DefaultsName | undefined {
   return defaultsNames.find((name) => name === normalize(input))
 }
 
-export function selectDefaults(tables: DefaultsTables | undefined, name: DefaultsName | undefined): DefaultsTable {
-  return (name === undefined || name === 'compatible' ? undefined : tables?.[name]) ?? {}
+/** Returns the explicit value of a setting, or undefined if it has none. */
+type ReadSetting = (setting: string) => unknown
+
+export function selectDefaults(
+  tables: DefaultsTables | undefined,
+  name: DefaultsName | undefined,
+  read?: ReadSetting,
+): DefaultsTable {
+  const table = (name === undefined || name === 'compatible' ? undefined : tables?.[name]) ?? {}
+  return Object.fromEntries(
+    Object.entries(table).filter(([, { unless }]) => !unless || normalize(read?.(unless) ?? '') === ''),
+  )
 }
 
 /** Returns the values of the selected table. The caller puts the explicit settings on top of them. */
 export function defaultValues(
   tables: DefaultsTables | undefined,
   name: DefaultsName | undefined,
+  read?: ReadSetting,
 ): Record<string, DefaultValue> {
   return Object.fromEntries(
-    Object.entries(selectDefaults(tables, name)).map(([setting, { value }]) => [setting, value]),
+    Object.entries(selectDefaults(tables, name, read)).map(([setting, { value }]) => [setting, value]),
   )
 }
 
-/** Compares the selected table with the settings. `read` returns a setting's value, or undefined if it is not set. */
+/** Compares the selected table with the settings. */
 export function findWeakenings(
   tables: DefaultsTables | undefined,
   name: DefaultsName | undefined,
-  read: (setting: string) => unknown,
+  read: ReadSetting,
 ): Weakening[] {
-  return Object.entries(selectDefaults(tables, name)).flatMap(([setting, { value, risk, alsoSafe = [] }]) => {
+  return Object.entries(selectDefaults(tables, name, read)).flatMap(([setting, { value, risk, alsoSafe = [] }]) => {
     const given = read(setting)
     if (given === undefined || [value, ...alsoSafe].some((safe) => normalize(safe) === normalize(given))) return []
     return [{ setting, message: `${setting}=${given} weakens ${name}, which has ${value}. ${risk}` }]

@@ -10,6 +10,11 @@ export function defineIcebergSink(start: (config: SinkConfig, context: SinkConte
     aliases: ['org.apache.iceberg.connect.IcebergSinkConnector'],
     version: BUILT_IN_VERSION,
     settings: sinkSettings,
+    defaults: {
+      'safe-v1': {
+        'tables.on.gap': { value: 'stop', risk: 'A table goes on without the records that it has missed.' },
+      },
+    },
     original: apacheSink,
     validate: (settings, { properties }) => ({
       ...findCatalogProblems(properties),

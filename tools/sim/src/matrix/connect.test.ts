@@ -61,6 +61,8 @@ function onWorker(prepare: Prepare, { acknowledges = false } = {}): MatrixRow['o
   }
 }
 
+const POLICY_SETTINGS = { continue: {}, stop: { defaults: 'safe-v1' } }
+
 const sink: Prepare = (_scene, policy) => {
   let ids = ''
   const put = (records: readonly { key: unknown }[]) => {
@@ -68,7 +70,7 @@ const sink: Prepare = (_scene, policy) => {
   }
   return {
     plugins: [defineSink({ name: 'Own', version: '1', settings: {}, start: () => ({ put }) })],
-    settings: () => ({ 'connector.class': 'Own', topics: TOPIC, 'task.on.gap': policy }),
+    settings: () => ({ 'connector.class': 'Own', topics: TOPIC, ...POLICY_SETTINGS[policy] }),
     readIds: () => ids,
   }
 }
@@ -111,7 +113,7 @@ const mirror: Prepare = async (scene, policy) => {
       'emit.offset-syncs.enabled': 'false',
       'refresh.topics.interval.seconds': '20',
       'replication.factor': '1',
-      'task.on.gap': policy,
+      ...POLICY_SETTINGS[policy],
     }),
     async readIds() {
       const topic = `east.${TOPIC}`

@@ -57,7 +57,7 @@ export function connectorProject(
       'connector.properties': [
         `name=${folder}`,
         `connector.class=${className}`,
-        'task.on.gap=stop',
+        'defaults=safe-v1',
         ...settings,
         ...converters,
         '',

@@ -1,5 +1,6 @@
 import { ConnectError, defineSource } from '@ottla/connect'
 import { throwIfProblems } from '../../sql/settings.ts'
+import { mongodbDefaults } from '../events/capture-defaults.ts'
 import { captureWarnings, snapshotWarnings } from '../events/capture-settings.ts'
 import { checkOffset } from './change-stream.ts'
 import { debeziumForMongodb, MONGODB_DEBEZIUM_VERSION, mongodbProblems, mongodbSettings } from './mongodb-settings.ts'
@@ -11,6 +12,7 @@ export const mongodbCdc = defineSource({
   taskClassName: 'io.debezium.connector.mongodb.MongoDbConnectorTask',
   version: MONGODB_DEBEZIUM_VERSION,
   settings: mongodbSettings,
+  defaults: mongodbDefaults,
   original: debeziumForMongodb,
   validate: (settings, { properties }) => mongodbProblems(settings, properties),
   warnings: (settings) => [...captureWarnings(settings), ...snapshotWarnings(settings['snapshot.mode'])],

@@ -1,5 +1,6 @@
 import { ConnectError, defineSource, type SourcePlugin } from '@ottla/connect'
 import { throwIfProblems } from '../../sql/settings.ts'
+import { binlogDefaults } from '../events/capture-defaults.ts'
 import { captureWarnings, DEBEZIUM_VERSION, snapshotWarnings } from '../events/capture-settings.ts'
 import type { ConnectorName } from './binlog-capture.ts'
 import { parseBinlogOffset } from './binlog-offset.ts'
@@ -22,6 +23,7 @@ function defineBinlogSource(connector: ConnectorName, name: string, product: str
     taskClassName: `${name}Task`,
     version: DEBEZIUM_VERSION,
     settings: binlogSettings,
+    defaults: binlogDefaults,
     original: { name: `Debezium for ${product}`, settings: otherBinlogSettings(sourceMaker), failsTask: /^/ },
     validate: (settings, { properties }) => binlogProblems(settings, properties),
     warnings: async (settings, context) => [

@@ -1,5 +1,6 @@
 import { ConnectError, defineSource } from '@ottla/connect'
 import { throwIfProblems } from '../../sql/settings.ts'
+import { postgresDefaults } from '../events/capture-defaults.ts'
 import { DEBEZIUM_VERSION } from '../events/capture-settings.ts'
 import { parseCdcOffset } from './cdc-offset.ts'
 import { cdcProblems, cdcSettings, cdcWarnings, debeziumForPostgres } from './cdc-settings.ts'
@@ -15,6 +16,7 @@ export const postgresCdc = defineSource({
   taskClassName: 'io.debezium.connector.postgresql.PostgresConnectorTask',
   version: DEBEZIUM_VERSION,
   settings: cdcSettings,
+  defaults: postgresDefaults,
   original: debeziumForPostgres,
   validate: (settings, { properties }) => cdcProblems(settings, properties),
   warnings: async (settings, context) => [...cdcWarnings(settings), ...(await findCatalogWarnings(settings, context))],

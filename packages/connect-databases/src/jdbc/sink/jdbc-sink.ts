@@ -1,4 +1,5 @@
 import { defineSink } from '@ottla/connect'
+import { nullDefaults } from '@ottla/connect/internal/defaults'
 import { throwIfProblems } from '../../sql/settings.ts'
 import { JDBC_VERSION, parameterWarnings } from '../jdbc-database.ts'
 import { sinkOriginal, sinkProblems, sinkSettings } from './sink-settings.ts'
@@ -10,6 +11,7 @@ export const jdbcSink = defineSink({
   taskClassName: 'io.confluent.connect.jdbc.sink.JdbcSinkTask',
   version: JDBC_VERSION,
   settings: sinkSettings,
+  defaults: nullDefaults,
   original: sinkOriginal,
   validate: sinkProblems,
   needs: () => ({ value: 'struct', user: 'The JDBC sink' }),

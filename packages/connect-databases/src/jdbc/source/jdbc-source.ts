@@ -14,6 +14,15 @@ export const jdbcSource = defineSource({
   taskClassName: 'io.confluent.connect.jdbc.source.JdbcSourceTask',
   version: JDBC_VERSION,
   settings: sourceSettings,
+  defaults: {
+    'safe-v1': {
+      'timestamp.granularity': {
+        value: 'micros_iso_datetime_string',
+        risk: 'Timestamps are cut to milliseconds.',
+        alsoSafe: ['micros_long', 'micros_string', 'nanos_long', 'nanos_string', 'nanos_iso_datetime_string'],
+      },
+    },
+  },
   original: sourceOriginal,
   validate: sourceProblems,
   needs: () => ({ value: 'struct', user: 'The JDBC source' }),

@@ -37,7 +37,7 @@ const WORKER_ONLY = /^((producer|consumer|admin|internal|offset|(config|status)\
 /** Checks the settings of a connector as the user gave them. An empty value counts as absent. */
 export function findUnusedSettings(plugins: Plugins, properties: Properties): UnusedSetting[] {
   const plugin = plugins.connectorOf(properties)
-  const others = ['task.class', ...Object.keys({ ...settingsOf(plugin), ...taskSettings })]
+  const others = ['task.class', 'defaults', ...Object.keys({ ...settingsOf(plugin), ...taskSettings })]
   const readers = [
     ...converterReaders(plugins, properties),
     ...chainReaders('transforms', plugins.transformations, properties, conditionSettings),

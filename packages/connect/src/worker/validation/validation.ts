@@ -8,7 +8,7 @@ import { JavaPattern } from '../../java-formats.ts'
 import type { Plugin } from '../../plugin.ts'
 import { clientRoles } from '../../runtime/clients.ts'
 import { describePipeline } from '../../runtime/pipeline-steps.ts'
-import { type ConnectorPlugin, knownPlugin, versionProblem } from '../../runtime/plugins.ts'
+import { ALIASES_MAX, type ConnectorPlugin, knownPlugin, versionProblem } from '../../runtime/plugins.ts'
 import { redact } from '../../runtime/redaction.ts'
 import { topicCreation } from '../../runtime/source/topic-creation.ts'
 import { conditionSettings, settingsOf, versionSetting } from '../../settings/connector-settings.ts'
@@ -18,6 +18,7 @@ import { isSecretName, type Resolved } from '../secrets.ts'
 import { callConnector, isExactlyOnce, type WorkerParts } from '../worker-parts.ts'
 import { findUnusedSettings } from './unused-settings.ts'
 import { askForWarnings, errorOfWarning, type ValidationWarning } from './warnings.ts'
+import { listWeakenings } from './weakenings.ts'
 
 /** The response of `PUT /connector-plugins/{name}/config/validate`. */
 export interface ValidationAnswer {
@@ -31,9 +32,6 @@ export interface ValidationAnswer {
 
 /** Settings as received in a request. They may contain nulls, which validation rejects. */
 export type GivenProperties = Readonly<Record<string, string | null | undefined>>
-
-/** Limits the transform and predicate aliases, because each one causes a scan of all settings. */
-const ALIASES_MAX = 200
 
 /**
  * Finds all problems in a connector config. Throws a ConfigError if it does not name a known connector. If `isStrict`
@@ -64,7 +62,7 @@ class Validation {
     const raw = Object.fromEntries(definedEntries(given as Properties))
     this.#parts = parts
     this.#raw = raw
-    this.#given = { ...given, ...parts.plugins.withPresentNames(raw) }
+    this.#given = { ...given, ...parts.plugins.complete(raw) }
     this.#isStrict = isStrict
     this.#plugin = parts.plugins.connectorOf(raw)
     this.#resolved = parts.secrets.resolve(raw)
@@ -273,12 +271,13 @@ class Validation {
       return { definition, value: { ...value, ...(isProvided && { value: raw }), errors } }
     })
     const unused = this.#hasInvalidChain ? [] : findUnusedSettings(this.#parts.plugins, this.#raw)
+    const weakenings = this.#hasInvalidChain ? [] : listWeakenings(this.#parts, this.#resolved)
     return {
       name: this.#given['connector.class'] ?? this.#plugin.className,
       error_count: configs.reduce((sum, { value }) => sum + value.errors.length, 0),
       groups: [...new Set(configs.flatMap(({ definition }) => definition.group ?? []))],
       configs,
-      warnings: [...unused.filter(({ setting }) => !this.#problems.has(setting)), ...this.#warnings],
+      warnings: [...unused.filter(({ setting }) => !this.#problems.has(setting)), ...this.#warnings, ...weakenings],
     }
   }
 }

@@ -1,0 +1,81 @@
+/** The other defaults of the settings that the worker reads for a connector. A connector declares those of its own. */
+import {
+  DEFAULTS_TEXT,
+  type DefaultsTables,
+  defaultsNames,
+  defaultValues,
+  parseDefaultsName,
+} from '@ottla/platform/internal/defaults'
+import { oneOf } from '../config/checks.ts'
+import type { ConfigDef, Properties } from '../config/config-def.ts'
+import { definedEntries } from '../config/properties.ts'
+import { optional } from './setting.ts'
+
+export const defaultsSetting = optional(
+  'STRING',
+  'compatible',
+  `${DEFAULTS_TEXT} A connector stores the worker's value when it is created, unless it has its own.`,
+  oneOf(...defaultsNames),
+)
+
+export const taskDefaults: DefaultsTables = {
+  'safe-v1': {
+    'task.on.gap': { value: 'stop', risk: 'A task goes on after it has missed records or changed a value.' },
+  },
+}
+
+const tolerance = { value: 'none', risk: 'A record that fails is skipped.' }
+
+export const kindDefaults: Readonly<Record<'source' | 'sink', DefaultsTables>> = {
+  source: { 'safe-v1': { 'errors.tolerance': tolerance } },
+  sink: { 'safe-v1': { 'errors.tolerance': { ...tolerance, unless: 'errors.deadletterqueue.topic.name' } } },
+}
+
+const consumer: DefaultsTables = {
+  'safe-v1': {
+    'isolation.level': { value: 'read_committed', risk: 'The records of aborted transactions are copied.' },
+    'auto.offset.reset': { value: 'earliest', risk: 'The records before the start are skipped.', alsoSafe: ['none'] },
+  },
+}
+
+const producer: DefaultsTables = {
+  'safe-v1': {
+    acks: { value: 'all', risk: 'The failure of a broker loses records.', alsoSafe: [-1] },
+  },
+}
+
+export const clientDefaults = { consumer, producer, admin: {} }
+
+export const exactDefaults: DefaultsTables = {
+  'safe-v1': { 'exact.values': { value: true, risk: "Values are rounded, wrapped or dropped to fit Java's types." } },
+}
+
+export const nullDefaults: DefaultsTables = {
+  'safe-v1': { 'replace.null.with.default': { value: false, risk: "A null becomes its field's default." } },
+}
+
+/** Returns the tables of a converter or a transform. With `exact.values`, nulls are kept too. */
+export function stepDefaultsOf(
+  plugin: { readonly config: ConfigDef; readonly passedOn?: readonly string[] } | undefined,
+): DefaultsTables {
+  const names = [...Object.keys(plugin?.config ?? {}), ...(plugin?.passedOn ?? [])]
+  if (names.includes('exact.values')) return exactDefaults
+  return names.includes('replace.null.with.default') ? nullDefaults : {}
+}
+
+/** Adds the values of the table that a connector selects to the explicit settings, whose names start with `prefix`. */
+export function withDefaults(
+  tables: DefaultsTables | undefined,
+  connector: Properties,
+  explicit: Properties,
+  prefix = '',
+): Properties {
+  const values = Object.entries(
+    defaultValues(tables, parseDefaultsName(connector.defaults), (name) => explicit[prefix + name]),
+  )
+  if (values.length === 0) return explicit
+  return Object.fromEntries([
+    ...values.map(([name, value]) => [prefix + name, String(value)]),
+    ...definedEntries(explicit),
+  ])
+}
