@@ -50,7 +50,11 @@ export const EXACT_TYPES_VERSION = 6
 /** Likewise for Flink's dialect: its views and tables, and the queries that use it or them. */
 export const FLINK_VERSION = 7
 /** Likewise for an aggregate that stores slices, which older servers would take for windows. */
-export const NEWEST_VERSION = 8
+export const SLICES_VERSION = 8
+/** Likewise for a query with one of these settings, which older servers would run without their guarantees. */
+export const NEWEST_VERSION = 9
+export const DEFAULTS_SETTING = 'ksql.defaults'
+export const FAIL_ON_ROW_SETTING = 'ksql.fail.on.processing.error'
 
 /** A planned statement, as it is stored in the command topic. Applying it needs neither the planner nor a registry. */
 export interface Command {
@@ -62,6 +66,7 @@ export interface Command {
     | typeof HISTORY_VERSION
     | typeof EXACT_TYPES_VERSION
     | typeof FLINK_VERSION
+    | typeof SLICES_VERSION
     | typeof NEWEST_VERSION
   readonly statement: string
   readonly change: CatalogChange
@@ -70,8 +75,9 @@ export interface Command {
 /** Returns the oldest version that can express a change. `settings` are the server's, with the request's overrides. */
 export function chooseVersion(change: CatalogChange, settings: PersistentQuery['settings']): Command['version'] {
   const query = 'query' in change ? change.query : undefined
+  if (query && [DEFAULTS_SETTING, FAIL_ON_ROW_SETTING].some((name) => name in query.settings)) return NEWEST_VERSION
   if (query && listSteps(query.plan.step).some((step) => step.kind === 'aggregate' && step.isSliced))
-    return NEWEST_VERSION
+    return SLICES_VERSION
   if (usesFlinkDialect(change)) return FLINK_VERSION
   if (change.kind === 'swapSources') return SWAP_VERSION
   if (change.kind === 'putSource' && hasNewTypes(change.source)) return EXACT_TYPES_VERSION

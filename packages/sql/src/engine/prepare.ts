@@ -1,5 +1,6 @@
 import { noteSituation } from '@ottla/platform'
-import { type Command, chooseVersion, type PersistentQuery } from '../catalog/command.ts'
+import { defaultsNames } from '@ottla/platform/internal/defaults'
+import { type Command, chooseVersion, DEFAULTS_SETTING, type PersistentQuery } from '../catalog/command.ts'
 import { findScatteredTopics } from '../catalog/key-placement.ts'
 import { findHistoryEnd, listSteps, type Step } from '../catalog/query-plan.ts'
 import { recordPartOf, type Source } from '../catalog/source.ts'
@@ -350,6 +351,11 @@ async function prepareCreateAs(
   else if (plan.target.type === 'TABLE' && plan.target.columns.length > oldQuery.plan.target.columns.length)
     warnings.push('Existing rows can lack the new columns until their next update. To fill them, rebuild the table.')
   const query = oldQuery === undefined ? planned.query : continueQuery(oldQuery, planned.query)
+  const wanted = context.settings[DEFAULTS_SETTING]
+  if (wanted !== undefined && wanted !== (query.settings[DEFAULTS_SETTING] ?? defaultsNames[0]))
+    warnings.push(
+      `The query keeps the defaults that it was created with. To get ${wanted}, rebuild it under another name.`,
+    )
   return {
     change: { kind: 'putSource', source: plan.target, query },
     message: [`Created query with ID ${query.id}`, ...warnings].join('. Warning: '),
@@ -373,12 +379,13 @@ async function planForRecords<T>(
 /**
  * Returns a query that takes the place of another. It keeps the old overrides, such as exactly-once processing, unless
  * the session sets others. `auto.offset.reset` and the start positions never change, because the old query may not have
- * committed an offset for every partition yet, and a later start would then skip records.
+ * committed an offset for every partition yet, and a later start would then skip records. Neither does the table of
+ * defaults, which decides that setting and the plan.
  */
 function continueQuery(replaced: PersistentQuery, next: PersistentQuery): PersistentQuery {
   const { id, isPaused, settings: old } = replaced
   const isReset = ([name]: readonly [string, string]) => name === 'ksql.streams.auto.offset.reset'
-  const own = Object.entries(next.settings).filter((entry) => !isReset(entry))
+  const own = Object.entries(next.settings).filter((entry) => !isReset(entry) && entry[0] !== DEFAULTS_SETTING)
   noteSituation(
     'replacement-has-other-offset-reset',
     Object.entries(old).some((entry) => isReset(entry) && next.settings[entry[0]] !== entry[1]),

@@ -1,4 +1,4 @@
-import { EvaluationError } from '../types/evaluation-error.ts'
+import { NullOperandError } from '../types/evaluation-error.ts'
 
 /** Constants up to this count become variables, which the JavaScript compiler can inline. The rest stay in an array. */
 const NAMED_CONSTANTS = 1000
@@ -10,7 +10,7 @@ const NAMED_CONSTANTS = 1000
 export class CodeWriter {
   readonly #constants = new Map<unknown, string>()
   readonly #values: unknown[] = []
-  readonly #errors = new Map<string, EvaluationError>()
+  readonly #errors = new Map<string, NullOperandError>()
   #lines: string[] = []
   #liveTemporaries = 0
   #declaredTemporaries = 0
@@ -34,8 +34,8 @@ export class CodeWriter {
   }
 
   /** Returns the code that refers to an error. The error is created once, because a stack trace for each row is slow. */
-  error(message: string): string {
-    const error = this.#errors.get(message) ?? new EvaluationError(message)
+  nullOperandError(message: string): string {
+    const error = this.#errors.get(message) ?? new NullOperandError(message)
     this.#errors.set(message, error)
     return this.constant(error)
   }

@@ -202,7 +202,9 @@ export class Emitter {
       this.code.write(`if (${value} === null) { ${exit.target} = null; break ${exit.label}; }`)
       return value
     }
-    const error = this.code.error(`An operand of ${operator} is null. Use COALESCE or IS NULL to handle nulls.`)
+    const error = this.code.nullOperandError(
+      `An operand of ${operator} is null. Use COALESCE or IS NULL to handle nulls.`,
+    )
     const guard = this.#guard
     const fail =
       guard === undefined

@@ -1,4 +1,4 @@
-import type { PersistentQuery } from '../catalog/command.ts'
+import { DEFAULTS_SETTING, type PersistentQuery } from '../catalog/command.ts'
 import type { QueryPlan, Step } from '../catalog/query-plan.ts'
 import { type Column, formatColumns, type Source } from '../catalog/source.ts'
 import { allFieldsOf } from '../catalog/source-row.ts'
@@ -219,7 +219,8 @@ export function finishQuery(
       { hint: 'Write to another topic.' },
     )
   }
-  const settings = planning.context.overrides ?? {}
+  const defaults = planning.context.settings[DEFAULTS_SETTING]
+  const settings = { ...planning.context.overrides, ...(defaults && { [DEFAULTS_SETTING]: defaults }) }
   const query = {
     id,
     statement,

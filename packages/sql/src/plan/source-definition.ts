@@ -10,7 +10,7 @@ import { MAX_COLUMNS } from '../syntax/limits.ts'
 import { replacing } from '../syntax/older-forms.ts'
 import type { ColumnDefinition, SourceType, StatementOf } from '../syntax/statement.ts'
 import { arrayType, BYTES, type Field, formatType, isSameType, STRING, structType } from '../types/sql-type.ts'
-import type { PlanContext } from './context.ts'
+import { type PlanContext, readFlag } from './context.ts'
 import { completeFormat, findFormatProperty, readFormat } from './format-properties.ts'
 import type { Properties } from './properties.ts'
 
@@ -153,7 +153,14 @@ export function readDeclaredFormat(
       `defines the ${part} columns, so the statement cannot list them too.`,
     )
   }
-  return [format, !hasColumns]
+  // A replacement keeps its types, because queries read it.
+  const old = context.catalog.sources.get(statement.name)
+  const isExactByDefault =
+    part === 'value' &&
+    FORMATS[format.name].usesRegistry &&
+    !properties.has('EXACT_TYPES') &&
+    (old === undefined ? readFlag(context.settings, 'ksql.persistence.exact.types') : old.valueFormat.isExact)
+  return [isExactByDefault ? { ...format, isExact: true } : format, !hasColumns]
 }
 
 export function readTopic(properties: Properties, fallback?: string): string {

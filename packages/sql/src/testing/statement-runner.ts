@@ -10,11 +10,14 @@ import { isCommandStatement, prepareCommand } from '../engine/prepare.ts'
 import { SqlError } from '../errors.ts'
 import { FunctionCatalog } from '../functions/catalog.ts'
 import type { UserFunction } from '../functions/user/define.ts'
-import { chooseDialect, type PlanContext } from '../plan/context.ts'
+import { chooseDialect, type PlanContext, readFlag } from '../plan/context.ts'
 import { planInsertValues } from '../plan/insert-values.ts'
 import type { RunEnvironment } from '../run/environment.ts'
+import { failAtRows } from '../run/failed-row.ts'
 import type { TableReader } from '../run/streams/table-reader.ts'
 import { buildPersistentTopology } from '../run/streams/topologies.ts'
+import { withDefaults } from '../server/settings/defaults.ts'
+import { toFullName } from '../server/settings/sql-settings.ts'
 import { parseStatement } from '../syntax/parse-statement.ts'
 import type { StatementText } from '../syntax/split.ts'
 import type { Statement } from '../syntax/statement.ts'
@@ -58,14 +61,14 @@ export class StatementRunner {
 
   constructor(cluster: Cluster, { settings = {}, functions = [], nowMs = 0 }: SqlTestOptions = {}) {
     this.#cluster = cluster
-    this.#settings = settings
+    this.#settings = Object.fromEntries(Object.entries(settings).map(([name, value]) => [toFullName(name), value]))
     this.#functions = new FunctionCatalog(functions)
     this.#nowMs = nowMs
   }
 
   get context(): PlanContext {
     const overrides = Object.fromEntries(this.#overrides)
-    const settings = { ...this.#settings, ...overrides }
+    const settings = withDefaults({ ...this.#settings, ...overrides })
     const { catalog } = this
     return {
       catalog,
@@ -113,7 +116,7 @@ export class StatementRunner {
   createEnvironment(overrides = this.context.overrides): RunEnvironment {
     return {
       functions: this.#functions,
-      settings: { ...this.#settings, ...overrides },
+      settings: withDefaults({ ...this.#settings, ...overrides }),
       registry: this.#cluster.registry,
       now: () => this.#nowMs,
       random: Math.random,
@@ -121,23 +124,24 @@ export class StatementRunner {
     }
   }
 
-  /** Creates a driver without caches, so that an aggregate emits every update. It skips and logs unreadable records. */
-  createDriver(topology: Topology, hasWatermark = false): TopologyTestDriver {
+  /** Creates a driver without caches, so that an aggregate emits every update. It logs unreadable records. */
+  createDriver(topology: Topology, hasWatermark = false, settings = this.context.settings): TopologyTestDriver {
     return new TopologyTestDriver(topology, {
       hasWatermark,
       startMs: this.#nowMs,
       cacheMaxBytes: 0,
       deserializationExceptionHandler: (_record, error) => {
         this.processingLog.push(error as Error)
-        return 'continue'
+        return readFlag(settings, 'ksql.fail.on.deserialization.error') ? 'fail' : 'continue'
       },
     })
   }
 
   start(query: PersistentQuery): RunningQuery {
-    const { topology, table } = buildPersistentTopology(query, this.createEnvironment(query.settings))
-    const watermark = TestWatermark.of(query.plan.step, this.createEnvironment(query.settings))
-    const driver = this.createDriver(topology, watermark !== undefined)
+    const environment = this.createEnvironment(query.settings)
+    const { topology, table } = buildPersistentTopology(query, failAtRows(environment))
+    const watermark = TestWatermark.of(query.plan.step, environment)
+    const driver = this.createDriver(topology, watermark !== undefined, environment.settings)
     const process = async (record: TopicRecord) => {
       const start = driver.written.length
       const copy = { ...record, headers: [...record.headers] }
@@ -154,8 +158,4 @@ export class StatementRunner {
 export function listTopics(step: Step): string[] {
   const topics = listSteps(step).flatMap((one) => (one.kind === 'source' ? [one.source.topic] : []))
   return [...new Set(topics), ...(isFlinkPlan(step) ? [WATERMARK_TOPIC] : [])]
-}
-
-function toFullName(setting: string): string {
-  return setting.startsWith('ksql.') ? setting : `ksql.streams.${setting}`
 }

@@ -16,3 +16,6 @@ export function divisionByZero(): EvaluationError {
 
 /** A DECIMAL has more digits than its type allows. */
 export class OverflowError extends EvaluationError {}
+
+/** An operator got a null. ksqlDB logs that, but the null result loses nothing. */
+export class NullOperandError extends EvaluationError {}

@@ -1,10 +1,12 @@
 import { choice, flag, list, optionalText, optionalWhole, whole } from '@ottla/client/parts'
+import { DEFAULTS_TEXT, type DefaultsTables, defaultsNames } from '@ottla/platform/internal/defaults'
 
 /** The upper limit of the cost settings, so that the assignor's sums stay exact in floating point. */
 const COST_MAX = 100_000
 
 /** The settings of a Streams application. Those that Kafka also has use Kafka's names and defaults. */
 export const settingTable = {
+  defaults: choice(defaultsNames, 'compatible', DEFAULTS_TEXT),
   'client.id': optionalText(
     'The prefix of thread names. The default is the application id followed by the process id.',
   ),
@@ -164,3 +166,14 @@ export const settingTable = {
     'The cost of moving a task to another instance.',
   ),
 } as const
+
+export const streamsDefaults: DefaultsTables = {
+  'safe-v1': {
+    'processing.guarantee': {
+      value: 'exactly_once_v2',
+      risk: 'A crash counts records twice, and aborted records are read.',
+    },
+    'task.on.gap': { value: 'stop', risk: 'A task goes on after it has missed records or lost state.' },
+    'task.time.alignment': { value: true, risk: 'Windows skip the records of a slow partition as late.' },
+  },
+}

@@ -14,6 +14,7 @@ import {
   parseSettings,
 } from '@ottla/client/parts'
 import type { Disk } from '@ottla/platform'
+import { defaultValues, parseDefaultsName } from '@ottla/platform/internal/defaults'
 import { parseEndpoint } from '../assignment/endpoint.ts'
 import { StreamsError } from '../errors.ts'
 import { NO_COMMITTED_READS } from '../query/state-query.ts'
@@ -21,7 +22,7 @@ import type { HostInfo } from '../runtime/instance-view.ts'
 import { defaultTaskSettings, optionalTaskSettings, type TaskSettings } from '../runtime/settings.ts'
 import type { Topology } from '../topology/topology.ts'
 import { listenerNames } from './listeners.ts'
-import { settingTable } from './setting-table.ts'
+import { settingTable, streamsDefaults } from './setting-table.ts'
 
 /** The place of an application in a chain of applications. See docs/internals/watermarks.md. */
 export interface Pipeline {
@@ -114,7 +115,11 @@ export function toAppSettings(options: StreamsOptions): AppSettings {
 }
 
 function parse(options: StreamsOptions): AppSettings {
-  const config = parseSettings(settingTable, options, { owner: 'streams', others: otherOptionNames })
+  const others = Object.entries(defaultValues(streamsDefaults, parseDefaultsName(options.defaults))).map(
+    ([name, defaultValue]) => [name, { ...settingTable[name as keyof typeof settingTable], defaultValue }],
+  )
+  const table: typeof settingTable = { ...settingTable, ...Object.fromEntries(others) }
+  const config = parseSettings(table, options, { owner: 'streams', others: otherOptionNames })
   const isExactlyOnce = config.processingGuarantee === 'exactly_once_v2'
   const commitIntervalMs = config.commitIntervalMs ?? (isExactlyOnce ? 100 : 30_000)
   const given = Object.entries(options).filter(([name, value]) => taskOptionNames.includes(name) && value !== undefined)

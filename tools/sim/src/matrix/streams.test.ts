@@ -17,7 +17,9 @@ const cells = {
     'The other cluster has neither its offsets nor its internal topics, so it starts there as a new application.',
 } as const
 
-function openStreams(isStateful: boolean): Row['open'] {
+const SAFE = { defaults: 'safe-v1' } as const
+
+function openStreams(isStateful: boolean, safe?: typeof SAFE): Row['open'] {
   return async (scene, taskOnGap) => {
     const builder = new StreamsBuilder({ defaults: { key: string(), value: string() } })
     const orders = builder.stream(TOPIC)
@@ -42,12 +44,36 @@ function openStreams(isStateful: boolean): Row['open'] {
           pollMs: 1000,
         }
         const onGap = ({ code }: { code: string }) => void gaps.push(code)
-        app = new KafkaStreams(builder.build(), { ...options, applicationId: 'app', taskOnGap, onGap })
+        app = new KafkaStreams(builder.build(), { ...options, applicationId: 'app', onGap, ...(safe ?? { taskOnGap }) })
         await app.start()
       },
       stop: () => app.close(),
       readIds: () => scene.readKeys('out'),
       listGaps: () => gaps,
+    }
+  }
+}
+
+function openSql(safe?: typeof SAFE): Row['open'] {
+  return (scene, policy) => {
+    let service: SqlService | undefined
+    const given = {
+      'commit.interval.ms': '1000',
+      ...(safe ?? { 'auto.offset.reset': 'earliest', 'task.on.gap': policy }),
+    }
+    return {
+      async start() {
+        const { client, logger, platform } = scene.startProcess()
+        const isFirst = service === undefined
+        const settings = SqlSettings.parse(Object.entries(given))
+        service = await SqlService.start({ client, logger, settings, disk: platform.disk })
+        const text = `CREATE STREAM s (k STRING KEY, id STRING) WITH (KAFKA_TOPIC='${TOPIC}', VALUE_FORMAT='JSON');
+            CREATE STREAM r WITH (KAFKA_TOPIC='out') AS SELECT * FROM s;`
+        if (isFirst) await service.runStatements({ text }, service.ownCaller)
+      },
+      stop: () => service!.stop(),
+      readIds: () => scene.readKeys('out'),
+      listGaps: async () => (await service!.listGaps(service!.ownCaller)).map(({ code }) => code),
     }
   }
 }
@@ -72,26 +98,15 @@ const rows: Record<string, Row> = {
   SQL: {
     policies: ['continue', 'stop'],
     cells,
-    open(scene, policy) {
-      let service: SqlService | undefined
-      const given = { 'commit.interval.ms': '1000', 'auto.offset.reset': 'earliest', 'task.on.gap': policy }
-      return {
-        async start() {
-          const { client, logger, platform } = scene.startProcess()
-          const isFirst = service === undefined
-          const settings = SqlSettings.parse(Object.entries(given))
-          service = await SqlService.start({ client, logger, settings, disk: platform.disk })
-          const text = `CREATE STREAM s (k STRING KEY, id STRING) WITH (KAFKA_TOPIC='${TOPIC}', VALUE_FORMAT='JSON');
-            CREATE STREAM r WITH (KAFKA_TOPIC='out') AS SELECT * FROM s;`
-          if (isFirst) await service.runStatements({ text }, service.ownCaller)
-        },
-        stop: () => service!.stop(),
-        readIds: () => scene.readKeys('out'),
-        listGaps: async () => (await service!.listGaps(service!.ownCaller)).map(({ code }) => code),
-      }
-    },
+    open: openSql(),
   },
 }
+rows['Streams with state and safe-v1'] = {
+  ...rows['Streams with state']!,
+  policies: ['stop'],
+  open: openStreams(true, SAFE),
+}
+rows['SQL with safe-v1'] = { cells, policies: ['stop'], open: openSql(SAFE) }
 
 describe.each(Object.entries(rows))('%s', (_, row) => {
   test.each(listCases(row))('$title', async ({ play, expected }) => expect(await play()).toEqual(expected))

@@ -1,8 +1,9 @@
 import { sqlGroupOf } from '@ottla/client/service-topics'
 import type { FailureHandler, KafkaStreamsOptions, KeyPlacement, Topology, UntimelyRecord } from '@ottla/streams'
-import { type PersistentQuery, TABLES_FIRST_SETTING } from '../../catalog/command.ts'
+import { FAIL_ON_ROW_SETTING, type PersistentQuery, TABLES_FIRST_SETTING } from '../../catalog/command.ts'
 import { findScatteredTopics, findTrustedSources } from '../../catalog/key-placement.ts'
 import { aggregatesByArrival, isRepartitioned, listLookedUp, listSteps, type Step } from '../../catalog/query-plan.ts'
+import { FailedRowError } from '../../run/failed-row.ts'
 import { createKeyLocator } from '../../run/key-partitions.ts'
 import { keyColumnsOf, type RecordKey } from '../../run/record-key.ts'
 import type { Row } from '../../types/value.ts'
@@ -65,9 +66,10 @@ export function toStreamsOptions(
   const processingGuarantee = isPersistent ? settings.get('ksql.streams.processing.guarantee') : 'at_least_once'
   const maxTaskIdleMs = settings.get('ksql.streams.max.task.idle.ms')
   const failsOnInput = settings.get('ksql.fail.on.deserialization.error')
+  const failsOnRow = isPersistent && settings.get(FAIL_ON_ROW_SETTING)
 
   const deserializationExceptionHandler: FailureHandler = (failed, error) => {
-    if (isStopAtGap(error)) return 'fail'
+    if (isStopAtGap(error) || error instanceof FailedRowError) return 'fail'
     log.deserializationError(failed, error)
     return failsOnInput ? 'fail' : 'continue'
   }
@@ -79,6 +81,8 @@ export function toStreamsOptions(
   const lateRecordTopic = isPersistent ? settings.get('ksql.streams.late.records.topic.name') : undefined
   const untimelyRecordHandler = ({ reason, message, key, value, timestamp }: UntimelyRecord) => {
     if (reason === 'late') log.lateRecordCount++
+    else if (failsOnRow && lateRecordTopic === undefined)
+      throw new FailedRowError(`A record is too far ahead: ${message}`)
     else log.processingError(new Error(`Skipped a record: ${message}.`), (value as Row | null) ?? [])
     if (lateRecordTopic === undefined) return undefined
     return formatJson({ reason, timestamp, key: keyColumnsOf(key as RecordKey), row: value })
@@ -117,7 +121,11 @@ export function toStreamsOptions(
     maxTaskIdleMs,
     lateRecordTopic,
     untimelyRecordHandler,
-    droppedRecordHandler: (record) => log.droppedRecord(record),
+    droppedRecordHandler: (record) => {
+      if (failsOnRow && record.missing === 'key')
+        throw new FailedRowError('A table, join or aggregate got a record without a key')
+      log.droppedRecord(record)
+    },
     maxTimestampAheadMs: maxTimestampAheadOf(settings),
     watermarkIdleTimeoutMs: settings.get('ksql.streams.watermark.idle.timeout.ms'),
     taskTimeAlignment: settings.get('ksql.streams.task.time.alignment') && maxTaskIdleMs >= 0 && needsTimeOrder,

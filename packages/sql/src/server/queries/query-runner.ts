@@ -3,7 +3,8 @@ import { AssertionError, backoffAfter, messageOf } from '@ottla/platform'
 import { formatGap, type Gap, type GapListing, type GapPolicy } from '@ottla/platform/gaps'
 import { KafkaError } from '@ottla/protocol'
 import { KafkaStreams, type Pipeline, StreamsError, type TaskReport, type Topology } from '@ottla/streams'
-import type { PersistentQuery } from '../../catalog/command.ts'
+import { FAIL_ON_ROW_SETTING, type PersistentQuery } from '../../catalog/command.ts'
+import { failAtRows, isFailedRow } from '../../run/failed-row.ts'
 import type { TableReader } from '../../run/streams/table-reader.ts'
 import { buildPersistentTopology } from '../../run/streams/topologies.ts'
 import { type QueryFailure, type QueryStatus, slowestWatermark } from '../cluster/peers.ts'
@@ -29,7 +30,7 @@ export function buildQuery(
   const settings = context.settings.withStored(query.settings)
   const { step } = query.plan
   const application = { applicationId: applicationIdOf(settings, query.id), settings, log, step, isPersistent: true }
-  const environment = toRunEnvironment(context, settings, log)
+  const environment = failAtRows(toRunEnvironment(context, settings, log))
   const onValueGap = (gap: Gap) => {
     environment.onGap?.(gap)
     if (onGap?.(gap) === 'stop') throw new StreamsError('gap', formatGap(gap))
@@ -216,7 +217,7 @@ export class QueryRunner {
         if (isStopAtGap(error) && (await this.#waitForAcknowledgements())) continue
         failureCount = clock.monotonicMs() - startMs > STABLE_AFTER_MS ? 1 : failureCount + 1
         const delayMs = Math.round(backoffAfter(failureCount, backoff))
-        this.#recordFailure(withRemedy(error), delayMs)
+        this.#recordFailure(withRemedy(error, id), delayMs)
         // The sleep rejects only when the query is stopped.
         await Promise.allSettled([clock.sleep(delayMs, signal)])
       }
@@ -272,7 +273,11 @@ function describeStop(queryId: string, { id, code, message, lastMs }: GapListing
 }
 
 /** Adds the remedies to the errors that every restart meets again. */
-function withRemedy(error: unknown): unknown {
+function withRemedy(error: unknown, queryId: string): unknown {
+  if (isFailedRow(error)) {
+    const remedy = `Handle such rows with CREATE OR REPLACE. To skip them or write nulls instead, run: ALTER QUERY ${queryId} SET '${FAIL_ON_ROW_SETTING}'='false';`
+    return advise({ kind: 'processing', message: messageOf(error), cause: error }, remedy)
+  }
   if (!(error instanceof StreamsError)) return error
   // The reset that Streams recommends would write to the same sink topic again, from an empty state.
   const rebuild = `. A source has gained partitions, so its keys have moved. ${REBUILD}.`
@@ -280,6 +285,11 @@ function withRemedy(error: unknown): unknown {
     return new StreamsError('topology', error.message.replace(/: reset the application.*/, rebuild), {
       cause: error.cause,
     })
+  if (error.kind === 'serde' && error.message.includes('could not read a record'))
+    return advise(
+      error,
+      `To set such records aside, create a topic and run: ALTER QUERY ${queryId} SET 'errors.dead.letter.queue.topic.name'='TOPIC', 'ksql.fail.on.deserialization.error'='false';`,
+    )
   if (error.kind !== 'production') return error
   const { cause } = error
   const isTooLarge =
@@ -290,7 +300,14 @@ function withRemedy(error: unknown): unknown {
     ? '. State cannot be skipped, but with ksql.fail.on.production.error=false, an aggregate above max.request.size becomes null.'
     : ', or set ksql.fail.on.production.error=false to skip results that are too large.'
   const remedy = `Raise the server's ksql.streams.producer.max.request.size and the topic's max.message.bytes${alternative}`
-  return new StreamsError('production', `${error.message.replace(/\.$/, '')}. ${remedy}`, { cause })
+  return advise(error, remedy)
+}
+
+function advise(
+  { kind, message, cause }: Pick<StreamsError, 'kind' | 'message' | 'cause'>,
+  remedy: string,
+): StreamsError {
+  return new StreamsError(kind, `${message.replace(/\.$/, '')}. ${remedy}`, { cause })
 }
 
 /** `USER` means that a restart will not help until someone changes the data, the query, the topics or the ACLs. */

@@ -1,5 +1,11 @@
 import { choice, flag, list, optionalText, optionalWhole, plainText, type Setting, whole } from '@ottla/client/parts'
-import { PREAGGREGATE_SETTING, TABLES_FIRST_SETTING } from '../../catalog/command.ts'
+import { DEFAULTS_TEXT, defaultsNames } from '@ottla/platform/internal/defaults'
+import {
+  DEFAULTS_SETTING,
+  FAIL_ON_ROW_SETTING,
+  PREAGGREGATE_SETTING,
+  TABLES_FIRST_SETTING,
+} from '../../catalog/command.ts'
 import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
 import { DEFAULT_MEMORY_BYTES, MEMORY_SETTING } from '../../run/row-pipeline.ts'
 import { DIALECT_SETTING } from '../../syntax/flink/parse-statement.ts'
@@ -196,6 +202,11 @@ export const serverSettings = {
 
 /** The settings that a request or a `SET` statement may override. */
 export const querySettings = {
+  [DEFAULTS_SETTING]: choice(
+    defaultsNames,
+    'compatible',
+    `${DEFAULTS_TEXT} A query keeps the table that it was created with. \`defaults\` is the same setting.`,
+  ),
   'ksql.output.topic.name.prefix': plainText('', 'The prefix of the topics that `CREATE ... AS SELECT` names itself.'),
   'ksql.persistence.default.format.key': plainText('KAFKA', 'The key format of a statement that names none.'),
   'ksql.persistence.default.format.value': optionalText('The value format of a statement that names none.'),
@@ -203,6 +214,10 @@ export const querySettings = {
     ...flag(true, 'The default of `WRAP_SINGLE_VALUE`.'),
     defaultValue: undefined,
   } as Setting<boolean | undefined>,
+  'ksql.persistence.exact.types': flag(
+    false,
+    'The default of `EXACT_TYPES` for a new stream or table over a topic. ksqlDB does not have this setting.',
+  ),
   'ksql.protobuf.wrappers.as.structs': flag(
     false,
     "Infers Protobuf's wrapper types as `STRUCT<value type>` instead of scalars. In headless mode, the default is true.",
@@ -214,6 +229,10 @@ export const querySettings = {
   'ksql.fail.on.deserialization.error': flag(
     false,
     'Fails a query at a record that it cannot read, instead of skipping the record.',
+  ),
+  [FAIL_ON_ROW_SETTING]: flag(
+    false,
+    'Fails a persistent query at a row that it would log and then skip or complete with null: an expression fails, a key is missing, or its time is too far ahead. ksqlDB does not have this setting.',
   ),
   'ksql.fail.on.production.error': flag(
     true,
@@ -370,6 +389,8 @@ export const RESTRICTING_SETTINGS = [
 
 /** Other names of settings. A name from Kafka Streams is listed with its prefix. */
 export const settingAliases: ReadonlyMap<string, string> = new Map([
+  ['defaults', DEFAULTS_SETTING],
+  ['ksql.streams.defaults', DEFAULTS_SETTING],
   ['max.push.queries', 'ksql.max.push.queries'],
   ['ksql.streams.cache.max.bytes.buffering', 'ksql.streams.statestore.cache.max.bytes'],
   ['ksql.streams.consumer.auto.offset.reset', 'ksql.streams.auto.offset.reset'],

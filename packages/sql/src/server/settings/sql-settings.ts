@@ -2,9 +2,11 @@ import { type ClientOptions, settingsByOwner } from '@ottla/client'
 import type { Setting } from '@ottla/client/parts'
 import { maskUrlPasswords, pushAll } from '@ottla/platform'
 import { streamsSettings } from '@ottla/streams'
+import { DEFAULTS_SETTING } from '../../catalog/command.ts'
 import { SqlError, suggestName } from '../../errors.ts'
 import { MEMORY_SETTING } from '../../run/row-pipeline.ts'
 import { DIALECT_SETTING } from '../../syntax/flink/parse-statement.ts'
+import { withDefaults } from './defaults.ts'
 import {
   querySettings,
   RESTRICTING_SETTINGS,
@@ -44,7 +46,8 @@ const RESERVED =
 /** The settings of a server, together with the overrides of a request. An instance is never changed. */
 export class SqlSettings {
   /**
-   * The given values of the settings that the planner and the runtime read, by their full names. None is a secret.
+   * The values of the settings that the planner and the runtime read, by their full names, if they are given or come
+   * from a table of defaults. None is a secret.
    */
   readonly forPlans: Strings
   readonly #parts: Parts
@@ -74,8 +77,10 @@ export class SqlSettings {
 
   private constructor(parts: Parts) {
     this.#parts = parts
-    this.forPlans = Object.fromEntries(
-      [...parts.given].filter(([name]) => Object.hasOwn(querySettings, name) || name === MEMORY_SETTING),
+    this.forPlans = withDefaults(
+      Object.fromEntries(
+        [...parts.given].filter(([name]) => Object.hasOwn(querySettings, name) || name === MEMORY_SETTING),
+      ),
     )
   }
 
@@ -95,7 +100,7 @@ export class SqlSettings {
 
   get<Name extends SettingName>(name: Name): (typeof table)[Name]['defaultValue'] {
     if (!this.#parsed.has(name)) {
-      const text = this.#parts.given.get(name)
+      const text = this.forPlans[name] ?? this.#parts.given.get(name)
       const setting = settingsByName.get(name)!
       this.#parsed.set(name, text === undefined ? setting.defaultValue : setting.read(text))
     }
@@ -125,7 +130,8 @@ export class SqlSettings {
   /** Applies the settings that a query was created with. They were checked when the query was created. */
   withStored(stored: Strings): SqlSettings {
     const own = Object.entries(stored).filter(([name]) => Object.hasOwn(querySettings, name))
-    const given = new Map([...this.#parts.given, ...own])
+    // The server's table of defaults is only for new queries.
+    const given = new Map([...[...this.#parts.given].filter(([name]) => name !== DEFAULTS_SETTING), ...own])
     return new SqlSettings({ kafka: this.kafka, given, overrides: Object.fromEntries(own), ignored: [] })
   }
 

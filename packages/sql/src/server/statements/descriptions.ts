@@ -11,6 +11,8 @@ import type { RunningPush } from '../queries/push-queries.ts'
 import { applicationIdOf } from '../queries/query-application.ts'
 import { buildQuery } from '../queries/query-runner.ts'
 import type { ServiceContext } from '../service-context.ts'
+import { listWeakenings } from '../settings/defaults.ts'
+import type { SqlSettings } from '../settings/sql-settings.ts'
 import { toFieldInfo } from './entity.ts'
 
 /** Describes sources and queries in the shapes of ksqlDB's API. */
@@ -100,7 +102,7 @@ export class Descriptions {
       sources: query.sources,
       sinks: plan.writesTopic ? [query.sink] : [],
       topology: buildQuery(this.#context, query).topology.describe(),
-      executionPlan: explainPlan(plan),
+      executionPlan: withWeakenings(explainPlan(plan), this.#context.settings.withStored(query.settings)),
       overriddenProperties: query.settings,
       ksqlHostQueryStatus,
       queryType: 'PERSISTENT',
@@ -140,7 +142,7 @@ export class Descriptions {
       sources: plan?.sources.map(({ name }) => name) ?? [],
       sinks: [],
       topology: '',
-      executionPlan: plan === undefined ? '' : explainPlan(plan),
+      executionPlan: plan === undefined ? '' : withWeakenings(explainPlan(plan), session.settings),
       overriddenProperties: session.settings.overrides,
       ksqlHostQueryStatus: id === '' ? {} : { [this.#servers[0]!.address]: 'RUNNING' },
       queryType: 'PUSH',
@@ -219,4 +221,9 @@ export class Descriptions {
 /** A failure on any server is the state of the whole query. A server that does not respond has no say. */
 function combine(states: readonly QueryState[]): QueryState | null {
   return (['ERROR', 'RUNNING', 'PAUSED', 'UNRESPONSIVE'] as const).find((state) => states.includes(state)) ?? null
+}
+
+/** Every client of ksqlDB's API shows the plan's text, but none would show a further field. */
+function withWeakenings(plan: string, { forPlans }: SqlSettings): string {
+  return [plan, ...listWeakenings(forPlans).map((message) => `Warning: ${message}`)].join('\n')
 }

@@ -5,6 +5,7 @@ import { SqlError, suggestName } from '../../errors.ts'
 import type { FunctionCatalog } from '../../functions/catalog.ts'
 import type { SourceType, StatementOf } from '../../syntax/statement.ts'
 import { compileTopicPatterns } from '../cluster/caller.ts'
+import { listWeakenings } from '../settings/defaults.ts'
 import { type Entity, toSchemaInfo } from './entity.ts'
 import type { Session } from './session.ts'
 
@@ -112,11 +113,13 @@ export function listTypes({ types }: Catalog): Entity {
 
 export function listProperties({ settings }: Session): Entity {
   const properties = settings.list().map(({ name, value }) => ({ name, scope: 'KSQL', value }))
+  const weakenings = listWeakenings(settings.forPlans)
   const defaultProperties = properties.map(({ name }) => name).filter((name) => !settings.isGiven(name))
   return {
     '@type': 'properties',
     properties,
     overwrittenProperties: Object.keys(settings.overrides),
+    ...(weakenings.length > 0 && { weakenings }),
     defaultProperties,
   }
 }

@@ -1,4 +1,5 @@
 import { isRetriableError } from '@ottla/client'
+import { DEFAULTS_SETTING } from '../../catalog/command.ts'
 import { isCommandStatement } from '../../engine/prepare.ts'
 import { SqlError } from '../../errors.ts'
 import { showTodaysForm } from '../../syntax/older-forms.ts'
@@ -33,6 +34,15 @@ export async function createLogStream(parts: StatementParts, caller: SqlCaller):
 export async function runHeadless(parts: StatementParts, text: string, caller: SqlCaller): Promise<void> {
   const { context, commands } = parts
   // The file is planned at every start, and must keep its meaning and its state through an upgrade.
+  if (context.settings.isGiven(DEFAULTS_SETTING)) {
+    throw new SqlError(
+      'invalid-property',
+      `On a headless server, ${DEFAULTS_SETTING} would change the queries that already run.`,
+      {
+        hint: `Put SET 'defaults'='${context.settings.get(DEFAULTS_SETTING)}'; into the file, before its new statements.`,
+      },
+    )
+  }
   const wrappers = 'ksql.protobuf.wrappers.as.structs'
   const settings = context.settings.withStored(context.settings.isGiven(wrappers) ? {} : { [wrappers]: 'true' })
   const session = new Session(settings, caller, {})

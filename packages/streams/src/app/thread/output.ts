@@ -57,6 +57,7 @@ export class Output {
   /** Results that the tasks combine before they write them, which must be discarded together with the writes. */
   readonly shared = new Map<string, unknown>()
   hasUncommitted = false
+  readonly #applicationId: string
   readonly #isExactlyOnce: boolean
   readonly #handlesRejections: boolean
   /** Returns whether the brokers do not know a topic, and a handler might skip its records. */
@@ -83,6 +84,7 @@ export class Output {
     // The transactional id is stable across restarts, so that the new producer aborts the old one's open transaction.
     const transactionalId = `${applicationId}-${processId}-${threadIndex}`
     const { bufferMemory, maxRequestSize } = parseProducerOptions(settings.producer)
+    this.#applicationId = applicationId
     this.producer = client.producer({ ...settings.producer, ...(isExactlyOnce && { transactionalId }) })
     const hasBatchSize = (settings.producer.batchSize ?? settings.producer['batch.size']) !== undefined
     this.#sendOptions = { ...SEND_OPTIONS, backlogBatchBytes: hasBatchSize ? 0 : BACKLOG_BATCH_BYTES }
@@ -159,7 +161,18 @@ export class Output {
     this.hasUncommitted = false
     this.#uncommittedBytes = 0
     this.#writtenEnds.clear()
-    if (this.#isExactlyOnce) await this.producer.begin()
+    if (!this.#isExactlyOnce) return
+    try {
+      await this.producer.begin()
+    } catch (cause) {
+      const errorName = 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED'
+      if (!(cause instanceof KafkaError) || cause.errorName !== errorName) throw cause
+      throw new KafkaError(
+        errorName,
+        `exactly-once processing needs Write and Describe on the transactional ids that start with ${this.#applicationId}-; grant them, or set processing.guarantee to at_least_once`,
+        { cause },
+      )
+    }
   }
 
   /** Passes all buffered records to the producer. Throws if an earlier write has failed. */
