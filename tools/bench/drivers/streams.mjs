@@ -3,7 +3,7 @@
 import { string } from '@ottla/client'
 import { KafkaStreams, StreamsBuilder, TimeWindows } from '@ottla/streams'
 
-const [work, processingGuarantee, bootstrapServers, stateDir, applicationId, totalText, commitMs, warmUpText] =
+const [work, guarantee, bootstrapServers, stateDir, applicationId, totalText, commitMs, warmUpText] =
   process.argv.slice(2)
 const [total, warmUp] = [Number(totalText), Number(warmUpText ?? 0)]
 const output = `${applicationId}-out`
@@ -47,7 +47,7 @@ const app = new KafkaStreams(builder.build(), {
   applicationId,
   bootstrapServers,
   stateDir,
-  processingGuarantee,
+  ...(guarantee === 'safe-v1' ? { defaults: guarantee } : { processingGuarantee: guarantee }),
   commitIntervalMs: Number(commitMs),
   onRestore({ partition, restoredCount, endOffset }) {
     if (endOffset > 0) counted(restoredCount - (restored.get(partition) ?? 0))

@@ -140,3 +140,6 @@ export function parseCount(text: string): number {
 export function inTurn<T>(items: readonly T[], round: number): T[] {
   return round % 2 === 0 ? [...items] : [...items].reverse()
 }
+
+/** The peer that is this build with the safe defaults. */
+export const SAFE_PEER = 'safe-v1'

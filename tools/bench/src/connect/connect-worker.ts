@@ -13,7 +13,7 @@ import {
   ToolError,
 } from '@ottla/rig'
 import { settleDisk } from '../contest.ts'
-import type { CommonOptions } from '../options.ts'
+import { type CommonOptions, SAFE_PEER } from '../options.ts'
 import type { Column, Measures, Round } from '../report.ts'
 import { orderEvent, orderId } from './order-events.ts'
 
@@ -53,9 +53,10 @@ const parts = { files: moveLines, start: restartWorker, cluster: growCluster }
 
 /** Benchmarks Ottla's and Kafka's distributed workers in turn, each against a new Ottla broker. */
 export async function benchConnect(options: ConnectOptions, onRound: (round: Round) => void): Promise<void> {
-  if (options.bootstrap !== undefined || (options.peer ?? 'kafka') !== 'kafka')
-    throw new ToolError('connect starts its own broker, and its only peer is kafka')
-  const programs = [ottlaConnect(), ...(options.peer === undefined ? [] : [await kafkaConnect(options.kafkaVersion)])]
+  if (options.bootstrap !== undefined || !['kafka', SAFE_PEER, undefined].includes(options.peer))
+    throw new ToolError(`connect starts its own broker, and its only peers are kafka and ${SAFE_PEER}`)
+  const programs = [ottlaConnect(), ...(options.peer === 'kafka' ? [await kafkaConnect(options.kafkaVersion)] : [])]
+  if (options.peer === SAFE_PEER) programs.push({ ...ottlaConnect(), name: SAFE_PEER })
   const chosen = Object.entries(parts).filter(([name]) => options.only?.includes(name) ?? true)
   for (let round = 0; round < options.rounds; round += 1) {
     for (const [, part] of chosen)
@@ -71,9 +72,10 @@ async function runPart(
   const broker = await BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })
   const { bootstrap, folder } = broker
   const client = await connect({ bootstrapServers: bootstrap })
+  const settings = program.name === SAFE_PEER ? { defaults: SAFE_PEER } : {}
   const workers: ConnectProcess[] = []
   const addWorker = async () => {
-    const worker = await ConnectProcess.prepare(program, { bootstrap, folder, groupId: 'bench' })
+    const worker = await ConnectProcess.prepare(program, { bootstrap, folder, groupId: 'bench', settings })
     workers.push(worker)
     await worker.start()
     return worker

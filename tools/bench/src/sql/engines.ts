@@ -38,7 +38,15 @@ export function startServer(
   setup: EngineSetup,
   run: string,
   row: string,
-  { intervals, checkout }: { readonly intervals?: Intervals; readonly checkout?: string | undefined } = {},
+  {
+    intervals,
+    checkout,
+    defaults,
+  }: {
+    readonly defaults?: string | undefined
+    readonly intervals?: Intervals
+    readonly checkout?: string | undefined
+  } = {},
 ): Promise<SqlProcess> {
   const settings = {
     'bootstrap.servers': setup.broker.bootstrap,
@@ -48,7 +56,10 @@ export function startServer(
     // This corresponds to the mini-batches that Flink is given.
     'ksql.preaggregate.max.keys': '50000',
     ...(intervals && {
-      'ksql.streams.commit.interval.ms': intervals.commitIntervalMs,
+      // A table of defaults brings its own commit interval. A transaction stays open while its engine is suspended.
+      ...(defaults === undefined
+        ? { 'ksql.streams.commit.interval.ms': intervals.commitIntervalMs }
+        : { defaults, 'ksql.streams.producer.transaction.timeout.ms': intervals.sessionTimeoutMs }),
       'ksql.streams.session.timeout.ms': intervals.sessionTimeoutMs,
     }),
   }
@@ -69,11 +80,11 @@ export function declareQuery({ results, ksql }: Query, name: string, topic: stri
 }
 
 /** Describes the SQL server of this workspace, or of another checkout. */
-export function createServerEngine(setup: EngineSetup, checkout?: string): Engine {
+export function createServerEngine(setup: EngineSetup, checkout?: string, defaults?: string): Engine {
   return {
-    name: checkout === undefined ? SERVER_NAME : `${SERVER_NAME} of ${checkout}`,
+    name: defaults ?? (checkout === undefined ? SERVER_NAME : `${SERVER_NAME} of ${checkout}`),
     async start(query, run, intervals) {
-      const server = await startServer(setup, run, query.name, { intervals, checkout })
+      const server = await startServer(setup, run, query.name, { intervals, checkout, defaults })
       const sources = query.sources.map((source) => declareSource(source, run))
       await server.execute([...sources, declareQuery(query, 'results', `${run}-out`)].join('\n'))
       return { process: server.process, stop: () => server.process.stop() }
