@@ -4,6 +4,7 @@ import { fileJsonSchema } from '@ottla/operations/apply'
 import { program } from '../src/program/all-commands.ts'
 import { cliPages } from './cli-page.ts'
 import { connectorPages, connectPage, mirrorPage } from './connect-page.ts'
+import { defaultsPage } from './defaults-page.ts'
 import { gapsPage } from './gaps-page.ts'
 import { remoteStoragePage } from './remote-storage-page.ts'
 import { sqlSettingsPage } from './sql-settings-page.ts'
@@ -22,6 +23,7 @@ export function main(root: string, args: readonly string[]): number {
     { path: 'docs/reference/kafka-tools.md', content: toolsPage() },
     { path: 'docs/reference/mirror-maker.md', content: mirrorPage() },
     { path: 'docs/reference/remote-storage.md', content: remoteStoragePage() },
+    { path: 'docs/reference/safe-defaults.md', content: defaultsPage() },
     { path: 'docs/reference/sql-settings.md', content: sqlSettingsPage() },
     { path: 'docs/reference/streams-settings.md', content: streamsSettingsPage() },
     { path: 'docs/reference/value-types.md', content: valueTypesPage() },

@@ -244,3 +244,27 @@ test('topics create and alter can be repeated', async () => {
   expect(err).toMatch(/partitions=2, not 3.*\n.*retention.ms=86400000, not 172800000/)
   expect(code).toBe(0)
 })
+
+test('says what the defaults of a file do to running resources, and which settings weaken them', async () => {
+  const resources = `
+topics: { audit: {} }
+connectors:
+  audit:
+    state: stopped
+    config: { connector.class: FileStreamSink, topics: audit, file: '${join(folder, 'audit')}', errors.tolerance: all }
+sql:
+  - |
+    SET 'processing.guarantee'='at_least_once';
+    CREATE STREAM audit (n INT) WITH (KAFKA_TOPIC='audit', VALUE_FORMAT='JSON');
+    CREATE STREAM audit_copy AS SELECT * FROM audit;
+`
+  expect(await run('apply', resources, '--yes')).toMatchObject({ code: 0, err: expect.not.stringContaining('weakens') })
+  const { code, err } = await run('apply', `defaults: safe-v1${resources}`, '--yes')
+  expect(code).not.toBe(0)
+  expect(err).toContain('--allow-key-moves')
+  expect(err).toContain('errors.tolerance=all weakens safe-v1')
+  expect(err).toContain('processing.guarantee=at_least_once weakens safe-v1')
+  expect(err).toMatch(/CSAS_AUDIT_COPY_\d+ keeps ksql.defaults/)
+  expect((await run('apply', `defaults: safe-v1${resources}`, '--yes', '--allow-key-moves')).code).toBe(0)
+  expect(await run('plan', resources)).toMatchObject(UNCHANGED)
+})

@@ -21,7 +21,7 @@ export function applyCommand(): Command {
   return commandWithFiles('apply', 'Make topics, schemas, users, ACLs, quotas, connectors and SQL match a file.')
     .option(...YES_OPTION)
     .option('--allow-data-loss', 'with --yes, allow changes that can lose data, such as shorter retention')
-    .option('--allow-key-moves', 'with --yes, allow more partitions, which moves keys')
+    .option('--allow-key-moves', 'with --yes, allow more partitions or other defaults of a connector, which move keys')
     .addHelpText(
       'after',
       '\nExamples:\n  ottla apply kafka.yaml\n  ottla apply kafka/ --var REPLICAS=3 --profile prod --yes',

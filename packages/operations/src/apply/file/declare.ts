@@ -113,8 +113,13 @@ export function declareConnector(
 }
 
 /** `atLine` returns the place of a line of the script. */
-export function declareScript({ sql }: Declaration, atLine: (line: number) => Place, script: string): void {
-  const prelude: string[] = []
+export function declareScript(
+  { sql }: Declaration,
+  atLine: (line: number) => Place,
+  script: string,
+  defaults?: string,
+): void {
+  const prelude = defaults === undefined ? [] : [`SET 'defaults'='${defaults}';`]
   for (const { text, line } of splitScript(script)) {
     const at = atLine(line)
     if (isUnterminated(text)) throw new InputError(`${at()}: a quote or a comment of this statement is not closed`)

@@ -1,3 +1,4 @@
+import { defaultsNames } from '@ottla/platform/internal/defaults'
 import { z } from 'zod'
 
 const text = z.string().min(1)
@@ -86,6 +87,10 @@ export const fileFormat = z
       .record(z.string().regex(/^[A-Z_][A-Z0-9_]*$/), scalar)
       .nullish()
       .describe('Defaults of variables, whose names are in upper case.'),
+    defaults: z
+      .enum(defaultsNames)
+      .optional()
+      .describe('The table of default values for the connectors and the SQL of this document.'),
     prefixes: z.array(text).nullish().describe('--prune deletes undeclared resources whose names start with these.'),
     topics: z.record(text, topic.nullish()).nullish(),
     schemas: z.record(text, subject).nullish().describe('By subject.'),

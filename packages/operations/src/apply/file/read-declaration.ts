@@ -136,9 +136,11 @@ class FileReader {
       const { config } = connector
       if (config.password !== undefined)
         config.password = attempt(at, () => variables.expand(String(config.password), 'password'))
+      if (file.defaults !== undefined) config.defaults ??= file.defaults
       declareConnector(declaration, at, name, connector)
     }
-    for (const [index, entry] of (file.sql ?? []).entries()) await this.#readScript(source.at(['sql', index]), entry)
+    for (const [index, entry] of (file.sql ?? []).entries())
+      await this.#readScript(source.at(['sql', index]), entry, file.defaults)
   }
 
   async #readVersion(at: Place, { file, schema, type, references = [] }: Version): Promise<DeclaredVersion> {
@@ -152,13 +154,13 @@ class FileReader {
     }
   }
 
-  async #readScript(at: Place, entry: string): Promise<void> {
-    if (!/^[^\n;]*\.k?sql$/i.test(entry)) return declareScript(this.#declaration, () => at, entry)
+  async #readScript(at: Place, entry: string, defaults: string | undefined): Promise<void> {
+    if (!/^[^\n;]*\.k?sql$/i.test(entry)) return declareScript(this.#declaration, () => at, entry, defaults)
     const path = this.#beside(entry)
     const atLine = (line: number) => () => `${path}:${line}`
     const lines = (await readText(this.#disk, path, at)).split('\n')
     const expanded = lines.map((line, index) => attempt(atLine(index + 1), () => this.#variables.expand(line)))
-    declareScript(this.#declaration, atLine, expanded.join('\n'))
+    declareScript(this.#declaration, atLine, expanded.join('\n'), defaults)
   }
 
   #beside(path: string): string {

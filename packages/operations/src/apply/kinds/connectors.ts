@@ -1,6 +1,7 @@
 import { isSecretSetting, messageOf } from '@ottla/platform'
+import { defaultsNames } from '@ottla/platform/internal/defaults'
 import { HIDDEN_SECRET } from '../../security/connect-secrets.ts'
-import { type Adapter, type Difference, deletionOf, inTurn, type Step, variableFor } from '../adapter.ts'
+import { type Adapter, type Difference, deletionOf, inTurn, type Risk, type Step, variableFor } from '../adapter.ts'
 import type { DeclaredConnector } from '../declaration.ts'
 import { escapeVariables } from '../file/variables.ts'
 
@@ -24,6 +25,10 @@ interface Validation {
   readonly warnings?: readonly { readonly setting?: string; readonly message: string }[]
 }
 
+const OTHER_DEFAULTS: Risk = {
+  type: 'key-moves',
+  reason: 'other defaults can change the types of fields, the registered schemas and the bytes of keys',
+}
 const VERBS = { running: 'resume', paused: 'pause', stopped: 'stop' }
 const pathOf = (name: string) => `/connectors/${encodeURIComponent(name)}`
 
@@ -63,7 +68,8 @@ export const connectors: Adapter<ReadonlyMap<string, ConnectorState>, Work> = {
       const differences: Difference[] = []
       for (const field of new Set([...Object.keys(config), ...Object.keys(current?.config ?? {})])) {
         const [from, to] = [current?.config[field], config[field]]
-        if (from === to || field === 'name') continue
+        // The worker keeps a connector's table of defaults unless the settings name another.
+        if (from === to || field === 'name' || (field === 'defaults' && to === undefined)) continue
         const hasVariable = to !== undefined && declaration.redact(to) !== to
         const isSecret = hasVariable || [from, to].some((value) => isSecretSetting(field, value))
         const isOnlyVariable = hasVariable && /^\$\{\w+\}$/.test(declaration.redact(to))
@@ -77,10 +83,23 @@ export const connectors: Adapter<ReadonlyMap<string, ConnectorState>, Work> = {
         config: differences.length > 0 ? config : undefined,
         state: declared.state === (current?.state ?? 'running') ? undefined : declared.state,
       }
+      const changesDefaults =
+        current && config.defaults && config.defaults !== (current.config.defaults ?? defaultsNames[0])
+      const risks = changesDefaults ? [OTHER_DEFAULTS] : []
       if (work.state !== undefined) differences.push({ field: 'state', from: current?.state, to: work.state })
       return differences.length === 0
         ? []
-        : [{ action: current ? 'update' : 'create', name, at, differences, feedsSql: !readsTopics(config), work }]
+        : [
+            {
+              action: current ? 'update' : 'create',
+              name,
+              at,
+              differences,
+              risks,
+              feedsSql: !readsTopics(config),
+              work,
+            },
+          ]
     })
   },
 

@@ -3,7 +3,14 @@ import type { Declaration, DeclaredStatement } from '../declaration.ts'
 import { describeError } from '../sql-text.ts'
 
 /** For each sequence of SET and UNSET statements in the files, the settings that it overrides or the server's error. */
-export type ScriptSettings = ReadonlyMap<string, { readonly values?: readonly Property[]; readonly error?: string }>
+export type ScriptSettings = ReadonlyMap<string, Shown>
+
+interface Shown {
+  readonly values?: readonly Property[]
+  /** The settings, also of the server, that weaken the selected table of defaults. */
+  readonly weakenings?: readonly string[] | undefined
+  readonly error?: string
+}
 
 interface Property {
   readonly name: string
@@ -14,20 +21,37 @@ const settingStatementsOf = (prelude: readonly string[]) => prelude.filter((one)
 
 /** Asks the server, because only it knows the other names of a setting and the normal spelling of a value. */
 export async function readScriptSettings({ sql }: Services, declaration: Declaration): Promise<ScriptSettings> {
-  const found = new Map<string, { values?: Property[]; error?: string }>()
+  const found = new Map<string, Shown>()
   for (const { prelude } of declaration.sql.values()) {
     const statements = settingStatementsOf(prelude)
-    if (statements === '' || found.has(statements)) continue
+    if (found.has(statements)) continue
     try {
       const [shown] = await sql!.execute(`${statements}\nSHOW PROPERTIES;`)
-      const { properties, overwrittenProperties } = shown as { properties: Property[]; overwrittenProperties: string[] }
-      found.set(statements, { values: properties.filter(({ name }) => overwrittenProperties.includes(name)) })
+      const { properties, overwrittenProperties, weakenings } = shown as Shown & {
+        properties: Property[]
+        overwrittenProperties: string[]
+      }
+      found.set(statements, {
+        weakenings,
+        values: properties.filter(({ name }) => overwrittenProperties.includes(name)),
+      })
     } catch (error) {
       if (!(error as { statementText?: string }).statementText) throw error
       found.set(statements, { error: describeError(error) })
     }
   }
   return found
+}
+
+/** Reports each setting that weakens the defaults once, at the first statement that has it. */
+export function reportWeakenings(settings: ScriptSettings, declaration: Declaration, findings: Findings): void {
+  const reported = new Set<string>()
+  for (const { at, prelude } of declaration.sql.values()) {
+    for (const message of settings.get(settingStatementsOf(prelude))?.weakenings ?? []) {
+      if (!reported.has(message)) findings.warn(at, message)
+      reported.add(message)
+    }
+  }
 }
 
 /** Reports the settings of a statement that will not run again, if they are invalid or its query has other values. */

@@ -2,7 +2,7 @@ import { type Adapter, deletionOf, inTurn, type Step } from '../adapter.ts'
 import { dependenciesFirst } from '../dependency-order.ts'
 import { escapeVariables } from '../file/variables.ts'
 import { describeError, identify, quoteName } from '../sql-text.ts'
-import { compareSettings, readScriptSettings, type ScriptSettings } from './sql-settings.ts'
+import { compareSettings, readScriptSettings, reportWeakenings, type ScriptSettings } from './sql-settings.ts'
 
 interface Query {
   readonly id: string
@@ -78,6 +78,7 @@ export const sql: Adapter<SqlState, Work> = {
   },
 
   plan(declaration, state, _options, findings) {
+    reportWeakenings(state.settings, declaration, findings)
     const inserts = insertsOf(state).map((query) => ({ query, ...identify(query.statementText)! }))
     return [...declaration.sql].flatMap(([key, { at, text, prelude }]): Step<Work>[] => {
       const { type, name, definition, replacement } = identify(text)!

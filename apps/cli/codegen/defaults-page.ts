@@ -1,0 +1,52 @@
+import {
+  clientDefaults as connectClients,
+  exactDefaults,
+  kindDefaults,
+  nullDefaults,
+  taskDefaults,
+} from '@ottla/connect/internal/defaults'
+import type { DefaultsTables } from '@ottla/platform/internal/defaults'
+import { sqlDefaults } from '@ottla/sql/internal/defaults'
+import { streamsDefaults } from '@ottla/streams/internal/defaults'
+import { builtInPlugins } from 'ottla-connect/built-in-plugins'
+import { table } from './connect-page.ts'
+
+const connectors = builtInPlugins.flatMap((plugin) =>
+  'defaults' in plugin ? [[`\`${plugin.className.split('.').at(-1)}\``, plugin.defaults] as const] : [],
+)
+
+const sections: Record<string, Record<string, DefaultsTables>> = {
+  Connect: {
+    'Every connector': taskDefaults,
+    Sources: kindDefaults.source,
+    Sinks: kindDefaults.sink,
+    "A source's producer": connectClients.producer,
+    "A sink's consumer": connectClients.consumer,
+    Converters: exactDefaults,
+    'Transforms, and converters without `exact.values`': nullDefaults,
+  },
+  Connectors: Object.fromEntries(connectors),
+  Streams: { '`KafkaStreams`': streamsDefaults },
+  SQL: { Queries: sqlDefaults },
+}
+
+/** Renders the values of `safe-v1` from the tables of all packages. */
+export function defaultsPage(): string {
+  const rowsOf = ([owner, tables]: [string, DefaultsTables]) =>
+    Object.entries(tables['safe-v1'] ?? {}).map(([name, { value, risk, unless }], index) => [
+      index === 0 ? owner : '',
+      `\`${name}\``,
+      `\`${value}\`${unless ? `, unless \`${unless}\` is set` : ''}`,
+      risk,
+    ])
+  const parts = [
+    "<!-- Generated from the packages' tables of defaults; do not edit. -->",
+    '# The values of safe-v1',
+    '[Safe defaults](../safe-defaults.md) shows how to select them. Some equal the ordinary default. They are listed so that another value is reported.',
+    ...Object.entries(sections).flatMap(([title, owners]) => [
+      `## ${title}`,
+      table(['Of', 'Setting', 'Value', 'With another value'], Object.entries(owners).flatMap(rowsOf)),
+    ]),
+  ]
+  return `${parts.join('\n\n')}\n`
+}
