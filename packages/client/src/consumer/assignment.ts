@@ -163,14 +163,14 @@ export class Assignment implements AssignmentOwner {
    * again.
    */
   async revoke(partitions: readonly TopicPartition[], { skipsProcessing = false } = {}): Promise<void> {
-    const { handlers, cluster, unmarkedMax } = this.#options
+    const { handlers, unmarkedMax } = this.#options
     const leaving = partitions.flatMap((one) => this.#partitions.get(partitionKey(one)) ?? [])
     if (leaving.length === 0) return
     for (const partition of leaving) partition.advance('leaving')
     handlers.onLeaving?.(leaving.map(toTopicPartition))
     if (!skipsProcessing) await this.#finished(leaving)
-    if (!skipsProcessing && leaving.some(hasUnmarked))
-      await endsWithin(cluster.clock, LAST_MARKS_MS, this.#finished(leaving, hasUnmarked))
+    const needsMarks = !skipsProcessing && leaving.some(hasUnmarked)
+    if (needsMarks && !this.#mayFlushMarks) await this.#waitForMarks(leaving)
     // The partitions may have been lost while their last records were processed.
     const left = leaving.filter((partition) => this.#isCurrent(partition))
     if (left.length === 0) return
@@ -179,10 +179,23 @@ export class Assignment implements AssignmentOwner {
     const held = left.filter((partition) => this.#isCurrent(partition))
     if (held.every(({ isLost }) => isLost)) return this.#lose(held)
     await this.#notifyRevoked(held, skipsProcessing)
+    if (needsMarks && this.#mayFlushMarks) await this.#waitForMarks(held)
     // `onRevoked` may have flushed and marked more records.
     if (this.#commitsAutomatically && unmarkedMax !== undefined) await this.#commitLast(held)
     // The application may have assigned them again meanwhile.
     this.#remove(held.filter((partition) => this.#isCurrent(partition)))
+  }
+
+  /**
+   * Whether `onRevoked` runs before the wait for marks, because it is the place to flush. Without auto-commit, it is the
+   * place for the last commit instead, which needs the marks first.
+   */
+  get #mayFlushMarks(): boolean {
+    return this.#options.handlers.onRevoked !== undefined && this.#commitsAutomatically
+  }
+
+  #waitForMarks(partitions: readonly AssignedPartition[]): Promise<unknown> {
+    return endsWithin(this.#options.cluster.clock, LAST_MARKS_MS, this.#finished(partitions, hasUnmarked))
   }
 
   get #commitsAutomatically(): boolean {
@@ -261,6 +274,18 @@ export class Assignment implements AssignmentOwner {
   /** Waits until no record is being processed, and with `needsMarks` until all are marked. */
   settled({ needsMarks = false } = {}): Promise<void> {
     return this.#finished(this.partitions, (one) => isProcessing(one) || (needsMarks && hasUnmarked(one)))
+  }
+
+  /** Lets `onRevoked` flush the unmarked records of a closing member, which waits for their marks meanwhile. */
+  async flushMarks(): Promise<void> {
+    if (!this.#mayFlushMarks || !this.partitions.some(hasUnmarked)) return
+    await this.settled()
+    if (!this.partitions.some(hasUnmarked)) return
+    await this.#commitLast(this.partitions)
+    await this.#notifyRevoked(
+      this.partitions.filter(({ isLost }) => !isLost),
+      true,
+    )
   }
 
   /** Waits until none of these partitions is busy. A lost partition is not. */

@@ -1,7 +1,7 @@
 import { noteSituation } from '@ottla/platform'
 import type { Cluster } from '../cluster.ts'
 import { ClientError } from '../errors.ts'
-import { isOfReplacedTopic } from '../position/position.ts'
+import { isOfReplacedTopic, isSameId } from '../position/position.ts'
 import type { OffsetToSend } from '../producer/transaction-requests.ts'
 import { isCausedByRebalance } from './assignment.ts'
 import type { ConsumerParts } from './consumer-parts.ts'
@@ -94,6 +94,26 @@ export class Commits {
     return own === undefined ? Math.min(next, offset) : offset
   }
 
+  /** With `autoCommitMarks`, marks the records of a commit, and replaces them with offsets that pass no unmarked record. */
+  #markRecords(list: readonly OffsetToSend[]): OffsetToCommit[] {
+    const plain = list.filter(({ timestampMs }) => timestampMs === undefined) as OffsetToCommit[]
+    const marked = new Map<AssignedPartition, string>()
+    for (const given of list) {
+      const partition = given.timestampMs === undefined ? undefined : this.#parts.assignment.find(given)
+      if (partition?.position.offset === undefined) continue
+      const { unmarked, topicId } = partition.position
+      if (!isSameId(TopicIdStamp.read(given), topicId)) continue
+      const next = this.#resolveOffset(given, partition)
+      // The records of a batch have no marks of their own, so one of them stands for those before it.
+      if (unmarked!.isInOldest(next - 1)) partition.confirm(next)
+      else partition.mark(next - 1, next)
+      marked.set(partition, given.metadata ?? '')
+    }
+    for (const [{ topic, partition, position }, metadata] of marked)
+      plain.push({ topic, partition, offset: position.committableOffset!, metadata })
+    return plain
+  }
+
   async commit(offsets?: OffsetToCommit | readonly OffsetToCommit[]): Promise<void> {
     const { committer, assignment } = this.#parts
     if (committer === undefined) throw new ClientError('invalid-state', 'a consumer without group.id cannot commit')
@@ -107,7 +127,9 @@ export class Commits {
       let list = (Array.isArray(offsets) ? offsets : [offsets]) as readonly OffsetToCommit[]
       checkOffsets(list)
       if (isStreamed) list = list.filter((given) => !this.#guesses.hasMoved(given))
-      if (isStreamed && list.length === 0) return
+      const hasMarks = this.#parts.unmarkedMax !== undefined
+      if (hasMarks) list = this.#markRecords(list)
+      if ((isStreamed || hasMarks) && list.length === 0) return
       const resolved = list.map((given) => {
         const { topic, partition, metadata = '' } = given
         const assigned = assignment.has(given) ? assignment.get(given) : undefined

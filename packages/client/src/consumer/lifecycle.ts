@@ -120,6 +120,10 @@ export class Lifecycle {
     this.#waiter.end()
     this.#pollTimer?.cancel()
     const isHandling = this.#reading.isActive
+    if (isHandling && this.#parts.membership() !== undefined)
+      assignment
+        .flushMarks()
+        .catch((error: unknown) => this.#cluster.logger?.warn({ error }, 'onRevoked failed while closing'))
     const isSettled = await this.#closeWait.wait(assignment.settled({ needsMarks: isHandling }), timeoutMs)
     // A stream that requests no more records has full buffers.
     if (!isSettled && isHandling) this.#guesses.takeBack()

@@ -8,8 +8,9 @@ import type { TopicPartition } from './offsets/topic-partition.ts'
 import type { RecordWaiter } from './record-waiter.ts'
 import { TopicIdStamp } from './records/topic-id-stamp.ts'
 
-/** A delivered record or batch, or an object with its topic, partition and offset. */
-export type Markable = TopicPartition & ({ readonly offset: number } | { readonly firstOffset: number })
+/** A delivered record or batch, or an object with its topic, partition and offsets. */
+export type Markable = TopicPartition &
+  ({ readonly offset: number } | { readonly firstOffset: number; readonly nextOffset?: number })
 
 const CHECK_MS = 5_000
 
@@ -21,6 +22,7 @@ export class Marks {
   /** Each partition's oldest unmarked offset at the last check, and since when it has been that. */
   readonly #oldest = new WeakMap<AssignedPartition, { offset: number; sinceMs: number; hasWarned: boolean }>()
   #timer: Timer | undefined
+  #hasWarnedOfEnd = false
 
   constructor(cluster: Cluster, parts: ConsumerParts, waiter: RecordWaiter) {
     this.#cluster = cluster
@@ -43,14 +45,30 @@ export class Marks {
     // The next owner receives the records of a revoked partition again.
     const partition = assignment.find(given)
     if (partition === undefined || !isSameId(TopicIdStamp.read(given), partition.position.topicId)) return
+    if (!isBatch && partition.position.unmarked!.startsBatch(offset))
+      throw new ClientError(
+        'invalid-argument',
+        `offset ${offset} of ${partition} was delivered in a batch: mark the batch`,
+      )
     const wasReadable = partition.isReadable
-    partition.mark(offset, isBatch)
+    partition.mark(offset, isBatch ? this.#findBatchEnd(given) : offset + 1)
     if (partition.isReadable && !wasReadable) this.#waiter.wake()
     if (partition.position.oldestUnmarked === undefined) assignment.onMarked()
   }
 
   stop(): void {
     this.#timer?.cancel()
+  }
+
+  #findBatchEnd({ topic, nextOffset }: TopicPartition & { readonly nextOffset?: number }): number {
+    if (Number.isInteger(nextOffset)) return nextOffset!
+    if (!this.#hasWarnedOfEnd)
+      this.#cluster.logger?.warn(
+        { topic },
+        'the mark of a batch has no nextOffset, so it can commit unprocessed records after a rebalance: pass the batch itself',
+      )
+    this.#hasWarnedOfEnd = true
+    return Number.POSITIVE_INFINITY
   }
 
   #checkLater(): void {

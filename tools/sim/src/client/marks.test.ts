@@ -107,6 +107,40 @@ describe('with autoCommitMarks', () => {
       )
     }))
 
+  it.each(['a rebalance', 'close'])('lets onRevoked flush at %s without first waiting for its marks', (event) =>
+    play(async (stage, client) => {
+      await write(client, 4)
+      let sinceMs = 0
+      const first = collect(stage, {
+        onLeaving: () => {
+          sinceMs ||= stage.world.nowMs
+        },
+        onRevoked: () => {
+          for (const record of first.records) first.consumer.markProcessed(record)
+        },
+      })
+      await stage.until(() => first.records.length === 4)
+      if (event === 'close') {
+        sinceMs = stage.world.nowMs
+        await first.consumer.close()
+      } else collect(stage)
+      await stage.until(async () => (await committed(client)) === 4)
+      expect([stage.world.nowMs - sinceMs < 1_000, stage.messages]).toEqual([true, []])
+    }),
+  )
+
+  it('keeps the rest of a batch unmarked after a commit inside it', () =>
+    play(async (stage, client) => {
+      await write(client, 5)
+      const consumer = stage.client().consumer(options)
+      for await (const batch of consumer.batches()) {
+        await consumer.commit(batch.records[1]!)
+        break
+      }
+      await stage.world.sleep(6000)
+      expect(await committed(client)).toBe(2)
+    }))
+
   it('does not let a seek or a record of a deleted topic pass an unmarked record', () =>
     play(async (stage, client) => {
       await write(client, 2)

@@ -77,8 +77,8 @@ const brokerSettings = {
 }
 
 /** Runs `body` with a broker that has the topics `a`, with one partition, and `b`, with two. */
-export async function play(body: (stage: Stage, client: Client) => Promise<void>): Promise<void> {
-  const world = new World(1)
+export async function play(body: (stage: Stage, client: Client) => Promise<void>, seed = 1): Promise<void> {
+  const world = new World(seed)
   const broker = await SimulatedBroker.prepare(world, {
     settings: brokerSettings,
     telemetry: { clientMetrics: () => undefined },

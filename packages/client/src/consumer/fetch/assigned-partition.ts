@@ -1,5 +1,4 @@
 import { assert } from '@ottla/platform'
-import { ClientError } from '../../errors.ts'
 import { FetchBuffer } from './fetch-buffer.ts'
 import { ReadPosition } from './read-position.ts'
 
@@ -116,9 +115,8 @@ export class AssignedPartition {
     this.#limitUnmarked()
   }
 
-  mark(offset: number, isBatch: boolean): void {
-    if (!this.position.mark(offset, isBatch))
-      throw new ClientError('invalid-argument', `offset ${offset} of ${this} was delivered in a batch: mark the batch`)
+  mark(firstOffset: number, nextOffset: number): void {
+    this.position.unmarked?.mark(firstOffset, nextOffset)
     this.#limitUnmarked()
   }
 

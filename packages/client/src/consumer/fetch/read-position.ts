@@ -1,4 +1,6 @@
+import { assert } from '@ottla/platform'
 import { Progress } from './progress.ts'
+import { Unmarked } from './unmarked.ts'
 
 /** How far one partition has been delivered, processed and committed. */
 export class ReadPosition {
@@ -16,19 +18,19 @@ export class ReadPosition {
   /** The progress from before a seek, while the application may still be processing its records. */
   #superseded: readonly Progress[] = []
   #unconfirmed: { from: number; readonly to: number } | undefined
-  /** With `autoCommitMarks`, the first offset of each delivery that is not marked, ascending, and whether it is a batch. */
-  readonly #unmarked: Map<number, boolean> | undefined
+  /** It is set with `autoCommitMarks`. */
+  readonly unmarked: Unmarked | undefined
 
   constructor(tracksMarks: boolean) {
-    this.#unmarked = tracksMarks ? new Map() : undefined
+    this.unmarked = tracksMarks ? new Unmarked() : undefined
   }
 
   get oldestUnmarked(): number | undefined {
-    return this.#unmarked?.keys().next().value
+    return this.unmarked?.oldestOffset
   }
 
   get unmarkedCount(): number {
-    return this.#unmarked?.size ?? 0
+    return this.unmarked?.count ?? 0
   }
 
   /** A new object after every move, so that records from before it cannot advance the commit. */
@@ -53,7 +55,7 @@ export class ReadPosition {
 
   /** The offset to commit if the application names none. */
   get committableOffset(): number | undefined {
-    if (this.#unmarked !== undefined) return this.oldestUnmarked ?? this.offset
+    if (this.unmarked !== undefined) return this.oldestUnmarked ?? this.offset
     const { handledOffset } = this
     return handledOffset && Math.min(handledOffset, this.#unconfirmed?.from ?? handledOffset)
   }
@@ -72,14 +74,14 @@ export class ReadPosition {
   /** Notes the delivery of a record or batch that starts at this offset. */
   begin(offset: number, isBatch: boolean): void {
     this.#progress.begin(offset)
-    this.#unmarked?.set(offset, isBatch)
+    this.unmarked?.add(offset, this.offset!, isBatch)
   }
 
-  /** Returns false for a record that was delivered as part of a batch, whose mark would count for all of it. */
-  mark(offset: number, isBatch: boolean): boolean {
-    if (this.#unmarked?.get(offset) === true && !isBatch) return false
-    this.#unmarked?.delete(offset)
-    return true
+  /** The commit rule: an offset that the consumer has chosen passes only records that are delivered and processed. */
+  assertCommittable(offset: number): void {
+    assert(offset <= this.offset!, 'a commit would pass a record that was not delivered')
+    const unprocessed = this.unmarked === undefined ? this.handledOffset : this.unmarked.oldestOffset
+    assert(offset <= (unprocessed ?? offset), 'a commit would pass a record that is not processed')
   }
 
   /** Keeps `committableOffset` from passing the records that were delivered from this offset on. */
@@ -92,10 +94,7 @@ export class ReadPosition {
   /** Notes that the application has declared all records before this offset processed. */
   confirm(offset: number): void {
     this.#progress.confirmedOffset = offset
-    for (const unmarked of this.#unmarked?.keys() ?? []) {
-      if (unmarked >= offset) break
-      this.#unmarked!.delete(unmarked)
-    }
+    this.unmarked?.markBefore(offset)
     if (this.#unconfirmed === undefined) return
     if (offset >= this.#unconfirmed.to) this.#unconfirmed = undefined
     else this.#unconfirmed.from = Math.max(this.#unconfirmed.from, offset)
@@ -115,8 +114,7 @@ export class ReadPosition {
   move(offset: number | undefined, leaderEpoch: number, topicId: string | undefined, isSeek: boolean): void {
     if (offset === undefined || offset <= (this.#unconfirmed?.from ?? -1)) this.#unconfirmed = undefined
     this.#superseded = isSeek ? [...this.#superseded, this.#progress].filter(({ activeCount }) => activeCount > 0) : []
-    // The records from the new offset on are delivered again, and the earlier ones still need their marks.
-    for (const unmarked of this.#unmarked?.keys() ?? []) if (unmarked >= (offset ?? 0)) this.#unmarked!.delete(unmarked)
+    this.unmarked?.forgetFrom(offset ?? 0)
     if (isSeek) this.committedOffset = undefined
     this.offset = offset
     this.leaderEpoch = leaderEpoch

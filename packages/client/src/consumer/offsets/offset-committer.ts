@@ -51,6 +51,7 @@ export class OffsetCommitter {
         const { committableOffset, committedOffset, topicId: fetchedTopicId } = position
         const offset = committableOffset && Math.min(committableOffset, limits?.get(partition) ?? committableOffset)
         if (offset === undefined || offset === committedOffset || offset === position.impliedOffset) return []
+        position.assertCommittable(offset)
         const leaderEpoch = offset === position.offset ? position.leaderEpoch : -1
         return [{ topic, partition: partition.partition, offset, leaderEpoch, metadata: '', fetchedTopicId }]
       })
