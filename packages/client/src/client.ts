@@ -7,8 +7,10 @@ import { parseBootstrapServers } from './bootstrap-servers.ts'
 import { adaptPino, type ClientLogger, completeLogger, silentLogger } from './client-logger.ts'
 import type { ClientPlatform } from './client-platform.ts'
 import { Cluster } from './cluster.ts'
-import { clientSettings, isWithoutEffect } from './config/client-settings.ts'
+import { clientDefaults, clientSettings, isWithoutEffect } from './config/client-settings.ts'
+import { applyDefaults } from './config/other-defaults.ts'
 import { type OptionsOf, parseSettings } from './config/parse-settings.ts'
+import { producerDefaults } from './config/producer-settings.ts'
 import { securitySettings } from './config/security-settings.ts'
 import { inheritSettings, pickSharedSettings, type SharedSettings } from './config/shared-settings.ts'
 import { warnOfCloseOptions, warnOfUnknownOptions } from './config/unknown-options.ts'
@@ -20,9 +22,11 @@ import { connectionSecurity } from './connection-security.ts'
 import type { ConsumerCloseOptions } from './consumer/callbacks/close-wait.ts'
 import { Consumer } from './consumer/consumer.ts'
 import type { ConsumerOptions } from './consumer/consumer-options.ts'
+import { consumerDefaults } from './consumer/consumer-settings.ts'
 import { PartitionReader, type ReadOptions, readOptionNames } from './consumer/partition-reader.ts'
 import type { RecordOf, TopicSelection } from './consumer/topics.ts'
 import { ClientError, describeError } from './errors.ts'
+import { chooseWorst, createHealth, type Health } from './health.ts'
 import type { ClusterMetadata, TopicMetadata } from './metadata.ts'
 import type { ClientMetric } from './metrics/client-metrics.ts'
 import type { PrometheusOptions } from './metrics/metrics-server.ts'
@@ -52,6 +56,11 @@ export interface ClientOptions extends OptionsOf<typeof settings> {
   readonly bootstrapServers?: string | readonly string[] | undefined
   /** Kafka's name for `bootstrapServers`. */
   readonly 'bootstrap.servers'?: string | readonly string[] | undefined
+  /**
+   * The table of default values for this client, its producers and its consumers. With `safe-v1`, no record is skipped or
+   * changed unless it is set aside. An explicit option wins.
+   */
+  readonly defaults?: 'compatible' | 'safe-v1' | undefined
   /** An alias of `socketConnectionSetupTimeoutMs`. */
   readonly connectTimeoutMs?: number | undefined
   /** How long admin calls, `produce` and `read` keep retrying after retriable errors. Defaults to 30 seconds. */
@@ -85,7 +94,7 @@ export interface ClientOptions extends OptionsOf<typeof settings> {
 }
 
 const ownOptions = [
-  ...['bootstrapServers', 'bootstrap.servers', 'connectTimeoutMs', 'retryTimeoutMs', 'waitForBrokerMs'],
+  ...['bootstrapServers', 'bootstrap.servers', 'connectTimeoutMs', 'retryTimeoutMs', 'waitForBrokerMs', 'defaults'],
   ...['sasl', 'socketFactory', 'authenticate', 'observer', 'logger', 'platform', 'openTelemetry', 'codecs'],
 ]
 
@@ -114,10 +123,11 @@ export class Client implements Router {
   /** Whether warnings go to stderr because the application has not chosen a logger. */
   readonly hasDefaultLogger: boolean
   readonly #retryTimeoutMs: number
+  readonly #defaults: ClientOptions['defaults']
   /** The settings that the application set on the client. The client's producers inherit them. */
   readonly #inherited: SharedSettings
   readonly #producers = new Set<Producer>()
-  readonly #consumers = new Set<{ close(options: ConsumerCloseOptions): Promise<void> }>()
+  readonly #consumers = new Set<{ close(options: ConsumerCloseOptions): Promise<void>; health?(): Health }>()
   readonly #simpleProducers: SimpleProducers
   readonly #telemetry: Telemetry | undefined
   readonly #clientId: string
@@ -131,6 +141,7 @@ export class Client implements Router {
     const logger = chooseLogger(options.logger, options.platform)
     const config = configOf(options)
     this.hasDefaultLogger = typeof options.logger === 'object' && defaultLoggers.has(options.logger)
+    this.#defaults = options.defaults
     this.#clientId = config.clientId
     this.#inherited = pickSharedSettings(options, config)
     this.#retryTimeoutMs = options.retryTimeoutMs ?? 30_000
@@ -237,6 +248,20 @@ export class Client implements Router {
     }
   }
 
+  /** Returns the worst `health()` of the client's consumers. The client is also `waiting` while no broker responds. */
+  async health(): Promise<Health> {
+    const isReady = await this.isReady()
+    if (this.#isClosing) return createHealth('closed', 'the client was closed')
+    const consumers = this.consumersHealth()
+    if (isReady || consumers.reason === 'broker') return consumers
+    return chooseWorst([createHealth('broker', 'no broker responds'), consumers])
+  }
+
+  /** @internal */
+  consumersHealth(): Health {
+    return chooseWorst([...this.#consumers].flatMap((consumer) => consumer.health?.() ?? []))
+  }
+
   /** The id under which the client pushes metrics (KIP-714); `undefined` if no broker collects them. */
   get clientInstanceId(): Uuid | undefined {
     return this.#telemetry?.clientInstanceId
@@ -305,7 +330,7 @@ export class Client implements Router {
 
   /** Creates a producer that shares this client's metadata and connections. It can be closed separately. */
   producer(options?: ProducerOptions): Producer {
-    const settings = inheritSettings(options ?? {}, this.#inherited)
+    const settings = inheritSettings(applyDefaults(producerDefaults, this.#defaults, options ?? {}), this.#inherited)
     const producer = new Producer(this.cluster, settings, () => this.#producers.delete(producer))
     this.#producers.add(producer)
     // Nothing else would close it, and its sends would wait for a connection until they time out.
@@ -353,7 +378,9 @@ export class Client implements Router {
   consumer<const Selection extends TopicSelection = TopicSelection, K = Uint8Array, V = Uint8Array>(
     options: ConsumerOptions<K, V> & { readonly topics?: Selection | undefined } = {},
   ): Consumer<RecordOf<Selection, K, V>> {
-    const consumer = new Consumer<RecordOf<Selection, K, V>>(this.cluster, options, {
+    const settings = applyDefaults(consumerDefaults, this.#defaults, options)
+    const consumer = new Consumer<RecordOf<Selection, K, V>>(this.cluster, settings, {
+      defaults: this.#defaults,
       send: (topic, record) => {
         const forward = () =>
           this.produce(topic, [record]).catch((error: unknown) => {
@@ -465,14 +492,14 @@ export class Client implements Router {
  */
 export async function connect(
   options: ClientOptions & {
-    /** Serves `/metrics` for Prometheus and `/ready` for a readiness probe. */
+    /** Serves `/metrics` for Prometheus, and `/health`, `/live` and `/ready` for probes. */
     readonly prometheus?: PrometheusOptions | undefined
   },
 ): Promise<Client> {
   if (typeof options !== 'object' || options === null || Array.isArray(options)) {
     throw new ClientError('invalid-config', "connect takes an object: connect({ bootstrapServers: 'host:port' })")
   }
-  const { waitForBrokerMs = 0 } = options
+  const { waitForBrokerMs = 0 } = applyDefaults(clientDefaults, options.defaults, options)
   if (typeof waitForBrokerMs !== 'number' || !(waitForBrokerMs >= 0)) {
     throw new ClientError('invalid-config', `waitForBrokerMs=${waitForBrokerMs}: expected a number of at least 0`)
   }

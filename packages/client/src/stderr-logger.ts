@@ -1,7 +1,7 @@
 import { type Clock, type LogFields, type Logger, maskUrlPasswords, rateLimited } from '@ottla/platform'
 import { printLine } from '@ottla/platform/node'
 import { completeLogger } from './client-logger.ts'
-import { describeFailure } from './share/retry-policy.ts'
+import { describeFailure } from './describe-failure.ts'
 
 /** Limits repeats, because an outage makes every partition and every retry log the same message. */
 const REPEAT_INTERVAL_MS = 10_000

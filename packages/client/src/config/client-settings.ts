@@ -1,3 +1,4 @@
+import type { DefaultsTables } from '@ottla/platform/internal/defaults'
 import { choice, flag, plainText, whole } from './setting.ts'
 
 /** The connection, metadata and retry settings of a client. Names and defaults are Kafka's. */
@@ -43,6 +44,12 @@ export const clientSettings = {
   ),
   'enable.metrics.push': flag(true, 'Push client metrics to brokers that request them.'),
 } as const
+
+export const clientDefaults: DefaultsTables = {
+  'safe-v1': {
+    waitForBrokerMs: { value: Number.POSITIVE_INFINITY, risk: 'A service that starts before its brokers fails.' },
+  },
+}
 
 /** Whether a Java client setting is accepted but ignored, because it does not apply here or an option replaces it. */
 export function isWithoutEffect(name: string): boolean {

@@ -1,3 +1,4 @@
+import type { DefaultsTables } from '@ottla/platform/internal/defaults'
 import { choice, flag, optionalText, plainText, whole } from './setting.ts'
 
 /** The producer's settings. Names and defaults are Kafka's. */
@@ -82,3 +83,7 @@ export const producerSettings = {
     'Stop refreshing the metadata of a topic that nothing was sent to for this long.',
   ),
 } as const
+
+export const producerDefaults: DefaultsTables = {
+  'safe-v1': { strictJson: { value: true, risk: '`json()` writes `NaN` as `null`, and a `Map` as `{}`.' } },
+}

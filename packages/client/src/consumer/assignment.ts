@@ -44,6 +44,8 @@ export interface AssignmentOptions {
   readonly committer: OffsetCommitter | undefined
   /** It is set if only marked records count as processed. */
   readonly unmarkedMax?: number | undefined
+  /** Called when partitions stop delivering, so that their collected or waiting records are released. */
+  readonly onLeaving?: () => void
   readonly isSubscribed: (topic: string) => boolean
   /** Returns the offsets that the periodic commit must not pass. */
   readonly commitLimits: () => ReadonlyMap<AssignedPartition, number>
@@ -59,6 +61,8 @@ const FORMER_PARTITIONS_MAX = 10_000
 export class Assignment implements AssignmentOwner {
   /** Whether the consumer is about to leave its group, and therefore ignores partitions that the group assigns. */
   isLeavingGroup = false
+  /** Whether `run` commits in transactions. An automatic commit could arrive late, and move their offsets back. */
+  isTransactional = false
   readonly callbacks: RunningCallbacks
   readonly #options: AssignmentOptions
   readonly #partitions = new Map<string, AssignedPartition>()
@@ -167,6 +171,7 @@ export class Assignment implements AssignmentOwner {
     const leaving = partitions.flatMap((one) => this.#partitions.get(partitionKey(one)) ?? [])
     if (leaving.length === 0) return
     for (const partition of leaving) partition.advance('leaving')
+    this.#options.onLeaving?.()
     handlers.onLeaving?.(leaving.map(toTopicPartition))
     if (!skipsProcessing) await this.#finished(leaving)
     const needsMarks = !skipsProcessing && leaving.some(hasUnmarked)
@@ -199,7 +204,7 @@ export class Assignment implements AssignmentOwner {
   }
 
   get #commitsAutomatically(): boolean {
-    return this.#options.config.enableAutoCommit && this.#options.committer !== undefined
+    return this.#options.config.enableAutoCommit && this.#options.committer !== undefined && !this.isTransactional
   }
 
   async #commitLast(partitions: readonly AssignedPartition[]): Promise<void> {
@@ -228,6 +233,7 @@ export class Assignment implements AssignmentOwner {
       // so that no caller keeps waiting for those records to finish.
       this.#dropPosition(partition)
     }
+    this.#options.onLeaving?.()
     this.#options.handlers.onLeaving?.(this.partitions.map(toTopicPartition))
     this.#wake()
   }
@@ -361,7 +367,7 @@ export class Assignment implements AssignmentOwner {
     this.#commits = cluster.clock.setTimer(config.autoCommitIntervalMs, () => {
       this.#commits = undefined
       committer
-        .commitHandled(this.partitions, this.#options.commitLimits)
+        .commitHandled(this.isTransactional ? [] : this.partitions, this.#options.commitLimits)
         .catch((error: unknown) => {
           const level = cluster.isClosed || isCausedByRebalance(error) ? 'debug' : 'warn'
           cluster.logger?.[level](

@@ -22,6 +22,8 @@ import { OffsetCommitter } from './offsets/offset-committer.ts'
 import { type OffsetReset, parseOffsetReset } from './offsets/offset-reset.ts'
 import { PositionFinder } from './offsets/position-finder.ts'
 import type { SendRecord } from './records/failed-records.ts'
+import type { FailurePolicy } from './records/failure-policy.ts'
+import { HandlerWatch } from './records/handler-watch.ts'
 import { Subscription } from './subscription.ts'
 import { TopicDecoders } from './topic-decoders.ts'
 import { TopicLookup } from './topic-lookup.ts'
@@ -43,6 +45,7 @@ export class ConsumerParts {
   readonly redelivers: boolean
   /** The limit of unmarked records in a partition. It is undefined without `autoCommitMarks`. */
   readonly unmarkedMax: number | undefined
+  readonly watch: HandlerWatch
   readonly assignment: Assignment
   // biome-ignore lint/suspicious/noExplicitAny: each topic has its own record type
   readonly source: RecordSource<any, any>
@@ -71,7 +74,9 @@ export class ConsumerParts {
     const name = String(++consumerCount)
     const { groupId } = config
     const group = groupId === undefined ? undefined : { link: coordinatorLink(cluster, groupId, name), groupId }
-    const decoders = new TopicDecoders(options, { clock: cluster.clock, send })
+    const watch = new HandlerWatch(cluster, groupId)
+    const decoders = new TopicDecoders(options, { clock: cluster.clock, send, watch })
+    this.watch = watch
     this.config = config
     this.unmarkedMax = parseUnmarkedMax(options)
     this.redelivers = options.redeliverUnprocessed === true
@@ -114,6 +119,9 @@ export class ConsumerParts {
       decoderOf: decoders.decoderOf,
       turnRecords: config.maxPollRecords,
       onRoom: () => fetcher.pump(),
+      onTaken: () => {
+        watch.consecutive.undecodable = 0
+      },
       onUnavailable: (partition, error) => retryLater(cluster, partition, error),
     })
     this.committer =
@@ -135,12 +143,13 @@ export class ConsumerParts {
       finder,
       committer,
       commitLimits,
+      onLeaving: onData,
       unmarkedMax: this.unmarkedMax,
       isSubscribed: (topic) => this.#membership === undefined || this.#subscription!.mayInclude(topic),
     })
     this.#lookup = new TopicLookup({
       cluster,
-      topics: () => [...this.#subscribedNames(), ...this.assignment.partitions.map(({ topic }) => topic)],
+      topics: () => [...this.subscribedNames(), ...this.assignment.partitions.map(({ topic }) => topic)],
       allowAutoTopicCreation: config.allowAutoCreateTopics,
       onRejected: onFailed,
     })
@@ -170,7 +179,7 @@ export class ConsumerParts {
     }
     const { excludeInternalTopics: excludesInternal, metadataMaxAgeMs } = this.config
     const { retryTopics } = this.#decoders
-    this.#decoders.addDeserializers(selection.deserializers)
+    this.#decoders.subscribe(selection)
     this.#subscription = new Subscription(selection.wanted, { excludesInternal })
     if (retryTopics.size > 0) this.#subscription = this.#subscription.with([...retryTopics])
     this.#membership ??= this.#createMembership()
@@ -180,7 +189,7 @@ export class ConsumerParts {
 
   /** Requests metadata for the topics subscribed by name, which auto-creates missing ones if that is allowed. */
   lookUpTopics(): void {
-    this.#lookup.start(this.#subscribedNames())
+    this.#lookup.start(this.subscribedNames())
   }
 
   addRetryTopics(topics: readonly string[]): void {
@@ -195,8 +204,8 @@ export class ConsumerParts {
   }
 
   /** Sets or clears the dead letter topic for undecodable records. */
-  deadLetterUndecodable(topic: string | undefined): void {
-    if (!this.#decoders.setDeadLetterTopic(topic)) return
+  deadLetterUndecodable(policy: FailurePolicy | undefined): void {
+    if (!this.#decoders.setPolicy(policy)) return
     // A partly read batch still uses the previous decoder, so fetch it again.
     for (const partition of this.assignment.partitions) if (partition.buffer.reading !== undefined) partition.rewind()
     this.fetcher.pump()
@@ -243,7 +252,7 @@ export class ConsumerParts {
     return isResolvedByBroker ? this.assignment.partitions.map(({ topic }) => topic) : wantedMetadata
   }
 
-  #subscribedNames(): readonly string[] {
+  subscribedNames(): readonly string[] {
     return this.#membership === undefined ? [] : (this.#subscription?.names ?? [])
   }
 

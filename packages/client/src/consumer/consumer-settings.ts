@@ -1,3 +1,4 @@
+import type { DefaultsTables } from '@ottla/platform/internal/defaults'
 import { type ClientSetting, choice, flag, optionalText, plainText, whole } from '../config/setting.ts'
 import { type Assignor, assignorOf, assignors } from './assignors/index.ts'
 import { type OffsetResetText, parseOffsetReset } from './offsets/offset-reset.ts'
@@ -75,6 +76,18 @@ export const consumerSettings = {
     'Look for new topics and partitions, and for a nearer replica, at least this often.',
   ),
 } as const
+
+export const consumerDefaults: DefaultsTables = {
+  'safe-v1': {
+    'auto.offset.reset': {
+      value: 'earliest',
+      alsoSafe: ['none'],
+      risk: 'A new group skips the existing records, and an old one can skip those of a new partition.',
+    },
+    'isolation.level': { value: 'read_committed', risk: 'The records of aborted transactions are delivered.' },
+    redeliverUnprocessed: { value: true, risk: 'The next loop continues after the record at which a loop has thrown.' },
+  },
+}
 
 function assignorList(defaultValue: readonly Assignor[], text: string): ClientSetting<readonly (Assignor | string)[]> {
   return {

@@ -1,12 +1,15 @@
+import type { DefaultsName } from '@ottla/platform/internal/defaults'
 import { consumerLag } from '@ottla/protocol'
 import type { CommittedOffset } from '../admin/groups/group-offsets.ts'
 import type { Cluster } from '../cluster.ts'
 import { warnOfCloseOptions, warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
+import type { Health } from '../health.ts'
 import type { Position } from '../position/position.ts'
 import type { OffsetToSend } from '../producer/transaction-requests.ts'
 import { CloseWait, type ConsumerCloseOptions } from './callbacks/close-wait.ts'
 import { Commits, type OffsetToCommit } from './commits.ts'
+import { checkHealth } from './consumer-health.ts'
 import type { ConsumerOptions } from './consumer-options.ts'
 import { ConsumerParts } from './consumer-parts.ts'
 import { type CountArrived, StreamGuesses } from './deprecated-stream-guesses.ts'
@@ -23,9 +26,10 @@ import type { PauseOptions } from './pauses.ts'
 import { type BatchOf, type PollOptions, Reading } from './reading.ts'
 import { RecordWaiter } from './record-waiter.ts'
 import type { ConsumedRecord } from './records/consumed-record.ts'
-import type { RetryTopic, SendRecord } from './records/failed-records.ts'
+import type { SendRecord } from './records/failed-records.ts'
+import type { RetryTopic } from './records/failure-policy.ts'
 import { TopicIdStamp } from './records/topic-id-stamp.ts'
-import type { RunOptions } from './run.ts'
+import type { RunOptions, TransactionalRunOptions } from './run.ts'
 import type { RetriedRecord, TopicSelection } from './topics.ts'
 
 export type { BatchOf, OffsetToCommit, PollOptions }
@@ -34,6 +38,8 @@ export type { BatchOf, OffsetToCommit, PollOptions }
 export interface ConsumerOwner {
   /** Writes failed records to retry and dead letter topics. */
   readonly send?: SendRecord
+  /** The client's table of defaults, which `run` applies too. */
+  readonly defaults?: DefaultsName | undefined
   readonly onClosed?: () => void
 }
 
@@ -65,8 +71,13 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   readonly #commits: Commits
   readonly #lifecycle: Lifecycle
   readonly #marks: Marks
+  readonly #checkHealth: () => Health
 
-  constructor(cluster: Cluster, options: ConsumerOptions<unknown, unknown>, { send, onClosed }: ConsumerOwner = {}) {
+  constructor(
+    cluster: Cluster,
+    options: ConsumerOptions<unknown, unknown>,
+    { send, defaults, onClosed }: ConsumerOwner = {},
+  ) {
     const waiter = new RecordWaiter(cluster.clock)
     const parts = new ConsumerParts(cluster, options, {
       send,
@@ -83,6 +94,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     this.#lags = new LagWatch(cluster, parts)
     this.#reading = new Reading(context, {
       send,
+      defaults,
       onRequest: () => this.#lifecycle.ensureStarted(),
       onHandlersDone: () => this.#lifecycle.rejoinAfterTimeout(),
       throwIfClosing: () => {
@@ -98,6 +110,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       this.#marks.stop()
     }
     this.#lifecycle = new Lifecycle(context, this.#reading, { stopWatching, done: () => onClosed?.() })
+    this.#checkHealth = () => checkHealth(context, this.#reading, this.#lifecycle)
     options.signal?.addEventListener('abort', () => this.#waiter.end(), { once: true })
     if (options.signal?.aborted === true) this.#waiter.end()
   }
@@ -134,11 +147,11 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    * import type { Client, ConsumedRecord } from '@ottla/client'
    *
    * declare const client: Client
-   * declare function bill(record: ConsumedRecord): Promise<void>
+   * declare function store(records: ConsumedRecord[]): Promise<void>
    * await client.consumer({ groupId: 'billing', topics: ['orders'] }).run({
-   *   eachRecord: bill,
-   *   concurrency: 8,
-   *   onFailure: { attempts: 3, deadLetterTopic: 'orders-dead' },
+   *   batch: { maxRecords: 500, maxWaitMs: 1000 },
+   *   eachRecords: store,
+   *   onFailure: { deadLetterTopic: 'orders-dead' },
    * })
    * ```
    */
@@ -147,10 +160,34 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       readonly onFailure: { readonly retryTopics: readonly RetryTopic[] }
     },
   ): Promise<void>
+  /** Runs in transactions, with retry topics. */
+  run(
+    options: TransactionalRunOptions<RetriedRecord<R>> & {
+      readonly onFailure: { readonly retryTopics: readonly RetryTopic[] }
+    },
+  ): Promise<void>
+  /** Commits each batch's output and offsets in one transaction, and repeats the batch after an abort. */
+  run(options: TransactionalRunOptions<R>): Promise<void>
   /** Calls a handler for each record or batch of the subscribed topics. */
   run(options: RunOptions<R, BatchOf<R>>): Promise<void>
-  run(options: RunOptions<R, BatchOf<R>> | RunOptions<RetriedRecord<R>, BatchOf<R>>): Promise<void> {
+  run(options: object): Promise<void> {
     return this.#reading.run(options as RunOptions<R, BatchOf<R>>)
+  }
+
+  /**
+   * Reports whether the consumer works, waits or is stuck, and why. It sends no request.
+   *
+   * @example
+   * ```ts
+   * import type { Consumer } from '@ottla/client'
+   *
+   * declare const consumer: Consumer
+   * const { status, message } = consumer.health()
+   * if (status !== 'working') console.warn(message)
+   * ```
+   */
+  health(): Health {
+    return this.#checkHealth()
   }
 
   /** Replaces the subscription with these topics. */
@@ -245,9 +282,10 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     this.#parts.assignment.pause(partitions, options)
   }
 
-  /** Resumes the given partitions, or all partitions, after `pause`. */
+  /** Resumes the given partitions, or all partitions, after `pause`. It also restarts the count of consecutive dead letters. */
   resume(partitions?: readonly TopicPartition[]): void {
     this.#parts.assignment.resume(partitions)
+    this.#parts.watch.allowDeadLetters()
     this.#parts.fetcher.pump()
     this.#waiter.wake()
   }

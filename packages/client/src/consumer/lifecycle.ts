@@ -47,6 +47,10 @@ export class Lifecycle {
     this.#onClosed = onClosed
   }
 
+  get isStarted(): boolean {
+    return this.#isStarted
+  }
+
   get isClosing(): boolean {
     return this.#closing !== undefined
   }
@@ -135,7 +139,7 @@ export class Lifecycle {
     const membership = this.#hasTimedOut ? undefined : this.#parts.membership()
     const leave = () =>
       membership === undefined && config.enableAutoCommit && committer !== undefined
-        ? committer.commitHandled(assignment.partitions)
+        ? committer.commitHandled(assignment.isTransactional ? [] : assignment.partitions)
         : assignment.revoke(assignment.partitions, { skipsProcessing: true })
     try {
       // Commits that the application has not awaited need the partitions and the membership.

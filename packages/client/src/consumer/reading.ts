@@ -1,18 +1,21 @@
 import { assert, type LogFields } from '@ottla/platform'
+import type { DefaultsName } from '@ottla/platform/internal/defaults'
 import type { Cluster } from '../cluster.ts'
 import { warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import { BlockWatch, callerOf } from './callbacks/block-watch.ts'
 import type { CloseWait } from './callbacks/close-wait.ts'
 import type { ConsumerParts } from './consumer-parts.ts'
+import { createRunReader } from './create-run-reader.ts'
 import type { StreamGuesses } from './deprecated-stream-guesses.ts'
 import type { MaybeTaken, Taken } from './fetch/record-source.ts'
+import type { ActiveHandlers } from './handlers/run-reader.ts'
 import type { RecordWaiter } from './record-waiter.ts'
 import type { ConsumedBatch } from './records/consumed-batch.ts'
 import type { ConsumedRecord } from './records/consumed-record.ts'
 import type { SendRecord } from './records/failed-records.ts'
 import { isPromise } from './records/record-decoder.ts'
-import { type RunOptions, runHandlers } from './run.ts'
+import { type AnyRunOptions, checkRunOptions, runHandlers } from './run.ts'
 import { type TracedReader, tracedHandlers, tracedIterator, tracedRecords } from './traced-reading.ts'
 
 /** The options of `consumer.poll`. */
@@ -36,6 +39,7 @@ export interface ConsumerContext {
 }
 
 interface ReadingHooks {
+  readonly defaults: DefaultsName | undefined
   readonly send: SendRecord | undefined
   throwIfClosing(): void
   /** Called whenever the application requests records. */
@@ -53,14 +57,15 @@ export class Reading {
   readonly #guesses: StreamGuesses
   readonly #hooks: ReadingHooks
   readonly blocks: BlockWatch
+  /** The error that ended the last loop, `poll` or `run`, until the application reads again. */
+  failure: { readonly error: unknown } | undefined
   /** The records or batch delivered last. They count as processed when the application requests more. */
   #delivered: readonly Taken<unknown>[] = []
   #isAbandoned = false
   /** When the current records were delivered; `undefined` while the application waits for more. */
   #deliveredMs: number | undefined
   #handlersSince: (() => number | undefined) | undefined
-  /** The records or batches that the handlers of `run` are processing, with their start times. */
-  #active: ReadonlyMap<Taken<unknown>, number> | undefined
+  #active: ActiveHandlers | undefined
   /** During a concurrent `run` by key, the records that their handlers have passed to `commit`. */
   #committedByKey: WeakSet<Taken<unknown>> | undefined
   #reader: object | undefined
@@ -83,7 +88,7 @@ export class Reading {
 
   /** The records or batches that the application is processing. */
   get current(): readonly Taken<unknown>[] {
-    return this.#active === undefined ? this.#delivered : [...this.#active.keys()]
+    return this.#active === undefined ? this.#delivered : this.#active.current()
   }
 
   /** Since when the application has had its oldest current record, or undefined while it waits for more. */
@@ -154,6 +159,9 @@ export class Reading {
       const traced = this.#tracedReader
       traced?.tracing.polled(records.map(tracedRecords), sinceMs, traced.groupId)
       return records
+    } catch (error) {
+      this.failure = { error }
+      throw error
     } finally {
       // `max.poll.interval.ms` also applies after an empty poll.
       this.#deliveredMs ??= this.#cluster.clock.monotonicMs()
@@ -161,9 +169,8 @@ export class Reading {
     }
   }
 
-  async run<R extends ConsumedRecord<unknown, unknown>>(options: RunOptions<R, BatchOf<R>>): Promise<void> {
-    const { source, assignment, unmarkedMax } = this.#parts
-    if (unmarkedMax !== undefined)
+  async run<R extends ConsumedRecord<unknown, unknown>>(options: AnyRunOptions<R, BatchOf<R>>): Promise<void> {
+    if (this.#parts.unmarkedMax !== undefined)
       throw new ClientError(
         'invalid-state',
         'run commits a record when its handler has returned: remove autoCommitMarks',
@@ -171,39 +178,37 @@ export class Reading {
     const reader = {}
     this.#beginReading(reader)
     try {
+      checkRunOptions(options)
       if (options.by === 'key' && (options.concurrency ?? 1) > 1) this.#committedByKey = new WeakSet()
       const traced = options.isTraced === false ? undefined : this.#tracedReader
-      await runHandlers(traced === undefined ? options : tracedHandlers(options, traced), {
+      const context = { cluster: this.#cluster, parts: this.#parts, waiter: this.#waiter, closeWait: this.#closeWait }
+      const runReader = createRunReader<R, BatchOf<R>>(context, {
         start: () => this.#requestMore(),
-        isEnding: () => this.#waiter.isEnding,
-        takeRecord: () => (this.#waiter.isEnding ? undefined : (source.takeRecord() as MaybeTaken<R>)),
-        takeBatch: () =>
-          this.#waiter.isEnding ? undefined : (source.takeBatch() as unknown as MaybeTaken<BatchOf<R>>),
-        next: (take) => this.#waiter.next(take),
-        finish: (taken) => {
-          assignment.finish(taken)
-          if (this.#active?.size === 0) this.#hooks.onHandlersDone()
-        },
-        giveBack: (taken) => assignment.giveBack(taken),
-        wake: () => {
-          this.#closeWait.onHandlerEnded()
-          this.#waiter.wake()
+        onHandlerEnded: () => {
+          if (this.#active?.count() === 0) this.#hooks.onHandlersDone()
         },
         busy: (active) => {
           this.#active = active
-          this.#handlersSince = options.busySince ?? (() => active.values().next().value)
-          this.#closeWait.watchHandlers(() => active.size)
+          this.#handlersSince = () => {
+            const oldestMs = [...active.startTimes()].reduce((one, other) => Math.min(one, other), NEVER)
+            const areAllWaiting = oldestMs === NEVER && active.count() > 0
+            if (options.busySince !== undefined && !areAllWaiting) return options.busySince()
+            return oldestMs === NEVER ? undefined : oldestMs
+          }
+          this.#closeWait.watchHandlers(active.count)
         },
-        awaitHandler: this.#closeWait.ownCaller.awaitHandler,
-        deadLetterUndecodable: (topic) => this.#parts.deadLetterUndecodable(topic),
         check: (sinceMs, describe) => this.blocks.check(sinceMs, this.#cluster.clock.monotonicMs(), describe),
-        clock: this.#cluster.clock,
-        logger: this.#cluster.logger,
-        handlingMsMax: this.#parts.group && this.#parts.membership() && this.#parts.config.maxPollIntervalMs,
-        turn: () => this.#waiter.turn(),
         send: this.#hooks.send,
-        addRetryTopics: (topics) => this.#parts.addRetryTopics(topics),
       })
+      this.#cluster.metrics.onRunStarted()
+      await runHandlers(
+        traced === undefined ? options : tracedHandlers(options, traced),
+        runReader,
+        this.#hooks.defaults,
+      )
+    } catch (error) {
+      this.failure = { error }
+      throw error
     } finally {
       this.#handlersSince = undefined
       this.#active = undefined
@@ -235,6 +240,7 @@ export class Reading {
           return this.#iterate(reader, taken, take)
         } catch (error) {
           this.#reader = undefined
+          this.failure = { error }
           return Promise.reject(error)
         }
       }
@@ -273,7 +279,10 @@ export class Reading {
       this.#reader = undefined
       return ended
     } catch (error) {
-      if (this.#reader === reader) this.#reader = undefined
+      if (this.#reader === reader) {
+        this.#reader = undefined
+        this.failure = { error }
+      }
       throw error
     }
   }
@@ -293,6 +302,8 @@ export class Reading {
       )
     }
     this.#reader = reader
+    this.failure = undefined
+    this.#parts.assignment.isTransactional = false
     this.passAbandoned()
     this.#guesses.endStream()
   }
@@ -363,6 +374,7 @@ export class Reading {
   }
 }
 
+const NEVER = Number.POSITIVE_INFINITY
 const ended = { done: true, value: undefined } as const
 
 function positionFields({ partition, offset }: Taken<unknown>): LogFields {

@@ -66,6 +66,19 @@ export class RecordWaiter {
     }
   }
 
+  /** Checks a condition at every `wake`. Resolves with false after the timeout. */
+  async waitUntil(condition: () => boolean, timeoutMs: number): Promise<boolean> {
+    let hasExpired = false
+    const expire = () => {
+      hasExpired = true
+      this.wake()
+    }
+    const timer = this.#clock.setTimer(timeoutMs, expire, KEEPS_PROCESS)
+    while (!hasExpired && !condition()) await new Promise<void>((resolve) => this.#waiting.add(resolve))
+    timer.cancel()
+    return condition()
+  }
+
   /** Makes all pending `next` calls try again. */
   wake(): void {
     if (this.#waiting.size === 0) return

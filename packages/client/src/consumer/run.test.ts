@@ -100,7 +100,7 @@ it('delivers batches', () =>
   }))
 
 it.each([
-  [{}, 'one of eachRecord and eachBatch'],
+  [{}, 'one of eachRecord, eachRecords and eachBatch'],
   [{ eachRecord: () => 0, concurrency: 0 }, 'concurrency=0'],
   [{ eachBatch: () => 0, by: 'key' }, 'a batch has many keys'],
   [{ eachRecord: () => 0, onFailure: { retryTopics: [{ topic: 'r', delayMs: 1 }] } }, 'need a deadLetterTopic'],

@@ -1,15 +1,11 @@
-import type { Clock } from '@ottla/platform'
+import { TransientError } from '@ottla/platform'
 import { ClientError } from '../errors.ts'
 import { bytes } from '../serde/index.ts'
 import type { ConsumerOptions } from './consumer-options.ts'
-import { FailedRecords, type SendRecord } from './records/failed-records.ts'
-import { RecordDecoder, type UndecodableRecords } from './records/record-decoder.ts'
-import type { TopicDeserializers } from './topics.ts'
-
-interface DeadLetterSender {
-  readonly clock: Clock
-  readonly send: SendRecord | undefined
-}
+import { FailedRecords, type FailedRecordsOptions } from './records/failed-records.ts'
+import type { FailurePolicy } from './records/failure-policy.ts'
+import { DeserializerUnavailableError, RecordDecoder, type UndecodableRecords } from './records/record-decoder.ts'
+import type { readSelection, TopicDeserializers } from './topics.ts'
 
 /** Chooses and caches a consumer's record decoder for each topic. */
 export class TopicDecoders {
@@ -18,13 +14,17 @@ export class TopicDecoders {
   readonly #decoders = new Map<string, RecordDecoder<unknown, unknown>>()
   readonly #deserializers = new Map<string, TopicDeserializers>()
   readonly #defaults: TopicDeserializers
-  readonly #sender: DeadLetterSender
+  readonly #sender: FailedRecordsOptions
   readonly #configured: UndecodableRecords | undefined
   #undecodable: UndecodableRecords
+  /** The subscribed topics if all are typed, so that the handler expects no other types. */
+  #typedTopics: readonly string[] = []
+  readonly #hasOwnDefaults: boolean
 
-  constructor(options: ConsumerOptions<unknown, unknown>, sender: DeadLetterSender) {
+  constructor(options: ConsumerOptions<unknown, unknown>, sender: FailedRecordsOptions) {
     this.#sender = sender
     this.#defaults = { key: options.key ?? bytes(), value: options.value ?? bytes() }
+    this.#hasOwnDefaults = (options.key ?? options.value) !== undefined
     this.#configured = this.#parseUndecodable(options.undecodable)
     this.#undecodable = this.#configured ?? 'stop'
   }
@@ -33,14 +33,24 @@ export class TopicDecoders {
     let decoder = this.#decoders.get(topic)
     if (decoder === undefined) {
       const { key, value } = this.#deserializers.get(topic) ?? this.#defaults
-      const retries = this.retryTopics.has(topic) && { decoderOf: this.decoderOf }
+      const retries = this.retryTopics.has(topic) && { decoderOf: this.#findRetried }
       decoder = new RecordDecoder(topic, { key, value, undecodable: this.#undecodable, ...retries })
       this.#decoders.set(topic, decoder)
     }
     return decoder
   }
 
-  addDeserializers(deserializers: ReadonlyMap<string, TopicDeserializers>): void {
+  /** A record that was replayed into a retry topic has no header with its origin, and so names the retry topic itself. */
+  readonly #findRetried = (origin: string): RecordDecoder<unknown, unknown> => {
+    const typed = this.#typedTopics
+    if (typed.length === 0 || this.#hasOwnDefaults || this.#deserializers.has(origin)) return this.decoderOf(origin)
+    if (typed.length === 1) return this.decoderOf(typed[0]!)
+    throw new TypeError(`the record does not say from which of ${typed.join(', ')} it came: replay it to its own topic`)
+  }
+
+  subscribe({ wanted, deserializers }: ReturnType<typeof readSelection>): void {
+    const isTyped = !(wanted instanceof RegExp) && wanted.every((topic) => deserializers.has(topic))
+    this.#typedTopics = isTyped ? [...deserializers.keys()] : []
     for (const [topic, pair] of deserializers) this.#deserializers.set(topic, pair)
     this.#decoders.clear()
   }
@@ -51,22 +61,26 @@ export class TopicDecoders {
   }
 
   /** Returns whether the decoders changed. The option `undecodable` takes precedence. */
-  setDeadLetterTopic(topic: string | undefined): boolean {
-    const next = this.#configured ?? (topic === undefined ? 'stop' : this.#deadLettersIn(topic))
+  setPolicy(policy: FailurePolicy | undefined): boolean {
+    const next = this.#configured ?? (policy?.deadLetterTopic === undefined ? 'stop' : this.#deadLettersIn(policy))
     if (next === this.#undecodable) return false
     this.#undecodable = next
     this.#decoders.clear()
     return true
   }
 
-  #deadLettersIn(deadLetterTopic: string): UndecodableRecords {
-    const failed = new FailedRecords({ deadLetterTopic }, this.#sender)
-    return (record, error) => failed.sendUndecodable(record, error)
+  #deadLettersIn(policy: FailurePolicy): UndecodableRecords {
+    const failed = new FailedRecords({ ...policy, retryTopics: [] }, this.#sender)
+    return (record, error) =>
+      failed.sendUndecodable(record, error).catch((cause: unknown) => {
+        throw cause instanceof TransientError ? new DeserializerUnavailableError(record, cause) : cause
+      })
   }
 
   #parseUndecodable(given: ConsumerOptions['undecodable']): UndecodableRecords | undefined {
     if (given === undefined || given === 'stop' || given === 'skip' || typeof given === 'function') return given
-    if (typeof given?.deadLetterTopic === 'string') return this.#deadLettersIn(given.deadLetterTopic)
+    if (typeof given?.deadLetterTopic === 'string')
+      return this.#deadLettersIn({ deadLetterTopic: given.deadLetterTopic })
     const expected = "'stop', 'skip', a function or { deadLetterTopic }"
     throw new ClientError('invalid-config', `undecodable=${JSON.stringify(given)}: expected ${expected}`)
   }

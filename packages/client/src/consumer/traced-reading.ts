@@ -40,11 +40,16 @@ export function tracedIterator<R>(
 
 /** Wraps the handlers so that each call runs in its own span. */
 export function tracedHandlers<R, B>(options: RunOptions<R, B>, { tracing, groupId }: TracedReader): RunOptions<R, B> {
-  const traced = <One>(handler: ((item: One) => unknown) | undefined) => {
+  const traced = <One>(handler: ((item: One, ...rest: unknown[]) => unknown) | undefined) => {
     if (handler === undefined) return undefined
-    const handle = (item: One) => tracing.process(tracedRecords(item as Item), groupId, () => handler(item))
+    const handle = (item: One, ...rest: unknown[]) => {
+      const call = () => handler(item, ...rest)
+      if (Array.isArray(item)) return tracing.processMany(item.map(tracedRecords), groupId, call)
+      return tracing.process(tracedRecords(item as Item), groupId, call)
+    }
     // Keep the handler's name, which the blocked-event-loop warning reports.
     return Object.defineProperty(handle, 'name', { value: handler.name })
   }
-  return { ...options, eachRecord: traced(options.eachRecord), eachBatch: traced(options.eachBatch) }
+  const { eachRecord, eachRecords, eachBatch } = options
+  return { ...options, eachRecord: traced(eachRecord), eachRecords: traced(eachRecords), eachBatch: traced(eachBatch) }
 }

@@ -105,6 +105,10 @@ const reported: readonly (readonly [group: string, name: string, measure: string
   ['consumer-coordinator', 'sync', 'sync-time', 'rate', 'total'],
   ['consumer-coordinator', 'rebalance-latency', 'rebalance-latency', 'avg', 'max', 'sum-total'],
   ['consumer-coordinator', 'rebalance', 'rebalance-latency', 'total'],
+  ['consumer-handler', 'duration', 'handler-duration', 'avg', 'max', 'sum-total'],
+  ['consumer-handler', 'call', 'handler-duration', 'total'],
+  ['consumer-handler', 'failure', 'handler-failure', 'total'],
+  ['consumer-handler', 'dead-letter', 'dead-letter', 'total'],
 ]
 
 const ofRequests = ['request-latency-avg', 'request-latency-max', 'request-rate', 'request-total']
@@ -257,6 +261,19 @@ export class ClientMetrics implements ExchangeObserver {
 
   onRecordsFailed(recordCount: number): void {
     if (this.#isMeasuring) this.#measure('record-error').record(recordCount)
+  }
+
+  /** Reports the handlers' counters from zero on, because an alert cannot see the first increase of a new series. */
+  onRunStarted(): void {
+    for (const name of ['handler-duration', 'handler-failure', 'dead-letter']) this.#measure(name)
+  }
+
+  onHandled(sinceMs: number): void {
+    if (this.#isMeasuring) this.#measure('handler-duration').record(this.#world.clock.monotonicMs() - sinceMs)
+  }
+
+  countHandlerEvent(name: 'handler-failure' | 'dead-letter'): void {
+    this.#measure(name).record(1)
   }
 
   /** Returns all metrics that have at least one measurement. */

@@ -39,6 +39,8 @@ export type ProducerOptions = ProducerSettingOptions & {
    * other records are sent again.
    */
   readonly failsWholeBatch?: boolean | undefined
+  /** The default for the option `strict` of the `json()` serdes with which this producer writes. */
+  readonly strictJson?: boolean | undefined
 }
 
 /** The options of `producer.send`. */
@@ -106,6 +108,7 @@ export class Producer {
       cluster,
       config,
       partitioner: isPartitioner(options.partitioner) ? options.partitioner : 'default',
+      strictJson: options.strictJson === true,
       onDue: (queue) => this.#sender.due(queue),
       onUnsendable: (batch, error) => this.#sender.drop(batch, error),
       onGivenUp: (error) => this.#transactions?.onBatchFailed(error),
@@ -168,6 +171,16 @@ export class Producer {
   send<K, V>(
     topic: Topic<K, V>,
     records: readonly RecordToSend<K, V>[],
+    options?: SendOptions,
+  ): Promise<ProducedRecord[]>
+  send<K, V, Input = V>(
+    topic: Topic<K, V, string, Input>,
+    record: RecordToSend<K, NoInfer<Input>>,
+    options?: SendOptions,
+  ): Promise<ProducedRecord>
+  send<K, V, Input = V>(
+    topic: Topic<K, V, string, Input>,
+    records: readonly RecordToSend<K, NoInfer<Input>>[],
     options?: SendOptions,
   ): Promise<ProducedRecord[]>
   send(topic: string, record: RecordToSend<Bytes, Bytes>, options?: SendOptions): Promise<ProducedRecord>
@@ -327,12 +340,22 @@ export class Producer {
    * }
    * ```
    */
-  async transaction<T>(fill: (transaction: Transaction) => Promise<T>): Promise<T> {
+  transaction<T>(fill: (transaction: Transaction) => Promise<T>): Promise<T> {
+    return this.runTransaction(fill, () => this.commit())
+  }
+
+  /** @internal Whether the producer is transactional, and neither closed nor fenced. */
+  get canTransact(): boolean {
+    return this.#closing === undefined && this.#transactions?.isFenced === false
+  }
+
+  /** @internal Like `transaction`, with the caller's way to commit. */
+  async runTransaction<T>(fill: (transaction: Transaction) => Promise<T>, commit: () => Promise<void>): Promise<T> {
     if (this.#isAbortOwed) await this.#abortOwn()
     await this.begin()
     try {
       const result = await this.#fill(fill)
-      await this.commit()
+      await commit()
       return result
     } catch (error) {
       try {

@@ -91,6 +91,7 @@ export class QueuedSend {
     topic: Topic<unknown, unknown>,
     records: readonly RecordToSend<unknown, unknown>[],
     options: Pick<QueuedSend, 'send' | 'compression' | 'backlogBatchBytes' | 'isAtomic'>,
+    strictJson = false,
   ) {
     this.#topic = topic
     this.records = records
@@ -98,8 +99,10 @@ export class QueuedSend {
     this.compression = options.compression
     this.backlogBatchBytes = options.backlogBatchBytes
     this.isAtomic = options.isAtomic
-    this.#keyContext = { topic: topic.name, part: 'key' }
-    this.#valueContext = { topic: topic.name, part: 'value' }
+    this.#keyContext = strictJson ? { topic: topic.name, part: 'key', strictJson } : { topic: topic.name, part: 'key' }
+    this.#valueContext = strictJson
+      ? { topic: topic.name, part: 'value', strictJson }
+      : { topic: topic.name, part: 'value' }
   }
 
   /**

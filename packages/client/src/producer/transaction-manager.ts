@@ -95,6 +95,10 @@ export class TransactionManager implements SendGate {
     return this.#state === 'failed' || this.#state === 'aborting' || this.#state === 'fenced'
   }
 
+  get isFenced(): boolean {
+    return this.#state === 'fenced'
+  }
+
   get maySkipRecords(): boolean {
     return this.hasSkippableSends && !this.isLost
   }

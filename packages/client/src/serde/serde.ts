@@ -6,6 +6,8 @@ export interface SerdeContext {
   readonly part: 'key' | 'value'
   /** Set by Streams if only the application itself reads the data, as in a repartition topic. */
   readonly isInternal?: boolean
+  /** Set by a producer with the option of this name. */
+  readonly strictJson?: boolean
 }
 
 /**

@@ -1,6 +1,11 @@
+import type { DefaultsTables } from '@ottla/platform/internal/defaults'
+import { applyDefaults } from '../config/other-defaults.ts'
+import { describeMisspeltOptions } from '../config/unknown-options.ts'
 import { copyData } from './copy-data.ts'
 import { jsonLossListeners, stringifyChecked } from './json-loss.ts'
 import type { Serde } from './serde.ts'
+import type { StandardSchema, ValidatedSerde } from './validation/standard-schema.ts'
+import { withValidator } from './validation/validated-serde.ts'
 
 const decoder = new TextDecoder()
 /** Up to this length, V8 copies concatenated strings into one, and that is faster than a call to the native decoder. */
@@ -36,18 +41,67 @@ export function string(): Serde<string> {
   }
 }
 
+/** The options of `json`. */
+export interface JsonOptions {
+  /**
+   * Whether writing rejects a value that JSON cannot hold, such as `NaN` or a `Map`, which would otherwise become `null` or
+   * `{}`. It is on if the serde or the producer's client has the safe defaults.
+   */
+  readonly strict?: boolean
+  /** The table of default values. */
+  readonly defaults?: 'compatible' | 'safe-v1' | undefined
+}
+
+export const jsonDefaults: DefaultsTables = {
+  'safe-v1': { strict: { value: true, risk: '`NaN` is written as `null`, and a `Map` as `{}`.' } },
+}
+
 /**
- * A serde for JSON. `T` is only a compile-time type: values are not validated against it. With `strict`, writing rejects
- * a value that JSON cannot hold, such as `NaN` or a `Map`, which would otherwise become `null` or `{}`.
+ * A serde for JSON that runs a validator, such as one of zod, Valibot or ArkType, when it writes and when it reads.
+ * Undeclared properties are not written, and dates are read as dates. It is always strict.
+ *
+ * @example
+ * ```ts
+ * import { json, topic } from '@ottla/client'
+ * import { z } from 'zod'
+ *
+ * const Order = z.object({ total: z.number().positive(), placedAt: z.date() })
+ * export const orders = topic('orders', { value: json({ schema: Order }) })
+ * ```
  */
-export function json<T>({ strict = false }: { readonly strict?: boolean } = {}): Serde<T> {
-  const report = (problem: string) => {
-    if (strict) throw new TypeError(problem)
-    for (const listener of jsonLossListeners) listener(problem)
-  }
+export function json<Input, Output = Input>(
+  options: Omit<JsonOptions, 'strict'> & { readonly schema: StandardSchema<Input, Output> },
+): ValidatedSerde<Input, Output>
+/** A serde for JSON. `T` is only a compile-time type: values are not validated against it. */
+export function json<T>(options?: JsonOptions): Serde<T>
+export function json(options: JsonOptions & { readonly schema?: StandardSchema } = {}): Serde<unknown> {
+  const { strict, schema } = applyDefaults(jsonDefaults, options.defaults, options)
+  const problem =
+    '~standard' in Object(options)
+      ? 'json takes options: write json({ schema })'
+      : describeMisspeltOptions('json', options, ['strict', 'schema', 'defaults'])
+  if (problem !== undefined) process.emitWarning(problem, { code: 'OTTLA_UNKNOWN_OPTION' })
+  if (schema === undefined) return createJson(strict)
+  if (strict === false) throw new TypeError('json is always strict with a schema: remove strict')
+  return withValidator(schema, createJson(false))
+}
+
+function rejectLoss(problem: string): never {
+  throw new TypeError(problem)
+}
+
+function reportLoss(problem: string): void {
+  for (const listener of jsonLossListeners) listener(problem)
+}
+
+function createJson<T>(strict: boolean | undefined): Serde<T> {
   return {
-    serialize: (value) => {
-      const text = strict || jsonLossListeners.size > 0 ? stringifyChecked(value, report) : JSON.stringify(value)
+    serialize: (value, context) => {
+      const isStrict = strict ?? context?.strictJson
+      const text =
+        isStrict || jsonLossListeners.size > 0
+          ? stringifyChecked(value, isStrict ? rejectLoss : reportLoss)
+          : JSON.stringify(value)
       if (text === undefined) throw new TypeError(`a ${typeof value} cannot be serialized as JSON`)
       return text
     },

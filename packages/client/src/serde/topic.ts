@@ -2,12 +2,14 @@ import { describeMisspeltOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import { bytes } from './bytes.ts'
 import type { Serde } from './serde.ts'
+import type { ValidatedSerde } from './validation/standard-schema.ts'
 
 /**
  * A topic name with the serdes of its keys and values. Producers and consumers take their types from it. `_Name` only
  * types the `topic` of consumed records. No member uses it, so that topics with different names stay interchangeable.
+ * `_Input` likewise types the values of `send`, if a validator has defaults or transforms.
  */
-export interface Topic<K = Uint8Array, V = Uint8Array, _Name extends string = string> {
+export interface Topic<K = Uint8Array, V = Uint8Array, _Name extends string = string, _Input = V> {
   readonly name: string
   readonly key: Serde<K>
   readonly value: Serde<V>
@@ -32,10 +34,16 @@ export interface TopicSerdes<K, V> {
  * export const orders = topic('orders', { key: string(), value: json<Order>() })
  * ```
  */
+export function topic<K = Uint8Array, V = Uint8Array, Name extends string = string, Input = V>(
+  name: Name,
+  serdes: { readonly key?: Serde<K>; readonly value: ValidatedSerde<Input, V> },
+): Topic<K, V, Name, Input>
+/** Declares a typed topic whose producers and consumers have the same type of values. */
 export function topic<K = Uint8Array, V = Uint8Array, Name extends string = string>(
   name: Name,
-  serdes: TopicSerdes<K, V> = {},
-): Topic<K, V, Name> {
+  serdes?: TopicSerdes<K, V>,
+): Topic<K, V, Name>
+export function topic<K, V, Name extends string>(name: Name, serdes: TopicSerdes<K, V> = {}): Topic<K, V, Name> {
   const problem = describeMistake(`topic ${name}`, serdes)
   if (problem !== undefined) throw new ClientError('invalid-argument', problem)
   return {

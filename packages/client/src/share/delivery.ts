@@ -2,8 +2,9 @@ import type { Clock, Timer } from '@ottla/platform'
 import { KafkaError, type Uuid } from '@ottla/protocol'
 import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import type { ConsumedRecord } from '../consumer/records/consumed-record.ts'
+import { describeFailure } from '../describe-failure.ts'
 import { type AcknowledgedRange, type AcknowledgeType, RangeList } from './acknowledgements.ts'
-import { describeFailure, type RetryPolicy } from './retry-policy.ts'
+import type { RetryPolicy } from './retry-policy.ts'
 import { type Failure, ShareRecord, type Verdict, type Verdicts } from './share-record.ts'
 
 export interface SharePartition extends TopicPartition {

@@ -9,10 +9,10 @@ import {
   type RecordDecoder,
   type RecordOrigin,
 } from '../consumer/records/record-decoder.ts'
+import { describeFailure } from '../describe-failure.ts'
 import type { OwnCodecs } from '../own-codecs.ts'
 import type { AcknowledgedRange, AcknowledgeType } from './acknowledgements.ts'
 import type { Delivery } from './delivery.ts'
-import { describeFailure } from './retry-policy.ts'
 
 export interface AcquiredRange {
   readonly firstOffset: number

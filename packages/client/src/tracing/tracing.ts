@@ -116,7 +116,6 @@ export class Tracing {
 
   /** Runs a handler in a span, which continues a single record's trace or links to the traces of a batch. */
   process<Result>(records: TracedRecords, groupId: string | undefined, handle: () => Result): Result {
-    const { trace, context } = this.#api
     const { topic } = records
     const attributes = this.#attributes('process', 'process', topic, groupId)
     locate(attributes, records)
@@ -124,7 +123,22 @@ export class Tracing {
     // The active context belongs to whichever request has started the consumer.
     const parent = this.#contextOf(headers ?? [])
     const options = { kind: CONSUMER, attributes, links: this.#links([records]) }
-    const span = this.#tracer.startSpan(`process ${topic}`, options, parent)
+    return this.#runInSpan(this.#tracer.startSpan(`process ${topic}`, options, parent), parent, handle)
+  }
+
+  /** Like `process`, for single records of any partitions. */
+  processMany<Result>(records: readonly TracedRecords[], groupId: string | undefined, handle: () => Result): Result {
+    const topic = records.every((one) => one.topic === records[0]!.topic) ? records[0]!.topic : undefined
+    const attributes = this.#attributes('process', 'process', topic, groupId)
+    attributes['messaging.batch.message_count'] = records.length
+    const options = { kind: CONSUMER, attributes, links: this.#links(records) }
+    const parent = this.#api.ROOT_CONTEXT
+    const span = this.#tracer.startSpan(topic === undefined ? 'process' : `process ${topic}`, options, parent)
+    return this.#runInSpan(span, parent, handle)
+  }
+
+  #runInSpan<Result>(span: OpenTelemetrySpan, parent: unknown, handle: () => Result): Result {
+    const { trace, context } = this.#api
     try {
       const result = context.with(trace.setSpan(parent, span), handle)
       if (!isThenable(result)) {

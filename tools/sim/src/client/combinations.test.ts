@@ -208,7 +208,11 @@ describe('onFailure', () => {
         const values = (await readAll(client, 'a')).map(valueAsString)
         expect([attemptCount, await committed(client)]).toEqual([3, values.length])
         expect(values.filter((value) => value === 'x')).toHaveLength(11)
-        expect(stage.messages).toEqual([expect.stringContaining('leaving a record in the dead letter topic')])
+        expect(stage.messages).toEqual([
+          ...retryTopics.map(() => 'sent a record to a retry topic'),
+          'sent a record to the dead letter topic',
+          expect.stringContaining('leaving a record in the dead letter topic'),
+        ])
       }),
   )
 
@@ -228,7 +232,11 @@ describe('onFailure', () => {
       await write(client, 'x')
       void client.consumer(inGroup).run({ onFailure: { attempts: 20, deadLetterTopic: 'dead' }, eachRecord: fail })
       await stage.world.sleep(310_000)
-      expect(stage.messages).toEqual([expect.stringContaining('forwarding a failed record early')])
+      expect(stage.messages).toEqual([
+        ...Array(6).fill('a handler failed; trying the record again'),
+        expect.stringContaining('forwarding a failed record early'),
+        'sent a record to the dead letter topic',
+      ])
       expect(await readAll(client, 'dead')).toHaveLength(1)
     }))
 

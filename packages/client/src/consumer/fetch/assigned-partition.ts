@@ -25,6 +25,8 @@ const HOLDS = {
   busy: 8,
   /** It has `unmarkedRecordsMax` deliveries that the application has not marked. */
   unmarked: 16,
+  /** Its last delivered record is from a retry topic, and is not due yet. */
+  postponed: 32,
 }
 
 /** One assigned partition: its buffered records, its position and its state. */
@@ -66,6 +68,10 @@ export class AssignedPartition {
 
   get isPaused(): boolean {
     return (this.#holds & HOLDS.paused) !== 0
+  }
+
+  get isBusy(): boolean {
+    return (this.#holds & HOLDS.busy) !== 0
   }
 
   get isReadable(): boolean {
@@ -139,6 +145,7 @@ export class AssignedPartition {
     this.buffer.skippedOffsets = new Set()
     this.buffer.failureCount = 0
     this.buffer.retryAtMs = 0
+    this.buffer.stall = undefined
     this.rewind()
   }
 }

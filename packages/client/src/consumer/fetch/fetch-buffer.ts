@@ -48,8 +48,10 @@ export class FetchBuffer {
   /** The earliest time of the next fetch after a failed one. */
   retryAtMs = 0
   failureCount = 0
+  /** Since when the fetcher has tried to fetch the partition without a successful response. */
+  wantedSinceMs: number | undefined
   /** The record whose deserializer fails for a transient reason, and the number of attempts. */
-  stall: { readonly offset: number; readonly attemptCount: number } | undefined
+  stall: { readonly offset: number; readonly attemptCount: number; readonly error: Error } | undefined
   #sizeBytes = 0
 
   get sizeBytes(): number {

@@ -187,9 +187,12 @@ export class Fetcher {
     const leaderless = new Set<string>()
     let retryAtMs = Number.POSITIVE_INFINITY
     for (const partition of this.#partitions) {
+      const { wantedSinceMs = now } = partition.buffer
+      partition.buffer.wantedSinceMs = undefined
       const isWanted = partition.buffer.fetchOffset !== undefined && !partition.isPaused && !partition.isLeaving
       if (!isWanted || partition.buffer.chunks.length > CHUNKS_AHEAD) continue
       if (isFull && !isStarved && (!partition.buffer.isDemanded || partition.buffer.chunks.length > 0)) continue
+      partition.buffer.wantedSinceMs = wantedSinceMs
       if (partition.buffer.retryAtMs > now) {
         retryAtMs = Math.min(retryAtMs, partition.buffer.retryAtMs)
         continue
@@ -331,6 +334,7 @@ export class Fetcher {
       // A fetch session omits a partition from the response if its end offsets have not changed.
       for (const [partition, { version }] of asked) {
         if (partition.version !== version || partition.buffer.failureCount > 0) continue
+        partition.buffer.wantedSinceMs = undefined
         partition.buffer.ends.knownMs = nowMs
         partition.buffer.ends.response = this.responseCount
         partition.buffer.ends.responsesBefore = responsesBefore

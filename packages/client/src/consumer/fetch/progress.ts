@@ -1,3 +1,5 @@
+import { assert } from '@ottla/platform'
+
 /**
  * Tracks which delivered records of one partition are processed. Records may finish in any order; the committable
  * offset is that of the first unfinished one.
@@ -8,6 +10,8 @@ export class Progress {
   clusterId: string | undefined
   /** The offset that the application has last committed explicitly. */
   confirmedOffset = 0
+  /** Whether the application has moved the position, and so no longer wants the records that wait for a handler. */
+  isReplacedBySeek = false
   /**
    * The start offset of each record or batch that was passed to the application, in order. Entries before the index
    * `#first` are processed.
@@ -20,6 +24,13 @@ export class Progress {
   /** Records the delivery of a record or batch that starts at this offset. */
   begin(offset: number): void {
     this.#open.push(offset)
+  }
+
+  /** Replaces the unfinished delivery that starts at the first of these offsets with one for each of them. */
+  split(offsets: readonly number[]): void {
+    const index = this.#open.indexOf(offsets[0]!, this.#first)
+    assert(index >= 0, 'records were split after they had been finished')
+    this.#open = this.#open.slice(0, index).concat(offsets, this.#open.slice(index + 1))
   }
 
   /** Marks the delivered record or batch that starts at this offset as processed. */

@@ -115,6 +115,7 @@ export class ReadPosition {
     if (offset === undefined || offset <= (this.#unconfirmed?.from ?? -1)) this.#unconfirmed = undefined
     this.#superseded = isSeek ? [...this.#superseded, this.#progress].filter(({ activeCount }) => activeCount > 0) : []
     this.unmarked?.forgetFrom(offset ?? 0)
+    this.#progress.isReplacedBySeek = isSeek
     if (isSeek) this.committedOffset = undefined
     this.offset = offset
     this.leaderEpoch = leaderEpoch

@@ -2,8 +2,10 @@ import { type BatchOptions, ConsumedBatch } from '../records/consumed-batch.ts'
 import type { ConsumedRecord, RecordBytes } from '../records/consumed-record.ts'
 import { DeserializerUnavailableError, isPromise, type RecordDecoder } from '../records/record-decoder.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
+import type { ReadingBatch } from './fetch-buffer.ts'
 import type { OpenBatch } from './fetched-chunk.ts'
 import type { Progress } from './progress.ts'
+import type { RecordSlice } from './record-slice.ts'
 
 /** A delivered record or batch, with the state to update when it is processed. */
 export interface Taken<Item> {
@@ -18,12 +20,21 @@ export interface Taken<Item> {
 
 export type MaybeTaken<Item> = Taken<Item> | undefined | Promise<Taken<Item> | undefined>
 
+/** Receives records for a batch that spans partitions. */
+export interface SliceSink {
+  readonly bytesLeft: number
+  recordsLeftFor(topic: string): number
+  add(slice: Taken<RecordSlice>): void
+}
+
 export interface RecordSourceOptions<K, V> {
   readonly decoderOf: (topic: string) => RecordDecoder<K, V>
   /** The number of records to take from one partition before switching to another. */
   readonly turnRecords: number
   /** Called when buffer space is freed. */
   readonly onRoom: () => void
+  /** Called when records are delivered. */
+  readonly onTaken?: () => void
   /** A deserializer failed for a transient reason, and the partition is rewound. Without this callback the error is thrown. */
   readonly onUnavailable?: (partition: AssignedPartition, error: DeserializerUnavailableError) => void
 }
@@ -93,6 +104,81 @@ export class RecordSource<K, V> {
     }
   }
 
+  /**
+   * Passes the next records of one partition to the sink. Returns false if nothing is buffered. If a record cannot be
+   * decoded, the sink gets those before it, and the call then fails like `takeRecord`.
+   */
+  takeSlice(sink: SliceSink): boolean | Promise<unknown> {
+    const partition = this.#choose()
+    if (partition === undefined) return false
+    const { reading } = partition.buffer
+    if (reading === undefined) return this.#open(partition) ?? true
+    try {
+      return this.#readSlice(partition, reading, sink) ?? true
+    } catch (error) {
+      this.#recover(partition, partition.version, error)
+      return true
+    }
+  }
+
+  #readSlice(partition: AssignedPartition, reading: ReadingBatch, sink: SliceSink): Promise<unknown> | undefined {
+    const { cursor, batch, origin, decoder } = reading
+    const { bytesLeft } = sink
+    const recordsLeft = sink.recordsLeftFor(partition.topic)
+    const records: ConsumedRecord<K, V>[] = []
+    let position = partition.position.offset!
+    let sizeBytes = 0
+    try {
+      while (records.length < recordsLeft && sizeBytes < bytesLeft) {
+        if (!cursor.moveNext()) {
+          position = batch.nextOffset
+          partition.buffer.reading = undefined
+          break
+        }
+        if (cursor.offset < position) continue
+        const record = decoder.decode(cursor, origin)
+        if (isPromise(record)) return this.#sliceLater(partition, reading, record, sink)
+        position = cursor.offset + 1
+        if (record === undefined) continue
+        // An undecodable record later in this slice must already know of this one.
+        if (records.push(record) === 1) this.#options.onTaken?.()
+        sizeBytes += measureRecord(cursor, record)
+      }
+      return undefined
+    } finally {
+      partition.pass(position, batch.leaderEpoch)
+      if (records.length > 0) sink.add(this.#slice(partition, batch, records, sizeBytes))
+    }
+  }
+
+  #sliceLater(
+    partition: AssignedPartition,
+    { cursor, batch }: ReadingBatch,
+    decoding: Promise<ConsumedRecord<K, V> | undefined>,
+    sink: SliceSink,
+  ): Promise<unknown> {
+    const add = (record: ConsumedRecord<K, V> | undefined) => {
+      partition.pass(cursor.offset + 1, batch.leaderEpoch)
+      if (record !== undefined) sink.add(this.#slice(partition, batch, [record], measureRecord(cursor, record)))
+    }
+    return this.#guarded(partition, () => decoding, add) as Promise<void>
+  }
+
+  #slice(
+    partition: AssignedPartition,
+    batch: OpenBatch,
+    records: readonly ConsumedRecord<K, V>[],
+    sizeBytes: number,
+  ): Taken<RecordSlice> {
+    this.#turnCount += records.length - 1
+    return this.#taken(partition, records[0]!.offset, {
+      records,
+      nextOffset: records.at(-1)!.offset + 1,
+      sizeBytes,
+      batch,
+    })
+  }
+
   /** Takes the remaining records of one partition's oldest fetch response. */
   takeBatch(): MaybeTaken<ConsumedBatch<K, V>> {
     const partition = this.#choose()
@@ -123,6 +209,7 @@ export class RecordSource<K, V> {
     const { progress } = partition.position
     partition.deliver(offset, item instanceof ConsumedBatch)
     this.#turnCount += 1
+    this.#options.onTaken?.()
     return { item, partition, progress, offset, bytes }
   }
 
@@ -293,6 +380,15 @@ export class RecordSource<K, V> {
       return undefined as Result
     }, failed)
   }
+}
+
+function measureRecord(
+  { keySize, valueSize }: ReadingBatch['cursor'],
+  { headers }: Pick<ConsumedRecord, 'headers'>,
+): number {
+  let sizeBytes = Math.max(keySize, 0) + Math.max(valueSize, 0)
+  if (headers.length > 0) for (const { key, value } of headers) sizeBytes += key.length + (value?.length ?? 0)
+  return sizeBytes
 }
 
 /** Decodes records sequentially, so that a deserializer fetches a missing schema only once. */

@@ -1,5 +1,6 @@
 import { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
 import type { Cluster } from '../../cluster.ts'
+import { DeadLetterLimitError } from '../records/failure-policy.ts'
 import type { DeserializerUnavailableError } from '../records/record-decoder.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
 
@@ -13,7 +14,8 @@ export function retryLater(
   const { stall } = assigned.buffer
   const { offset } = error
   const attemptCount = stall?.offset === offset ? stall.attemptCount + 1 : 1
-  assigned.buffer.stall = { offset, attemptCount }
+  assigned.buffer.stall = { offset, attemptCount, error }
   assigned.buffer.retryAtMs = clock.monotonicMs() + backoffAfter(attemptCount, { ...OUTAGE_BACKOFF, random })
+  if (error.cause instanceof DeadLetterLimitError) return
   logger?.warn({ topic, partition, offset, attemptCount, error }, 'a deserializer is unavailable; retrying the record')
 }

@@ -6,6 +6,7 @@ import { json, string } from '../../serde/text.ts'
 import { topic } from '../../serde/topic.ts'
 import { play, t0 } from '../../testing/consumer-scene.ts'
 import { FailedRecords, failureHeaders } from './failed-records.ts'
+import { HandlerWatch } from './handler-watch.ts'
 import { headerAsString } from './record-strings.ts'
 
 const record = { ...t0, offset: 3, headers: [] }
@@ -18,7 +19,13 @@ function setUp({ stub }, policy = {}, handlingMsMax = undefined) {
     send,
     failed: new FailedRecords(
       { deadLetterTopic: 'dead', ...policy },
-      { clock: stub.clock, logger: stub.logger, send, handlingMsMax },
+      {
+        clock: stub.clock,
+        logger: stub.logger,
+        send,
+        handlingMsMax,
+        watch: new HandlerWatch({ metrics: stub.cluster.metrics }),
+      },
     ),
   }
 }
@@ -50,7 +57,7 @@ it.each([
       await sleep(5_000)
       const call = vi.fn(() => sleep(200).then(fail))
       await Promise.allSettled([
-        setUp(scene, { deadLetterTopic, attempts: 4 }, 1_000).failed.handle(record, {}, call, running),
+        setUp(scene, { deadLetterTopic, attempts: 4 }, 1_000).failed.handle(record, () => ({}), call, running),
       ])
       expect(call).toHaveBeenCalledTimes(count)
       expect(warnings).toMatchObject(count === 4 ? [] : [{ ...t0, offset: 3, failureCount: 2, attempts: 4 }])
@@ -64,7 +71,7 @@ it.each([
   play(async (scene) => {
     const { world } = scene
     const { failed, send } = setUp(scene, { backoffMs, attempts: 3 })
-    await failed.handle(record, {}, fail, running)
+    await failed.handle(record, () => ({}), fail, running)
     expect([
       Math.round(world.nowMs / 1_000),
       headerAsString(send.mock.lastCall[1], failureHeaders.error).length,
@@ -81,7 +88,7 @@ it.each([
   play(async (scene) => {
     const { warnings } = scene
     const { failed, send } = setUp(scene, { retryTopics: [{ topic: 'r', delayMs: 1 }] })
-    await failed.handle(withHeader(topic, failureHeaders.failures, failureCount), {}, fail, running)
+    await failed.handle(withHeader(topic, failureHeaders.failures, failureCount), () => ({}), fail, running)
     expect([send.mock.calls.length, warnings]).toMatchObject([
       sendCount,
       sendCount ? [] : [{ topic, partition: 0, offset: 3, failureCount, error: expect.any(Error) }],
@@ -103,7 +110,7 @@ it.each([
     send.mockImplementation(() => sleep(10).then(() => Promise.reject(new KafkaError('REQUEST_TIMED_OUT'))))
     const call = vi.fn(fail)
     const [{ status }] = await Promise.allSettled([
-      failed.handle(record, {}, call, { ...running, [flag]: () => world.nowMs >= sinceMs }),
+      failed.handle(record, () => ({}), call, { ...running, [flag]: () => world.nowMs >= sinceMs }),
     ])
     expect([status, Math.round(world.nowMs), call.mock.calls.length]).toEqual([
       flag === 'isLost' ? 'fulfilled' : 'rejected',

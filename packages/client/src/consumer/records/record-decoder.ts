@@ -106,9 +106,8 @@ export class RecordDecoder<K, V> {
   /** This runs for every record, so it has no closures, whose scope V8 would allocate at each call. */
   #deserialize(raw: ConsumedRecord): Decoded<K, V> | Promise<Decoded<K, V>> {
     const { headers } = raw
-    const original = this.#decoderOf === undefined ? undefined : originalTopicOf(headers)
-    const known = original === undefined || original === raw.topic ? this : this.#decoderOf!(original)
     try {
+      const known = this.#decoderOf === undefined ? this : this.#decoderOf(originalTopicOf(headers) ?? raw.topic)
       const key = raw.key === null ? null : known.#key.deserialize(raw.key, known.#keyContext, headers)
       if (isPromise(key)) return this.#finishLater(raw, key, known.#deserializeValueAsync(raw))
       const value = known.#deserializeValue(raw)

@@ -24,6 +24,7 @@ import { TopicQueues } from './topic-queues.ts'
 export interface AccumulatorOptions {
   readonly cluster: Cluster
   readonly config: ProducerConfig
+  readonly strictJson?: boolean
   readonly partitioner: Partitioner
   /** Called when a partition has a batch that is ready to send. */
   readonly onDue: (queue: PartitionQueue) => void
@@ -320,7 +321,12 @@ export class Accumulator {
     }: QueueOptions,
   ): void {
     this.#warnOfTimestampField(topic.name, records[0])
-    const queued = new QueuedSend(topic, records, { send, compression, backlogBatchBytes, isAtomic })
+    const queued = new QueuedSend(
+      topic,
+      records,
+      { send, compression, backlogBatchBytes, isAtomic },
+      this.#options.strictJson,
+    )
     const queues = this.#queuesOf(topic.name)
     if (queues.blocked.length === 0 && this.#advance(queues, queued)) return
     queued.detach()

@@ -1,0 +1,60 @@
+import type { Clock, LogFields, Logger } from '@ottla/platform'
+import type { Producer } from '../../producer/producer.ts'
+import type { OwnCaller } from '../callbacks/own-caller.ts'
+import type { MaybeTaken, SliceSink, Taken } from '../fetch/record-source.ts'
+import type { SendRecord } from '../records/failed-records.ts'
+import type { FailurePolicy } from '../records/failure-policy.ts'
+import type { HandlerWatch } from '../records/handler-watch.ts'
+import type { RunTransactions } from './run-transactions.ts'
+
+/** The longest time to call handlers without yielding to the event loop. */
+export const TURN_MS = 10
+
+/** The running handlers of a `run`. */
+export interface ActiveHandlers {
+  count(): number
+  current(): readonly Taken<unknown>[]
+  /** When each call began. The time is infinite for a handler that waits for an outage to end. */
+  startTimes(): Iterable<number>
+}
+
+/** The consumer operations that `runHandlers` needs. */
+export interface RunReader<R = unknown, B = unknown> {
+  readonly watch: HandlerWatch
+  readonly clock: Clock
+  readonly logger: Logger | undefined
+  /** `max.poll.interval.ms`, if the consumer is a member of a group. */
+  readonly handlingMsMax: number | undefined
+  /** Joins the group if the consumer has not started yet. */
+  start(): void
+  /** Whether the consumer is closing or its signal has aborted. */
+  isEnding(): boolean
+  takeRecord(): MaybeTaken<R>
+  takeBatch(): MaybeTaken<B>
+  takeSlice(sink: SliceSink): boolean | Promise<unknown>
+  /** Waits until `take` returns an item. Resolves with `undefined` when the consumer ends or the deadline passes. */
+  next<Item>(take: () => Item | undefined | Promise<Item | undefined>, deadlineMs?: number): Promise<Item | undefined>
+  /** Waits for a condition that only events of the consumer change. Resolves with false after the timeout. */
+  waitUntil(condition: () => boolean, timeoutMs: number): Promise<boolean>
+  /** Lets a rebalance proceed without this unprocessed item. */
+  abandon(taken: Taken<unknown>): void
+  finish(taken: Taken<unknown>): void
+  /** Rewinds to an unprocessed item, so that it is delivered again. */
+  giveBack(taken: Taken<unknown>): void
+  /** Makes the pending calls of `next` and `waitUntil`, and a `close` that waits for handlers, check again. */
+  wake(): void
+  /** Like `wake`, but also rejoins the group if a slow handler has made the consumer leave. */
+  onHandlerEnded(): void
+  busy(handlers: ActiveHandlers): void
+  readonly awaitHandler: OwnCaller['awaitHandler']
+  check(sinceMs: number, describe: () => LogFields): void
+  /** Yields to the event loop. */
+  turn(): Promise<unknown>
+  readonly send: SendRecord | undefined
+  /** Adds retry topics to the subscription, and makes records carry their raw bytes. */
+  addRetryTopics(topics: readonly string[]): void
+  /** Applies the policy to undecodable records and rejected logins until the run ends. */
+  usePolicy(policy: FailurePolicy): void
+  /** Replaces auto-commit with the transactions of this producer. */
+  beginTransactions(producer: Producer, onFatal: (error: unknown) => void): RunTransactions
+}

@@ -1,0 +1,6 @@
+export { clientDefaults } from './config/client-settings.ts'
+export { applyDefaults } from './config/other-defaults.ts'
+export { producerDefaults } from './config/producer-settings.ts'
+export { consumerDefaults } from './consumer/consumer-settings.ts'
+export { runDefaults } from './consumer/records/failure-policy.ts'
+export { jsonDefaults } from './serde/text.ts'

@@ -1,0 +1,1 @@
+export { withValidator } from './serde/validation/validated-serde.ts'
