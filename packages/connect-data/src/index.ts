@@ -1,4 +1,4 @@
-export { ConfigError, ConnectError, DataError, RetriableError, SchemaError } from './errors.ts'
+export { ConfigError, ConnectError, DataError, type FailureOptions, RetriableError, SchemaError } from './errors.ts'
 export { isObject, type JsonNode, Numeral } from './json/json-node.ts'
 export { JsonParser } from './json/json-parser.ts'
 export { type Exactness, jsonText, parseJson, parsePlain, parseWholeJson, utf8Text } from './json/json-reader.ts'

@@ -13,6 +13,7 @@ import {
 import { BUILT_IN_VERSION, pause, withOriginal } from '@ottla/connect/parts'
 import { clientSettings, Flow, type Side } from './flow.ts'
 import { type FlowConfig, JAVA_PACKAGE, otherSettings } from './settings.ts'
+import { probeSource } from './source-probe.ts'
 
 /** A job that a connector runs periodically in the background. It is disabled if the interval is undefined. */
 export interface PeriodicJob {
@@ -93,7 +94,9 @@ export function mirrorConnector<Def extends ConfigDef>(
     async startTask(properties, context) {
       const flow = new Flow(parse(properties), { ...context, properties })
       try {
-        return await definition.start(flow, context)
+        const task = await definition.start(flow, context)
+        if (context.reportWait && definition.sides(flow.config).includes('source')) void probeSource(flow, context)
+        return task
       } catch (error) {
         await flow.close()
         throw error

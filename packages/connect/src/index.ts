@@ -5,6 +5,7 @@ export {
   DataError,
   Decimal,
   dateOf,
+  type FailureOptions,
   FarDate,
   float64,
   int32,

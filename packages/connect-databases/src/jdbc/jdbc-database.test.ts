@@ -42,13 +42,18 @@ it('prefers the URL to connection.* for parameters, but not for the login, and r
 })
 
 it.each([
-  ['transient', false, 3, 21_000],
-  ['other', false, 1, 1000],
-  ['transient', true, 0, 1000],
+  ['transient', false, 3, 21_000, { 'max.retries': '1' }],
+  ['transient', false, 1, 1000, {}],
+  ['other', false, 1, 1000, { 'max.retries': '1' }],
+  ['transient', true, 0, 1000, {}],
 ] as const)(
   'gives up connecting after %s errors (stopping: %s) in %i attempts',
-  async (kind, isStopping, count, timeMs) => {
-    const { database, context } = open('mysql:shop', {}, testContext(isStopping ? { signal: AbortSignal.abort() } : {}))
+  async (kind, isStopping, count, timeMs, properties) => {
+    const { database, context } = open(
+      'mysql:shop',
+      {},
+      testContext(isStopping ? { signal: AbortSignal.abort() } : { properties }),
+    )
     const connect = vi.fn(() => Promise.reject(new SqlError('no', { kind })))
     connectWith(database, connect)
     await expect(database.connection()).rejects.toMatchObject({ kind })

@@ -14,6 +14,8 @@ import { choice, timeZone } from '../sql/settings.ts'
 import { isTransient, SqlError } from '../sql/sql-error.ts'
 import { parseJdbcUrl } from './jdbc-url.ts'
 
+const RETRY_LIMITS = ['connection.attempts', 'max.retries', 'query.retry.attempts']
+
 /** The release of Confluent's JDBC connectors whose settings these connectors follow. */
 export const JDBC_VERSION = '10.9.0'
 
@@ -25,7 +27,9 @@ export const connectionSettings = {
     .int32()
     .min(1)
     .default(3)
-    .describe('The number of connection attempts before a failure is reported.'),
+    .describe(
+      'The number of connection attempts before a failure is reported. It applies if the config sets it or another limit of retries.',
+    ),
   'connection.backoff.ms': z.int().min(0).default(10_000).describe('The delay between connection attempts.'),
   'dialect.name': z.string().default('').describe('Accepted for compatibility. The URL determines the dialect.'),
   'db.timezone': timeZone().describe('The time zone for timestamp columns that do not store one.'),
@@ -112,6 +116,12 @@ export class JdbcDatabase {
     this.#context = context
   }
 
+  /** The worker repeats failed calls. Only a limit that the user has set counts in rounds of `connection.attempts`. */
+  get #attempts(): number {
+    const isLimited = RETRY_LIMITS.some((name) => this.#context.properties[name] !== undefined)
+    return isLimited ? this.#settings['connection.attempts'] : 1
+  }
+
   get isConnected(): boolean {
     return this.#connection !== undefined
   }
@@ -121,7 +131,7 @@ export class JdbcDatabase {
     return this.dialect.storedName(name, this.#settings['quote.sql.identifiers'] === 'always')
   }
 
-  async connection({ attempts = this.#settings['connection.attempts'] } = {}): Promise<Connection> {
+  async connection({ attempts = this.#attempts } = {}): Promise<Connection> {
     const { logger, signal } = this.#context
     for (let attempt = 1; this.#connection === undefined; attempt += 1) {
       if (signal.aborted) throw new SqlError('the task is stopping', { kind: 'transient' })

@@ -2,7 +2,6 @@ import {
   ConnectError,
   DataError,
   type PlaceOffset,
-  RetriableError,
   type SourceContext,
   type SourcePosition,
   type SourceRecordInput,
@@ -13,8 +12,7 @@ import type { BatchCursor } from '../cdc/mongodb/batch-cursor.ts'
 import { type Bson, type BsonDocument, documentAt, readBson } from '../mongodb/bson.ts'
 import { classifyError, type Driver, isPositionLost } from '../mongodb/driver.ts'
 import { updateJson } from '../mongodb/json-writer.ts'
-import { pause } from '../sql/pause.ts'
-import { isTransient } from '../sql/sql-error.ts'
+import { withRetrySettings } from '../sql/sql-error.ts'
 import { EventReader } from './event-reader.ts'
 import { type OutputFormat, outputFormat } from './output-formats.ts'
 import type { MongoSourceSettings } from './source-settings.ts'
@@ -68,9 +66,7 @@ export class MongoSourceTask implements SourceTask {
       if (this.#context.signal.aborted) return []
       const error = classifyError(this.#driver, cause)
       if (isPositionLost(error)) return this.#skipLostChanges(error)
-      if (!isTransient(error)) throw error
-      await pause(this.#context, RETRY_MS)
-      throw new RetriableError(error.message, { cause: error })
+      throw withRetrySettings(error, { retryDelayMs: RETRY_MS })
     }
   }
 

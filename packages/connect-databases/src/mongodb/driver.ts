@@ -14,6 +14,8 @@ const TRANSIENT_CODES = new Set([
   13436,
 ])
 
+const AUTHENTICATION_FAILED = 18
+
 /** Matches the server's errors for a position that is not in its oplog. */
 const LOST_POSITION = /^(136|286) |^280 .*not found/s
 
@@ -59,6 +61,7 @@ export function classifyError(driver: Driver, cause: unknown): unknown {
   const message = cause.message.replace(/(?<=mongodb(\+srv)?:\/\/).*@/, '[redacted]@')
   return new SqlError(`MongoDB: ${message}`, {
     kind: isTransient ? 'transient' : 'other',
+    failureClass: cause.code === AUTHENTICATION_FAILED ? 'login' : undefined,
     code: cause.code?.toString(),
   })
 }

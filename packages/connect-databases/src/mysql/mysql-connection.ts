@@ -1,3 +1,4 @@
+import { classifyFailure } from '@ottla/platform'
 import type { Connection as Driver, FieldPacket, ResultSetHeader } from 'mysql2'
 import type {
   Column,
@@ -246,11 +247,6 @@ function modeOf(parameters: ReadonlyMap<string, string>): TlsMode {
 }
 
 /**
- * Retriable MySQL errors: disk or table full, too many connections, lock timeout, deadlock, read-only, and a killed
- * query or connection.
- */
-const TRANSIENT = [1021, 1040, 1114, 1203, 1205, 1213, 1290, 1317, 1836, 1927, 4031]
-/**
  * MySQL errors caused by one row: truncation, invalid value, missing default, an error raised by a trigger, and a
  * failed CHECK.
  */
@@ -258,13 +254,17 @@ const ROW = [1265, 1292, 1364, 1366, 1644, 3819, 4025]
 const MISSING_PARENT = [1216, 1452]
 
 function mysqlError(cause: unknown): SqlError {
-  const { code, errno = 0, sqlState } = cause as { code?: string; errno?: number; sqlState?: string }
+  const { code, errno = 0, sqlState = '' } = cause as { code?: string; errno?: number; sqlState?: string }
+  const failureClass = sqlState ? classifyFailure(cause) : 'outage'
   // The driver's error is not attached as the cause, because it contains the statement with all its rows.
-  return new SqlError(messageOf(cause), { kind: kindOf(errno, sqlState), code })
+  return new SqlError(messageOf(cause), {
+    kind: failureClass === 'outage' ? 'transient' : kindOf(errno, sqlState),
+    failureClass,
+    code,
+  })
 }
 
-function kindOf(errno: number, state: string | undefined): FailureKind {
-  if (!state || state.startsWith('08') || TRANSIENT.includes(errno)) return 'transient'
+function kindOf(errno: number, state: string): FailureKind {
   if (MISSING_PARENT.includes(errno)) return 'reference'
   return /^2[23]/.test(state) || ROW.includes(errno) ? 'row' : 'other'
 }

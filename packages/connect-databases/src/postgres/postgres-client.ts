@@ -1,3 +1,4 @@
+import { classifyFailure } from '@ottla/platform'
 import type { Client, ClientConfig, QueryArrayResult } from 'pg'
 import type { ConnectionOptions, SqlValue } from '../sql/database.ts'
 import { type FailureKind, messageOf, SqlError } from '../sql/sql-error.ts'
@@ -109,7 +110,12 @@ interface DriverError {
 }
 
 export function postgresError(cause: unknown, prefix = ''): SqlError {
-  if (cause instanceof SqlError) return new SqlError(prefix + cause.message, { kind: cause.kind, code: cause.code })
+  if (cause instanceof SqlError)
+    return new SqlError(prefix + cause.message, {
+      kind: cause.kind,
+      code: cause.code,
+      failureClass: cause.failureClass,
+    })
   const { severity, code, detail, hint, where } = cause as DriverError
   // Omit the detail of NOT NULL and CHECK violations. Its "Failing row contains ..." text would copy the whole row into
   // logs and statuses.
@@ -117,8 +123,10 @@ export function postgresError(cause: unknown, prefix = ''): SqlError {
   const parameter = /\$(\d+)/.exec(code?.startsWith('22') ? (where ?? '') : '')?.[1]
   // This has the code of a check constraint, although the row is valid.
   const lacksPartition = (cause as { routine?: string }).routine === 'ExecFindPartition'
+  const failureClass = severity === undefined ? 'outage' : classifyFailure(cause)
   return new SqlError(`${prefix}${messageOf(cause)}${more && ` (${more})`}`, {
-    kind: severity === undefined ? 'transient' : lacksPartition ? 'other' : kindOf(code ?? ''),
+    failureClass,
+    kind: failureClass === 'outage' ? 'transient' : lacksPartition ? 'other' : kindOf(code ?? ''),
     code,
     valueIndex: parameter === undefined ? undefined : Number(parameter) - 1,
   })
@@ -128,8 +136,5 @@ function kindOf(state: string): FailureKind {
   if (state === '23503') return 'reference'
   // SQLSTATEs caused by one row: cardinality, data, constraints, check options, a value too large for an index, and
   // trigger exceptions.
-  if (/^(21|22|23|44|54000|P0001)/.test(state)) return 'row'
-  // Retriable SQLSTATEs: connection, read-only after a failover, rollback, resources, locks and objects in use,
-  // shutdown, and I/O.
-  return /^(08|25006|25P03|40|53|55P03|55006|57|58030)/.test(state) ? 'transient' : 'other'
+  return /^(21|22|23|44|54000|P0001)/.test(state) ? 'row' : 'other'
 }

@@ -1,9 +1,8 @@
-import { RetriableError } from '@ottla/connect'
 import { expect, it } from 'vitest'
 import { commonSettings } from '../cdc/events/capture-settings.ts'
-import { retryOrFail } from '../cdc/events/retry.ts'
+import { captureFailure } from '../cdc/events/retry.ts'
 import { postgresError } from '../postgres/postgres-client.ts'
-import { settingsOf, testContext } from '../testing/fixtures.ts'
+import { settingsOf } from '../testing/fixtures.ts'
 import { explainFailure, messageOf, retryAfterSchemaChange, SqlError } from './sql-error.ts'
 
 const thrownBy = (handler: (error: unknown) => never, error: unknown) =>
@@ -27,21 +26,13 @@ it('explains only lasting database errors, and retries only those about unknown 
   expect(messageOf(new AggregateError([lost, 'twice']))).toBe('lost; twice')
 })
 
-it.each([
-  [-1, 99, lost, true],
-  [2, 2, lost, true],
-  [2, 3, lost, false],
-  [0, 1, lost, false],
-  [-1, 1, unknown, false],
-])('with errors.max.retries=%i, handles failure %i (%s)', async (retriesMax, count, cause, isRetried) => {
-  const context = testContext()
-  const error = await retryOrFail(
-    { settings: settingsOf(commonSettings, { 'errors.max.retries': retriesMax }), context },
-    cause,
-    count,
-  )
-  expect(error instanceof RetriableError ? error.cause : error).toBe(cause)
-  expect([error instanceof RetriableError, context.time.ms]).toEqual([isRetried, isRetried ? 11_000 : 1000])
+it("passes outages and rejected logins to the worker with a capture's retry settings", () => {
+  const settings = settingsOf(commonSettings, { 'errors.max.retries': 2 })
+  const retry = { retryDelayMs: 10_000, retryLimit: { setting: 'errors.max.retries', count: 2 } }
+  const login = new SqlError('wrong password', { kind: 'other', failureClass: 'login' })
+  expect(captureFailure(settings, lost)).toMatchObject({ name: 'RetriableError', cause: lost, ...retry })
+  expect(captureFailure(settings, login)).toMatchObject({ name: 'ConnectError', cause: login, ...retry })
+  expect(captureFailure(settings, unknown)).toBe(unknown)
 })
 
 it.each([

@@ -1,4 +1,4 @@
-import { ConnectError } from '@ottla/connect'
+import { ConnectError, type FailureOptions, RetriableError } from '@ottla/connect'
 
 /**
  * How a caller should handle a database failure:
@@ -10,7 +10,7 @@ import { ConnectError } from '@ottla/connect'
  */
 export type FailureKind = 'transient' | 'row' | 'reference' | 'other'
 
-interface SqlErrorOptions extends ErrorOptions {
+interface SqlErrorOptions extends FailureOptions {
   readonly kind: FailureKind
   /** The SQLSTATE or the driver's own code. */
   readonly code?: string | undefined
@@ -24,7 +24,11 @@ export class SqlError extends ConnectError {
   readonly valueIndex: number | undefined
 
   constructor(message: string, { kind, code, valueIndex, ...options }: SqlErrorOptions) {
-    super(message, { ...options, javaClass: 'java.sql.SQLException' })
+    super(message, {
+      ...options,
+      failureClass: kind === 'transient' ? 'outage' : (options.failureClass ?? 'permanent'),
+      javaClass: 'java.sql.SQLException',
+    })
     this.kind = kind
     this.code = code
     this.valueIndex = valueIndex
@@ -35,12 +39,18 @@ export function isTransient(error: unknown): error is SqlError {
   return error instanceof SqlError && error.kind === 'transient'
 }
 
+/** Adds a connector's retry settings to an outage or a rejected login, for the worker. Other errors are unchanged. */
+export function withRetrySettings(cause: unknown, retry: Pick<FailureOptions, 'retryDelayMs' | 'retryLimit'>): unknown {
+  if (!(cause instanceof SqlError) || cause.failureClass === 'permanent') return cause
+  return new (cause.kind === 'transient' ? RetriableError : ConnectError)(cause.message, { cause, ...retry })
+}
+
 /** Returns a rejection handler that adds what failed, and optionally what to do, to the message of an SqlError. */
 export function explainFailure(action: string, advice?: string): (error: unknown) => never {
   return (error) => {
     if (!(error instanceof SqlError) || error.kind === 'transient') throw error
     const message = `${action}: ${error.message}${advice === undefined ? '' : `. ${advice}`}`
-    throw new SqlError(message, { kind: error.kind, code: error.code })
+    throw new SqlError(message, { kind: error.kind, code: error.code, failureClass: error.failureClass })
   }
 }
 

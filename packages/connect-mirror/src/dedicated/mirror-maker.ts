@@ -29,7 +29,7 @@ export interface RunningMirrorMaker extends AsyncDisposable {
 }
 
 const LOOK_MS = 1_000
-const RESTART_FAILED_MS = 60_000
+const ADVISE_EVERY_MS = 60_000
 
 /** Starts a node of a dedicated MirrorMaker. Nodes with the same settings share the work. */
 export async function startMirrorMaker(options: MirrorMakerOptions): Promise<RunningMirrorMaker> {
@@ -73,7 +73,8 @@ async function startFlow(
       platform,
       mode: 'distributed',
       rest: false,
-      properties: { ...plan.worker, 'client.id': clientId },
+      // There is no REST API through which an operator could restart a task.
+      properties: { 'task.restart.on': 'failure', ...plan.worker, 'client.id': clientId },
       plugins: [...(options.plugins ?? []), ...mirrorConnectors],
     })
     const { herder } = worker
@@ -95,7 +96,7 @@ async function startFlow(
 /**
  * Does the work of the node that leads the Connect cluster of one replication flow. A node stores its connector configs
  * when it becomes the leader, so changed settings take effect once the old leader has restarted. The leader also
- * restarts failed connectors and tasks, because there is no REST API for an operator to use.
+ * logs how to acknowledge the gaps at which tasks have stopped.
  */
 async function lead(
   { herder }: RunningWorker,
@@ -103,31 +104,28 @@ async function lead(
   { platform: { clock, logger }, signal }: { platform: Platform; signal: AbortSignal },
 ): Promise<void> {
   let isConfigured = false
-  let restartAtMs = clock.monotonicMs() + RESTART_FAILED_MS
+  let adviseAtMs = clock.monotonicMs() + ADVISE_EVERY_MS
   const configure = async (connector: Properties) => {
     const name = connector.name!
     const isStored = herder.connectorNames().includes(name) && sameProperties(herder.info(name).config, connector)
     if (!isStored) await herder.putConnector(name, connector)
   }
-  const restartFailed = async (name: string) => {
-    const status = herder.status(name)
-    if (status === undefined || [status.connector, ...status.tasks].every(({ state }) => state !== 'FAILED')) return
+  const adviseOnGaps = async (name: string) => {
     const ids = (await herder.gaps(name)).flatMap(({ id, hasStopped }) => (hasStopped ? id : []))
     if (ids.length > 0)
       logger.error(
         { connector: name, ids },
         'a task has stopped at a gap. On the machine of a node that has --listen, run: ottla gaps acknowledge ID --service connect --url http://127.0.0.1:PORT',
       )
-    await herder.restartAll(name, { includeTasks: true, onlyFailed: true })
   }
   for (; !signal.aborted; await pause(clock, LOOK_MS, signal)) {
     try {
       const { isLeader } = herder
       if (isLeader && !isConfigured) for (const connector of plan.connectors) await configure(connector)
       isConfigured = isLeader
-      if (!isLeader || clock.monotonicMs() < restartAtMs) continue
-      restartAtMs = clock.monotonicMs() + RESTART_FAILED_MS
-      for (const name of herder.connectorNames()) await restartFailed(name)
+      if (!isLeader || clock.monotonicMs() < adviseAtMs) continue
+      adviseAtMs = clock.monotonicMs() + ADVISE_EVERY_MS
+      for (const name of herder.connectorNames()) await adviseOnGaps(name)
     } catch (error) {
       if (!signal.aborted)
         logger.warn({ reason: messageOf(error) }, 'could not manage the connectors of a flow; retrying')

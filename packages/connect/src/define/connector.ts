@@ -43,6 +43,8 @@ export interface ConnectorContext {
 export interface TaskContext extends ConnectorContext {
   /** The zero-based index of the task. */
   readonly taskId: number
+  /** Shows in the task's status what it waits for, until it is called with null. A thrown error needs no such call. */
+  reportWait?(reason: string | null): void
 }
 
 /** Validation error messages, keyed by the name of the setting that each concerns. */

@@ -8,6 +8,8 @@ export interface Membership {
   readonly generation: number
   /** Whether requests between workers must be signed. */
   readonly isSessioned: boolean
+  /** Whether the leader keeps the jobs of a lost worker unassigned, in case that worker returns. */
+  readonly awaitsLostWorkers?: boolean
   owns(job: Job): boolean
   /** The URL of the worker that runs a job. Only the leader knows it. */
   ownerUrl(job: Job): string | undefined

@@ -83,6 +83,10 @@ export class WorkerGroup implements Membership {
     return (this.assignment?.version ?? SESSIONED) >= SESSIONED
   }
 
+  get awaitsLostWorkers(): boolean {
+    return (this.assignment?.delayMs ?? 0) > 0
+  }
+
   get isRebalancing(): boolean {
     return this.#rebalancingSinceMs !== undefined
   }

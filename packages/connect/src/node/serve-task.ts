@@ -60,14 +60,16 @@ function remoteHost(port: MessagePort): TaskHost {
     new Promise<never>((resolve, reject) => {
       const id = nextId++
       port.postMessage({ type: 'call', id, method, argument } satisfies FromThread)
-      waiting.set(id, ({ result, error }) =>
-        error === undefined ? resolve(result as never) : reject(new ConnectError(error)),
+      waiting.set(id, ({ result, error, failureClass }) =>
+        error === undefined ? resolve(result as never) : reject(new ConnectError(error, { failureClass })),
       )
     })
   return {
     started: notify('started'),
     usedTopic: notify('usedTopic'),
-    reportProblem: notify('reportProblem'),
+    reportWait: notify('reportWait'),
+    loggedIn: notify('loggedIn'),
+    failing: notify('failing'),
     committedOffsets: notify('committedOffsets'),
     reportGap: request('reportGap'),
     readNotes: request('readNotes'),

@@ -2,7 +2,7 @@
  * The data that the Connect worker passes to a task's thread. Records never cross threads, because the thread has its
  * own Kafka connections.
  */
-import type { LogFields, LogLevel } from '@ottla/platform'
+import type { FailureClass, LogFields, LogLevel } from '@ottla/platform'
 import type { TaskHost, TaskSpec } from '../runtime/task.ts'
 
 export interface ThreadData {
@@ -15,7 +15,13 @@ export interface ThreadData {
 export type ToThread =
   | { readonly type: 'pause'; readonly isPaused: boolean }
   | { readonly type: 'stop' }
-  | { readonly type: 'reply'; readonly id: number; readonly result?: unknown; readonly error?: string }
+  | {
+      readonly type: 'reply'
+      readonly id: number
+      readonly result?: unknown
+      readonly error?: string
+      readonly failureClass?: FailureClass
+    }
 
 export type FromThread =
   /** A call without an ID expects no reply. */

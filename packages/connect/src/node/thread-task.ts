@@ -1,6 +1,7 @@
 import { Worker } from 'node:worker_threads'
 import { ConnectError } from '@ottla/connect-data'
 import { messageOf } from '@ottla/platform'
+import { classify } from '../runtime/outage-policy.ts'
 import type { TaskHandle, TaskHost, TaskLaunch } from '../runtime/task.ts'
 import type { FromThread, ThreadData, ToThread } from './thread-message.ts'
 
@@ -66,6 +67,6 @@ async function answer(
   try {
     send({ type: 'reply', id, result: await result })
   } catch (error) {
-    send({ type: 'reply', id, error: messageOf(error) })
+    send({ type: 'reply', id, error: messageOf(error), failureClass: classify(error) })
   }
 }

@@ -20,8 +20,8 @@ const offsetsBody = z.strictObject({
   offsets: z.array(z.strictObject({ partition: position, offset: position })).min(1),
 })
 
-const lagQuery = z.object({ lag: z.boolean().optional() })
-const listQuery = lagQuery.extend({ expand: z.array(z.enum(['status', 'info'])).optional() })
+const statusQuery = z.object({ lag: z.boolean().optional(), health: z.boolean().optional() })
+const listQuery = statusQuery.extend({ expand: z.array(z.enum(['status', 'info'])).optional() })
 const restartQuery = z.object({ includeTasks: z.boolean(), onlyFailed: z.boolean() }).partial()
 
 const ONE = '/connectors/{name}'
@@ -43,12 +43,12 @@ export const connectorRoutes: readonly Route[] = [
     put(request, parseBody(request, settingsBody), {}),
   ),
   route(`PATCH ${ONE}/config`, 'Change a config', changing, patch),
-  route(`GET ${ONE}/status`, 'Get connector status', { query: lagQuery, result: results.status }, status),
+  route(`GET ${ONE}/status`, 'Get connector status', { query: statusQuery, result: results.status }, status),
   route(`GET ${ONE}/tasks`, 'List tasks', { result: results.tasks }, tasks),
   route(
     `GET ${ONE}/tasks/{task}/status`,
     'Get task status',
-    { query: lagQuery, result: results.taskStatus },
+    { query: statusQuery, result: results.taskStatus },
     taskStatus,
   ),
   route(`POST ${ONE}/tasks/{task}/restart`, 'Restart a task', {}, (request) =>
@@ -119,9 +119,10 @@ function checkName(name: string, config: GivenProperties): void {
     throw new HttpError(400, `The name in the config (${config.name}) is not that of the connector (${name})`)
 }
 
-/** The lag is added only on request, because some clients reject fields that Kafka does not have. */
+/** The lag and the health are added only on request, because some clients reject fields that Kafka does not have. */
 function findStatus({ herder, query, name }: Pick<RestRequest, 'herder' | 'query' | 'name'>) {
-  return query.get('lag') === 'true' ? herder.statusWithLag(name) : herder.status(name)
+  const found = query.get('lag') === 'true' ? herder.statusWithLag(name) : herder.status(name)
+  return found && query.get('health') === 'true' ? herder.withHealth(found) : found
 }
 
 function status({ herder, query, name }: RestRequest): unknown {

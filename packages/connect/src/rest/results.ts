@@ -11,6 +11,13 @@ const state = z.object({
   version: text.nullable(),
   trace: text.optional(),
   lag_ms: z.number().nullable().optional(),
+  health: z
+    .union([
+      z.object({ state: z.literal('working') }),
+      z.object({ state: z.literal('waiting'), reason: text, sinceMs: z.number().nullable() }),
+      z.object({ state: z.literal('stopped'), reason: text, remedy: text, isRequested: z.boolean().optional() }),
+    ])
+    .optional(),
 })
 const position = z.record(text, z.unknown()).nullable()
 

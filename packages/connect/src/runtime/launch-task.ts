@@ -27,5 +27,7 @@ async function run(scope: TaskScope, { plugins }: TaskEnvironment): Promise<void
     scope.fail(error)
   }
   await scope.close()
-  if (scope.failure !== undefined) throw scope.failure.error
+  if (scope.failure === undefined) return
+  scope.host.failing(scope.diagnose(scope.failure.error))
+  throw scope.failure.error
 }

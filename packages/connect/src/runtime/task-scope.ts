@@ -1,17 +1,19 @@
 import type { Producer, ProducerOptions } from '@ottla/client'
 import { isRetriableError } from '@ottla/client'
 import { RetriableError } from '@ottla/connect-data'
-import { AssertionError, type Clock, endsWithin, type Logger, type Platform } from '@ottla/platform'
+import { AssertionError, type Clock, endsWithin, type Logger, messageOf, type Platform } from '@ottla/platform'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import type { TaskContext } from '../define/connector.ts'
 import { parseTaskSettings, type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
 import type { NoteChanges, NoteKind } from '../storage/connector-notes.ts'
 import { NEVER_GIVE_UP } from '../storage/topic-log.ts'
 import type { ClientLease, ClientRole, Clients } from './clients.ts'
+import { type Diagnosis, diagnose, type LoginScope, OutagePolicy } from './outage-policy.ts'
 import type { Plugins } from './plugins.ts'
 import type { TaskHost, TaskLaunch, TaskSpec } from './task.ts'
 import { type TaskCall, type TaskCounters, taskCalls } from './task-counters.ts'
 import { TaskGaps, toGaps } from './task-gaps.ts'
+import { TaskWaits } from './task-waits.ts'
 import { Changes, pause } from './waiting.ts'
 
 /** The services available in the thread that runs a task. */
@@ -38,6 +40,8 @@ export class TaskScope {
   readonly context: TaskContext
   readonly signal: AbortSignal
   readonly gaps: TaskGaps
+  readonly policy: OutagePolicy
+  readonly waits: TaskWaits
   /** Notified when the task is paused, resumed or stopped. */
   readonly changes = new Changes()
   isPaused = false
@@ -45,6 +49,9 @@ export class TaskScope {
   failure: { readonly error: unknown } | undefined
   readonly #stopping = new AbortController()
   readonly #closers: (() => unknown)[] = []
+  readonly #logins = new Set<LoginScope>()
+  /** The error of the last failed call into the connector. */
+  #connectorError: unknown
 
   constructor({ spec, host, counters, logger }: TaskLaunch, { clients, platform }: TaskEnvironment) {
     this.spec = spec
@@ -58,6 +65,8 @@ export class TaskScope {
     this.config = intervalMs === null ? config : { ...config, 'offset.flush.interval.ms': intervalMs }
     this.signal = this.#stopping.signal
     this.gaps = new TaskGaps(this)
+    this.policy = new OutagePolicy(spec.worker, spec.connector)
+    this.waits = new TaskWaits(this.clock, (wait) => host.reportWait(wait))
     const { connectorName, taskId, task: properties } = spec
     this.context = {
       connectorName,
@@ -67,6 +76,7 @@ export class TaskScope {
       platform: { ...platform, logger },
       signal: this.signal,
       reportGap: (gap, options) => this.gaps.report(toGaps(gap, options?.isCertain), options?.onGap),
+      reportWait: (reason) => this.waits.set('connector', reason),
       notes: {
         read: (name) => host.readNote({ note_of: connectorName, name }),
         store: (name, offset) =>
@@ -100,6 +110,25 @@ export class TaskScope {
     this.stop()
   }
 
+  diagnose(error: unknown): Diagnosis {
+    const failure = diagnose(error, error === this.#connectorError ? 'connector' : 'pipeline')
+    return this.gaps.stopError === undefined ? failure : { ...failure, kind: 'final' }
+  }
+
+  noteLogin(scope: LoginScope): void {
+    if (this.#logins.has(scope)) return
+    this.#logins.add(scope)
+    this.host.loggedIn(scope)
+  }
+
+  /** Returns the delay before a failed call is repeated, or throws the error that ends this run. */
+  planRetry(call: 'poll' | 'put', error: unknown, failureCount: number, askedMs?: number): number {
+    const delayMs = this.policy.planRetry(error, failureCount, askedMs)
+    this.waits.set('call', messageOf(error) || `a ${call} failed`)
+    this.logger.warn({ error, delayMs }, call === 'poll' ? 'a poll failed; retrying' : 'a put failed; retrying')
+    return delayMs
+  }
+
   /** Calls into the connector, and records the call so that the worker can report a blocked task. */
   async call<T>(name: TaskCall, work: () => T | Promise<T>): Promise<T> {
     const sinceMs = this.clock.now()
@@ -110,6 +139,9 @@ export class TaskScope {
       const blockedMs = this.clock.now() - sinceMs
       if (blockedMs > BLOCKING_WARN_MS) this.logger.warn({ call: name, blockedMs }, 'the task blocked its thread')
       return await result
+    } catch (error) {
+      if (name !== 'a converter or transform' && !this.signal.aborted) this.#connectorError = error
+      throw error
     } finally {
       this.counters.set('callSinceMs', 0)
     }

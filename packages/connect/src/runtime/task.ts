@@ -7,7 +7,9 @@ import type { PlaceOffset } from '../define/connector.ts'
 import type { SourcePosition } from '../record.ts'
 import type { NoteChanges, NoteKind } from '../storage/connector-notes.ts'
 import type { OffsetRecords } from '../storage/connector-offsets.ts'
+import type { Diagnosis, LoginScope } from './outage-policy.ts'
 import type { TaskCounters } from './task-counters.ts'
+import type { Wait } from './task-waits.ts'
 
 /** Everything needed to start a task. Config provider references are already resolved in all settings. */
 export interface TaskSpec {
@@ -29,7 +31,11 @@ export interface TaskSpec {
 export interface TaskHost {
   started(): void
   usedTopic(topic: string): void
-  reportProblem(problem: string | null): void
+  reportWait(wait: Wait | null): void
+  /** Called once in a run for each scope, when a success proves that its logins work. */
+  loggedIn(scope: LoginScope): void
+  /** Called before the task ends with this failure. */
+  failing(failure: Diagnosis): void
   /** Resolves when the gap is stored, and never rejects. With `stop`, the task is about to fail. */
   reportGap(report: { readonly gap: Gap; readonly policy: GapPolicy }): Promise<void>
   /** Returns the notes of the task's connector. They may be a few seconds old, unless `isFresh` is set. */

@@ -36,6 +36,7 @@ test.each([
       transforms: 'lookUp',
       'transforms.lookUp.type': 'LookUp',
       'errors.tolerance': tolerance,
+      'errors.retry.timeout': '0',
       'errors.retry.delay.max.ms': '1000',
       'errors.deadletterqueue.topic.name': 'dead',
     })

@@ -4,6 +4,7 @@ import { AssertionError, backoffAfter, type LogFields, messageOf } from '@ottla/
 import { RegistryClientError } from '@ottla/serdes'
 import { parseConfig } from '../config/config-def.ts'
 import { type CommonConfig, commonSettings } from '../settings/connector-settings.ts'
+import { classify, delayAfter, diagnose, finalError } from './outage-policy.ts'
 import type { Pipeline, Stage } from './pipeline.ts'
 import type { TaskScope } from './task-scope.ts'
 import { pause } from './waiting.ts'
@@ -25,6 +26,8 @@ export interface ToleranceOptions<Item> {
 const FIRST_RETRY_MS = 300
 const INCOMPATIBLE_REMEDY =
   "If the source has changed on purpose, as by a migration, lower the subject's compatibility level with PUT /config/SUBJECT, to FORWARD or NONE, and restart the task"
+const NOT_FOUND_REMEDY =
+  'Check that the converter has the URL of the right registry. If it has, register the schema or restore it under its ID, and restart the task'
 
 /** Retries, logs and skips failed records according to the `errors.*` settings (KIP-298). */
 export class Tolerance<Item> {
@@ -60,6 +63,7 @@ export class Tolerance<Item> {
           results.push(result instanceof Promise ? await result : result)
         } catch (error) {
           results.push(await this.#retry(item, convert, error, substitute))
+          this.#scope.waits.set('converter', null)
         }
         if (gaps.hasLosses) gaps.reportLosses(this.#options.formatSourcePosition(item), results.at(-1) === null)
       }
@@ -88,16 +92,9 @@ export class Tolerance<Item> {
     if (this.isTolerant || !isTransientFailure(error)) this.#options.onFailure?.(failure)
     if (!this.isTolerant) {
       const cause = `${stage.label} failed at ${place}: ${messageOf(error).replace(/\.$/, '')}`
-      const isIncompatible =
-        error instanceof Error && error.cause instanceof RegistryClientError && error.cause.status === 409
-      // No setting cures an outage, and the task would not skip the record either.
-      const remedies = isTransientFailure(error)
-        ? ['To wait for the end of an outage, set errors.retry.timeout']
-        : [
-            isIncompatible ? INCOMPATIBLE_REMEDY : (stage.remedy ?? []),
-            'To skip such records, set errors.tolerance=all',
-          ].flat()
-      throw new ConnectError([cause, ...remedies].join('. '), { cause: error })
+      const message = [cause, ...this.#findRemedies(failure)].join('. ')
+      const mayRestart = classify(error) === 'login' && this.#scope.policy.outlasts('errors.retry.timeout')
+      throw mayRestart ? new ConnectError(message, { cause: error }) : finalError(message, error)
     }
     counters.add('skipped')
     // This affects every record with that schema, as after an ALTER TABLE or the loss of the registry's data.
@@ -111,13 +108,24 @@ export class Tolerance<Item> {
       ])
   }
 
+  #findRemedies({ stage, error }: Failure<Item>): string[] {
+    if (classify(error) === 'login') return ['Check its credentials and permissions']
+    // The task would not skip the record for an outage.
+    if (isTransientFailure(error)) return ['To wait for the end of an outage, set errors.retry.timeout=-1']
+    const status = error instanceof Error && error.cause instanceof RegistryClientError ? error.cause.status : undefined
+    // These affect every record with that schema, so skipping would discard them all.
+    if (status === 404) return [NOT_FOUND_REMEDY]
+    if (status === 409) return [INCOMPATIBLE_REMEDY]
+    return [stage.remedy ?? [], 'To skip such records, set errors.tolerance=all'].flat()
+  }
+
   async #retry<Result>(
     item: Item,
     convert: (item: Item) => Result | Promise<Result>,
     first: unknown,
     substitute: ((failure: Failure<Item>) => Result) | undefined,
   ): Promise<Result | null> {
-    const { clock, counters, signal, context, logger } = this.#scope
+    const { clock, counters, signal, context, logger, policy, waits } = this.#scope
     const { 'errors.retry.timeout': timeoutMs, 'errors.retry.delay.max.ms': delayMaxMs } = this.#config
     const deadlineMs = timeoutMs < 0 ? Infinity : clock.monotonicMs() + timeoutMs
     let error = first
@@ -126,7 +134,11 @@ export class Tolerance<Item> {
       if (error instanceof AssertionError) throw error
       // With `errors.tolerance=all`, an outage of a service that a converter or transform needs would make the task
       // skip every valid record. The task therefore retries such failures without a time limit.
-      const isOutage = (this.isTolerant || substitute !== undefined) && isTransientFailure(error)
+      const failure = diagnose(error)
+      const isOutage =
+        this.isTolerant || substitute !== undefined
+          ? isTransientFailure(error)
+          : failure.kind === 'outage' && policy.outlasts('errors.retry.timeout')
       const leftMs = isOutage ? Infinity : deadlineMs - clock.monotonicMs()
       if (!(isOutage || error instanceof RetriableError) || leftMs <= 0) break
       if (isOutage) {
@@ -135,7 +147,10 @@ export class Tolerance<Item> {
       }
       // As in Kafka Connect, a delay above the maximum is replaced by a random one below it.
       const delayMs = backoffAfter(failureCount, { backoffMs: FIRST_RETRY_MS, backoffMaxMs: Infinity })
-      const waitMs = delayMs > delayMaxMs ? context.platform.random.float() * delayMaxMs : delayMs
+      let waitMs = delayMs > delayMaxMs ? context.platform.random.float() * delayMaxMs : delayMs
+      if (failure.kind === 'login') waitMs = delayAfter(failure, failureCount)
+      else if (isOutage) waitMs = Math.min(delayAfter(failure, failureCount), delayMaxMs)
+      waits.set('converter', `${this.#options.pipeline.stage.label} failed: ${failure.reason}`)
       counters.add('failures')
       await pause(clock, Math.min(waitMs, Math.ceil(leftMs) + 1), signal)
       // Stopping does not skip the record: the task's next run reads it again.

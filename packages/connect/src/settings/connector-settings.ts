@@ -104,7 +104,7 @@ export const commonSettings = {
   'errors.retry.timeout': optional(
     'LONG',
     0,
-    'How long to retry a failed converter or transform, in milliseconds. -1 means no limit.',
+    'How long to retry a failed converter or transform, in milliseconds. -1 means no limit. If it is not set, a task waits for the end of an outage.',
     errors(1, 'Retry Timeout for Errors', 'MEDIUM'),
   ),
   'errors.retry.delay.max.ms': optional(

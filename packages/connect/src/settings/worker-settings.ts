@@ -32,6 +32,12 @@ export const taskSettings = {
       check: atLeast(32),
     },
   ),
+  'task.restart.on': optional(
+    'STRING',
+    'outage',
+    'When the worker restarts a connector or task: after an `outage` or the rejection of a login that has worked before, after any `failure` except a gap or a bad record, or `never`.',
+    oneOf('outage', 'failure', 'never'),
+  ),
   'task.on.gap': optional(
     'STRING',
     'continue',

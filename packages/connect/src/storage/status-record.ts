@@ -11,6 +11,8 @@ const jobStatus = z.object({
   version: z.string().nullable().default(null),
   /** Only Ottla writes this field, and only for a task that is behind. */
   lag_ms: z.number().optional(),
+  /** Only Ottla writes this field, and only while a connector or task waits. */
+  wait: z.object({ reason: z.string(), sinceMs: z.number() }).optional(),
 })
 const topicUse = z.object({ task: z.int(), discoverTimestamp: z.number() })
 

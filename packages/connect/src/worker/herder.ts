@@ -1,6 +1,7 @@
 import { ConfigError } from '@ottla/connect-data'
 import { HttpError } from '@ottla/http-server'
 import { maxOf } from '@ottla/platform'
+import type { WorkStatus } from '@ottla/platform/gaps'
 import type { Properties } from '../config/config-def.ts'
 import { definedEntries, sameProperties } from '../config/properties.ts'
 import type { PlaceOffset } from '../define/connector.ts'
@@ -8,6 +9,7 @@ import type { ConfigRecord, RestartOptions, TargetState } from '../storage/confi
 import { isTask, type Job, jobOf, parseJob } from '../storage/job.ts'
 import type { JobState } from '../storage/status-record.ts'
 import { type ConnectorGap, ConnectorGaps } from './connector-gaps.ts'
+import { findHealth } from './job-health.ts'
 import { connectorNamed, Leader, type LeaderRequests, NotLeaderError } from './leader.ts'
 import { OffsetAdmin } from './offset-admin.ts'
 import { Supervisor } from './runs/supervisor.ts'
@@ -32,6 +34,8 @@ export interface StateInfo {
   readonly trace?: string
   /** How far a task, or a connector's slowest task, is behind its input. It is null if that is unknown. */
   readonly lag_ms?: number | null
+  /** Whether it works, waits or has stopped. Only `withHealth` adds it. */
+  readonly health?: WorkStatus
 }
 
 /** The state of a connector and its tasks, as `GET /connectors/{name}/status` returns it. */
@@ -114,6 +118,16 @@ export class Herder {
       ...status,
       connector: { ...status.connector, lag_ms: known.length > 0 ? maxOf(known) : null },
       tasks,
+    }
+  }
+
+  /** Adds `health` to the connector and to each task of a status. */
+  withHealth(status: ConnectorStatus): ConnectorStatus {
+    const healthOf = (job: Job) => findHealth(this.parts, job, this.supervisor.runs.get(job))
+    return {
+      ...status,
+      connector: { ...status.connector, health: healthOf(jobOf(status.name)) },
+      tasks: status.tasks.map((task) => ({ ...task, health: healthOf(jobOf(status.name, task.id)) })),
     }
   }
 

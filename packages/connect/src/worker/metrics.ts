@@ -1,9 +1,11 @@
 import { type MetricLabels, MetricRegistry } from '@ottla/platform'
 import { countGaps, gapMetrics } from '@ottla/platform/gaps'
+import { workMetrics, workStateOf } from '@ottla/platform/internal/work-status'
 import { protocolSettings, WorkerGroup } from '../group/worker-group.ts'
 import type { JobState } from '../storage/status-record.ts'
 import { ConnectorGaps } from './connector-gaps.ts'
 import type { Herder } from './herder.ts'
+import { findHealth } from './job-health.ts'
 import {
   coordinatorMetrics,
   kindMetrics,
@@ -48,6 +50,11 @@ export function collectMetrics({ parts, supervisor }: Herder): MetricRegistry {
     const isRestarting = parts.statuses.statuses.get(job)?.state === 'RESTARTING'
     const state = isRestarting ? 'RESTARTING' : (run.state ?? 'UNASSIGNED')
     const status = state.toLowerCase()
+    const work =
+      run instanceof TaskRun
+        ? { kind: 'task', name: `${connector}/${run.taskId}` }
+        : { kind: 'connector', name: connector }
+    registry.gauge(workMetrics.status, { ...work, state: workStateOf(findHealth(parts, job, run)) }).set(1)
     if (!taskStates.has(connector)) taskStates.set(connector, [])
     if (run instanceof TaskRun) {
       const labels = { connector, task: String(run.taskId) }

@@ -35,7 +35,7 @@ export class SearchClient {
       tlsPrefix: hasOwnTls ? 'connection.' : 'elastic.https.',
       retriesMax: settings['max.retries'],
       isRetried: isRetriable,
-      outlastsOutages: context.properties['max.retries'] === undefined,
+      isOutage: () => true,
       pauseMs: (attempt) =>
         backoffAfter(attempt + 1, { backoffMs: settings['retry.backoff.ms'], backoffMaxMs: BACKOFF_MAX_MS }),
       exhaustedText: (reason) => `${reason} (after ${settings['max.retries']} of max.retries)`,

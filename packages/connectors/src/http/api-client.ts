@@ -17,6 +17,8 @@ export class ApiClient {
       tlsPrefix: 'https.',
       retriesMax: settings['max.retries'],
       isRetried: (status) => retried.some(([from, to]) => status >= from && status <= to),
+      // Many APIs respond to a bad request with 500.
+      isOutage: (status) => status === undefined || [408, 502, 503, 504].includes(status),
       pauseMs: () => settings['retry.backoff.ms'],
     }
     return new ApiClient(await RetryingClient.open(options, context), settings)

@@ -146,6 +146,7 @@ export class HttpSinkTask implements SinkTask {
 
   async #failed(records: readonly SinkRecord[], error: RequestError): Promise<void> {
     const { response } = error
+    if (error.failureClass === 'login') throw error
     const behavior = this.#settings['behavior.on.error']
     const details = response && { status_code: response.status, reason_phrase: response.reason }
     await this.#reporter?.report('error', records, error.message, details)

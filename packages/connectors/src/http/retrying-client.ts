@@ -1,17 +1,19 @@
-import { ConnectError, RetriableError, type TaskContext } from '@ottla/connect'
+import { ConnectError, type FailureOptions, RetriableError, type TaskContext } from '@ottla/connect'
 import { pause, withPrefix } from '@ottla/connect/formats'
 import { messageOf } from '@ottla/platform'
 import { HttpClient, type HttpRequest, type HttpResponse, isSuccess, requestText, responseText } from './http-client.ts'
 import { retryAfterMs } from './retry-after.ts'
 import { tlsOptions } from './tls-options.ts'
 
+const isRejectedLogin = (status: number | undefined) => status === 401 || status === 403
+
 /** Thrown when a request has failed and will not be retried. */
 export class RequestError extends ConnectError {
   /** The last response, or undefined if the server did not respond. */
   readonly response: HttpResponse | undefined
 
-  constructor(message: string, response?: HttpResponse) {
-    super(message)
+  constructor(message: string, response?: HttpResponse, options?: FailureOptions) {
+    super(message, options)
     this.response = response
   }
 }
@@ -35,8 +37,8 @@ export interface RetryingClientOptions {
   readonly isRetried: (status: number) => boolean
   /** Returns the backoff before a retry. A Retry-After header can extend it. */
   readonly pauseMs: (attempt: number) => number
-  /** Whether the worker takes over an outage that outlasts the retries. It always takes over throttling. */
-  readonly outlastsOutages?: boolean
+  /** Whether a status, or the lack of a response, means an outage. Unless `max.retries` is set, the worker takes that over. */
+  readonly isOutage: (status: number | undefined) => boolean
   /** Builds the error message when the retries are exhausted. Defaults to the reason of the last failure. */
   readonly exhaustedText?: (reason: string) => string
 }
@@ -73,7 +75,19 @@ export class RetryingClient {
    * Sends a request with retries. Throws a `RequestError` if it fails permanently, and a `RetriableError` if the task
    * stops.
    */
-  async send({ request: requestOf, send = (one) => this.http.send(one), isExpected }: Exchange): Promise<HttpResponse> {
+  send(exchange: Exchange): Promise<HttpResponse> {
+    return this.#send(exchange).finally(() => this.#context.reportWait?.(null))
+  }
+
+  get #hasOwnLimit(): boolean {
+    return this.#context.properties['max.retries'] !== undefined
+  }
+
+  async #send({
+    request: requestOf,
+    send = (one) => this.http.send(one),
+    isExpected,
+  }: Exchange): Promise<HttpResponse> {
     for (let attempt = 0; ; attempt += 1) {
       const request = requestOf(attempt)
       const outcome = await send(request).catch((error: unknown) => error as Error)
@@ -82,9 +96,12 @@ export class RetryingClient {
       const reason = `${requestText(request)} failed: ${response === undefined ? messageOf(outcome) : responseText(response)}`
       const isRetriable =
         response === undefined ? !(outcome instanceof ConnectError) : this.#options.isRetried(response.status)
+      const { headers, status } = (outcome instanceof PrerequisiteError ? outcome.response : response) ?? {}
+      // The worker repeats a login, slowly enough not to lock the account.
+      if (isRejectedLogin(status) && !(isRetriable && this.#hasOwnLimit))
+        throw new RequestError(reason, response, { failureClass: 'login' })
       if (!isRetriable && !this.#context.signal.aborted) throw new RequestError(reason, response)
-      const { headers } = (outcome instanceof PrerequisiteError ? outcome.response : response) ?? {}
-      await this.backOff(attempt, reason, response, retryAfterMs(headers, this.#context.platform.clock.now()))
+      await this.backOff(attempt, reason, response, retryAfterMs(headers, this.#context.platform.clock.now()), status)
     }
   }
 
@@ -97,14 +114,19 @@ export class RetryingClient {
     status = response?.status,
   ): Promise<void> {
     const { platform, signal, logger } = this.#context
-    const { retriesMax, pauseMs, outlastsOutages, exhaustedText = (text) => text } = this.#options
+    const { retriesMax, pauseMs, isOutage, exhaustedText = (text) => text } = this.#options
     if (signal.aborted) throw new RetriableError(reason)
     if (attempt >= retriesMax) {
-      if (status !== 429 && !outlastsOutages) throw new RequestError(exhaustedText(reason), response)
+      if (status !== 429 && (this.#hasOwnLimit || !isOutage(status)))
+        throw new RequestError(exhaustedText(reason), response)
       await pause(platform.clock, askedMs, signal)
-      throw new RetriableError(exhaustedText(reason))
+      throw new RetriableError(
+        exhaustedText(reason),
+        status === 429 ? {} : { retryLimit: { setting: 'max.retries', count: 0 } },
+      )
     }
     const waitMs = Math.max(pauseMs(attempt), askedMs)
+    this.#context.reportWait?.(reason)
     logger.warn({ reason, waitMs }, 'a request failed; retrying')
     await pause(platform.clock, waitMs, signal)
   }

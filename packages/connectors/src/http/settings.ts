@@ -31,7 +31,11 @@ const apiSettings = {
   'oauth2.client.scope': text('any', 'The scope of the token.'),
   'oauth2.client.auth.mode': choice(['header', 'url'], 'Whether the secret goes into a header, or into the form.'),
   'oauth2.token.property': text('access_token', 'The field of the response that holds the token.'),
-  'max.retries': integer(10, 0, 'The number of times to retry a request.'),
+  'max.retries': integer(
+    10,
+    0,
+    'The number of times to retry a request. Unless it is set, a task waits for the end of an outage.',
+  ),
   'retry.backoff.ms': duration(3000, 0, 'The wait before a retry, unless Retry-After asks for more.'),
   'retry.on.status.codes': parsable('400-', statusRanges, 'The statuses to retry, such as 408,429,500-.'),
   'http.connect.timeout.ms': duration(30_000, 1, 'The longest wait for a connection.'),

@@ -22,6 +22,7 @@ type Change = readonly [key: Buffer, value: Buffer | null]
 
 /** Retriable error replies, from a server that is starting, full or failing over. */
 const retriableReply = /^(LOADING|BUSY|OOM|READONLY|MASTERDOWN|CLUSTERDOWN|TRYAGAIN|NOREPLICAS|MISCONF|ERR max number)/
+const rejectedLogin = /^(WRONGPASS|NOAUTH|NOPERM|ERR invalid password)/
 
 export async function startRedisSink(settings: RedisSettings, context: SinkContext): Promise<SinkTask> {
   let client: Redis | Cluster | undefined
@@ -39,7 +40,8 @@ export async function startRedisSink(settings: RedisSettings, context: SinkConte
     } catch (cause) {
       disconnect()
       const message = `could not write to ${settings['redis.hosts'].join(', ')}: ${messageOf(cause)}`
-      if (isPermanentFailure(cause)) throw new ConnectError(message)
+      const failureClass = rejectedLogin.test(messageOf(cause)) ? 'login' : 'permanent'
+      if (isPermanentFailure(cause)) throw new ConnectError(message, { failureClass })
       context.timeout(settings['redis.connection.retry.delay.ms'])
       throw new RetriableError(message)
     }

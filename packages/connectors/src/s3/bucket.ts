@@ -197,7 +197,8 @@ export class S3Bucket {
       } catch (cause) {
         const message = `could not write s3://${bucket}/${key}: ${String(cause)}${statusOf(cause) ? ` (status ${statusOf(cause)})` : ''}`
         if ((cause as Error).name === 'NoSuchUpload') throw new UploadGoneError(message, { cause })
-        if (!signal.aborted && !isRetriable(cause)) throw new ConnectError(message, { cause })
+        const failureClass = [401, 403].includes(statusOf(cause) ?? 0) ? 'login' : 'permanent'
+        if (!signal.aborted && !isRetriable(cause)) throw new ConnectError(message, { cause, failureClass })
         if (signal.aborted || attempt >= retries) throw new RetriableError(message, { cause })
         await pause(platform.clock, backoffAfter(attempt + 1, { backoffMs, backoffMaxMs: BACKOFF_MAX_MS }), signal)
       }

@@ -8,3 +8,4 @@ export {
   gapMetrics,
 } from './gap-ledger.ts'
 export { type GapCode, type GapKind, gapKinds, gapSections } from './gap-table.ts'
+export type { WorkStatus } from './work-status.ts'

@@ -4,7 +4,7 @@ import { KafkaError } from '@ottla/protocol'
 import { endpointTokens, readResponseText } from '@ottla/security'
 import type { StoreAccess } from '../files/store-files.ts'
 import type { StringMap } from '../format/metadata.ts'
-import { PermanentError } from '../format/permanent-error.ts'
+import { PermanentError, RejectedLoginError } from '../format/permanent-error.ts'
 import type { SignRequest } from './aws-signer.ts'
 import {
   type Catalog,
@@ -224,6 +224,7 @@ function requireSuccess(response: CatalogResponse): CatalogResponse['body'] {
   const { status } = response
   if (status < 300) return response.body
   if (status === 409) throw new ConflictError(describe(response))
+  if (status === 401 || status === 403) throw new RejectedLoginError(describe(response))
   throw status >= 500 || status === 408 || status === 429
     ? new TransientError(describe(response))
     : new PermanentError(describe(response))

@@ -5,6 +5,11 @@ export class PermanentError extends Error {
   override readonly name = 'PermanentError'
 }
 
+/** The task does not repeat the request, but the worker may restart the task later. */
+export class RejectedLoginError extends PermanentError {
+  readonly failureClass = 'login'
+}
+
 /** Runs a decoder, and names the file in its error. */
 export function decodeFile<Result>(path: string, decode: () => Result): Result {
   try {

@@ -137,7 +137,7 @@ it.each(['write data', 'commit'])('shows an outage at the step "%s" until a comm
       await scene.world.sleep(700)
       expect(await tables.describe('orders')).toMatchObject({
         state: 'RUNNING',
-        errors: [expect.stringMatching(/^retrying since .*no route to the lake/)],
+        errors: [expect.stringMatching(/^waiting since .*no route to the lake/)],
       })
     }
     scene.intercept = (_step, request) => request()

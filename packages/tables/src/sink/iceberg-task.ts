@@ -17,6 +17,9 @@ import { FencedError } from '../table/table.ts'
 import { type Checkpoint, Session } from './session.ts'
 import type { SinkConfig } from './sink-config.ts'
 
+/** A new session that has had nothing to write for this long counts as recovered without a commit. */
+const IDLE_RECOVERY_MS = 10_000
+
 const keyOf = ({ topic, partition }: TopicPartition) => `${topic}-${partition}`
 
 /** Starts and ends sessions, and decides when they commit. */
@@ -33,7 +36,7 @@ export class IcebergTask implements SinkTask {
   #commitAtMs = 0
   #hasCaughtUp = false
   #failureCount = 0
-  #failingSince: string | undefined
+  #sessionSinceMs = 0
 
   constructor(config: SinkConfig, context: SinkContext, warehouse: Warehouse) {
     if (context.reader === undefined)
@@ -65,6 +68,8 @@ export class IcebergTask implements SinkTask {
       else await this.#write(this.#session, records)
     } catch (error) {
       this.#dropSession()
+      if (error instanceof RemoteStorageError && error.kind === 'denied')
+        throw new ConnectError(error.message, { cause: error, failureClass: 'login' })
       if (isPermanent(error)) throw error
       this.#failureCount += 1
       if (error instanceof FencedError && this.#failureCount === 1) {
@@ -75,8 +80,8 @@ export class IcebergTask implements SinkTask {
         backoffAfter(this.#failureCount, { ...OUTAGE_BACKOFF, random: this.#context.platform.random }),
       )
       const message = `the tables could not be written: ${messageOf(error)}`
-      this.#failingSince ??= new Date(this.#context.platform.clock.now()).toISOString()
-      this.#context.reader!.reportProblem(`retrying since ${this.#failingSince}, because ${message}`)
+      // The next `put` only starts a session, so its success does not end the wait.
+      this.#context.reader!.reportProblem(message)
       throw new RetriableError(message, { cause: error })
     }
   }
@@ -115,6 +120,7 @@ export class IcebergTask implements SinkTask {
     context.seek(session.cursors)
     this.#noteCheckpoints(session)
     this.#session = session
+    this.#sessionSinceMs = clock.monotonicMs()
     this.#commitAtMs = clock.monotonicMs() + config.intervalMs
     this.#hasCaughtUp = false
   }
@@ -123,6 +129,8 @@ export class IcebergTask implements SinkTask {
     await session.write(records)
     const nowMs = this.#context.platform.clock.monotonicMs()
     const { sizeBytes } = session
+    if (sizeBytes === 0 && this.#failureCount > 0 && nowMs - this.#sessionSinceMs >= IDLE_RECOVERY_MS)
+      this.#clearFailures()
     const isFull = sizeBytes >= this.#config.settings['tables.buffer.bytes']
     // A new table shows the topic's history at once, instead of after the first interval.
     const isAwaited = this.#context.reader!.isAwaited()
@@ -153,7 +161,6 @@ export class IcebergTask implements SinkTask {
 
   #clearFailures(): void {
     this.#failureCount = 0
-    this.#failingSince = undefined
     this.#context.reader!.reportProblem(null)
   }
 

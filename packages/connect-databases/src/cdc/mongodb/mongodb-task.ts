@@ -15,7 +15,7 @@ import { isTransient } from '../../sql/sql-error.ts'
 import { SKIPPED_TO_SNAPSHOT } from '../events/capture-settings.ts'
 import type { ChangeEvent } from '../events/change-events.ts'
 import { reportLostDeletes } from '../events/lost-deletes.ts'
-import { retryOrFail } from '../events/retry.ts'
+import { captureFailure } from '../events/retry.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
 import { checkOffset, findStartOffset } from './change-stream.ts'
 import { CollectionSnapshot } from './collection-snapshot.ts'
@@ -36,9 +36,7 @@ export class MongodbTask implements SourceTask {
   #snapshot: CollectionSnapshot | undefined
   #stream: StreamReader | undefined
   #streamingDelayMs = 0
-  #failures = 0
 
-  /** Starts the task. A failure here is not retried, so that a wrong setting appears in the task's status. */
   static async start(settings: MongodbSettings, context: SourceContext): Promise<MongodbTask> {
     const driver = await loadDriver()
     let deployment: Deployment | undefined
@@ -53,7 +51,7 @@ export class MongodbTask implements SourceTask {
       return task
     } catch (error) {
       await deployment?.client.close()
-      throw classifyError(driver, error)
+      throw captureFailure(settings, classifyError(driver, error))
     }
   }
 
@@ -79,13 +77,12 @@ export class MongodbTask implements SourceTask {
     try {
       this.#offset ??= await this.#storeStart()
       const events = await (this.#offset.initsync ? this.#readSnapshot(this.#offset) : this.#readChanges(this.#offset))
-      this.#failures = 0
       return builder.notifications.appendTo(events)
     } catch (cause) {
       await this.#closeReaders()
       if (context.signal.aborted) return []
       const error = classifyError(driver, cause)
-      if (!isPositionLost(error)) throw await retryOrFail(this.#deployment, error, ++this.#failures)
+      if (!isPositionLost(error)) throw captureFailure(settings, error)
       if (settings['snapshot.mode'] !== 'when_needed') {
         throw new ConnectError(
           `the connector's resume token is no longer available in the oplog, so changes are missing. Reset the connector's offsets or set snapshot.mode=when_needed to take a new snapshot. ${error.message}`,

@@ -15,7 +15,7 @@ import { TableCopies } from '../copy/table-copies.ts'
 import { SKIPPED_TO_SNAPSHOT } from '../events/capture-settings.ts'
 import type { ChangeEvent } from '../events/change-events.ts'
 import { reportLostDeletes } from '../events/lost-deletes.ts'
-import { retryOrFail } from '../events/retry.ts'
+import { captureFailure } from '../events/retry.ts'
 import { isSignalTable, nameOfTable, orderForSnapshot, type TableId } from '../events/table-selection.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
 import { Signals } from '../signals/signals.ts'
@@ -75,10 +75,8 @@ export class BinlogTask implements SourceTask {
   #work: Work | undefined
   #closing: AbortController | undefined
   #channels: SignalChannels | undefined
-  #failures = 0
   #serverId: unknown
 
-  /** Starts the task. A failure here is not retried, so that a wrong setting appears in the task's status. */
   static async start(connector: ConnectorName, settings: BinlogSettings, context: SourceContext): Promise<BinlogTask> {
     const task = new BinlogTask(new BinlogCapture(connector, settings, context))
     context.signal.addEventListener('abort', () => task.#disconnect(), { once: true })
@@ -99,7 +97,7 @@ export class BinlogTask implements SourceTask {
     } catch (error) {
       if (context.signal.aborted) return task
       await task.stop()
-      throw error
+      throw captureFailure(settings, error)
     }
     return task
   }
@@ -122,12 +120,11 @@ export class BinlogTask implements SourceTask {
       const work = this.#work ?? (await this.#connect())
       const events = await (this.#offset === undefined ? this.#readSnapshot(work) : this.#readChanges(work))
       await this.#copies?.states.save()
-      this.#failures = 0
       return this.#capture.events.notifications.appendTo(events)
     } catch (error) {
       this.#disconnect()
       if (this.#capture.context.signal.aborted || this.#startsAgainAfter(error)) return []
-      throw await retryOrFail(this.#capture, error, ++this.#failures)
+      throw captureFailure(this.#capture.settings, error)
     }
   }
 

@@ -14,7 +14,7 @@ import { explainFailure, isTransient, SqlError } from '../../sql/sql-error.ts'
 import { TableCopies } from '../copy/table-copies.ts'
 import { type ChangeEvent, ChangeEvents } from '../events/change-events.ts'
 import { reportLostDeletes } from '../events/lost-deletes.ts'
-import { retryOrFail } from '../events/retry.ts'
+import { captureFailure } from '../events/retry.ts'
 import { isSignalTable, nameOfTable, orderForSnapshot, snapshotQueryOf } from '../events/table-selection.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
 import { type CdcOffset, parseCdcOffset } from './cdc-offset.ts'
@@ -87,11 +87,9 @@ export class CdcTask implements SourceTask {
   /** Whether changes would be lost if the replication slot were dropped. */
   #reliesOnSlot: boolean
   #connections: Connections | undefined
-  #failures = 0
   #reportAtMs = 0
   #confirmAtMs = 0
 
-  /** Starts the task. A failure here is not retried, so that a wrong setting appears in the task's status. */
   static async start(settings: CdcSettings, context: SourceContext): Promise<CdcTask> {
     const events = new ChangeEvents(settings, context)
     const stored = await context.offsetOf(events.partition)
@@ -111,7 +109,7 @@ export class CdcTask implements SourceTask {
       if (!task.#isFinished && !task.#delaysSnapshot) await task.#connect()
     } catch (error) {
       await task.#disconnect()
-      if (!context.signal.aborted) throw error
+      if (!context.signal.aborted) throw captureFailure(settings, error)
     }
     return task
   }
@@ -143,12 +141,11 @@ export class CdcTask implements SourceTask {
       await this.#copies?.states.save()
       const last = events.at(-1)
       if (last !== undefined) this.#offset = parseCdcOffset(last.sourceOffset!)
-      this.#failures = 0
       return this.#parts.events.notifications.appendTo(events)
     } catch (error) {
       await this.#disconnect()
       if (this.#context.signal.aborted || error instanceof StreamReleased) return []
-      throw await retryOrFail(this.#parts, error, ++this.#failures)
+      throw captureFailure(this.#parts.settings, error)
     }
   }
 

@@ -31,6 +31,7 @@ export const debeziumSink = defineSink({
     return new JdbcSinkTask(sinkSettings, context, {
       stopsTables: settings['tables.on.error'] === 'stop-table',
       ...eventUnwrapper(settings, context),
+      retriesSetting: 'flush.max.retries',
       columnFor: (schema, isKey, dialect) =>
         chooseColumn(schema, { isKey, dialect, postgisSchema: settings['dialect.postgres.postgis.schema'] }),
     })

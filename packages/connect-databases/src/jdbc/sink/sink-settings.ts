@@ -50,7 +50,13 @@ export const sinkSettings = {
     "Whether a nullable column that a record has no field for becomes null or keeps its value. auto means null for the documents of this sink's ExtractNewDocumentState, and keep otherwise.",
   ),
   'missing.row.timeout.ms': missingRowTimeout,
-  'max.retries': z.int32().min(0).default(10).describe('The number of times to retry a write before the task fails.'),
+  'max.retries': z
+    .int32()
+    .min(0)
+    .default(10)
+    .describe(
+      'The number of times to retry a write before the task fails. Unless it is set, a task waits for the end of an outage.',
+    ),
   'retry.backoff.ms': z.int32().min(0).default(3000).describe('The delay before a write is retried.'),
 }
 

@@ -122,10 +122,21 @@ it('describes a table once for equal schemas and again after a rebalance, and gr
   expect(connection.describe).toHaveBeenCalledTimes(4)
 })
 
-it('counts consecutive failures against max.retries, apart from that of an old connection', async () => {
+it.each([
+  [{ kind: 'transient' }, 10],
+  [{ kind: 'other', failureClass: 'login' }, 2],
+] as const)('leaves the retries after %j to the worker', async (options, count) => {
+  const { task, connection } = start({}, [column('id'), column('a')])
+  connection.write.mockRejectedValue(new SqlError('no', options))
+  const expected = { name: 'RetriableError', retryDelayMs: 3000, retryLimit: { setting: 'max.retries', count } }
+  for (let attempt = 0; attempt < 12; attempt++)
+    await expect(task.put([rowOf({ id: 1 })])).rejects.toMatchObject(expected)
+})
+
+it('counts other consecutive failures against max.retries, apart from that of an old connection', async () => {
   const { task, connection, context } = start({ 'max.retries': 2 }, [column('id'), column('a')])
   const put = () => task.put([rowOf({ id: 1 })])
-  const lost = new SqlError('lost', { kind: 'transient' })
+  const lost = new SqlError('denied', { kind: 'other' })
   connection.write.mockRejectedValueOnce(lost)
   await expect(put()).rejects.toMatchObject({ cause: lost })
   await put()

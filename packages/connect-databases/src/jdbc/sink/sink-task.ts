@@ -27,6 +27,9 @@ import type { SinkVariant } from './sink-variant.ts'
 import { columnOfValue, keyOf, type PlannedRow, statementsOf } from './statements.ts'
 import { locateTable, tableOfTopic } from './table-name.ts'
 
+/** The task connects only for its first record, so even a login that has never worked gets half a minute. */
+const LOGIN_RETRIES = 2
+
 interface KnownPlan {
   readonly keySchema: ConnectSchema | null
   readonly valueSchema: ConnectSchema | null
@@ -116,6 +119,13 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   #retryOrFail(cause: SqlError): Error {
+    if (cause.failureClass !== 'permanent') {
+      const { 'max.retries': retriesMax, 'retry.backoff.ms': retryDelayMs } = this.#settings
+      const setting = this.#variant.retriesSetting ?? 'max.retries'
+      const isSlow = cause.failureClass === 'login' && this.#context.properties[setting] === undefined
+      const retryLimit = { setting, count: isSlow ? LOGIN_RETRIES : retriesMax }
+      return new RetriableError(cause.message, { cause, retryDelayMs, retryLimit })
+    }
     if (this.#retries >= this.#settings['max.retries'] && !this.#context.signal.aborted) {
       return new ConnectError(`writing failed after ${this.#retries} retries: ${cause.message}`, { cause })
     }

@@ -14,6 +14,8 @@ export interface NewColumn {
 
 /** The behavior in which Debezium's JDBC sink differs from Confluent's. */
 export interface SinkVariant extends Pick<CopyWriter, 'isEvent' | 'skips'> {
+  /** The name under which the user sets `max.retries`. */
+  readonly retriesSetting?: string
   /** Whether a record that cannot be written stops only its table. */
   readonly stopsTables?: boolean
   readonly truncates?: boolean

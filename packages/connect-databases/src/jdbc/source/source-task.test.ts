@@ -25,7 +25,7 @@ async function start(changes: object) {
       (error) => (error instanceof RetriableError ? 'retry' : 'fail'),
     )
   }
-  return { connect, connection, stopping, pollAfter }
+  return { connect, connection, stopping, pollAfter, task }
 }
 
 it('polls the table that has been due longest, and disconnects when it is stopped', async () => {
@@ -43,15 +43,15 @@ it('polls the table that has been due longest, and disconnects when it is stoppe
 })
 
 it.each([
-  [-1, 'transient', 'retry retry'],
-  [-1, 'other', 'fail'],
-  [0, 'transient', 'fail'],
-  [1, 'other', 'retry dba retry fail'],
-] as const)('with query.retry.attempts=%i and %s errors, goes through %s', async (attempts, kind, outcomes) => {
-  const { pollAfter, connection } = await start({ 'query.retry.attempts': attempts, 'poll.interval.ms': 0 })
-  for (const outcome of outcomes.split(' ')) {
-    if (outcome !== 'dba') connection.openCursor.mockRejectedValueOnce(new SqlError('no', { kind }))
-    expect(await pollAfter(1)).toBe(outcome)
-    if (outcome === 'retry') expect(await pollAfter(499)).toBe('-')
-  }
+  [-1, 'transient', 'RetriableError'],
+  [-1, 'other', 'ConnectError'],
+  [0, 'transient', 'RetriableError'],
+  [1, 'other', 'RetriableError'],
+] as const)('with query.retry.attempts=%i, passes %s errors to the worker as a %s', async (count, kind, name) => {
+  const { task, pollAfter, connection } = await start({ 'query.retry.attempts': count, 'poll.interval.ms': 0 })
+  connection.openCursor.mockRejectedValueOnce(new SqlError('no', { kind }))
+  const error = await task.poll().catch((thrown) => thrown)
+  const retry = count < 0 ? [undefined, undefined] : [500, { setting: 'query.retry.attempts', count }]
+  expect([error.name, error.retryDelayMs, error.retryLimit]).toEqual([name, ...retry])
+  expect(await pollAfter(0)).toBe('dba')
 })

@@ -6,7 +6,7 @@ import {
   type SourceTask,
 } from '@ottla/connect'
 import type { Gap } from '@ottla/platform/gaps'
-import { SqlError } from '../../sql/sql-error.ts'
+import { SqlError, withRetrySettings } from '../../sql/sql-error.ts'
 import { JdbcDatabase } from '../jdbc-database.ts'
 import type { SourceSettings } from './source-settings.ts'
 import { parseTables } from './table-list.ts'
@@ -21,14 +21,15 @@ export class JdbcSourceTask implements SourceTask {
   readonly #context: SourceContext
   readonly #database: JdbcDatabase
   readonly #readers: readonly TableReader[]
-  #failures = 0
 
   static async start(settings: SourceSettings, context: SourceContext): Promise<JdbcSourceTask> {
     const task = new JdbcSourceTask(settings, context)
     if (settings.mode !== 'bulk')
       for (const reader of task.#readers)
         await reader.loadOffset(context, task.#database.options.database, task.#readers.length)
-    await task.#database.connection()
+    await task.#database.connection().catch((error: unknown) => {
+      throw withRetrySettings(error, { retryLimit: { setting: 'connection.attempts', count: 0 } })
+    })
     return task
   }
 
@@ -81,7 +82,6 @@ export class JdbcSourceTask implements SourceTask {
     const records = await reader.read(await this.#database.connection())
     if (!reader.isReading)
       reader.dueAtMs = this.#context.platform.clock.monotonicMs() + this.#settings['poll.interval.ms']
-    this.#failures = 0
     return records
   }
 
@@ -91,16 +91,20 @@ export class JdbcSourceTask implements SourceTask {
    */
   async #recover(reader: TableReader, cause: SqlError): Promise<void> {
     const { logger, platform } = this.#context
-    const { 'query.retry.attempts': retriesMax, 'poll.interval.ms': intervalMs } = this.#settings
+    const { 'query.retry.attempts': count, 'poll.interval.ms': intervalMs } = this.#settings
     reader.abandon()
-    reader.dueAtMs = platform.clock.monotonicMs() + Math.max(RETRY_MIN_MS, intervalMs)
     await this.#database.disconnect()
-    if (cause.kind !== 'transient' && (await this.#isDropped(reader)))
+    const delayMs = Math.max(RETRY_MIN_MS, intervalMs)
+    if (cause.failureClass === 'permanent' && (await this.#isDropped(reader))) {
+      reader.dueAtMs = platform.clock.monotonicMs() + delayMs
       return logger.warn({ table: reader.name }, 'the table does not exist')
+    }
     const message = `reading ${reader.name} failed: ${cause.message}`
-    this.#failures += 1
-    const mayRetry = retriesMax < 0 ? cause.kind === 'transient' : this.#failures <= retriesMax
-    throw mayRetry ? new RetriableError(message, { cause }) : new ConnectError(message, { cause })
+    if (count < 0 && cause.kind !== 'transient') throw new ConnectError(message, { cause })
+    // The other tables that are due come first, so that one failing table does not hold them back.
+    reader.dueAtMs = platform.clock.monotonicMs()
+    const retryLimit = { setting: 'query.retry.attempts', count }
+    throw new RetriableError(message, { cause, ...(count >= 0 && { retryLimit, retryDelayMs: delayMs }) })
   }
 
   async #isDropped({ table }: TableReader): Promise<boolean> {

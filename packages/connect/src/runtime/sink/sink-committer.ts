@@ -1,5 +1,5 @@
 import type { Consumer } from '@ottla/client'
-import { AssertionError } from '@ottla/platform'
+import { AssertionError, messageOf } from '@ottla/platform'
 import type { PartitionOffset, SinkTask } from '../../define/connector.ts'
 import type { TaskScope } from '../task-scope.ts'
 import { within } from '../waiting.ts'
@@ -31,10 +31,12 @@ export class SinkCommitter {
         await task.flush?.(offsets)
         return offsets
       })
+      this.#scope.waits.set('flush', null)
       return safe.flatMap((offset) => this.#markFlushed(offset) ?? [])
     } catch (error) {
       counters.add('commitFailures')
       if (error instanceof AssertionError) throw error
+      this.#scope.waits.set('flush', `the task could not flush: ${messageOf(error)}`)
       logger.error({ error }, 'the task could not flush; its records since the last flush are put again')
       for (const state of this.#partitions.all) state.seekTo ??= state.flushed
       return []
@@ -78,6 +80,8 @@ export class SinkCommitter {
       this.#scope.logger.warn({ ...safe }, 'ignored an offset that the task has not been given')
       return undefined
     }
+    // A `put` may only buffer its records, so only a flush proves that the target has accepted them.
+    if (safe.offset > state.flushed && this.#scope.counters.get('written') > 0) this.#scope.noteLogin('connector')
     // If the task has requested a seek backwards, the records from that offset on do not count as flushed.
     state.flushed = Math.min(safe.offset, state.seekTo ?? Infinity)
     return state

@@ -83,7 +83,7 @@ test('holds the records after added partitions until a slow task has written the
     await write('old')
     succeeded(await client.admin.topics.createPartitions([{ topic: 'in', count: 3 }]))
     await write('new')
-    expect(traces()).toContain('retrying, because busy')
+    expect(traces()).toMatch(/waiting since \S+: busy/)
     expect(traces()).toContain('waiting until all tasks have committed')
     isSlow = false
     await world.sleep(15_000)

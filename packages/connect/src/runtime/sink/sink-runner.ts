@@ -1,6 +1,5 @@
 import type { ConsumedRecord } from '@ottla/client'
-import { RetriableError } from '@ottla/connect-data'
-import { backoffAfter, Mutex, nextTurn } from '@ottla/platform'
+import { Mutex, nextTurn } from '@ottla/platform'
 import type { SinkContext, SinkPlugin, SinkTask, TopicPartition } from '../../define/connector.ts'
 import type { SinkRecord } from '../../record.ts'
 import type { Pipeline } from '../pipeline.ts'
@@ -12,15 +11,11 @@ import { TaskPositions } from './positions/task-positions.ts'
 import { SinkCommitter } from './sink-committer.ts'
 import { SinkConsumer } from './sink-consumer.ts'
 import { type Fetched, nameOf, type SinkPartition, SinkPartitions, startingAt } from './sink-partitions.ts'
-import { SinkProblems } from './sink-problems.ts'
 
 /** An idle task gets an empty `put` this often. */
 const POLL_MS = 500
 /** A task that waits for other tasks checks their commits this often. */
 const BARRIER_POLL_MS = 200
-/** The bounds of the exponential backoff between `put` retries, unless the task sets its own timeout. */
-const RETRY_MIN_MS = 100
-const RETRY_MAX_MS = 10_000
 
 /**
  * Runs a sink task. Rebalance callbacks run concurrently with the poll loop, so a mutex ensures that the task gets one
@@ -29,7 +24,6 @@ const RETRY_MAX_MS = 10_000
 export class SinkRunner implements SinkParts {
   readonly scope: TaskScope
   readonly partitions = new SinkPartitions()
-  readonly problems: SinkProblems
   input!: SinkConsumer
   task!: SinkTask
   readonly #plugin: SinkPlugin
@@ -41,7 +35,7 @@ export class SinkRunner implements SinkParts {
   #isIdle = true
   /** Records that `put` has not accepted yet. */
   #batch: readonly SinkRecord[] = []
-  #retry: { readonly atMs: number; readonly failureCount: number; readonly reason: string } | undefined
+  #retry: { readonly atMs: number; readonly failureCount: number } | undefined
   #timeoutMs: number | undefined
   #commitAtMs: number
 
@@ -51,7 +45,6 @@ export class SinkRunner implements SinkParts {
     this.#positions = plugin.tracksPositions
       ? new TaskPositions(this, pipeline, plugin.parsesJson ?? false)
       : new GroupPositions(this, pipeline)
-    this.problems = new SinkProblems(scope)
     this.#committer = new SinkCommitter(scope, this.partitions, this.#positions)
     this.#commitAtMs = scope.clock.monotonicMs() + scope.config['offset.flush.interval.ms']
   }
@@ -219,7 +212,7 @@ export class SinkRunner implements SinkParts {
     if (!isHeld && !signal.aborted && clock.monotonicMs() >= (this.#retry?.atMs ?? 0)) await this.#put()
     const wait =
       isMerging && this.#isIdle ? 'waiting for the older records of a partition that cannot be fetched' : undefined
-    this.problems.noteStall(this.scope.isPaused ? undefined : (this.#retry?.reason ?? this.#order.obstacle ?? wait))
+    this.scope.waits.set('order', this.scope.isPaused ? undefined : (this.#order.obstacle ?? wait))
     if (this.#retry === undefined && this.isAwaited) this.#commitAtMs = 0
     await this.#applySeeks()
     if (clock.monotonicMs() < this.#commitAtMs || signal.aborted) return
@@ -229,32 +222,28 @@ export class SinkRunner implements SinkParts {
   }
 
   async #put(): Promise<void> {
-    const { clock, counters, logger } = this.scope
+    const { clock, counters, waits } = this.scope
     const records = this.#batch
     const count = records.length
     const sinceMs = clock.monotonicMs()
     try {
       await this.scope.call('put', () => this.task.put(records))
     } catch (error) {
-      if (!(error instanceof RetriableError)) throw error
       const failureCount = (this.#retry?.failureCount ?? 0) + 1
-      const backoffMs = backoffAfter(failureCount, { backoffMs: RETRY_MIN_MS, backoffMaxMs: RETRY_MAX_MS })
-      this.#retry = {
-        atMs: clock.monotonicMs() + (this.#timeoutMs ?? backoffMs),
-        failureCount,
-        reason: `retrying, because ${error.message}`,
-      }
-      logger.warn({ error }, 'a put failed; retrying')
+      const delayMs = this.scope.planRetry('put', error, failureCount, this.#timeoutMs)
+      this.#retry = { atMs: clock.monotonicMs() + delayMs, failureCount }
       return
     }
     // A task that has caught the error of a gap has not written its batch.
     if (this.scope.gaps.stopError !== undefined) return
     this.#batch = []
     this.#retry = undefined
+    waits.set('call', null)
     for (const state of this.partitions.all) state.taken = state.read
     this.#countActive()
     this.#noteProgress(records.at(-1))
     if (count === 0) return
+    this.scope.noteLogin('pipeline')
     counters.add('written', count)
     counters.record('activeCount', counters.get('active'))
     counters.record('batchSize', count)

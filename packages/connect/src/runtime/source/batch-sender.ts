@@ -151,6 +151,7 @@ export class BatchSender {
       writtenCount += 1
     }
     this.#scope.counters.add('written', writtenCount)
+    if (writtenCount > 0) this.#scope.noteLogin('pipeline')
   }
 
   async #outcomesOf(topic: string, records: readonly EncodedRecord[]): Promise<readonly RecordOutcome[]> {

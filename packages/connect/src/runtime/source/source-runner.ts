@@ -1,4 +1,3 @@
-import { RetriableError } from '@ottla/connect-data'
 import { backoffAfter, nextTurn } from '@ottla/platform'
 import type { SourceContext, SourcePlugin, SourceTask } from '../../define/connector.ts'
 import { type SourceRecord, type SourceRecordInput, sourceRecord } from '../../record.ts'
@@ -59,10 +58,11 @@ async function* polls(
   delivery: Delivery,
 ): AsyncGenerator<readonly SourceRecordInput[]> {
   const { clock, signal, changes, counters } = scope
+  const poll = createPoller(scope, task)
   let idleCount = 0
   while (!signal.aborted) {
     const sinceMs = clock.monotonicMs()
-    const polled = scope.isPaused ? [] : await poll(scope, task)
+    const polled = scope.isPaused ? [] : await poll()
     const tookMs = clock.monotonicMs() - sinceMs
     if (scope.isPaused) {
       await delivery.idle()
@@ -84,15 +84,27 @@ async function* polls(
   }
 }
 
-async function poll(scope: TaskScope, task: SourceTask): Promise<readonly SourceRecordInput[]> {
-  try {
-    const polled = (await scope.call('poll', () => task.poll())) ?? []
-    scope.counters.set('caughtUpToMs', findSourceTime(polled) ?? scope.clock.now())
-    return polled
-  } catch (error) {
-    if (!(error instanceof RetriableError)) throw error
-    scope.logger.warn({ error }, 'a poll failed; retrying')
-    return []
+/** Returns a function that polls the task. During a backoff it returns no records, so that an open transaction still ends. */
+function createPoller(scope: TaskScope, task: SourceTask): () => Promise<readonly SourceRecordInput[]> {
+  const { clock, counters, waits } = scope
+  let retry: { readonly atMs: number; readonly failureCount: number } | undefined
+  return async () => {
+    if (retry !== undefined && clock.monotonicMs() < retry.atMs) return []
+    try {
+      const polled = (await scope.call('poll', () => task.poll())) ?? []
+      retry = undefined
+      waits.set('call', null)
+      // A task that is stopping or waiting can return without having reached its source.
+      if (polled.length > 0 || !(scope.signal.aborted || waits.isWaiting)) {
+        counters.set('caughtUpToMs', findSourceTime(polled) ?? clock.now())
+        scope.noteLogin('connector')
+      }
+      return polled
+    } catch (error) {
+      const failureCount = (retry?.failureCount ?? 0) + 1
+      retry = { atMs: clock.monotonicMs() + scope.planRetry('poll', error, failureCount), failureCount }
+      return []
+    }
   }
 }
 

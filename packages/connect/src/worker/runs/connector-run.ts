@@ -1,15 +1,18 @@
 import { ConnectError } from '@ottla/connect-data'
-import { pushAll } from '@ottla/platform'
+import { messageOf } from '@ottla/platform'
 import { type Properties, parseConfig } from '../../config/config-def.ts'
 import { sameProperties } from '../../config/properties.ts'
 import type { ConnectorContext } from '../../define/connector.ts'
+import { type Diagnosis, delayAfter, diagnose } from '../../runtime/outage-policy.ts'
 import type { ConnectorPlugin } from '../../runtime/plugins.ts'
 import { traceOf } from '../../runtime/redaction.ts'
 import { redactGap, toGaps } from '../../runtime/task-gaps.ts'
+import { pause } from '../../runtime/waiting.ts'
 import { commonSettings } from '../../settings/connector-settings.ts'
 import { TASK_COUNT_MAX } from '../../storage/config-record.ts'
 import { WORKER_NOTES } from '../../storage/offset-store.ts'
 import { ConnectorGaps } from '../connector-gaps.ts'
+import type { Resolved } from '../secrets.ts'
 import { findUnusedSettings } from '../validation/unused-settings.ts'
 import { askForWarnings, formatWarnings, type ValidationWarning } from '../validation/warnings.ts'
 import { contextOf } from '../worker-parts.ts'
@@ -24,8 +27,8 @@ export class ConnectorRun extends JobRun {
   #areTasksStale = true
   #hasTriedTasks = false
   /** The reason why the connector has no current task configs. */
-  #problem: string | undefined
-  readonly #warnings: ValidationWarning[] = []
+  #problem: { readonly trace: string; readonly reason: string } | undefined
+  #warnings: readonly ValidationWarning[] = []
 
   get isCurrent(): boolean {
     return (
@@ -35,6 +38,18 @@ export class ConnectorRun extends JobRun {
 
   override started(): Promise<void> {
     return this.changes.until(() => this.#hasTriedTasks || this.#target !== 'STARTED' || this.stopping.signal.aborted)
+  }
+
+  /** A login that has worked says nothing about another config, or about a later connector of the same name. */
+  forgetOutdatedLogins(): void {
+    const { configs, notes, platform } = this.options.parts
+    const isSame = sameProperties(configs.state.connectors.get(this.name) ?? {}, this.#properties)
+    if (isSame || notes.all('login', this.name).size === 0) return
+    notes
+      .put('login', this.name, { connector: null, pipeline: null })
+      .catch((error: unknown) =>
+        platform.logger.warn({ ...this.fields, error }, 'could not delete the notes of logins'),
+      )
   }
 
   protected async run(): Promise<void> {
@@ -49,10 +64,7 @@ export class ConnectorRun extends JobRun {
     try {
       this.#warn(findUnusedSettings(parts.plugins, this.#properties))
       // The connector's own checks may wait for its external system, which must not delay its tasks.
-      askForWarnings(parts, resolved).then(
-        (warnings) => this.#warn(warnings),
-        (error: unknown) => this.fail(error),
-      )
+      this.#check(resolved).catch((error: unknown) => this.fail(error))
       while (!signal.aborted) {
         this.#areTasksStale = false
         const update = () => this.#updateTasks(plugin, context, resolved.conceal)
@@ -65,17 +77,35 @@ export class ConnectorRun extends JobRun {
     await unwatch?.()
   }
 
+  /** Repeats the connector's checks until they reach its external system, so that no warning outlasts an outage. */
+  async #check(resolved: Resolved): Promise<void> {
+    const { parts } = this.options
+    const { signal } = this.stopping
+    const unused = this.#warnings
+    for (let failureCount = 1; !signal.aborted; failureCount++) {
+      const failures: Diagnosis[] = []
+      this.#warn([...unused, ...(await askForWarnings(parts, resolved, (error) => failures.push(diagnose(error))))])
+      const [failure] = failures
+      const mayPass =
+        failure?.kind === 'outage' || (failure?.kind === 'login' && parts.notes.all('login', this.name).size > 0)
+      if (!mayPass) return
+      await pause(parts.platform.clock, delayAfter(failure, failureCount), signal)
+    }
+  }
+
   #warn(warnings: readonly ValidationWarning[]): void {
     const { logger } = this.options.parts.platform
     for (const { setting, message } of warnings)
-      logger.warn({ ...this.fields, setting, warning: message }, "a connector's setting needs attention")
-    pushAll(this.#warnings, warnings)
+      if (!this.#warnings.some((known) => known.message === message))
+        logger.warn({ ...this.fields, setting, warning: message }, "a connector's setting needs attention")
+    this.#warnings = warnings
     this.#reportRunning()
   }
 
   /** The trace is the only free text in Kafka's status, so every console shows it. */
   #reportRunning(): void {
-    this.report('RUNNING', [this.#problem ?? [], formatWarnings(this.#warnings)].flat().join('\n') || null)
+    const trace = [this.#problem?.trace ?? [], formatWarnings(this.#warnings)].flat().join('\n') || null
+    this.report('RUNNING', trace, this.#problem && this.continueWait(this.#problem.reason))
   }
 
   #changed(error: unknown): void {
@@ -96,7 +126,7 @@ export class ConnectorRun extends JobRun {
       this.#problem = undefined
     } catch (error) {
       // Show in the status why a running connector has no tasks. Kafka reports this only in its log.
-      this.#problem = traceOf(error, this.secrets)
+      this.#problem = { trace: traceOf(error, this.secrets), reason: messageOf(error) }
       throw error
     } finally {
       this.#reportRunning()

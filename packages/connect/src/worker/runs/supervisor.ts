@@ -7,10 +7,10 @@ import type { JobState } from '../../storage/status-record.ts'
 import type { LeaderRequests } from '../leader.ts'
 import type { WorkerParts } from '../worker-parts.ts'
 import { ConnectorRun } from './connector-run.ts'
-import type { JobRun } from './job-run.ts'
+import type { JobRun, Restart } from './job-run.ts'
 import { TaskRun } from './task-run.ts'
 
-const BLOCK_CHECK_MS = 1_000
+const CHECK_EVERY_MS = 1_000
 /** How long a request to a standalone worker waits for the connector and tasks that it started. */
 const START_WAIT_MS = 5_000
 
@@ -26,7 +26,7 @@ export class Supervisor {
   readonly #parts: WorkerParts
   readonly #leader: LeaderRequests
   readonly #mutexes = new KeyedMutex()
-  #blockCheck: Timer | undefined
+  #checkTimer: Timer | undefined
   #isStopped = false
 
   constructor(parts: WorkerParts, leader: LeaderRequests) {
@@ -43,6 +43,7 @@ export class Supervisor {
     // The leader deletes the statuses of removed connectors and tasks, because the worker that ran them may have died.
     for (const job of membership.isLeader ? statuses.statuses.keys() : []) {
       if (configs.state.configOf(job) === undefined) statuses.put(job, null)
+      else if (!membership.owns(job) && membership.ownerUrl(job) === undefined) this.#noteOrphan(job)
     }
     const lost = [...this.runs.keys()].filter((job) => !this.#isWanted(job))
     await Promise.all(lost.map((job) => this.#sync(job)))
@@ -67,7 +68,10 @@ export class Supervisor {
   /** Returns the jobs that a restart request covers (KIP-745). */
   restartPlan(name: string, { includeTasks, onlyFailed }: RestartOptions): Job[] {
     const { configs, statuses } = this.#parts
-    const hasFailed = (job: Job) => (this.runs.get(job) ?? statuses.statuses.get(job))?.state === 'FAILED'
+    const hasFailed = (job: Job) => {
+      const { state, wait } = this.runs.get(job) ?? statuses.statuses.get(job) ?? {}
+      return state === 'FAILED' || (state === 'RESTARTING' && wait !== undefined)
+    }
     return configs.state.jobsOf(name).filter((job) => (includeTasks || !isTask(job)) && (!onlyFailed || hasFailed(job)))
   }
 
@@ -81,7 +85,7 @@ export class Supervisor {
 
   async stop(): Promise<void> {
     this.#isStopped = true
-    this.#blockCheck?.cancel()
+    this.#checkTimer?.cancel()
     await Promise.all([...this.runs.keys()].map((job) => this.#sync(job)))
   }
 
@@ -103,14 +107,16 @@ export class Supervisor {
   #sync(job: Job, { isRestart = false } = {}): Promise<void> {
     return this.#mutexes.run(job, async () => {
       const run = this.runs.get(job)
-      if (run?.isCurrent && this.#isWanted(job) && !isRestart) return run.update()
+      if (run?.isCurrent && this.#isWanted(job) && !isRestart && !run.isRestartDue) return run.update()
+      const restart = run?.isCurrent && !isRestart ? run.restart : undefined
+      if (run instanceof ConnectorRun) run.forgetOutdatedLogins()
       if (run !== undefined) {
         if (isRestart) this.#putStatus(job, 'RESTARTING')
         await run.stop()
         this.runs.delete(job)
-        if (!isRestart || !this.#isWanted(job)) this.#release(job)
+        if (!(isRestart || restart) || !this.#isWanted(job)) this.#release(job)
       }
-      if (this.#isWanted(job)) this.#start(job)
+      if (this.#isWanted(job)) this.#start(job, restart)
     })
   }
 
@@ -119,20 +125,21 @@ export class Supervisor {
     return !this.#isStopped && membership.owns(job) && configs.state.configOf(job) !== undefined
   }
 
-  #start(job: Job): void {
+  #start(job: Job, restart: Restart | undefined): void {
     const options = {
       parts: this.#parts,
       leader: this.#leader,
       job,
+      restart,
       onStatus: () => this.#publish(job),
       retire: (name: string) => this.retire(name),
     }
     const run = isTask(job) ? new TaskRun(options) : new ConnectorRun(options)
     this.runs.set(job, run)
-    if (this.#blockCheck === undefined) this.#checkBlocked()
+    if (this.#checkTimer === undefined) this.#checkRuns()
     run.start()
     void run.started().then(() => {
-      this.startups[isTask(job) ? 'task' : 'connector'][run.state === 'FAILED' ? 'failures' : 'successes'] += 1
+      this.startups[isTask(job) ? 'task' : 'connector'][run.hasFailed ? 'failures' : 'successes'] += 1
     })
   }
 
@@ -142,6 +149,16 @@ export class Supervisor {
       START_WAIT_MS,
       Promise.all(jobs.map((job) => this.runs.get(job)?.started())),
     )
+  }
+
+  /** A worker that has died cannot say that its jobs no longer run. Their states stay, as in Kafka. */
+  #noteOrphan(job: Job): void {
+    const { membership, platform, statuses } = this.#parts
+    const stored = statuses.statuses.get(job)
+    if (stored?.state !== 'RUNNING' || !membership.awaitsLostWorkers) return
+    const reason = `its worker ${stored.worker_id} has left. Another takes over after scheduled.rebalance.max.delay.ms`
+    if (stored.wait?.reason !== reason)
+      statuses.put(job, { ...stored, wait: { reason, sinceMs: platform.clock.now() } })
   }
 
   #release(job: Job): void {
@@ -162,30 +179,41 @@ export class Supervisor {
     const stored = statuses.statuses.get(job)
     const isStale =
       stored === undefined || (stored.worker_id !== workerId && stored.generation <= membership.generation)
-    if (isStale && this.#isWanted(job)) this.#publish(job)
+    // The leader's note that this worker had left can arrive after its return.
+    const isOutdatedWait = stored?.wait !== undefined && stored.generation < membership.generation
+    if ((isStale || isOutdatedWait) && this.#isWanted(job)) this.#publish(job)
   }
 
   #publish(job: Job): void {
     const run = this.runs.get(job)
-    if (run?.state !== undefined) this.#putStatus(job, run.state, run.trace)
+    if (run?.state !== undefined) this.#putStatus(job, run.state, run)
   }
 
-  #putStatus(job: Job, state: JobState, trace: string | null = null): void {
+  #putStatus(job: Job, state: JobState, { trace = null, wait }: Partial<Pick<JobRun, 'trace' | 'wait'>> = {}): void {
     const { configs, plugins, statuses, membership, workerId } = this.#parts
     const version = plugins.findConnector(configs.state.connectors.get(parseJob(job).connector))?.version ?? null
     const run = this.runs.get(job)
     const lag = run instanceof TaskRun && run.publishedLagMs > 0 && { lag_ms: run.publishedLagMs }
-    statuses.put(job, { state, trace, worker_id: workerId, generation: membership.generation, version, ...lag })
+    statuses.put(job, {
+      state,
+      trace,
+      worker_id: workerId,
+      generation: membership.generation,
+      version,
+      ...lag,
+      ...(wait && { wait }),
+    })
   }
 
-  #checkBlocked(): void {
+  #checkRuns(): void {
     for (const [job, run] of this.runs) {
+      if (run.isRestartDue) void this.#sync(job)
       if (!(run instanceof TaskRun)) continue
       if (run.takePass()) void this.#sync(job, { isRestart: true })
-      run.checkBlocked()
+      run.checkStatus()
       run.checkLag()
     }
-    this.#blockCheck =
-      this.runs.size === 0 ? undefined : this.#parts.platform.clock.setTimer(BLOCK_CHECK_MS, () => this.#checkBlocked())
+    this.#checkTimer =
+      this.runs.size === 0 ? undefined : this.#parts.platform.clock.setTimer(CHECK_EVERY_MS, () => this.#checkRuns())
   }
 }

@@ -3,20 +3,26 @@ import { messageOf } from '@ottla/platform'
 import type { Gap } from '@ottla/platform/gaps'
 import { launchInThread } from '../../node/thread-task.ts'
 import { launchTask } from '../../runtime/launch-task.ts'
-import { traceOf } from '../../runtime/redaction.ts'
+import type { Diagnosis, LoginScope } from '../../runtime/outage-policy.ts'
 import type { TaskHandle, TaskHost, TaskLaunch, TaskSpec } from '../../runtime/task.ts'
 import { TaskCounters, taskCalls } from '../../runtime/task-counters.ts'
 import { policyOf, stopError } from '../../runtime/task-gaps.ts'
+import type { Wait } from '../../runtime/task-waits.ts'
 import { parseTaskSettings } from '../../settings/worker-settings.ts'
 import type { ConnectorOffsets } from '../../storage/connector-offsets.ts'
 import { parseJob } from '../../storage/job.ts'
 import { WORKER_NOTES } from '../../storage/offset-store.ts'
+import type { JobState } from '../../storage/status-record.ts'
 import { ConnectorGaps } from '../connector-gaps.ts'
 import { openOffsets } from '../internal-topics.ts'
 import { contextOf, isExactlyOnce, transactionalIdOf } from '../worker-parts.ts'
 import { JobRun } from './job-run.ts'
 
 const LAG_PUBLISHED_MIN_MS = 10_000
+/** A task waits if one call takes this long, or if the brokers acknowledge none of its records for this long. */
+const SILENCE_MS = 20_000
+/** A restarted task that has nothing to deliver counts as working after this long without a failure. */
+const PROBATION_MS = 10_000
 
 /** Runs a task on its assigned worker. */
 export class TaskRun extends JobRun {
@@ -29,9 +35,13 @@ export class TaskRun extends JobRun {
   #stoppedAt: Gap[] | undefined
   #handle: TaskHandle | undefined
   #offsets: ConnectorOffsets | undefined
-  #hasStarted = false
+  #startedMs: number | undefined
   #isCutOff = false
-  #problem: string | null = null
+  readonly #connector = this.options.parts.configs.state.connectors.get(this.name)
+  #reportedWait: Wait | null = null
+  #failure: Diagnosis | undefined
+  /** When a source last had no unacknowledged records, or got an acknowledgement. */
+  #progress = { written: 0, timeMs: this.options.parts.platform.clock.now() }
 
   get isCurrent(): boolean {
     return this.options.parts.configs.state.configOf(this.options.job) === this.#properties
@@ -40,7 +50,7 @@ export class TaskRun extends JobRun {
   override update(): void {
     const isPaused = this.target !== 'STARTED'
     this.#handle?.setPaused(isPaused)
-    if (isPaused || this.#hasStarted) this.report(isPaused ? 'PAUSED' : 'RUNNING', this.trace)
+    if (isPaused || this.#startedMs !== undefined) this.#reportStatus(isPaused ? 'PAUSED' : 'RUNNING')
     super.update()
   }
 
@@ -73,18 +83,18 @@ export class TaskRun extends JobRun {
     this.options.onStatus()
   }
 
-  /** Reports a task that stays in one call for too long, in the log and in its status trace, or else its own problem. */
-  checkBlocked(): void {
-    if (this.stopping.signal.aborted) return
-    const { config, platform } = this.options.parts
-    const sinceMs = this.counters.get('callSinceMs')
-    const isBlocked = sinceMs > 0 && platform.clock.now() - sinceMs >= config['task.blocked.warn.ms']
-    const trace = isBlocked
-      ? `The task has been in ${this.#call} since ${new Date(sinceMs).toISOString()}.`
-      : [this.#problem, ...this.#gaps.describe(this.taskId)].filter(Boolean).join('; ') || null
-    if (trace === this.trace) return
-    if (isBlocked) platform.logger.warn(this.fields, 'a task is blocked')
-    this.report(this.state ?? 'UNASSIGNED', trace)
+  /** Brings the status up to date with the task's waits and gaps. */
+  checkStatus(): void {
+    const written = this.counters.get('written')
+    const isSource = this.options.parts.plugins.findConnector(this.#connector)?.kind === 'source'
+    if (!isSource || written !== this.#progress.written || this.counters.get('active') === 0)
+      this.#progress = { written, timeMs: this.options.parts.platform.clock.now() }
+    this.#reportStatus(this.state)
+  }
+
+  protected override diagnose(error: unknown): Diagnosis {
+    const failure = this.#failure ?? super.diagnose(error)
+    return this.#stoppedAt === undefined ? failure : { ...failure, kind: 'final' }
   }
 
   protected override get fields() {
@@ -118,7 +128,7 @@ export class TaskRun extends JobRun {
       })
       this.#handle = handle
       // After an uncaught error the task may have lost records that it accepted, so cancel it without committing.
-      signal.addEventListener('abort', () => (this.state === 'FAILED' ? void this.cutOff() : handle.stop()), {
+      signal.addEventListener('abort', () => (this.hasFailed ? void this.cutOff() : handle.stop()), {
         once: true,
       })
       this.update()
@@ -131,6 +141,45 @@ export class TaskRun extends JobRun {
   protected override async cutOff(): Promise<void> {
     this.#isCutOff = true
     await Promise.all([this.#handle?.kill(), this.#offsets?.close()])
+  }
+
+  #reportStatus(state: JobState | undefined): void {
+    // Until a restarted task has started, the status of its last run stays.
+    if (this.stopping.signal.aborted || (state === undefined && this.options.restart !== undefined)) return
+    const { config, platform } = this.options.parts
+    const found = state === 'PAUSED' ? undefined : this.#findWait()
+    const wait = found && this.continueWait(found.reason, found.sinceMs)
+    const sinceMs = this.counters.get('callSinceMs')
+    const isBlocked =
+      this.#reportedWait === null && sinceMs > 0 && platform.clock.now() - sinceMs >= config['task.blocked.warn.ms']
+    const waiting = wait && `waiting since ${new Date(wait.sinceMs).toISOString()}: ${wait.reason}`
+    const trace = isBlocked
+      ? `The task has been in ${this.#call} since ${new Date(sinceMs).toISOString()}.`
+      : [waiting, ...this.#gaps.describe(this.taskId)].filter(Boolean).join('; ') || null
+    if (isBlocked && trace !== this.trace) platform.logger.warn(this.fields, 'a task is blocked')
+    if (state !== undefined || trace !== null) this.report(state ?? 'UNASSIGNED', trace, wait)
+  }
+
+  #findWait(): Wait | undefined {
+    if (this.#reportedWait !== null) return this.#reportedWait
+    const { config, platform, properties } = this.options.parts
+    const nowMs = platform.clock.now()
+    const sinceMs = this.counters.get('callSinceMs')
+    const callMsMax = properties['task.blocked.warn.ms'] === undefined ? SILENCE_MS : config['task.blocked.warn.ms']
+    if (sinceMs > 0 && nowMs - sinceMs >= callMsMax)
+      return { reason: `the call of ${this.#call} has not returned`, sinceMs }
+    if (nowMs - this.#progress.timeMs >= SILENCE_MS)
+      return { reason: 'the brokers do not acknowledge its records', sinceMs: this.#progress.timeMs }
+    const isUnproven = this.counters.get('written') === 0 && nowMs - (this.#startedMs ?? nowMs) < PROBATION_MS
+    return isUnproven ? this.options.restart?.wait : undefined
+  }
+
+  #noteLogin(scope: LoginScope): void {
+    const { configs, notes, platform } = this.options.parts
+    if (configs.state.connectors.get(this.name) !== this.#connector || notes.all('login', this.name).has(scope)) return
+    notes
+      .put('login', this.name, { [scope]: { timeMs: platform.clock.now() } })
+      .catch((error: unknown) => platform.logger.warn({ ...this.fields, error }, 'could not note that a login works'))
   }
 
   get #call(): string | undefined {
@@ -197,14 +246,18 @@ export class TaskRun extends JobRun {
     const { job, parts } = this.options
     return {
       started: () => {
-        this.#hasStarted = true
+        this.#startedMs = parts.platform.clock.now()
         this.update()
       },
       usedTopic: (topic) => {
         if (parts.config['topic.tracking.enable'] && this.isCurrent) parts.statuses.trackTopic(job, topic)
       },
-      reportProblem: (problem) => {
-        this.#problem = problem && traceOf(problem, this.secrets)
+      reportWait: (wait) => {
+        this.#reportedWait = wait
+      },
+      loggedIn: (scope) => this.#noteLogin(scope),
+      failing: (failure) => {
+        this.#failure = failure
       },
       reportGap: ({ gap, policy }) => {
         if (policy === 'stop') this.#stoppedAt = [...(this.#stoppedAt ?? []), gap]

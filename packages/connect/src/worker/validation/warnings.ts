@@ -26,8 +26,12 @@ export interface ValidationWarning {
 const SHOWN_MAX = 50
 const MESSAGE_LENGTH_MAX = 1_000
 
-/** Checks the connector's pipeline, and asks the connector for its own warnings. It never rejects. */
-export async function askForWarnings(base: WorkerBase, resolved: Resolved): Promise<ValidationWarning[]> {
+/** Checks the connector's pipeline, and asks the connector for its own warnings. It never rejects, but passes a failure to `onFailure`. */
+export async function askForWarnings(
+  base: WorkerBase,
+  resolved: Resolved,
+  onFailure?: (error: unknown) => void,
+): Promise<ValidationWarning[]> {
   const { properties, secrets } = resolved
   const plugin = base.plugins.connectorOf(properties)
   const pipeline = describePipeline(base.plugins, { connector: properties, worker: base.properties })
@@ -35,9 +39,10 @@ export async function askForWarnings(base: WorkerBase, resolved: Resolved): Prom
     ...(plugin.kind === 'sink' ? checkSinkPipeline : checkSourcePipeline)(pipeline, plugin.needs?.(properties)),
     ...(plugin.kind === 'sink' ? checkChangeSupport(plugin.applies?.(properties), pipeline) : []),
     ...((await plugin.warnings?.(properties, { ...context, pipeline })) ?? []),
-  ]).catch((error: unknown): SettingWarning[] => [
-    { setting: 'connector.class', message: `The connector could not finish its checks: ${messageOf(error)}` },
-  ])
+  ]).catch((error: unknown): SettingWarning[] => {
+    onFailure?.(error)
+    return [{ setting: 'connector.class', message: `The connector could not finish its checks: ${messageOf(error)}` }]
+  })
   const show = (text: string) => shorten(redact(text, secrets), MESSAGE_LENGTH_MAX)
   return given.map(({ setting, ...warning }) =>
     'gap' in warning

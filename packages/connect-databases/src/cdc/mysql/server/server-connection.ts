@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net'
+import { classifyFailure } from '@ottla/platform'
 import { mysqlTransport } from '../../../mysql/mysql-tls.ts'
 import { messageOf, SqlError } from '../../../sql/sql-error.ts'
 import type { TlsMode } from '../../../sql/tls-options.ts'
@@ -29,11 +30,8 @@ const EOF = 0xfe
 const ERROR = 0xff
 /** The first byte of a cell that is NULL. */
 export const NULL_CELL = 0xfb
-/**
- * The errors after which a new attempt can succeed: too many connections, a shutdown, a lock timeout, a deadlock, a killed
- * query or connection, and a table that was altered during the snapshot.
- */
-const TRANSIENT = [1040, 1053, 1203, 1205, 1213, 1317, 1412, 1927, 4031]
+/** A table was altered during the snapshot, so a new attempt can succeed. */
+const TABLE_DEFINITION_CHANGED = 1412
 
 /**
  * A connection to MySQL or MariaDB. The `mysql2` driver logs in and sets up TLS. This class then reads the socket itself,
@@ -48,11 +46,16 @@ export class ServerConnection {
     try {
       return new ServerConnection(await logIn(options), options)
     } catch (cause) {
-      const { code, errno = 0, sqlState } = cause as { code?: string; errno?: number; sqlState?: string }
+      const { code, sqlState } = cause as { code?: string; sqlState?: string }
       if (options.tlsMode === 'prefer' && code === 'HANDSHAKE_NO_SSL_SUPPORT')
         return ServerConnection.open({ ...options, tlsMode: 'disable' })
-      const kind = !sqlState || TRANSIENT.includes(errno) ? 'transient' : 'other'
-      throw new SqlError(`cannot connect to ${options.host}:${options.port}: ${messageOf(cause)}`, { kind, code })
+      const failureClass = sqlState ? classifyFailure(cause) : 'outage'
+      const kind = failureClass === 'outage' ? 'transient' : 'other'
+      throw new SqlError(`cannot connect to ${options.host}:${options.port}: ${messageOf(cause)}`, {
+        kind,
+        failureClass,
+        code,
+      })
     }
   }
 
@@ -170,7 +173,8 @@ async function logIn(options: ServerOptions): Promise<Socket> {
 function errorOf(packet: Buffer): SqlError {
   const number = packet.readUInt16LE(1)
   const hasState = packet.toString('latin1', 3, 4) === '#'
-  const isTransient = TRANSIENT.includes(number) || packet.toString('latin1', 3, 6) === '#08'
+  const sqlState = hasState ? packet.toString('latin1', 4, 9) : ''
+  const isTransient = number === TABLE_DEFINITION_CHANGED || classifyFailure({ errno: number, sqlState }) === 'outage'
   const kind = isTransient ? 'transient' : 'other'
   return new SqlError(packet.toString('utf8', hasState ? 9 : 3), { kind, code: String(number) })
 }

@@ -4,13 +4,11 @@ import type { TaskScope } from '../../task-scope.ts'
 import type { SinkConsumer } from '../sink-consumer.ts'
 import type { SinkIntake } from '../sink-intake.ts'
 import type { Fetched, SinkPartition, SinkPartitions } from '../sink-partitions.ts'
-import type { SinkProblems } from '../sink-problems.ts'
 
 /** The parts of a sink's runner. The input and the task exist only once it runs. */
 export interface SinkParts {
   readonly scope: TaskScope
   readonly partitions: SinkPartitions
-  readonly problems: SinkProblems
   readonly input: SinkConsumer
   readonly task: SinkTask
   readonly needsKeyOrder: boolean

@@ -22,7 +22,7 @@ export class TaskPositions implements SinkPositions {
   }
 
   extendContext(): Partial<SinkContext> {
-    const { input, partitions, problems } = this.#parts
+    const { input, partitions, scope } = this.#parts
     return {
       reader: {
         client: input.log.client,
@@ -37,7 +37,7 @@ export class TaskPositions implements SinkPositions {
         },
         leaderEpoch: (partition) => partitions.get(partition).leaderEpoch,
         lostPositions: () => partitions.all.flatMap(({ lost }) => lost ?? []),
-        reportProblem: (problem) => problems.set('task', problem ?? undefined),
+        reportProblem: (problem) => scope.waits.set('connector', problem),
       },
     }
   }
